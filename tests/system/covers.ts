@@ -41,6 +41,7 @@ export const COVERS: Readonly<Record<string, readonly string[]>> = {
   'netboot.test.ts': ['installer', 'pxe'],
   'netboot-host.test.ts': ['installer', 'pxe', 'mgmt/src/host/network-boot', 'mgmt/src/host/support'],
   'network-storage.test.ts': ['mgmt/src/host/iscsi', 'mgmt/src/storage', 'mgmt/src/vms'],
+  'overlay.test.ts': ['mgmt/src/network', 'mgmt/src/vms/migration'],
   'passthrough.test.ts': ['mgmt/src/host/hardware', 'mgmt/src/vms'],
   'rolling-restart.test.ts': ['mgmt/src/cluster', 'mgmt/src/host/maintenance', 'mgmt/src/host/overview'],
   'shared-disk.test.ts': ['mgmt/src/cluster', 'mgmt/src/host/iscsi', 'mgmt/src/storage', 'mgmt/src/vms/migration'],
@@ -61,6 +62,7 @@ const INSTALLING = ['copied-iso', 'encryption', 'install', 'live', 'live-install
 export const OF_A_FEATURE: readonly (readonly [files: RegExp, tests: readonly string[]])[] = [
   [/\/limiquantix-(etcd|serf)\.service$/, ['cluster', 'three-hosts', 'trouble']],
   [/\/(limiquantix-guard\.service|guard)$/, ['high-availability']],
+  [/\/limiquantix-ovn-/, ['overlay']],
   [/\/limiquantix-netboot-server\.service$/, ['netboot-host']],
   [/\/(limiquantix-netboot\.service|netboot\.sh)$/, ['netboot', 'netboot-host']],
   [/\/limiquantix-install/, INSTALLING],

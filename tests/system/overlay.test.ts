@@ -1,0 +1,10 @@
+import { it } from 'vitest'
+import { onHosts } from './on-hosts.ts'
+import { overlayStage } from './stages/overlay.ts'
+import { BRAVO } from './three-hosts.ts'
+
+onHosts('two appliances', hosts => {
+  it('form a cluster', async () => await hosts.bootAndJoin(BRAVO), 2_400_000)
+
+  overlayStage(hosts)
+})

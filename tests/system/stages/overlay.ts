@@ -1,0 +1,93 @@
+import { beforeAll, describe, expect, it } from 'vitest'
+import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
+import type { Network } from '../../../mgmt/src/network/network.schema.ts'
+import { MESH } from '../../../mgmt/src/network/overlay/overlay.rules.ts'
+import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import { GUESTS } from '../../lib/paths.ts'
+import { taskDone } from '../../lib/tasks.ts'
+import { uploadImage } from '../../lib/upload.ts'
+import { until } from '../../lib/wait.ts'
+import { HOST_NAME, StageContext } from '../context.ts'
+import { guestConsole } from '../guest-console.ts'
+import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'
+
+const GATEWAY = '10.88.0.1'
+/** In QEMU's own network, beyond the hosts. */
+const ROUTER = '10.0.2.2'
+const PINGS = 20
+const PING_BYTES = 1_200
+
+/** A guest on each of two hosts, in one overlay network. */
+export function overlayStage(hosts: ThreeHosts): void {
+  describe('an overlay network', () => {
+    const context = new StageContext()
+    const hostIds = new Map<string, string>()
+    let network: Network
+    let web: Vm
+    let db: Vm
+    let dbAddress: string
+
+    /** Runs a command in a guest until its output matches. */
+    const inGuest = async (vm: Vm, line: string, output: RegExp) => {
+      using serial = await guestConsole(context, vm)
+      return await until(`${line} in ${vm.name}`, () => serial.command(line, output, 15_000), soon)
+    }
+    const addressOf = async (vm: Vm) => (await inGuest(vm, 'addr', /addr=(10\.88\.0\.\d+)\s/))[1] ?? ''
+    const encryptedBytes = async () => Number((await context.run(`wg show ${MESH} transfer`)).split(/\s+/)[2])
+
+    beforeAll(async () => {
+      context.machine = hosts.first
+      context.api = hosts.api
+      context.taskMs = BUSY_MS
+      for (const { id, name } of await hosts.list<Host>('hosts')) hostIds.set(name, id)
+    })
+
+    it('gives guests on both hosts their addresses', async () => {
+      const config = { type: 'overlay', description: '', subnet: '10.88.0.0/24', dnsServers: [] }
+      await hosts.api.post('/api/v1/networks', { name: 'shop', config })
+      network = await context.network('shop')
+      const { id: cdromImageId } = await uploadImage(hosts.api, { name: 'guest', kind: 'iso', path: GUESTS.iso })
+      const create = (name: string, host: string) =>
+        context.createVm({
+          ...{ name, hostId: hostIds.get(host) ?? '', memoryMiB: 128, cdromImageId, start: true },
+          nics: [{ networkId: network.id }],
+        })
+      web = await create('web', HOST_NAME)
+      db = await create('db', BRAVO.name)
+      dbAddress = await addressOf(db)
+      expect(await addressOf(web)).not.toBe(dbAddress)
+      expect(JSON.stringify((await context.vm('db')).state)).toContain(dbAddress)
+    }, 1_800_000)
+
+    it('connects them through the encrypted tunnel, also by name', async () => {
+      await inGuest(web, `ping ${dbAddress}`, /ping=ok/)
+      const before = await encryptedBytes()
+      await inGuest(web, `sh ping -q -A -c ${PINGS} -s ${PING_BYTES} ${dbAddress}`, /, 0% packet loss/)
+      expect((await encryptedBytes()) - before).toBeGreaterThan(PINGS * PING_BYTES)
+      await inGuest(web, `sh nslookup -type=a db.internal ${GATEWAY}`, new RegExp(`Address: ${dbAddress}\\s`))
+    }, 900_000)
+
+    it('lets them reach other networks', async () => {
+      for (const vm of [web, db]) await inGuest(vm, `ping ${ROUTER}`, /ping=ok/)
+    }, 900_000)
+
+    it('keeps the address of a VM that moves while it runs', async () => {
+      const move = { hostId: hostIds.get(HOST_NAME), live: true }
+      await taskDone(hosts.api, await hosts.api.post(`/api/v1/vms/${db.id}/actions/migrate`, move), BUSY_MS)
+      expect(await context.virsh(`domstate ${db.id}`)).toBe('running')
+      await inGuest(web, `ping ${dbAddress}`, /ping=ok/)
+    }, 1_200_000)
+
+    it('leaves nothing running when it is deleted', async () => {
+      for (const vm of [web, db]) {
+        await context.act(vm.id, 'stop')
+        await context.deleteVm(vm.id)
+      }
+      await hosts.api.change('DELETE', `/api/v1/networks/${network.id}`)
+      for (const machine of [hosts.first, hosts.machineOf(BRAVO)]) {
+        const left = `systemctl list-units --no-legend 'limiquantix-ovn-*'; ls /sys/class/net | grep ${MESH}`
+        await until('OVN and the tunnel are gone', async () => (await machine.sh(left)).output.trim() === '', soon)
+      }
+    }, 1_200_000)
+  })
+}
