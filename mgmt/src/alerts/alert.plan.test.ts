@@ -83,6 +83,15 @@ describe('alerts', () => {
     expect(cluster.at(12 * MINUTE, [problem('pool-space', { severity: 'critical' })]).alert?.severity).toBe('critical')
   })
 
+  it('have to be acknowledged again when they become worse, but not when they become better', () => {
+    const cluster = timeline()
+    cluster.at(0, [problem('pool-space')])
+    cluster.acknowledge()
+    expect(cluster.at(MINUTE, [problem('pool-space', { severity: 'critical' })]).alert?.acknowledged).toBeNull()
+    cluster.acknowledge()
+    expect(cluster.at(2 * MINUTE, [problem('pool-space')]).alert?.acknowledged).not.toBeNull()
+  })
+
   it('about events do not return after they were acknowledged or have expired', () => {
     const cluster = timeline()
     cluster.at(0, [problem('task')])

@@ -1,3 +1,4 @@
+import { type Alert, Severity } from './alert.schema.ts'
 import { TIMING } from './conditions.rules.ts'
 import type { Problem } from './problems.rules.ts'
 import type { StoredAlert } from './stored-alert.schema.ts'
@@ -32,11 +33,20 @@ const ms = (time: string) => Date.parse(time)
 const iso = (time: number) => new Date(time).toISOString()
 
 /** Whether the end of an alert is final: until then, its problem may return, and is the same. */
-export const isOver = ({ kind, endedAt }: Pick<StoredAlert, 'kind' | 'endedAt'>, now: number, scale: number): boolean =>
+const isOver = ({ kind, endedAt }: Pick<StoredAlert, 'kind' | 'endedAt'>, now: number, scale: number): boolean =>
   endedAt !== null && now - ms(endedAt) >= TIMING[kind].quiet * 1000 * scale
 
 const textOf = ({ severity, title, message, resource, page }: Omit<Problem, 'kind' | 'subject'>) => ({
   ...{ severity, title, message, resource, page },
+})
+
+export const isWorse = (now: Pick<Alert, 'severity'>, before: Pick<Alert, 'severity'>): boolean =>
+  Severity.options.indexOf(now.severity) > Severity.options.indexOf(before.severity)
+
+/** An acknowledgement was given for the lesser problem, and would hide a worse one. */
+const continued = (known: StoredAlert, { problem, hostId }: Seen, now: number): StoredAlert => ({
+  ...{ ...known, ...textOf(problem), hostId, endedAt: null, changedAt: iso(now) },
+  acknowledged: isWorse(problem, known) ? null : known.acknowledged,
 })
 
 /** How the stored alerts have to change. Pure. */
@@ -48,20 +58,21 @@ export function planAlerts({ stored, seen, isObserved, since, now, scale }: Situ
   const puts: StoredAlert[] = []
   const waiting = new Map<string, number>()
   const byId = new Map(stored.map(alert => [alert.id, alert]))
-  for (const { id, hostId, problem } of seen) {
+  for (const each of seen) {
+    const { id, hostId, problem } = each
     const known = byId.get(id)
     const { raiseAfter, isEvent } = TIMING[problem.kind]
     const text = textOf(problem)
     if (known !== undefined && known.endedAt === null) {
-      const isWorse = known.severity !== problem.severity || known.hostId !== hostId
+      const hasChanged = known.severity !== problem.severity || known.hostId !== hostId
       const isNew = JSON.stringify(textOf(known)) !== JSON.stringify(text) && now - ms(known.changedAt) > TEXT_MS
-      if (isWorse || isNew) puts.push({ ...known, ...text, hostId, changedAt: iso(now) })
+      if (hasChanged || isNew) puts.push(continued(known, each, now))
       continue
     }
     // What has happened once does not happen again.
     if (known !== undefined && isEvent) continue
     if (known !== undefined && !isOver(known, now, scale)) {
-      puts.push({ ...known, ...text, hostId, endedAt: null, changedAt: iso(now) })
+      puts.push(continued(known, each, now))
       continue
     }
     const from = since.get(id) ?? now

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../core/api/ports.ts'
-import { planAlerts } from './alert.plan.ts'
+import { isWorse, planAlerts } from './alert.plan.ts'
 import type { Alert } from './alert.schema.ts'
 import type { AlertStore } from './alert.store.ts'
 import { TIMING } from './conditions.rules.ts'
@@ -25,7 +25,7 @@ const LAST_MS = 3_000
 
 const view = ({ format: _, hostId: __, changedAt: ___, ...alert }: StoredAlert): Alert => alert
 
-/** Keeps the list of present and past problems. `notify` is called after each look. */
+/** Keeps the list of present and past problems. */
 export function createAlertService(
   core: Pick<Core, 'log'>,
   parts: {
@@ -33,29 +33,35 @@ export function createAlertService(
     observer: ReturnType<typeof createObserver>
     stopped: StoppedHosts
     isInCluster(): Promise<boolean>
-    notify(isReporter: boolean): Promise<void>
   },
   { lookMs, scale }: AlertTimes,
 ): AlertService {
-  const { store, observer, stopped, isInCluster, notify } = parts
+  const { store, observer, stopped, isInCluster } = parts
   const closing = new AbortController()
   const { signal } = closing
   let since: ReadonlyMap<string, number> = new Map()
   let working: Promise<void> = Promise.resolve()
+  let hasReturned = false
 
+  /** Until it succeeds: a host may start before the cluster has a majority. */
+  const noteReturn = async () => {
+    if (hasReturned) return
+    await stopped.note(false)
+    hasReturned = true
+  }
   const look = async () => {
     await store.catchUp()
-    const { seen, isReporter } = await observer.look()
+    const { seen, isObserved, isReporter } = await observer.look()
     if (signal.aborted) return
-    const { isObserved } = observer
     const plan = planAlerts({ stored: store.all(), seen, isObserved, since, now: Date.now(), scale })
     since = plan.since
     for (const alert of plan.puts) {
-      const isNew = alert.endedAt === null && store.get(alert.id)?.raisedAt !== alert.raisedAt
+      const before = store.get(alert.id)
+      const isNew = before?.raisedAt !== alert.raisedAt || isWorse(alert, before)
       if ((await store.put(alert)) && isNew) core.log.warn({ alert: alert.kind, message: alert.message }, alert.title)
     }
     if (isReporter) for (const id of plan.removals) await store.remove(id)
-    await notify(isReporter)
+    await noteReturn()
   }
   const run = async () => {
     let failure = ''
@@ -85,7 +91,6 @@ export function createAlertService(
     },
     async start() {
       await store.start(signal)
-      await stopped.note(false).catch(error => core.log.warn({ err: error }, 'other hosts take this one for stopped'))
       working = run()
     },
     async close() {

@@ -3,7 +3,7 @@ import type { AlertKind } from './alert.schema.ts'
 interface Timing {
   /** How long the problem has to exist before it is an alert. */
   raiseAfter: number
-  /** How long it has to be gone before that is reported. If it returns earlier, it is still the same alert. */
+  /** If it returns within this time after its end, it is still the same occurrence. */
   quiet: number
   /** It has happened, and does not end: it stays for a day, or until it is acknowledged. */
   isEvent?: true

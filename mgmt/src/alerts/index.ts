@@ -15,7 +15,7 @@ export function alertsFeature({ core, sim, health }: FeatureContext, ports: Port
   const stopped = stoppedHosts(core.store, core.hostId)
   const observer = createObserver(core, ports.monitoring, { health, stopped, scale: times.scale })
   const isInCluster = async () => (await ports.monitoring.cluster()).id !== null
-  const service = createAlertService(core, { store, observer, stopped, isInCluster, notify: async () => {} }, times)
+  const service = createAlertService(core, { store, observer, stopped, isInCluster }, times)
   return {
     service,
     routes: [alertRoutes(service)],

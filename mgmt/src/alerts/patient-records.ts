@@ -22,7 +22,7 @@ interface Known<T> {
 }
 
 /**
- * Records that also change while the cluster has no majority: that is when people have to be notified. Until the store
+ * Records that also change while the cluster has no majority: that is when alerts matter most. Until the store
  * accepts changes again, they count on this host only. What another host has stored in the meantime then wins.
  */
 export function patientRecords<T>(
@@ -83,6 +83,7 @@ export function patientRecords<T>(
           throw error
         }
         if (waiting.get(key) === change) waiting.delete(key)
+        changed()
       }
     },
   }

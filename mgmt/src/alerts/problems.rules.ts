@@ -109,7 +109,7 @@ export function certificateProblems(host: Named, certificate: Certificate, now: 
   const days = Math.floor((Date.parse(certificate.validTo) - now) / DAY_MS)
   if (certificate.selfSigned || days > EXPIRES_DAYS.warning) return []
   const severity = days > EXPIRES_DAYS.critical ? 'warning' : 'critical'
-  const when = days < 0 ? 'has expired' : days === 0 ? 'expires today' : `expires in ${days} days`
+  const when = days < 0 ? 'has expired' : days < 2 ? 'is about to expire' : `expires in ${days} days`
   const message = 'Upload a new one, or see why it is not renewed automatically.'
   const page = '/settings?tab=certificate'
   return [
@@ -217,8 +217,17 @@ export function takeOverProblem(task: Task, host: Named): Problem {
   }
 }
 
-/** Tasks that the service has started itself: no user waits for their end. */
-export const failedTaskProblem = (task: Task, host: Named): Problem => ({
-  ...{ ...ofTask(task, host), kind: 'task', severity: 'warning', title: `Failed on ${host.name}: ${task.title}` },
-  message: task.error?.message ?? 'See the log of the task.',
-})
+/**
+ * Tasks that the service has started itself, newest first: no user waits for their end. What fails again and again,
+ * such as an hourly snapshot, is one problem a day.
+ */
+export function failedTaskProblems(tasks: readonly Task[], host: Named): Problem[] {
+  const all = tasks.map(
+    (task): Problem => ({
+      ...{ ...ofTask(task, host), kind: 'task', severity: 'warning', title: `Failed on ${host.name}: ${task.title}` },
+      subject: `${host.id} ${task.kind} ${task.targets[0]?.id} ${task.createdAt.slice(0, 10)}`,
+      message: task.error?.message ?? 'See the log of the task.',
+    }),
+  )
+  return all.filter(({ subject }, index) => all.findIndex(other => other.subject === subject) === index)
+}

@@ -87,10 +87,10 @@ export const poolFamilies = (pools: readonly Pool[]): Family[] =>
     ],
   )
 
-/** Present alerts of the whole cluster. There is always a value, so that rules can compare it. */
+/** Active alerts of the whole cluster. There is always a value, so that rules can compare it. */
 export const alertFamilies = (alerts: readonly Alert[]): Family[] => [
   {
-    ...{ name: `${PREFIX}_alerts`, type: 'gauge', help: 'Present alerts of the cluster that nobody has acknowledged.' },
+    ...{ name: `${PREFIX}_alerts`, type: 'gauge', help: 'Active alerts of the cluster that are not acknowledged.' },
     samples: (['info', 'warning', 'critical'] as const).map(severity => ({
       labels: { severity },
       value: alerts.filter(each => each.severity === severity && each.endedAt === null && each.acknowledged === null)

@@ -1,0 +1,44 @@
+import { pino } from 'pino'
+import { expect, it } from 'vitest'
+import type { MonitoringPort } from '../core/api/monitoring.ports.ts'
+import { createObserver } from './observer.ts'
+
+const online = (id: string) => ({ id, name: id, status: 'online', state: { status: 'online' } })
+
+/** The host `hostId` in a cluster of alpha and bravo. Sources that `port` lacks fail. */
+function observerOn(hostId: string, port: object = {}) {
+  const cluster = { id: 'cluster', hostId, members: [online('alpha'), online('bravo')], readOnlyReason: null }
+  // Only the fields that the observer reads.
+  const all = { cluster: async () => cluster, hosts: () => [online(hostId)], ...port } as unknown as MonitoringPort
+  const stopped = { note: async () => {}, all: async () => new Map<string, string>() }
+  const health = () => Promise.reject(new Error('not known'))
+  return createObserver({ hostId, log: pino({ enabled: false }) }, all, { health, stopped, scale: 0.001 })
+}
+
+it('a source that hangs is asked once, and does not hold back the others', async () => {
+  let asked = 0
+  const observer = observerOn('alpha', {
+    diskHealth: () => new Promise(() => asked++),
+    time: async () => ({ synchronised: false, problem: null }),
+  })
+  await observer.look()
+  const { seen, isObserved } = await observer.look()
+  expect(seen.map(({ problem }) => problem.kind)).toEqual(['time'])
+  expect(isObserved({ kind: 'disk', hostId: 'alpha' })).toBe(false)
+  expect(asked).toBe(1)
+})
+
+it('one host ends the alerts of a host that was removed, but not those of a member', async () => {
+  const [first, second] = [await observerOn('alpha').look(), await observerOn('bravo').look()]
+  expect(first.isObserved({ kind: 'pool-unreachable', hostId: 'removed' })).toBe(true)
+  expect(first.isObserved({ kind: 'pool-unreachable', hostId: 'bravo' })).toBe(false)
+  expect(second.isObserved({ kind: 'pool-unreachable', hostId: 'removed' })).toBe(false)
+})
+
+it('a task that fails again and again is one problem a day', async () => {
+  const createdAt = new Date().toISOString()
+  const task = (id: string, vm: string) => ({ id, kind: 'vm.snapshot', title: id, targets: [{ id: vm }], createdAt })
+  const failedTasks = () => [task('newest', 'web'), task('older', 'web'), task('other', 'db')]
+  const { seen } = await observerOn('alpha', { failedTasks, takeOvers: () => [] }).look()
+  expect(seen.map(({ problem }) => problem.page)).toEqual(['/tasks?task=newest', '/tasks?task=other'])
+})

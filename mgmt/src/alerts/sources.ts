@@ -1,0 +1,134 @@
+import type { Cluster } from '../cluster/cluster.schema.ts'
+import { ApiError } from '../core/api/errors.ts'
+import type { MonitoringPort } from '../core/api/monitoring.ports.ts'
+import type { HealthReport } from '../host/health/index.ts'
+import type { Host } from '../host/overview/host.schema.ts'
+import type { AlertKind } from './alert.schema.ts'
+import { EVENT_SECONDS } from './conditions.rules.ts'
+import * as problems from './problems.rules.ts'
+import type { StoppedHosts } from './stopped-hosts.ts'
+
+/** Something to look at for problems. */
+export interface Source {
+  kinds: readonly AlertKind[]
+  /** In seconds: some of it starts programs or wakes hardware. */
+  every: number
+  look(): Promise<problems.Problem[]> | problems.Problem[]
+}
+
+const MINUTE = 60
+const LOAD_SECONDS = 600
+/** A take-over that lasts longer has not found a place for all VMs. */
+const TAKE_OVER_MS = 120_000
+
+/** A failing check of the pool is reported as a problem of that pool. */
+const REPORTED_ELSEWHERE = new Set(['pool'])
+
+export function sourcesOfHost(host: Host, port: MonitoringPort): Record<string, Source> {
+  const { id } = host
+  return {
+    load: {
+      ...{ kinds: ['processor', 'memory'], every: MINUTE },
+      look: () => problems.loadProblems(host, port.load(id, LOAD_SECONDS)),
+    },
+    mirror: {
+      ...{ kinds: ['mirror'], every: MINUTE / 2 },
+      look: async () => problems.mirrorProblems(host, await port.mirror(id)),
+    },
+    disks: {
+      ...{ kinds: ['disk'], every: 60 * MINUTE },
+      look: async () => problems.diskProblems(host, await port.diskHealth(id)),
+    },
+    time: {
+      ...{ kinds: ['time'], every: 5 * MINUTE },
+      look: async () => problems.timeProblems(host, await port.time(id)),
+    },
+    update: {
+      ...{ kinds: ['update'], every: MINUTE },
+      look: async () => problems.updateProblems(host, await port.update(id)),
+    },
+  }
+}
+
+/** What the service itself knows, for the host that it runs on. */
+export function ownSources(
+  host: Host,
+  port: MonitoringPort,
+  health: () => Promise<HealthReport>,
+  cluster: Cluster,
+): Record<string, Source> {
+  const isRecent = ({ createdAt }: { createdAt: string }) => Date.now() - Date.parse(createdAt) < EVENT_SECONDS * 1000
+  const failed = (checks: HealthReport['checks']) =>
+    Object.entries(checks).flatMap(([check, reason]) =>
+      reason === null || REPORTED_ELSEWHERE.has(check) ? [] : [problems.failedCheck(host, check, reason)],
+    )
+  return {
+    cluster: {
+      ...{ kinds: ['cut-off'], every: 0 },
+      look: () => (cluster.readOnlyReason === null ? [] : [problems.cutOff(host, cluster.readOnlyReason)]),
+    },
+    health: { kinds: ['service'], every: MINUTE / 2, look: async () => failed((await health()).checks) },
+    certificate: {
+      ...{ kinds: ['certificate'], every: 5 * MINUTE },
+      look: () => problems.certificateProblems(host, port.certificate(), Date.now()),
+    },
+    vms: {
+      ...{ kinds: ['vm'], every: MINUTE / 4 },
+      look: () => port.vmsIn('crashed', 'paused').flatMap(problems.vmProblems),
+    },
+    pools: {
+      ...{ kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted'], every: MINUTE / 4 },
+      look: async () =>
+        (await port.pools()).flatMap(pool => [
+          ...problems.reachProblems(host, pool),
+          ...(pool.config.shared ? [] : problems.spaceProblems(pool)),
+        ]),
+    },
+    tasks: {
+      ...{ kinds: ['task', 'vms-restarted'], every: MINUTE },
+      look: () => [
+        ...problems.failedTaskProblems(port.failedTasks().filter(isRecent), host),
+        ...port
+          .takeOvers()
+          .filter(task => isRecent(task) && (task.endedAt ?? Date.now() - Date.parse(task.createdAt) > TAKE_OVER_MS))
+          .map(task => problems.takeOverProblem(task, host)),
+      ],
+    },
+  }
+}
+
+/** What all hosts see, so that one of them reports it. */
+export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: StoppedHosts): Record<string, Source> {
+  const copiesOf = async (pool: Parameters<typeof problems.spaceProblems>[0]) => {
+    try {
+      return problems.copiesProblems(pool, await port.disksOfPool(pool.id))
+    } catch (error) {
+      // An existing Ceph cluster has its own monitoring.
+      if (error instanceof ApiError && error.code === 'illegal_state') return []
+      throw error
+    }
+  }
+  return {
+    members: {
+      ...{ kinds: ['host-unreachable', 'host-off'], every: 0 },
+      async look() {
+        const missing = cluster.members.filter(({ status }) => status === 'unreachable')
+        const since = missing.length === 0 ? undefined : await stopped.all()
+        return missing.map(member => problems.absence(member, since?.get(member.id)))
+      },
+    },
+    pools: {
+      ...{ kinds: ['pool-space', 'pool-overcommitted'], every: MINUTE / 4 },
+      look: async () => (await port.pools()).filter(({ config }) => config.shared).flatMap(problems.spaceProblems),
+    },
+    ceph: {
+      ...{ kinds: ['pool-copies'], every: MINUTE },
+      async look() {
+        const pools = (await port.pools()).filter(
+          ({ config, state }) => config.type === 'ceph' && state.status === 'online',
+        )
+        return (await Promise.all(pools.map(copiesOf))).flat()
+      },
+    },
+  }
+}
