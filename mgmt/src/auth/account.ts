@@ -25,6 +25,12 @@ export function accountStore(store: Store) {
   const decoy = hashPassword('nobody has this password')
 
   let passwordSetAt: string | undefined
+  let onNewPassword = () => {}
+  const noteSetAt = (at: string) => {
+    const isNew = passwordSetAt !== undefined && passwordSetAt !== at
+    passwordSetAt = at
+    if (isNew) onNewPassword()
+  }
 
   const read = async () => {
     const entry = await store.get(KEY)
@@ -43,9 +49,14 @@ export function accountStore(store: Store) {
      */
     passwordSetAt: (): string | undefined => passwordSetAt,
 
+    /** Calls `listener` when the password is replaced, also by another host. */
+    onNewPassword(listener: () => void): void {
+      onNewPassword = listener
+    },
+
     async follow(log: Logger, signal: AbortSignal): Promise<void> {
       const note = (key: string, value: unknown) => {
-        if (key === KEY && value !== undefined) passwordSetAt = parseStored(Stored, value).changedAt
+        if (key === KEY && value !== undefined) noteSetAt(parseStored(Stored, value).changedAt)
       }
       await follow(store, KEY, note, { signal, log })
     },
@@ -61,7 +72,7 @@ export function accountStore(store: Store) {
       const value = await newValue(password)
       const result = await store.commit([{ op: 'put', key: KEY, value }], [{ key: KEY, revision: 0 }])
       if (!result.ok) throw new ApiError('illegal_state', 'This host is set up already. Log in instead.')
-      passwordSetAt = value.changedAt
+      noteSetAt(value.changedAt)
       done = true
     },
 
@@ -70,7 +81,7 @@ export function accountStore(store: Store) {
       const value: z.infer<typeof Stored> = { format: 1, passwordHash, changedAt: new Date().toISOString() }
       const result = await store.commit([{ op: 'put', key: KEY, value }], [])
       if (!result.ok) throw new Error('a change without a condition was refused')
-      passwordSetAt = value.changedAt
+      noteSetAt(value.changedAt)
       done = true
     },
 
@@ -102,7 +113,7 @@ export function accountStore(store: Store) {
       const operation = { op: 'put' as const, key: KEY, value }
       const result = await store.commit([operation], [{ key: KEY, revision: account?.revision ?? 0 }])
       if (!result.ok) throw new ApiError('etag_mismatch', 'The password was changed by someone else. Try again.')
-      passwordSetAt = value.changedAt
+      noteSetAt(value.changedAt)
     },
   }
 }

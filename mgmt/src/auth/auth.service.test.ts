@@ -132,6 +132,47 @@ it('hides the sessions of other users from versions that only know the administr
     hostDb.prepare('SELECT username FROM session WHERE token_hash = ?').get(hashSecret(cookie))
   expect([found(ofAdmin), found(ofAda)]).toEqual([{ username: ADMINISTRATOR }, undefined])
   expect(auth.session(ofAda).username).toBe('ada')
+  // Users can edit their cookie.
+  const withoutPrefix = ofAda?.replace(/^u\./, '')
+  expect(found(withoutPrefix)).toBeUndefined()
+  expect(() => auth.session(withoutPrefix)).toThrow()
+  ended.abort()
+})
+
+it('deletes the sessions of admin on all hosts when its password is reset', async () => {
+  const ended = new AbortController()
+  const otherDb = openHostDatabase(':memory:')
+  const a = await host(hostDb, ended.signal)
+  await a.accounts.create(OLD)
+  const b = await host(otherDb, ended.signal)
+  const credentials = { username: ADMINISTRATOR, password: OLD }
+  const session = cookieIn(await a.auth.login(credentials, ADDRESS))
+  await b.auth.login(credentials, ADDRESS)
+  // Like a session that the first version began.
+  hostDb.exec('UPDATE session SET password_set_at = NULL')
+  await a.accounts.rememberSshKeys([])
+  expect((await host(hostDb, ended.signal)).auth.session(session).username).toBe(ADMINISTRATOR)
+
+  await a.users.resetPassword(ADMINISTRATOR, NEW)
+  expect(() => a.auth.session(session)).toThrow()
+  // That version accepts every session that it finds.
+  await expect.poll(() => [hostDb, otherDb].flatMap(db => db.prepare('SELECT * FROM session').all())).toEqual([])
+  ended.abort()
+  otherDb.close()
+})
+
+it('delays wrong passwords for one user, although another one logs in from the same address', async () => {
+  const ended = new AbortController()
+  const { accounts, users, auth } = await host(hostDb, ended.signal)
+  await accounts.create(OLD)
+  await users.create({ name: 'ada', fullName: '', role: 'viewer', password: NEW })
+  const wrong = () => auth.login({ username: ADMINISTRATOR, password: NEW }, ADDRESS)
+  for (let index = 0; index < 6; index++) {
+    await auth.login({ username: 'ada', password: NEW }, ADDRESS)
+    await expect(wrong()).rejects.toMatchObject({ code: 'unauthenticated' })
+  }
+  await expect(wrong()).rejects.toMatchObject({ code: 'rate_limited' })
+  expect((await auth.login({ username: 'ada', password: NEW }, ADDRESS)).session.username).toBe('ada')
   ended.abort()
 })
 

@@ -50,10 +50,12 @@ export function createAuthService(
     version: ports.version,
   })
   const endAll = () => sessions.endAllOf(ADMINISTRATOR)
+  // The first version neither stores nor checks the password that a session began with.
+  accounts.onNewPassword(endAll)
   /** False also when another password was set while this one was being verified. */
   const isPassword = async (username: string, password: string, address: string): Promise<boolean> => {
     const before = logins.accessId(username)
-    const right = await throttle.attempt(address, () => logins.verify(username, password))
+    const right = await throttle.attempt(address, () => logins.verify(username, password), false, username)
     return right && logins.accessId(username) === before
   }
   const begin = (username: string): Login => {

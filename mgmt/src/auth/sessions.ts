@@ -31,13 +31,14 @@ interface Row {
   password_set_at: string | null
 }
 
-/**
- * Begins the cookies of all users but `admin`. Earlier versions hash the whole cookie, so they do not find the sessions of
- * users that they do not know.
- */
+/** Begins the cookies of all users but `admin`. */
 const OF_OTHERS = 'u.'
+/**
+ * Earlier versions look for the plain hash of a cookie. The keys of other users are longer, so that no cookie, not even
+ * an edited one, leads these versions to the session of a user whom they do not know.
+ */
 const hashOf = (token: string): Buffer =>
-  hashSecret(token.startsWith(OF_OTHERS) ? token.slice(OF_OTHERS.length) : token)
+  token.startsWith(OF_OTHERS) ? Buffer.concat([Buffer.from(OF_OTHERS), hashSecret(token)]) : hashSecret(token)
 
 /** Derived from the session token, so that it needs no storage. */
 const csrfOf = (token: string): string => createHmac('sha256', token).update('csrf').digest('base64url')
@@ -72,7 +73,7 @@ export function sessionStore(
       const token = username === ADMINISTRATOR ? secret : `${OF_OTHERS}${secret}`
       const at = now()
       removeExpired.run(at - IDLE_MS, at - ABSOLUTE_MS)
-      insert.run(hashSecret(secret), username, role, at, at, accessIdOf(username) ?? null)
+      insert.run(hashOf(token), username, role, at, at, accessIdOf(username) ?? null)
       removeOldest.run(MAX_SESSIONS)
       return { token, session: { username, role, csrfToken: csrfOf(token), expiresAt: at + ABSOLUTE_MS } }
     },
