@@ -89,6 +89,32 @@ it('logs in whom the provider knows, with the role of their groups', async () =>
   expect((await t.send('GET', '/api/v1/vms', admin)).statusCode).toBe(200)
 })
 
+const newSession = async () => ({ cookie: sentCookie(cookieOf(await logIn(), '__Host-lqx')) })
+const statusOf = async (session: { cookie: string }) => (await t.send('GET', '/api/v1/vms', session)).statusCode
+
+it.each([{}, { issuer: 'https://other.example.org' }])(
+  'keeps sessions ended when it is turned on again after %o',
+  async over => {
+    await turnOn()
+    const ada = await newSession()
+    await turnOn({ enabled: false, ...over })
+    await turnOn()
+    expect([await statusOf(ada), await statusOf(await newSession())]).toEqual([401, 200])
+  },
+)
+
+it('ends the sessions with a role that a group loses', async () => {
+  const staff = { group: 'staff', role: 'viewer' }
+  await turnOn()
+  const ada = await newSession()
+  provider.user = { sub: 'id-of-bob', preferred_username: 'bob', groups: ['staff'] }
+  const bob = await newSession()
+  await turnOn({ name: 'Company' })
+  expect([await statusOf(ada), await statusOf(bob)]).toEqual([200, 200])
+  await turnOn({ groups: [staff] })
+  expect([await statusOf(ada), await statusOf(bob), await statusOf(admin)]).toEqual([401, 200, 200])
+})
+
 it('reads groups that the provider only tells on request, also inside another claim', async () => {
   const { groups: _, ...user } = ADA
   provider.user = user

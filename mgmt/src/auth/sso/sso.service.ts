@@ -4,9 +4,9 @@ import { checkCaCertificates } from '../../core/lib/certificates.ts'
 import { randomSecret } from '../../core/lib/secrets.ts'
 import { admit } from '../admission.ts'
 import type { Throttle } from '../throttle.ts'
-import type { UserStore } from '../user.store.ts'
+import { newAccessId, type UserStore } from '../user.store.ts'
 import type { LoginSecrets, ProviderClient } from './provider.client.ts'
-import { userFrom } from './sso.rules.ts'
+import { rolesInDoubt, userFrom } from './sso.rules.ts'
 import type { SsoConfig, SsoSettings, SsoUpdate } from './sso.schema.ts'
 import type { SsoStore } from './sso.store.ts'
 
@@ -41,6 +41,13 @@ export function createSsoService(store: SsoStore, users: UserStore, provider: Pr
       })
     }
   }
+  const endSessionsInDoubt = async (present: SsoConfig, next: SsoConfig) => {
+    const roles = rolesInDoubt(present, next)
+    for (const [name, { external, role }] of users.list()) {
+      if (external?.issuer === next.issuer && roles.includes(role))
+        await users.change(name, { accessId: newAccessId() })
+    }
+  }
 
   return {
     /** Name of the provider, for the login page; null when single sign-on is off. */
@@ -58,7 +65,11 @@ export function createSsoService(store: SsoStore, users: UserStore, provider: Pr
       const kept = present.issuer === update.issuer ? present.clientSecret : null
       const next: SsoConfig = { ...update, clientSecret: clientSecret === '' ? null : (clientSecret ?? kept) }
       checkCa(next.ca)
-      if (next.enabled) await provider.loginUrl(next, `https://localhost${RETURN_PATH}`, secretsOf(''))
+      if (next.enabled) {
+        await provider.loginUrl(next, `https://localhost${RETURN_PATH}`, secretsOf(''))
+        // First: a crash in between must not leave a session that the new settings do not allow.
+        await endSessionsInDoubt(present, next)
+      }
       if (!(await store.put(next, revision))) {
         throw new ApiError('etag_mismatch', 'The settings were changed by someone else. Reload the page and try again.')
       }
@@ -88,7 +99,12 @@ export function createSsoService(store: SsoStore, users: UserStore, provider: Pr
         address,
         async () => {
           const claims = await provider.claims(config, returned, secrets)
-          const admission = { source: 'single-sign-on', rules: config, settings: 'Settings → Single sign-on' } as const
+          // The rules may have changed while the provider was asked.
+          const admission = {
+            source: 'single-sign-on',
+            rules: requireOn(),
+            settings: 'Settings → Single sign-on',
+          } as const
           name = await admit(users, userFrom(claims, config), admission)
           return true
         },
