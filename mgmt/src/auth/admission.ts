@@ -8,7 +8,7 @@ import { newAccessId, type StoredUser, type UserStore } from './user.store.ts'
 const ATTEMPTS = 5
 
 interface Admission {
-  source: 'single-sign-on' | 'directory'
+  source: 'single-sign-on'
   rules: GroupRoles
   /** Where an administrator changes the rules. */
   settings: string

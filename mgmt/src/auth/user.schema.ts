@@ -20,7 +20,7 @@ export const User = z.strictObject({
   role: Role,
   disabled: z.boolean(),
   source: z
-    .enum(['local', 'single-sign-on', 'directory'])
+    .enum(['local', 'single-sign-on'])
     .meta({ description: 'Where the password is checked. Other services also decide about name and role.' }),
 })
 export type User = z.infer<typeof User>

@@ -18,9 +18,7 @@ const Stored = z.strictObject({
   /** Changes with the password, the role and `disabled`. Sessions that began with another value have ended. */
   accessId: z.string(),
   sshKeys: z.array(z.string()).optional(),
-  external: z
-    .strictObject({ source: z.enum(['single-sign-on', 'directory']), issuer: z.string(), subject: z.string() })
-    .optional(),
+  external: z.strictObject({ source: z.literal('single-sign-on'), issuer: z.string(), subject: z.string() }).optional(),
 })
 type Stored = z.infer<typeof Stored>
 export type StoredUser = Omit<Stored, 'format'>

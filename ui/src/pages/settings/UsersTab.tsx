@@ -22,7 +22,6 @@ import { userPath } from './user-path.ts'
 const SOURCES: Record<User['source'], string> = {
   local: 'password',
   'single-sign-on': 'single sign-on',
-  directory: 'directory',
 }
 
 type Open = { dialog: 'edit' | 'password'; user: User }
