@@ -18,7 +18,10 @@ import { Notice } from '../../ui/Notice.tsx'
 import { Spinner } from '../../ui/Spinner.tsx'
 import { paths, safeNext } from '../../util/paths.ts'
 import { AuthFrame } from './AuthFrame.tsx'
+import { pendingReturn } from './pending-return.ts'
 import { SingleSignOn } from './SingleSignOn.tsx'
+
+const pending = pendingReturn(returnedQuery)
 
 /** Completes a login with which the provider of single sign-on has sent the browser back: once, also when it fails. */
 function useReturn(query: string | undefined, accept: (session: Session) => void) {
@@ -46,10 +49,11 @@ export function LoginPage() {
   const session = useQuery(queries.session())
   const ended = useStore(sessionEndedStore)
   const accept = (session: Session) => {
+    pending.end()
     sessionEndedStore.set(false)
     client.setQueryData(queries.session().queryKey, storeToken(session))
   }
-  const [query] = useState(returnedQuery)
+  const [query] = useState(pending.query)
   const returned = useReturn(query, accept)
   const login = useAction({
     title: 'Log in',
