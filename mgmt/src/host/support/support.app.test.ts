@@ -27,6 +27,7 @@ const DATA = [
   'pools',
   'tasks',
   'high-availability',
+  'alerts',
 ]
 const FILES = bundlePlan(Object.fromEntries(DATA.map(name => [name, () => undefined]))).map(({ file }) => file)
 
