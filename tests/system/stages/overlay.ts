@@ -50,7 +50,7 @@ export function overlayStage(hosts: ThreeHosts): void {
       const create = (name: string, host: string) =>
         context.createVm({
           ...{ name, hostId: hostIds.get(host) ?? '', memoryMiB: 128, cdromImageId, start: true },
-          nics: [{ networkId: network.id }],
+          nics: [{ networkId: network.id, model: 'virtio' }],
         })
       web = await create('web', HOST_NAME)
       db = await create('db', BRAVO.name)
