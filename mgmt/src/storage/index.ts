@@ -1,6 +1,9 @@
+import { join } from 'node:path'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { stopLeftBehind } from '../system/systemd/run-outside.ts'
 import { createHttpDownloads } from './download/download.client.http.ts'
+import { createLinuxEncryption } from './encryption/encryption.driver.linux.ts'
+import { hostKeysIn } from './encryption/host-keys.ts'
 import { imagePeers } from './image.peers.ts'
 import { poolPeers } from './pool.peers.ts'
 import { openRealPool, realPoolTypes } from './pool.types.ts'
@@ -21,15 +24,21 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
   const openPool = sim?.openPool ?? openRealPool({ poolDir: config.poolDir })
   const addresses = () => ports.hosts.get(core.hostId).host.state.addresses
   const peers = poolPeers(() => ports.peers)
+  const encryption = { driver: createLinuxEncryption(), keys: hostKeysIn(join(config.stateDir, 'pool-keys')) }
+  const isOwnPoolEncrypted = async () => !sim && (await encryption.driver.isPartitionEncrypted('local'))
   const poolTypes =
     sim?.poolTypes ??
     realPoolTypes({
       ...{ hostId: core.hostId, store: core.store, extensions: () => ports.extensions, addresses, peers },
+      encryption,
       generation: () => local.present?.membership.generation,
     })
   const service = createStorageService(
     core,
-    { openPool, poolTypes, downloads: createHttpDownloads(), peers, imagePeers: imagePeers(() => ports.peers) },
+    {
+      ...{ openPool, poolTypes, isOwnPoolEncrypted },
+      ...{ downloads: createHttpDownloads(), peers, imagePeers: imagePeers(() => ports.peers) },
+    },
     ports,
   )
   const groups = createVolumeGroupService(core, sim?.volumeGroups ?? createLvmGroups(core.hostId), ports, () =>

@@ -3,6 +3,7 @@ import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Requestor } from '../core/api/ports.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
+import { formerPoolOf, refuseMismatch } from './encryption/encryption.rules.ts'
 import { changeAddress } from './pool.address.ts'
 import { createPoolGrowth } from './pool.grow.ts'
 import type { PoolPeers } from './pool.peers.ts'
@@ -45,6 +46,11 @@ const CONTENTS = ['volumes', 'images', 'uploads'] as const
 /** For cleanups, which cannot be cancelled. */
 const uncancellable: PoolTask = { signal: new AbortController().signal, progress: () => {}, log: () => {} }
 
+const secretIn = ({ key, passphrase, unlockAutomatically }: PoolCreate) => ({
+  secret: passphrase ?? key,
+  unlockAutomatically,
+})
+
 const changedMeanwhile = () =>
   new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
 
@@ -85,20 +91,21 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
     await type.detach(pool, source)
     if (pool.config.keepsData) task.log('What is stored there stays.')
     else await type.destroy(pool, source, task)
+    await type.forget?.(pool, source)
     await forgetContents(pool.id)
     await records.pools.delete(pool.id, undefined, ofAnyHost)
     changed(pool.id, 'deleted')
   }
 
   const refuseTaken = async (source: PoolSource) => {
-    const former = 'fileSystem' in source ? source.fileSystem : undefined
+    const former = formerPoolOf(source)
     const all = await records.pools.list()
     const present = all.find(
       ({ id, hostId, config }) =>
         // Every host may have a disk "vdb" and a volume group "pve" of its own.
         ((hostId === core.hostId || config.shared === true) && isDeepStrictEqual(config.source, source)) ||
         isInPlaceOf({ id }, PoolSource.safeParse(config.source).data, source) ||
-        (former !== undefined && (id === former || config.source?.fileSystem === former)),
+        (former !== undefined && (id === former || formerPoolOf(PoolSource.safeParse(config.source).data) === former)),
     )
     if (present !== undefined) throw new ApiError('in_use', `The pool "${present.name}" is made of the same storage.`)
     const named = all.map(({ name, config }) => ({ name, source: PoolSource.safeParse(config.source).data }))
@@ -107,12 +114,14 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
 
   /** One after another, so that two requests cannot get the same disk. */
   let last: Promise<unknown> = Promise.resolve()
-  const announce = ({ name, description, source, key }: PoolCreate): Promise<StoredPool> => {
+  const announce = (input: PoolCreate): Promise<StoredPool> => {
+    const { name, description, source } = input
+    refuseMismatch(source, input.passphrase, input.unlockAutomatically)
     const type = typeOf(source)
     const turn = last.then(async () => {
       await refuseTaken(source)
       const others = (await pools.onDisks()).filter(({ isOwn }) => !isOwn)
-      await type.check(source, { signal: AbortSignal.timeout(CHECK_MS), others, secret: key })
+      await type.check(source, { signal: AbortSignal.timeout(CHECK_MS), others, ...secretIn(input) })
       const config = {
         ...({ type: 'directory', source } as const),
         ...(type.shared && { shared: true }),
@@ -186,7 +195,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       const spec = { kind: 'pool.create', title, targets: [refOf('pools', pool)], requestor: requestor.name }
       try {
         const task = await core.tasks.start({ ...spec, cancellable: true }, task =>
-          make(pool, input.source, { ...task, secret: input.key }),
+          make(pool, input.source, { ...task, ...secretIn(input) }),
         )
         // Creates records for content that is already there.
         void core.tasks

@@ -17,6 +17,8 @@ export interface Opened {
 export interface PoolDrivers {
   readonly openPool: OpenPool
   readonly poolTypes: PoolTypes
+  /** Whether the host was installed with encryption. */
+  isOwnPoolEncrypted?(): Promise<boolean>
 }
 
 const unavailable = (message: string) => new ApiError('unavailable', message)

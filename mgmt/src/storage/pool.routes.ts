@@ -4,6 +4,7 @@ import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
 import { fromOtherHosts } from '../core/api/other-hosts.ts'
 import { paginateAll } from '../core/api/page.ts'
+import { neverStorePassphrase } from './encryption/encryption.routes.ts'
 import { withAllHosts } from './pool.hosts.rules.ts'
 import {
   OtherVolumeList,
@@ -43,6 +44,7 @@ export function poolRoutes({
       {
         schema: { tags, summary: 'Create a pool', body: PoolCreate, response: { 202: TaskAccepted } },
         config: { permission: 'storage:write', audit: 'pool.create' },
+        preValidation: neverStorePassphrase,
       },
       async (request, reply) => {
         const requestor = { name: request.principal?.name ?? 'unknown' }
@@ -95,11 +97,12 @@ export function poolRoutes({
           response: { 202: TaskAccepted },
         },
         config: { permission: 'storage:write', audit: 'pool.add-disks' },
+        preValidation: neverStorePassphrase,
       },
       async (request, reply) => {
         const { id } = request.params
         const requestor = { name: request.principal?.name ?? 'unknown' }
-        return accepted(reply, await poolChanges.addDisks(id, request.body.disks, requestor), id)
+        return accepted(reply, await poolChanges.addDisks(id, request.body, requestor), id)
       },
     )
 

@@ -2,6 +2,8 @@ import { ApiError, notFound } from '../core/api/errors.ts'
 import type { Core, StoragePort } from '../core/api/ports.ts'
 import { withDeadline } from '../core/lib/deadline.ts'
 import { withFreeName } from '../core/store/own.ts'
+import { saysLocked } from './encryption/encryption.rules.ts'
+import { keysOf } from './encryption/pool-keys.ts'
 import { createOpenPools, type Opened, type PoolDrivers } from './pool.opened.ts'
 import type { PoolType } from './pool.types.ts'
 import { disksOf, poolConfig } from './pool.view.ts'
@@ -107,12 +109,20 @@ export function createPoolService(
     return sizes
   }
 
+  const encryptionOf = async (record: StoredPool, { problem }: Seen): Promise<Partial<Pool['state']>> => {
+    if (record.id === local) return { encrypted: (await drivers.isOwnPoolEncrypted?.()) ?? false }
+    const keys = keysOf(drivers.poolTypes, record)
+    if (keys === undefined) return { encrypted: false }
+    return { encrypted: true, locked: saysLocked(problem), unlocksAutomatically: await keys.unlocksAutomatically() }
+  }
+
   const view = async (record: StoredPool, sizes: ReadonlyMap<string, number>): Promise<Pool> => {
     const { id, name, phase, createdAt, updatedAt } = record
     const now = await seen(record)
     const { status, problem } = now
     const state = {
       ...now,
+      ...(await encryptionOf(record, now)),
       ...(record.config.shared && { hosts: [{ hostId: core.hostId, status, problem }] }),
       provisionedBytes: sizes.get(id) ?? 0,
       phase,

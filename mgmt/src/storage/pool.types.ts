@@ -2,6 +2,8 @@ import type { ExtensionPort } from '../core/api/ports.ts'
 import type { Store } from '../core/store/store.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
 import type { PoolOnDisks } from '../host/disks/disk.rules.ts'
+import type { Encryption, PoolKeys } from './encryption/encrypted-disks.ts'
+import { withEncryption } from './encryption/pool.type.encrypted.ts'
 import { createDirPool } from './pool.driver.dir.ts'
 import type { PoolPeers } from './pool.peers.ts'
 import type { OpenPool, PoolDriver, Space, VolumeDriver } from './storage.driver.ts'
@@ -16,10 +18,16 @@ import { sharedDiskType } from './types/shared-disk/pool.type.lvm.ts'
 import type { PoolSource } from './types/source.schema.ts'
 
 export type PoolRef = Pick<StoredPool, 'id' | 'name'> & Partial<Pick<StoredPool, 'hostId'>>
-export type PoolTask = Pick<TaskContext, 'signal' | 'progress' | 'log'> & {
-  /** A secret for the creation; its type stores it. */
+interface PoolSecret {
+  /** The key of a Ceph user, which its type stores, or the passphrase of an encrypted pool, which is never stored. */
   secret?: string | undefined
+  unlockAutomatically?: boolean | undefined
 }
+export type PoolTask = Pick<TaskContext, 'signal' | 'progress' | 'log'> &
+  PoolSecret & {
+    /** Of an encrypted pool: the unlocked devices, which are used in place of the disks. */
+    devices?: readonly string[]
+  }
 
 /** Creates and connects pools of one type, in `types/<type>/`. The driver that it opens handles their content. */
 export interface PoolType<Source> {
@@ -31,10 +39,7 @@ export interface PoolType<Source> {
    * Throws an `ApiError` with the reason, before anything is written: a disk in use, a missing export. `others` are the
    * pools of other hosts, whose disks this one may see too.
    */
-  check(
-    source: Source,
-    use: { signal: AbortSignal; others: readonly PoolOnDisks[]; secret?: string | undefined },
-  ): Promise<void>
+  check(source: Source, use: { signal: AbortSignal; others: readonly PoolOnDisks[] } & PoolSecret): Promise<void>
   /**
    * Throws `in_use` when another installation uses the same storage, or may do so: volumes without a record here can be
    * its own. Every type of shared pools has this.
@@ -61,6 +66,10 @@ export interface PoolType<Source> {
   detach(pool: PoolRef, source: Source): Promise<void>
   /** Deletes what `create` created, as far as that got. On storage that others use too, only the pool's own data. */
   destroy(pool: PoolRef, source: Source, task: PoolTask): Promise<void>
+  /** The last step of a removal, also when the data stays: locks its disks. */
+  forget?(pool: PoolRef, source: Source): Promise<void>
+  /** Undefined for a pool that is not encrypted. */
+  keys?(pool: PoolRef, source: Source): PoolKeys | undefined
   /** Adds more disks of its host to a pool, by their ids; returns its new source. Idempotent. */
   addDisks?(pool: PoolRef, source: Source, disks: readonly string[], task: PoolTask): Promise<Source>
   /** Volumes that other tools created in its place. */
@@ -107,10 +116,10 @@ export interface PoolTypeOptions {
 }
 
 /** One line per type, as in `types/types.sim.ts`. */
-export const realPoolTypes = (options: PoolTypeOptions): PoolTypes => ({
+export const realPoolTypes = ({ encryption, ...options }: PoolTypeOptions & { encryption: Encryption }): PoolTypes => ({
   ceph: cephType(options),
-  disk: createDiskType(),
-  'lvm-thin': lvmThinType(options.hostId),
+  disk: withEncryption(createDiskType(), encryption),
+  'lvm-thin': withEncryption(lvmThinType(options.hostId), encryption),
   nfs: nfsPoolType(options),
   'shared-disk': sharedDiskType(options),
 })

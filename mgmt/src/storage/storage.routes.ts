@@ -1,5 +1,6 @@
 import type { Routes } from '../core/api/http.ts'
 import { downloadRoutes } from './download/download.routes.ts'
+import { encryptionRoutes } from './encryption/encryption.routes.ts'
 import { exportRoutes } from './export/export.routes.ts'
 import { imageRoutes } from './image.routes.ts'
 import { poolClusterRoutes } from './pool.cluster.routes.ts'
@@ -14,6 +15,7 @@ export function storageRoutes(service: StorageService): Routes {
   return async api => {
     await poolRoutes(service)(api)
     await poolClusterRoutes(service.poolClusters, service.poolChanges)(api)
+    await encryptionRoutes(service)(api)
     await imageRoutes(service)(api)
     await volumeRoutes(service)(api)
     await volumeTransferRoutes(service.transfers)(api)

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Description, Id, ListQuery, listOf, Name, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
 import { Firmware } from '../vms/vm.schema.ts'
+import { NewPassphrase, Passphrase } from './encryption/encryption.schema.ts'
 import { Provisioning } from './provisioning.schema.ts'
 import { POOL_TYPES, PoolSource } from './types/source.schema.ts'
 
@@ -39,6 +40,9 @@ export const Pool = z.strictObject({
     content: z.array(z.enum(['volumes', 'images'])).meta({ description: 'what it can store' }),
     default: z.boolean().meta({ description: 'used by default' }),
     taskId: Id.nullable().optional(),
+    encrypted: z.boolean().optional().meta({ description: 'with all of its volumes, snapshots and images' }),
+    locked: z.boolean().optional().meta({ description: 'it is offline until it is unlocked with its passphrase' }),
+    unlocksAutomatically: z.boolean().optional().meta({ description: 'its host keeps a key that unlocks it' }),
     hosts: z
       .array(z.strictObject({ hostId: Id, status: PoolStatus, problem: z.string().nullable() }))
       .optional()
@@ -63,6 +67,10 @@ export const PoolCreate = z.strictObject({
   source: PoolSource,
   hostId: Id.optional().meta({ description: 'host that creates it; by default, the responding host' }),
   key: CephKey,
+  passphrase: NewPassphrase.optional(),
+  unlockAutomatically: z.boolean().optional().meta({
+    description: 'the host keeps a second key of an encrypted pool; only on a host whose system disk is encrypted',
+  }),
 })
 export type PoolCreate = z.infer<typeof PoolCreate>
 
@@ -87,7 +95,9 @@ export const PoolRemoval = z.strictObject({
 
 export const PoolDisks = z.strictObject({
   disks: z.array(z.string().min(1).max(255)).min(1).max(64).meta({ description: 'ids of blank disks of its host' }),
+  passphrase: Passphrase.optional(),
 })
+export type PoolDisks = z.infer<typeof PoolDisks>
 
 /** A logical volume of another tool, in the volume group of a pool. */
 export const OtherVolume = z.strictObject({

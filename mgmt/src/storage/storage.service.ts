@@ -4,6 +4,7 @@ import type { WithoutHost } from '../core/api/silent-host.ts'
 import { withDeadline } from '../core/lib/deadline.ts'
 import type { DownloadClient } from './download/download.client.ts'
 import { createDownloadService, type DownloadService } from './download/download.service.ts'
+import { createEncryptionService, type EncryptionService } from './encryption/encryption.service.ts'
 import { createExportService, type ExportService } from './export/export.service.ts'
 import { createImageCopies, type ImageCopies } from './image.copies.ts'
 import { noteBootFirmware } from './image.firmware.ts'
@@ -37,6 +38,7 @@ export interface StorageService extends Service, StoragePort, NeededPort, Copies
   readonly pools: PoolService
   readonly poolChanges: PoolChanges
   readonly poolClusters: PoolClusters
+  readonly encryption: EncryptionService
   readonly images: ImageService
   readonly imageCopies: ImageCopies
   readonly volumes: VolumeService
@@ -122,6 +124,7 @@ export function createStorageService(
     pools,
     poolChanges,
     poolClusters,
+    encryption: createEncryptionService(context, drivers.poolTypes),
     images,
     imageCopies,
     volumes,

@@ -1,4 +1,5 @@
 import type { WithoutHost } from '../core/api/silent-host.ts'
+import { isEncrypted } from './encryption/encryption.rules.ts'
 import type { ImageService } from './image.service.ts'
 import { poolConfig } from './pool.view.ts'
 import type { StorageContext } from './storage.context.ts'
@@ -35,6 +36,7 @@ export function storageOfUnreachableHost(
           const state: Pool['state'] = {
             ...{ status: 'offline', ...unknown, alert: 'none', phase, taskId: null },
             ...{ content: ['volumes', 'images'], default: false },
+            ...(isEncrypted(poolConfig(record).source) && { encrypted: true }),
           }
           return { id, name, config: poolConfig(record), state, createdAt, updatedAt }
         }),

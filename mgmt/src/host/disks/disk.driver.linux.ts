@@ -23,6 +23,7 @@ export function createLinuxDiskDriver(): DiskDriver {
       const { label, uuid } = await fileSystemOn(path)
       return label === POOL_LABEL ? uuid : null
     },
+    labelOf: async ({ path }) => (await fileSystemOn(path)).label,
     async wipe({ path, partitions, holders }) {
       for (const array of holders) await stopArray(array.path)
       await wipe([...partitions.map(part => part.path), path])

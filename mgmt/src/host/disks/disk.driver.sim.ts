@@ -17,7 +17,7 @@ const blank = { partitionTable: null, content: null, partitions: [], memberOf: [
 export interface SimDisks extends DiskDriver {
   now(): readonly Disk[]
   /** Writes something to a blank disk, or removes it again with null. */
-  fill(id: string, content: string | null): void
+  fill(id: string, content: string | null, label?: string): void
 }
 
 /**
@@ -48,6 +48,7 @@ export function createSimDisks(): SimDisks {
       ...{ model: 'Simulated LUN', serial: 'LUN1', sizeBytes: 5 * TB, transport: 'iscsi' },
     }),
   ]
+  const labels = new Map<string, string>()
   const change = (id: string, changes: Partial<Disk>) => {
     const found = diskWithId(disks, id)
     if (found === undefined) throw new ApiError('unavailable', `The disk ${id} is missing.`)
@@ -60,6 +61,10 @@ export function createSimDisks(): SimDisks {
     poolOn: ({ serial, content }) =>
       Promise.resolve(serial === 'FORMER' && content === 'xfs' ? '0198c0de-0000-7000-8000-0000000000f0' : null),
     wipe: async found => change(idOf(found), blank),
-    fill: (id, content) => change(id, { ...blank, content }),
+    labelOf: async found => labels.get(idOf(found)) ?? '',
+    fill(id, content, label = '') {
+      change(id, { ...blank, content })
+      labels.set(id, label)
+    },
   }
 }

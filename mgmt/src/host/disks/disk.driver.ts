@@ -8,6 +8,8 @@ export interface DiskDriver {
   health(disk: Disk): Promise<HostDisk['health']>
   /** File system of a pool on the disk itself; null when there is none. */
   poolOn(disk: Disk): Promise<string | null>
+  /** The label of its file system or LUKS header; may be empty. */
+  labelOf(disk: Disk): Promise<string>
   /** Erases all signatures on a disk, so that it is blank. Rejects when it is in use. */
   wipe(disk: Disk): Promise<void>
 }

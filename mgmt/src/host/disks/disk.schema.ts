@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Id, ResourceRef } from '../../core/api/common.schema.ts'
+import { EncryptedPool } from '../../storage/encryption/encryption.schema.ts'
 
 /** A whole disk of a host, and what is on it. */
 export const HostDisk = z.strictObject({
@@ -19,6 +20,9 @@ export const HostDisk = z.strictObject({
   }),
   formerPool: z.uuid().nullable().meta({
     description: 'file system of a pool that is on it and not in use, for example from before an installation',
+  }),
+  formerEncryptedPool: EncryptedPool.optional().meta({
+    description: 'encrypted pool that is on it and not in use; `id` is `fileSystem` or `formerPool` of a new source',
   }),
   usedBy: z
     .strictObject({

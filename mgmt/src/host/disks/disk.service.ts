@@ -1,6 +1,7 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, HostPort, Requestor, StoragePort } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import { poolInLabel } from '../../storage/encryption/encryption.rules.ts'
 import type { DiskDriver } from './disk.driver.ts'
 import { contentsOf, idOf, partnersOf, requireUnused, userOf } from './disk.rules.ts'
 import type { HostDisk, WipeDisk } from './disk.schema.ts'
@@ -33,12 +34,15 @@ export function createDiskService(
         disks.map(async disk => {
           const { path, model, serial, sizeBytes, transport, rotational, removable } = disk
           const usedBy = userOf(disk, pools)
+          const isLocked = usedBy === null && disk.content === 'crypto_LUKS'
+          const formerEncryptedPool = isLocked ? poolInLabel(await driver.labelOf(disk)) : null
           return {
             ...{ id: idOf(disk), path, model, serial, sizeBytes, transport, rotational, removable },
             health: await driver.health(disk),
             contents: contentsOf(disk),
             partners: partnersOf(disk, disks),
             formerPool: usedBy === null ? await driver.poolOn(disk) : null,
+            ...(formerEncryptedPool && { formerEncryptedPool }),
             usedBy,
           }
         }),

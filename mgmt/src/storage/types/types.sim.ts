@@ -1,3 +1,7 @@
+import { join } from 'node:path'
+import { createSimEncryption } from '../encryption/encryption.driver.sim.ts'
+import { hostKeysIn } from '../encryption/host-keys.ts'
+import { withEncryption } from '../encryption/pool.type.encrypted.ts'
 import type { SimTypeOptions } from '../pool.type.sim.ts'
 import type { PoolTypes } from '../pool.types.ts'
 import { createSimCephType } from './ceph/pool.type.sim.ts'
@@ -23,10 +27,16 @@ export interface SimPoolHost {
 }
 
 /** Every type of pool, simulated. One line per type, as in `pool.types.ts`. */
-export const simPoolTypes = ({ disks, volumeGroups, hostName, hosts, ...options }: SimTypesOptions): PoolTypes => ({
-  ceph: createSimCephType(disks, options, hosts),
-  disk: createSimDiskType(disks, options),
-  'lvm-thin': createSimLvmThinType(disks, volumeGroups, options),
-  nfs: createSimNfsType(hostName, options),
-  'shared-disk': createSimSharedDiskType(disks, options),
-})
+export function simPoolTypes({ disks, volumeGroups, hostName, hosts, ...options }: SimTypesOptions): PoolTypes {
+  const encryption = {
+    driver: createSimEncryption(disks, join(options.root, 'headers.json')),
+    keys: hostKeysIn(join(options.root, 'keys')),
+  }
+  return {
+    ceph: createSimCephType(disks, options, hosts),
+    disk: withEncryption(createSimDiskType(disks, options), encryption),
+    'lvm-thin': withEncryption(createSimLvmThinType(disks, volumeGroups, options), encryption),
+    nfs: createSimNfsType(hostName, options),
+    'shared-disk': createSimSharedDiskType(disks, options),
+  }
+}

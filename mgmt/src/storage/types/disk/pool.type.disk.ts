@@ -49,7 +49,7 @@ export function createDiskType(): PoolType<DiskSource> {
 
     async create(pool, { disk, fileSystem }, task) {
       if (fileSystem !== undefined) return task.log(`Using the pool that is on ${disk}`)
-      const { path } = requireBlank(await disks(), disk)
+      const path = task.devices?.[0] ?? requireBlank(await disks(), disk).path
       task.log(`Creating a file system on ${path}`)
       await makeXfs(path, POOL_LABEL, pool.id, task.signal)
     },

@@ -7,7 +7,7 @@ import type { DiskSource } from './source.schema.ts'
 /** The disks of the simulated host. */
 export interface SimulatedDisks {
   now(): readonly Disk[]
-  fill(id: string, content: string | null): void
+  fill(id: string, content: string | null, label?: string): void
 }
 
 export function createSimDiskType(
@@ -24,8 +24,8 @@ export function createSimDiskType(
       if (diskWithId(disks.now(), disk) === undefined)
         throw new ApiError('unavailable', `The disk "${disk}" is missing.`)
     },
-    occupy({ disk, fileSystem }, isTaken) {
-      if (fileSystem === undefined) disks.fill(disk, isTaken ? 'xfs' : null)
+    occupy({ disk, fileSystem, encrypted }, isTaken) {
+      if (fileSystem === undefined && !encrypted) disks.fill(disk, isTaken ? 'xfs' : null)
     },
   })
 }

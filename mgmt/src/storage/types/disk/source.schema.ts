@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { Encrypted } from '../../encryption/encryption.schema.ts'
 
 /** A file system on a disk of one host. */
 export const DiskSource = z.strictObject({
@@ -11,5 +12,6 @@ export const DiskSource = z.strictObject({
   fileSystem: z.uuid().optional().meta({
     description: 'file system of a pool that is on the disk already, to use it with all that is stored there',
   }),
+  encrypted: Encrypted,
 })
 export type DiskSource = z.infer<typeof DiskSource>

@@ -17,9 +17,9 @@ export interface Place {
   ownsThinPool: boolean
 }
 
-export function placeOf({ id }: { id: string }, { group, thinPool }: LvmThinSource): Place {
+export function placeOf({ id }: { id: string }, { group, thinPool, formerPool }: LvmThinSource): Place {
   // Ids begin with the time, which pools created together share.
-  const name = `limiquantix-${id.slice(-12)}`
+  const name = `limiquantix-${(formerPool ?? id).slice(-12)}`
   return {
     group: group ?? name,
     thinPool: thinPool ?? (group === undefined ? 'pool' : name),

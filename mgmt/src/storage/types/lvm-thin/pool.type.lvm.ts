@@ -2,6 +2,7 @@ import { inspectDisks } from '../../../../../installer/execute/serving.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import { diskWithId, type PoolOnDisks, requireBlank } from '../../../host/disks/disk.rules.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
+import type { OnDevices } from '../../encryption/pool.type.encrypted.ts'
 import type { PoolRef, PoolType } from '../../pool.types.ts'
 import type { Space } from '../../storage.driver.ts'
 import { lastReplies, refuseUnreachable } from '../last-reply.ts'
@@ -10,7 +11,7 @@ import { type GroupClaims, groupClaims } from './lvm-thin.claim.ts'
 import { groupGrowth, groupNamed, growIntoGroup } from './lvm-thin.growth.ts'
 import { othersIn } from './lvm-thin.others.ts'
 import { createLvmPool } from './lvm-thin.pool.ts'
-import { layoutOf, type Place, partOf, placeOf } from './lvm-thin.rules.ts'
+import { layoutOf, type Place, partOf, placeOf, tagsOfOtherHosts } from './lvm-thin.rules.ts'
 import { volumesIn } from './lvm-thin.volumes.ts'
 import type { LvmThinSource } from './source.schema.ts'
 
@@ -85,8 +86,18 @@ async function makeThinPool({ group: name, thinPool }: Place): Promise<void> {
   await lvm.createThinPool(name, thinPool, layoutOf(group.freeBytes, group.extentBytes))
 }
 
+/**
+ * Uses the group of an encrypted pool of an earlier installation. It cannot be released beforehand like others, because
+ * it is not visible while it is locked: the passphrase is the confirmation.
+ */
+async function takeOver(name: string, hostId: string): Promise<void> {
+  const former = tagsOfOtherHosts((await findGroup(name)).tags, hostId)
+  if (former.length > 0) await lvm.removeTag(name, ...former)
+  if ((await groupNamed(name)) === undefined) await lvm.adoptGroup(name)
+}
+
 /** Thin pools of LVM on the host `hostId`. */
-export function lvmThinType(hostId: string): PoolType<LvmThinSource> {
+export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices<LvmThinSource> {
   const claims = groupClaims(hostId, async () => (await inspectDisks()).disks)
   return {
     shared: false,
@@ -99,10 +110,11 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> {
 
     async create(pool, source, task) {
       const place = placeOf(pool, source)
+      if (source.formerPool !== undefined) return await takeOver(place.group, hostId)
       const isKnown = (await groupNamed(place.group)) !== undefined
       if (!isKnown && source.disks !== undefined) {
         task.log('Creating the volume group')
-        await lvm.createGroup(place.group, await blankDisks(source.disks), tagOf(pool.id))
+        await lvm.createGroup(place.group, task.devices ?? (await blankDisks(source.disks)), tagOf(pool.id))
       }
       await claims.claim((await groupNamed(place.group)) ?? (await findGroup(place.group)), pool)
       if (!isKnown && source.disks === undefined) await lvm.adoptGroup(place.group)
@@ -122,7 +134,9 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> {
       const present = (await groupNamed(name))?.disks.map(disk => disk.path) ?? []
       const { disks } = await inspectDisks()
       // Disks that are already in the group were added by an interrupted attempt.
-      const added = await blankDisks(ids.filter(id => !present.includes(diskWithId(disks, id)?.path ?? '')))
+      const added =
+        task.devices?.filter(path => !present.includes(path)) ??
+        (await blankDisks(ids.filter(id => !present.includes(diskWithId(disks, id)?.path ?? ''))))
       task.log('Adding the disks to the volume group')
       for (const path of added) await lvm.extendGroup(name, path)
       await growIntoGroup(name, thinPool)
@@ -172,6 +186,12 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> {
         )
       const isThere = group.volumes.some(volume => volume.name === thinPool)
       if (ownsThinPool && isThere) await lvm.removeVolume(name, thinPool)
+    },
+
+    hasRemains: async (pool, source) => (await groupNamed(placeOf(pool, source).group)) !== undefined,
+    async release(devices) {
+      // LVM refuses those that it has forgotten already.
+      for (const device of devices) await lvm.forgetDisk(device).catch(() => {})
     },
 
     others: (pool, source) => othersIn(placeOf(pool, source)),

@@ -39,7 +39,7 @@ export function createSimLvmThinType(
         throw new ApiError('unavailable', 'A disk of this pool is missing. Connect it again.')
     },
     occupy(source, isTaken) {
-      for (const id of source.disks ?? []) disks.fill(id, isTaken ? 'LVM2_member' : null)
+      if (!source.encrypted) for (const id of source.disks ?? []) disks.fill(id, isTaken ? 'LVM2_member' : null)
     },
   })
   return {
@@ -66,8 +66,9 @@ export function createSimLvmThinType(
       }
     },
     async addDisks(_pool, source, ids) {
-      for (const id of ids) requireBlank(disks.now(), id)
-      for (const id of ids) disks.fill(id, 'LVM2_member')
+      const blank = source.encrypted ? [] : ids
+      for (const id of blank) requireBlank(disks.now(), id)
+      for (const id of blank) disks.fill(id, 'LVM2_member')
       return { ...source, disks: [...(source.disks ?? []), ...ids] }
     },
   }

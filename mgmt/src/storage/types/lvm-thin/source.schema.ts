@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { Encrypted } from '../../encryption/encryption.schema.ts'
 
 /**
  * Names that LVM allows for groups and volumes. Together with the name of a volume they have to fit into that of a
@@ -28,7 +29,13 @@ export const LvmThinSource = z
     thinPool: LvmName.optional().meta({
       description: 'an existing thin pool in that group; by default, one is created in the free space',
     }),
+    encrypted: Encrypted,
+    formerPool: z.uuid().optional().meta({
+      description: 'encrypted pool that is on the disks already, to use it with all that is stored there',
+    }),
   })
+  .refine(({ group, encrypted }) => !encrypted || group === undefined, 'an existing group cannot be encrypted')
+  .refine(({ formerPool, encrypted }) => formerPool === undefined || encrypted, 'name the group of an unencrypted pool')
   .refine(({ disks, group }) => (disks === undefined) !== (group === undefined), 'name either disks or a group')
   .refine(({ group, thinPool }) => thinPool === undefined || group !== undefined, 'a thin pool is in a group')
 export type LvmThinSource = z.infer<typeof LvmThinSource>

@@ -1,5 +1,6 @@
 import { isSharedDisk } from '../shared-disk/shared-disk.rules.ts'
 import { ownersIn, placeOf } from './lvm-thin.rules.ts'
+import { LvmThinSource } from './source.schema.ts'
 import type { FoundGroup } from './volume-group.driver.ts'
 import type { HostVolumeGroup } from './volume-group.schema.ts'
 
@@ -51,7 +52,10 @@ interface KnownPool {
 
 /** Whether a group can contain another pool: not those that were created for one of `pools`, or for Ceph. */
 export function isOffered({ name, isClaimed }: FoundGroup, pools: readonly KnownPool[]): boolean {
-  const own = pools.find(pool => placeOf(pool, { type: 'lvm-thin' }).group === name)
+  const own = pools.find(pool => {
+    const formerPool = LvmThinSource.safeParse(pool.config?.source).data?.formerPool
+    return placeOf(pool, { type: 'lvm-thin', formerPool }).group === name
+  })
   if (own?.config?.source?.type === 'shared-disk') return false
   return isClaimed || !(name.startsWith('ceph-') || own !== undefined)
 }

@@ -1,0 +1,147 @@
+import { randomBytes } from 'node:crypto'
+import { ApiError } from '../../core/api/errors.ts'
+import { diskWithId, requireBlank } from '../../host/disks/disk.rules.ts'
+import type { EncryptionDriver, LuksDisk } from './encryption.driver.ts'
+import { hostNotEncrypted, poolLocked, wrongPassphrase } from './encryption.rules.ts'
+import type { HostKeys } from './host-keys.ts'
+import { HOST_SLOT, replaceHostKey, replacePassphrase, verify } from './key-slots.ts'
+
+/** What encrypted pools need of their host. */
+export interface Encryption {
+  driver: EncryptionDriver
+  keys: HostKeys
+}
+
+/** What users do with the keys of a pool. A wrong passphrase is `verification_failed`. */
+export interface PoolKeys {
+  verify(passphrase: string): Promise<void>
+  unlock(passphrase: string): Promise<void>
+  changePassphrase(passphrase: string, next: string): Promise<void>
+  unlocksAutomatically(): Promise<boolean>
+  /** Throws `illegal_state` when it is to be enabled on a host that is not encrypted. */
+  unlockAutomatically(passphrase: string, isEnabled: boolean): Promise<void>
+}
+
+const missing = () => new ApiError('unavailable', 'A disk of this pool is missing. Connect it again.')
+/** Keyboards produce the same letter with an accent as one character or as two. */
+const typed = (passphrase: string) => passphrase.normalize('NFC')
+
+/** The disks with the `label` of a pool. `disconnect` ends the use of their devices. */
+export function encryptedDisks(
+  { driver, keys }: Encryption,
+  { id, label }: { id: string; label: string },
+  disconnect: () => Promise<void>,
+) {
+  /** Those of the last successful connection. */
+  let connected: LuksDisk[] = []
+  const all = async () => (await driver.list()).filter(disk => disk.label === label)
+  const present = async () => {
+    const disks = await all()
+    if (disks.length === 0) throw missing()
+    return disks
+  }
+
+  /** One change at a time: two would take the same slot, or create the same device. */
+  let last: Promise<unknown> = Promise.resolve()
+  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
+    const turn = last.then(work)
+    last = turn.catch(() => {})
+    return turn
+  }
+
+  const removeStale = async (disk: LuksDisk) => {
+    try {
+      await disconnect()
+      await driver.lock(disk, 'now')
+    } catch (cause) {
+      const message = 'A disk of this pool was disconnected while it was in use. Force off the VMs that use the pool.'
+      throw new ApiError('in_use', message, { cause })
+    }
+  }
+
+  const unlockWith = (secret: string, slot?: number) =>
+    inTurn(async () => {
+      for (const disk of (await present()).filter(({ isUnlocked }) => !isUnlocked)) {
+        if (await driver.isStale(disk)) await removeStale(disk)
+        if (!(await driver.unlock(disk, secret, slot))) return false
+      }
+      return true
+    })
+
+  const requireHostEncrypted = async () => {
+    if (!(await driver.isPartitionEncrypted('state'))) throw hostNotEncrypted()
+  }
+
+  const poolKeys: PoolKeys = {
+    verify: passphrase => inTurn(async () => await verify(driver, await present(), typed(passphrase))),
+    async unlock(passphrase) {
+      if (!(await unlockWith(typed(passphrase)))) throw wrongPassphrase()
+    },
+    changePassphrase: (passphrase, next) =>
+      inTurn(async () => await replacePassphrase(driver, await present(), typed(passphrase), typed(next))),
+    unlocksAutomatically: async () => (await keys.read(id)) !== undefined,
+    unlockAutomatically: (passphrase, isEnabled) =>
+      inTurn(async () => {
+        if (isEnabled) await requireHostEncrypted()
+        const key = isEnabled ? randomBytes(32).toString('hex') : undefined
+        // The file exists only while all disks have its key.
+        await keys.remove(id)
+        await replaceHostKey(driver, await present(), typed(passphrase), key)
+        if (key !== undefined) await keys.write(id, key)
+      }),
+  }
+
+  return {
+    ...poolKeys,
+    devices: async () => (await all()).filter(({ isUnlocked }) => isUnlocked).map(driver.deviceOf),
+
+    /** Encrypts and unlocks blank disks, and returns their devices. Continues an attempt that was interrupted. */
+    add: (ids: readonly string[], passphrase: string, signal: AbortSignal) =>
+      inTurn(async () => {
+        const [disks, own, key] = [await driver.disks(), await all(), await keys.read(id)]
+        const chosen = [...new Set(ids)].map(
+          each => own.find(({ path }) => path === diskWithId(disks, each)?.path) ?? requireBlank(disks, each),
+        )
+        const devices: string[] = []
+        for (const each of chosen) {
+          signal.throwIfAborted()
+          const disk = 'label' in each ? each : await driver.format(each, label, typed(passphrase))
+          if (key !== undefined) await replaceHostKey(driver, [disk], typed(passphrase), key)
+          if (!disk.isUnlocked && !(await driver.unlock(disk, typed(passphrase)))) throw wrongPassphrase()
+          devices.push(driver.deviceOf(disk))
+        }
+        connected = await all()
+        return devices
+      }),
+
+    /** Unlocks them with the key of the host, if there is one. Throws `unavailable` while they are locked. */
+    async connect(): Promise<void> {
+      const disks = await present()
+      if (disks.some(({ isUnlocked }) => !isUnlocked)) {
+        const key = await keys.read(id)
+        if (key === undefined || !(await unlockWith(key, HOST_SLOT))) throw poolLocked()
+      }
+      connected = disks
+    },
+
+    /** Throws `unavailable` for a disk that was disconnected: its device stays, so the pool would not notice. */
+    async look(): Promise<void> {
+      for (const disk of connected) if (!(await driver.look(disk))) throw missing()
+    },
+
+    /** Locks them, and deletes the key of the host. Their content stays. */
+    forget: () =>
+      inTurn(async () => {
+        for (const disk of [...(await all()), ...connected.splice(0)]) await driver.lock(disk, 'later')
+        await keys.remove(id)
+      }),
+
+    erase: () =>
+      inTurn(async () => {
+        for (const disk of await all()) {
+          await driver.lock(disk, 'now')
+          await driver.erase(disk)
+        }
+      }),
+  }
+}

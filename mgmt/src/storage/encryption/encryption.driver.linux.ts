@@ -1,0 +1,64 @@
+import { randomUUID } from 'node:crypto'
+import { inspectJoinedDisks } from '../../../../installer/execute/serving.ts'
+import { listLuksDisks } from '../../system/disks/lsblk.luks.ts'
+import * as luks from '../../system/disks/luks.change.ts'
+import { readLuks } from '../../system/disks/luks.ts'
+import { settled } from '../../system/disks/udevadm.ts'
+import { wipe } from '../../system/disks/wipefs.ts'
+import { isSame, linkTarget } from '../../system/files/files.ts'
+import { diskSizes } from '../types/larger-disks.ts'
+import type { EncryptionDriver, LuksDisk } from './encryption.driver.ts'
+
+const nameOf = ({ uuid }: LuksDisk) => `lqx-${uuid}`
+const deviceOf = (disk: LuksDisk) => `/dev/mapper/${nameOf(disk)}`
+const exists = async (link: string) => (await linkTarget(link)) !== undefined
+
+/** This machine, with cryptsetup. */
+export function createLinuxEncryption(): EncryptionDriver {
+  const sizes = diskSizes()
+  return {
+    disks: async () => (await inspectJoinedDisks()).disks,
+    list: listLuksDisks,
+    deviceOf,
+
+    async isPartitionEncrypted(name) {
+      const [used, unlocked] = [`/dev/limiquantix/${name}`, `/dev/mapper/${name}`]
+      return (await exists(used)) && (await exists(unlocked)) && (await isSame(used, unlocked))
+    },
+
+    async format({ path, sectorBytes }, label, passphrase) {
+      const uuid = randomUUID()
+      try {
+        await luks.format(path, { uuid, label, sectorBytes }, passphrase)
+      } finally {
+        await settled()
+      }
+      return { path, uuid, label, isUnlocked: false }
+    },
+
+    unlock: (disk, secret, slot) => luks.unlock(disk.path, nameOf(disk), secret, slot),
+    isStale: async disk => !disk.isUnlocked && (await exists(deviceOf(disk))),
+
+    async lock(disk, when) {
+      if (await exists(deviceOf(disk))) await (when === 'now' ? luks.lock : luks.lockLater)(nameOf(disk))
+    },
+
+    async look(disk) {
+      const link = `/dev/disk/by-uuid/${disk.uuid}`
+      if (!(await exists(link))) return false
+      // A failure only means that the pool is as large as before.
+      if (await sizes.isNew(link).catch(() => false)) luks.resize(nameOf(disk)).catch(() => {})
+      return true
+    },
+
+    slots: async ({ path }) => (await readLuks(path))?.slots.map(({ slot }) => slot) ?? [],
+    slotOf: ({ path }, secret) => luks.slotOf(path, secret),
+    addKey: ({ path }, passphrase, key) => luks.addKey(path, passphrase, key),
+    removeKey: ({ path }, slot) => luks.removeKey(path, slot),
+
+    async erase({ path }) {
+      await luks.eraseKeys(path)
+      await wipe([path])
+    },
+  }
+}

@@ -1,0 +1,33 @@
+import type { Disk } from '../../host/disks/disk.rules.ts'
+import type { LuksDisk } from '../../system/disks/lsblk.luks.ts'
+import type { NewKey } from '../../system/disks/luks.change.ts'
+
+export type { LuksDisk }
+
+/** The encrypted disks of a host. */
+export interface EncryptionDriver {
+  /** All disks, also those without encryption. */
+  disks(): Promise<readonly Disk[]>
+  list(): Promise<LuksDisk[]>
+  /** Whether a partition of the system disk is encrypted. */
+  isPartitionEncrypted(name: 'state' | 'local'): Promise<boolean>
+  /** Writes a header to a blank disk. */
+  format(disk: Disk, label: string, passphrase: string): Promise<LuksDisk>
+  /** The device with its decrypted content, while it is unlocked. */
+  deviceOf(disk: LuksDisk): string
+  /** False for a wrong secret. With `slot`, no other one is tried. */
+  unlock(disk: LuksDisk, secret: string, slot?: number): Promise<boolean>
+  /** Whether its device is left from before the disk was disconnected. That one only reports errors. */
+  isStale(disk: LuksDisk): Promise<boolean>
+  /** Does nothing when it is locked. Fails while it is in use, unless it may be locked `later`. */
+  lock(disk: LuksDisk, when: 'now' | 'later'): Promise<void>
+  /** False when it was disconnected. Uses the new space of one that was enlarged. Called every few seconds. */
+  look(disk: LuksDisk): Promise<boolean>
+  slots(disk: LuksDisk): Promise<number[]>
+  /** Undefined for a wrong secret. */
+  slotOf(disk: LuksDisk, secret: string): Promise<number | undefined>
+  addKey(disk: LuksDisk, passphrase: string, key: NewKey): Promise<void>
+  removeKey(disk: LuksDisk, slot: number): Promise<void>
+  /** Destroys the keys of a locked disk, and makes it blank. */
+  erase(disk: LuksDisk): Promise<void>
+}

@@ -1,0 +1,51 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { PoolSource } from '../types/source.schema.ts'
+import { EncryptedPool } from './encryption.schema.ts'
+
+/** Names and refusals of encrypted pools. */
+
+/** Each disk has its pool in the label of its header, which identifies it wherever it is connected. */
+export const labelOf = ({ type, id }: EncryptedPool): string => `lqx-${type === 'disk' ? 'disk' : 'thin'}-${id}`
+
+/** Null for a label that is not ours. */
+export function poolInLabel(label: string): EncryptedPool | null {
+  const [, kind, id] = /^lqx-(disk|thin)-(.*)$/.exec(label) ?? []
+  return EncryptedPool.safeParse({ type: kind === 'disk' ? 'disk' : 'lvm-thin', id }).data ?? null
+}
+
+export const isEncrypted = (source: PoolSource | undefined): boolean =>
+  source !== undefined && 'encrypted' in source && source.encrypted === true
+
+/** Id of the pool that was on the disks before, and whose content is used. */
+export function formerPoolOf(source: PoolSource | undefined): string | undefined {
+  if (source?.type === 'disk') return source.fileSystem
+  return source?.type === 'lvm-thin' ? source.formerPool : undefined
+}
+
+const LOCKED = 'The pool is locked. Unlock it with its passphrase on the page "Storage pools".'
+export const poolLocked = () => new ApiError('unavailable', LOCKED)
+export const saysLocked = (problem: string | null): boolean => problem === LOCKED
+
+export const wrongPassphrase = () =>
+  new ApiError('verification_failed', 'This is not the passphrase of the pool.', {
+    details: { passphrase: 'is wrong' },
+  })
+
+export const missingPassphrase = () =>
+  new ApiError('invalid_request', 'An encrypted pool needs its passphrase.', { details: { passphrase: 'is required' } })
+
+export const hostNotEncrypted = () =>
+  new ApiError(
+    'illegal_state',
+    'The system disk of this host is not encrypted, so it cannot keep a key that unlocks the pool automatically.',
+  )
+
+/** Who gives a passphrase expects encryption, and must not get a pool without it. */
+export function refuseMismatch(source: PoolSource, passphrase: string | undefined, isAutomatic = false): void {
+  if (isEncrypted(source) && passphrase === undefined) throw missingPassphrase()
+  if (!isEncrypted(source) && (passphrase !== undefined || isAutomatic))
+    throw new ApiError(
+      'invalid_request',
+      'Only an encrypted pool has a passphrase: one of the type Disk, or LVM-thin on blank disks, with "encrypted" in its source.',
+    )
+}

@@ -1,0 +1,113 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { type PoolOnDisks, requireUnused } from '../../host/disks/disk.rules.ts'
+import type { PoolRef, PoolType } from '../pool.types.ts'
+import type { DiskSource } from '../types/disk/source.schema.ts'
+import type { LvmThinSource } from '../types/lvm-thin/source.schema.ts'
+import { type Encryption, encryptedDisks } from './encrypted-disks.ts'
+import { formerPoolOf, hostNotEncrypted, labelOf, missingPassphrase } from './encryption.rules.ts'
+
+type OnDisks = DiskSource | LvmThinSource
+
+/** What a type of pool does before the devices below it are locked. */
+export interface OnDevices<Source> {
+  /** Whether `destroy` has left data of others on them. */
+  hasRemains?(pool: PoolRef, source: Source): Promise<boolean>
+  /** Makes the host stop using them. */
+  release?(devices: readonly string[]): Promise<void>
+}
+
+const idsIn = (source: OnDisks): readonly string[] => (source.type === 'disk' ? [source.disk] : (source.disks ?? []))
+
+function passphraseIn({ secret }: { secret?: string | undefined }): string {
+  if (secret === undefined) throw missingPassphrase()
+  return secret
+}
+
+/** The same type of pool, with LUKS2 between the pool and its disks where its source says `encrypted`. */
+export function withEncryption<Source extends OnDisks>(
+  type: PoolType<Source> & OnDevices<Source>,
+  encryption: Encryption,
+): PoolType<Source> {
+  const { driver } = encryption
+  const known = new Map<string, ReturnType<typeof encryptedDisks>>()
+  const disksOf = (pool: PoolRef, source: Source) => {
+    const label = labelOf({ type: source.type, id: formerPoolOf(source) ?? pool.id })
+    const disks =
+      known.get(pool.id) ?? encryptedDisks(encryption, { id: pool.id, label }, () => type.detach(pool, source))
+    known.set(pool.id, disks)
+    return disks
+  }
+
+  const checkFormer = async (id: string, source: Source, passphrase: string, others: readonly PoolOnDisks[]) => {
+    const label = labelOf({ type: source.type, id })
+    const disks = await driver.disks()
+    const named = idsIn(source).map(each => requireUnused(disks, each, others).path)
+    const own = (await driver.list()).filter(disk => disk.label === label).map(({ path }) => path)
+    const other = named.find(path => !own.includes(path))
+    if (other !== undefined) throw new ApiError('not_found', `This encrypted pool is not on ${other}.`)
+    const omitted = own.find(path => !named.includes(path))
+    if (omitted !== undefined) throw new ApiError('invalid_request', `${omitted} belongs to this pool too. Name it.`)
+    await encryptedDisks(encryption, { id, label }, async () => {}).verify(passphrase)
+  }
+
+  const { addDisks } = type
+  return {
+    ...type,
+    keys: (pool, source) => (source.encrypted ? disksOf(pool, source) : undefined),
+
+    async check(source, use) {
+      const former = source.encrypted && formerPoolOf(source)
+      if (use.unlockAutomatically && !(await driver.isPartitionEncrypted('state'))) throw hostNotEncrypted()
+      await (former ? checkFormer(former, source, passphraseIn(use), use.others) : type.check(source, use))
+    },
+
+    async create(pool, source, task) {
+      if (!source.encrypted) return await type.create(pool, source, task)
+      const [disks, passphrase] = [disksOf(pool, source), passphraseIn(task)]
+      task.log(formerPoolOf(source) === undefined ? 'Encrypting the disks' : 'Unlocking the disks')
+      const devices = await disks.add(idsIn(source), passphrase, task.signal)
+      await type.create(pool, source, { ...task, devices })
+      await disks.unlockAutomatically(passphrase, task.unlockAutomatically ?? false)
+    },
+
+    ...(addDisks && {
+      async addDisks(pool, source, ids, task) {
+        if (!source.encrypted) return await addDisks(pool, source, ids, task)
+        task.log('Encrypting the disks')
+        const devices = await disksOf(pool, source).add(ids, passphraseIn(task), task.signal)
+        return await addDisks(pool, source, ids, { ...task, devices })
+      },
+    }),
+
+    async attach(pool, source, use) {
+      if (source.encrypted) await disksOf(pool, source).connect()
+      await type.attach(pool, source, use)
+    },
+
+    async space(pool, source) {
+      if (source.encrypted) await disksOf(pool, source).look()
+      return await type.space(pool, source)
+    },
+
+    async destroy(pool, source, task) {
+      if (!source.encrypted) return await type.destroy(pool, source, task)
+      // Also when its creation fails: the disks have the only copy of the data.
+      if (formerPoolOf(source) !== undefined)
+        return task.log('What is on the disks stays. They can be erased on the page of the host.')
+      await type.destroy(pool, source, task)
+      if (await type.hasRemains?.(pool, source)) return
+      const disks = disksOf(pool, source)
+      await type.release?.(await disks.devices())
+      task.log('Erasing the keys on the disks')
+      await disks.erase()
+    },
+
+    async forget(pool, source) {
+      if (!source.encrypted) return
+      const disks = disksOf(pool, source)
+      await type.release?.(await disks.devices())
+      await disks.forget()
+      known.delete(pool.id)
+    },
+  }
+}
