@@ -4,6 +4,7 @@ import { fixture } from './fixture.ts'
 
 const PAGES = [
   ['/', 'Dashboard'],
+  ['/alerts', 'Alerts'],
   ['/vms', 'Virtual machines'],
   ['/vms/new', /.+/],
   ['/images', 'Images'],

@@ -45,7 +45,7 @@ describe('the boot mirror', () => {
     await page.getByText('Boot mirror degraded on bravo').waitFor()
     expect(await findings()).toEqual([])
     await at.visitor.screenshot('e2e boot mirror dashboard')
-    await page.getByRole('link', { name: 'Show' }).click()
+    await page.getByRole('link', { name: 'Boot mirror degraded on bravo' }).click()
     await page.getByRole('heading', { level: 1, name: 'bravo' }).waitFor()
     await card().getByText('/dev/nvme2n1 (Simulated 1.92 TB SSD, serial number SIM-BN2) has failed.').waitFor()
     await card().getByRole('cell', { name: 'It is too small' }).waitFor()
@@ -106,7 +106,8 @@ describe('the boot mirror', () => {
     }
     await until('the task is done', ended, { deadlineMs: 10_000 })
     await page.goto('/')
-    await page.getByRole('heading', { level: 2, name: 'Capacity' }).waitFor()
-    expect(await page.getByText('Boot mirror degraded').count()).toBe(0)
+    // The simulator has a failing disk, too.
+    await page.getByRole('region', { name: 'Alerts' }).waitFor()
+    await page.getByText('Boot mirror degraded').waitFor({ state: 'detached' })
   })
 })

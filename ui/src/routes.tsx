@@ -78,6 +78,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/dashboard/DashboardPage.tsx'), 'DashboardPage'),
   ),
   page(
+    '/alerts',
+    lazyRouteComponent(() => import('./pages/alerts/AlertsPage.tsx'), 'AlertsPage'),
+  ),
+  page(
     '/vms',
     lazyRouteComponent(() => import('./pages/vms/VmsPage.tsx'), 'VmsPage'),
     () => void queryClient.prefetchQuery(queries.vms()),

@@ -1,5 +1,6 @@
 /** The API's types, from the service's schemas. Types only: no code of the service is bundled. */
 
+export type { Alert } from '../../../mgmt/src/alerts/alert.schema.ts'
 export type {
   ApiToken,
   AuditRecord,

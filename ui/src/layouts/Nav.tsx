@@ -1,17 +1,28 @@
 import { useQuery } from '@tanstack/react-query'
 import { useLocation } from '@tanstack/react-router'
 import { may } from '../../../mgmt/src/core/api/permissions.ts'
+import { activeAlerts } from '../api/alert-queries.ts'
 import { useSession } from '../api/can.ts'
 import { queries } from '../api/queries.ts'
 import { isOpen } from '../api/task-state.ts'
+import { SEVERITIES } from '../components/alerts/severities.ts'
 import { Link } from '../components/Link.tsx'
 import { navStore } from '../stores/panels.ts'
+import { Badge, type Tone } from '../ui/Badge.tsx'
 import { cx } from '../util/cx.ts'
 import { paths } from '../util/paths.ts'
 import { Brand } from './Brand.tsx'
 import { isCurrent, NAV, type NavItem } from './nav-items.ts'
 
-function Item({ item, count }: { item: NavItem; count: number | undefined }) {
+/** With a tone, it asks for attention. */
+type Count = { value: number | undefined; tone?: Tone | undefined }
+
+function Counter({ value, tone }: Count) {
+  if (!value) return null
+  return tone ? <Badge tone={tone}>{value}</Badge> : <span className="num text-xs text-ink-3">{value}</span>
+}
+
+function Item({ item, count }: { item: NavItem; count: Count | undefined }) {
   const { pathname } = useLocation()
   const current = isCurrent(item.href, pathname)
   const Icon = item.icon
@@ -28,7 +39,7 @@ function Item({ item, count }: { item: NavItem; count: number | undefined }) {
       >
         <Icon aria-hidden strokeWidth={1.75} className={cx('size-4 shrink-0', current ? 'text-ink' : 'text-ink-3')} />
         <span className="flex-1 truncate">{item.label}</span>
-        {count ? <span className="num text-xs text-ink-3">{count}</span> : null}
+        {count && <Counter {...count} />}
       </Link>
     </li>
   )
@@ -40,7 +51,12 @@ export function Nav() {
   const vms = useQuery(queries.vms()).data?.length
   const firstOf = useQuery(queries.firstVms()).data?.total
   const openTasks = useQuery(queries.tasks()).data?.filter(isOpen).length
-  const counts: Record<string, number | undefined> = { [paths.vms()]: vms ?? firstOf, [paths.tasks()]: openTasks }
+  const alerts = useQuery(activeAlerts()).data?.filter(alert => alert.acknowledged === null)
+  const counts: Record<string, Count> = {
+    [paths.alerts()]: { value: alerts?.length, tone: alerts?.[0] && SEVERITIES[alerts[0].severity].tone },
+    [paths.vms()]: { value: vms ?? firstOf },
+    [paths.tasks()]: { value: openTasks },
+  }
   return (
     <div className="flex h-full flex-col gap-4 overflow-y-auto px-2.5 pb-3">
       <Link

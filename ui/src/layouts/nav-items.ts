@@ -1,4 +1,5 @@
 import {
+  Bell,
   BookOpen,
   Boxes,
   Camera,
@@ -21,7 +22,13 @@ export type NavGroup = { label: string | null; items: readonly NavItem[] }
 
 /** Main navigation, also used by the command palette. */
 export const NAV: readonly NavGroup[] = [
-  { label: null, items: [{ label: 'Dashboard', href: paths.dashboard(), icon: LayoutDashboard }] },
+  {
+    label: null,
+    items: [
+      { label: 'Dashboard', href: paths.dashboard(), icon: LayoutDashboard },
+      { label: 'Alerts', href: paths.alerts(), icon: Bell },
+    ],
+  },
   {
     label: 'Workloads',
     items: [

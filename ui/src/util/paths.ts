@@ -1,6 +1,7 @@
 /** All URLs of the UI. */
 export const paths = {
   dashboard: () => '/',
+  alerts: () => '/alerts',
   setup: () => '/setup',
   login: (next?: string) => (next && next !== '/' ? `/login?next=${encodeURIComponent(next)}` : '/login'),
   vms: () => '/vms',

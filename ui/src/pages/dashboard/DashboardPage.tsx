@@ -3,18 +3,16 @@ import { Plus, Upload } from 'lucide-react'
 import { queries } from '../../api/queries.ts'
 import { ButtonLink, TextLink } from '../../components/Link.tsx'
 import { LoadCharts } from '../../components/load/LoadCharts.tsx'
-import { PoolNotice } from '../../components/PoolNotice.tsx'
 import { usePage } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { TaskRow } from '../../components/TaskRow.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { paths } from '../../util/paths.ts'
+import { AlertsCard } from './AlertsCard.tsx'
 import { CapacityCard } from './CapacityCard.tsx'
 import { FirstSteps } from './FirstSteps.tsx'
 import { HostPicker } from './HostPicker.tsx'
-import { MirrorWarnings } from './MirrorWarnings.tsx'
-import { UpdateWarnings } from './UpdateWarnings.tsx'
 import { VmsCard } from './VmsCard.tsx'
 
 const RECENT = 8
@@ -72,25 +70,11 @@ export function DashboardPage() {
         }
       />
       <div className="flex flex-col gap-4 px-5 pb-6">
+        <AlertsCard />
         {vms?.length === 0 && images && <FirstSteps hasImage={images.length > 0} />}
         <QueryState query={hosts} what="the hosts">
           {list => (
             <>
-              <MirrorWarnings hosts={list} />
-              <UpdateWarnings hosts={list} />
-              {pools.map(pool => (
-                <PoolNotice
-                  key={pool.id}
-                  pool={pool}
-                  actions={
-                    pool.state.status === 'offline' ? (
-                      <ButtonLink href={paths.pools()}>Show pools</ButtonLink>
-                    ) : (
-                      <ButtonLink href={paths.volumes()}>Show volumes</ButtonLink>
-                    )
-                  }
-                />
-              ))}
               <div className="grid gap-4 lg:grid-cols-3">
                 <VmsCard />
                 <CapacityCard hosts={list} pools={pools} />

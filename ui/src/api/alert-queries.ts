@@ -1,0 +1,29 @@
+import { queryOptions } from '@tanstack/react-query'
+import { listAll } from './client.ts'
+import type { Alert } from './types.ts'
+
+/** The service reports a change of any alert as one of this setting. */
+export const ALERTS_KEY = ['settings', 'one', 'alerts'] as const
+
+const RANKS: Record<Alert['severity'], number> = { critical: 0, warning: 1, info: 2 }
+
+const byUrgency = (a: Alert, b: Alert) =>
+  Number(a.acknowledged !== null) - Number(b.acknowledged !== null) || RANKS[a.severity] - RANKS[b.severity]
+
+/** The most severe first, then the newest; those that are acknowledged come last. */
+export const activeAlerts = () =>
+  queryOptions({
+    queryKey: [...ALERTS_KEY, 'active'],
+    queryFn: async ({ signal }) =>
+      (await listAll<Alert>('/alerts', { signal, query: { present: 'true' } })).sort(byUrgency),
+  })
+
+/** Those of the last 30 days, the one that ended last first. */
+export const endedAlerts = () =>
+  queryOptions({
+    queryKey: [...ALERTS_KEY, 'ended'],
+    queryFn: async ({ signal }) =>
+      (await listAll<Alert>('/alerts', { signal, query: { present: 'false' } })).sort((a, b) =>
+        (b.endedAt ?? '').localeCompare(a.endedAt ?? ''),
+      ),
+  })
