@@ -21,6 +21,8 @@ const PUBLIC = new Set([
   'GET /api/v1/setup',
   'POST /api/v1/setup',
   'POST /api/v1/session',
+  'GET /api/v1/session/single-sign-on',
+  'POST /api/v1/session/single-sign-on',
   'GET /api/v1/openapi.json',
   'GET /healthz',
 ])
