@@ -1,5 +1,5 @@
 import type { WithoutHost } from '../core/api/silent-host.ts'
-import { isEncrypted } from './encryption/encryption.rules.ts'
+import { isEncrypted } from './encryption/source.rules.ts'
 import type { ImageService } from './image.service.ts'
 import { poolConfig } from './pool.view.ts'
 import type { StorageContext } from './storage.context.ts'

@@ -54,7 +54,7 @@ export function encryptedDisks(
       await disconnect()
       await driver.lock(disk, 'now')
     } catch (cause) {
-      const message = 'A disk of this pool was disconnected while it was in use. Force off the VMs that use the pool.'
+      const message = 'A disk of this pool was disconnected while it was in use. Force off its VMs, or reboot the host.'
       throw new ApiError('in_use', message, { cause })
     }
   }

@@ -1,6 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { PoolSource } from '../types/source.schema.ts'
 import { EncryptedPool } from './encryption.schema.ts'
+import { isEncrypted } from './source.rules.ts'
 
 /** Names and refusals of encrypted pools. */
 
@@ -11,15 +12,6 @@ export const labelOf = ({ type, id }: EncryptedPool): string => `lqx-${type === 
 export function poolInLabel(label: string): EncryptedPool | null {
   const [, kind, id] = /^lqx-(disk|thin)-(.*)$/.exec(label) ?? []
   return EncryptedPool.safeParse({ type: kind === 'disk' ? 'disk' : 'lvm-thin', id }).data ?? null
-}
-
-export const isEncrypted = (source: PoolSource | undefined): boolean =>
-  source !== undefined && 'encrypted' in source && source.encrypted === true
-
-/** Id of the pool that was on the disks before, and whose content is used. */
-export function formerPoolOf(source: PoolSource | undefined): string | undefined {
-  if (source?.type === 'disk') return source.fileSystem
-  return source?.type === 'lvm-thin' ? source.formerPool : undefined
 }
 
 const LOCKED = 'The pool is locked. Unlock it with its passphrase on the page "Storage pools".'

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { MIN_PASSPHRASE_LENGTH } from './source.rules.ts'
 
 /** cryptsetup reads it as one line. */
 export const Passphrase = z
@@ -9,7 +10,6 @@ export const Passphrase = z
   .regex(/^[^\x00-\x1f\x7f]*$/, 'use no line breaks or other control characters')
   .meta({ description: 'of an encrypted pool; never stored' })
 
-export const MIN_PASSPHRASE_LENGTH = 12
 export const NewPassphrase = Passphrase.min(MIN_PASSPHRASE_LENGTH, `use at least ${MIN_PASSPHRASE_LENGTH} characters`)
 
 /** Never false: the source of an unencrypted pool has to stay readable for versions without encryption. */

@@ -4,7 +4,8 @@ import type { PoolRef, PoolType } from '../pool.types.ts'
 import type { DiskSource } from '../types/disk/source.schema.ts'
 import type { LvmThinSource } from '../types/lvm-thin/source.schema.ts'
 import { type Encryption, encryptedDisks } from './encrypted-disks.ts'
-import { formerPoolOf, hostNotEncrypted, labelOf, missingPassphrase } from './encryption.rules.ts'
+import { hostNotEncrypted, labelOf, missingPassphrase } from './encryption.rules.ts'
+import { formerPoolOf } from './source.rules.ts'
 
 type OnDisks = DiskSource | LvmThinSource
 
