@@ -63,19 +63,27 @@ export class SimService {
   readonly url: string
   readonly stateDir: string
   private readonly host: string
-  private readonly child: ChildProcess
+  private readonly launch: () => ChildProcess
+  private child: ChildProcess
   private readonly log: string[] = []
   private ended = false
 
-  private constructor(url: string, stateDir: string, child: ChildProcess, host = 'sim-host') {
+  private constructor(url: string, stateDir: string, launch: () => ChildProcess, host = 'sim-host') {
     this.host = host
     this.url = url
     this.stateDir = stateDir
-    this.child = child
+    this.launch = launch
+    this.child = this.run()
+  }
+
+  private run(): ChildProcess {
+    const child = this.launch()
+    this.ended = false
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', chunk => this.log.push(String(chunk)))
     child.on('exit', () => {
       this.ended = true
     })
+    return child
   }
 
   /**
@@ -116,8 +124,8 @@ export class SimService {
     const env = { ...process.env, NODE_COMPILE_CACHE: inRepo('build/cache/node') }
     const inside = options.namespace === undefined ? [] : ['ip', 'netns', 'exec', options.namespace]
     const [program = node, ...all] = [...inside, node, inRepo('mgmt/src/main.ts'), ...args]
-    const child = spawn(program, all, { env, stdio: ['ignore', 'pipe', 'pipe'] })
-    const service = new SimService(`https://${address}:${port}`, stateDir, child, options.host)
+    const launch = () => spawn(program, all, { env, stdio: ['ignore', 'pipe', 'pipe'] })
+    const service = new SimService(`https://${address}:${port}`, stateDir, launch, options.host)
     try {
       await until('the simulated service answers', () => service.responds(), { deadlineMs: 300_000 })
     } catch (error) {
@@ -151,13 +159,23 @@ export class SimService {
     return api
   }
 
+  private async end(): Promise<void> {
+    if (this.ended) return
+    const ended = new Promise(resolve => this.child.once('exit', resolve))
+    this.child.kill('SIGTERM')
+    await ended
+  }
+
+  /** Starts it again, with the state that it has stored. */
+  async restart(): Promise<void> {
+    await this.end()
+    this.child = this.run()
+    await until('the simulated service responds again', () => this.responds(), { deadlineMs: 300_000 })
+  }
+
   /** Stops it and deletes its state. */
   async stop(): Promise<void> {
-    if (!this.ended) {
-      const ended = new Promise(resolve => this.child.once('exit', resolve))
-      this.child.kill('SIGTERM')
-      await ended
-    }
+    await this.end()
     saveArtifact(`sim-service-${new URL(this.url).port}.log`, this.log.join(''))
     rmSync(this.stateDir, { recursive: true, force: true })
   }

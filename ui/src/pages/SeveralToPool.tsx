@@ -5,6 +5,7 @@ import { Field } from '../ui/Field.tsx'
 import { Modal } from '../ui/Modal.tsx'
 import { Select } from '../ui/Select.tsx'
 import { plural } from '../util/units.ts'
+import { UnencryptedNotice } from './pools/UnencryptedNotice.tsx'
 import { NameList, SkippedNotice } from './vms/NameList.tsx'
 import { poolOption } from './volumes/PoolField.tsx'
 
@@ -16,12 +17,24 @@ type Props = {
   /** How many of the selected cannot take part now. */
   skipped: number
   pools: readonly Pool[]
+  /** Of the selected volumes; absent for images. */
+  volumeIds?: readonly string[]
   onClose: () => void
   onChoose: (poolId: string) => void
 }
 
 /** Asks for the pool to which the selected volumes or images are moved or copied. */
-export function SeveralToPool({ action, noun, description, names, skipped, pools, onClose, onChoose }: Props) {
+export function SeveralToPool({
+  action,
+  noun,
+  description,
+  names,
+  skipped,
+  pools,
+  volumeIds,
+  onClose,
+  onChoose,
+}: Props) {
   const [poolId, setPoolId] = useState('')
   const formId = useId()
   const reason =
@@ -52,6 +65,7 @@ export function SeveralToPool({ action, noun, description, names, skipped, pools
         <Field label="Pool">
           <Select options={pools.map(poolOption)} value={poolId} onChange={setPoolId} placeholder="Choose a pool" />
         </Field>
+        {volumeIds && <UnencryptedNotice volumeIds={volumeIds} poolId={poolId} />}
       </form>
     </Modal>
   )

@@ -9,6 +9,8 @@ import { Field } from '../../ui/Field.tsx'
 import { Modal } from '../../ui/Modal.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { BlankDisks } from './BlankDisks.tsx'
+import { hasPassphrase } from './encryption.ts'
+import { PassphraseField } from './PassphraseFields.tsx'
 import { poolApi } from './pool-api.ts'
 import { isCluster } from './pool-view.ts'
 
@@ -17,9 +19,10 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
   const hosts = useQuery(queries.hosts()).data ?? []
   const [hostId, setHost] = useState(pool.config.hostId)
   const [chosen, setChosen] = useState<string[]>([])
+  const [passphrase, setPassphrase] = useState(hasPassphrase(pool) ? '' : undefined)
   const add = useAction({
     title: `Add disks to ${pool.name}`,
-    run: () => poolApi.addDisks(pool, hostId, chosen),
+    run: () => poolApi.addDisks(pool, hostId, chosen, passphrase),
     done: `Adding disks to ${pool.name}`,
     refresh: [['pools'], ['hosts'], ['tasks']],
     onSuccess: onClose,
@@ -41,7 +44,9 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
           <Button
             variant="primary"
             busy={add.isPending}
-            disabledReason={chosen.length === 0 ? 'Choose a disk' : undefined}
+            disabledReason={
+              chosen.length === 0 ? 'Choose a disk' : passphrase === '' ? 'Enter the passphrase' : undefined
+            }
             onClick={() => add.mutate()}
           >
             Add
@@ -65,6 +70,15 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
         </Field>
       )}
       <BlankDisks hostId={hostId} chosen={chosen} onChange={setChosen} />
+      {passphrase !== undefined && (
+        <div className="mt-3">
+          <PassphraseField
+            hint="That of the pool: the disks are encrypted with it too."
+            value={passphrase}
+            onChange={setPassphrase}
+          />
+        </div>
+      )}
       <FormError error={add.error} />
     </Modal>
   )

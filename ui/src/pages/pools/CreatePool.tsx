@@ -15,6 +15,7 @@ import { SidePanel } from '../../ui/SidePanel.tsx'
 import { nameProblem, takenNames } from '../names.ts'
 import { poolApi } from './pool-api.ts'
 import { POOL_FORMS } from './pool-forms.ts'
+import { useEncryptionFields } from './useEncryptionFields.tsx'
 
 /** Errors of the API about the source, by its fields. */
 const ofSource = (errors: Readonly<Record<string, string>>) =>
@@ -39,6 +40,7 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
   const hostId = host || (hosts.find(each => each.name === here) ?? hosts[0])?.id
   const nameIssue = nameProblem(name, taken, 'pool')
   const form = POOL_FORMS.find(each => each.type === type)
+  const encryption = useEncryptionFields(source, hostId, shown)
   const create = useAction({
     title: `Create ${name}`,
     run: (chosen: PoolSource) =>
@@ -47,6 +49,7 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
           ...{ name, description, source: chosen },
           ...(hostId !== undefined && { hostId }),
           ...(secret !== undefined && { key: secret }),
+          ...encryption.request,
         },
         key.current,
       ),
@@ -60,7 +63,7 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
   const submit = (event: FormEvent) => {
     event.preventDefault()
     setShown(true)
-    if (nameIssue || source === null) return
+    if (nameIssue || source === null || !encryption.isComplete) return
     if (create.isError) key.current = crypto.randomUUID()
     create.mutate(source)
   }
@@ -116,6 +119,7 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
             Choose what the pool is made of.
           </p>
         )}
+        {encryption.fields}
         <Field
           label="Name"
           error={isTaken ? 'Another pool already has this name.' : (refused.name ?? (shown ? nameIssue : undefined))}

@@ -17,6 +17,7 @@ export function DiskCards(props: { disks: readonly HostDisk[]; value: string | n
         description: [
           ...[disk.path, disk.serial, disk.health === 'failing' && 'reports that it is failing'],
           disk.formerPool && 'has a pool already: its volumes and images are kept',
+          disk.formerEncryptedPool && 'has an encrypted pool already: its volumes and images are kept',
         ]
           .filter(Boolean)
           .join(', '),

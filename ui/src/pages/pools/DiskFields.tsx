@@ -17,7 +17,9 @@ export function DiskFields({ hostId, onChange }: SourceFieldsProps) {
   return (
     <QueryState query={query} what="the disks" loading={<Skeleton className="h-16" />}>
       {disks => {
-        const usable = disks.filter(disk => isBlankDisk(disk) || disk.formerPool !== null)
+        const usable = disks.filter(
+          disk => isBlankDisk(disk) || disk.formerPool !== null || disk.formerEncryptedPool?.type === 'disk',
+        )
         if (usable.length === 0)
           return (
             <Notice tone="info" title="This host has no blank disk">
@@ -31,8 +33,14 @@ export function DiskFields({ hostId, onChange }: SourceFieldsProps) {
             value={chosen}
             onChange={id => {
               setChosen(id)
-              const fileSystem = usable.find(disk => disk.id === id)?.formerPool
-              onChange({ type: 'disk', disk: id, ...(fileSystem && { fileSystem }) })
+              const { formerPool, formerEncryptedPool } = usable.find(disk => disk.id === id) ?? {}
+              const fileSystem = formerEncryptedPool?.id ?? formerPool
+              onChange({
+                type: 'disk',
+                disk: id,
+                ...(fileSystem && { fileSystem }),
+                ...(formerEncryptedPool && { encrypted: true }),
+              })
             }}
           />
         )

@@ -1,5 +1,16 @@
 import { useQuery } from '@tanstack/react-query'
-import { Activity, Database, FileSearch, FolderInput, HardDrive, Pencil, Plus, Trash2, Wrench } from 'lucide-react'
+import {
+  Activity,
+  Database,
+  FileSearch,
+  FolderInput,
+  HardDrive,
+  KeyRound,
+  Pencil,
+  Plus,
+  Trash2,
+  Wrench,
+} from 'lucide-react'
 import { useMemo, useState } from 'react'
 import { useDenied } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
@@ -19,7 +30,9 @@ import { AddDisks } from './AddDisks.tsx'
 import { CephPanel } from './CephPanel.tsx'
 import { CreatePool } from './CreatePool.tsx'
 import { EditPool } from './EditPool.tsx'
+import { hasPassphrase } from './encryption.ts'
 import { ImportVolumes } from './ImportVolumes.tsx'
+import { PoolKeys } from './PoolKeys.tsx'
 import { poolApi } from './pool-api.ts'
 import { poolColumns } from './pool-columns.tsx'
 import {
@@ -32,6 +45,7 @@ import {
   whyNotRecover,
   whyNotRemove,
 } from './pool-view.ts'
+import { UnlockButton, UnlockPool } from './UnlockPool.tsx'
 
 function consequence(pool: Pool): string {
   const { config, state } = pool
@@ -51,6 +65,8 @@ export function PoolsPage() {
   const [growing, setGrowing] = useState<Pool | null>(null)
   const [importing, setImporting] = useState<Pool | null>(null)
   const [examined, setExamined] = useState<Pool | null>(null)
+  const [unlocking, setUnlocking] = useState<Pool | null>(null)
+  const [keysOf, setKeysOf] = useState<Pool | null>(null)
   const denied = useDenied('storage:write')
   const remove = useAction({
     title: (pool: Pool) => `Remove ${pool.name}`,
@@ -98,6 +114,15 @@ export function PoolsPage() {
             label={`Health and disks of ${pool.name}`}
             icon={<Activity />}
             onClick={() => setExamined(pool)}
+          />
+        )}
+        {hasPassphrase(pool) && (
+          <IconButton
+            size="sm"
+            label={`Encryption of ${pool.name}`}
+            icon={<KeyRound />}
+            disabledReason={denied ?? whyNotRecover(pool)}
+            onClick={() => setKeysOf(pool)}
           />
         )}
         {canGrow(pool) && (
@@ -168,7 +193,11 @@ export function PoolsPage() {
       {troubled.length + away.length > 0 && (
         <div className="flex flex-col gap-3 px-5 pb-4">
           {troubled.map(pool => (
-            <PoolNotice key={pool.id} pool={pool} />
+            <PoolNotice
+              key={pool.id}
+              pool={pool}
+              actions={pool.state.locked && <UnlockButton onClick={() => setUnlocking(pool)} />}
+            />
           ))}
           {away.map(({ pool, problem }) => (
             <Notice key={`${pool.id} ${problem}`} tone="warn" title={`Pool ${pool.name}`}>
@@ -191,6 +220,8 @@ export function PoolsPage() {
         }
       />
       {panel === 'create' && <CreatePool onClose={close} />}
+      {unlocking && <UnlockPool pool={unlocking} onClose={() => setUnlocking(null)} />}
+      {keysOf && <PoolKeys pool={keysOf} onClose={() => setKeysOf(null)} />}
       {examined && <CephPanel pool={examined} onClose={() => setExamined(null)} />}
       {importing && <ImportVolumes pool={importing} onClose={() => setImporting(null)} />}
       {growing && <AddDisks pool={growing} onClose={() => setGrowing(null)} />}

@@ -14,10 +14,16 @@ export const poolApi = {
     return api<Pool>('PATCH', `/pools/${id}`, { body, ifMatch: etag })
   },
   /** `hostId` is the host that contains them: any host serves a shared pool, and would look for them in itself. */
-  addDisks: ({ id, config }: Pool, hostId: string, disks: readonly string[]) =>
+  addDisks: ({ id, config }: Pool, hostId: string, disks: readonly string[], passphrase?: string) =>
     api<TaskAccepted>('POST', `${placeOf(id, config.shared ? hostId : null)}/actions/add-disks`, {
-      body: { disks },
+      body: { disks, ...(passphrase !== undefined && { passphrase }) },
     }),
+  unlock: (id: string, passphrase: string) =>
+    api<Pool>('POST', `/pools/${id}/actions/unlock`, { body: { passphrase } }),
+  changePassphrase: (id: string, passphrase: string, newPassphrase: string) =>
+    api<TaskAccepted>('POST', `/pools/${id}/actions/change-passphrase`, { body: { passphrase, newPassphrase } }),
+  setAutomaticUnlock: (id: string, passphrase: string, enabled: boolean) =>
+    api<TaskAccepted>('POST', `/pools/${id}/actions/set-automatic-unlock`, { body: { passphrase, enabled } }),
   removeDisk: (id: string, { number, hostId }: Pick<CephCluster['disks'][number], 'number' | 'hostId'>) =>
     api<TaskAccepted>('POST', `${placeOf(id, hostId)}/actions/remove-disk`, { body: { disk: number } }),
   /** Of other tools, by their names in LVM. */

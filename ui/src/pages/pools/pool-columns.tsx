@@ -6,6 +6,7 @@ import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
 import { formatBytes } from '../../util/units.ts'
 import { UsageBar } from '../vms/UsageBar.tsx'
+import { EncryptedMark } from './EncryptedMark.tsx'
 import { poolView, TYPE_LABELS } from './pool-view.ts'
 
 const share = ({ state }: Pool) => state.usedBytes / Math.max(1, state.capacityBytes)
@@ -36,13 +37,16 @@ export function poolColumns(hosts: readonly Host[], actions: (pool: Pool) => Rea
       header: 'Name',
       value: pool => pool.name,
       cell: pool => (
-        <Link
-          href={paths.vmsOn(pool.id)}
-          className="truncate font-medium hover:underline"
-          title={pool.config.description || `The VMs with disks in ${pool.name}`}
-        >
-          {pool.name}
-        </Link>
+        <span className="flex min-w-0 items-center gap-1.5">
+          <Link
+            href={paths.vmsOn(pool.id)}
+            className="truncate font-medium hover:underline"
+            title={pool.config.description || `The VMs with disks in ${pool.name}`}
+          >
+            {pool.name}
+          </Link>
+          {pool.state.encrypted && <EncryptedMark />}
+        </span>
       ),
     },
     {
@@ -99,6 +103,6 @@ export function poolColumns(hosts: readonly Host[], actions: (pool: Pool) => Rea
       value: pool => pool.state.provisionedBytes,
       cell: pool => <Provisioned pool={pool} />,
     },
-    { id: 'actions', header: '', width: '9rem', align: 'right', cell: actions },
+    { id: 'actions', header: '', width: '12rem', align: 'right', cell: actions },
   ]
 }

@@ -19,6 +19,7 @@ export function poolView({ config, state }: Pool): { tone: Tone; label: string; 
   if (state.phase === 'deleting') return { tone: 'info', label: 'Removing', busy: true }
   const hosts = new Set(state.hosts?.map(({ status }) => status))
   if (hosts.size > 1) return { tone: 'warn', label: 'Partly offline', busy }
+  if (state.locked) return { tone: 'warn', label: 'Locked', busy }
   if (state.status === 'offline') return { tone: 'bad', label: 'Offline', busy }
   if (config.maintenance) return { tone: 'warn', label: 'Maintenance', busy }
   if (state.alert === 'critical') return { tone: 'bad', label: 'Nearly full', busy }

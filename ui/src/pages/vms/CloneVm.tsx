@@ -13,6 +13,7 @@ import { Input } from '../../ui/Input.tsx'
 import { Modal } from '../../ui/Modal.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Select } from '../../ui/Select.tsx'
+import { UnencryptedNotice, volumeIdsOf } from '../pools/UnencryptedNotice.tsx'
 import { poolOption } from '../volumes/PoolField.tsx'
 import { accessIssues, accessOf, CloneAccess } from './CloneAccess.tsx'
 import { addressProblem, addressRequest, CloneAddresses } from './CloneAddresses.tsx'
@@ -134,6 +135,7 @@ export function CloneVm({ vm, snapshot, onClose }: Props) {
             />
           </Field>
         )}
+        {kind === 'full' && <UnencryptedNotice volumeIds={volumeIdsOf([vm])} poolId={poolId} />}
         {byAgent && (
           <Checkbox
             label="Own host name, machine ID and SSH host keys"

@@ -9,6 +9,7 @@ import { Field } from '../../ui/Field.tsx'
 import { Modal } from '../../ui/Modal.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { plural } from '../../util/units.ts'
+import { UnencryptedNotice } from '../pools/UnencryptedNotice.tsx'
 import { poolOption } from '../volumes/PoolField.tsx'
 import { inBulk, reportBulk } from './bulk.ts'
 import { vmApi } from './vm-api.ts'
@@ -82,6 +83,7 @@ export function MoveToPool({ vms, onClose, onMoved }: Props) {
         <Field label="Pool">
           <Select options={others.map(poolOption)} value={poolId} onChange={setPoolId} placeholder="Choose a pool" />
         </Field>
+        <UnencryptedNotice volumeIds={[...used]} poolId={poolId} />
         <FormError error={move.error} />
       </form>
     </Modal>

@@ -11,6 +11,7 @@ import { Input } from '../../ui/Input.tsx'
 import { Modal } from '../../ui/Modal.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { freeName, nameProblem, takenNames } from '../names.ts'
+import { UnencryptedNotice } from '../pools/UnencryptedNotice.tsx'
 import { leastGiB, wholeNumber } from '../vms/create/draft.ts'
 import { poolOption } from './PoolField.tsx'
 import { type Provisioning, ProvisioningField } from './ProvisioningField.tsx'
@@ -111,6 +112,7 @@ export function CloneVolume({ volume, onClose }: { volume: Volume; onClose: () =
           value={provisioning ?? volume.config.provisioning ?? 'thin'}
           onChange={setProvisioning}
         />
+        <UnencryptedNotice volumeIds={[volume.id]} poolId={poolId} />
         <FormError error={clone.error} />
       </form>
     </Modal>

@@ -8,6 +8,7 @@ import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Modal } from '../../ui/Modal.tsx'
 import { Select } from '../../ui/Select.tsx'
+import { UnencryptedNotice } from '../pools/UnencryptedNotice.tsx'
 import { poolOption } from './PoolField.tsx'
 import { type Provisioning, ProvisioningField } from './ProvisioningField.tsx'
 import { volumeApi } from './volume-api.ts'
@@ -76,6 +77,7 @@ export function MoveVolume({ volume, onClose }: { volume: Volume; onClose: () =>
             onChange={setProvisioning}
           />
         )}
+        <UnencryptedNotice volumeIds={[volume.id]} poolId={chosen} />
         <FormError error={move.error} />
       </form>
     </Modal>

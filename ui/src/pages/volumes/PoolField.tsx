@@ -15,10 +15,10 @@ type Props = {
 
 const labelOf = ({ name, config, state }: Pool) =>
   state.status === 'offline'
-    ? `${name} (offline)`
+    ? `${name} (${state.locked ? 'locked' : 'offline'})`
     : config.maintenance
       ? `${name} (maintenance)`
-      : `${name} (${formatBytes(state.availableBytes)} free)`
+      : `${name} (${state.encrypted ? 'encrypted, ' : ''}${formatBytes(state.availableBytes)} free)`
 
 /** An option for a pool. */
 export const poolOption = (pool: Pool) => ({

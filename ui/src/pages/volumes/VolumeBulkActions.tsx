@@ -66,6 +66,7 @@ export function VolumeBulkActions({ selected, clear }: { selected: Volume[]; cle
           description="They are copied to the other pool, then deleted where they are now. VMs that are on keep running, and cannot be changed or stopped in the meantime."
           names={movable.able.map(({ name }) => name)}
           skipped={movable.skipped}
+          volumeIds={movable.able.map(({ id }) => id)}
           pools={poolsForAll(movable.able, pools)}
           onClose={close}
           onChoose={poolId => {

@@ -6,6 +6,7 @@ import type { Column } from '../../table/columns.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { formatBytes } from '../../util/units.ts'
+import { EncryptedMark } from '../pools/EncryptedMark.tsx'
 import { UsedBy } from '../UsedBy.tsx'
 import { UsageBar } from '../vms/UsageBar.tsx'
 
@@ -20,13 +21,14 @@ export function volumeView({ state }: Volume): { tone: Tone; label: string; busy
     : { tone: 'neutral', label: 'Free', busy: state.taskId !== null }
 }
 
-function Name({ volume }: { volume: Volume }) {
+function Name({ volume, isEncrypted }: { volume: Volume; isEncrypted: boolean }) {
   const { problem } = volume.state
   return (
     <span className="flex min-w-0 items-center gap-1.5">
       <span className="truncate font-medium" title={volume.config.description || volume.name}>
         {volume.name}
       </span>
+      {isEncrypted && <EncryptedMark />}
       {problem && (
         <span title={problem} className="shrink-0 text-warn">
           <TriangleAlert aria-hidden className="size-3.5" />
@@ -50,8 +52,14 @@ export function poolColumn<T>(pools: readonly Pool[], poolIdsOf: (row: T) => rea
 
 /** The columns of the list of volumes. */
 export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) => ReactNode): Column<Volume>[] {
+  const encrypted = new Set(pools.filter(({ state }) => state.encrypted).map(({ id }) => id))
   return [
-    { id: 'name', header: 'Name', value: volume => volume.name, cell: volume => <Name volume={volume} /> },
+    {
+      id: 'name',
+      header: 'Name',
+      value: volume => volume.name,
+      cell: volume => <Name volume={volume} isEncrypted={encrypted.has(volume.config.poolId)} />,
+    },
     {
       id: 'state',
       header: 'State',

@@ -8,10 +8,11 @@ const STORAGE_SYSTEMS: readonly string[] = ['iscsi', 'fc', 'fcoe', 'sas']
 export const isOfStorageSystem = ({ transport }: HostDisk): boolean => STORAGE_SYSTEMS.includes(transport ?? '')
 
 /** The user of a disk, or its content. */
-export function describeUse({ contents, formerPool, usedBy }: HostDisk): string {
+export function describeUse({ contents, formerPool, formerEncryptedPool, usedBy }: HostDisk): string {
   if (usedBy?.what === 'system') return 'System'
   if (usedBy?.pool) return `Pool ${usedBy.pool.name}`
   if (formerPool !== null) return 'Holds a pool that is not in use'
+  if (formerEncryptedPool) return 'Holds an encrypted pool that is not in use'
   return contents === null ? 'Blank' : `Holds ${contents}`
 }
 

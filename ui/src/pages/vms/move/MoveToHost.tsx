@@ -9,6 +9,7 @@ import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { Spinner } from '../../../ui/Spinner.tsx'
 import { formatBytes, plural } from '../../../util/units.ts'
+import { UnencryptedNotice, volumeIdsOf } from '../../pools/UnencryptedNotice.tsx'
 import { type Candidate, type Choice, hostsFor, type MovePlan, planMove } from './move-plan.ts'
 import { RunningVms } from './RunningVms.tsx'
 import { StayingVms } from './StayingVms.tsx'
@@ -135,6 +136,7 @@ export function MoveToHost({
               />
             )}
             <Disks plan={plan} onChange={poolId => setChoice({ ...choice, poolId })} />
+            <UnencryptedNotice volumeIds={volumeIdsOf(vms)} poolId={plan.poolId} />
             <RunningVms plan={plan} />
             {plan.able.length > plan.live.length + plan.shutDown.length && (
               <Checkbox label="Start after the move" checked={start} onChange={setStart} />

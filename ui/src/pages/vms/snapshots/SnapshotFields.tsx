@@ -26,7 +26,7 @@ export function SnapshotFields({ draft, onChange, isOn, errors = {} }: Props) {
         <>
           <Checkbox
             label="Include memory"
-            hint="Reverting continues where the guest is now, without a restart. Takes longer, and as much space as the guest uses memory."
+            hint="Reverting continues where the guest is now, without a restart. Takes longer, and as much space as the guest uses memory, on the system disk of the host."
             checked={draft.memory}
             onChange={memory => set({ memory })}
           />

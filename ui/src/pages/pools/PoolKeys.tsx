@@ -1,0 +1,81 @@
+import { type FormEvent, useId, useState } from 'react'
+import type { Pool } from '../../api/types.ts'
+import { FormError } from '../../components/FormError.tsx'
+import { useAction } from '../../components/useAction.ts'
+import { Button } from '../../ui/Button.tsx'
+import { Modal } from '../../ui/Modal.tsx'
+import { RadioCards } from '../../ui/RadioCards.tsx'
+import { useKeepsKeys } from './AutomaticUnlock.tsx'
+import { NO_PASSPHRASE, passphraseIssues } from './encryption.ts'
+import { NewPassphraseFields, PassphraseField } from './PassphraseFields.tsx'
+import { poolApi } from './pool-api.ts'
+
+const PASSPHRASE = { label: 'Change the passphrase', description: 'VMs keep running.' }
+const TURN_ON = {
+  label: 'Unlock automatically',
+  description: 'The host keeps a second key on its encrypted system disk.',
+}
+const TURN_OFF = { label: 'Stop unlocking automatically', description: 'You enter the passphrase after each reboot.' }
+
+/** Changes the passphrase of an encrypted pool, or whether its host unlocks it. */
+export function PoolKeys({ pool, onClose }: { pool: Pool; onClose: () => void }) {
+  const [what, setWhat] = useState<'passphrase' | 'automatic'>('passphrase')
+  const [current, setCurrent] = useState('')
+  const [draft, setDraft] = useState(NO_PASSPHRASE)
+  const [shown, setShown] = useState(false)
+  const keepsKeys = useKeepsKeys(pool.config.hostId)
+  const isAutomatic = pool.state.unlocksAutomatically === true
+  const formId = useId()
+  const change = useAction({
+    title: `Change the keys of ${pool.name}`,
+    run: () =>
+      what === 'passphrase'
+        ? poolApi.changePassphrase(pool.id, current, draft.passphrase)
+        : poolApi.setAutomaticUnlock(pool.id, current, !isAutomatic),
+    done: `Changing the keys of ${pool.name}`,
+    refresh: [['pools'], ['tasks']],
+    onSuccess: onClose,
+    quiet: true,
+  })
+  const reason = current === '' ? 'Enter the current passphrase' : null
+  const submit = (event: FormEvent) => {
+    event.preventDefault()
+    setShown(true)
+    if (reason === null && (what === 'automatic' || passphraseIssues(draft) === undefined)) change.mutate()
+  }
+  return (
+    <Modal
+      open
+      onClose={onClose}
+      title={`Encryption of ${pool.name}`}
+      description={isAutomatic ? 'Its host unlocks it automatically.' : 'It is locked after each reboot of its host.'}
+      footer={
+        <>
+          <Button onClick={onClose}>Cancel</Button>
+          <Button type="submit" form={formId} variant="primary" busy={change.isPending} disabledReason={reason}>
+            Change
+          </Button>
+        </>
+      }
+    >
+      <form id={formId} onSubmit={submit} className="flex flex-col gap-3">
+        {(keepsKeys || isAutomatic) && (
+          <RadioCards
+            label="Change"
+            value={what}
+            onChange={setWhat}
+            cards={[
+              { value: 'passphrase', ...PASSPHRASE },
+              { value: 'automatic', ...(isAutomatic ? TURN_OFF : TURN_ON) },
+            ]}
+          />
+        )}
+        <PassphraseField label="Current passphrase" value={current} onChange={setCurrent} />
+        {what === 'passphrase' && (
+          <NewPassphraseFields label="New passphrase" draft={draft} onChange={setDraft} showsIssues={shown} />
+        )}
+        <FormError error={change.error} />
+      </form>
+    </Modal>
+  )
+}

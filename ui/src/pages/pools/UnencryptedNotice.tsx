@@ -1,0 +1,21 @@
+import { useQuery } from '@tanstack/react-query'
+import { queries } from '../../api/queries.ts'
+import type { Vm } from '../../api/types.ts'
+import { Notice } from '../../ui/Notice.tsx'
+import { losesEncryption } from './encryption.ts'
+
+export const volumeIdsOf = (vms: readonly Vm[]): string[] =>
+  vms.flatMap(({ config }) => config.disks.map(({ volumeId }) => volumeId))
+
+/** Warns before encrypted volumes are moved or copied to a pool without encryption. */
+export function UnencryptedNotice({ volumeIds, poolId }: { volumeIds: readonly string[]; poolId: string | null }) {
+  const pools = useQuery(queries.pools()).data ?? []
+  const volumes = useQuery(queries.volumes()).data ?? []
+  const from = volumes.filter(({ id }) => volumeIds.includes(id)).map(({ config }) => config.poolId)
+  if (!losesEncryption(pools, from, poolId)) return null
+  return (
+    <Notice tone="warn" title="This pool is not encrypted">
+      Data that is encrypted now will be readable for anyone with access to its disks.
+    </Notice>
+  )
+}
