@@ -75,6 +75,8 @@ export function encryptedDisks(
   const poolKeys: PoolKeys = {
     verify: passphrase => inTurn(async () => await verify(driver, await present(), typed(passphrase))),
     async unlock(passphrase) {
+      // A user who checks a passphrase must not take a wrong one for the right one.
+      if ((await present()).every(({ isUnlocked }) => isUnlocked)) return await poolKeys.verify(passphrase)
       if (!(await unlockWith(typed(passphrase)))) throw wrongPassphrase()
     },
     changePassphrase: (passphrase, next) =>

@@ -9,7 +9,7 @@ import { keysOf } from './pool-keys.ts'
 
 /** All throw `illegal_state` for a pool that is not encrypted, and `verification_failed` for a wrong passphrase. */
 export interface EncryptionService {
-  /** No task: the user waits to learn whether the passphrase was right. Does nothing for an unlocked pool. */
+  /** No task: the user waits to learn whether the passphrase was right. An unlocked pool only verifies it. */
   unlock(poolId: string, passphrase: string): Promise<void>
   changePassphrase(poolId: string, change: PassphraseChange, requestor: Requestor): Promise<Task>
   setAutomaticUnlock(poolId: string, change: AutomaticUnlock, requestor: Requestor): Promise<Task>
