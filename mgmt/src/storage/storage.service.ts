@@ -193,6 +193,9 @@ export function createStorageService(
       timers.push(setInterval(() => void tick(), EXPIRY_CHECK_MS).unref())
       const look = () => watchPools().catch(error => core.log.error({ err: error }, 'pools cannot be looked at'))
       timers.push(setInterval(() => void look(), SPACE_CHECK_MS).unref())
+      // Lists what is in a pool that was offline or locked at first. Why one is not usable is logged elsewhere.
+      const catchUp = () => Promise.allSettled(pools.ids().map(pools.usable))
+      timers.push(setInterval(() => void catchUp(), SPACE_CHECK_MS).unref())
       const retry = () => finishMoves().catch(error => core.log.warn({ err: error }, 'moves cannot be finished now'))
       timers.push(setInterval(() => void (areVmsKnown && retry()), MOVES_CHECK_MS).unref())
       const settle = () =>
