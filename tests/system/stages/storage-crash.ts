@@ -19,6 +19,8 @@ type Accepted = { taskId: string; resourceId: string }
 
 /** In shell: whether a tool runs whose command line begins so. */
 const runs = (command: string) => `pgrep -f "^[^ ]*${command}" >/dev/null`
+/** Also while it is being started: a short one may end between two looks. */
+const startsOrRuns = (command: string) => runs(`(systemd-run .* )?${command}`)
 
 /** The service is killed in the middle of each change of storage. After its restart, the change is complete or undone. */
 export function storageCrashStage(context: StageContext): void {
@@ -91,7 +93,7 @@ export function storageCrashStage(context: StageContext): void {
       'a pool that is being removed (%s) is gone, and its disk is blank',
       async tool => {
         await done(createPool())
-        await killWhile(runs(`lvm ${tool}`), removePool)
+        await killWhile(startsOrRuns(`lvm ${tool}`), removePool)
         await expectNoPool()
       },
       600_000,
