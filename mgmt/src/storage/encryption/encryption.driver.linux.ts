@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { inspectJoinedDisks } from '../../../../installer/execute/serving.ts'
+import { lengthOf } from '../../system/disks/extents.ts'
 import { listLuksDisks } from '../../system/disks/lsblk.luks.ts'
 import * as luks from '../../system/disks/luks.change.ts'
 import { readLuks } from '../../system/disks/luks.ts'
@@ -9,6 +10,9 @@ import { isSame, linkTarget } from '../../system/files/files.ts'
 import { diskSizes } from '../types/larger-disks.ts'
 import type { EncryptionDriver, LuksDisk } from './encryption.driver.ts'
 
+/** The header takes 16 MiB: a disk that exceeds its device by less than this has no new space. */
+const NOT_LARGER_BYTES = 32 * 1024 ** 2
+
 const nameOf = ({ uuid }: LuksDisk) => `lqx-${uuid}`
 const deviceOf = (disk: LuksDisk) => `/dev/mapper/${nameOf(disk)}`
 const exists = async (link: string) => (await linkTarget(link)) !== undefined
@@ -16,6 +20,11 @@ const exists = async (link: string) => (await linkTarget(link)) !== undefined
 /** This machine, with cryptsetup. */
 export function createLinuxEncryption(): EncryptionDriver {
   const sizes = diskSizes()
+  /** Only when it is necessary: the device is suspended meanwhile, and its pool waits. */
+  const grow = async (disk: LuksDisk, link: string) => {
+    if (!(await sizes.isNew(link))) return
+    if ((await lengthOf(link)) - (await lengthOf(deviceOf(disk))) > NOT_LARGER_BYTES) await luks.resize(nameOf(disk))
+  }
   return {
     disks: async () => (await inspectJoinedDisks()).disks,
     list: listLuksDisks,
@@ -47,7 +56,7 @@ export function createLinuxEncryption(): EncryptionDriver {
       const link = `/dev/disk/by-uuid/${disk.uuid}`
       if (!(await exists(link))) return false
       // A failure only means that the pool is as large as before.
-      if (await sizes.isNew(link).catch(() => false)) luks.resize(nameOf(disk)).catch(() => {})
+      grow(disk, link).catch(() => {})
       return true
     },
 
