@@ -28,6 +28,7 @@ export const COVERS: Readonly<Record<string, readonly string[]>> = {
   ],
   'copied-iso.test.ts': ['installer'],
   'damage.test.ts': ['mgmt/src/host/health', 'mgmt/src/storage'],
+  'encrypted-pools.test.ts': ['mgmt/src/host/disks', 'mgmt/src/storage'],
   'encryption.test.ts': ['installer', 'mgmt/src/host/security'],
   'guest-proof.test.ts': ['mgmt/src/vms', 'tests/fixtures'],
   'guests.test.ts': ['mgmt/src/core', 'mgmt/src/network', 'mgmt/src/storage', 'mgmt/src/vms', 'tests/fixtures'],
