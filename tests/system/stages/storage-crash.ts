@@ -174,7 +174,7 @@ export function storageCrashStage(context: StageContext): void {
         return (await serial.command(command, SUM, TASK_MS))[1]
       }
       const written = await sum()
-      await killWhile(`virsh blockjob ${vm.id} vda | grep -q Copy`, () => move(id, 'thin'))
+      await killWhile(`virsh blockjob ${vm.id} vda --raw | grep -q Copy`, () => move(id, 'thin'))
       await until('the move has ended', async () => (await volume(id)).state.taskId === null, { deadlineMs: TASK_MS })
       const used = await context.virsh(`domblklist ${vm.id}`)
       await expectOnlyIn(id, used.includes('/srv/local/volumes') ? 'local' : 'thin')
