@@ -17,7 +17,7 @@ describe('encrypted pools', { timeout: 180_000 }, () => {
     (await at.api.get<{ items: Pool[] }>('/api/v1/pools')).items.find(each => each.name === name)
   const idle = async (name: string) => {
     await dialog().waitFor({ state: 'detached' })
-    await until('the task has ended', async () => (await pool(name))?.state.taskId === null)
+    await until('the task has ended', async () => (await pool(name))?.state.taskId === null, { deadlineMs: 60_000 })
   }
   /** The simulator locks its disks when its service ends, as a reboot does. */
   const reboot = async () => {
