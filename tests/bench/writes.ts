@@ -67,7 +67,7 @@ async function bareGuest(context: StageContext, cdromImageId: string): Promise<I
 }
 
 async function measure(context: StageContext): Promise<{ ours: number[]; bare: number[] }> {
-  const disk = await plugDisk(context, 'bench-writes', 4096)
+  const disk = await plugDisk(context, 'bench-disk', 4096)
   const source = { type: 'lvm-thin', disks: [disk.id] }
   await taskDone(context.api, await context.api.post('/api/v1/pools', { name: 'thin', source }), TASK_MS)
   const { items } = await context.api.get<{ items: Pool[] }>('/api/v1/pools')
