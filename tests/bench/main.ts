@@ -44,7 +44,13 @@ for (const name of chosen) {
   const part = PARTS[name]
   if (part === undefined) throw new Error(`there is no part "${name}"; parts: ${Object.keys(PARTS).join(', ')}`)
   process.stderr.write(`==> measuring: ${name}\n`)
-  figures.push(...(await part()))
+  try {
+    figures.push(...(await part()))
+  } catch (error) {
+    // The other parts take long: their figures are printed all the same.
+    console.error(`${name} was not measured:`, error)
+    process.exitCode = 1
+  }
 }
 
 const machine = `${cpus().length} CPUs (${cpus()[0]?.model.trim() ?? 'unknown'}), ${Math.round(totalmem() / 2 ** 30)} GiB`
@@ -56,6 +62,7 @@ const text = `${heading}\n\n${table(figures)}`
 mkdirSync(inRepo('build'), { recursive: true })
 writeFileSync(inRepo('build/bench.json'), `${JSON.stringify({ at, machine, figures }, undefined, 2)}\n`)
 process.stdout.write(`${text}\n`)
-if (values.only === undefined && !writeBetweenMarkers(inRepo('tests/bench/README.md'), text)) {
+const isComplete = values.only === undefined && process.exitCode === undefined
+if (isComplete && !writeBetweenMarkers(inRepo('tests/bench/README.md'), text)) {
   process.stderr.write('tests/bench/README.md has no bench markers; the table was not written into it\n')
 }
