@@ -22,6 +22,8 @@ const FILL = 'dd if=/dev/urandom of=/dev/vda bs=1M count=256 conv=fsync 2>/dev/n
 /** One request after another, each to a random block; prints the number of requests in a second. */
 const WRITE = `set -- $(ioping -B -q -D -WWW -i 0 -w ${SECONDS} -s 4k -S 256m /dev/vda); echo number=$3`
 const NUMBER = 'number=[0-9]'
+/** Two named pipes, `.in` and `.out`: the confinement of guests allows no terminal. */
+const SERIAL = `/var/lib/libvirt/qemu/${NAME}-serial`
 
 /** The same guest as `virt-install` defines it, on a volume of the same thin pool. */
 const definition = (device: string, cd: string) => `<domain type='kvm'>
@@ -32,7 +34,7 @@ const definition = (device: string, cd: string) => `<domain type='kvm'>
 <devices>
 <disk type='block' device='disk'><driver name='qemu' type='raw' cache='none' io='native' discard='unmap'/><source dev='${device}'/><target dev='vda' bus='virtio'/></disk>
 <disk type='file' device='cdrom'><driver name='qemu' type='raw'/><source file='${cd}'/><target dev='sda' bus='sata'/><readonly/></disk>
-<serial type='pty'/>
+<serial type='pipe'><source path='${SERIAL}'/></serial>
 </devices></domain>`
 
 /** Runs a command in a guest; resolves with the number that it prints. */
@@ -53,12 +55,11 @@ async function bareGuest(context: StageContext, cdromImageId: string): Promise<I
   await context.run(`lvcreate -qq -y -V 1g -n ${NAME} --thinpool pool ${group}`)
   const xml = definition(`/dev/${group}/${NAME}`, `/srv/local/images/${cdromImageId}.img`)
   await context.run(`echo ${Buffer.from(xml).toString('base64')} | base64 -d >/run/${NAME}.xml`)
+  await context.run(`mkfifo ${SERIAL}.in ${SERIAL}.out`)
   await context.virsh(`'define /run/${NAME}.xml; start ${NAME}'`)
-  const tty = await context.virsh(`ttyconsole ${NAME}`)
-  await context.run(`stty -F ${tty} raw -echo`)
   const type = async (line: string, response: string, seconds: number) =>
     await context.run(
-      `(exec 3<>${tty}; printf '%s\\r' '${line}' >&3; timeout ${seconds} sed -un '/${response}/{p;q}' <&3)`,
+      `printf '%s\\r' '${line}' >${SERIAL}.in; timeout ${seconds} sed -un '/${response}/{p;q}' <${SERIAL}.out`,
       (seconds + 60) * 1000,
     )
   const isReady = async () => (await type('echo ready', '^ready', 5)) !== ''
