@@ -7,9 +7,12 @@ import type { PoolRef, PoolType } from './pool.types.ts'
 import type { PoolDriver, Space, VolumeDriver } from './storage.driver.ts'
 import type { PoolSource } from './types/source.schema.ts'
 
-/** A pool that does not respond within this time is offline. */
+/** An online pool that does not respond within this time is offline. */
 const RESPONSE_MS = 6_000
-/** How long connecting it may take: other pools and requests do not wait for that. */
+/**
+ * How long connecting it may take, and so may its first response, for which nothing is cached yet. Other pools and
+ * requests do not wait for that.
+ */
 const ATTACH_MS = 40_000
 
 /** A pool that can be offline, as this host sees it. */
@@ -47,7 +50,8 @@ export function connectPool(
   let isClosed = false
 
   const ask = async () => {
-    latest = await withDeadline(type.space(pool, source), RESPONSE_MS, `pool ${pool.name} took too long to respond`)
+    const deadlineMs = presence.problem === undefined ? RESPONSE_MS : ATTACH_MS
+    latest = await withDeadline(type.space(pool, source), deadlineMs, `pool ${pool.name} took too long to respond`)
   }
   const note = (problem: ApiError | undefined): boolean => {
     const isOther = presence.note(problem)

@@ -42,6 +42,12 @@ export function storageCrashStage(context: StageContext): void {
       await killed
       await waitForRestart(context, pid)
       expect((await taskEnd(context.api, taskId)).error?.code).toBe('interrupted')
+      // The service responds before slow pools are connected.
+      const problems = async () => (await pools()).flatMap(({ state }) => state.problem ?? [])
+      await until('the pools are connected', async () => !/being connected/.test((await problems()).join()), {
+        deadlineMs: TASK_MS,
+      })
+      expect(await problems()).toEqual([])
     }
 
     const createPool = async () =>

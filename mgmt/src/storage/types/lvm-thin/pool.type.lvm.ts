@@ -23,8 +23,8 @@ const disksOf = new Map<string, readonly string[]>()
 const growWithDisks = groupGrowth()
 
 async function spaceOf(pool: PoolRef, place: Place, claims: GroupClaims): Promise<Space> {
-  await refuseUnreachable(disksOf.get(place.group) ?? [])
   return await replies(pool.id, async () => {
+    await refuseUnreachable(disksOf.get(place.group) ?? [])
     const space = await volumesIn(place).space({ maxAgeMs: SPACE_MS })
     const group = (await lvm.readGroups({ maxAgeMs: SPACE_MS })).find(({ name }) => name === place.group)
     if (group === undefined) return space

@@ -152,8 +152,8 @@ export function sharedDiskType(
 
     async space(pool, source) {
       const at = open(pool, source)
-      await refuseUnreachable(at.disks)
       return await replies(pool.id, async () => {
+        await refuseUnreachable(at.disks)
         const group = await at.group.read({ maxAgeMs: SPACE_MS })
         await at.group.requireNamed(group)
         settle(at)
