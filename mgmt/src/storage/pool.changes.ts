@@ -141,7 +141,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       await type.attach(pool, source, task)
       const made = type.madeOf?.(source) ?? source
       await records.pools.update(pool.id, ({ config }) => ({ phase: 'ready', config: { ...config, source: made } }))
-      await pools.look()
+      await pools.look(pool.id)
       changed(pool.id, 'updated')
     } catch (error) {
       task.log('Rolling back')
@@ -255,7 +255,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
         } catch (error) {
           const end = ({ config: { keepsData: _, ...config } }: StoredPool) => ({ phase: 'ready', config }) as const
           await records.pools.update(id, end, undefined, ofAnyHost)
-          await pools.look()
+          await pools.look(id)
           changed(id, 'updated')
           throw error
         }

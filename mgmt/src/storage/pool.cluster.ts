@@ -68,7 +68,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
       // Another host may have changed it in the meantime.
       if (left !== undefined && !isDeepStrictEqual(left, pool.source))
         await records.pools.update(ref.id, ({ config }) => ({ config: { ...config, source: left } }), undefined, how)
-      await pools.look()
+      await pools.look(ref.id)
       core.events.resource('pools', ref.id, 'updated')
     })
   }

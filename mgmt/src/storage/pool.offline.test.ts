@@ -82,6 +82,48 @@ it('a pool that hangs is offline after a deadline, and lists do not wait for it'
   expect((await pools.list()).map(({ state }) => state.status).sort()).toEqual(['offline', 'online'])
 })
 
+it('a pool whose first response is slow is online, without being offline in between', async () => {
+  const first = Promise.withResolvers<void>()
+  const asked = Promise.withResolvers<void>()
+  await using s = await withPool(type => ({
+    async space(...of) {
+      asked.resolve()
+      await first.promise
+      return await type.space(...of)
+    },
+  }))
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  try {
+    const making = s.make()
+    await asked.promise
+    await vi.advanceTimersByTimeAsync(15_000)
+    const problems = (await s.t.storage.pools.list()).map(({ state }) => state.problem)
+    expect(problems.join()).not.toContain('does not respond')
+    first.resolve()
+    const { poolId } = await making
+    expect((await s.t.storage.pools.get(poolId)).state).toMatchObject({ status: 'online', problem: null })
+  } finally {
+    vi.useRealTimers()
+  }
+})
+
+it('a pool is created while another one hangs in being connected', async () => {
+  const hanging = new Set<string>()
+  await using s = await withPool(type => ({
+    attach: (pool, ...rest) => (hanging.has(pool.id) ? new Promise(() => {}) : type.attach(pool, ...rest)),
+  }))
+  const { pools, poolChanges } = s.t.storage
+  hanging.add((await s.make()).poolId)
+  s.storage.problem = away
+  await pools.look()
+  s.storage.problem = undefined
+
+  const other = { name: 'other', description: '', source: { ...source, disk: 'ata-Y' } }
+  const { task, poolId } = await poolChanges.create(other, who)
+  expect((await s.t.core.tasks.wait(task.id)).status).toBe('succeeded')
+  expect((await pools.get(poolId)).state.status).toBe('online')
+})
+
 it('the service starts although a pool hangs while its files are listed', async () => {
   const hanging = new Set<string>()
   await using s = await withPool(type => ({

@@ -93,12 +93,12 @@ export function createOpenPools(core: Pick<Core, 'log' | 'events'>, { openPool, 
       }
     },
 
-    /** Checks the pools that can be offline. */
-    async look(): Promise<void> {
+    /** Checks the pools that can be offline, or one of them. */
+    async look(poolId?: string): Promise<void> {
       const look = async ([id, { connection }]: [string, Opened]) => {
         if (await connection?.look()) core.events.resource('pools', id, 'updated')
       }
-      await Promise.all([...opened].map(look))
+      await Promise.all([...opened].filter(([id]) => id === (poolId ?? id)).map(look))
     },
 
     close,

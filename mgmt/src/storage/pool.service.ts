@@ -31,8 +31,8 @@ export interface PoolService {
   check(): Promise<void>
   /** Ids of this host's pools. */
   ids(): string[]
-  /** Updates which pools exist, and which are online. */
-  look(): Promise<void>
+  /** Updates which pools exist, and which are online. With an id, it checks that one only: another one may hang. */
+  look(poolId?: string): Promise<void>
   /** Disconnects a pool from this host. */
   close(poolId: string): Promise<void>
   /** Throws `invalid_request` for a pool that cannot allocate all space of a volume in advance. */
@@ -194,10 +194,10 @@ export function createPoolService(
     },
     check: async () => void (await need(localId()).driver.space()),
     ids: opened.ids,
-    async look() {
+    async look(poolId) {
       opened.follow(await mine())
       opened.followAddresses(isInUse)
-      await opened.look()
+      await opened.look(poolId)
     },
     close: opened.close,
     refuseThinOnly(poolId) {

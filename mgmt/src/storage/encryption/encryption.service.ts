@@ -49,8 +49,8 @@ export function createEncryptionService(context: StorageContext, types: PoolType
     async unlock(id, passphrase) {
       await (await find(id)).keys.unlock(passphrase)
       // The first may be a check that began while the pool was locked.
-      await pools.look()
-      await pools.look()
+      await pools.look(id)
+      await pools.look(id)
     },
 
     changePassphrase(id, { passphrase, newPassphrase }, requestor) {
