@@ -31,6 +31,20 @@ describe('simulated pool', () => {
     expect((await pool.space()).availableBytes).toBe(2000)
   })
 
+  it.each(['thin', 'thick'] as const)(
+    'counts a %s volume once when it has grown in another file',
+    async provisioning => {
+      const pool = await makePool({ capacityBytes: 100_000 })
+      const id = newId()
+      await pool.createVolume(id, 10_000, never, provisioning)
+      const volume = { id, config: { file: await pool.layers.settle({ id }), provisioning } }
+      await pool.growVolume(volume, 20_000)
+      expect((await pool.space()).availableBytes).toBe(provisioning === 'thick' ? 80_000 : 94_000)
+      await pool.deleteVolume(volume)
+      expect((await pool.space()).availableBytes).toBe(100_000)
+    },
+  )
+
   it.each([
     ['web-error-nospace', 'no_space'],
     ['web-error-503', 'unavailable'],

@@ -5,6 +5,7 @@ import { createLayerFiles } from './layer.files.ts'
 import { readSimDisk, simLayerTool, writeSimDisk } from './layer.sim.ts'
 import { applyRemedy } from './pool.convert.ts'
 import { createFilePool } from './pool.files.ts'
+import type { Provisioning } from './provisioning.schema.ts'
 import type { PoolDriver } from './storage.driver.ts'
 import { spareIn } from './storage.rules.ts'
 import type { ImageKind } from './storage.schema.ts'
@@ -25,6 +26,7 @@ export interface SimPoolOptions {
 
 /** Share of a volume's size that counts as used, so that the pool fills as volumes are created. */
 const FILL = 0.3
+const shareOf = (provisioning: Provisioning | undefined) => (provisioning === 'thick' ? 1 : FILL)
 const PACKED_BYTES = 65_536
 const DEFAULT_CAPACITY = 2 * 1024 ** 4
 
@@ -89,7 +91,7 @@ export function createSimPool(options: SimPoolOptions): SimPool {
   const createVolume: PoolDriver['createVolume'] = async (volumeId, sizeBytes, signal, provisioning) => {
     signal.throwIfAborted()
     await mayFail(volumeId)
-    const share = provisioning === 'thick' ? 1 : FILL
+    const share = shareOf(provisioning)
     if (spareIn(await space()) < sizeBytes * share) throw noSpace()
     await files.setLength(pool.volumePath(volumeId), sizeBytes, 'wx')
     await count(pool.volumePath(volumeId), share)
@@ -131,7 +133,8 @@ export function createSimPool(options: SimPoolOptions): SimPool {
       await mayFail(volume.id)
       const { path } = pool.currentFile(volume)
       await files.setLength(path, sizeBytes, 'r+')
-      await count(path, FILL)
+      // Under the name that it was created with: its current file may be another one by now.
+      counted.set(pool.volumePath(volume.id), Math.round(sizeBytes * shareOf(volume.config?.provisioning)))
     },
 
     async volumeInfo(volume) {
@@ -139,7 +142,7 @@ export function createSimPool(options: SimPoolOptions): SimPool {
       const { paths, missing } = await chainOf(current)
       if (missing === current.path) return undefined
       const virtualSizeBytes = (await files.measure(current.path))?.sizeBytes ?? 0
-      const share = volume.config?.provisioning === 'thick' ? 1 : FILL
+      const share = shareOf(volume.config?.provisioning)
       return { virtualSizeBytes, allocatedBytes: Math.round(virtualSizeBytes * share), files: paths, missing }
     },
 
