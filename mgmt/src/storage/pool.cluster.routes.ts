@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { accepted } from '../core/api/accepted.ts'
 import { Id, IdParams, TaskAccepted } from '../core/api/common.schema.ts'
 import type { Routes } from '../core/api/http.ts'
-import { neverStorePassphrase } from './encryption/encryption.routes.ts'
+import { neverStoreSecret } from './encryption/encryption.routes.ts'
 import type { PoolChanges } from './pool.changes.ts'
 import type { PoolClusters } from './pool.cluster.ts'
 import { PoolDisks } from './storage.schema.ts'
@@ -40,7 +40,7 @@ export const poolClusterRoutes =
           response: { 202: TaskAccepted },
         },
         config: { permission: 'storage:write', audit: 'pool.add-disks' },
-        preValidation: neverStorePassphrase,
+        preValidation: neverStoreSecret,
       },
       async (request, reply) => {
         const { poolId } = request.params

@@ -4,7 +4,7 @@ import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
 import { fromOtherHosts } from '../core/api/other-hosts.ts'
 import { paginateAll } from '../core/api/page.ts'
-import { neverStorePassphrase } from './encryption/encryption.routes.ts'
+import { neverStoreSecret } from './encryption/encryption.routes.ts'
 import { withAllHosts } from './pool.hosts.rules.ts'
 import {
   OtherVolumeList,
@@ -44,7 +44,7 @@ export function poolRoutes({
       {
         schema: { tags, summary: 'Create a pool', body: PoolCreate, response: { 202: TaskAccepted } },
         config: { permission: 'storage:write', audit: 'pool.create' },
-        preValidation: neverStorePassphrase,
+        preValidation: neverStoreSecret,
       },
       async (request, reply) => {
         const requestor = { name: request.principal?.name ?? 'unknown' }
@@ -97,7 +97,7 @@ export function poolRoutes({
           response: { 202: TaskAccepted },
         },
         config: { permission: 'storage:write', audit: 'pool.add-disks' },
-        preValidation: neverStorePassphrase,
+        preValidation: neverStoreSecret,
       },
       async (request, reply) => {
         const { id } = request.params

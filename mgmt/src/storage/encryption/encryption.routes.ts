@@ -10,9 +10,10 @@ const tags = ['pools']
 /** A request with an `Idempotency-Key` is stored as a fast hash, from which a passphrase could be recovered. */
 const secret = { permission: 'storage:write', idempotent: false } as const
 
-/** The same for routes whose requests only sometimes contain a passphrase. */
-export async function neverStorePassphrase({ body, headers }: Pick<FastifyRequest, 'body' | 'headers'>): Promise<void> {
-  if (typeof body === 'object' && body !== null && 'passphrase' in body) delete headers['idempotency-key']
+/** The same for routes whose requests only sometimes contain a passphrase, or the key of a Ceph user. */
+export async function neverStoreSecret({ body, headers }: Pick<FastifyRequest, 'body' | 'headers'>): Promise<void> {
+  if (typeof body !== 'object' || body === null) return
+  if ('passphrase' in body || 'key' in body) delete headers['idempotency-key']
 }
 
 /** `/pools/{id}/actions`: the keys of encrypted pools. */

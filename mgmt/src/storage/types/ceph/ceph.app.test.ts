@@ -83,10 +83,10 @@ it('a host leaves a pool with all of its disks, also when it is lost', async () 
   }
 })
 
-it('an existing cluster is used with a key, which is not shown', async () => {
+it('an existing cluster is used with a key, which is neither shown nor part of a stored hash', async () => {
   const server = await testApp()
   try {
-    const admin = await server.logIn()
+    const admin = { ...(await server.logIn()), 'idempotency-key': 'k' }
     const post = async (payload: object) => (await server.send('POST', '/api/v1/pools', admin, payload)).json()
     const source = { type: 'ceph', monitors: ['192.0.2.7'], user: 'vms', pool: 'rbd' }
     expect(await post({ name: 'far', source })).toMatchObject({ code: 'invalid_request' })
@@ -96,6 +96,7 @@ it('an existing cluster is used with a key, which is not shown', async () => {
     const shown = await server.send('GET', `/api/v1/pools/${resourceId}`, admin)
     expect(shown.json().config.source).toEqual(source)
     expect(shown.body).not.toContain(key)
+    expect(server.deps.hostDb.prepare('SELECT key FROM idempotency').all()).toEqual([])
     expect((await server.send('GET', `/api/v1/pools/${resourceId}/cluster`, admin)).json().code).toBe('illegal_state')
   } finally {
     await server.close()
