@@ -12,7 +12,6 @@ import {
   Wrench,
 } from 'lucide-react'
 import { useMemo, useState } from 'react'
-import { formerPoolOf } from '../../../../mgmt/src/storage/encryption/source.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import type { Pool } from '../../api/types.ts'
@@ -42,22 +41,12 @@ import {
   canRecover,
   isCluster,
   offlineHosts,
+  removalEffect,
   whyBusy,
   whyNotRecover,
   whyNotRemove,
 } from './pool-view.ts'
 import { UnlockButton, UnlockPool } from './UnlockPool.tsx'
-
-function consequence(pool: Pool): string {
-  const { config, state } = pool
-  if (state.status === 'offline')
-    return 'It is offline: its volumes and images disappear from the lists, and what is stored there stays.'
-  if (formerPoolOf(config.source) !== undefined)
-    return 'What is on its disks stays. They can be erased on the page of the host.'
-  return config.shared && !isCluster(pool)
-    ? 'All hosts disconnect from it. Other data there is not deleted.'
-    : 'The disks that it is made of are erased, and can be used again.'
-}
 
 /** Where volumes and images are stored. */
 export function PoolsPage() {
@@ -93,7 +82,7 @@ export function PoolsPage() {
     const askToRemove = async (pool: Pool) => {
       const yes = await confirm({
         title: `Remove ${pool.name}?`,
-        message: consequence(pool),
+        message: removalEffect(pool),
         action: 'Remove',
         typeName: pool.name,
       })

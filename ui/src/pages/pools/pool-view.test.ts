@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Pool } from '../../api/types.ts'
-import { canRecover, offlineHosts, poolView, whyNotRecover, whyNotRemove } from './pool-view.ts'
+import { canRecover, offlineHosts, poolView, removalEffect, whyNotRecover, whyNotRemove } from './pool-view.ts'
 
 const pool = (config: Partial<Pool['config']> = {}, state: Partial<Pool['state']> = {}): Pool => ({
   ...{ id: 'p', name: 'data', createdAt: '', updatedAt: '' },
@@ -39,6 +39,14 @@ it('removes neither the pool of the system nor one that a task uses', () => {
   expect(whyNotRemove(pool())).toBeNull()
   expect(whyNotRemove(pool({ type: 'directory' }))).toMatch('system disk')
   expect(whyNotRemove(pool({}, { taskId: 't' }))).toMatch('task')
+})
+
+it('says whether a removal erases disks', () => {
+  const erases = (config: Partial<Pool['config']>) => removalEffect(pool(config)).includes('erased, and')
+  expect(erases({ source: { type: 'lvm-thin', disks: ['a'] } })).toBe(true)
+  expect(erases({ source: { type: 'lvm-thin', group: 'pve', thinPool: 'data' } })).toBe(false)
+  expect(erases({ shared: true, source: { type: 'shared-disk', disk: 'a' } })).toBe(true)
+  expect(erases({ shared: true, source: { type: 'nfs', server: 'nas', path: '/vms', version: '4' } })).toBe(false)
 })
 
 it('recovers volumes on request where another installation could use the pool too', () => {

@@ -1,3 +1,4 @@
+import { formerPoolOf } from '../../../../mgmt/src/storage/encryption/source.rules.ts'
 import type { Pool } from '../../api/types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
@@ -43,6 +44,21 @@ export const whyNotRemove = (pool: Pool): string | null =>
 /** Whether a pool is a Ceph cluster that was created here. */
 export const isCluster = ({ config: { source } }: Pool): boolean =>
   source?.type === 'ceph' && source.disks !== undefined
+
+/** What happens to the storage of a pool when it is removed. */
+export function removalEffect(pool: Pool): string {
+  const { source } = pool.config
+  if (pool.state.status === 'offline')
+    return 'It is offline: its volumes and images disappear from the lists, and what is stored there stays.'
+  if (formerPoolOf(source) !== undefined)
+    return 'What is on its disks stays. They can be erased on the page of the host.'
+  if (source?.type === 'lvm-thin' && source.group !== undefined)
+    return `The volume group ${source.group} stays, with the volumes of other tools in it.`
+  if (source?.type === 'shared-disk') return 'No host uses it any more. Its disk is erased, and can be used again.'
+  return pool.config.shared && !isCluster(pool)
+    ? 'All hosts disconnect from it. Other data there is not deleted.'
+    : 'The disks that it is made of are erased, and can be used again.'
+}
 
 /** Whether volumes are only recovered on request. In a cluster that was created here, none can be without a record. */
 export const canRecover = (pool: Pool): boolean => pool.config.shared && !isCluster(pool)
