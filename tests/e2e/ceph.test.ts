@@ -84,7 +84,7 @@ it('a pool of an existing cluster needs its key', async () => {
   await dialog.getByLabel('User').fill('limiquantix')
   await dialog.getByLabel('Name').fill('far')
   await dialog.getByRole('button', { name: 'Create pool' }).click()
-  await dialog.getByText('Choose what the pool is made of.').waitFor()
+  await dialog.getByText('fill in all fields for an existing cluster').waitFor()
   await dialog.getByLabel('Key').fill(Buffer.alloc(28, 7).toString('base64'))
   await dialog.getByRole('button', { name: 'Create pool' }).click()
   await page.getByRole('row', { name: 'far' }).getByText('Online').waitFor()

@@ -24,6 +24,27 @@ describe('storage pools', () => {
     await at.visitor.screenshot('e2e storage pools')
   })
 
+  it('are refused with a reason that is in view, although the form is longer than the window', async () => {
+    const { page } = at.visitor
+    await page.getByRole('button', { name: 'Create pool' }).click()
+    const dialog = page.getByRole('dialog', { name: 'Create storage pool' })
+    const expectRefusal = async (reason: string) => {
+      await dialog.getByText('Type', { exact: true }).scrollIntoViewIfNeeded()
+      const button = dialog.getByRole('button', { name: 'Create pool' })
+      await button.click()
+      const bottom = (await button.boundingBox())?.y ?? 0
+      await expect.poll(async () => (await dialog.getByText(reason).boundingBox())?.y).toBeLessThan(bottom - 30)
+    }
+    await dialog.getByRole('radio', { name: /^NFS/ }).check()
+    await expectRefusal('Enter the server and the exported directory.')
+    await dialog.getByRole('textbox', { name: 'Server' }).fill('nas.example:/private')
+    await dialog.getByLabel('Name').fill('refused')
+    await expectRefusal('is not exported to this host')
+    // The browser logs the response.
+    expect(at.visitor.problems.splice(0)).toEqual([expect.stringContaining('503')])
+    await dialog.getByRole('button', { name: 'Cancel' }).click()
+  })
+
   it('receive the disk of a running VM, which continues there', async () => {
     const { page } = at.visitor
     const disks = [{ sizeGiB: 1, imageId: null, bus: 'virtio' }]

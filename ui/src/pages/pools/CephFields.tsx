@@ -69,7 +69,7 @@ export function CephFields({ hostId, onChange, errors }: SourceFieldsProps) {
           <Field
             label="Copies"
             error={errors.copies}
-            hint="Each is on another disk, on another host if there are enough, and takes its full space."
+            hint="Each is on another disk, on another host if there are enough, and takes its full space. The number cannot be changed later."
           >
             <Select
               options={COPIES.filter(({ value }) => Number(value) <= most)}

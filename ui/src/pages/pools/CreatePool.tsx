@@ -1,10 +1,11 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useRef, useState } from 'react'
+import { type FormEvent, useEffect, useId, useRef, useState } from 'react'
 import { useSession } from '../../api/can.ts'
 import { fieldErrors, toFailure } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
 import type { PoolSource } from '../../api/types.ts'
 import { FormError } from '../../components/FormError.tsx'
+import { revealFirstError } from '../../components/focus.ts'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
@@ -60,10 +61,13 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
   })
   const refused = fieldErrors(create.error)
   const isTaken = create.error && toFailure(create.error).code === 'name_taken'
+  useEffect(() => {
+    if (create.error) revealFirstError(formId)
+  }, [create.error, formId])
   const submit = (event: FormEvent) => {
     event.preventDefault()
     setShown(true)
-    if (nameIssue || source === null || !encryption.isComplete) return
+    if (nameIssue || source === null || !encryption.isComplete) return revealFirstError(formId)
     if (create.isError) key.current = crypto.randomUUID()
     create.mutate(source)
   }
@@ -116,7 +120,7 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
         )}
         {shown && source === null && (
           <p role="alert" className="text-sm text-bad">
-            Choose what the pool is made of.
+            {form?.missing}
           </p>
         )}
         {encryption.fields}

@@ -19,6 +19,8 @@ type PoolForm = {
   type: PoolSource['type']
   label: string
   description: string
+  /** What to do while its fields are incomplete. */
+  missing: string
   Fields: ComponentType<SourceFieldsProps>
 }
 
@@ -28,30 +30,35 @@ export const POOL_FORMS: readonly PoolForm[] = [
     type: 'disk',
     label: 'Disk',
     description: 'One blank disk of a host, for volumes and images.',
+    missing: 'Choose a disk.',
     Fields: DiskFields,
   },
   {
     type: 'lvm-thin',
     label: 'LVM-thin',
     description: 'One or more disks of a host, for volumes. Fast, and grows by the disk.',
+    missing: 'Choose disks, or an existing volume group.',
     Fields: LvmThinFields,
   },
   {
     type: 'shared-disk',
     label: 'Shared disk',
     description: 'A disk of a storage system (iSCSI, Fibre Channel, SAS), shared by all hosts, for volumes.',
+    missing: 'Choose a disk, or an existing volume group.',
     Fields: SharedDiskFields,
   },
   {
     type: 'nfs',
     label: 'NFS',
     description: 'A directory of a server, shared by all hosts, for volumes and images.',
+    missing: 'Enter the server and the exported directory.',
     Fields: NfsFields,
   },
   {
     type: 'ceph',
     label: 'Ceph',
     description: 'Several disks with copies of everything, shared by all hosts, for volumes. Survives failed disks.',
+    missing: 'Choose a disk of the first host, or fill in all fields for an existing cluster.',
     Fields: CephFields,
   },
 ]
