@@ -31,6 +31,7 @@ it('Ceph is created on several disks, and one is removed again', async () => {
   await panel.getByText('2 copies of everything').waitFor()
   const working = panel.getByRole('region', { name: 'Disks of the pool' }).getByText('Working')
   expect(await working.count()).toBe(count)
+  await panel.getByText(/SSD_DATA1$/).waitFor()
   await at.visitor.screenshot('e2e health of a Ceph pool')
   expect(await at.visitor.findingsInBothThemes()).toEqual([])
   await panel.getByRole('button', { name: 'Remove disk 0…' }).click()

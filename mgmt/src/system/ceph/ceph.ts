@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { ExecError, exec } from '../exec.ts'
 import { replaceFile } from '../files/files.ts'
+import { devicesIn } from './osd-devices.ts'
 
 /** Queries and changes of a cluster, as its administrator. */
 
@@ -153,10 +154,19 @@ export interface OsdUse {
   isIn: boolean
   sizeBytes: number
   usedBytes: number
+  /** The physical disk. */
+  device?: string | undefined
 }
 
-export const osds = async (at: Administration, timeoutMs?: number): Promise<OsdUse[]> =>
-  osdsIn(await command(at, { prefix: 'osd df', output_method: 'tree' }, { timeoutMs }))
+const USE: Command = { prefix: 'osd df', output_method: 'tree' }
+
+export const osds = async (at: Administration): Promise<OsdUse[]> => osdsIn(await command(at, USE))
+
+export async function osdsWithDevices(at: Administration, timeoutMs: number): Promise<OsdUse[]> {
+  const [use, metadata] = await commands(at, [USE, { prefix: 'osd metadata' }], { timeoutMs })
+  const devices = devicesIn(metadata)
+  return osdsIn(use).map(osd => ({ ...osd, device: devices.get(osd.id) }))
+}
 
 /**
  * The same without sizes, which only the manager knows: after a failure it takes minutes until another host has taken

@@ -77,7 +77,10 @@ export function CephPanel({ pool, onClose }: { pool: Pool; onClose: () => void }
                   rows={disks.map(disk => ({
                     key: String(disk.number),
                     cells: [
-                      disk.number,
+                      <div key="d" className="max-w-48 py-1 whitespace-normal">
+                        {disk.number}
+                        {disk.device && <p className="font-mono text-xs wrap-anywhere text-ink-2">{disk.device}</p>}
+                      </div>,
                       nameOf(disk.hostId),
                       // Only a manager knows them, and the previous one may have failed.
                       ...[disk.sizeBytes, disk.usedBytes].map(bytes =>

@@ -5,6 +5,7 @@ import type { CephCluster } from './cluster.schema.ts'
 
 interface SimDisk {
   hostId: string
+  device: string
   sizeBytes: number
 }
 
@@ -22,8 +23,8 @@ export function simClusterState(disks: readonly SimDisk[], copies: number, hosts
     problems,
     copies: Math.min(copies, disks.length),
     completePercent: missing === 0 ? 100 : 66,
-    disks: disks.map(({ hostId, sizeBytes }, number) => ({
-      ...{ number, hostId, sizeBytes, usedBytes: Math.round(sizeBytes * 0.12) },
+    disks: disks.map(({ hostId, device, sizeBytes }, number) => ({
+      ...{ number, hostId, device, sizeBytes, usedBytes: Math.round(sizeBytes * 0.12) },
       status: working.has(hostId) ? 'working' : 'missing',
     })),
     hosts: ids.map((hostId, index) => ({

@@ -22,7 +22,9 @@ export async function clusterState(
   copies: number,
 ): Promise<CephCluster> {
   const status = await ceph.statusAndMonitors(administration)
-  const osds = await ceph.osds(administration, MANAGER_MS).catch(async () => await ceph.osdsByMonitors(administration))
+  const osds = await ceph
+    .osdsWithDevices(administration, MANAGER_MS)
+    .catch(async () => await ceph.osdsByMonitors(administration))
   const hostOf = (name: string | undefined) => members.hostIds().find(id => nameOfHost(id) === name) ?? null
   const problems = problemsIn(status.health.checks)
   const names = [...new Set([...osds.flatMap(({ host }) => host ?? []), ...status.monitors])].sort()
@@ -41,8 +43,8 @@ export async function clusterState(
     problems,
     copies,
     completePercent: Math.floor(ceph.completeness(status.pgmap) * 1000) / 10,
-    disks: osds.map(({ id, host, isUp, isIn, sizeBytes, usedBytes }) => ({
-      ...{ number: id, hostId: hostOf(host), sizeBytes, usedBytes },
+    disks: osds.map(({ id, host, isUp, isIn, sizeBytes, usedBytes, device }) => ({
+      ...{ number: id, hostId: hostOf(host), sizeBytes, usedBytes, device },
       status: isUp ? (isIn ? 'working' : 'leaving') : 'missing',
     })),
     hosts: await Promise.all(hosts),

@@ -13,6 +13,7 @@ export type CephProblem = z.infer<typeof CephProblem>
 export const CephClusterDisk = z.strictObject({
   number: z.number().int().meta({ description: 'in the cluster: `osd.0` is 0' }),
   hostId: Id.nullable().meta({ description: 'null when the host is unknown' }),
+  device: z.string().optional().meta({ description: 'model and serial number of the disk, or else its path' }),
   status: z.enum(['working', 'missing', 'leaving']).meta({
     description: '`leaving`: its data is being copied to the others',
   }),

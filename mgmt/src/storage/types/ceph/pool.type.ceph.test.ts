@@ -48,6 +48,7 @@ vi.mock('../../../system/ceph/ceph.ts', () => ({
   monitorMap: async () => ({ monitors: host.monitors, addresses: ['192.0.2.1'] }),
   ...{
     osds: () => Promise.reject(new Error('no manager')),
+    osdsWithDevices: () => Promise.reject(new Error('no manager')),
     osdsByMonitors: async () => host.osds,
     completeness: () => 1,
     command: async () => ({ osds: [] }),

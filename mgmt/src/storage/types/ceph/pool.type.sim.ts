@@ -88,7 +88,7 @@ export function createSimCephType(
     },
     cluster: async (pool, { disks: ids = [], copies = 3 }) =>
       simClusterState(
-        ids.map(id => ({ hostId: hostOf(pool, id), sizeBytes: sizeOf(id) })),
+        ids.map(id => ({ hostId: hostOf(pool, id), device: id, sizeBytes: sizeOf(id) })),
         copies,
         await hosts(),
       ),
