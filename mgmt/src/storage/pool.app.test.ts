@@ -81,6 +81,12 @@ describe('a pool on a disk', () => {
     expect((await send('GET', '/pools')).json().items.map((each: { name: string }) => each.name)).not.toContain('bad')
   })
 
+  it('is refused with a name that is taken, and its disk stays blank', async () => {
+    const source = { type: 'disk', disk: (await disk('DATA3')).id }
+    expect((await send('POST', '/pools', { name: 'quiet', source })).json().code).toBe('name_taken')
+    expect(await disk('DATA3')).toMatchObject({ contents: null, usedBy: null })
+  })
+
   it('can be created after the disk was erased, which requires its name as confirmation', async () => {
     const wipe = async (serial: string) => `${disksPath()}/${(await disk(serial)).id}/actions/wipe`
     const photos = (await disk('PHOTOS')).id
