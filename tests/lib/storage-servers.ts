@@ -4,10 +4,18 @@ import { chownSync, mkdirSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { inRepo } from './paths.ts'
+import { Segment } from './segment.ts'
 import { until } from './wait.ts'
 
 /** QEMU's user and group on every host. */
 const QEMU = { user: 64_055, group: 105 }
+
+const LOOPBACK = '127.0.0.1'
+const NFS_PORT = 2049
+/** Reserved for tests (RFC 2544), and not that of others which may run at the same time. */
+const NFS3_NETWORK = '198.19.251'
+
+type Endpoint = { address: string; port: number }
 
 const LIBRARIES = ['usr/lib/ganesha', 'usr/lib/x86_64-linux-gnu', 'lib/x86_64-linux-gnu']
 
@@ -27,10 +35,10 @@ class Server {
     }
   }
 
-  protected async ready(): Promise<void> {
+  protected async ready(address = LOOPBACK): Promise<void> {
     const answers = async () => {
       if (this.child.exitCode !== null) return true
-      const socket = connect(this.port, '127.0.0.1')
+      const socket = connect(this.port, address)
       await once(socket, 'connect')
       socket.destroy()
       return true
@@ -59,28 +67,66 @@ class Server {
 const programs = () => execFileSync(inRepo('scripts/storage-servers.sh'), { encoding: 'utf8' }).trim()
 const libraries = (root: string) => ({ LD_LIBRARY_PATH: LIBRARIES.map(path => join(root, path)).join(':') })
 
-/** Exports a directory as `/vms`. */
+/** Prepares the export of a directory as `/vms`; returns the command of the server. */
+function ganesha(root: string, directory: string, { address, port }: Endpoint, version: 3 | 4): [string, ...string[]] {
+  const [data, state] = [join(directory, 'vms'), join(directory, 'state')]
+  for (const path of [data, state]) mkdirSync(path, { recursive: true })
+  chownSync(data, QEMU.user, QEMU.group)
+  const config = join(directory, 'ganesha.conf')
+  writeFileSync(
+    config,
+    `NFS_CORE_PARAM { Bind_addr = ${address}; NFS_Port = ${port}; Protocols = ${version}; Enable_NLM = false; Enable_RQUOTA = false;
+  Enable_UDP = false; Mount_Path_Pseudo = true; Plugins_Dir = "${join(root, 'usr/lib/x86_64-linux-gnu/ganesha')}"; }
+NFSV4 { Graceless = true; Only_Numeric_Owners = true; UseGetpwnam = true; RecoveryBackend = fs; RecoveryRoot = "${state}"; }
+EXPORT { Export_Id = 1; Path = "${data}"; Pseudo = /vms; Protocols = ${version}; Transports = TCP; Access_Type = RW; SecType = sys;
+  Squash = all_squash; Anonymous_Uid = ${QEMU.user}; Anonymous_Gid = ${QEMU.group}; FSAL { Name = VFS; } }
+`,
+  )
+  return [join(root, 'usr/bin/ganesha.nfsd'), '-F', '-f', config, '-L', '/dev/stdout', '-p', join(directory, 'pid')]
+}
+
+/** Exports a directory as `/vms`, by NFS 4. */
 export class NfsServer extends Server {
   static async start(directory: string, port: number): Promise<NfsServer> {
     const root = programs()
-    const [data, state] = [join(directory, 'vms'), join(directory, 'state')]
-    for (const path of [data, state]) mkdirSync(path, { recursive: true })
-    chownSync(data, QEMU.user, QEMU.group)
-    const config = join(directory, 'ganesha.conf')
-    writeFileSync(
-      config,
-      `NFS_CORE_PARAM { Bind_addr = 127.0.0.1; NFS_Port = ${port}; Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false;
-  Enable_UDP = false; Plugins_Dir = "${join(root, 'usr/lib/x86_64-linux-gnu/ganesha')}"; }
-NFSV4 { Graceless = true; Only_Numeric_Owners = true; UseGetpwnam = true; RecoveryBackend = fs; RecoveryRoot = "${state}"; }
-EXPORT { Export_Id = 1; Path = "${data}"; Pseudo = /vms; Protocols = 4; Transports = TCP; Access_Type = RW; SecType = sys;
-  Squash = all_squash; Anonymous_Uid = ${QEMU.user}; Anonymous_Gid = ${QEMU.group}; FSAL { Name = VFS; } }
-`,
-    )
-    const args = ['-F', '-f', config, '-L', '/dev/stdout', '-p', join(directory, 'ganesha.pid')]
-    const child = spawn(join(root, 'usr/bin/ganesha.nfsd'), args, { env: { ...process.env, ...libraries(root) } })
-    const server = new NfsServer(port, child)
+    const [program, ...args] = ganesha(root, directory, { address: LOOPBACK, port }, 4)
+    const server = new NfsServer(port, spawn(program, args, { env: { ...process.env, ...libraries(root) } }))
     await server.ready()
     return server
+  }
+}
+
+/** The same by NFS 3 only. Its clients expect fixed ports, so it has a network of its own. Needs root. */
+export class Nfs3Server extends Server {
+  readonly address: string
+  private readonly segment: Segment
+
+  private constructor(directory: string) {
+    const root = programs()
+    const segment = new Segment(['nfs'], NFS3_NETWORK)
+    const address = segment.addressOf('nfs')
+    const command = [
+      ...['netns', 'exec', segment.namespaceOf('nfs'), 'unshare', '--pid', '--kill-child'],
+      ...[inRepo('scripts/with-portmapper.sh'), join(root, 'sbin/rpcbind')],
+      ...ganesha(root, directory, { address, port: NFS_PORT }, 3),
+    ]
+    super(NFS_PORT, spawn('ip', command, { env: { ...process.env, ...libraries(root) } }))
+    this.segment = segment
+    this.address = address
+  }
+
+  static async start(directory: string): Promise<Nfs3Server> {
+    const server = new Nfs3Server(directory)
+    await server.ready(server.address).catch(async error => {
+      await server.stop()
+      throw error
+    })
+    return server
+  }
+
+  override async stop(): Promise<void> {
+    await super.stop()
+    this.segment.remove()
   }
 }
 
@@ -97,7 +143,7 @@ export class IscsiServer extends Server {
     const root = programs()
     // Several can run at the same time, each with a socket for its commands.
     const env = { ...process.env, ...libraries(root), TGT_IPC_SOCKET: join(directory, 'tgtd') }
-    const args = ['-f', '-C', '1', '--iscsi', `portal=127.0.0.1:${port}`]
+    const args = ['-f', '-C', '1', '--iscsi', `portal=${LOOPBACK}:${port}`]
     const server = new IscsiServer(port, spawn(join(root, 'usr/sbin/tgtd'), args, { env }))
     await server.ready()
     const tell = (mode: string, op: string, ...more: string[]) =>

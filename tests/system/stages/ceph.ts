@@ -15,11 +15,14 @@ import { GUEST_MS, HOST_NAME, PASSWORD, type StageContext, TASK_MS } from '../co
 import { blankDisk } from '../disks.ts'
 import { guestConsole } from '../guest-console.ts'
 import { machineDirectory } from '../machine.ts'
+import { poolContract } from '../pool-contract.ts'
+import { createInDialog } from '../pool-dialog.ts'
+import { poolRequests } from '../pool-requests.ts'
 import { SOCKET } from '../saved-host.ts'
 
 const SERIALS = ['CEPH0', 'CEPH1', 'CEPH2', 'CEPH3']
 const SUM = /\b([0-9a-f]{64})\b/
-/** From one dialog to a healthy pool. */
+/** From one dialog to a healthy pool with a guest. */
 const CREATE_MS = 300_000
 /** Ends what hangs. */
 const LONG_MS = 900_000
@@ -94,21 +97,28 @@ export function cephStage(context: StageContext): void {
     }, 900_000)
 
     it(
-      'is made on blank disks within five minutes',
+      'is created in the browser, and has a running guest within five minutes',
       async () => {
-        const source = { type: 'ceph', disks: ids.slice(0, 3), copies: 2 }
+        const { id: cdromImageId } = await context.image('guest-iso')
         const since = performance.now()
-        await done(context.api.post('/api/v1/pools', { name: 'ceph', source }), LONG_MS)
+        await createInDialog(context, { name: 'ceph', type: /^Ceph/, deadlineMs: LONG_MS }, async dialog => {
+          for (const index of [0, 1, 2]) await dialog.getByRole('checkbox', { name: /4 GiB/ }).nth(index).check()
+          await dialog.getByLabel('Copies', { exact: true }).selectOption('2')
+        })
+        const online = performance.now() - since
+        pool = await poolRequests(context).pool('ceph')
+        const disks = [{ sizeGiB: 1, imageId: null, bus: 'virtio' as const, poolId: pool.id }]
+        vm = await context.createVm({ name: 'ceph', memoryMiB: 128, cdromImageId, disks, start: true })
         const took = performance.now() - since
-        console.log(`a healthy Ceph pool after ${Math.round(took / 1000)} s`)
-        const find = async () => {
-          const { items } = await context.api.get<{ items: Pool[] }>('/api/v1/pools')
-          return items.find(({ name, state }) => name === 'ceph' && state.status === 'online')
-        }
-        // An emulated host may not get its first response within the seconds after which a pool counts as offline.
-        pool = await until('the pool is online', find, { deadlineMs: 60_000, everyMs: 1_000 })
+        console.log(
+          `a healthy Ceph pool after ${Math.round(online / 1000)} s, its guest after ${Math.round(took / 1000)} s`,
+        )
         expect(pool.state).toMatchObject({ content: ['volumes'], problem: null })
-        expect(await cluster()).toMatchObject({ copies: 2, completePercent: 100 })
+        expect(pool.config.source).toMatchObject({ disks: ids.slice(0, 3) })
+        const health = await cluster()
+        expect(health).toMatchObject({ copies: 2, completePercent: 100 })
+        for (const serial of SERIALS.slice(0, 3))
+          expect(health.disks.map(({ device }) => device).join()).toContain(serial)
         expect(await programs()).toBe('active')
         // Another channel: the keys stand in no argument, and no log.
         const key = await context.run("sed -n 's/.*key = //p' /var/lib/ceph/admin.keyring")
@@ -117,13 +127,13 @@ export function cephStage(context: StageContext): void {
         // Last, because the other tests need the pool however long it took.
         expect(took).toBeLessThan(CREATE_MS)
       },
-      LONG_MS + TASK_MS * 2,
+      LONG_MS + TASK_MS * 3,
     )
 
+    const images = () => `rbd --conf /var/lib/ceph/ceph.conf ls limiquantix-${pool.id.slice(-12)} 2>/dev/null`
+    poolContract(context, { name: 'ceph', hasThick: false, stored: () => context.run(images(), TASK_MS) })
+
     it('has the disk of a VM, whose snapshot is deleted while it runs', async () => {
-      const { id: cdromImageId } = await context.image('guest-iso')
-      const disks = [{ sizeGiB: 1, imageId: null, bus: 'virtio' as const, poolId: pool.id }]
-      vm = await context.createVm({ name: 'ceph', memoryMiB: 128, cdromImageId, disks, start: true })
       expect(await context.virsh(`domblklist ${vm.id}`)).toContain('/dev/rbd/')
       using serial = await guestConsole(context, vm)
       await fill(serial)

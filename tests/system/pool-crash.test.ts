@@ -1,0 +1,15 @@
+import { describe } from 'vitest'
+import { ensureExtension } from '../../image/extensions.ts'
+import { resumeHost } from './saved-host.ts'
+import { poolCrashStage } from './stages/pool-crash.ts'
+import { onAppliance } from './suite.ts'
+
+/** The Ceph programs are built first, when no machine needs the processors. */
+const start = async () => {
+  await ensureExtension()
+  return await resumeHost('pool-crash')
+}
+
+describe.runIf(process.env.FULL === '1')('pools after crashes', () => {
+  onAppliance({ title: 'a host', name: 'pool-crash', start, stages: [poolCrashStage] })
+})

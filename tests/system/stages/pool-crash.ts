@@ -1,0 +1,107 @@
+import { readdirSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { ensureExtension } from '../../../image/extensions.ts'
+import type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
+import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
+import { NfsServer } from '../../lib/storage-servers.ts'
+import { taskDone } from '../../lib/tasks.ts'
+import { until } from '../../lib/wait.ts'
+import { hostPath } from '../changes.ts'
+import type { StageContext } from '../context.ts'
+import { killAtRandom } from '../kill-service.ts'
+import { freePorts, machineDirectory } from '../machine.ts'
+import { plugDisk, unplugDisk } from '../plugged-disk.ts'
+
+/** The computer that the tests run on, as a machine sees it in QEMU's own network. */
+const HERE = '10.0.2.2'
+const NAME = 'killed'
+const LONG_MS = 900_000
+const ROUNDS = Number(process.env.KILLS ?? 1)
+const slowly = { deadlineMs: LONG_MS, everyMs: 3_000 }
+
+type Request = () => Promise<{ taskId: string }>
+
+/** The service is killed at random moments while it creates, grows and removes pools: each is complete, or gone. */
+export function poolCrashStage(context: StageContext): void {
+  describe('kill -9 of the service at a random moment', () => {
+    let first: HostDisk
+    let second: HostDisk
+    let nfs: NfsServer
+    let exported: string
+    const find = async () =>
+      (await context.api.get<{ items: Pool[] }>('/api/v1/pools')).items.find(({ name }) => name === NAME)
+    const path = async () => `/api/v1/pools/${(await find())?.id}`
+    const remove: Request = async () => await context.api.change('DELETE', await path())
+    const addDisk: Request = async () =>
+      await context.api.post(`${await path()}/actions/add-disks`, { disks: [second.id] })
+    /** Returns how long it took. */
+    const done = async (request: Request) => {
+      const since = performance.now()
+      await taskDone(context.api, await request(), LONG_MS)
+      return performance.now() - since
+    }
+    /** Waits until the pool is online or gone; true when it is online. */
+    const settled = async () => {
+      const isSettled = async () => ((await find())?.state.status ?? 'online') === 'online'
+      await until('the pool is online, or gone', isSettled, slowly)
+      return (await find()) !== undefined
+    }
+    const expectNothing = async () => {
+      const onHost = [
+        `wipefs --noheadings ${first.path} ${second.path}`,
+        'dmsetup ls | grep -E "^(ceph|limiquantix)-"',
+        'grep " nfs" /proc/mounts',
+        'find /var/lib/ceph ! -type d',
+        "pgrep -l '^ceph-(mon|mgr|osd)$'",
+      ]
+      expect(await context.run(`(${onHost.join('; ')}; true) 2>/dev/null`)).toBe('')
+      expect(readdirSync(exported)).toEqual([])
+    }
+
+    beforeAll(async () => {
+      first = await plugDisk(context, 'first', 4096)
+      second = await plugDisk(context, 'second', 4096, { beside: 'first' })
+      const directory = await machineDirectory('pool-crash-nfs')
+      exported = join(directory, 'vms')
+      nfs = await NfsServer.start(directory, (await freePorts())[0])
+      const programs = { body: await readFile(await ensureExtension()), timeoutMs: LONG_MS }
+      await context.api.call('POST', `${await hostPath(context)}/extensions`, programs)
+    }, 2 * LONG_MS)
+    afterAll(async () => {
+      await nfs?.stop()
+      for (const name of ['first', 'second']) await unplugDisk(context, name)
+    })
+
+    it.each([
+      { type: 'ceph', grows: true, source: () => ({ disks: [first.id], copies: 1 }) },
+      { type: 'lvm-thin', grows: true, source: () => ({ disks: [first.id] }) },
+      { type: 'disk', grows: false, source: () => ({ disk: first.id }) },
+      { type: 'nfs', grows: false, source: () => ({ server: `${HERE}:${nfs.port}`, path: '/vms' }) },
+    ])(
+      'leaves nothing of a pool of the type $type',
+      async ({ type, grows, source }) => {
+        const create: Request = () => context.api.post('/api/v1/pools', { name: NAME, source: { type, ...source() } })
+        const usual = { create: await done(create), grow: grows ? await done(addDisk) : 0, remove: await done(remove) }
+        for (let round = 0; round < ROUNDS; round++) {
+          await killAtRandom(context, usual.create, create)
+          if (!(await settled())) {
+            await expectNothing()
+            await done(create)
+          }
+          if (grows) {
+            await killAtRandom(context, usual.grow, addDisk)
+            expect(await settled()).toBe(true)
+            await done(addDisk)
+            expect((await find())?.config.source).toMatchObject({ disks: [first.id, second.id] })
+          }
+          await killAtRandom(context, usual.remove, remove)
+          if (await settled()) await done(remove)
+          await expectNothing()
+        }
+      },
+      3_600_000 * ROUNDS,
+    )
+  })
+}
