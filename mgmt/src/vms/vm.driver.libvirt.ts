@@ -11,7 +11,8 @@ import { writeSeedOf } from './cloud-init/seed.libvirt.ts'
 import { openLibvirtConsole } from './console/libvirt-console.ts'
 import { buildDomain } from './domain-xml/build.ts'
 import { cdromElement, diskElement, takeTarget } from './domain-xml/devices.ts'
-import { writeXml } from './domain-xml/el.ts'
+import { onDiskThread } from './domain-xml/disk-thread.ts'
+import { parseXml, writeXml } from './domain-xml/el.ts'
 import { parseDomain } from './domain-xml/parse.ts'
 import { domainParser } from './domain-xml/parsed.ts'
 import { patchDomain, withoutChains, withVariables } from './domain-xml/patch.ts'
@@ -203,11 +204,9 @@ class LibvirtDriver implements VmDriver {
   async attachDisk(id: string, disk: VmSpec['disks'][number]): Promise<void> {
     const live = await this.#virsh.dumpXml(id, 'live')
     if (parseDomain(live).hardware.disks.some(each => each.path === disk.path)) return
+    const device = diskElement(disk, takeTarget(disk.bus, new Set(targetsOf(live).values())))
     try {
-      await this.#virsh.attachDevice(
-        id,
-        writeXml(diskElement(disk, takeTarget(disk.bus, new Set(targetsOf(live).values())))),
-      )
+      await this.#virsh.attachDevice(id, writeXml(onDiskThread(parseXml(live), device)))
     } catch (error) {
       throw asApiError(error)
     }

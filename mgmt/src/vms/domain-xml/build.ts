@@ -12,7 +12,8 @@ import {
   serialElement,
   takeTarget,
 } from './devices.ts'
-import { type El, el, writeXml } from './el.ts'
+import { diskThreadElement, onDiskThread } from './disk-thread.ts'
+import { type El, el, elements, find, writeXml } from './el.ts'
 import {
   clockElement,
   cpuCountElement,
@@ -47,6 +48,7 @@ export function buildDomain(spec: VmSpec): string {
     el('metadata', {}, metadataElement(hardware)),
     ...memoryElements(hardware),
     cpuCountElement(hardware),
+    diskThreadElement(),
     ...(tuning.length > 0 ? [el('cputune', {}, ...tuning)] : []),
     osElement(spec.id, hardware),
     el('features', {}, el('acpi'), el('apic'), el('vmport', { state: 'off' }), enlightenmentsElement(hardware)),
@@ -59,6 +61,7 @@ export function buildDomain(spec: VmSpec): string {
     el('pm', {}, el('suspend-to-mem', { enabled: 'no' }), el('suspend-to-disk', { enabled: 'no' })),
     el('devices', {}, ...devices(spec.id, hardware)),
   )
+  for (const disk of elements(find(root, 'devices'), 'disk')) onDiskThread(root, disk)
   noteRoom(root, hardware)
   return writeXml(root)
 }

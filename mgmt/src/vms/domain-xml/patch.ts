@@ -15,6 +15,7 @@ import {
 } from './devices.ts'
 import { limitsElement } from './disk-limits.ts'
 import { spaceIn } from './disk-space.ts'
+import { onDiskThread } from './disk-thread.ts'
 import { attribute, type El, el, elements, find, parseXml, put, remove, writeXml } from './el.ts'
 import {
   clockElement,
@@ -47,7 +48,7 @@ export function patchDomain(xml: string, spec: VmSpec): string {
   noteRoom(root, hardware)
   const devices = find(root, 'devices') ?? el('devices')
   if (find(root, 'devices') === undefined) root.children.push(devices)
-  patchDisks(devices, spec, hardware)
+  patchDisks(root, devices, spec, hardware)
   patchNics(devices, hardware)
   patchOptions(root, devices, spec.config, withPresets(hardware.options))
   patchBootOrder(devices, hardware)
@@ -128,7 +129,7 @@ function patchLimits(device: El, { limits }: Disk, isChosen: boolean): void {
   else put(device, wanted)
 }
 
-function patchDisks(devices: El, spec: VmSpec, hardware: Hardware): void {
+function patchDisks(root: El, devices: El, spec: VmSpec, hardware: Hardware): void {
   const wanted = new Set(hardware.disks.map(disk => alias.disk(disk.id)))
   const isStale = (device: El) => aliasOf(device).startsWith(alias.disk('')) && !wanted.has(aliasOf(device))
   remove(devices, device => device.name === 'disk' && isStale(device))
@@ -163,7 +164,7 @@ function patchDisks(devices: El, spec: VmSpec, hardware: Hardware): void {
       continue
     }
     if (found !== undefined) remove(devices, device => device === found)
-    devices.children.push(diskElement(disk, takeTarget(disk.bus, taken)))
+    devices.children.push(onDiskThread(root, diskElement(disk, takeTarget(disk.bus, taken))))
   }
 }
 
