@@ -18,9 +18,12 @@ const SECONDS = 8
 const NAME = 'bare'
 const MEMORY_MIB = 128
 /** Space is allocated at the first write, which is not what is measured. */
-const FILL = 'dd if=/dev/urandom of=/dev/vda bs=1M count=256 conv=fsync 2>/dev/null; echo number=0'
-/** One request after another, each to a random block; prints the number of requests in a second. */
-const WRITE = `set -- $(ioping -B -q -D -WWW -i 0 -w ${SECONDS} -s 4k -S 256m /dev/vda); echo number=$3`
+const FILL = 'dd if=/dev/urandom of=/dev/vda bs=1M count=64 conv=fsync 2>/dev/null; echo number=0'
+/**
+ * One request after another, each to a random block; prints their number. They bypass the guest's cache, and are not
+ * flushed: that would measure the disk of this computer.
+ */
+const WRITE = `set -- $(ioping -B -q -D -C -WWW -i 0 -w ${SECONDS} -s 4k -S 64m /dev/vda); echo number=$1`
 const NUMBER = 'number=[0-9]'
 /** Two named pipes, `.in` and `.out`: the confinement of guests allows no terminal. */
 const SERIAL = `/var/lib/libvirt/qemu/${NAME}-serial`
@@ -79,14 +82,15 @@ async function measure(context: StageContext): Promise<{ ours: number[]; bare: n
   const result = { ours: [] as number[], bare: [] as number[] }
   for (const guest of Object.values(guests)) await guest(FILL)
   for (let pair = 0; pair < PAIRS; pair++) {
-    // Neither is always the first.
-    for (const which of pair % 2 === 0 ? (['ours', 'bare'] as const) : (['bare', 'ours'] as const))
-      result[which].push(await guests[which](WRITE))
+    // At the same time: under emulation, one run differs from the next by a third.
+    const [ours, bare] = await Promise.all([guests.ours(WRITE), guests.bare(WRITE)])
+    result.ours.push(ours / SECONDS)
+    result.bare.push(bare / SECONDS)
   }
   return result
 }
 
-/** Random writes of a guest on LVM-thin, in turn with those of a guest that `virsh` has defined. */
+/** Random writes of a guest on LVM-thin, beside those of a guest that `virsh` has defined. */
 export async function benchWrites(): Promise<Figure[]> {
   buildGuests()
   const context = new StageContext()
@@ -102,7 +106,8 @@ export async function benchWrites(): Promise<Figure[]> {
         0.5,
       )
     const ratios = ours.map((number, pair) => number / (bare[pair] ?? Number.NaN))
-    const note = `median of ${PAIRS} pairs of ${SECONDS} s, one request at a time; ${Math.round(median(ours))}/s against ${Math.round(median(bare))}/s; ${machine.accelerator}`
+    const range = [Math.min(...ratios), Math.max(...ratios)].map(ratio => ratio.toFixed(2)).join(' to ')
+    const note = `median of ${PAIRS} simultaneous pairs of ${SECONDS} s (${range}), one request at a time; ${Math.round(median(ours))}/s against ${Math.round(median(bare))}/s; ${machine.accelerator}`
     const what = 'random 4 KiB writes of a guest on LVM-thin, over bare virsh'
     return [
       figure({ key: 'lvmThinWritesRatio', what, goal: '≥ 0.98 ×', unit: '×', note }, median(ratios), { atLeast: 0.98 }),
