@@ -10,7 +10,7 @@ import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { hostPath } from '../changes.ts'
 import type { StageContext } from '../context.ts'
-import { killAtRandom } from '../kill-service.ts'
+import { killAtRandom } from '../kill-at-random.ts'
 import { freePorts, machineDirectory } from '../machine.ts'
 import { plugDisk, unplugDisk } from '../plugged-disk.ts'
 
