@@ -55,12 +55,14 @@ export async function writeHostSettings(cluster: NewCluster): Promise<void> {
 export async function untilClean(disks: number, { signal, progress }: Omit<PoolTask, 'log'>): Promise<void> {
   const deadline = Date.now() + READY_MS
   while (Date.now() < deadline) {
+    const asked = Date.now()
     const { osdmap, pgmap } = await ceph.status(administration, signal)
     const clean = pgmap.pgs_by_state.filter(({ state_name }) => state_name.startsWith('active+clean'))
     const ready = clean.reduce((sum, { count }) => sum + count, 0)
     if (osdmap.num_up_osds >= disks && pgmap.num_pgs > 0 && ready === pgmap.num_pgs) return
     if (pgmap.num_pgs > 0) progress(ready, pgmap.num_pgs)
-    await delay(POLL_MS, undefined, { signal })
+    // On a slow host, asking takes processor time from the daemons that are starting.
+    await delay(Math.max(POLL_MS, 2 * (Date.now() - asked)), undefined, { signal })
   }
   throw new ApiError('unavailable', 'Ceph did not get ready in time. The journal of the host has the reason.')
 }

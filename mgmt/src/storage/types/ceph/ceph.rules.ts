@@ -170,6 +170,8 @@ export const hostSettings = (host: HostSettings): string => {
     osd: {
       'crush location': `root=default host=${nameOfHost(hostId)}`,
       'osd memory target': memoryBytes,
+      // Disks that are added together would measure each other's load. Ceph's presets for HDD and SSD apply instead.
+      'osd mclock skip benchmark': 'true',
     },
     'client.admin': { keyring: adminKeyring },
   })
