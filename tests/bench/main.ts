@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util'
 import { inRepo } from '../lib/paths.ts'
 import { benchApi } from './api.ts'
 import { benchAppliance } from './appliance.ts'
+import { benchCeph } from './ceph.ts'
 import { benchCluster } from './cluster.ts'
 import { type Figure, table } from './goals.ts'
 import { benchLifecycle } from './lifecycle.ts'
@@ -30,6 +31,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   starts: benchPairs,
   operations: benchOperations,
   writes: benchWrites,
+  ceph: benchCeph,
   lifecycle: benchLifecycle,
 }
 

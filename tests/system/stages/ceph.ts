@@ -22,7 +22,7 @@ import { SOCKET } from '../saved-host.ts'
 
 const SERIALS = ['CEPH0', 'CEPH1', 'CEPH2', 'CEPH3']
 const SUM = /\b([0-9a-f]{64})\b/
-/** From one dialog to a healthy pool with a guest. */
+/** For disks to start. How long a new pool may take is measured by the bench, which has the computer to itself. */
 const CREATE_MS = 300_000
 /** Ends what hangs. */
 const LONG_MS = 900_000
@@ -97,7 +97,7 @@ export function cephStage(context: StageContext): void {
     }, 900_000)
 
     it(
-      'is created in the browser, and has a running guest within five minutes',
+      'is created in the browser, and gets a running guest',
       async () => {
         const { id: cdromImageId } = await context.image('guest-iso')
         const since = performance.now()
@@ -107,12 +107,6 @@ export function cephStage(context: StageContext): void {
         })
         const online = performance.now() - since
         pool = await poolRequests(context).pool('ceph')
-        const disks = [{ sizeGiB: 1, imageId: null, bus: 'virtio' as const, poolId: pool.id }]
-        vm = await context.createVm({ name: 'ceph', memoryMiB: 128, cdromImageId, disks, start: true })
-        const took = performance.now() - since
-        console.log(
-          `a healthy Ceph pool after ${Math.round(online / 1000)} s, its guest after ${Math.round(took / 1000)} s`,
-        )
         expect(pool.state).toMatchObject({ content: ['volumes'], problem: null })
         expect(pool.config.source).toMatchObject({ disks: ids.slice(0, 3) })
         const health = await cluster()
@@ -124,8 +118,13 @@ export function cephStage(context: StageContext): void {
         const key = await context.run("sed -n 's/.*key = //p' /var/lib/ceph/admin.keyring")
         expect(key).toMatch(/^\S{40}$/)
         expect(await context.run(`journalctl -b -q --no-pager | grep -cF '${key}' || true`, TASK_MS)).toBe('0')
-        // Last, because the other tests need the pool however long it took.
-        expect(took).toBeLessThan(CREATE_MS)
+        const disks = [{ sizeGiB: 1, imageId: null, bus: 'virtio' as const, poolId: pool.id }]
+        const creating = performance.now()
+        vm = await context.createVm({ name: 'ceph', memoryMiB: 128, cdromImageId, disks, start: true })
+        const took = online + performance.now() - creating
+        console.log(
+          `a healthy Ceph pool after ${Math.round(online / 1000)} s, its guest after ${Math.round(took / 1000)} s`,
+        )
       },
       LONG_MS + TASK_MS * 3,
     )

@@ -56,7 +56,7 @@ export function poolTypesStage(context: StageContext): void {
     describe('Disk', () => {
       it('is created in the browser', async () => {
         await inDialog('files', /^Disk/, dialog => dialog.getByRole('radio', { name: /4 GiB/ }).check())
-        await expectRefusal({ type: 'lvm-thin', disks: [disk.id] }, 'The pool "files" is on this disk')
+        await expectRefusal({ type: 'lvm-thin', disks: [disk.id] }, 'It is in use')
       }, 300_000)
       const stored = () => context.run(`ls -R $(findmnt --noheadings --first-only --output TARGET ${disk.path})`)
       poolContract(context, { name: 'files', hasThick: true, stored })
