@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { ensureExtension } from '../../../image/extensions.ts'
 import type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
@@ -69,6 +69,10 @@ export function poolCrashStage(context: StageContext): void {
       const programs = { body: await readFile(await ensureExtension()), timeoutMs: LONG_MS }
       await context.api.call('POST', `${await hostPath(context)}/extensions`, programs)
     }, 2 * LONG_MS)
+    // A failure must not block the next type.
+    afterEach(async () => {
+      if ((await find()) !== undefined) await done(remove)
+    }, LONG_MS)
     afterAll(async () => {
       await nfs?.stop()
       for (const name of ['first', 'second']) await unplugDisk(context, name)
@@ -93,7 +97,8 @@ export function poolCrashStage(context: StageContext): void {
           if (grows) {
             await killAtRandom(context, usual.grow, addDisk)
             expect(await settled()).toBe(true)
-            await done(addDisk)
+            // A disk that was not added completely is erased first.
+            await until('the request can be repeated', () => done(addDisk), slowly)
             expect((await find())?.config.source).toMatchObject({ disks: [first.id, second.id] })
           }
           await killAtRandom(context, usual.remove, remove)

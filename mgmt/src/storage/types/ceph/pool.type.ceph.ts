@@ -43,6 +43,14 @@ const blankDisks = async (ids: readonly string[], others: readonly PoolOnDisks[]
   return ids.map(id => requireBlank(disks, id, others).path)
 }
 
+/** The paths of those disks that the pool lacks: an interrupted attempt may have added the others. */
+async function disksToAdd(pool: PoolRef, ids: readonly string[]): Promise<string[]> {
+  const used = (await disksHere(pool)).flatMap(({ osd, group }) => (osd === undefined ? [] : group.disks))
+  const { disks } = await inspectDisks()
+  const isUsed = (id: string) => used.some(({ path }) => path === diskWithId(disks, id)?.path)
+  return ids.filter(id => !isUsed(id)).map(id => requireBlank(disks, id).path)
+}
+
 /** The one of these ids by which the pool knows a disk of the cluster. */
 async function idOfDisk(pool: PoolRef, osd: number, ids: readonly string[]): Promise<string | undefined> {
   const paths = (await disksHere(pool)).find(disk => disk.osd === osd)?.group.disks.map(({ path }) => path) ?? []
@@ -292,7 +300,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
     async addDisks(pool, source, ids, task) {
       if (source.disks === undefined)
         throw new ApiError('illegal_state', 'This cluster is not managed here. Add disks to it with its own tools.')
-      const paths = await blankDisks(ids)
+      const paths = await disksToAdd(pool, ids)
       const access = await keys.get(pool.id)
       if (access?.own === undefined) throw new ApiError('unavailable', 'The keys of this pool are missing.')
       await extensions().activate('ceph')
@@ -304,7 +312,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
         const how = { copies, failureDomain: 'disk' } as const
         try {
           if (isNew) await joinHost(pool, { ...how, hostId, address: ownAddress(), access: own, disks: paths })
-          task.log(`Adding ${paths.join(', ')}`)
+          task.log(paths.length > 0 ? `Adding ${paths.join(', ')}` : 'The disks are in the pool already')
           await useDisks(await prepareDisks(pool, paths), task.signal)
         } catch (error) {
           // A cleanup that fails now is repeated when the host uses the pool next time.
@@ -312,7 +320,8 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
           throw error
         }
         await untilUsed(pool, task)
-        if (!isNew) return
+        const isRepeated = paths.length < ids.length
+        if (!isNew && !isRepeated) return
         task.log('Spreading the copies over the hosts')
         await settleCopies(copies, (await settleHost(hostId, own)).length)
         await keepMonitors(pool.id, await monitorAddresses())
