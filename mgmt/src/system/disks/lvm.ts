@@ -2,6 +2,7 @@ import { ExecError } from '../exec.ts'
 import { readCommandLines } from '../machine/proc.ts'
 import { runOutside } from '../systemd/run-outside.ts'
 import { FIELDS, parseReport, type VolumeGroup } from './lvm.parse.ts'
+import { probeAgain } from './probe-again.ts'
 
 export type { LogicalVolume, VolumeGroup } from './lvm.parse.ts'
 
@@ -145,6 +146,8 @@ export async function removeLabels(disks: readonly string[]): Promise<void> {
     await change('pvremove', disk)
     await change('lvmdevices', '--deldev', disk).catch(() => {})
   }
+  // The labels are gone in any case.
+  await probeAgain(disks).catch(() => {})
 }
 
 /** Makes this host use disks no longer, and keeps their content. */
