@@ -57,6 +57,9 @@ export function poolCrashStage(context: StageContext): void {
         "pgrep -l '^ceph-(mon|mgr|osd)$'",
       ]
       expect(await context.run(`(${onHost.join('; ')}; true) 2>/dev/null`)).toBe('')
+      const { items } = await context.api.get<{ items: HostDisk[] }>(`${await hostPath(context)}/disks`)
+      const contents = [first, second].map(disk => items.find(({ id }) => id === disk.id)?.contents)
+      expect(contents).toEqual([null, null])
       expect(readdirSync(exported)).toEqual([])
     }
 

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
 import type { Image, Pool, Upload, Volume } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { ConsoleClient } from '../../lib/console.ts'
 import { taskDone, taskEnd } from '../../lib/tasks.ts'
 import { sendBytes } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
@@ -175,17 +176,19 @@ export function storageCrashStage(context: StageContext): void {
       using serial = await guestConsole(context, vm)
       const fill = 'sh dd if=/dev/urandom of=/dev/vda bs=1M count=128 conv=fsync; echo filled'
       await serial.command(fill, /\nfilled/, TASK_MS)
-      const sum = async () => {
+      const sum = async (on: ConsoleClient) => {
         const command = 'sh echo 3 >/proc/sys/vm/drop_caches; sha256sum </dev/vda'
-        return (await serial.command(command, SUM, TASK_MS))[1]
+        return (await on.command(command, SUM, TASK_MS))[1]
       }
-      const written = await sum()
+      const written = await sum(serial)
       await killWhile(`virsh blockjob ${vm.id} vda --raw | grep -q Copy`, () => move(id, 'thin'))
       await until('the move has ended', async () => (await volume(id)).state.taskId === null, { deadlineMs: TASK_MS })
       const used = await context.virsh(`domblklist ${vm.id}`)
       await expectOnlyIn(id, used.includes('/srv/local/volumes') ? 'local' : 'thin')
       expect(await context.virsh(`domstate ${vm.id}`)).toBe('running')
-      expect(await sum()).toBe(written)
+      // The first console has ended with the service.
+      using again = await guestConsole(context, vm)
+      expect(await sum(again)).toBe(written)
       await context.act(vm.id, 'stop')
       await context.deleteVm(vm.id)
       await done(removePool())
