@@ -322,3 +322,18 @@ it('a pool of a type that only a newer version knows is shown, and kept', async 
   expect(await pools.get(id)).toMatchObject({ config: { type: 'unknown' }, state: { status: 'offline' } })
   expect((await s.t.records.pools.require(id)).config.source).toEqual(config.source)
 })
+
+it('a volume names its current file while its slow pool has not responded yet', async () => {
+  await using s = await withPool(type => ({
+    open: (...of) => ({ ...type.open(...of), volumeInfo: () => new Promise(() => {}) }),
+  }))
+  const { poolId } = await s.make()
+  const { volumes } = s.t.storage
+  const wanted = { name: 'v', poolId, sizeBytes: MIB, imageId: null, description: '' }
+  const { task, volumeId } = await volumes.create(wanted, who)
+  await s.t.core.tasks.wait(task.id)
+  expect((await volumes.view(await volumes.get(volumeId))).state).toMatchObject({
+    files: [expect.stringContaining(volumeId)],
+    problem: null,
+  })
+})

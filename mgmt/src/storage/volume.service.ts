@@ -46,15 +46,16 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     const { poolId, sizeBytes, description, provisioning = 'thin' } = record.config
     let format: DiskFile['format'] = record.config.file?.format ?? 'qcow2'
     let problem: string | null = null
-    let info: VolumeInfo | undefined
+    let info: Pick<VolumeInfo, 'allocatedBytes' | 'files' | 'missing'> | undefined
     try {
       const driver = driverOf(record)
       const current = driver.currentFile(record)
       format = current.format
       if (record.phase === 'ready') {
         const found = await seen.look(record.id, () => driver.volumeInfo(record))
-        info = found?.info
-        if (found !== undefined) problem = missingFile(info === undefined ? current.path : info.missing)
+        // Until a slow pool has responded, the record tells the current file.
+        info = found === undefined ? { allocatedBytes: 0, files: [current.path], missing: undefined } : found.info
+        problem = missingFile(info === undefined ? current.path : info.missing)
       }
     } catch (error) {
       // The error of an offline pool is complete, so it is not logged here.
