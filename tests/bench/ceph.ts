@@ -1,17 +1,15 @@
 import { readFile } from 'node:fs/promises'
 import { ensureExtension } from '../../image/extensions.ts'
-import { ApiClient } from '../lib/api.ts'
 import { GUESTS } from '../lib/paths.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { uploadImage } from '../lib/upload.ts'
 import { hostPath } from '../system/changes.ts'
-import { PASSWORD, StageContext } from '../system/context.ts'
+import type { StageContext } from '../system/context.ts'
 import { guestConsole } from '../system/guest-console.ts'
 import { CPUS } from '../system/machine.ts'
 import { plugDisk } from '../system/plugged-disk.ts'
-import { resumeHost } from '../system/saved-host.ts'
-import { setup as buildGuests } from '../system/setup.ts'
 import { type Figure, figure } from './goals.ts'
+import { onHost } from './on-host.ts'
 
 const DISKS = ['ceph-0', 'ceph-1', 'ceph-2'] as const
 const LONG_MS = 900_000
@@ -43,19 +41,11 @@ async function measure(context: StageContext, extension: string): Promise<{ pool
 
 /** From a blank host to a guest on Ceph. */
 export async function benchCeph(): Promise<Figure[]> {
-  buildGuests()
   const extension = await ensureExtension()
-  const context = new StageContext()
-  const machine = await resumeHost('bench-ceph')
-  context.machine = machine
-  try {
-    context.api = await ApiClient.connect(machine.url, machine.fingerprint)
-    await context.api.login(PASSWORD)
+  return await onHost('ceph', async context => {
     const { pool, guest } = await measure(context, extension)
-    const note = `until its prompt; the pool of ${DISKS.length} disks was healthy after ${Math.round(pool)} s; ${CPUS} processors, ${machine.accelerator}`
+    const note = `until its prompt; the pool of ${DISKS.length} disks was healthy after ${Math.round(pool)} s; ${CPUS} processors, ${context.machine.accelerator}`
     const what = 'from a blank host to a guest on Ceph'
     return [figure({ key: 'cephSeconds', what, goal: '≤ 300 s', unit: 's', note }, guest, { atMost: 300 })]
-  } finally {
-    await machine.off()
-  }
+  })
 }

@@ -1,29 +1,18 @@
-import { ApiClient } from '../lib/api.ts'
-import { PASSWORD, StageContext } from '../system/context.ts'
-import { resumeHost } from '../system/saved-host.ts'
-import { setup as buildGuests } from '../system/setup.ts'
 import { type ClonesResult, measureClones } from './clones.ts'
 import { type Figure, figure } from './goals.ts'
+import { onHost } from './on-host.ts'
 import { measurePause, median, type PauseResult } from './snapshot-pause.ts'
 
 /** Clones and snapshots of virtual machines on an appliance that is set up, compared with a script there. */
 export async function benchOperations(): Promise<Figure[]> {
-  buildGuests()
-  const context = new StageContext()
-  const machine = await resumeHost('bench-operations')
-  context.machine = machine
-  try {
-    context.api = await ApiClient.connect(machine.url, machine.fingerprint)
-    await context.api.login(PASSWORD)
+  return await onHost('operations', async context => {
     process.stderr.write('==> snapshots of a running guest\n')
     const pause = await measurePause(context)
     process.stderr.write('==> linked clones\n')
     const clones = await measureClones(context)
-    const { accelerator } = machine
+    const { accelerator } = context.machine
     return [...cloneFigures(clones, accelerator), pauseFigure(pause, accelerator)]
-  } finally {
-    await machine.off()
-  }
+  })
 }
 
 function cloneFigures({ oursMs, bareMs, largeMs, smallMs }: ClonesResult, accelerator: string): Figure[] {

@@ -1,17 +1,15 @@
 import { execFileSync } from 'node:child_process'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
-import { ApiClient } from '../lib/api.ts'
 import { inRepo } from '../lib/paths.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { uploadImage } from '../lib/upload.ts'
 import { until } from '../lib/wait.ts'
-import { GUEST_MS, PASSWORD, StageContext, TASK_MS } from '../system/context.ts'
+import { GUEST_MS, type StageContext, TASK_MS } from '../system/context.ts'
 import { guestConsole } from '../system/guest-console.ts'
 import { plugDisk } from '../system/plugged-disk.ts'
-import { resumeHost } from '../system/saved-host.ts'
-import { setup as buildGuests } from '../system/setup.ts'
 import { type Figure, figure } from './goals.ts'
 import { quantile } from './load.ts'
+import { onHost } from './on-host.ts'
 
 const PAIRS = 12
 const SECONDS = 8
@@ -92,13 +90,7 @@ async function measure(context: StageContext): Promise<{ ours: number[]; bare: n
 
 /** Random writes of a guest on LVM-thin, beside those of a guest that `virsh` has defined. */
 export async function benchWrites(): Promise<Figure[]> {
-  buildGuests()
-  const context = new StageContext()
-  const machine = await resumeHost('bench-writes')
-  context.machine = machine
-  try {
-    context.api = await ApiClient.connect(machine.url, machine.fingerprint)
-    await context.api.login(PASSWORD)
+  return await onHost('writes', async context => {
     const { ours, bare } = await measure(context)
     const median = (values: number[]) =>
       quantile(
@@ -107,12 +99,10 @@ export async function benchWrites(): Promise<Figure[]> {
       )
     const ratios = ours.map((number, pair) => number / (bare[pair] ?? Number.NaN))
     const range = [Math.min(...ratios), Math.max(...ratios)].map(ratio => ratio.toFixed(2)).join(' to ')
-    const note = `median of ${PAIRS} simultaneous pairs of ${SECONDS} s (${range}), one request at a time; ${Math.round(median(ours))}/s against ${Math.round(median(bare))}/s; ${machine.accelerator}`
+    const note = `median of ${PAIRS} simultaneous pairs of ${SECONDS} s (${range}), one request at a time; ${Math.round(median(ours))}/s against ${Math.round(median(bare))}/s; ${context.machine.accelerator}`
     const what = 'random 4 KiB writes of a guest on LVM-thin, over bare virsh'
     return [
       figure({ key: 'lvmThinWritesRatio', what, goal: '≥ 0.98 ×', unit: '×', note }, median(ratios), { atLeast: 0.98 }),
     ]
-  } finally {
-    await machine.off()
-  }
+  })
 }
