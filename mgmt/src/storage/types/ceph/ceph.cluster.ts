@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto'
 import { totalmem } from 'node:os'
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../../core/api/errors.ts'
 import { together } from '../../../core/lib/together.ts'
 import * as ceph from '../../../system/ceph/ceph.ts'
@@ -8,6 +7,7 @@ import * as daemons from '../../../system/ceph/daemons.ts'
 import { newKey } from '../../../system/ceph/new-key.ts'
 import type { PoolRef, PoolTask } from '../../pool.types.ts'
 import { disksHere, eraseDisk, prepareDisks, useDisks } from './ceph.disks.ts'
+import { poll } from './ceph.poll.ts'
 import * as rules from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
 import { keyring } from './config.rules.ts'
@@ -15,7 +15,6 @@ import { keyring } from './config.rules.ts'
 /** A cluster that is created on this host. */
 
 const administration = { configFile: daemons.CONFIG }
-const POLL_MS = 2_000
 /** A healthy cluster needs seconds; an emulated one with a busy host, minutes. */
 const READY_MS = 10 * 60_000
 
@@ -53,17 +52,14 @@ export async function writeHostSettings(cluster: NewCluster): Promise<void> {
 
 /** Waits until every piece of data has all of its copies. */
 export async function untilClean(disks: number, { signal, progress }: Omit<PoolTask, 'log'>): Promise<void> {
-  const deadline = Date.now() + READY_MS
-  while (Date.now() < deadline) {
-    const asked = Date.now()
+  const isClean = async () => {
     const { osdmap, pgmap } = await ceph.status(administration, signal)
     const clean = pgmap.pgs_by_state.filter(({ state_name }) => state_name.startsWith('active+clean'))
     const ready = clean.reduce((sum, { count }) => sum + count, 0)
-    if (osdmap.num_up_osds >= disks && pgmap.num_pgs > 0 && ready === pgmap.num_pgs) return
     if (pgmap.num_pgs > 0) progress(ready, pgmap.num_pgs)
-    // On a slow host, asking takes processor time from the daemons that are starting.
-    await delay(Math.max(POLL_MS, 2 * (Date.now() - asked)), undefined, { signal })
+    return osdmap.num_up_osds >= disks && pgmap.num_pgs > 0 && ready === pgmap.num_pgs
   }
+  if (await poll(isClean, READY_MS, signal)) return
   throw new ApiError('unavailable', 'Ceph did not get ready in time. The journal of the host has the reason.')
 }
 

@@ -15,6 +15,7 @@ import {
   redundancyOf,
   refuseNamesake,
   ruleFor,
+  spaceAskedAfter,
   spaceCountsFor,
   spaceIn,
   wantsMonitor,
@@ -131,4 +132,5 @@ it('problems are described in words, the worst first, and unknown ones as Ceph r
 
 it('a cluster that does not respond is offline soon, and later on a host that always takes long to ask', () => {
   expect([100, 1000, 5000].map(spaceCountsFor)).toEqual([15_000, 30_000, 60_000])
+  expect([100, 2000, 5000].map(spaceAskedAfter)).toEqual([10_000, 20_000, 30_000])
 })

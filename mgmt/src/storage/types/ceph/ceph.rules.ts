@@ -215,6 +215,9 @@ export function spaceIn(raw: { totalBytes: number; availableBytes: number }, cop
   return { capacityBytes, availableBytes: Math.max(0, Math.floor((raw.availableBytes - reserved) / copies)) }
 }
 
+/** How long after a reply the free space is requested again: on a slow host, that must not keep a processor busy. */
+export const spaceAskedAfter = (tookMs: number): number => Math.min(30_000, Math.max(10_000, tookMs * 10))
+
 /**
  * How long the last known free space is used while a cluster does not respond: longer on hosts where requests take
  * long. After that, the pool is offline.

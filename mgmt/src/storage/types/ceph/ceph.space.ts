@@ -1,8 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Space } from '../../storage.driver.ts'
-import { spaceCountsFor } from './ceph.rules.ts'
+import { spaceAskedAfter, spaceCountsFor } from './ceph.rules.ts'
 
-const EVERY_MS = 10_000
 const WAIT_MS = 4_000
 
 interface Seen {
@@ -27,7 +26,7 @@ export function spaceSeen() {
 
   return async (id: string, ask: () => Promise<Space>): Promise<Space> => {
     const before = seen.get(id)
-    if (before !== undefined && Date.now() - before.at < EVERY_MS) return before.space
+    if (before !== undefined && Date.now() - before.at < spaceAskedAfter(before.tookMs)) return before.space
     const asked = asking.get(id) ?? askNow(id, ask).finally(() => asking.delete(id))
     asking.set(id, asked)
     if (before === undefined || Date.now() - before.at > spaceCountsFor(before.tookMs)) return await asked
