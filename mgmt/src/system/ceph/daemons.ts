@@ -14,6 +14,7 @@ const STATE = '/var/lib/ceph'
 export const CONFIG = join(STATE, 'ceph.conf')
 export const ADMIN_KEYRING = join(STATE, 'admin.keyring')
 const OWNER = join(STATE, 'pool')
+const JOINING = join(STATE, 'joining')
 const NEW_MAP = join(STATE, 'new.monmap')
 /** Settings and keys for clients, one directory per pool. */
 const CLIENTS = join(STATE, 'clients')
@@ -148,6 +149,14 @@ export async function removeDaemon(daemon: Daemon): Promise<void> {
 export const ownerHere = (): Promise<string | undefined> => files.readText(OWNER)
 export const noteOwner = (poolId: string): Promise<void> => files.replaceFile(OWNER, poolId)
 
+/** The number of copies that are still to be spread to this host; undefined when it has joined. */
+export async function joiningWith(): Promise<number | undefined> {
+  const text = await files.readText(JOINING)
+  return text === undefined ? undefined : Number(text)
+}
+export const noteJoining = (copies: number): Promise<void> => files.replaceFile(JOINING, String(copies))
+export const noteJoined = (): Promise<void> => files.remove(JOINING)
+
 const clientFile = (id: string, kind: 'conf' | 'keyring') => join(CLIENTS, `${id}.${kind}`)
 export const clientConfig = (id: string): string => clientFile(id, 'conf')
 export const clientKeyring = (id: string): string => clientFile(id, 'keyring')
@@ -197,6 +206,7 @@ export async function removeAll(): Promise<void> {
   for (const name of ['mon', 'mgr', 'osd', 'new.monmap', 'new.keyring', 'admin.keyring'])
     await files.removeTree(join(STATE, name))
   await files.remove(CONFIG)
+  await files.remove(JOINING)
   // Last: until then, an interrupted removal can be continued.
   await files.remove(OWNER)
 }

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto'
-import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { ApiError } from '../../../core/api/errors.ts'
 import { together } from '../../../core/lib/together.ts'
@@ -8,6 +7,7 @@ import * as daemons from '../../../system/ceph/daemons.ts'
 import { newKey } from '../../../system/ceph/new-key.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
 import type { PoolRef, PoolTask } from '../../pool.types.ts'
+import { poll } from './ceph.poll.ts'
 import { keyring } from './config.rules.ts'
 
 /**
@@ -19,7 +19,6 @@ import { keyring } from './config.rules.ts'
 const tagOf = ({ id }: Pick<PoolRef, 'id'>) => `limiquantix.pool=${id}`
 const OSD = 'limiquantix.osd='
 const VOLUME = 'osd-block-'
-const POLL_MS = 2_000
 /** Seconds on any server; on an emulated one that was busy it took more than three minutes. */
 const STARTS_MS = 10 * 60_000
 
@@ -43,12 +42,11 @@ export async function disksHere(pool: Pick<PoolRef, 'id'>): Promise<CephDisk[]> 
 /** Waits until the cluster uses all disks of this host. */
 export async function untilUsed(pool: PoolRef, { signal }: Pick<PoolTask, 'signal'>): Promise<void> {
   const own = (await disksHere(pool)).flatMap(({ osd }) => osd ?? [])
-  const deadline = Date.now() + STARTS_MS
-  while (Date.now() < deadline) {
+  const areUp = async () => {
     const up = (await ceph.osdsByMonitors(administration)).filter(({ isUp }) => isUp).map(({ id }) => id)
-    if (own.every(id => up.includes(id))) return
-    await delay(POLL_MS, undefined, { signal })
+    return own.every(id => up.includes(id))
   }
+  if (await poll(areUp, STARTS_MS, signal)) return
   throw new ApiError('unavailable', 'A disk was added, but does not respond yet. See the health of the pool.')
 }
 
@@ -122,7 +120,7 @@ export const eraseDisk = async ({ group }: CephDisk): Promise<void> =>
   )
 
 /** Removes disks whose addition was interrupted. Nothing was stored there. */
-export async function removeUnfinished(pool: PoolRef): Promise<void> {
+export async function removeUnfinished(pool: Pick<PoolRef, 'id'>): Promise<void> {
   for (const disk of (await disksHere(pool)).filter(({ osd }) => osd === undefined)) {
     await forget(disk)
     await eraseDisk(disk)

@@ -1,10 +1,10 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import { readText } from '../../../system/files/files.ts'
 import type { PoolRef } from '../../pool.types.ts'
 import { type NewCluster, writeHostSettings } from './ceph.cluster.ts'
+import { poll } from './ceph.poll.ts'
 import { isSpareMonitor, leastWitnesses, nameOfHost, ruleFor, wantsMonitor } from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
 import { addressIn, keyring, monitorsIn, withAddress, withMonitors } from './config.rules.ts'
@@ -16,6 +16,7 @@ const administration = { configFile: daemons.CONFIG }
 /** Enables this host to run daemons of a cluster that was created on another. A repeated call updates its settings. */
 export async function joinHost(pool: PoolRef, cluster: NewCluster): Promise<void> {
   await daemons.noteOwner(pool.id)
+  await daemons.noteJoining(cluster.copies)
   await writeHostSettings(cluster)
   await daemons.startWithHost()
 }
@@ -54,17 +55,15 @@ export async function moveHost(hostId: string, address: string, { monitors }: Ow
   await daemons.restartAll()
 }
 
-const POLL_MS = 2_000
 const JOINS_MS = 2 * 60_000
 
 /**
  * Until then the others do not count it, and clients cannot learn of it. When it takes longer, a later check continues.
  */
 async function untilMonitor(name: string): Promise<void> {
-  const deadline = Date.now() + JOINS_MS
   // The cluster does not respond while the monitors agree on the new one.
   const known = async () => (await ceph.monitorMap(administration).catch(() => undefined))?.monitors ?? []
-  while (Date.now() < deadline && !(await known()).includes(name)) await delay(POLL_MS)
+  await poll(async () => (await known()).includes(name), JOINS_MS)
 }
 
 const Key = z.array(z.object({ key: z.string() })).min(1)
@@ -125,6 +124,12 @@ export async function settleCopies(copies: number, hosts: number, at = administr
   const witnesses = { prefix: 'config set', who: 'mon', name: 'mon_osd_min_down_reporters', value }
   const use = pools.map(pool => ({ prefix: 'osd pool set', pool, var: 'crush_rule', val: name }))
   await ceph.commands(at, [rule, witnesses, ...use])
+}
+
+/** Ends what `joinHost` began, once a disk of this host is up. */
+export async function completeJoin(hostId: string, access: OwnAccess, copies: number): Promise<void> {
+  await settleCopies(copies, (await settleHost(hostId, access)).length)
+  await daemons.noteJoined()
 }
 
 export const monitorAddresses = async (): Promise<string[]> => (await ceph.monitorMap(administration)).addresses

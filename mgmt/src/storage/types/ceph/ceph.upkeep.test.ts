@@ -4,10 +4,11 @@ import { cephUpkeep } from './ceph.upkeep.ts'
 /** A host with a disk and a monitor, and what it did. */
 const host = vi.hoisted(() => ({
   ...{ config: '', daemons: [] as string[], done: [] as string[], monitors: [] as string[], addresses: [] as string[] },
+  ...{ joining: undefined as number | undefined, groups: [] as object[], isUp: true },
 }))
 
 vi.mock('../../../system/files/files.ts', () => ({ readText: async () => host.config }))
-vi.mock('../../../system/disks/lvm.ts', () => ({ readGroups: async () => [] }))
+vi.mock('../../../system/disks/lvm.ts', () => ({ readGroups: async () => host.groups }))
 vi.mock('../../../system/ceph/daemons.ts', () => ({
   CONFIG: 'ceph.conf',
   ...{ daemonsHere: async () => host.daemons, ownerHere: async () => 'p', areRunning: async () => true },
@@ -20,14 +21,19 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
     host.done.push(`removed ${daemon}`)
     host.daemons = host.daemons.filter(each => each !== daemon)
   },
+  joiningWith: async () => host.joining,
+  async noteJoined() {
+    host.joining = undefined
+  },
   removeAll: async () => void host.done.push('left'),
 }))
 vi.mock('../../../system/ceph/ceph.ts', () => ({
   async command(_at: unknown, { prefix, name }: { prefix: string; name?: string }) {
     if (name !== undefined) host.done.push(`${prefix} ${name}`)
-    return { osds: [] }
+    return prefix === 'osd pool ls' ? ['p'] : { osds: [{ osd: 0, uuid: '1' }] }
   },
-  osdsByMonitors: async () => [{ id: 0, host: 'host-a', isUp: true, isIn: true }],
+  commands: async (_at: unknown, [rule]: { name: string }[]) => void host.done.push(`rule ${rule?.name}`),
+  osdsByMonitors: async () => ['host-a', 'b'].map((name, id) => ({ id, host: name, isUp: host.isUp, isIn: true })),
   monitorMap: async () => ({ monitors: host.monitors, addresses: [host.config.match(/addr = (.*)/)?.[1]] }),
 }))
 
@@ -43,7 +49,7 @@ const upkeep = () =>
 beforeEach(() => {
   const config = 'mon host = 192.0.2.1\npublic addr = 192.0.2.1\n'
   Object.assign(host, { config, daemons: ['osd.0', 'mon.host-a'], done: [], monitors: ['host-a'] })
-  host.addresses = ['192.0.2.1']
+  Object.assign(host, { addresses: ['192.0.2.1'], joining: undefined, groups: [], isUp: true })
   kept.length = 0
 })
 
@@ -84,4 +90,21 @@ it('daemons learn that the only monitor of another host has a new address', asyn
   host.daemons = ['osd.0']
   await upkeep()('p', accessTo('192.0.2.7'))
   expect(host.done).toEqual(['restarted'])
+})
+
+it('an interrupted join is completed when a disk of the host is up', async () => {
+  const groups = [{ name: 'ceph-1', tags: ['limiquantix.pool=p', 'limiquantix.osd=0'] }]
+  Object.assign(host, { joining: 2, daemons: ['osd.0'], monitors: ['b'], groups, isUp: false })
+  const keepUp = upkeep()
+  await keepUp('p', accessTo('192.0.2.1'))
+  expect([host.done, host.joining]).toEqual([[], 2])
+  host.isUp = true
+  await keepUp('p', accessTo('192.0.2.1'))
+  expect([host.done, host.joining]).toEqual([['rule by-host'], undefined])
+})
+
+it('an interrupted join is undone when no disk was added', async () => {
+  Object.assign(host, { joining: 2, daemons: [] })
+  await upkeep()('p', accessTo('192.0.2.1'))
+  expect(host.done).toEqual(['left'])
 })

@@ -1,7 +1,18 @@
 import { isIPv4 } from 'node:net'
+import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
-import { addressHere, followMonitors, leaveHost, monitorAddresses, moveHost, settleHost } from './ceph.hosts.ts'
+import { disksHere, removeUnfinished } from './ceph.disks.ts'
+import {
+  addressHere,
+  completeJoin,
+  followMonitors,
+  leaveHost,
+  monitorAddresses,
+  moveHost,
+  settleHost,
+} from './ceph.hosts.ts'
 import { leaveWhereRemoved } from './ceph.returned.ts'
+import { nameOfHost } from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
 
 /** Interval at which a host checks whether the cluster needs another monitor. */
@@ -58,12 +69,24 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
     await keepMonitors(poolId, await monitorAddresses())
   }
 
+  /** Completes the addition of this host's first disks after an interruption, or undoes it when none was added. */
+  const continueJoin = async (poolId: string, access: OwnAccess, copies: number) => {
+    await removeUnfinished({ id: poolId })
+    if ((await disksHere({ id: poolId })).length === 0) return await daemons.removeAll()
+    const osds = await ceph.osdsByMonitors({ configFile: daemons.CONFIG })
+    if (!osds.some(({ host, isUp }) => isUp && host === nameOfHost(hostId))) return
+    await completeJoin(hostId, access, copies)
+    await keepMonitors(poolId, await monitorAddresses())
+  }
+
   return async (poolId: string, access: OwnAccess): Promise<void> => {
     const hasMonitor = (await daemons.daemonsHere()).some(each => each.startsWith('mon.'))
     // The only monitor tells the others where it is.
     if (!hasMonitor || access.monitors.length > 1) await followMonitors(access)
     await leaveIfRemoved(poolId)
     if ((await daemons.ownerHere()) !== poolId) return
+    const copies = await daemons.joiningWith()
+    if (copies !== undefined) return await continueJoin(poolId, access, copies)
     const hasMoved = await followAddress(access)
     await settleMonitors(poolId, access, hasMoved)
   }

@@ -69,6 +69,7 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
   async noteOwner(id: string) {
     host.owner = id
   },
+  ...{ joiningWith: async () => undefined, noteJoining: async () => {} },
   ...{ startWithHost: async () => {}, startAll: async () => {}, areRunning: async () => true },
   daemonsHere: async () => ['mon.a', 'osd.0'],
   writeSecret: async (_path: string, text: string) => void host.done.push(text),

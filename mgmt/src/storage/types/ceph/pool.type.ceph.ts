@@ -19,7 +19,7 @@ import { cephClients, writeClient } from './ceph.clients.ts'
 import { makeCluster, newAccess, removeCluster } from './ceph.cluster.ts'
 import { createReleases } from './ceph.devices.ts'
 import { disksHere, prepareDisks, removeUnfinished, untilUsed, useDisks } from './ceph.disks.ts'
-import { joinHost, leaveHost, monitorAddresses, settleCopies, settleHost } from './ceph.hosts.ts'
+import { completeJoin, joinHost, leaveHost, monitorAddresses } from './ceph.hosts.ts'
 import { explainAccess, imagesIn } from './ceph.images.ts'
 import { continueAlone, removeLostHost, requireLost } from './ceph.lost.ts'
 import { checkOtherHosts, otherHostsOf } from './ceph.others.ts'
@@ -320,10 +320,9 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
           throw error
         }
         await untilUsed(pool, task)
-        const isRepeated = paths.length < ids.length
-        if (!isNew && !isRepeated) return
+        if ((await daemons.joiningWith()) === undefined) return
         task.log('Spreading the copies over the hosts')
-        await settleCopies(copies, (await settleHost(hostId, own)).length)
+        await completeJoin(hostId, own, copies)
         await keepMonitors(pool.id, await monitorAddresses())
       })
       // The disks of other hosts are found by their content.
