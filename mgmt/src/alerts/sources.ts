@@ -44,7 +44,7 @@ export function sourcesOfHost(host: Host, port: MonitoringPort): Record<string, 
       look: async () => problems.timeProblems(host, await port.time(id)),
     },
     update: {
-      ...{ kinds: ['update'], every: MINUTE },
+      ...{ kinds: ['update'], every: 5 * MINUTE },
       look: async () => problems.updateProblems(host, await port.update(id)),
     },
   }
