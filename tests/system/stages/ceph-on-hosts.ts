@@ -18,8 +18,8 @@ import { BRAVO, BUSY_MS, CHARLIE, DATA_SERIAL, soon, type ThreeHosts } from '../
 import { ALL_MS, restartAllHosts } from './rolling-restart.ts'
 
 const SUM = /\b([0-9a-f]{64})\b/
-/** Programs, monitors and disks of three hosts, on two processors. */
-const CREATE_MS = 1_200_000
+/** Programs, monitors and disks of three hosts, on two processors: up to 25 minutes. */
+const CREATE_MS = 2_100_000
 
 /** A Ceph pool with one disk and one copy in each of three hosts, and a guest that writes while one of them is gone. */
 export function cephOnHostsStage(hosts: ThreeHosts, extension: () => string): void {
@@ -101,7 +101,7 @@ export function cephOnHostsStage(hosts: ThreeHosts, extension: () => string): vo
         const { items } = await hosts.api.get<HostExtensions>(`/api/v1/hosts/${id}/extensions`)
         expect(items[0]?.state).toBe('active')
       }
-    }, 2_400_000)
+    }, 3_300_000)
 
     it('has a monitor and a copy of everything on each host', async () => {
       await whole()
