@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { MemberPort } from '../core/api/peers.ts'
 import { askPeer, runOnPeer } from '../core/tasks/run-on-peer.ts'
@@ -19,21 +20,30 @@ export interface PoolPeers {
 }
 
 const RESPONDS_MS = 5_000
+const BUSY = { ms: 90_000, pollMs: 1_000 }
 const Page = z.object({ items: z.array(z.object({ id: z.string() })), nextPage: z.string().optional() })
+
+async function responds(peers: MemberPort, hostId: string): Promise<boolean> {
+  if (!peers.hostIds().includes(hostId)) return false
+  try {
+    const response = await peers.request(hostId, { path: '/api/v1/', signal: AbortSignal.timeout(RESPONDS_MS) })
+    response.resume()
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** A busy host may not respond for a moment, which is no reason to undo the work of the others. */
+async function untilResponding(peers: MemberPort, hostId: string, signal: AbortSignal): Promise<void> {
+  const deadline = Date.now() + BUSY.ms
+  while (Date.now() < deadline && !(await responds(peers, hostId))) await delay(BUSY.pollMs, undefined, { signal })
+}
 
 export const poolPeers = (peers: () => MemberPort): PoolPeers => ({
   hostIds: () => peers().hostIds(),
   hostName: hostId => peers().hostName(hostId),
-  async responds(hostId) {
-    if (!peers().hostIds().includes(hostId)) return false
-    try {
-      const response = await peers().request(hostId, { path: '/api/v1/', signal: AbortSignal.timeout(RESPONDS_MS) })
-      response.resume()
-      return true
-    } catch {
-      return false
-    }
-  },
+  responds: hostId => responds(peers(), hostId),
   async disksOf(hostId) {
     return HostDisks.parse(await askPeer(peers(), hostId, { path: `/api/v1/hosts/${hostId}/disks` })).items
   },
@@ -52,6 +62,7 @@ export const poolPeers = (peers: () => MemberPort): PoolPeers => ({
   },
   async addDisks(hostId, poolId, disks, task) {
     const path = `/api/v1/hosts/${hostId}/pools/${poolId}/actions/add-disks`
+    await untilResponding(peers(), hostId, task.signal)
     await runOnPeer(peers(), hostId, { path, body: { disks } }, task)
   },
 })
