@@ -228,3 +228,10 @@ it('a second cluster on the same host is refused, and the message says what to d
   await expect(check(new Map([[recordKey('pools', pool.id), {}]]))).rejects.toThrow('Add the new ones to that')
   await expect(check(new Map())).rejects.toThrow('removed while offline')
 })
+
+it('the regular upkeep does not act on a pool that is being removed', async () => {
+  host.owner = pool.id
+  const type = typeOn(known())
+  await Promise.all([type.destroy(pool, own, task), type.settle?.()])
+  expect(host.done).toEqual(['removed', 'deactivated'])
+})

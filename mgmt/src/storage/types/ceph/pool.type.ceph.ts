@@ -128,7 +128,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
     throw new ApiError('invalid_request', `Enter the key of the user "${user}": "ceph auth get-key client.${user}".`)
   }
 
-  /** Adding a disk, and removing what an interrupted attempt left: one after another. */
+  /** Changes of the daemons and disks of this host: one after another. */
   let last: Promise<unknown> = Promise.resolve()
   let isTidying = false
   const inTurn = (work: () => Promise<void>): Promise<void> => {
@@ -150,6 +150,16 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
       if ((await disksHere(pool)).length === 0) await leaveHost(hostId, monitors => keepMonitors(pool.id, monitors))
     })
   const keepUp = cephUpkeep({ hostId, addresses, keepMonitors })
+  const settleHere = async () => {
+    const owner = await daemons.ownerHere()
+    const access = owner === undefined ? undefined : await keys.get(owner)
+    if (owner === undefined || access === undefined) return
+    const { own, isRemoved } = access
+    if (isRemoved === true) {
+      await removeCluster({ id: owner })
+      await deactivate()
+    } else if (own !== undefined) await keepUp(owner, { ...access, own })
+  }
   /** All daemons of a host have the same settings: those of another cluster would be lost. */
   const refuseOther = async ({ id }: Pick<PoolRef, 'id'>) => {
     const owner = await daemons.ownerHere()
@@ -212,7 +222,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
       await refuseOther(pool)
       const redundancy = rules.firstRedundancy(source)
       const cluster = { ...redundancy, hostId, address, access, disks }
-      await makeCluster(pool, cluster, task, otherHostsOf(pool, source, peers, task))
+      await inTurn(() => makeCluster(pool, cluster, task, otherHostsOf(pool, source, peers, task)))
     },
 
     madeOf: rules.madeOf,
@@ -268,7 +278,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
           .activate('ceph')
           .then(() => asUser(access, at => claims.release(at, pool)))
           .catch(error => log(`The pool in Ceph stays marked as used: ${error.message}`))
-      await removeCluster(pool)
+      await inTurn(() => removeCluster(pool))
       await keys.remove(pool.id)
       await deactivate()
     },
@@ -276,16 +286,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
     async settle() {
       await clients.refresh()
       await releaseOthers(clients.pools())
-      const owner = await daemons.ownerHere()
-      const access = owner === undefined ? undefined : await keys.get(owner)
-      if (owner === undefined || access === undefined) return
-      const { own, isRemoved } = access
-      if (isRemoved !== true) {
-        if (own !== undefined) await inTurn(() => keepUp(owner, { ...access, own }))
-        return
-      }
-      await inTurn(() => removeCluster({ id: owner }))
-      await deactivate()
+      await inTurn(settleHere)
     },
 
     async whyNeeded(pool) {
