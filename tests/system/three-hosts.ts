@@ -101,7 +101,8 @@ export class ThreeHosts {
     })
     await plugAdapter(this.first, 'segment', '52:54:00:00:00:31')
     await this.connectSegment()
-    await this.logIn()
+    // Until it ignored its own frames, its switch may have learned that the gateway is on the segment.
+    await until('the first host responds', () => this.logIn().then(() => true), soon)
   }
 
   /** The segment joins the uplink, so that the bridge is the switch that all are plugged into. */
