@@ -70,7 +70,9 @@ export function cephOnHostsStage(hosts: ThreeHosts, extension: () => string): vo
       const ids = await hostIds()
       const disks = await Promise.all(
         ids.map(async hostId => {
-          const { items } = await hosts.api.get<{ items: HostDisk[] }>(`/api/v1/hosts/${hostId}/disks`)
+          const list = () => hosts.api.get<{ items: HostDisk[] }>(`/api/v1/hosts/${hostId}/disks`)
+          // The last host has only just joined.
+          const { items } = await until('the host lists its disks', list, soon)
           return { hostId, disks: items.flatMap(({ serial, id }) => (serial === DATA_SERIAL ? id : [])) }
         }),
       )
