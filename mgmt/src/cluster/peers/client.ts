@@ -11,6 +11,7 @@ import { type Caller, encodeCaller, encodeSame } from './caller.ts'
 import { describeCertificate, type MemberCertificate } from './certificates.ts'
 import { type Contacts, createContacts } from './contacts.ts'
 import { PING } from './heartbeat.ts'
+import { afterWaiting } from './patience.ts'
 import { createQuickClient, type QuickResponse } from './quick-client.ts'
 import { QUICK } from './quick-server.ts'
 import { openStream } from './streams.ts'
@@ -122,16 +123,16 @@ export function createPeerClient(options: {
     underWay.add(hostId, request)
     request.once('socket', socket => {
       if (!socket.connecting) return
-      const within = (ms: number) => setTimeout(() => socket.destroy(new Error('it did not connect in time')), ms)
-      let late = within(CONNECT_MS)
+      const within = (ms: number) => afterWaiting(ms, () => socket.destroy(new Error('it did not connect in time')))
+      let cancel = within(CONNECT_MS)
       socket
-        .once('close', () => clearTimeout(late))
+        .once('close', () => cancel())
         .once('connect', () => {
-          clearTimeout(late)
-          late = within(HANDSHAKE_MS)
+          cancel()
+          cancel = within(HANDSHAKE_MS)
         })
         .once('secureConnect', () => {
-          clearTimeout(late)
+          cancel()
           const shown = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined
           if (shown !== undefined) certificates.set(hostId, describeCertificate(shown))
         })

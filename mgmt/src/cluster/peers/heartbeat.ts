@@ -1,5 +1,6 @@
 import type { Members } from '../members.ts'
 import type { PeerClient } from './client.ts'
+import { afterWaiting } from './patience.ts'
 
 /** A request that takes little time. */
 export const PING = '/api/v1/'
@@ -24,13 +25,13 @@ export function watchMembers(options: {
   const { members, isOther, client, signal } = options
   const ask = async (hostId: string, freshConnection = false) => {
     const late = new AbortController()
-    const timer = setTimeout(() => late.abort(), PATIENCE_MS)
+    const cancel = afterWaiting(PATIENCE_MS, () => late.abort())
     try {
       ;(await client.request(hostId, { path: PING, freshConnection, signal: late.signal })).resume()
     } catch {
       if (late.signal.aborted) client.contacts.lost(hostId)
     } finally {
-      clearTimeout(timer)
+      cancel()
     }
   }
   const timer = setInterval(() => {
