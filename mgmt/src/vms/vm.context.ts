@@ -1,5 +1,5 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
-import { ApiError, notFound } from '../core/api/errors.ts'
+import { ApiError } from '../core/api/errors.ts'
 import type { StreamPort } from '../core/api/peers.ts'
 import type { PlacementPort } from '../core/api/placement.ts'
 import type {
@@ -242,11 +242,7 @@ export function createContext(
       return observed === undefined || isRenamed || specs.get(id) === undefined || drift(id) !== undefined
     },
 
-    require(id) {
-      const record = records.find(id)
-      if (record === undefined) throw notFound('virtual machine', id)
-      return record
-    },
+    require: records.known,
 
     assertCan(verb, record) {
       if (verb !== 'console') assertFree(record.id, record.name)

@@ -1,4 +1,4 @@
-import { ApiError } from '../core/api/errors.ts'
+import { ApiError, notFound } from '../core/api/errors.ts'
 import { type CachedRecords, cachedRecords } from '../core/store/cached-records.ts'
 import { type RecordKeeper, recordStore, type StoredRecord } from '../core/store/records.ts'
 import { VmConfig } from './vm.schema.ts'
@@ -8,11 +8,14 @@ export type StoredVm = StoredRecord<VmConfig>
 export interface VmRecords extends CachedRecords<VmConfig> {
   /** All records. Throws `unavailable` until `load` has succeeded, because resources would appear to be unused. */
   complete(): Iterable<StoredVm>
+  /** Throws `not_found`, but `unavailable` until `load` has succeeded: the VM would appear to be deleted. */
+  known(id: string): StoredVm
 }
 
 export function vmRecords(core: RecordKeeper): VmRecords {
   const records = cachedRecords(core, 'vms', recordStore(core, 'vms', VmConfig))
   let isLoaded = false
+  const stillLoading = () => new ApiError('unavailable', 'The service is still reading its VMs. Try again in a moment.')
   return {
     ...records,
     async load(signal) {
@@ -20,8 +23,13 @@ export function vmRecords(core: RecordKeeper): VmRecords {
       isLoaded = true
     },
     complete() {
-      if (!isLoaded) throw new ApiError('unavailable', 'The service is still reading its VMs. Try again in a moment.')
+      if (!isLoaded) throw stillLoading()
       return records.all()
+    },
+    known(id) {
+      const record = records.find(id)
+      if (record === undefined) throw isLoaded ? notFound('virtual machine', id) : stillLoading()
+      return record
     },
   }
 }

@@ -7,13 +7,13 @@ import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { CephCluster } from '../../../mgmt/src/storage/types/ceph/cluster.schema.ts'
 import type { SnapshotList } from '../../../mgmt/src/vms/snapshots/snapshot.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
-import { ApiClient } from '../../lib/api.ts'
 import type { ConsoleClient } from '../../lib/console.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
-import { GUEST_MS, HOST_NAME, PASSWORD, type StageContext, TASK_MS } from '../context.ts'
+import { GUEST_MS, PASSWORD, type StageContext, TASK_MS } from '../context.ts'
 import { blankDisk } from '../disks.ts'
 import { guestConsole } from '../guest-console.ts'
+import { rebooted, requestReboot } from '../host-reboot.ts'
 import { machineDirectory } from '../machine.ts'
 import { poolContract } from '../pool-contract.ts'
 import { createInDialog } from '../pool-dialog.ts'
@@ -29,7 +29,6 @@ const LONG_MS = 900_000
 const UPLOAD_MS = 600_000
 const REBOOT_MS = 720_000
 const MIB = 2 ** 20
-const BOOT_ID = 'cat /proc/sys/kernel/random/boot_id'
 
 /** Ceph on disks of one host, with a guest that writes to it, and compares. */
 export function cephStage(context: StageContext): void {
@@ -176,18 +175,8 @@ export function cephStage(context: StageContext): void {
       'is there again after a restart of the host',
       async () => {
         await context.visitor.page.goto('about:blank')
-        const bootId = await context.run(BOOT_ID)
-        await context.api.post(`${host}/actions/reboot`, { confirmName: HOST_NAME })
-        const isBack = async () => {
-          // Before the shell: while the host starts, what is typed there chooses from the boot menu.
-          const fresh = await ApiClient.connect(context.machine.url, context.machine.fingerprint)
-          const { code, output } = await context.machine.sh(BOOT_ID, 20_000)
-          if (code !== 0 || output.trim() === bootId) return false
-          await fresh.login(PASSWORD)
-          context.api = fresh
-          return true
-        }
-        await until('the host is back', isBack, { deadlineMs: REBOOT_MS, everyMs: 3_000 })
+        await rebooted(context, await requestReboot(context))
+        await context.api.login(PASSWORD)
         const isOnline = async () => (await context.api.get<Pool>(`/api/v1/pools/${pool.id}`)).state.status === 'online'
         await until('the pool is online again', isOnline, { deadlineMs: CREATE_MS, everyMs: 3_000 })
         await context.act(vm.id, 'start')
