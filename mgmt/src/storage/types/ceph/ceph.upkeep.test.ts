@@ -108,3 +108,9 @@ it('an interrupted join is undone when no disk was added', async () => {
   await upkeep()('p', accessTo('192.0.2.1'))
   expect(host.done).toEqual(['left'])
 })
+
+it('a joining host keeps its daemons while its disk is disconnected', async () => {
+  Object.assign(host, { joining: 2, isUp: false })
+  await upkeep()('p', accessTo('192.0.2.1'))
+  expect([host.done, host.joining]).toEqual([[], 2])
+})

@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
-import { disksHere, removeUnfinished } from './ceph.disks.ts'
+import { removeUnfinished } from './ceph.disks.ts'
 import {
   addressHere,
   completeJoin,
@@ -72,7 +72,8 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
   /** Completes the addition of this host's first disks after an interruption, or undoes it when none was added. */
   const continueJoin = async (poolId: string, access: OwnAccess, copies: number) => {
     await removeUnfinished({ id: poolId })
-    if ((await disksHere({ id: poolId })).length === 0) return await daemons.removeAll()
+    // By the daemons, not by the disks: one that is disconnected may have data.
+    if ((await daemons.daemonsHere()).length === 0) return await daemons.removeAll()
     const osds = await ceph.osdsByMonitors({ configFile: daemons.CONFIG })
     if (!osds.some(({ host, isUp }) => isUp && host === nameOfHost(hostId))) return
     await completeJoin(hostId, access, copies)
