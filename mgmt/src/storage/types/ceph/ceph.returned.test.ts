@@ -1,12 +1,12 @@
-import { expect, it, vi } from 'vitest'
+import { beforeEach, expect, it, vi } from 'vitest'
 import { leaveWhereRemoved } from './ceph.returned.ts'
 
 /** A host with two disks, of which the cluster knows one. */
-const host = vi.hoisted(() => ({ done: [] as string[], known: ['u0'], monitors: ['another'] }))
+const host = vi.hoisted(() => ({ done: [] as string[], known: ['u0'], connected: [0, 1], monitors: ['another'] }))
 
 vi.mock('../../../system/disks/lvm.ts', () => ({
   readGroups: async () =>
-    [0, 1].map(id => ({
+    host.connected.map(id => ({
       ...{
         name: `ceph-u${id}`,
         tags: ['limiquantix.pool=p', `limiquantix.osd=${id}`],
@@ -25,7 +25,10 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
 vi.mock('../../../system/ceph/ceph.ts', () => ({
   command: async () => ({ osds: host.known.map((uuid, osd) => ({ uuid, osd })) }),
   monitorMap: async () => ({ monitors: host.monitors, addresses: [] }),
+  osdsByMonitors: async () => host.known.map((_, id) => ({ id, host: 'host-a' })),
 }))
+
+beforeEach(() => void Object.assign(host, { done: [], known: ['u0'], connected: [0, 1] }))
 
 it('disks that were removed while the host was away are released with their content', async () => {
   await leaveWhereRemoved('host-a', { id: 'p' })
@@ -39,4 +42,10 @@ it('disks that were removed while the host was away are released with their cont
   Object.assign(host, { done: [], known: [] })
   await leaveWhereRemoved('host-a', { id: 'p' })
   expect(host.done.slice(-5)).toEqual([...released, 'ended all'])
+})
+
+it('a host keeps the daemons of disks that are disconnected', async () => {
+  host.connected = []
+  await leaveWhereRemoved('host-a', { id: 'p' })
+  expect(host.done).toEqual([])
 })

@@ -23,5 +23,8 @@ export async function leaveWhereRemoved(hostId: string, pool: Pick<PoolRef, 'id'
     // Last: it belongs to the pool until then, so that an interrupted call is repeated.
     await lvm.removeTag(disk.group.name, ...tagsOf(pool, disk))
   }
-  if (removed.length === here.length && !monitors.includes(nameOfHost(hostId))) await daemons.removeAll()
+  const name = nameOfHost(hostId)
+  if (removed.length < here.length || monitors.includes(name)) return
+  // A disk that is disconnected is not found here, and needs its daemon when it returns.
+  if ((await ceph.osdsByMonitors(at)).every(({ host }) => host !== name)) await daemons.removeAll()
 }
