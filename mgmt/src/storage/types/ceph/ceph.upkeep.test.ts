@@ -109,6 +109,12 @@ it('an interrupted join is undone when no disk was added', async () => {
   expect(host.done).toEqual(['left'])
 })
 
+it('an interrupted join is undone when the host has no settings yet', async () => {
+  Object.assign(host, { config: '', daemons: [] })
+  await upkeep()('p', accessTo('192.0.2.1'))
+  expect(host.done).toEqual(['left'])
+})
+
 it('a joining host keeps its daemons while its disk is disconnected', async () => {
   Object.assign(host, { joining: 2, isUp: false })
   await upkeep()('p', accessTo('192.0.2.1'))

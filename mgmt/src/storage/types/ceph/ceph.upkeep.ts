@@ -81,7 +81,10 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
   }
 
   return async (poolId: string, access: OwnAccess): Promise<void> => {
-    const hasMonitor = (await daemons.daemonsHere()).some(each => each.startsWith('mon.'))
+    const here = await daemons.daemonsHere()
+    // A join was interrupted before its settings were written, or a removal after they were deleted.
+    if (here.length === 0 && (await addressHere()) === undefined) return await daemons.removeAll()
+    const hasMonitor = here.some(each => each.startsWith('mon.'))
     // The only monitor tells the others where it is.
     if (!hasMonitor || access.monitors.length > 1) await followMonitors(access)
     await leaveIfRemoved(poolId)
