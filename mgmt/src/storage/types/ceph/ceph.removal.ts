@@ -1,13 +1,12 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../../core/api/errors.ts'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import type { PoolRef, PoolTask } from '../../pool.types.ts'
 import { disksHere, forgetNumber, removeDisk } from './ceph.disks.ts'
 import { settleCopies } from './ceph.hosts.ts'
+import { poll } from './ceph.poll.ts'
 
 const administration = { configFile: daemons.CONFIG }
-const POLL_MS = 3_000
 /** The other disks must stay below this share. */
 const MAX_USED = 0.8
 
@@ -70,9 +69,11 @@ export async function drainDisks(pool: PoolRef, ids: readonly number[], copies: 
 }
 
 async function untilSafe(ids: readonly string[], { signal, progress }: PoolTask): Promise<void> {
-  while (!(await ceph.areSafeToDestroy(administration, ids, signal))) {
+  const isSafe = async () => {
+    if (await ceph.areSafeToDestroy(administration, ids, signal)) return true
     const { pgmap } = await ceph.status(administration, signal)
     progress(Math.floor(ceph.completeness(pgmap) * 100), 100)
-    await delay(POLL_MS, undefined, { signal })
+    return false
   }
+  await poll(isSafe, Number.POSITIVE_INFINITY, signal)
 }
