@@ -76,7 +76,7 @@ export interface VmService extends Service, UsagePort, GuestPort, ImportPort {
   readonly migration: Pick<MigrationService, 'migrate' | 'options'>
   readonly failover: FailoverPort
   list(): Vm[]
-  /** This host's VMs as they are stored; `view` adds their state. */
+  /** This host's VMs as they are stored; `view` adds their state. Throws `unavailable` until they are read. */
   records(): StoredVm[]
   view(record: StoredVm): Vm
   powerOf(record: StoredVm): PowerState
@@ -290,7 +290,7 @@ export function createVmService(
     },
 
     list: () => ownRecords().map(context.view),
-    records: ownRecords,
+    records: () => [...records.complete()].filter(core.owns),
     view: context.view,
     powerOf: context.powerOf,
     ofUnreachableHost: host =>
