@@ -10,7 +10,7 @@ required="
   qemu-system-x86 qemu-utils ovmf
   xorriso fdisk e2fsprogs dosfstools mtools busybox-static cpio sbsigntool
   chromium shellcheck openssl git curl nftables dnsmasq-base libvirt-clients swtpm pebble
-  cryptsetup-bin libarchive-tools
+  cryptsetup-bin libarchive-tools libfaketime
 "
 
 installed() {

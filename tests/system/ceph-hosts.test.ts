@@ -19,5 +19,5 @@ onHosts(
 
     cephOnHostsStage(hosts, () => extension)
   },
-  prepare,
+  { prepare, slowdown: 4 },
 )

@@ -19,5 +19,5 @@ onHosts(
 
     lostCephHostStage(hosts, () => extension)
   },
-  prepare,
+  { prepare, slowdown: 4 },
 )

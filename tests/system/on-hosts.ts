@@ -1,13 +1,17 @@
 import { afterAll, afterEach, beforeAll, describe } from 'vitest'
 import { ThreeHosts } from './three-hosts.ts'
 
-/**
- * Tests on up to three appliances, which take too long for `make test`. `prepare` builds what they need, before a machine
- * needs the processors.
- */
-export function onHosts(title: string, define: (hosts: ThreeHosts) => void, prepare?: () => Promise<void>): void {
+interface Options {
+  /** Builds what the tests need, before a machine needs the processors. */
+  prepare?: () => Promise<void>
+  /** For hosts that would overload the processors without KVM: how many times slower their clocks run then. */
+  slowdown?: number
+}
+
+/** Tests on up to three appliances, which take too long for `make test`. */
+export function onHosts(title: string, define: (hosts: ThreeHosts) => void, { prepare, slowdown }: Options = {}): void {
   describe.runIf(process.env.FULL === '1')(title, () => {
-    const hosts = new ThreeHosts()
+    const hosts = new ThreeHosts(slowdown)
     let hasFailed = false
 
     beforeAll(async () => {

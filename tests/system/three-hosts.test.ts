@@ -68,5 +68,5 @@ onHosts(
       await until('it follows', async () => (await tokens()).some(({ name }) => name === 'taken'), soon)
     }, 2_400_000)
   },
-  prepare,
+  { prepare },
 )

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { expect } from 'vitest'
 import { sharedSegment } from '../../image/qemu/arguments.ts'
 import type { Cluster, FoundHost, JoinCode } from '../../mgmt/src/cluster/cluster.schema.ts'
+import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
 import type { Change } from '../../mgmt/src/host/changes/change.schema.ts'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import { ApiClient } from '../lib/api.ts'
@@ -11,8 +12,9 @@ import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
 import { blankDisk } from './disks.ts'
-import { CPUS_BESIDE, freePorts, Machine, machineDirectory } from './machine.ts'
-import { plugAdapter, resumeHost } from './saved-host.ts'
+import { type BootOptions, CPUS_BESIDE, chosenAccelerator, freePorts, Machine, machineDirectory } from './machine.ts'
+import { plugAdapter, resumeHost, TO_BE_SAVED } from './saved-host.ts'
+import { SlowClock } from './slow-clock.ts'
 import { KEEP } from './suite.ts'
 
 /** Each has a processor of its own at best, and there are three. */
@@ -71,6 +73,13 @@ export class ThreeHosts {
   private segment = 0
   private ports = { bravo: 0, charlie: 0 }
   private disks = ''
+  private readonly slowdown: number | undefined
+  private clock: SlowClock | undefined
+
+  /** Without KVM, the clocks of the hosts run `slowdown` times slower. */
+  constructor(slowdown?: number) {
+    this.slowdown = slowdown
+  }
 
   get first(): Machine {
     return this.machine ?? expect.fail('the first host did not start')
@@ -81,13 +90,14 @@ export class ThreeHosts {
 
   async start(): Promise<void> {
     if (KEEP && (await this.attach())) return
+    await this.startClock()
     const [[shared, bravo], [charlie]] = [await freePorts(), await freePorts()]
     this.segment = shared
     this.ports = { bravo, charlie }
     this.disks = await machineDirectory('three-disks')
-    await writeFile(join(this.disks, 'segment'), String(shared))
+    await writeFile(join(this.disks, 'segment.json'), JSON.stringify({ port: shared, since: this.clock?.since }))
     const forwards = [BRAVO, CHARLIE].map(({ name, address }) => ({ port: this.ports[name], to: 443, address }))
-    this.machine = await resumeHost('three-alpha', { forwards, extraArgs: sharedSegment('segment', shared) })
+    this.machine = await this.startFirst({ forwards, extraArgs: sharedSegment('segment', shared) })
     const ask = this.first.appliance.monitor.bind(this.first.appliance)
     const file = { driver: 'file', filename: await this.dataDisk('alpha'), discard: 'unmap' }
     await ask('blockdev-add', { driver: 'raw', 'node-name': 'data', file })
@@ -103,6 +113,25 @@ export class ThreeHosts {
     await this.connectSegment()
     // Until it ignored its own frames, its switch may have learned that the gateway is on the segment.
     await until('the first host responds', () => this.logIn().then(() => true), soon)
+  }
+
+  private async startClock(since?: number): Promise<void> {
+    if (this.slowdown !== undefined && (await chosenAccelerator()) === 'tcg')
+      this.clock = new SlowClock(this.slowdown, since)
+  }
+
+  private async bootMachine(name: string, options: BootOptions): Promise<Machine> {
+    return await (this.clock?.boot(name, options) ?? Machine.boot(name, options))
+  }
+
+  private async startFirst(options: Required<Pick<BootOptions, 'forwards' | 'extraArgs'>>): Promise<Machine> {
+    if (this.clock === undefined) return await resumeHost('three-alpha', options)
+    // The kernel of the saved host has measured its processor against the real clock.
+    const extraArgs = [...TO_BE_SAVED.extraArgs, ...options.extraArgs]
+    const machine = await this.bootMachine('three-alpha', { ...options, extraArgs })
+    const body = { setupCode: machine.setupCode, password: PASSWORD, hostName: HOST_NAME }
+    await (await ApiClient.connect(machine.url, machine.fingerprint)).post('/api/v1/setup', body)
+    return machine
   }
 
   /** The segment joins the uplink, so that the bridge is the switch that all are plugged into. */
@@ -142,7 +171,9 @@ export class ThreeHosts {
     this.machine = await Machine.attach('three-alpha')
     if (this.machine === undefined) return false
     this.disks = inRepo('build/machines/three-disks')
-    this.segment = Number(await readFile(join(this.disks, 'segment'), 'utf8'))
+    const { port, since } = JSON.parse(await readFile(join(this.disks, 'segment.json'), 'utf8'))
+    this.segment = port
+    await this.startClock(since)
     for (const { name } of [BRAVO, CHARLIE]) {
       const other = await Machine.attach(`three-${name}`)
       if (other === undefined) continue
@@ -170,7 +201,7 @@ export class ThreeHosts {
   async boot({ name, mac }: Other): Promise<Machine> {
     const before = this.others.get(name)
     const file = before === undefined ? await this.dataDisk(name) : `${this.disks}/${name}.raw`
-    const starting = Machine.boot(`three-${name}`, {
+    const starting = this.bootMachine(`three-${name}`, {
       ...{ httpsPort: this.ports[name], segment: { shared: this.segment, mac } },
       ...{ memoryMiB: MEMORY_MIB, cpus: CPUS_BESIDE },
       extraArgs: [
@@ -270,6 +301,13 @@ export class ThreeHosts {
     note('online')
     const steps = log.map(({ at, message }) => `  ${at.slice(11, 19)} ${message}`)
     console.log([`${other.name}: ${times.join(', ')}`, ...steps].join('\n'))
+  }
+
+  /** Waits for a task that takes minutes. Each request costs the first host time that the task needs. */
+  async longTaskDone(accepted: { taskId: string }, deadlineMs: number): Promise<Task> {
+    const hasEnded = async () => (await this.api.get<Task>(`/api/v1/tasks/${accepted.taskId}`)).endedAt !== null
+    await until(`task ${accepted.taskId} ends`, hasEnded, { deadlineMs, everyMs: 5_000 })
+    return await taskDone(this.api, accepted)
   }
 
   /** Waits for all hosts: with one emulated processor, a host does not respond while a guest starts on it. */

@@ -8,7 +8,6 @@ import type { CephCluster } from '../../../mgmt/src/storage/types/ceph/cluster.s
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import type { ConsoleClient } from '../../lib/console.ts'
 import { GUESTS } from '../../lib/paths.ts'
-import { taskDone } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
 import { StageContext } from '../context.ts'
@@ -91,7 +90,7 @@ export function cephOnHostsStage(hosts: ThreeHosts, extension: () => string): vo
       const accepted = await hosts.api.post<{ taskId: string }>('/api/v1/pools', {
         ...{ name: 'ceph', source: { ...wanted, otherHosts } },
       })
-      const { log } = await taskDone(hosts.api, accepted, CREATE_MS)
+      const { log } = await hosts.longTaskDone(accepted, CREATE_MS)
       const steps = log.map(({ at, message }) => `  ${at.slice(11, 19)} ${message}`)
       console.log([`a pool on three hosts: ${Math.round((performance.now() - since) / 1000)} s`, ...steps].join('\n'))
       const online = async () => {
@@ -167,7 +166,7 @@ export function cephOnHostsStage(hosts: ThreeHosts, extension: () => string): vo
       await context.act(vm.id, 'stop')
       await context.deleteVm(vm.id)
       const removal = await hosts.api.change<{ taskId: string }>('DELETE', `/api/v1/pools/${pool.id}`)
-      await taskDone(hosts.api, removal, BUSY_MS)
+      await hosts.longTaskDone(removal, BUSY_MS)
       const left = async (machine: Machine) => await run(machine, 'vgs --noheadings; find /var/lib/ceph ! -type d')
       for (const machine of machines())
         await until('the host has nothing of it', async () => (await left(machine)) === '', soon)
