@@ -57,9 +57,14 @@ export function keepConnected(
     return failed
   }
 
+  /** Reads the record again: the target may have been disconnected while this waited for its turn. */
+  const reconnect = async (hostId: string, id: string) => {
+    const stored = (await store.list(hostId)).find(each => each.id === id)
+    if (stored !== undefined) await connectNow(stored, closing.signal)
+  }
   const connectAll = async () => {
     for (const hostId of hosts.hostIds()) {
-      for (const stored of await store.list(hostId)) await inTurn(() => connectNow(stored, closing.signal))
+      for (const { id } of await store.list(hostId)) await inTurn(() => reconnect(hostId, id))
     }
   }
   const again = async () => {
