@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseLsblk } from './lsblk.ts'
 
-test('disks are listed; optical drives, partitions and empty slots are not', () => {
+test('disks are listed; optical drives, partitions, empty slots and volumes of Ceph are not', () => {
   const json = JSON.stringify({
     blockdevices: [
       { name: 'sr0', model: 'DVD', serial: 'x', size: 2048, rota: true, tran: 'sata', type: 'rom' },
@@ -15,6 +15,7 @@ test('disks are listed; optical drives, partitions and empty slots are not', () 
         tran: 'nvme',
         type: 'disk',
       },
+      { name: 'rbd0', model: null, serial: null, size: 1024, rota: false, tran: null, type: 'disk' },
       { name: 'vda', model: null, serial: null, size: 1024, rota: true, tran: null, type: 'disk' },
     ],
   })

@@ -27,10 +27,13 @@ const Device = z.object({
 })
 const Output = z.object({ blockdevices: z.array(Device).default([]) })
 
+/** Compressed memory, and volumes of Ceph pools: their major numbers are not fixed. */
+const NO_HARDWARE = /^(zram|rbd)\d/
+
 /** Parses the JSON of `lsblk`. Card readers and optical drives without a medium are left out. */
 export function parseLsblk(json: string): BlockDisk[] {
   return Output.parse(JSON.parse(json))
-    .blockdevices.filter(device => device.type === 'disk' && device.size > 0)
+    .blockdevices.filter(device => device.type === 'disk' && device.size > 0 && !NO_HARDWARE.test(device.name))
     .map(({ name, model, serial, size, rota, tran }) => ({
       name,
       model,
@@ -41,11 +44,11 @@ export function parseLsblk(json: string): BlockDisk[] {
     }))
 }
 
-/** Whole disks of this machine, without loop (7), RAM (1), zram and floppy (2) devices. */
+/** Whole disks of this machine, without loop (7), RAM (1) and floppy (2) devices. */
 export async function listDisks(): Promise<BlockDisk[]> {
   const columns = 'NAME,MODEL,SERIAL,SIZE,ROTA,TRAN,TYPE'
   const { stdout } = await exec('lsblk', ['--json', '--bytes', '--nodeps', '--exclude', '1,2,7', '--output', columns])
-  return parseLsblk(stdout).filter(disk => !disk.name.startsWith('zram'))
+  return parseLsblk(stdout)
 }
 
 const FileSystem = z.object({ blockdevices: z.tuple([z.object({ label: Text, uuid: Text })]) })
