@@ -44,7 +44,7 @@ export const COVERS: Readonly<Record<string, readonly string[]>> = {
   'network-storage.test.ts': ['mgmt/src/host/iscsi', 'mgmt/src/storage', 'mgmt/src/vms'],
   'overlay.test.ts': ['mgmt/src/network', 'mgmt/src/vms/migration'],
   'passthrough.test.ts': ['mgmt/src/host/hardware', 'mgmt/src/vms'],
-  'pool-crash.test.ts': ['mgmt/src/core', 'mgmt/src/storage'],
+  'pool-crash.test.ts': ['mgmt/src/core', 'mgmt/src/host/disks', 'mgmt/src/host/iscsi', 'mgmt/src/storage'],
   'pool-types.test.ts': ['mgmt/src/host/disks', 'mgmt/src/host/iscsi', 'mgmt/src/storage', 'ui/src/pages/pools'],
   'rolling-restart.test.ts': ['mgmt/src/cluster', 'mgmt/src/host/maintenance', 'mgmt/src/host/overview'],
   'shared-disk.test.ts': ['mgmt/src/cluster', 'mgmt/src/host/iscsi', 'mgmt/src/storage', 'mgmt/src/vms/migration'],

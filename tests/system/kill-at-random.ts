@@ -1,13 +1,25 @@
 import { expect } from 'vitest'
-import { taskEnd } from '../lib/tasks.ts'
+import { taskDone, taskEnd } from '../lib/tasks.ts'
 import { type StageContext, TASK_MS } from './context.ts'
 import { SERVICE, waitForRestart } from './kill-service.ts'
+
+export const ROUNDS = Number(process.env.KILLS ?? 1)
+const LONG_MS = 900_000
+
+export type TaskRequest = () => Promise<{ taskId: string }>
+
+/** Sends a request, and resolves with the milliseconds until its task has succeeded. */
+export async function timeTaken(context: StageContext, request: TaskRequest): Promise<number> {
+  const since = performance.now()
+  await taskDone(context.api, await request(), LONG_MS)
+  return performance.now() - since
+}
 
 /**
  * Sends a request, and kills the service at a random moment of the `usualMs` that its task takes. Resolves when the
  * service is back; the task may have ended before.
  */
-export async function killAtRandom(context: StageContext, usualMs: number, request: () => Promise<{ taskId: string }>) {
+export async function killAtRandom(context: StageContext, usualMs: number, request: TaskRequest) {
   // Each restart takes longer than the one before, unless systemd forgets those.
   const pid = await context.run(`systemctl reset-failed limiquantixd; ${SERVICE}`)
   const { taskId } = await request()

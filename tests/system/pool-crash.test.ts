@@ -1,6 +1,7 @@
 import { describe } from 'vitest'
 import { ensureExtension } from '../../image/extensions.ts'
 import { resumeHost } from './saved-host.ts'
+import { iscsiCrashStage } from './stages/iscsi-crash.ts'
 import { poolCrashStage } from './stages/pool-crash.ts'
 import { onAppliance } from './suite.ts'
 
@@ -11,5 +12,5 @@ const start = async () => {
 }
 
 describe.runIf(process.env.FULL === '1')('pools after crashes', () => {
-  onAppliance({ title: 'a host', name: 'pool-crash', start, stages: [poolCrashStage] })
+  onAppliance({ title: 'a host', name: 'pool-crash', start, stages: [poolCrashStage, iscsiCrashStage] })
 })

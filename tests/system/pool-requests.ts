@@ -36,6 +36,13 @@ export function poolRequests(context: StageContext) {
       if (found === undefined) throw new Error(`there is no disk "${serial}"`)
       return found
     },
+    /** Waits for one of the two; true when the pool is online. */
+    async isOnlineOrGone(name: string) {
+      const find = async () => (await itemsOf<Pool>('/pools')).find(each => each.name === name)
+      const isSettled = async () => ((await find())?.state.status ?? 'online') === 'online'
+      await until('the pool is online, or gone', isSettled, { deadlineMs: 2 * SLOW_MS, everyMs: 3_000 })
+      return (await find()) !== undefined
+    },
     until: (name: string, what: string, holds: (state: Pool['state']) => boolean | undefined) =>
       until(`${name} ${what}`, async () => holds((await pool(name)).state), { deadlineMs: SLOW_MS, everyMs: 2000 }),
   }

@@ -6,22 +6,19 @@ import { ensureExtension } from '../../../image/extensions.ts'
 import type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import { NfsServer } from '../../lib/storage-servers.ts'
-import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { hostPath } from '../changes.ts'
 import type { StageContext } from '../context.ts'
-import { killAtRandom } from '../kill-at-random.ts'
+import { killAtRandom, ROUNDS, type TaskRequest, timeTaken } from '../kill-at-random.ts'
 import { freePorts, machineDirectory } from '../machine.ts'
 import { plugDisk, unplugDisk } from '../plugged-disk.ts'
+import { poolRequests } from '../pool-requests.ts'
 
 /** The computer that the tests run on, as a machine sees it in QEMU's own network. */
 const HERE = '10.0.2.2'
 const NAME = 'killed'
 const LONG_MS = 900_000
-const ROUNDS = Number(process.env.KILLS ?? 1)
 const slowly = { deadlineMs: LONG_MS, everyMs: 3_000 }
-
-type Request = () => Promise<{ taskId: string }>
 
 /** The service is killed at random moments while it creates, grows and removes pools: each is complete, or gone. */
 export function poolCrashStage(context: StageContext): void {
@@ -33,21 +30,11 @@ export function poolCrashStage(context: StageContext): void {
     const find = async () =>
       (await context.api.get<{ items: Pool[] }>('/api/v1/pools')).items.find(({ name }) => name === NAME)
     const path = async () => `/api/v1/pools/${(await find())?.id}`
-    const remove: Request = async () => await context.api.change('DELETE', await path())
-    const addDisk: Request = async () =>
+    const remove: TaskRequest = async () => await context.api.change('DELETE', await path())
+    const addDisk: TaskRequest = async () =>
       await context.api.post(`${await path()}/actions/add-disks`, { disks: [second.id] })
-    /** Returns how long it took. */
-    const done = async (request: Request) => {
-      const since = performance.now()
-      await taskDone(context.api, await request(), LONG_MS)
-      return performance.now() - since
-    }
-    /** Waits until the pool is online or gone; true when it is online. */
-    const settled = async () => {
-      const isSettled = async () => ((await find())?.state.status ?? 'online') === 'online'
-      await until('the pool is online, or gone', isSettled, slowly)
-      return (await find()) !== undefined
-    }
+    const done = (request: TaskRequest) => timeTaken(context, request)
+    const settled = () => poolRequests(context).isOnlineOrGone(NAME)
     const expectNothing = async () => {
       const onHost = [
         `wipefs --noheadings ${first.path} ${second.path}`,
@@ -89,7 +76,8 @@ export function poolCrashStage(context: StageContext): void {
     ])(
       'leaves nothing of a pool of the type $type',
       async ({ type, grows, source }) => {
-        const create: Request = () => context.api.post('/api/v1/pools', { name: NAME, source: { type, ...source() } })
+        const create: TaskRequest = () =>
+          context.api.post('/api/v1/pools', { name: NAME, source: { type, ...source() } })
         const usual = { create: await done(create), grow: grows ? await done(addDisk) : 0, remove: await done(remove) }
         for (let round = 0; round < ROUNDS; round++) {
           await killAtRandom(context, usual.create, create)
