@@ -1,5 +1,8 @@
 import { existsSync } from 'node:fs'
-import { type BootOptions, Machine } from './machine.ts'
+import { ApiClient } from '../lib/api.ts'
+import { HOST_NAME, PASSWORD } from './context.ts'
+import { type BootOptions, chosenAccelerator, Machine } from './machine.ts'
+import { TO_BE_SAVED } from './saved-host.ts'
 
 const LIBFAKETIME = '/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1'
 
@@ -12,10 +15,16 @@ export class SlowClock {
   /** When it showed the real time, in milliseconds since 1970. */
   readonly since: number
 
-  constructor(factor: number, since = Date.now()) {
-    if (!existsSync(LIBFAKETIME)) throw new Error('libfaketime is not installed; run scripts/prerequisites.sh')
+  private constructor(factor: number, since: number) {
     this.factor = factor
     this.since = since
+  }
+
+  /** Undefined with KVM, where machines are fast enough. */
+  static async ifEmulated(factor: number, since = Date.now()): Promise<SlowClock | undefined> {
+    if ((await chosenAccelerator()) === 'kvm') return undefined
+    if (!existsSync(LIBFAKETIME)) throw new Error('libfaketime is not installed; run scripts/prerequisites.sh')
+    return new SlowClock(factor, since)
   }
 
   /** The environment of a program that starts now. libfaketime begins with the real time plus an offset. */
@@ -40,5 +49,17 @@ export class SlowClock {
     } finally {
       for (const variable of Object.keys(environment)) delete process.env[variable]
     }
+  }
+
+  /** In place of `resumeHost`: the kernel of the saved host has measured its processor against the real clock. */
+  async newHost(name: string, options: Pick<BootOptions, 'forwards' | 'extraArgs'> = {}): Promise<Machine> {
+    const extraArgs = [...TO_BE_SAVED.extraArgs, ...(options.extraArgs ?? [])]
+    const { url, fingerprint, setupCode } = await this.boot(name, { ...options, extraArgs })
+    const api = await ApiClient.connect(url, fingerprint)
+    await api.post('/api/v1/setup', { setupCode, password: PASSWORD, hostName: HOST_NAME })
+    // This one has no setup code any more.
+    const machine = await Machine.attach(name)
+    if (machine === undefined) throw new Error(`${name} has ended`)
+    return machine
   }
 }

@@ -12,8 +12,8 @@ import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
 import { blankDisk } from './disks.ts'
-import { type BootOptions, CPUS_BESIDE, chosenAccelerator, freePorts, Machine, machineDirectory } from './machine.ts'
-import { plugAdapter, resumeHost, TO_BE_SAVED } from './saved-host.ts'
+import { CPUS_BESIDE, freePorts, Machine, machineDirectory } from './machine.ts'
+import { plugAdapter, resumeHost } from './saved-host.ts'
 import { SlowClock } from './slow-clock.ts'
 import { KEEP } from './suite.ts'
 
@@ -97,7 +97,8 @@ export class ThreeHosts {
     this.disks = await machineDirectory('three-disks')
     await writeFile(join(this.disks, 'segment.json'), JSON.stringify({ port: shared, since: this.clock?.since }))
     const forwards = [BRAVO, CHARLIE].map(({ name, address }) => ({ port: this.ports[name], to: 443, address }))
-    this.machine = await this.startFirst({ forwards, extraArgs: sharedSegment('segment', shared) })
+    const options = { forwards, extraArgs: sharedSegment('segment', shared) }
+    this.machine = await (this.clock?.newHost('three-alpha', options) ?? resumeHost('three-alpha', options))
     const ask = this.first.appliance.monitor.bind(this.first.appliance)
     const file = { driver: 'file', filename: await this.dataDisk('alpha'), discard: 'unmap' }
     await ask('blockdev-add', { driver: 'raw', 'node-name': 'data', file })
@@ -116,22 +117,7 @@ export class ThreeHosts {
   }
 
   private async startClock(since?: number): Promise<void> {
-    if (this.slowdown !== undefined && (await chosenAccelerator()) === 'tcg')
-      this.clock = new SlowClock(this.slowdown, since)
-  }
-
-  private async bootMachine(name: string, options: BootOptions): Promise<Machine> {
-    return await (this.clock?.boot(name, options) ?? Machine.boot(name, options))
-  }
-
-  private async startFirst(options: Required<Pick<BootOptions, 'forwards' | 'extraArgs'>>): Promise<Machine> {
-    if (this.clock === undefined) return await resumeHost('three-alpha', options)
-    // The kernel of the saved host has measured its processor against the real clock.
-    const extraArgs = [...TO_BE_SAVED.extraArgs, ...options.extraArgs]
-    const machine = await this.bootMachine('three-alpha', { ...options, extraArgs })
-    const body = { setupCode: machine.setupCode, password: PASSWORD, hostName: HOST_NAME }
-    await (await ApiClient.connect(machine.url, machine.fingerprint)).post('/api/v1/setup', body)
-    return machine
+    if (this.slowdown !== undefined) this.clock = await SlowClock.ifEmulated(this.slowdown, since)
   }
 
   /** The segment joins the uplink, so that the bridge is the switch that all are plugged into. */
@@ -201,7 +187,7 @@ export class ThreeHosts {
   async boot({ name, mac }: Other): Promise<Machine> {
     const before = this.others.get(name)
     const file = before === undefined ? await this.dataDisk(name) : `${this.disks}/${name}.raw`
-    const starting = this.bootMachine(`three-${name}`, {
+    const starting = (this.clock ?? Machine).boot(`three-${name}`, {
       ...{ httpsPort: this.ports[name], segment: { shared: this.segment, mac } },
       ...{ memoryMiB: MEMORY_MIB, cpus: CPUS_BESIDE },
       extraArgs: [

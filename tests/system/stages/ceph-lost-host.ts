@@ -14,7 +14,7 @@ import { guestConsole } from '../guest-console.ts'
 import { BRAVO, BUSY_MS, CHARLIE, DATA_SERIAL, soon, type ThreeHosts } from '../three-hosts.ts'
 
 const SUM = /\b([0-9a-f]{64})\b/
-const CREATE_MS = 1_200_000
+const CREATE_MS = 2_100_000
 const READ = 'sh echo 3 >/proc/sys/vm/drop_caches; head -c 4194304 /dev/vda | sha256sum'
 const FILL = 'sh dd if=/dev/urandom of=/dev/vda bs=1M count=4 conv=fsync; echo filled'
 
@@ -60,12 +60,14 @@ export function lostCephHostStage(hosts: ThreeHosts, extension: () => string): v
       expect((await hosts.api.call('POST', upload, { body, timeoutMs: BUSY_MS })).status).toBe(200)
       const [own, ...otherHosts] = await Promise.all(
         ids.map(async hostId => {
-          const { items } = await hosts.api.get<{ items: HostDisk[] }>(`/api/v1/hosts/${hostId}/disks`)
+          const list = () => hosts.api.get<{ items: HostDisk[] }>(`/api/v1/hosts/${hostId}/disks`)
+          // The last host has only just joined.
+          const { items } = await until('the host lists its disks', list, soon)
           return { hostId, disks: items.flatMap(({ serial, id }) => (serial === DATA_SERIAL ? id : [])) }
         }),
       )
       const source = { type: 'ceph', disks: own?.disks, otherHosts, copies: 2, failureDomain: 'host' }
-      await taskDone(hosts.api, await hosts.api.post('/api/v1/pools', { name: 'ceph', source }), CREATE_MS)
+      await hosts.longTaskDone(await hosts.api.post('/api/v1/pools', { name: 'ceph', source }), CREATE_MS)
       pool = (await hosts.list<Pool>('pools')).find(({ name }) => name === 'ceph')
       await untilWhole(3, 3)
       expect((await remove()).body).toMatchObject({ message: expect.stringContaining('bravo responds') })
@@ -86,7 +88,7 @@ export function lostCephHostStage(hosts: ThreeHosts, extension: () => string): v
         (await cluster()).hosts.some(({ hostId, status }) => hostId === bravo && status === 'missing')
       await until('the pool misses it', isMissing, soon)
       const since = performance.now()
-      const { log } = await taskDone(hosts.api, (await remove()).body as { taskId: string }, CREATE_MS)
+      const { log } = await hosts.longTaskDone((await remove()).body as { taskId: string }, CREATE_MS)
       console.log(log.map(({ at, message }) => `  ${at.slice(11, 19)} ${message}`).join('\n'))
       // Of two monitors, both would have to respond.
       await untilWhole(2, 1)
