@@ -1,10 +1,21 @@
 import { execFileSync, spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
 
 /** Addresses for documentation (RFC 5737), which no real host has. */
 const NETWORK = '203.0.113'
 const FIRST = 11
 
 const ip = (...args: string[]) => execFileSync('ip', args, { stdio: ['ignore', 'ignore', 'pipe'] })
+
+/** The segment of a test that was interrupted stays, and its route would hide a new one with the same addresses. */
+function removeAbandoned(): void {
+  const namespaces = execFileSync('ip', ['netns', 'list'], { encoding: 'utf8' })
+  for (const [namespace, pid] of namespaces.matchAll(/^lqx(\d+)-\S+/gm)) {
+    if (existsSync(`/proc/${pid}`)) continue
+    spawnSync('ip', ['link', 'delete', `lqx${pid}`])
+    spawnSync('ip', ['netns', 'delete', namespace])
+  }
+}
 
 /**
  * A network segment with a namespace for each host, so that each has an address and a cable of its own. This computer
@@ -20,6 +31,7 @@ export class Segment {
   constructor(names: readonly string[], network = NETWORK) {
     this.names = names
     this.network = network
+    removeAbandoned()
     ip('netns', 'add', this.hub)
     ip('-n', this.hub, 'link', 'add', 'switch', 'type', 'bridge')
     ip('-n', this.hub, 'link', 'set', 'switch', 'up')
