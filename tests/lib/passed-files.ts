@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
-import type { Reporter, TestModule } from 'vitest/node'
+import type { Reporter, TestModule, Vitest } from 'vitest/node'
 import { ALWAYS, COVERS } from '../system/covers.ts'
 import { inRepo } from './paths.ts'
 import { Sources } from './sources.ts'
@@ -61,8 +61,15 @@ const hashes = () => {
 /** A reporter of vitest that records each file of system tests as soon as it has passed. */
 export default class RememberPassed implements Reporter {
   private readonly before = hashes()
+  /** With `-t`, the other tests of a file have not run. */
+  private isPartial = false
+
+  onInit({ config }: Vitest): void {
+    this.isPartial = config.testNamePattern !== undefined
+  }
 
   onTestModuleEnd(module: TestModule): void {
+    if (this.isPartial) return
     // Some browser tests have the same names.
     if (dirname(module.relativeModuleId) !== 'tests/system') return
     const file = basename(module.relativeModuleId)
