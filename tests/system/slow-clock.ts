@@ -8,7 +8,7 @@ const LIBFAKETIME = '/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1'
 
 /**
  * A clock for emulated machines that runs slower than the real one. To their software the processors are that many times
- * faster: its regular work takes a smaller share of them, and its timeouts are those of a real server.
+ * faster: its regular work takes a smaller share of them, and it gets more done before a timeout.
  */
 export class SlowClock {
   private readonly factor: number
