@@ -56,6 +56,7 @@ esac
   'bin/sfdisk': '#!/bin/sh\n',
   'bin/blockdev': '#!/bin/sh\n',
   'usr/lib/systemd/systemd-sysupdate': `#!/bin/sh
+[ ! -e "$DIR/merged" ] || exit 1
 for version in "$@"; do :; done
 for transfer in "$DIR"/run/sysupdate.d/30-kernel.transfer "$DIR"/usr/lib/sysupdate.d/30-kernel.transfer; do
   [ ! -e "$transfer" ] || break
@@ -116,6 +117,17 @@ describe('an installation', () => {
     // The running version is confirmed only now, but the new one still boots.
     expect(update('bless')).toMatchObject({ status: 0, stderr: '' })
     expect(read('LoaderEntryDefault')).toBeUndefined()
+  })
+
+  it('unmounts a merged extension first, because it hides the disk from systemd-sysupdate', () => {
+    for (const [path, text] of Object.entries(DISK)) write(path, text)
+    write('merged', '')
+    write('bin/mountpoint', '#!/bin/sh\n[ -e "$DIR/merged" ]\n')
+    write('bin/umount', '#!/bin/sh\n[ "$2" = "$DIR/usr/" ] && rm "$DIR/merged"\n')
+    kernel(RUNNING)
+    write('var/lib/limiquantix/update/staged/limiquantix_9.9.efi', 'new')
+    expect(update('install')).toMatchObject({ status: 0, stderr: '' })
+    expect(kernels()).toContain('limiquantix_9.9+3-0.efi')
   })
 
   it.each([
