@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { byDisk } from '../mgmt/src/core/lib/disk-paths.ts'
+import { byDisk, isHardwareDisk } from '../mgmt/src/core/lib/disk-paths.ts'
 import { isMirrorHalf } from './layout.ts'
 
 /** The contents of the disks of a machine, as facts for the planner. Pure: parses the output of `lsblk`. */
@@ -121,7 +121,7 @@ export function parseDisks(
   groups: VolumeGroups = new Map(),
 ): Disk[] {
   const found = Output.parse(JSON.parse(json))
-    .blockdevices.filter(({ type, size, path }) => type === 'disk' && size > 0 && !isNoDisk(path))
+    .blockdevices.filter(({ type, size, path }) => type === 'disk' && size > 0 && isHardwareDisk(path))
     .map(joined)
     .filter(({ path }, index, all) => all.findIndex(each => each.path === path) === index)
     .map(raw => ({ ...raw, sizeBytes: raw.size, transport: raw.tran }))
@@ -151,9 +151,6 @@ function withAllPaths([first, ...others]: [Disk, ...Disk[]]): Disk {
     holders: firstOfEach(paths.flatMap(({ holders }) => holders)),
   }
 }
-
-/** Memory that looks like a disk, network block devices and floppies: not suitable for an installation. */
-const isNoDisk = (path: string): boolean => /^\/dev\/(zram|ram|nbd|fd|rbd|drbd)\d/.test(path)
 
 function diskOf(raw: Raw, links: string[], groups: VolumeGroups): Disk {
   const all = descendants(raw)

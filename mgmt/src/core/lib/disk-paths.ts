@@ -9,6 +9,9 @@ export interface DiskIdentity {
   transport: string
 }
 
+/** False for RAM disks, floppies and network block devices, which cannot be a system disk. */
+export const isHardwareDisk = (path: string): boolean => !/^\/dev\/(zram|ram|nbd|fd|rbd|drbd)\d/.test(path)
+
 /** Transports with multipath. Empty: virtual disks, and controllers that report none. */
 const WITH_PATHS: readonly string[] = ['sas', 'fc', 'fcoe', 'iscsi', '']
 

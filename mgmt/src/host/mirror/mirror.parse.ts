@@ -1,4 +1,4 @@
-import { byDisk } from '../../core/lib/disk-paths.ts'
+import { byDisk, isHardwareDisk } from '../../core/lib/disk-paths.ts'
 import type { BlockNode } from '../../system/disks/lsblk.tree.ts'
 import type { ArrayFiles, MemberFiles } from '../../system/disks/md.ts'
 import type { HostDisk } from './mirror.rules.ts'
@@ -90,9 +90,6 @@ function describeContent({ fsType, partitionTable, children }: BlockNode): strin
   return partitionTable === '' ? null : `an empty partition table (${partitionTable})`
 }
 
-/** Devices that cannot be a system disk: RAM disks, floppies, network block devices. */
-const isNoDisk = (path: string): boolean => /^\/dev\/(zram|ram|nbd|fd|rbd|drbd)\d/.test(path)
-
 function hostDisk(node: BlockNode): HostDisk {
   const all = below(node)
   const { path, model, serial, sizeBytes, sectorBytes, readOnly, removable } = node
@@ -108,6 +105,6 @@ const isInUse = ({ holders, mountPoints }: HostDisk): boolean => holders.length 
 
 /** The whole disks by path. A disk with several paths is listed under the one in use. */
 export const parseHostDisks = (nodes: readonly BlockNode[]): HostDisk[] =>
-  byDisk(nodes.filter(({ path, type, sizeBytes }) => type === 'disk' && sizeBytes > 0 && !isNoDisk(path)))
+  byDisk(nodes.filter(({ path, type, sizeBytes }) => type === 'disk' && sizeBytes > 0 && isHardwareDisk(path)))
     .map(([first, ...others]) => [first, ...others].map(hostDisk).find(isInUse) ?? hostDisk(first))
     .sort((a, b) => (a.disk < b.disk ? -1 : 1))
