@@ -67,12 +67,16 @@ export async function saveHost(machine: Machine): Promise<void> {
   await rename(`${facts}.new`, facts)
 }
 
+/** Completes the first-time setup of a machine that has booted. */
+export async function setUp({ url, fingerprint, setupCode }: Machine): Promise<void> {
+  const api = await ApiClient.connect(url, fingerprint)
+  await api.post('/api/v1/setup', { setupCode, password: PASSWORD, hostName: HOST_NAME })
+}
+
 async function createSavedHost(): Promise<void> {
   const machine = await Machine.boot('saved', TO_BE_SAVED)
   try {
-    const api = await ApiClient.connect(machine.url, machine.fingerprint)
-    const body = { setupCode: machine.setupCode, password: PASSWORD, hostName: HOST_NAME }
-    await api.post('/api/v1/setup', body)
+    await setUp(machine)
     await saveHost(machine)
   } finally {
     await machine.off()

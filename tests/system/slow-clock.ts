@@ -1,8 +1,6 @@
 import { existsSync } from 'node:fs'
-import { ApiClient } from '../lib/api.ts'
-import { HOST_NAME, PASSWORD } from './context.ts'
 import { type BootOptions, chosenAccelerator, Machine } from './machine.ts'
-import { TO_BE_SAVED } from './saved-host.ts'
+import { setUp, TO_BE_SAVED } from './saved-host.ts'
 
 const LIBFAKETIME = '/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1'
 
@@ -45,7 +43,8 @@ export class SlowClock {
     Object.assign(process.env, environment)
     try {
       // Linux would count the interrupts of the timer against cycles of the processor, and find too few.
-      return await Machine.boot(name, { ...options, kernelArguments: ['no_timer_check'] })
+      const kernelArguments = [...(options.kernelArguments ?? []), 'no_timer_check']
+      return await Machine.boot(name, { ...options, kernelArguments })
     } finally {
       for (const variable of Object.keys(environment)) delete process.env[variable]
     }
@@ -54,9 +53,7 @@ export class SlowClock {
   /** In place of `resumeHost`: the kernel of the saved host has measured its processor against the real clock. */
   async newHost(name: string, options: Pick<BootOptions, 'forwards' | 'extraArgs'> = {}): Promise<Machine> {
     const extraArgs = [...TO_BE_SAVED.extraArgs, ...(options.extraArgs ?? [])]
-    const { url, fingerprint, setupCode } = await this.boot(name, { ...options, extraArgs })
-    const api = await ApiClient.connect(url, fingerprint)
-    await api.post('/api/v1/setup', { setupCode, password: PASSWORD, hostName: HOST_NAME })
+    await setUp(await this.boot(name, { ...options, extraArgs }))
     // This one has no setup code any more.
     const machine = await Machine.attach(name)
     if (machine === undefined) throw new Error(`${name} has ended`)
