@@ -18,7 +18,6 @@ import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'
 /** The computer that the tests run on, as a machine sees it in QEMU's own network. */
 const HERE = '10.0.2.2'
 const NOTE = 'written on the first host'
-const UPTIME = /up=(\d+)/
 
 /** Has a guest write a block each second to its memory and to its disk, past the system on it. */
 const WRITE = [
@@ -62,10 +61,14 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       const isEmpty = async () => (await left()).every(name => ids.every(id => !name.includes(id)))
       await until('the other host has nothing of it', isEmpty, soon)
     }
+    let questions = 0
     /** Seconds since the guest has booted, by its own clock. */
     const uptime = async () => {
       using serial = await ConsoleClient.open(hosts.api, vm.id, 'serial')
-      const [, seconds] = await serial.command('sh echo up=$(cut -d. -f1 /proc/uptime)', UPTIME, BUSY_MS)
+      // The console begins with earlier output, and so with earlier answers.
+      const label = `up${++questions}`
+      const answer = new RegExp(`${label}=(\\d+)\\s`)
+      const [, seconds] = await serial.command(`sh echo ${label}=$(cut -d. -f1 /proc/uptime)`, answer, BUSY_MS)
       return Number(seconds)
     }
     const expectOn = async (name: string) => {
