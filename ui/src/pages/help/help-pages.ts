@@ -8,13 +8,16 @@ export interface HelpPage extends Doc {
 /** Reading order for new users; other pages follow by title. */
 const ORDER = [
   'getting-started',
+  'coming-from-vmware',
   'virtual-machines',
+  'cloud-init',
   'storage',
   'storage-pools',
   'network-storage',
   'ceph',
   'networks',
   'clusters',
+  'high-availability',
   'accounts',
   'backup',
   'host-network',
