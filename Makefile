@@ -1,7 +1,7 @@
 # LimiQuantix. `make help` lists what there is; every recipe calls one script.
 
 .DEFAULT_GOAL := help
-.PHONY: help run stop image extensions iso pxe keys update-bundle test test-full check powercut dev bench clean
+.PHONY: help run stop image extensions iso pxe keys update-bundle test test-due test-full check powercut dev bench clean
 export PORT MEMORY CPUS DISK_SIZE FRESH PXE_URL
 
 help: ## Show this list
@@ -31,11 +31,14 @@ keys: ## Make the keys that updates, boot loader and kernel are signed with, onc
 update-bundle: ## Build build/limiquantix-VERSION.lqxupdate, which brings a host to this version
 	@scripts/node.sh image/update-bundle.ts
 
-test: ## Run all tests, the ones that boot the image too
+test: ## Build the image, and run all tests but the emulated ones that test-due runs
 	@scripts/test.sh all
 
-test-full: ## Run all tests with all variants; takes hours under emulation, and resumes after an interruption
-	@FULL=1 scripts/test.sh all
+test-due: ## Run the emulated tests that are most overdue, for MINUTES=n, or those of FILES=a,b
+	@scripts/node.sh tests/due.ts --minutes="$(MINUTES)" --files="$(FILES)"
+
+test-full: ## Run all emulated tests; takes many hours without KVM
+	@scripts/node.sh tests/due.ts --all
 
 check: ## Lint, type-check and unit-test; needs no image and no browser
 	@scripts/test.sh check

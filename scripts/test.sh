@@ -28,7 +28,6 @@ cd "$ROOT"
 PATH=$ROOT/node_modules/.bin:$PATH
 export PATH
 results=$ROOT/build/test-results
-left_out=$results/left-out.txt
 rm -rf "$results" "$ROOT/build/test-artifacts"
 mkdir -p "$results"
 
@@ -69,13 +68,9 @@ trap 'trap - INT; kill 0' INT
 
 # Browser and system tests, two files at a time, so that neither processor waits for the end of a stage.
 product_tests() {
-  passed_before=$(node tests/resume.ts 2>"$left_out") || { cat "$left_out" && return 1; }
-  sed 's/^/left out: /' "$left_out"
   # The service in the image is already packed.
   if [ -d build/tree ]; then export PACKED="$ROOT/build/tree"; fi
-  # shellcheck disable=SC2086 # an option a line
-  npm run --silent test:product -- --reporter=./tests/lib/passed-files.ts --reporter=./tests/lib/machine-times.ts \
-    --passWithNoTests $passed_before
+  npm run --silent test:product -- --reporter=./tests/lib/machine-times.ts tests/e2e/ tests/system/appliance.test.ts
 }
 
 run_stage() {
@@ -113,7 +108,7 @@ done
 
 # Last, because users look at the end of a long log.
 node tests/summary.ts "$results"
-[ ! -s "$left_out" ] || printf '\nleft out, make test-full runs them:\n%s\n' "$(cat "$left_out")"
+[ "$1" = check ] || { echo && node tests/due.ts --list; }
 [ -z "$reason" ] || printf '\nnot built:\n%s\n' "$reason"
 printf '\n%s passed, %s failed\n' "$passed" "$failed"
 [ "$failed" = 0 ] && [ "$passed" != 0 ]

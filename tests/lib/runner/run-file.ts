@@ -1,0 +1,33 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, rmSync } from 'node:fs'
+import { inRepo } from '../paths.ts'
+import { type Counts, countsOf, readReport } from '../report.ts'
+import type { Result, Run } from './run-log.ts'
+
+/** An error outside of any test, as in a hook, only shows in the exit code. */
+export function resultOf(exitCode: number, { passed, failed, skipped }: Counts): Result {
+  if (exitCode !== 0 || failed > 0) return 'failed'
+  return skipped > 0 || passed === 0 ? 'incomplete' : 'passed'
+}
+
+/** vitest exits with 128 plus the number of the signal that interrupted it. */
+const INTERRUPTED = [130, 143]
+
+/** Runs a whole file of tests/system/, with all its variants. Returns undefined when it was interrupted. */
+export async function runFile(file: string): Promise<Pick<Run, 'result' | 'tests' | 'seconds'> | undefined> {
+  const reportPath = inRepo(`build/system-reports/${file}.json`)
+  rmSync(reportPath, { force: true })
+  const tree = inRepo('build/tree')
+  // With KEEP, a file would continue on the machine of an earlier run, and leave out its last stage.
+  const env = { ...process.env, FULL: '1', KEEP: undefined, PACKED: existsSync(tree) ? tree : undefined }
+  const reporters = ['--reporter=verbose', '--reporter=json', `--outputFile.json=${reportPath}`]
+  const args = ['run', '--project', 'system', ...reporters, `tests/system/${file}.test.ts`]
+  const began = performance.now()
+  const vitest = spawn(inRepo('node_modules/.bin/vitest'), args, { cwd: inRepo('.'), env, stdio: 'inherit' })
+  const [exitCode] = (await once(vitest, 'exit')) as [number | null]
+  if (exitCode === null || INTERRUPTED.includes(exitCode)) return undefined
+  const counts = countsOf(readReport(reportPath) ?? { testResults: [] })
+  const seconds = Math.round((performance.now() - began) / 1000)
+  return { result: resultOf(exitCode, counts), tests: counts.passed, seconds }
+}

@@ -1,0 +1,56 @@
+import type { Run } from './run-log.ts'
+
+/** A file of emulated tests, with what the log knows of it. */
+export interface Entry {
+  file: string
+  last: Run | undefined
+  /** How long its next run is expected to take. */
+  seconds: number
+}
+
+/** For a file that has never run: about the median of those that have, on two cores without KVM. */
+const UNKNOWN_SECONDS = 900
+
+/** A run that failed may have ended early, so the last pass counts too. */
+function expectedSeconds(runs: readonly Run[]): number {
+  const last = runs.at(-1)
+  if (last === undefined) return UNKNOWN_SECONDS
+  if (last.result === 'passed') return last.seconds
+  return Math.max(last.seconds, runs.findLast(({ result }) => result === 'passed')?.seconds ?? UNKNOWN_SECONDS)
+}
+
+const urgency = ({ last }: Entry) => (last === undefined ? 0 : last.result === 'passed' ? 2 : 1)
+
+/** The order in which files are due: never run, then not passed, then passed; within each, longest ago first. */
+export function schedule(files: readonly string[], runs: readonly Run[]): Entry[] {
+  const entries = files.map(file => {
+    const own = runs.filter(run => run.file === file)
+    return { file, last: own.at(-1), seconds: expectedSeconds(own) }
+  })
+  return entries.sort(
+    (a, b) =>
+      urgency(a) - urgency(b) || (a.last?.date ?? '').localeCompare(b.last?.date ?? '') || a.file.localeCompare(b.file),
+  )
+}
+
+/** Yields the most urgent file that fits, again and again. The time that is left is read anew after each run. */
+export function* asManyAsFit(entries: readonly Entry[], secondsLeft: () => number): Generator<Entry> {
+  const waiting = [...entries]
+  for (;;) {
+    const left = secondsLeft()
+    const index = waiting.findIndex(({ seconds }) => seconds <= left)
+    if (index < 0) return
+    yield* waiting.splice(index, 1)
+  }
+}
+
+export const minutesOf = (seconds: number) => Math.ceil(seconds / 60)
+
+/** What is due, as a Markdown table. */
+export function dueTable(entries: readonly Entry[]): string {
+  const rows = entries.map(({ file, last, seconds }) => {
+    const state = last === undefined ? 'never run' : `${last.result} on ${last.date.slice(0, 10)} at ${last.commit}`
+    return `| ${file} | ${state} | ${last === undefined ? '?' : minutesOf(seconds)} |`
+  })
+  return ['| emulated tests, most urgent first | last run | minutes |', '|---|---|---|', ...rows].join('\n')
+}
