@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import {
-  canDecideWithout,
   distributorOf,
+  hasQuorumWithout,
   SIM_TIMES,
   silenceOf,
   TIMES,
@@ -21,7 +21,7 @@ test.each([
   // The records are not complete yet.
   ['a', '', true],
 ])('%s of the voters "%s" can be missing: %s', (host, voters, expected) => {
-  expect(canDecideWithout(host, members(voters))).toBe(expected)
+  expect(hasQuorumWithout(host, members(voters))).toBe(expected)
 })
 
 /** Looks at the leases of `b` at these times, and renews the own one each time. */

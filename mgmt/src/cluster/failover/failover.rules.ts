@@ -27,7 +27,7 @@ export const SIM_TIMES: Times = { renewMs: 1_000, startMs: 8_000, endMs: 10_000,
  * Whether the others can have a majority without this host. While they cannot, nobody takes over its VMs, so it need not
  * end them.
  */
-export function canDecideWithout(hostId: string, members: readonly { id: string; voter: boolean }[]): boolean {
+export function hasQuorumWithout(hostId: string, members: readonly { id: string; voter: boolean }[]): boolean {
   const voters = members.filter(({ voter }) => voter)
   const others = voters.filter(({ id }) => id !== hostId).length
   return voters.length === 0 || 2 * others > voters.length

@@ -19,7 +19,7 @@ export const FailoverState = FailoverSettings.extend({
 })
 export type FailoverState = z.infer<typeof FailoverState>
 
-/** What a host promises to the others, and renews regularly. */
+/** The lease of a host on its protected VMs, which it renews regularly. */
 export const Lease = z.strictObject({
   format: z.literal(1),
   hostId: Id,

@@ -9,8 +9,8 @@ import { type Times, type Watch, watchLeases } from './failover.rules.ts'
 import type { FailoverSettings, FailoverState } from './failover.schema.ts'
 import { failoverStore, readSettings, SETTINGS_KEY } from './failover.store.ts'
 import type { GuardDriver } from './guard.driver.ts'
-import { createPromise } from './promise.ts'
 import { createProtections } from './protection.ts'
+import { createSelfFencing } from './self-fencing.ts'
 
 /** Time for the last renewal of a host that shuts down. */
 const LAST_MS = 3_000
@@ -43,7 +43,7 @@ export function createFailoverService(
     members = await records.list()
     return members
   }
-  const promise = createPromise({ ...parts, guard, protections, members: readMembers })
+  const fencing = createSelfFencing({ ...parts, guard, protections, members: readMembers })
   const nameOf = (hostId: string) => members.find(({ id }) => id === hostId)?.name
   const distribution = createDistribution({ ...parts, nameOf, signal })
 
@@ -55,10 +55,10 @@ export function createFailoverService(
   let working: Promise<unknown> = Promise.resolve()
 
   const renew = async () => {
-    const wasKept = promise.isKept()
-    const renewed = await promise.renew()
+    const heldLease = fencing.holdsLease()
+    const renewed = await fencing.renew()
     // VMs that start with the host wait for this.
-    if (!wasKept) core.events.resource('hosts', core.hostId, 'updated')
+    if (!heldLease) core.events.resource('hosts', core.hostId, 'updated')
     const leases = await store.leases()
     const seen = leases.map(({ lease: { hostId, turn } }) => ({ hostId, turn }))
     watch = watchLeases(watch, renewed, seen, times)
@@ -71,7 +71,7 @@ export function createFailoverService(
   const turn = async () => {
     if (isOn()) return await renew()
     watch = undefined
-    await promise.withdraw()
+    await fencing.withdraw()
     protections.forget()
   }
   const run = async () => {
@@ -101,7 +101,7 @@ export function createFailoverService(
     isDue = true
     setTimeout(() => {
       isDue = false
-      if (!signal.aborted && promise.isOutdated()) lookNow()
+      if (!signal.aborted && fencing.isOutdated()) lookNow()
     }, SOON_MS).unref()
   }
 
@@ -130,8 +130,8 @@ export function createFailoverService(
     },
     async whyNotHere(vmId) {
       const isOnlyHere = typeof protections.of(vmId) === 'string'
-      if (!isOn() || (isOnlyHere && !(await promise.includes(vmId)))) return undefined
-      if (!promise.isKept())
+      if (!isOn() || (isOnlyHere && !(await fencing.covers(vmId)))) return undefined
+      if (!fencing.holdsLease())
         return 'Other hosts may have started it, because it is protected by high availability. It can start here when the majority of the cluster responds.'
       const owner = (await core.store.get(recordKey('vms', vmId)))?.value
       const isOwn = owner === undefined || core.owns(owner as { hostId: string })
@@ -151,7 +151,7 @@ export function createFailoverService(
         () => {},
       )
       const check = setInterval(() => {
-        promise.check().catch(error => core.log.error({ err: error }, 'protected VMs could not be ended'))
+        fencing.fenceIfExpired().catch(error => core.log.error({ err: error }, 'protected VMs could not be ended'))
       }, times.renewMs / 10)
       signal.addEventListener('abort', () => clearInterval(check), { once: true })
       working = run()
@@ -162,7 +162,7 @@ export function createFailoverService(
       const last = async () => {
         await working
         // A host that was shut down has no VMs that others should start.
-        if (isOn()) await promise.renew()
+        if (isOn()) await fencing.renew()
       }
       await Promise.race([last().catch(() => {}), delay(LAST_MS, undefined, { ref: false })])
     },

@@ -5,7 +5,7 @@ import { OutcomeUnknownError, type Store } from '../../core/store/store.ts'
 import { type TestCore, testCore } from '../../testing/core.ts'
 import { TIMES } from './failover.rules.ts'
 import { failoverStore } from './failover.store.ts'
-import { createPromise, type HostPromise } from './promise.ts'
+import { createSelfFencing, type SelfFencing } from './self-fencing.ts'
 
 const VM = newId()
 let core: TestCore
@@ -20,10 +20,10 @@ let failure: { error: Error; isStored: boolean } | undefined
 let canEnd: boolean
 /** Why only this host can run the VM. */
 let bound: string | null
-let promise: HostPromise
+let fencing: SelfFencing
 
 /** A service on this host; another one after it was restarted. */
-function start(): HostPromise {
+function start(): SelfFencing {
   const store: Store = {
     ...core.store,
     async commit(...change) {
@@ -43,7 +43,7 @@ function start(): HostPromise {
     arriving: async () => [],
     resume: async ids => void resumed.push(...ids.filter(id => !on.has(id))),
   }
-  return createPromise({
+  return createSelfFencing({
     ...{ core, store: failoverStore(store), times: TIMES, generation: () => 1 },
     guard: {
       now: () => now,
@@ -70,121 +70,121 @@ beforeEach(() => {
   failure = undefined
   canEnd = true
   bound = null
-  promise = start()
+  fencing = start()
 })
 afterEach(() => core.close())
 
 const noMajority = () => ({ error: new Error('no majority'), isStored: false })
 
 test('a host that cannot renew its lease ends its VMs in time, and starts them when it can again', async () => {
-  await promise.renew()
+  await fencing.renew()
   expect(await leaseNow()).toMatchObject({ yields: true, vmIds: [VM], problem: null })
-  expect([promise.isKept(), resetAt]).toEqual([true, now + TIMES.resetMs])
+  expect([fencing.holdsLease(), resetAt]).toEqual([true, now + TIMES.resetMs])
   const renewedAt = now
   failure = noMajority()
   now += TIMES.startMs
-  await expect(promise.renew()).rejects.toThrow('no majority')
-  await promise.check()
-  expect([promise.isKept(), [...on], resetAt]).toEqual([false, [VM], renewedAt + TIMES.resetMs])
+  await expect(fencing.renew()).rejects.toThrow('no majority')
+  await fencing.fenceIfExpired()
+  expect([fencing.holdsLease(), [...on], resetAt]).toEqual([false, [VM], renewedAt + TIMES.resetMs])
   now = renewedAt + TIMES.endMs
-  await promise.check()
+  await fencing.fenceIfExpired()
   expect([[...on], resetAt]).toEqual([[], undefined])
   // One that was starting at that moment.
   on.add(VM)
   now += 1_000
-  await promise.check()
+  await fencing.fenceIfExpired()
   expect([...on]).toEqual([])
   failure = undefined
-  await promise.renew()
-  expect(promise.isKept()).toBe(true)
+  await fencing.renew()
+  expect(fencing.holdsLease()).toBe(true)
   expect(resumed).toEqual([VM])
 })
 
 test('the guard resets a host whose VMs do not end', async () => {
-  await promise.renew()
+  await fencing.renew()
   const limit = resetAt
   canEnd = false
   now += TIMES.endMs
-  await promise.check()
-  await promise.check()
+  await fencing.fenceIfExpired()
+  await fencing.fenceIfExpired()
   expect([[...on], resetAt]).toEqual([[VM], limit])
 })
 
 test('a host that was suspended ends its VMs before anything else', async () => {
-  await promise.renew()
+  await fencing.renew()
   now += 3_600_000
-  expect(promise.isKept()).toBe(false)
-  await promise.check()
+  expect(fencing.holdsLease()).toBe(false)
+  await fencing.fenceIfExpired()
   expect([...on]).toEqual([])
 })
 
 test('the guard watches before others may start a VM, also when the response to that is lost', async () => {
   failure = { error: new OutcomeUnknownError(), isStored: true }
-  await expect(promise.renew()).rejects.toThrow()
+  await expect(fencing.renew()).rejects.toThrow()
   expect((await leaseNow())?.vmIds).toEqual([VM])
   expect(resetAt).toBe(now + TIMES.resetMs)
   now += TIMES.endMs
-  await promise.check()
+  await fencing.fenceIfExpired()
   expect([...on]).toEqual([])
 })
 
 test('a VM that only this host can run since ends as long as the others do not know that', async () => {
-  await promise.renew()
+  await fencing.renew()
   failure = noMajority()
   bound = 'It uses devices of its host.'
-  await expect(promise.renew()).rejects.toThrow()
-  expect(await start().includes(VM)).toBe(true)
+  await expect(fencing.renew()).rejects.toThrow()
+  expect(await start().covers(VM)).toBe(true)
   now += TIMES.endMs
-  await promise.check()
+  await fencing.fenceIfExpired()
   expect([...on]).toEqual([])
   failure = undefined
-  await promise.renew()
-  await promise.renew()
-  expect(await promise.includes(VM)).toBe(false)
+  await fencing.renew()
+  await fencing.renew()
+  expect(await fencing.covers(VM)).toBe(false)
 })
 
-test('nothing ends when the others know of no promise', async () => {
+test('nothing ends when the others know of no lease', async () => {
   failure = noMajority()
-  await expect(promise.renew()).rejects.toThrow()
+  await expect(fencing.renew()).rejects.toThrow()
   now += TIMES.endMs
-  await promise.check()
+  await fencing.fenceIfExpired()
   expect([[...on], resetAt]).toEqual([[VM], undefined])
 })
 
 test('the only voting host keeps its VMs, also after a restart', async () => {
   voters = []
-  await promise.renew()
+  await fencing.renew()
   expect(await leaseNow()).toMatchObject({ yields: false, vmIds: [VM] })
   failure = noMajority()
   now += TIMES.takeOverMs
-  await promise.check()
-  expect([promise.isKept(), [...on], resetAt]).toEqual([true, [VM], undefined])
+  await fencing.fenceIfExpired()
+  expect([fencing.holdsLease(), [...on], resetAt]).toEqual([true, [VM], undefined])
   const next = start()
-  expect(next.isKept()).toBe(false)
+  expect(next.holdsLease()).toBe(false)
   await expect(next.renew()).rejects.toThrow('no majority')
-  expect(next.isKept()).toBe(true)
+  expect(next.holdsLease()).toBe(true)
 })
 
 test('after a failure of the host, its VMs continue when the majority has confirmed the lease', async () => {
-  await promise.renew()
+  await fencing.renew()
   on.clear()
   const next = start()
   failure = noMajority()
   await expect(next.renew()).rejects.toThrow()
-  expect([next.isKept(), resumed]).toEqual([false, []])
+  expect([next.holdsLease(), resumed]).toEqual([false, []])
   failure = undefined
   await next.renew()
-  expect([next.isKept(), resumed]).toEqual([true, [VM]])
+  expect([next.holdsLease(), resumed]).toEqual([true, [VM]])
   await next.renew()
   expect(await leaseNow()).toMatchObject({ vmIds: [] })
 })
 
 test('without high availability, others know of no VM before the guard stops', async () => {
-  await promise.renew()
+  await fencing.renew()
   failure = noMajority()
-  await expect(promise.withdraw()).rejects.toThrow()
+  await expect(fencing.withdraw()).rejects.toThrow()
   expect(resetAt).toBeDefined()
   failure = undefined
-  await promise.withdraw()
+  await fencing.withdraw()
   expect([await leaseNow(), resetAt, [...on]]).toEqual([undefined, undefined, [VM]])
 })
