@@ -2,7 +2,7 @@ import { statSync } from 'node:fs'
 import { ApiClient } from '../lib/api.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD, StageContext } from '../system/context.ts'
-import { chosenAccelerator, Machine } from '../system/machine.ts'
+import { chosenAccelerator, EmulatedMachine } from '../system/emulated-machine.ts'
 import { type Figure, figure } from './goals.ts'
 import { type IdleResult, measureIdle } from './idle.ts'
 import { bootStockDebian } from './stock.ts'
@@ -12,7 +12,7 @@ export async function benchAppliance(): Promise<Figure[]> {
   const context = new StageContext()
   process.stderr.write('==> power-on, of stock Debian first\n')
   const stockMs = await bootStockDebian(await chosenAccelerator())
-  const machine = await Machine.boot('bench')
+  const machine = await EmulatedMachine.boot('bench')
   context.machine = machine
   try {
     context.api = await ApiClient.connect(machine.url, machine.fingerprint)
@@ -48,7 +48,7 @@ function imageFigure(path: string): Figure {
   )
 }
 
-function bootFigure(machine: Machine, stockMs: number): Figure {
+function bootFigure(machine: EmulatedMachine, stockMs: number): Figure {
   const ratio = (machine.bootMs / stockMs).toFixed(2)
   const note = `${machine.accelerator}; first boot, makes its partitions; stock Debian 13 to ssh: ${Math.round(stockMs / 1000)} s, ratio ${ratio}`
   return figure(

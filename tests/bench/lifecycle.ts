@@ -9,7 +9,8 @@ import { ApiClient } from '../lib/api.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { PASSWORD } from '../system/context.ts'
-import { Machine, machineDirectory } from '../system/machine.ts'
+import { EmulatedMachine } from '../system/emulated-machine.ts'
+import { machineDirectory } from '../system/machine.ts'
 import { answerMedium, answersFor, fromMedium, installed } from '../system/medium-install.ts'
 import { GOOD, makeBundles } from '../system/update.images.ts'
 import { type Figure, figure } from './goals.ts'
@@ -44,7 +45,7 @@ async function measureInstallation(dir: string, disk: string) {
 }
 
 /** A host that is restarted through its API: milliseconds from the last response before to the first one after. */
-async function outage(machine: Machine, api: ApiClient, hostId: string): Promise<number> {
+async function outage(machine: EmulatedMachine, api: ApiClient, hostId: string): Promise<number> {
   const answers = async () => {
     const client = await ApiClient.connect(machine.url, machine.fingerprint)
     return (await client.call('GET', '/healthz', { timeoutMs: 2_000 })).status === 200
@@ -68,14 +69,14 @@ async function outage(machine: Machine, api: ApiClient, hostId: string): Promise
   return ms
 }
 
-async function loggedIn(machine: Machine): Promise<ApiClient> {
+async function loggedIn(machine: EmulatedMachine): Promise<ApiClient> {
   const api = await ApiClient.connect(machine.url, machine.fingerprint)
   await api.login(PASSWORD)
   return api
 }
 
 /** A plain restart, then one into a version that was installed while the host ran. */
-async function measureUpdate(machine: Machine, bundle: string) {
+async function measureUpdate(machine: EmulatedMachine, bundle: string) {
   let api = await loggedIn(machine)
   const hostId = (await api.get<{ items: Host[] }>('/api/v1/hosts')).items[0]?.id ?? ''
   const plainMs = await outage(machine, api, hostId)
@@ -103,7 +104,7 @@ export async function benchLifecycle(): Promise<Figure[]> {
   execFileSync('qemu-img', ['create', '-q', '-f', 'qcow2', disk, '16G'])
   process.stderr.write('==> an unattended installation\n')
   const installation = await measureInstallation(dir, disk)
-  const machine = await Machine.boot(NAME, { disk })
+  const machine = await EmulatedMachine.boot(NAME, { disk })
   try {
     process.stderr.write('==> a restart, and one into a new version\n')
     const update = await measureUpdate(machine, bundles.good)

@@ -7,7 +7,8 @@ import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { ApiClient } from '../lib/api.ts'
 import { until } from '../lib/wait.ts'
 import { PASSWORD } from '../system/context.ts'
-import { CPUS_BESIDE, chosenAccelerator, freePorts, Machine, machineDirectory } from '../system/machine.ts'
+import { CPUS_BESIDE, chosenAccelerator, EmulatedMachine } from '../system/emulated-machine.ts'
+import { freePorts, machineDirectory } from '../system/machine.ts'
 import { KEPT_FILE, type RecordingFacts } from './paths.ts'
 
 const NAME = 'powercut-boot'
@@ -51,10 +52,10 @@ async function startAndKill(disk: string, afterMs: number): Promise<void> {
  * boot is a fault like others, so that the report names the power failure.
  */
 export async function startCut(disk: string, facts: RecordingFacts, killAt?: number): Promise<Booted> {
-  let machine: Machine | undefined
+  let machine: EmulatedMachine | undefined
   try {
     if (killAt !== undefined) await startAndKill(disk, killAt)
-    machine = await Machine.boot(basename(dirname(disk)), { disk, cpus: CPUS_BESIDE })
+    machine = await EmulatedMachine.boot(basename(dirname(disk)), { disk, cpus: CPUS_BESIDE })
     const faults = await faultsOf(machine, facts)
     const { output } = await machine.sh('. /usr/lib/os-release && echo $IMAGE_VERSION')
     const version = output.trim()
@@ -62,7 +63,7 @@ export async function startCut(disk: string, facts: RecordingFacts, killAt?: num
     if (faults.length > 0) await machine.saveArtifacts()
     return { version, killedAt: killAt, bootMs: machine.bootMs, faults }
   } catch (error) {
-    // Machine.boot() leaves its own when it fails.
+    // EmulatedMachine.boot() leaves its own when it fails.
     await machine?.saveArtifacts().catch(() => {})
     return {
       version: '',
@@ -77,7 +78,7 @@ export async function startCut(disk: string, facts: RecordingFacts, killAt?: num
   }
 }
 
-async function faultsOf(machine: Machine, facts: RecordingFacts): Promise<string[]> {
+async function faultsOf(machine: EmulatedMachine, facts: RecordingFacts): Promise<string[]> {
   const faults: string[] = []
   const api = await ApiClient.connect(machine.url, machine.fingerprint)
   await until('it says that it is well', async () => (await api.call('GET', '/healthz')).status === 200, {

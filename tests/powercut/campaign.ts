@@ -1,4 +1,4 @@
-import { chosenAccelerator, RUNS_BESIDE_ANOTHER } from '../system/machine.ts'
+import { chosenAccelerator, RUNS_BESIDE_ANOTHER } from '../system/emulated-machine.ts'
 import { AtOnce } from './at-once.ts'
 import { type Booted, copyForStart, startCut } from './boot.ts'
 import { judge, type Verdict } from './judge.rules.ts'

@@ -6,7 +6,7 @@ import { inRepo } from '../lib/paths.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD, StageContext } from '../system/context.ts'
-import type { Machine } from '../system/machine.ts'
+import type { EmulatedMachine } from '../system/emulated-machine.ts'
 import { makeGoodBundle } from '../system/update.images.ts'
 import { RECORDING, type RecordingFacts } from './paths.ts'
 import { Recorder } from './recorder.ts'
@@ -67,7 +67,7 @@ async function record(): Promise<void> {
   }
 }
 
-async function isKept(machine: Machine, path: string): Promise<boolean> {
+async function isKept(machine: EmulatedMachine, path: string): Promise<boolean> {
   const api = await ApiClient.connect(machine.url, machine.fingerprint)
   await api.login(PASSWORD)
   return (await api.get<HostUpdate>(path)).last?.outcome === 'succeeded'

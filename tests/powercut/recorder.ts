@@ -6,7 +6,8 @@ import { inputsHash } from '../../image/inputs.ts'
 import { program } from '../../image/qemu/program.ts'
 import { inRepo } from '../lib/paths.ts'
 import { HOST_NAME, type StageContext } from '../system/context.ts'
-import { type Machine, machineDirectory } from '../system/machine.ts'
+import type { EmulatedMachine } from '../system/emulated-machine.ts'
+import { machineDirectory } from '../system/machine.ts'
 import { resumeHost, savedHost } from '../system/saved-host.ts'
 import { GOOD } from '../system/update.images.ts'
 import { loadersOf } from './observe.ts'
@@ -56,7 +57,7 @@ export class Recorder {
   }
 
   /** The machine, running and set up, with all of its writes logged from here on. */
-  async start(name: string): Promise<Machine> {
+  async start(name: string): Promise<EmulatedMachine> {
     return await resumeHost(name, { disk: this.disk, writeLog: this.log })
   }
 

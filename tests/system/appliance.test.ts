@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest'
 import type { StageContext } from './context.ts'
-import { Machine } from './machine.ts'
+import { EmulatedMachine, emulated } from './emulated-machine.ts'
 import { saveHost, savingHost, TO_BE_SAVED } from './saved-host.ts'
 import { bootStage } from './stages/boot.ts'
 import { bridgedStage } from './stages/bridged.ts'
@@ -21,9 +21,9 @@ import { KEEP, onAppliance } from './suite.ts'
 let saving: AsyncDisposable | undefined
 
 /** Tests that need a host that is set up wait for this one. */
-async function boot(): Promise<Machine> {
+async function boot(): Promise<EmulatedMachine> {
   saving = await savingHost()
-  return await Machine.boot('system', TO_BE_SAVED)
+  return await EmulatedMachine.boot('system', TO_BE_SAVED)
 }
 
 async function release(): Promise<void> {
@@ -40,7 +40,7 @@ function savedStage(context: StageContext): void {
       if (saving === undefined) return
       try {
         expect(await context.api.get('/api/v1/setup')).toMatchObject({ required: false })
-        await saveHost(context.machine)
+        await saveHost(emulated(context.machine))
       } finally {
         await release()
       }

@@ -9,7 +9,7 @@ import { SimService } from '../lib/service.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
-import type { Machine } from './machine.ts'
+import type { EmulatedMachine } from './emulated-machine.ts'
 import { resumeHost } from './saved-host.ts'
 import { continueAtConsole } from './stages/lost-majority.ts'
 
@@ -37,7 +37,7 @@ function disconnect(): void {
 }
 
 describe('an appliance and a simulated host', () => {
-  let machine: Machine
+  let machine: EmulatedMachine
   let other: SimService
   /** Both logged in as the administrator of the cluster. */
   let onAppliance: ApiClient

@@ -11,7 +11,7 @@ import { taskDone } from '../lib/tasks.ts'
 import { uploadImage } from '../lib/upload.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
-import type { Machine } from './machine.ts'
+import type { EmulatedMachine } from './emulated-machine.ts'
 import { plugAdapter, resumeHost } from './saved-host.ts'
 import { expectOnlySignedBoots } from './secure-boot.ts'
 import { GOOD, smallBundle } from './update.images.ts'
@@ -34,7 +34,7 @@ function labelledCd(label: string): Buffer {
 
 /** A user at the serial console of a separate host, until a factory reset; the new host then gets Secure Boot. */
 describe('the menu on the serial console', () => {
-  let machine: Machine
+  let machine: EmulatedMachine
   let drive: UsbDrive
   let api: ApiClient
   let failed = false

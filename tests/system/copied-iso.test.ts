@@ -8,7 +8,8 @@ import { program } from '../../image/qemu/program.ts'
 import { artifactPath, saveArtifact } from '../lib/artifacts.ts'
 import { colours } from '../lib/picture.ts'
 import { decodePng } from '../lib/png.ts'
-import { CPUS, chosenAccelerator, freePorts, machineDirectory } from './machine.ts'
+import { CPUS, chosenAccelerator } from './emulated-machine.ts'
+import { freePorts, machineDirectory } from './machine.ts'
 import { UsbDrive } from './usb-drive.ts'
 
 const BOOT_MS = 900_000

@@ -4,11 +4,11 @@ import { ApiClient } from '../lib/api.ts'
 import { GUESTS, inRepo } from '../lib/paths.ts'
 import { uploadImage } from '../lib/upload.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
-import { Machine } from './machine.ts'
+import { EmulatedMachine } from './emulated-machine.ts'
 
 /** Faulty memory or disks can damage file systems beyond what a journal repairs. */
 describe.runIf(process.env.FULL === '1')('a host whose file systems are damaged', () => {
-  let machine: Machine
+  let machine: EmulatedMachine
   let api: ApiClient
   let sha256: string
   let failed = false
@@ -20,7 +20,7 @@ describe.runIf(process.env.FULL === '1')('a host whose file systems are damaged'
   }
 
   beforeAll(async () => {
-    machine = await Machine.boot('damage')
+    machine = await EmulatedMachine.boot('damage')
     api = await ApiClient.connect(machine.url, machine.fingerprint)
     await api.post('/api/v1/setup', { setupCode: machine.setupCode, password: PASSWORD, hostName: HOST_NAME })
     await api.login(PASSWORD)
@@ -33,7 +33,7 @@ describe.runIf(process.env.FULL === '1')('a host whose file systems are damaged'
       debugfs -w -R 'copy_inode /one /two' $state && debugfs -w -R 'ssv state 2' $state
       dd if=/dev/zero of=$pool bs=4096 count=1 conv=notrunc && sync $state $pool`)
     await machine.appliance.off()
-    machine = await Machine.boot('damage', { disk: inRepo('build/machines/damage/disk.qcow2') })
+    machine = await EmulatedMachine.boot('damage', { disk: inRepo('build/machines/damage/disk.qcow2') })
     api = await ApiClient.connect(machine.url, machine.fingerprint)
   }, 900_000)
   afterEach(({ task }) => {

@@ -5,7 +5,8 @@ import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import type { HostSecurity } from '../../mgmt/src/host/security/security.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import { ApiClient } from '../lib/api.ts'
-import { Machine, machineDirectory } from './machine.ts'
+import { EmulatedMachine } from './emulated-machine.ts'
+import { machineDirectory } from './machine.ts'
 import { answerMedium, fromMedium, installed } from './medium-install.ts'
 import { softwareTpm } from './tpm.ts'
 import {
@@ -33,7 +34,7 @@ after: power-off
 class Vault {
   readonly dir: string
   readonly disk: string
-  machine: Machine | undefined
+  machine: EmulatedMachine | undefined
 
   private constructor(dir: string) {
     this.dir = dir
@@ -60,7 +61,7 @@ class Vault {
     // A TPM serves one machine: the previous one has to be off.
     if (this.machine !== undefined) expect(await this.machine.appliance.stop(240_000)).toBe(true)
     const [machine] = await Promise.all([
-      Machine.boot(NAME, { disk: this.disk, extraArgs: tpm === undefined ? [] : this.tpm(tpm) }),
+      EmulatedMachine.boot(NAME, { disk: this.disk, extraArgs: tpm === undefined ? [] : this.tpm(tpm) }),
       typed.length > 0 ? typeSecrets(this.dir, typed) : undefined,
     ])
     this.machine = machine

@@ -19,7 +19,7 @@ const QUESTIONS = ['info status', 'info registers', 'info irq', 'info lapic'] as
 export async function guestConsole(context: StageContext, vm: Pick<Vm, 'id' | 'name'>): Promise<ConsoleClient> {
   const serial = await ConsoleClient.open(context.api, vm.id, 'serial')
   try {
-    if (context.machine.accelerator === 'KVM') await serial.prompt(GUEST_MS)
+    if (context.machine.accelerator !== 'TCG') await serial.prompt(GUEST_MS)
     else
       await serial.prompt(EMULATED_GUEST_MS).catch(async () => {
         const seen = await evidence(context, vm, serial)

@@ -10,7 +10,8 @@ import { ApiClient } from '../lib/api.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
-import { Machine, machineDirectory } from './machine.ts'
+import { EmulatedMachine } from './emulated-machine.ts'
+import { machineDirectory } from './machine.ts'
 import { screenTerminal, type Terminal } from './terminal.ts'
 
 const MENU_MS = 120_000
@@ -18,7 +19,7 @@ const SERIAL = 'NVME-OF-TEST'
 
 /** Hardware that virtual machines usually lack: a disk with a health report, a management controller, a keyboard. */
 describe.runIf(process.env.FULL === '1')('a machine with hardware that reports its state', () => {
-  let machine: Machine
+  let machine: EmulatedMachine
   let api: ApiClient
   let hostId: string
   let hardware: Inventory
@@ -42,7 +43,7 @@ describe.runIf(process.env.FULL === '1')('a machine with hardware that reports i
       ...['-drive', `if=none,id=nvme,format=qcow2,file=${disk}`, '-device', `nvme,drive=nvme,serial=${SERIAL}`],
       ...['-device', 'ipmi-bmc-sim,id=bmc,fwrev1=3,fwrev2=33', '-device', 'isa-ipmi-kcs,bmc=bmc'],
     ]
-    machine = await Machine.boot('hardware', { extraArgs, cableAfter: /Fingerprint/ })
+    machine = await EmulatedMachine.boot('hardware', { extraArgs, cableAfter: /Fingerprint/ })
     terminal = screenTerminal(machine.appliance)
     api = await ApiClient.connect(machine.url, machine.fingerprint)
     await api.post('/api/v1/setup', { setupCode: machine.setupCode, password: PASSWORD, hostName: HOST_NAME })

@@ -10,8 +10,9 @@ import { GUESTS } from '../lib/paths.ts'
 import { readFrames } from '../lib/pcap.ts'
 import { uploadImage } from '../lib/upload.ts'
 import { AnswerServer } from './answer-server.ts'
+import { CPUS, chosenAccelerator, EmulatedMachine } from './emulated-machine.ts'
 import { expectAnswered, expectLaidOut } from './installed-host.ts'
-import { CPUS, chosenAccelerator, freePorts, Machine, machineDirectory } from './machine.ts'
+import { freePorts, machineDirectory } from './machine.ts'
 import { answerMedium, answersFor, fromMedium, INSTALL_MS, installed } from './medium-install.ts'
 import { screenTerminal, serialTerminal, talk, withGermanKeys } from './terminal.ts'
 
@@ -23,7 +24,7 @@ const NEXT_PASSWORD = 'chosen the second time'
 describe.runIf(FULL)('an installation without questions', () => {
   let dir: string
   let disk: string
-  let machine: Machine | undefined
+  let machine: EmulatedMachine | undefined
   let failed = false
 
   const run = async (command: string) => {
@@ -62,7 +63,7 @@ describe.runIf(FULL)('an installation without questions', () => {
 
   it('boots from the disk alone, set up, with the name and the password of the answer file', async () => {
     if (failed) throw new Error('nothing was installed that could start')
-    machine = await Machine.boot('install', { disk })
+    machine = await EmulatedMachine.boot('install', { disk })
     const api = await login(PASSWORD)
     const { items } = await api.get<{ items: Host[] }>('/api/v1/hosts')
     expect(items).toMatchObject([{ name: 'rack-7', state: { live: false } }])
@@ -82,7 +83,7 @@ describe.runIf(FULL)('an installation without questions', () => {
     const medium = await answerMedium(dir, answersFor(NEXT_PASSWORD, 'rack-8', 'keep-data'))
     const shown = await fromMedium('install-again', disk, dir, medium, installed)
     expect(shown).toContain('state and VM disks stay'.toUpperCase())
-    machine = await Machine.boot('install', { disk })
+    machine = await EmulatedMachine.boot('install', { disk })
     const again = await login(NEXT_PASSWORD)
     const { items } = await again.get<{ items: { id: string; state: { sha256: string } }[] }>('/api/v1/images')
     expect(items.map(({ id, state }) => [id, state.sha256])).toEqual([[image.id, image.state.sha256]])
@@ -100,7 +101,7 @@ describe.runIf(FULL)('an installation without questions', () => {
     const medium = await answerMedium(dir, answersFor(PASSWORD, 'rack-9', 'repair'))
     const shown = await fromMedium('install-repair', disk, dir, medium, installed)
     expect(shown).toContain('Repair the installation')
-    machine = await Machine.boot('install', { disk })
+    machine = await EmulatedMachine.boot('install', { disk })
     await login(NEXT_PASSWORD)
     expect(await run('hostname')).toBe('rack-8')
     expect(await imageSums()).toBe(before)
@@ -115,7 +116,7 @@ describe.runIf(FULL)('an installation without questions', () => {
       await appliance.waitForSerial(/Installation failed/, INSTALL_MS)
       await appliance.off()
     })
-    machine = await Machine.boot('install', { disk })
+    machine = await EmulatedMachine.boot('install', { disk })
     await login(NEXT_PASSWORD)
   }, 1_800_000)
 })
@@ -218,7 +219,7 @@ describe.runIf(FULL)('an installation with questions', () => {
       expect(await fromMedium('install-asked', disk, dir, [], use, { as, hardware })).not.toContain(PASSWORD)
       // When the firmware cannot read the disk, QEMU passes it the kernel, which has to find the disk all the same.
       const extraArgs = hardware.disk === 'sas' ? ['-kernel', IMAGE_UKI] : []
-      const machine = await Machine.boot('install-asked', { disk, hardware, extraArgs })
+      const machine = await EmulatedMachine.boot('install-asked', { disk, hardware, extraArgs })
       try {
         const api = await ApiClient.connect(machine.url, machine.fingerprint)
         await api.login(PASSWORD)

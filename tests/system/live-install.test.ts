@@ -9,7 +9,8 @@ import { ApiClient } from '../lib/api.ts'
 import { openBrowser, Visitor } from '../lib/browser.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
-import { Machine, machineDirectory } from './machine.ts'
+import { EmulatedMachine } from './emulated-machine.ts'
+import { machineDirectory } from './machine.ts'
 import { INSTALL_MS } from './medium-install.ts'
 import { softwareTpm } from './tpm.ts'
 
@@ -24,7 +25,7 @@ const KEY = /([cbdefghijklnrtuv]{8}-){7}[cbdefghijklnrtuv]{8}/
 describe.runIf(FULL)('installation in the browser from a live system', () => {
   let dir: string
   let target: string
-  let machine: Machine
+  let machine: EmulatedMachine
   let browser: Browser | undefined
   let visitor: Visitor
   let failed = false
@@ -77,7 +78,7 @@ describe.runIf(FULL)('installation in the browser from a live system', () => {
       ...[...drive, '-device', 'virtio-blk-pci,drive=second,serial=SECOND', ...tpm()],
       ...['-device', 'virtio-scsi-pci', ...foreign],
     ]
-    machine = await Machine.boot(NAME, { disk: small, medium, extraArgs, menuKeys: '\x1b[B\r' })
+    machine = await EmulatedMachine.boot(NAME, { disk: small, medium, extraArgs, menuKeys: '\x1b[B\r' })
     const api = await ApiClient.connect(machine.url, machine.fingerprint)
     const { setupCode } = machine
     await api.post('/api/v1/setup', { setupCode, password: PASSWORD, hostName: HOST_NAME })
@@ -209,7 +210,7 @@ describe.runIf(FULL)('installation in the browser from a live system', () => {
   }, 600_000)
 
   it('boots from the second disk alone, with the selected settings, unlocked by the TPM', async () => {
-    machine = await Machine.boot(NAME, { disk: target, extraArgs: tpm() })
+    machine = await EmulatedMachine.boot(NAME, { disk: target, extraArgs: tpm() })
     const api = await ApiClient.connect(machine.url, machine.fingerprint)
     await api.login(INSTALLED_PASSWORD)
     const { items } = await api.get<{ items: Host[] }>('/api/v1/hosts')

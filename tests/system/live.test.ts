@@ -10,7 +10,8 @@ import { openBrowser, Visitor } from '../lib/browser.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
 import { blankDisk, installedDisk } from './disks.ts'
-import { CPUS, chosenAccelerator, freePorts, Machine, machineDirectory } from './machine.ts'
+import { CPUS, chosenAccelerator, EmulatedMachine } from './emulated-machine.ts'
+import { freePorts, machineDirectory } from './machine.ts'
 import { isoAs } from './medium-install.ts'
 
 const FULL = process.env.FULL === '1'
@@ -35,7 +36,7 @@ async function sums(disks: Disks): Promise<Record<string, string>> {
 
 describe.runIf(FULL).each<Medium['as']>(['cd', 'usb'])('without installing, from %s', as => {
   const name = `live-${as}`
-  let machine: Machine
+  let machine: EmulatedMachine
   let browser: Browser | undefined
   let disks: Disks
   let before: Record<string, string>
@@ -52,7 +53,7 @@ describe.runIf(FULL).each<Medium['as']>(['cd', 'usb'])('without installing, from
     disks = prepared.disks
     before = await sums(disks)
     // The second entry: one down.
-    machine = await Machine.boot(name, { ...prepared, disk: disks.installed, menuKeys: '\x1b[B\r' })
+    machine = await EmulatedMachine.boot(name, { ...prepared, disk: disks.installed, menuKeys: '\x1b[B\r' })
   }, 900_000)
   afterEach(({ task }) => {
     if (task.result?.state === 'fail') failed = true

@@ -1,16 +1,7 @@
-import { existsSync } from 'node:fs'
 import { mkdir, rm } from 'node:fs/promises'
 import { createServer } from 'node:net'
-import { dirname, join } from 'node:path'
 import { Appliance } from '../../image/qemu/appliance.ts'
-import type { Hardware, MachineOptions, Medium, Segment } from '../../image/qemu/arguments.ts'
-import { createDisk, createDiskOver } from '../../image/qemu/disk.ts'
-import { accelerator } from '../../image/qemu/kvm-probe.ts'
-import { consoleFacts } from '../../image/qemu/serial.ts'
-import { ApiClient } from '../lib/api.ts'
-import { artifactPath, saveArtifact } from '../lib/artifacts.ts'
 import { inRepo } from '../lib/paths.ts'
-import { until } from '../lib/wait.ts'
 
 export interface ShellAnswer {
   code: number
@@ -18,67 +9,28 @@ export interface ShellAnswer {
   output: string
 }
 
-const IMAGE = inRepo('build/image/limiquantix.raw')
-/** Two to four minutes under emulation, and much longer when the computer has other work. */
-const BOOT_MS = 900_000
-/** It takes seconds. After this time, booting is faster than waiting. */
-const RESUME_MS = 120_000
-
-/**
- * Processors of a machine that another one runs beside. Emulated processors wait for each other, and those of two
- * machines use up the time that both need. Measured on two cores, until the page responds: 74 s for one machine with
- * two processors, 107 s for two machines with one each, about 200 s for two with two each.
- */
-export const CPUS_BESIDE = 1
-/** Tests run two files at a time (vitest.config.ts), and so two machines; the bench and `make powercut` run alone. */
-export const RUNS_BESIDE_ANOTHER = process.env.VITEST !== undefined
-/** Processors of a machine. */
-export const CPUS = RUNS_BESIDE_ANOTHER ? CPUS_BESIDE : 2
-
-export const MEMORY_MIB = 4096
-
-export interface BootOptions {
-  diskSize?: string
-  memoryMiB?: number
-  cpus?: number
-  /** A disk of the caller, in the machine's directory; otherwise a new one with the built image is created. */
-  disk?: string
-  /** Writes to the disk, which is a raw one then, are logged to this file. */
-  writeLog?: string
-  medium?: Medium
-  hardware?: Hardware
-  /** Keys for the boot menu of the medium, typed on the serial console as soon as the menu appears. */
-  menuKeys?: string
-  /** The port on 127.0.0.1 that is forwarded to its page, when another machine has it. */
-  httpsPort?: number
-  segment?: Segment
-  forwards?: MachineOptions['forwards']
-  /** Its network cable is connected when this appears on the serial console. */
-  cableAfter?: RegExp
-  /** More arguments for the kernel. */
-  kernelArguments?: readonly string[]
-  /** More arguments for QEMU. */
-  extraArgs?: readonly string[]
-}
-
-/** A host that was saved while it was running (saved-host.ts). */
-export interface SavedHost {
-  /** The directory written by `Appliance.save`. */
-  directory: string
-  /** Without it, machines boot from its disk. */
-  hasMemory: boolean
-  disk: string
-  fingerprint: string
-  memoryMiB: number
-  cpus: number
-  /** Its devices, as arguments for QEMU. */
-  devices: readonly string[]
-}
-
-/** Settings that may differ from the saved machine: the connections of devices, not the devices. */
-export type ResumeOptions = Pick<BootOptions, 'extraArgs' | 'forwards' | 'writeLog'> & {
-  /** A copy of the saved disk, in the machine's directory; otherwise a new one is created. */
-  disk?: string
+/** A host that runs the built image: emulated (emulated-machine.ts), or as a container (../containers). */
+export interface Machine {
+  /** What runs it: QEMU with KVM or with its emulator (TCG), or this computer's own kernel. */
+  readonly accelerator: 'KVM' | 'TCG' | 'container'
+  readonly url: string
+  readonly plainUrl: string
+  /** As shown on the console at the first boot. */
+  readonly fingerprint: string
+  /** Empty when the host is set up already. */
+  readonly setupCode: string
+  /** What the console has shown. */
+  console(): Promise<string>
+  /** Runs a shell command as root inside the host; resolves also when the command fails. */
+  sh(command: string, deadlineMs?: number): Promise<ShellAnswer>
+  /** Plugs its network cable in, or pulls it. */
+  setLink(up: boolean): Promise<void>
+  pressPowerButton(): Promise<void>
+  isRunning(): Promise<boolean>
+  /** Powers it off without a shutdown; its disks are kept. */
+  off(): Promise<void>
+  /** Saves everything that is needed to understand a failure. */
+  saveArtifacts(): Promise<void>
 }
 
 /** Directories of the machines that this test file created. Others may belong to a failed file, and are kept. */
@@ -92,17 +44,6 @@ export async function machineDirectory(name: string): Promise<string> {
   await mkdir(dir, { recursive: true })
   machineDirectories.add(dir)
   return dir
-}
-
-async function newDisk(name: string, size = '12G'): Promise<string> {
-  const disk = join(await machineDirectory(name), 'disk.qcow2')
-  await createDisk(disk, IMAGE, size)
-  return disk
-}
-
-/** How guests run here: selected once for all. */
-export async function chosenAccelerator(): Promise<'kvm' | 'tcg'> {
-  return await accelerator(inRepo('build/image/limiquantix.vmlinuz'), inRepo('build/cache/kvm-probe'))
 }
 
 /** Two unused ports of the loopback interface. */
@@ -122,169 +63,4 @@ export async function freePorts(): Promise<[number, number]> {
   )
   await Promise.all(servers.map(server => new Promise(resolve => server.close(resolve))))
   return [ports[0] ?? 0, ports[1] ?? 0]
-}
-
-/** The built image on a fresh disk in an emulated machine, booted once; with a debug shell as the second channel. */
-export class Machine {
-  readonly appliance: Appliance
-  readonly accelerator: string
-  /** As shown on the serial console at the first boot. */
-  readonly fingerprint: string
-  /** Empty when the appliance is set up already. */
-  readonly setupCode: string
-  /** From power-on until the login page responded, in milliseconds. */
-  readonly bootMs: number
-  readonly imagePath = IMAGE
-  private readonly name: string
-
-  private constructor(name: string, appliance: Appliance, facts: Pick<Machine, 'accelerator' | 'bootMs'> & Shown) {
-    this.name = name
-    this.appliance = appliance
-    this.accelerator = facts.accelerator
-    this.bootMs = facts.bootMs
-    this.fingerprint = facts.fingerprint
-    this.setupCode = facts.setupCode
-  }
-
-  /** The machine with this name that an earlier run left running and set up, if there is one. */
-  static async attach(name: string): Promise<Machine | undefined> {
-    const appliance = await Appliance.attach(inRepo(`build/machines/${name}`)).catch(() => undefined)
-    if (appliance === undefined) return undefined
-    const { fingerprint = '' } = consoleFacts(await appliance.console())
-    return new Machine(name, appliance, { accelerator: 'TCG', bootMs: 0, fingerprint, setupCode: '' })
-  }
-
-  /**
-   * Continues with a saved host, in a new machine with a disk of its own. The time of the host, which stopped when it
-   * was saved, is corrected.
-   */
-  static async resume(name: string, saved: SavedHost, options: ResumeOptions = {}): Promise<Machine> {
-    const disk = options.disk ?? join(await machineDirectory(name), 'disk.qcow2')
-    if (options.disk === undefined) await createDiskOver(disk, saved.disk)
-    const accel = await chosenAccelerator()
-    const [httpsPort, httpPort] = await freePorts()
-    const { fingerprint, memoryMiB, cpus, directory } = saved
-    const appliance = await Appliance.start({
-      ...{ dir: dirname(disk), disk, memoryMiB, cpus, accel, httpsPort, httpPort, debugShell: true },
-      ...{ saved: directory, extraArgs: [...saved.devices, ...(options.extraArgs ?? [])] },
-      ...(options.forwards && { forwards: options.forwards }),
-      ...(options.writeLog !== undefined && { writeLog: options.writeLog }),
-    })
-    const accelerator = accel === 'tcg' ? 'TCG' : 'KVM'
-    const machine = new Machine(name, appliance, { accelerator, bootMs: 0, fingerprint, setupCode: '' })
-    try {
-      const deadlineMs = saved.hasMemory ? RESUME_MS : BOOT_MS
-      await until('the saved host answers', () => pageAnswers(appliance.url), { deadlineMs, everyMs: 1_000 })
-      await machine.setTime()
-      return machine
-    } catch (error) {
-      saveArtifact(`${name}-serial.log`, await appliance.console())
-      await appliance.off()
-      throw error
-    }
-  }
-
-  /** After it was paused. */
-  async setTime(): Promise<void> {
-    const { code, output } = await this.sh(`date -s @${Math.round(Date.now() / 1000)}`, 300_000)
-    if (code !== 0) throw new Error(`the time of the host cannot be set: ${output}`)
-  }
-
-  /** Boots a new machine. Without a disk of the caller, an earlier machine with this name is stopped and deleted. */
-  static async boot(name: string, options: BootOptions = {}): Promise<Machine> {
-    if (!existsSync(IMAGE)) throw new Error('there is no image in build/image; run make image')
-    const { medium, kernelArguments, extraArgs, writeLog, segment, forwards, hardware } = options
-    const disk = options.disk ?? (await newDisk(name, options.diskSize))
-    const accel = await chosenAccelerator()
-    const [freePort, httpPort] = await freePorts()
-    const httpsPort = options.httpsPort ?? freePort
-    const { memoryMiB = MEMORY_MIB, cpus = CPUS } = options
-    const poweredOn = performance.now()
-    const appliance = await Appliance.start({
-      ...{ dir: dirname(disk), disk, memoryMiB, cpus, accel, httpsPort, httpPort, debugShell: true },
-      ...(medium && { medium }),
-      ...(segment && { segment }),
-      ...(hardware && { hardware }),
-      ...(forwards && { forwards }),
-      ...(writeLog !== undefined && { writeLog }),
-      ...(kernelArguments && { kernelArguments }),
-      ...(extraArgs && { extraArgs }),
-    })
-    try {
-      if (options.menuKeys !== undefined) {
-        await appliance.waitForSerial(/Try without installing/, BOOT_MS)
-        await appliance.type(options.menuKeys)
-      }
-      if (options.cableAfter !== undefined) {
-        const plug = (up: boolean) => appliance.monitor('set_link', { name: 'uplink', up })
-        await plug(false)
-        await appliance.waitForSerial(options.cableAfter, BOOT_MS)
-        await plug(true)
-      }
-      await until('the login page answers', () => pageAnswers(appliance.url), { deadlineMs: BOOT_MS, everyMs: 500 })
-      const bootMs = performance.now() - poweredOn
-      const shown = await until('the console shows fingerprint and setup code', () => shownOn(appliance), {
-        deadlineMs: 60_000,
-      })
-      return new Machine(name, appliance, { accelerator: accel === 'tcg' ? 'TCG' : 'KVM', bootMs, ...shown })
-    } catch (error) {
-      saveArtifact(`${name}-serial.log`, await appliance.console())
-      await appliance.screendump(artifactPath(`${name}-screen.png`)).catch(() => {})
-      await appliance.off()
-      throw error
-    }
-  }
-
-  /** Its disk, unless it was booted with one of the caller. */
-  get disk(): string {
-    return inRepo(`build/machines/${this.name}/disk.qcow2`)
-  }
-
-  get url(): string {
-    return this.appliance.url
-  }
-
-  get plainUrl(): string {
-    return this.appliance.plainUrl
-  }
-
-  /** All output of the serial console. */
-  async console(): Promise<string> {
-    return await this.appliance.console()
-  }
-
-  /** Runs a shell command as root inside the appliance; resolves also when the command fails. */
-  async sh(command: string, deadlineMs = 60_000): Promise<ShellAnswer> {
-    const { code, stdout } = await this.appliance.shell.run(command, deadlineMs)
-    return { code, output: stdout }
-  }
-
-  /** Saves everything that is needed to understand a failure. */
-  async saveArtifacts(): Promise<void> {
-    saveArtifact(`${this.name}-serial.log`, await this.console())
-    await this.appliance.screendump(artifactPath(`${this.name}-screen.png`)).catch(() => {})
-    const journal = await this.sh('journalctl -b --no-pager -o short-monotonic | tail -n 4000', 120_000)
-    saveArtifact(`${this.name}-journal.log`, journal.output)
-  }
-
-  /** Powers it off without a shutdown; its disk is kept. */
-  async off(): Promise<void> {
-    await this.appliance.off()
-  }
-}
-
-interface Shown {
-  fingerprint: string
-  setupCode: string
-}
-
-async function pageAnswers(url: string): Promise<boolean> {
-  const answer = await (await ApiClient.connect(url)).call('GET', '/', { timeoutMs: 10_000 })
-  return answer.status === 200 && answer.bytes.includes('<html')
-}
-
-async function shownOn(appliance: Appliance): Promise<Shown | undefined> {
-  const console = await appliance.console()
-  const { fingerprint, setupCode = /log in as admin/.test(console) ? '' : undefined } = consoleFacts(console)
-  return fingerprint === undefined || setupCode === undefined ? undefined : { fingerprint, setupCode }
 }

@@ -6,7 +6,8 @@ import { Appliance, type ApplianceOptions } from '../../image/qemu/appliance.ts'
 import type { Medium } from '../../image/qemu/arguments.ts'
 import { artifactPath, saveArtifact } from '../lib/artifacts.ts'
 import { until } from '../lib/wait.ts'
-import { CPUS, chosenAccelerator, freePorts } from './machine.ts'
+import { CPUS, chosenAccelerator } from './emulated-machine.ts'
+import { freePorts } from './machine.ts'
 
 /** Installations from the medium or over the network, as an administrator performs them. */
 

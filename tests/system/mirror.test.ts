@@ -10,8 +10,9 @@ import type { HostSecurity } from '../../mgmt/src/host/security/security.schema.
 import { ApiClient } from '../lib/api.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
+import { EmulatedMachine } from './emulated-machine.ts'
 import { foreignDisk } from './foreign-disk.ts'
-import { Machine, machineDirectory } from './machine.ts'
+import { machineDirectory } from './machine.ts'
 import { answerDisc, answerMedium, fromMedium, installed, isoAs } from './medium-install.ts'
 import { softwareTpm } from './tpm.ts'
 import { GOOD, makeGoodBundle } from './update.images.ts'
@@ -54,7 +55,7 @@ interface Start {
 /** A host on two disks survives the loss of either, and gets a new one; a TPM unlocks them, and may be lost too. */
 describe('an encrypted host on a mirror', () => {
   let dir: string
-  let machine: Machine | undefined
+  let machine: EmulatedMachine | undefined
   let api: ApiClient
   let host = ''
   let key = ''
@@ -90,7 +91,7 @@ describe('an encrypted host on a mirror', () => {
     await stop()
     const extraArgs = [...beside(more, from), ...(typed.length === 0 ? tpm() : [])]
     const typing = typed.length === 0 ? undefined : typeSecrets(dir, typed)
-    ;[machine] = await Promise.all([Machine.boot(NAME, { disk: disk(first), extraArgs }), typing])
+    ;[machine] = await Promise.all([EmulatedMachine.boot(NAME, { disk: disk(first), extraArgs }), typing])
     api = await ApiClient.connect(machine.url, machine.fingerprint)
     await api.login(PASSWORD)
     const { items } = await api.get<{ items: Host[] }>('/api/v1/hosts')
@@ -171,7 +172,7 @@ describe('an encrypted host on a mirror', () => {
       const before = await both()
       // The second entry: one down.
       const medium = { medium: await isoAs('usb', dir), menuKeys: '\x1b[B\r' }
-      machine = await Machine.boot(NAME, { disk: disk('first'), extraArgs: beside(['second']), ...medium })
+      machine = await EmulatedMachine.boot(NAME, { disk: disk('first'), extraArgs: beside(['second']), ...medium })
       expect(await run('cat /proc/cmdline')).toContain('limiquantix.live')
       expect(await run('cat /proc/mdstat')).toContain('[UU]')
       expect(await run('systemctl list-units --failed --plain --no-legend')).toBe('')

@@ -9,8 +9,9 @@ import { saveArtifact } from '../lib/artifacts.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { PASSWORD } from './context.ts'
+import { chosenAccelerator, EmulatedMachine } from './emulated-machine.ts'
 import { expectAnswered, expectLaidOut } from './installed-host.ts'
-import { chosenAccelerator, freePorts, Machine, machineDirectory } from './machine.ts'
+import { freePorts, machineDirectory } from './machine.ts'
 import { answersFor, INSTALL_MS, installation, installed } from './medium-install.ts'
 import { plugAdapter, resumeHost } from './saved-host.ts'
 
@@ -31,15 +32,15 @@ const FETCH_MS = 900_000
 
 /** One appliance installs the next: both on one segment, where another server assigns the addresses. */
 describe('network boot from an installed host', () => {
-  let first: Machine
-  let next: Machine | undefined
+  let first: EmulatedMachine
+  let next: EmulatedMachine | undefined
   let api: ApiClient
   let path: string
   let [segmentPort, nextPort, bootPort, otherPort] = [0, 0, 0, 0]
   let [nextDisk, otherDisk] = ['', '']
   let failed = false
 
-  const runOn = async (machine: Machine | undefined, command: string) => {
+  const runOn = async (machine: EmulatedMachine | undefined, command: string) => {
     const { code, output } = (await machine?.sh(command)) ?? { code: 1, output: 'no machine' }
     if (code !== 0) throw new Error(`in the appliance: ${command}: exit code ${code}\n${output}`)
     return output.trim()
@@ -142,7 +143,7 @@ describe('network boot from an installed host', () => {
       expect(shown).not.toContain('Start PXE')
       await isNow(OTHER, 'installed', 30_000)
       const options = { disk: otherDisk, ...from, httpsPort: otherPort, memoryMiB: 2048 }
-      const machine = await Machine.boot('netboot-stranger', options)
+      const machine = await EmulatedMachine.boot('netboot-stranger', options)
       try {
         const there = await ApiClient.connect(machine.url, machine.fingerprint)
         await there.login(NEXT_PASSWORD)
@@ -203,7 +204,7 @@ describe('network boot from an installed host', () => {
 
   it('boots from its disk although it tries the network first, with the assigned name', async () => {
     const from = { segment: { connect: segmentPort, mac: NEXT, bootsFirst: true }, hardware: HARDWARE }
-    next = await Machine.boot('netboot-next', { disk: nextDisk, ...from, httpsPort: nextPort, memoryMiB: 2048 })
+    next = await EmulatedMachine.boot('netboot-next', { disk: nextDisk, ...from, httpsPort: nextPort, memoryMiB: 2048 })
     expect(await next.console()).toContain('listed as installed')
     const there = await ApiClient.connect(next.url, next.fingerprint)
     await there.login(NEXT_PASSWORD)

@@ -7,14 +7,15 @@ import { autoexecScript, FILES } from '../../pxe/script.ts'
 import { ensureTree } from '../../pxe/tree.ts'
 import { ApiClient } from '../lib/api.ts'
 import { BootServer } from './boot-server.ts'
-import { Machine, machineDirectory } from './machine.ts'
+import { EmulatedMachine } from './emulated-machine.ts'
+import { machineDirectory } from './machine.ts'
 import { answersFor, INSTALL_MS, installation, installed } from './medium-install.ts'
 
 const PASSWORD = 'chosen for the rack'
 /** Firmware, iPXE and 450 MB through both, under emulation. */
 const FETCH_MS = 600_000
 
-let machine: Machine | undefined
+let machine: EmulatedMachine | undefined
 afterEach(async ({ task }) => {
   if (task.result?.state === 'fail') await machine?.saveArtifacts()
   await machine?.off()
@@ -75,7 +76,7 @@ chain --replace ${server.url}boot.ipxe
       expect(taken, name).toEqual([(await stat(join(tree, name))).size])
     }
 
-    machine = await Machine.boot('netboot', { disk })
+    machine = await EmulatedMachine.boot('netboot', { disk })
     const api = await ApiClient.connect(machine.url, machine.fingerprint)
     await api.login(PASSWORD)
     const { items } = await api.get<{ items: Host[] }>('/api/v1/hosts')

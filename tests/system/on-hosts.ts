@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe } from 'vitest'
-import { ThreeHosts } from './three-hosts.ts'
+import { EmulatedHosts } from './emulated-hosts.ts'
 
 interface Options {
   /** Builds what the tests need, before a machine needs the processors. */
@@ -9,9 +9,13 @@ interface Options {
 }
 
 /** Tests on up to three appliances, which take too long for `make test`. */
-export function onHosts(title: string, define: (hosts: ThreeHosts) => void, { prepare, slowdown }: Options = {}): void {
+export function onHosts(
+  title: string,
+  define: (hosts: EmulatedHosts) => void,
+  { prepare, slowdown }: Options = {},
+): void {
   describe.runIf(process.env.FULL === '1')(title, () => {
-    const hosts = new ThreeHosts(slowdown)
+    const hosts = new EmulatedHosts(slowdown)
     let hasFailed = false
 
     beforeAll(async () => {

@@ -10,8 +10,9 @@ import { GUESTS } from '../lib/paths.ts'
 import { uploadImage } from '../lib/upload.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD, StageContext } from './context.ts'
+import { chosenAccelerator, EmulatedMachine } from './emulated-machine.ts'
 import { guestConsole } from './guest-console.ts'
-import { chosenAccelerator, Machine, machineDirectory } from './machine.ts'
+import { machineDirectory } from './machine.ts'
 
 const WORDS = 'on a disk that only the guest has'
 /** QEMU's NVMe controller. */
@@ -44,7 +45,7 @@ describe.runIf(process.env.FULL === '1')('PCI devices of the host', () => {
     const disk = join(await machineDirectory('passthrough-disk'), 'own.raw')
     writeFileSync(disk, WORDS)
     execFileSync('truncate', ['--size=16M', disk])
-    const machine = await Machine.boot('passthrough', {
+    const machine = await EmulatedMachine.boot('passthrough', {
       extraArgs: devices(disk, await chosenAccelerator()),
       // On a busy computer an emulated timer is late, and with an IOMMU the kernel gives up then.
       kernelArguments: ['no_timer_check'],

@@ -2,6 +2,7 @@ import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
 import { until } from '../lib/wait.ts'
 import type { StageContext } from './context.ts'
 import { blankDisk } from './disks.ts'
+import { emulated } from './emulated-machine.ts'
 import { machineDirectory } from './machine.ts'
 import { SOCKET } from './saved-host.ts'
 
@@ -15,7 +16,7 @@ export async function plugDisk(
   sizeMiB: number,
   { beside }: { beside?: string } = {},
 ): Promise<HostDisk> {
-  const { appliance } = context.machine
+  const { appliance } = emulated(context.machine)
   const filename = await blankDisk(await machineDirectory(name), sizeMiB)
   const file = { driver: 'file', filename, discard: 'unmap' }
   await appliance.monitor('blockdev-add', { driver: 'raw', 'node-name': name, file })
@@ -32,5 +33,5 @@ export async function plugDisk(
 }
 
 export async function unplugDisk(context: StageContext, name: string): Promise<void> {
-  await context.machine.appliance.monitor('device_del', { id: name })
+  await emulated(context.machine).appliance.monitor('device_del', { id: name })
 }

@@ -9,7 +9,14 @@ import { ApiClient } from '../lib/api.ts'
 import { inRepo } from '../lib/paths.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
-import { CPUS, chosenAccelerator, Machine, MEMORY_MIB, type ResumeOptions, type SavedHost } from './machine.ts'
+import {
+  CPUS,
+  chosenAccelerator,
+  EmulatedMachine,
+  MEMORY_MIB,
+  type ResumeOptions,
+  type SavedHost,
+} from './emulated-machine.ts'
 
 /**
  * A host that was booted and set up once, and saved while it was running. Tests that do not need the boot continue from
@@ -53,7 +60,7 @@ async function matchingHost(): Promise<SavedHost | undefined> {
 export const savingHost = async () => await alone('saved-host')
 
 /** Saves a machine that was booted with `TO_BE_SAVED` and is set up. It continues afterwards. */
-export async function saveHost(machine: Machine): Promise<void> {
+export async function saveHost(machine: EmulatedMachine): Promise<void> {
   await rm(directory, { recursive: true, force: true })
   await mkdir(directory, { recursive: true })
   // With KVM a boot takes seconds, and memory cannot always be saved where it is nested.
@@ -68,13 +75,13 @@ export async function saveHost(machine: Machine): Promise<void> {
 }
 
 /** Completes the first-time setup of a machine that has booted. */
-export async function setUp({ url, fingerprint, setupCode }: Machine): Promise<void> {
+export async function setUp({ url, fingerprint, setupCode }: EmulatedMachine): Promise<void> {
   const api = await ApiClient.connect(url, fingerprint)
   await api.post('/api/v1/setup', { setupCode, password: PASSWORD, hostName: HOST_NAME })
 }
 
 async function createSavedHost(): Promise<void> {
-  const machine = await Machine.boot('saved', TO_BE_SAVED)
+  const machine = await EmulatedMachine.boot('saved', TO_BE_SAVED)
   try {
     await setUp(machine)
     await saveHost(machine)
@@ -95,21 +102,21 @@ export async function savedHost(): Promise<SavedHost> {
 }
 
 /** A new machine that continues from the saved host: running, set up, with an empty pool. */
-export async function resumeHost(name: string, options: ResumeOptions = {}): Promise<Machine> {
+export async function resumeHost(name: string, options: ResumeOptions = {}): Promise<EmulatedMachine> {
   const saved = await savedHost()
   try {
-    return await Machine.resume(name, saved, options)
+    return await EmulatedMachine.resume(name, saved, options)
   } catch (error) {
     if (!saved.hasMemory) throw error
     // That is a fault of the emulator. The disk is set up all the same, and from now on machines boot from it.
     console.warn(`${name} boots, because the saved host does not continue: ${String(error)}`)
     await rm(memory, { force: true })
-    return await Machine.resume(name, { ...saved, hasMemory: false }, options)
+    return await EmulatedMachine.resume(name, { ...saved, hasMemory: false }, options)
   }
 }
 
 /** Plugs a network adapter into a resumed machine, connected to `netdev` of its arguments. */
-export async function plugAdapter(machine: Machine, netdev: string, mac: string): Promise<void> {
+export async function plugAdapter(machine: EmulatedMachine, netdev: string, mac: string): Promise<void> {
   const device = { driver: 'virtio-net-pci', bus: SOCKET, id: `${netdev}-adapter`, netdev, mac, romfile: '' }
   await machine.appliance.monitor('device_add', device)
   // udev renames it first.

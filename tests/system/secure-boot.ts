@@ -6,7 +6,7 @@ import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import type { HostSecurity } from '../../mgmt/src/host/security/security.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
 import { until } from '../lib/wait.ts'
-import type { Machine } from './machine.ts'
+import type { EmulatedMachine } from './emulated-machine.ts'
 
 const BOOT_MS = 600_000
 /** As after an update that was signed with other keys: our keys would not let the boot loader on the disk boot. */
@@ -34,7 +34,7 @@ umount /efi`
  * refuses it, and the host boots the signed one. It has no debug shell afterwards, since kernel parameters are ignored
  * with Secure Boot.
  */
-export async function expectOnlySignedBoots(machine: Machine, login: () => Promise<ApiClient>): Promise<void> {
+export async function expectOnlySignedBoots(machine: EmulatedMachine, login: () => Promise<ApiClient>): Promise<void> {
   const api = await login()
   const { items } = await api.get<{ items: Host[] }>('/api/v1/hosts')
   const host = items[0]

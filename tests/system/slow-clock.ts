@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { type BootOptions, chosenAccelerator, Machine } from './machine.ts'
+import { type BootOptions, chosenAccelerator, EmulatedMachine } from './emulated-machine.ts'
 import { setUp, TO_BE_SAVED } from './saved-host.ts'
 
 const LIBFAKETIME = '/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1'
@@ -38,24 +38,24 @@ export class SlowClock {
   }
 
   /** Boots a machine with this clock, one at a time: the emulator inherits the environment of this process. */
-  async boot(name: string, options: BootOptions): Promise<Machine> {
+  async boot(name: string, options: BootOptions): Promise<EmulatedMachine> {
     const environment = this.environment()
     Object.assign(process.env, environment)
     try {
       // Linux would count the interrupts of the timer against cycles of the processor, and find too few.
       const kernelArguments = [...(options.kernelArguments ?? []), 'no_timer_check']
-      return await Machine.boot(name, { ...options, kernelArguments })
+      return await EmulatedMachine.boot(name, { ...options, kernelArguments })
     } finally {
       for (const variable of Object.keys(environment)) delete process.env[variable]
     }
   }
 
   /** In place of `resumeHost`: the kernel of the saved host has measured its processor against the real clock. */
-  async newHost(name: string, options: Pick<BootOptions, 'forwards' | 'extraArgs'> = {}): Promise<Machine> {
+  async newHost(name: string, options: Pick<BootOptions, 'forwards' | 'extraArgs'> = {}): Promise<EmulatedMachine> {
     const extraArgs = [...TO_BE_SAVED.extraArgs, ...(options.extraArgs ?? [])]
     await setUp(await this.boot(name, { ...options, extraArgs }))
     // This one has no setup code any more.
-    const machine = await Machine.attach(name)
+    const machine = await EmulatedMachine.attach(name)
     if (machine === undefined) throw new Error(`${name} has ended`)
     return machine
   }

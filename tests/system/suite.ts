@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect } from 'vitest'
 import { ApiClient } from '../lib/api.ts'
 import { openBrowser, Visitor } from '../lib/browser.ts'
 import { PASSWORD, StageContext } from './context.ts'
-import { Machine } from './machine.ts'
+import { EmulatedMachine } from './emulated-machine.ts'
 import { resumeHost } from './saved-host.ts'
 
 /**
@@ -15,7 +15,7 @@ export interface Suite {
   title: string
   /** Name of the machine. */
   name: string
-  start: () => Promise<Machine>
+  start: () => Promise<EmulatedMachine>
   /** They depend on each other and keep their order. */
   stages: readonly ((context: StageContext) => void)[]
 }
@@ -28,7 +28,7 @@ export function onAppliance({ title, name, start, stages }: Suite): void {
     let failed = false
 
     beforeAll(async () => {
-      context.machine = (KEEP ? await Machine.attach(name) : undefined) ?? (await start())
+      context.machine = (KEEP ? await EmulatedMachine.attach(name) : undefined) ?? (await start())
       browser = await openBrowser()
       context.visitor = await Visitor.open(browser, context.machine.url)
       context.visitor.context.setDefaultTimeout(60_000)

@@ -5,14 +5,14 @@ import type { HostUpdate } from '../../mgmt/src/host/updates/update.schema.ts'
 import { ApiClient } from '../lib/api.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
-import { Machine } from './machine.ts'
+import { EmulatedMachine } from './emulated-machine.ts'
 import { serialTerminal, talk } from './terminal.ts'
 import { GOOD, makeGoodBundle } from './update.images.ts'
 import { UsbDrive } from './usb-drive.ts'
 
 const STEP_MS = 400_000
 
-let machine: Machine | undefined
+let machine: EmulatedMachine | undefined
 afterEach(async ({ task }) => {
   if (task.result?.state === 'fail') await machine?.saveArtifacts()
 })
@@ -24,7 +24,7 @@ it.runIf(process.env.FULL === '1')(
   async () => {
     const files = { 'new.lqxupdate': await readFile(await makeGoodBundle()) }
     const drive = await UsbDrive.make('update', files, 1024)
-    machine = await Machine.boot('update-usb', { extraArgs: drive.arguments })
+    machine = await EmulatedMachine.boot('update-usb', { extraArgs: drive.arguments })
     const { url, fingerprint, setupCode } = machine
     const api = await ApiClient.connect(url, fingerprint)
     await api.post('/api/v1/setup', { setupCode, password: PASSWORD, hostName: HOST_NAME })

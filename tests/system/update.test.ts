@@ -13,9 +13,9 @@ import { until } from '../lib/wait.ts'
 import { Recorder } from '../powercut/recorder.ts'
 import { BootServer } from './boot-server.ts'
 import { HOST_NAME, PASSWORD, StageContext } from './context.ts'
+import type { EmulatedMachine } from './emulated-machine.ts'
 import { onEsp } from './installed-host.ts'
 import { killWhen, SERVICE, waitForRestart } from './kill-service.ts'
-import type { Machine } from './machine.ts'
 import { pendingFirewall, pendingHostName } from './pending-changes.ts'
 import { powercutStage } from './stages/powercut.ts'
 import { type Bundles, GOOD, makeBundles, makeShippedBundle, smallBundle, UNHEALTHY } from './update.images.ts'
@@ -41,7 +41,7 @@ const chooseInBootMenu = (version: string): string => {
 describe('updates', () => {
   const context = new StageContext()
   let bundles: Bundles
-  let machine: Machine
+  let machine: EmulatedMachine
   /** Records the writes of the first update, for the power failures afterwards. */
   let recorder: Recorder
   let api: ApiClient

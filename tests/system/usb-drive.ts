@@ -2,7 +2,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { program } from '../../image/qemu/program.ts'
 import { inRepo } from '../lib/paths.ts'
-import type { Machine } from './machine.ts'
+import type { EmulatedMachine } from './emulated-machine.ts'
 
 const SECTOR_BYTES = 512
 /** FAT16 as well. */
@@ -48,18 +48,18 @@ export class UsbDrive {
    * The same for a resumed saved host, which has a port. A drive that is attached from the start would stay locked, and
    * the first write to it would crash the emulator.
    */
-  async layBeside({ appliance }: Pick<Machine, 'appliance'>): Promise<void> {
+  async layBeside({ appliance }: Pick<EmulatedMachine, 'appliance'>): Promise<void> {
     const file = { driver: 'file', filename: this.image }
     await appliance.monitor('blockdev-add', { driver: 'raw', 'node-name': NODE, file })
   }
 
-  async plugInto(machine: Pick<Machine, 'appliance'>): Promise<void> {
+  async plugInto(machine: Pick<EmulatedMachine, 'appliance'>): Promise<void> {
     const device = { driver: 'usb-storage', id: 'plugged', bus: 'usb.0', drive: NODE, removable: true }
     await machine.appliance.monitor('device_add', device)
   }
 
   /** Without notice, as users do. */
-  async pullOutOf(machine: Machine): Promise<void> {
+  async pullOutOf(machine: EmulatedMachine): Promise<void> {
     await machine.appliance.monitor('device_del', { id: 'plugged' })
   }
 

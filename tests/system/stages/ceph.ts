@@ -12,6 +12,7 @@ import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { GUEST_MS, PASSWORD, type StageContext, TASK_MS } from '../context.ts'
 import { blankDisk } from '../disks.ts'
+import { emulated } from '../emulated-machine.ts'
 import { guestConsole } from '../guest-console.ts'
 import { rebooted, requestReboot } from '../host-reboot.ts'
 import { machineDirectory } from '../machine.ts'
@@ -63,8 +64,8 @@ export function cephStage(context: StageContext): void {
 
     beforeAll(async () => {
       const directory = await machineDirectory('ceph-disks')
-      const { monitor } = context.machine.appliance
-      const ask = monitor.bind(context.machine.appliance)
+      const { monitor } = emulated(context.machine).appliance
+      const ask = monitor.bind(emulated(context.machine).appliance)
       await ask('device_add', { driver: 'virtio-scsi-pci', id: 'ceph-bus', bus: SOCKET })
       for (const serial of SERIALS) {
         const filename = await blankDisk(directory, 4096, `${serial}.raw`)
@@ -82,7 +83,7 @@ export function cephStage(context: StageContext): void {
       ids = await until('the disks are there', find, { deadlineMs: 120_000 })
     }, 300_000)
     afterAll(async () => {
-      for (const id of SERIALS) await context.machine.appliance.monitor('device_del', { id })
+      for (const id of SERIALS) await emulated(context.machine).appliance.monitor('device_del', { id })
     })
 
     it('needs the programs of Ceph, which a host without a medium gets by upload', async () => {

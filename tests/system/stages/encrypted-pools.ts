@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { Volume } from '../../../mgmt/src/storage/storage.schema.ts'
 import { until } from '../../lib/wait.ts'
 import { PASSWORD, type StageContext, TASK_MS } from '../context.ts'
+import { emulated } from '../emulated-machine.ts'
 import { guestConsole } from '../guest-console.ts'
 import { rebooted, requestReboot } from '../host-reboot.ts'
 import { killWhen, SERVICE, waitForRestart } from '../kill-service.ts'
@@ -33,7 +34,7 @@ export function encryptedPoolsStage(context: StageContext): void {
   })
   /** What the emulator stores for a disk. */
   const fileOf = async (name: string) => {
-    const nodes = await context.machine.appliance.monitor('query-named-block-nodes', { flat: true })
+    const nodes = await emulated(context.machine).appliance.monitor('query-named-block-nodes', { flat: true })
     return (nodes as { 'node-name': string; file: string }[]).find(node => node['node-name'] === name)?.file ?? ''
   }
   const guestSum = async () => {
@@ -102,7 +103,7 @@ export function encryptedPoolsStage(context: StageContext): void {
       await done(act('thin', 'add-disks', { ...more, passphrase: FIRST }))
       await pools.until('thin', 'is larger', state => state.capacityBytes > 5 * GIB)
       for (const name of DISKS.slice(0, 2)) {
-        await context.machine.appliance.monitor('block_resize', { 'node-name': name, size: 5 * GIB })
+        await emulated(context.machine).appliance.monitor('block_resize', { 'node-name': name, size: 5 * GIB })
         await context.run(`echo 1 >/sys/class/block/${(await disk(name)).path.slice(5)}/device/rescan`)
       }
       await pools.until('files', 'is larger', state => state.capacityBytes > 4 * GIB)
@@ -139,7 +140,7 @@ export function encryptedPoolsStage(context: StageContext): void {
     }, 900_000)
 
     it('are unlocked again after their disk was disconnected', async () => {
-      const { appliance } = context.machine
+      const { appliance } = emulated(context.machine)
       const [id] = DISKS
       await appliance.monitor('device_del', { id })
       await pools.until('files', 'misses its disk', state => state.problem?.includes('missing'))

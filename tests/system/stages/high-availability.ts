@@ -96,7 +96,7 @@ export function highAvailabilityStage(hosts: ThreeHosts): void {
 
     it('the VM of a host that is cut off ends there, and then starts on the other one with its data', async () => {
       const bravo = hosts.machineOf(BRAVO)
-      const plug = (up: boolean) => bravo.appliance.monitor('set_link', { name: 'uplink', up })
+      const plug = (up: boolean) => bravo.setLink(up)
       await plug(false)
       try {
         await until('it has ended where it was', async () => !(await runsOn(bravo)), { ...soon, everyMs: 200 })

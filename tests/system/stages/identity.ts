@@ -8,6 +8,7 @@ import { Pebble } from '../../lib/pebble.ts'
 import { until } from '../../lib/wait.ts'
 import { becomes, connection, hostPath } from '../changes.ts'
 import { HOST_NAME, type StageContext } from '../context.ts'
+import { emulated } from '../emulated-machine.ts'
 
 /** This machine, as the appliance reaches it. */
 const BUILD_MACHINE = '10.0.2.2'
@@ -48,7 +49,7 @@ export function identityStage(context: StageContext): void {
         const [key = '', certificate = ''] = pem.split(/(?=-----BEGIN CERTIFICATE)/)
         const { fingerprint256, validFrom } = new X509Certificate(certificate)
         // The clock of a resumed host may be behind this computer's, whose openssl has just created the first.
-        await context.machine.setTime()
+        if (context.machine.accelerator !== 'container') await emulated(context.machine).setTime()
         const isValid = async () => Number(await context.run('date +%s')) * 1000 > Date.parse(validFrom)
         await until('it is valid on the host', isValid, { deadlineMs: 60_000 })
         const { id } = await context.api.change<Change>('PUT', '/api/v1/certificate', {

@@ -2,6 +2,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { until } from '../../lib/wait.ts'
 import { hostPath } from '../changes.ts'
 import type { StageContext } from '../context.ts'
+import { emulated } from '../emulated-machine.ts'
 import { screenTerminal } from '../terminal.ts'
 
 const MENU_MS = 120_000
@@ -14,7 +15,7 @@ export function keyboardStage(context: StageContext): void {
     const shows = async (words: RegExp) =>
       await until(
         `the screen shows ${words}`,
-        async () => words.exec(await screenTerminal(context.machine.appliance).shown()),
+        async () => words.exec(await screenTerminal(emulated(context.machine).appliance).shown()),
         {
           deadlineMs: MENU_MS,
           everyMs: 500,
@@ -24,7 +25,7 @@ export function keyboardStage(context: StageContext): void {
     afterAll(() => context.machine.sh('systemctl restart limiquantix-menu@tty1.service'))
 
     it('gets its layout in the menu, and from then on its keys type what is printed on them', async () => {
-      const terminal = screenTerminal(context.machine.appliance)
+      const terminal = screenTerminal(emulated(context.machine).appliance)
       expect(await layout()).toBe('us')
       await shows(/Press Enter for the menu/)
       await terminal.type('\r')

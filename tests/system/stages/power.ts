@@ -7,14 +7,14 @@ import { guestConsole } from '../guest-console.ts'
 export function powerStage(context: StageContext): void {
   describe('the power button of the machine', () => {
     it('asks the guests to shut down before the host does', async () => {
-      const { appliance } = context.machine
+      const { machine } = context
       const vm = await context.vm('guest')
       await context.expectPower(vm, 'running', GUEST_MS)
       using serial = await guestConsole(context, vm)
       const from = serial.text.length
-      await appliance.monitor('system_powerdown')
+      await machine.pressPowerButton()
       await serial.expect(/LQX-GUEST-POWER-BUTTON/, GUEST_MS, from)
-      await until('the machine is off', async () => !(await appliance.isRunning()), { deadlineMs: 180_000 })
+      await until('the machine is off', async () => !(await machine.isRunning()), { deadlineMs: 180_000 })
     }, 600_000)
   })
 }

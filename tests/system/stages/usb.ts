@@ -5,6 +5,7 @@ import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { until } from '../../lib/wait.ts'
 import { GUEST_MS, type StageContext } from '../context.ts'
+import { emulated } from '../emulated-machine.ts'
 import { guestConsole } from '../guest-console.ts'
 import { buildGuest, guestImage } from '../guest-images.ts'
 import { UsbDrive } from '../usb-drive.ts'
@@ -31,8 +32,8 @@ export function usbStage(context: StageContext): void {
       const image = await guestImage(context, { name: 'hardware', kind: 'iso', path: GUESTS.hardware })
       vm = await context.createVm({ name: 'plugged', cdromImageId: image.id, start: true })
       const drive = await UsbDrive.make('guest-proof', { 'note.txt': Buffer.from(NOTE) })
-      await drive.layBeside(context.machine)
-      await drive.plugInto(context.machine)
+      await drive.layBeside(emulated(context.machine))
+      await drive.plugInto(emulated(context.machine))
       await until('the host has the drive', onHost, soon)
     }, 2_400_000)
     afterAll(async () => {

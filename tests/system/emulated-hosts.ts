@@ -1,0 +1,189 @@
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { sharedSegment } from '../../image/qemu/arguments.ts'
+import { inRepo } from '../lib/paths.ts'
+import { NfsServer } from '../lib/storage-servers.ts'
+import { until } from '../lib/wait.ts'
+import { blankDisk } from './disks.ts'
+import { CPUS_BESIDE, EmulatedMachine } from './emulated-machine.ts'
+import { freePorts, machineDirectory } from './machine.ts'
+import { plugAdapter, resumeHost } from './saved-host.ts'
+import { SlowClock } from './slow-clock.ts'
+import { KEEP } from './suite.ts'
+import { BRAVO, BUSY_MS, CHARLIE, DATA_SERIAL, type NfsExport, type Other, soon, ThreeHosts } from './three-hosts.ts'
+
+const MEMORY_MIB = 3072
+const DATA_MIB = 4096
+/** What QEMU's own network sends, and the first host's switch passes on. */
+const OWN_NETWORK = ['52:55:00:00:00:00/ff:ff:00:00:00:00', '52:56:00:00:00:00/ff:ff:00:00:00:00']
+
+/** On the console at the beginning of each boot. */
+const FIRMWARE = 'BdsDxe: starting'
+
+/**
+ * Frames that a machine sends to the segment also return to it. Without this, its switch would learn that their sender is
+ * on the segment. Nobody may be able to reach it before that, so its own console tells when it has started.
+ */
+async function ignoreOwnFrames(
+  name: string,
+  mac: string,
+  {
+    passedOn = [],
+    afterConsole = 0,
+    deadlineMs = BUSY_MS,
+  }: { passedOn?: readonly string[]; afterConsole?: number; deadlineMs?: number } = {},
+): Promise<void> {
+  const senders = ['$(cat /sys/class/net/br-uplink/address)', ...passedOn].join(' ')
+  const card = `ovs-vsctl --timeout=30 list-ports br-uplink | while read -r port; do grep -q ${mac} "/sys/class/net/$port/address" && echo "$port"; done`
+  const rule = 'priority=200,in_port=$card,dl_src=$sender,actions=drop'
+  const rules = `for sender in ${senders}; do ovs-ofctl add-flow br-uplink "${rule}" || exit 1; done`
+  const isDone = async () => {
+    const machine = await EmulatedMachine.attach(name)
+    // Before that, the boot loader would take the command for keys.
+    const shown = (await machine?.console())?.slice(afterConsole) ?? ''
+    const isUp = shown.includes('Press Enter for the menu', Math.max(0, shown.lastIndexOf(FIRMWARE)))
+    if (machine === undefined || !isUp || (afterConsole > 0 && !shown.includes(FIRMWARE))) return false
+    const end = await machine.sh(`card=$(${card}); [ -n "$card" ] && (${rules})`, 20_000).catch(() => undefined)
+    return end?.code === 0
+  }
+  await until(`${name} ignores its own frames`, isDone, { deadlineMs, everyMs: 2_000 })
+}
+
+/** Emulated hosts, each with a blank disk. */
+export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
+  private segment = 0
+  private ports = { bravo: 0, charlie: 0 }
+  private disks = ''
+  private readonly slowdown: number | undefined
+  private clock: SlowClock | undefined
+
+  /** Without KVM, the clocks of the hosts run `slowdown` times slower. */
+  constructor(slowdown?: number) {
+    super()
+    this.slowdown = slowdown
+  }
+
+  async start(): Promise<void> {
+    if (KEEP && (await this.attach())) return
+    await this.startClock()
+    const [[shared, bravo], [charlie]] = [await freePorts(), await freePorts()]
+    this.segment = shared
+    this.ports = { bravo, charlie }
+    this.disks = await machineDirectory('three-disks')
+    await writeFile(join(this.disks, 'segment.json'), JSON.stringify({ port: shared, since: this.clock?.since }))
+    const forwards = [BRAVO, CHARLIE].map(({ name, address }) => ({ port: this.ports[name], to: 443, address }))
+    const options = { forwards, extraArgs: sharedSegment('segment', shared) }
+    this.machine = await (this.clock?.newHost('three-alpha', options) ?? resumeHost('three-alpha', options))
+    const ask = this.first.appliance.monitor.bind(this.first.appliance)
+    const file = { driver: 'file', filename: await this.dataDisk('alpha'), discard: 'unmap' }
+    await ask('blockdev-add', { driver: 'raw', 'node-name': 'data', file })
+    // The only other socket is for the network adapter.
+    await ask('device_add', {
+      driver: 'usb-storage',
+      id: 'data-disk',
+      bus: 'usb.0',
+      drive: 'data',
+      serial: DATA_SERIAL,
+    })
+    await plugAdapter(this.first, 'segment', '52:54:00:00:00:31')
+    await this.connectSegment()
+    // Until it ignored its own frames, its switch may have learned that the gateway is on the segment.
+    await until('the first host responds', () => this.logIn().then(() => true), soon)
+  }
+
+  private async startClock(since?: number): Promise<void> {
+    if (this.slowdown !== undefined) this.clock = await SlowClock.ifEmulated(this.slowdown, since)
+  }
+
+  /** The segment joins the uplink, so that the bridge is the switch that all are plugged into. */
+  private async connectSegment(): Promise<void> {
+    const card = 'card=$(basename "$(dirname "$(grep -l 52:54:00:00:00:31 /sys/class/net/*/address)")")'
+    const { code, output } = await this.first.sh(
+      `${card} && ip link set "$card" up && ovs-vsctl --timeout=30 --may-exist add-port br-uplink "$card"`,
+    )
+    if (code !== 0) throw new Error(output)
+    await ignoreOwnFrames('three-alpha', '52:54:00:00:00:31', { passedOn: OWN_NETWORK })
+  }
+
+  /** Connects the hosts to the segment again when they restart by themselves, the first one last. */
+  async followRestarts(): Promise<void> {
+    const followed = [BRAVO, CHARLIE].map(async ({ name, mac }) => {
+      const afterConsole = (await this.machineOf({ name } as Other).console()).length
+      await ignoreOwnFrames(`three-${name}`, mac, { afterConsole, deadlineMs: 4 * BUSY_MS })
+    })
+    const before = (await this.first.console()).length
+    await Promise.all(followed)
+    const hasRestarted = async () => {
+      const shown = (await this.first.console()).slice(before)
+      return shown.includes('Press Enter for the menu', shown.indexOf(FIRMWARE)) && shown.includes(FIRMWARE)
+    }
+    await until('the first host has restarted', hasRestarted, { deadlineMs: 3 * BUSY_MS, everyMs: 2_000 })
+    await until('it is connected to the others', () => this.connectSegment().then(() => true), soon)
+    await until('it responds', () => this.logIn().then(() => true), soon)
+  }
+
+  /** Continues with the machines that an earlier run left, if there are any. */
+  private async attach(): Promise<boolean> {
+    this.machine = await EmulatedMachine.attach('three-alpha')
+    if (this.machine === undefined) return false
+    this.disks = inRepo('build/machines/three-disks')
+    const { port, since } = JSON.parse(await readFile(join(this.disks, 'segment.json'), 'utf8'))
+    this.segment = port
+    await this.startClock(since)
+    for (const { name } of [BRAVO, CHARLIE]) {
+      const other = await EmulatedMachine.attach(`three-${name}`)
+      if (other === undefined) continue
+      this.others.set(name, other)
+      this.ports[name] = Number(new URL(other.url).port)
+    }
+    await this.logIn()
+    return true
+  }
+
+  private readonly dataDisk = (name: string) => blankDisk(this.disks, DATA_MIB, `${name}.raw`)
+
+  async end({ hasFailed }: { hasFailed: boolean }): Promise<void> {
+    for (const machine of [this.machine, ...this.others.values()]) {
+      if (hasFailed) await machine?.saveArtifacts().catch(() => {})
+      if (!KEEP) await machine?.off()
+    }
+  }
+
+  async boot({ name, mac }: Other): Promise<EmulatedMachine> {
+    const before = this.others.get(name)
+    const file = before === undefined ? await this.dataDisk(name) : `${this.disks}/${name}.raw`
+    const starting = (this.clock ?? EmulatedMachine).boot(`three-${name}`, {
+      ...{ httpsPort: this.ports[name], segment: { shared: this.segment, mac } },
+      ...{ memoryMiB: MEMORY_MIB, cpus: CPUS_BESIDE },
+      extraArgs: [
+        ...['-blockdev', `driver=raw,node-name=data,file.driver=file,file.discard=unmap,file.filename=${file}`],
+        ...['-device', 'virtio-scsi-pci,id=data-bus'],
+        ...['-device', `scsi-hd,bus=data-bus.0,drive=data,serial=${DATA_SERIAL}`],
+      ],
+      ...(before && { disk: before.disk }),
+    })
+    const [machine] = await Promise.all([starting, ignoreOwnFrames(`three-${name}`, mac)])
+    this.others.set(name, machine)
+    return machine
+  }
+
+  async leadTo({ name }: Other, address: string): Promise<void> {
+    const port = `tcp:127.0.0.1:${this.ports[name]}`
+    for (const line of [`hostfwd_remove uplink ${port}`, `hostfwd_add uplink ${port}-${address}:443`])
+      await this.first.appliance.monitor('human-monitor-command', { 'command-line': line })
+  }
+
+  async reboot(other: Other): Promise<void> {
+    const { name, mac } = other
+    const afterConsole = (await this.machineOf(other).console()).length
+    await this.requestReboot(other)
+    await ignoreOwnFrames(`three-${name}`, mac, { afterConsole })
+    await this.allOnline()
+  }
+
+  async startNfs(name: string): Promise<NfsExport> {
+    const [port] = await freePorts()
+    const server = await NfsServer.start(await machineDirectory(name), port)
+    return { source: { type: 'nfs', server: `10.0.2.2:${port}`, path: '/vms' }, stop: () => server.stop() }
+  }
+}
