@@ -98,11 +98,15 @@ test('the VM of a failed host starts on another one, and not again on the first 
   expect(tasks).toContain('Take over shared from bravo')
   expect((await find('local')).state.hostId).toBe(bravo.id)
   expect((await find('stays')).state.hostId).toBe(bravo.id)
+  const reported = async () => (await get<FailoverState>(PATH)).hosts.toSorted((a, b) => a.name.localeCompare(b.name))
+  await expect.poll(reported, SOON).toMatchObject([
+    { vms: 1, problem: null },
+    { responds: false, vms: 0, awaitingRestart: 0, problem: expect.stringContaining('Other hosts have taken over') },
+  ])
 
   // The simulated host has its VMs as they were.
   bravo = await start('bravo', port)
-  const isRenewed = async () => (await get<FailoverState>(PATH)).hosts.find(({ name }) => name === 'bravo')?.vms
-  await expect.poll(isRenewed, SOON).toBe(0)
+  await expect.poll(async () => (await reported())[1], SOON).toMatchObject({ responds: true, vms: 0 })
   await expect.poll(() => runningOn(bravo), SOON).toEqual(['local', 'stays'])
   expect(await runningOn(alpha)).toEqual(['shared'])
 }, 240_000)
@@ -115,6 +119,7 @@ test('a host that shuts down in order loses no VM', async () => {
   await expect.poll(protectedOn, SOON).toBe(1)
   expect(await bravo.run('POST', `/vms/${id}/actions/stop`)).toMatchObject({ error: null })
   await bravo.close()
-  expect(await protectedOn()).toBe(0)
+  const { hosts } = await get<FailoverState>(PATH)
+  expect(hosts.find(({ name }) => name === 'bravo')).toMatchObject({ vms: 0, awaitingRestart: 0 })
   bravo = await start('bravo', bravo.deps.config.listen.port)
 }, 120_000)

@@ -12,7 +12,9 @@ export const FailoverState = FailoverSettings.extend({
     z.strictObject({
       id: Id,
       name: z.string(),
+      responds: z.boolean(),
       vms: z.number().int().meta({ description: 'Running VMs that other hosts start when this one fails' }),
+      awaitingRestart: z.number().int().meta({ description: 'Its protected VMs that a failure has interrupted' }),
       problem: z.string().nullable().meta({ description: 'Why its VMs are not protected, or not started elsewhere' }),
     }),
   ),

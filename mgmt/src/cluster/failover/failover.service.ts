@@ -3,6 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core, FailoverPort, ProtectionPort, Service } from '../../core/api/ports.ts'
 import { follow } from '../../core/store/follow.ts'
 import { recordKey } from '../../core/store/keys.ts'
+import type { Cluster } from '../cluster.schema.ts'
 import { type Member, memberStore } from '../member.store.ts'
 import { createDistribution } from './distribution.ts'
 import { type Times, type Watch, watchLeases } from './failover.rules.ts'
@@ -10,6 +11,7 @@ import type { FailoverSettings, FailoverState } from './failover.schema.ts'
 import { failoverStore, readSettings, SETTINGS_KEY } from './failover.store.ts'
 import type { GuardDriver } from './guard.driver.ts'
 import { createProtections } from './protection.ts'
+import { hostReports } from './report.rules.ts'
 import { createSelfFencing } from './self-fencing.ts'
 
 /** Time for the last renewal of a host that shuts down. */
@@ -26,7 +28,13 @@ export interface FailoverService extends Service, ProtectionPort {
 /** High availability: VMs of failed hosts start on others. */
 export function createFailoverService(
   core: Core,
-  options: { guard: GuardDriver; times: Times; vms(): FailoverPort; generation(): number | undefined },
+  options: {
+    guard: GuardDriver
+    times: Times
+    vms(): FailoverPort
+    generation(): number | undefined
+    cluster(): Promise<Cluster>
+  },
 ): FailoverService {
   const { guard, times, vms } = options
   const closing = new AbortController()
@@ -107,13 +115,10 @@ export function createFailoverService(
 
   const get = async (): Promise<FailoverState> => {
     const { enabled } = await store.settings()
-    const leases = enabled ? await store.leases() : []
-    const hosts = (enabled ? await readMembers() : []).map(({ id, name }) => {
-      const lease = leases.find(({ lease }) => lease.hostId === id)?.lease
-      const problem = lease === undefined ? 'It does not take part yet.' : lease.problem
-      return { id, name, vms: lease?.vmIds.length ?? 0, problem }
-    })
-    return { enabled, hosts }
+    if (!enabled) return { enabled, hosts: [] }
+    const leases = (await store.leases()).map(({ lease }) => lease)
+    const { members } = await options.cluster()
+    return { enabled, hosts: hostReports(members, leases, (hostId, vmIds) => vms().stillOn(hostId, vmIds).length) }
   }
 
   return {

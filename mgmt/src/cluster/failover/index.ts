@@ -11,6 +11,7 @@ export function failoverFeature({ core, config, sim, local }: FeatureContext, po
     times: sim ? SIM_TIMES : TIMES,
     vms: () => ports.failover,
     generation: () => local.present?.membership.generation,
+    cluster: () => ports.cluster.get(),
   })
   return {
     service,

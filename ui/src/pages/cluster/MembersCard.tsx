@@ -11,6 +11,7 @@ import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
+import { Notice } from '../../ui/Notice.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
@@ -64,6 +65,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
   const runningOn = (hostId: string) => hosts.find(({ id }) => id === hostId)?.state.vms.running ?? 0
   const protection = useQuery(highAvailability()).data
   const processors = explainCpuLevel(cluster.members)
+  const isDegraded = cluster.members.some(({ status }) => status === 'unreachable')
   return (
     <Card title="Members" padded={false}>
       <SimpleTable
@@ -86,7 +88,9 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
             </span>,
             member.version,
             member.voter ? 'Yes' : 'No',
-            failureOf(member, cluster, runningOn(member.id), protection?.hosts),
+            <span key="failure" className="block max-w-100 whitespace-normal">
+              {failureOf(member, cluster, runningOn(member.id), protection?.hosts)}
+            </span>,
             <Button
               key="remove"
               size="sm"
@@ -100,7 +104,9 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
           ],
         }))}
       />
-      <p className="border-t px-4 py-3 text-pretty text-ink-2">{failureText(cluster)}</p>
+      <div className="border-t px-4 py-3 text-pretty text-ink-2">
+        {isDegraded ? <Notice tone="warn">{failureText(cluster)}</Notice> : failureText(cluster)}
+      </div>
       {processors && <p className="border-t px-4 py-3 text-pretty text-ink-2">{processors}</p>}
     </Card>
   )

@@ -2,19 +2,37 @@ import { expect, test } from 'vitest'
 import type { ClusterMember } from '../../api/types.ts'
 import { failureOf, failureText } from './cluster-labels.ts'
 
-const cluster = (count: number, voters: number) => ({
+const cluster = (count: number, voters: number, down: number[] = []) => ({
   members: Array.from(
     { length: count },
-    (_, index) => ({ name: `host-${index + 1}`, voter: index < voters }) as ClusterMember,
+    (_, index) =>
+      ({
+        name: `host-${index + 1}`,
+        voter: index < voters,
+        status: down.includes(index + 1) ? 'unreachable' : 'online',
+      }) as ClusterMember,
   ),
 })
 
 test("the effect of a host's failure depends on the number of voting hosts", () => {
   expect(failureText(cluster(1, 1))).toMatch(/Add hosts/)
-  expect(failureText(cluster(2, 1))).toMatch(/not possible while host-1 does not respond/)
+  expect(failureText(cluster(2, 1))).toMatch(/^If host-1 fails, the cluster loses quorum/)
   expect(failureText(cluster(3, 3))).toMatch(/Any one host/)
   expect(failureText(cluster(4, 3))).toMatch(/Any one host/)
   expect(failureText(cluster(7, 5))).toMatch(/Any 2 hosts/)
+  expect(failureText(cluster(3, 2))).toMatch(/^If host-1 or host-2 fails.*fewer than three voting hosts/)
+})
+
+test.each<[number, number, number[], string]>([
+  [3, 3, [2], 'host-2 is not responding. One more failure stops all changes.'],
+  // After half a minute, a failed host is no longer reported as a voting one.
+  [3, 2, [3], 'host-3 is not responding. One more failure stops all changes.'],
+  [4, 3, [2], 'host-2 is not responding. A failure of host-1 or host-3 stops all changes.'],
+  [4, 3, [4], 'host-4 is not responding. One more host may fail, and changes are still possible.'],
+  [3, 3, [2, 3], 'host-2 and host-3 are not responding. The cluster has lost quorum: no changes are possible.'],
+  [2, 1, [1], 'host-1 is not responding. The cluster has lost quorum: no changes are possible.'],
+])('of %i hosts, %i vote, and %j are down', (count, voters, down, text) => {
+  expect(failureText(cluster(count, voters, down))).toBe(text)
 })
 
 test("the effect of each host's failure depends on the other hosts, and on the VMs there", () => {
@@ -25,8 +43,8 @@ test("the effect of each host's failure depends on the other hosts, and on the V
   expect(failureOf(a, { members }, 2)).toBe('2 VMs stop')
   expect(failureOf(d, { members }, 0)).toBe('Nothing stops')
   const lost = { members: members.map(each => (each === b ? { ...b, status: 'unreachable' as const } : each)) }
-  expect(failureOf(a, lost, 1)).toBe('1 VM stops, no changes are possible')
-  expect(failureOf(a, lost, 0)).toBe('No changes are possible')
+  expect(failureOf(a, lost, 1)).toBe('1 VM stops. Quorum is lost: no changes are possible')
+  expect(failureOf(a, lost, 0)).toBe('Quorum is lost: no changes are possible')
   expect(failureOf(d, lost, 0)).toBe('Nothing stops')
 })
 
@@ -38,6 +56,6 @@ test('with high availability, VMs restart on other hosts while there is a majori
   const broken = protection.map(each => ({ ...each, problem: 'It cannot reset itself.' }))
   expect(failureOf(a, { members }, 3, broken)).toBe('3 VMs stop')
   const lost = { members: members.map(each => (each === b ? { ...b, status: 'unreachable' as const } : each)) }
-  const text = '3 VMs stop, 2 VMs stop on other hosts, no changes are possible'
+  const text = '3 VMs stop. Quorum is lost: no changes are possible, and 2 protected VMs on c are forced off'
   expect(failureOf(a, lost, 3, protection)).toBe(text)
 })

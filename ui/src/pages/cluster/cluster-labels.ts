@@ -1,3 +1,4 @@
+import { spareVotes } from '../../../../mgmt/src/cluster/failover/report.rules.ts'
 import type { Cluster, ClusterMember } from '../../api/types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 import { plural } from '../../util/units.ts'
@@ -9,18 +10,32 @@ export const MEMBER_TONES: Record<ClusterMember['status'], { tone: Tone; label: 
   leaving: { tone: 'info', label: 'Leaving', busy: true },
 }
 
-/** The effect of host failures on this cluster, in a sentence. */
+const AND = new Intl.ListFormat('en-GB')
+const OR = new Intl.ListFormat('en-GB', { type: 'disjunction' })
+const namesOf = (members: readonly ClusterMember[]) => members.map(({ name }) => name)
+const responds = ({ status }: ClusterMember) => status !== 'unreachable'
+
+/** Whether the cluster is intact, and which further failures it survives. */
 export function failureText({ members }: Pick<Cluster, 'members'>): string {
-  const voters = members.filter(member => member.voter)
-  const spare = Math.ceil(voters.length / 2) - 1
   if (members.length === 1) return 'Add hosts: with three, any one may fail, and changes are still possible.'
-  if (spare === 0) {
-    const names = voters.map(voter => voter.name).join(' or ')
-    return `Changes are not possible while ${names} does not respond. With three hosts, any one of them may fail.`
+  const down = namesOf(members.filter(member => !responds(member)))
+  const voting = members.filter(member => member.voter && responds(member))
+  const spare = spareVotes(members)
+  const voters = OR.format(namesOf(voting))
+  if (down.length === 0) {
+    if (spare > 0) return `Any ${spare === 1 ? 'one host' : `${spare} hosts`} may fail, and changes are still possible.`
+    const why =
+      members.length < 3
+        ? 'With three hosts, any one of them may fail.'
+        : 'The cluster has fewer than three voting hosts at the moment.'
+    return `If ${voters} fails, the cluster loses quorum, and no changes are possible. ${why}`
   }
-  return spare === 1
-    ? 'Any one host may fail, and changes are still possible.'
-    : `Any ${spare} hosts may fail, and changes are still possible.`
+  const state = `${AND.format(down)} ${down.length === 1 ? 'is' : 'are'} not responding.`
+  if (spare < 0) return `${state} The cluster has lost quorum: no changes are possible.`
+  if (spare > 0)
+    return `${state} ${spare === 1 ? 'One more host' : `${spare} more hosts`} may fail, and changes are still possible.`
+  const isAny = voting.length === members.length - down.length
+  return `${state} ${isAny ? 'One more failure stops' : `A failure of ${voters} stops`} all changes.`
 }
 
 const vms = (count: number, one: string, several: string) => `${plural(count, 'VM')} ${count === 1 ? one : several}`
@@ -35,22 +50,24 @@ export function failureOf(
   running: number,
   protection: readonly { id: string; vms: number; problem: string | null }[] = [],
 ): string {
-  if (member.status === 'unreachable') return 'It does not respond'
-  const voters = members.filter(({ voter }) => voter)
-  const left = voters.filter(({ id, status }) => id !== member.id && status !== 'unreachable').length
-  const hasMajority = 2 * left > voters.length
-  const isOnline = (id: string) => members.some(each => each.id === id && each.status !== 'unreachable')
+  if (!responds(member)) return '–'
+  const hasMajority =
+    spareVotes(members.map(each => (each.id === member.id ? { ...each, status: 'unreachable' } : each))) >= 0
   const own = protection.find(({ id, problem }) => id === member.id && problem === null)?.vms ?? 0
   const restarted = hasMajority ? Math.min(own, running) : 0
   const stopped = running - restarted
-  // Without a majority, each host forces its protected VMs off, because others could start them.
-  const others = protection.filter(({ id }) => !hasMajority && id !== member.id && isOnline(id))
-  const forcedOff = others.reduce((sum, host) => sum + host.vms, 0)
   const effects = [
     restarted > 0 && `${vms(restarted, 'restarts', 'restart')} on other hosts`,
     stopped > 0 && vms(stopped, 'stops', 'stop'),
-    forcedOff > 0 && `${vms(forcedOff, 'stops', 'stop')} on other hosts`,
-    !hasMajority && 'no changes are possible',
   ].filter(effect => effect !== false)
-  return effects.length === 0 ? 'Nothing stops' : effects.join(', ').replace(/^n/, 'N')
+  if (hasMajority) return effects.join(', ') || 'Nothing stops'
+  // Without quorum, each host forces its protected VMs off, because others could start them.
+  const fenced = members.filter(
+    each => each.id !== member.id && responds(each) && protection.some(({ id, vms }) => id === each.id && vms > 0),
+  )
+  const forcedOff = protection.reduce((sum, host) => sum + (fenced.some(({ id }) => id === host.id) ? host.vms : 0), 0)
+  const fencing = `, and ${plural(forcedOff, 'protected VM')} on ${AND.format(namesOf(fenced))} ${forcedOff === 1 ? 'is' : 'are'} forced off`
+  const quorum =
+    spareVotes(members) < 0 ? [] : [`Quorum is lost: no changes are possible${forcedOff > 0 ? fencing : ''}`]
+  return [...effects, ...quorum].join('. ') || 'Nothing stops'
 }

@@ -1,0 +1,45 @@
+import type { ClusterMember } from '../cluster.schema.ts'
+import type { FailoverState, Lease } from './failover.schema.ts'
+
+type Member = Pick<ClusterMember, 'id' | 'name' | 'status' | 'voter'>
+type HostReport = FailoverState['hosts'][number]
+
+/** How many more voting hosts may fail before the cluster loses its quorum; negative when it has lost it. */
+export function spareVotes(members: readonly Pick<Member, 'status' | 'voter'>[]): number {
+  const voters = members.filter(({ voter }) => voter)
+  const responding = voters.filter(({ status }) => status !== 'unreachable').length
+  return responding - (Math.floor(voters.length / 2) + 1)
+}
+
+const counted = (count: number) => `${count} protected ${count === 1 ? 'VM' : 'VMs'}`
+
+function ofFailedHost(listed: number, remaining: number, canRestart: boolean): string {
+  if (remaining === 0) return `Not responding.${listed > 0 ? ' Other hosts have taken over its protected VMs.' : ''}`
+  return canRestart
+    ? `Not responding. ${counted(remaining)} ${remaining === 1 ? 'is' : 'are'} waiting to restart on other hosts.`
+    : `Not responding. Its ${counted(remaining)} cannot restart on other hosts without quorum.`
+}
+
+/**
+ * The state of high availability on each host. A lease is only as current as its last renewal: that of a failed host
+ * still lists the VMs that others have taken over. `countOn` tells how many of these VMs still belong to a host.
+ */
+export function hostReports(
+  members: readonly Member[],
+  leases: readonly Pick<Lease, 'hostId' | 'yields' | 'vmIds' | 'problem'>[],
+  countOn: (hostId: string, vmIds: readonly string[]) => number,
+): HostReport[] {
+  const hasQuorum = spareVotes(members) >= 0
+  return members.map(({ id, name, status }) => {
+    const lease = leases.find(({ hostId }) => hostId === id)
+    const { vmIds = [], yields = false } = lease ?? {}
+    const remaining = countOn(id, vmIds)
+    const responds = status !== 'unreachable'
+    const interrupted = (problem: string) => ({ id, name, responds, vms: 0, awaitingRestart: remaining, problem })
+    if (!responds) return interrupted(ofFailedHost(vmIds.length, remaining, hasQuorum && yields))
+    if (!hasQuorum && yields && remaining > 0)
+      return interrupted(`No quorum. It keeps ${counted(remaining)} off until quorum is restored.`)
+    const problem = lease === undefined ? 'It does not take part yet.' : lease.problem
+    return { id, name, responds, vms: remaining, awaitingRestart: 0, problem }
+  })
+}
