@@ -8,6 +8,8 @@ export interface LogicalVolume {
   /** The thin pool that provides its space. */
   pool: string | undefined
   isThinPool: boolean
+  /** A thin pool that allocates chunks with their old content. */
+  skipsZeroing?: boolean
   /** Percent in use; undefined while it is not active. */
   dataPercent: number | undefined
   /** Of a thin pool. */
@@ -39,7 +41,7 @@ export interface VolumeGroup {
 export const FIELDS = {
   vg: 'vg_name,vg_size,vg_free,vg_extent_size,vg_tags,vg_missing_pv_count',
   pv: 'pv_name,pv_size',
-  lv: 'lv_name,lv_size,pool_lv,lv_layout,data_percent,lv_metadata_size,metadata_percent,lv_device_open,lv_active,lv_tags,lv_health_status',
+  lv: 'lv_name,lv_size,pool_lv,lv_layout,lv_attr,data_percent,lv_metadata_size,metadata_percent,lv_device_open,lv_active,lv_tags,lv_health_status',
   pvseg: 'pvseg_start',
   seg: 'seg_start',
 }
@@ -72,6 +74,7 @@ const Report = z.object({
             lv_size: Bytes,
             pool_lv: z.string(),
             lv_layout: z.string(),
+            lv_attr: z.string().default(''),
             data_percent: Percent,
             metadata_percent: Percent,
             lv_metadata_size: Bytes,
@@ -104,6 +107,8 @@ export function parseReport(json: string): VolumeGroup[] {
             sizeBytes: volume.lv_size,
             pool: volume.pool_lv || undefined,
             isThinPool: volume.lv_layout.split(',').includes('pool') && volume.lv_layout.includes('thin'),
+            // The first attribute is the type, the eighth says whether new chunks are zeroed (lvs(8)).
+            skipsZeroing: /^t.{6}-/.test(volume.lv_attr),
             dataPercent: volume.data_percent,
             metadataPercent: volume.metadata_percent,
             metadataBytes: volume.lv_metadata_size,

@@ -1,5 +1,5 @@
 import { ExecError } from '../exec.ts'
-import { readCommandLines } from '../machine/proc.ts'
+import { readArgumentsOf } from '../machine/proc.ts'
 import { runOutside } from '../systemd/run-outside.ts'
 import { FIELDS, parseReport, type VolumeGroup } from './lvm.parse.ts'
 import { probeAgain } from './probe-again.ts'
@@ -71,28 +71,36 @@ const addingTags = (tags: readonly string[]) => tags.flatMap(tag => ['--addtag',
 
 /**
  * Whether a command that changes one of these groups and disks still runs. One that timed out may wait for its disk, and
- * write to it later.
+ * write to it later. One whose arguments are gone counts too: it may be any command.
  */
-export async function isAtWork(places: readonly string[]): Promise<boolean> {
+export async function isAtWork(places: readonly string[], proc?: string): Promise<boolean> {
   const names = (arg: string) => places.some(place => arg === place || arg.startsWith(`${place}/`))
   // Making volumes usable writes nothing.
   const changes = (args: readonly string[]) => args.some(names) && !args.includes('--activate')
-  return (await readCommandLines()).some(([program, ...args]) => /(^|\/)lvm$/.test(program ?? '') && changes(args))
+  return (await readArgumentsOf('lvm', proc)).some(args => args === undefined || changes(args))
 }
+
+/**
+ * The metadata area of a disk cannot be enlarged later, and LVM's default holds about a thousand volumes and snapshots.
+ * This one holds more than the 8 MiB of metadata that LVM can process (`io_memory_size`). It has to stay below 60 MiB:
+ * pools take more unused space than that for a disk that was enlarged. There is no second copy at the end of the disk:
+ * when that is enlarged, hosts that still have the old size would find it damaged.
+ */
+const METADATA = ['--metadatasize', '32m']
 
 /**
  * Creates a group on blank disks. LVM asks before it erases anything, and gets no confirmation: another host may have
  * written to a disk of a storage system since this one has read it.
  */
 export const createGroup = (group: string, disks: readonly string[], tag: string): Promise<void> =>
-  run('vgcreate', '--addtag', tag, group, ...disks)
+  run('vgcreate', ...METADATA, '--addtag', tag, group, ...disks)
 
 /** The same on a disk that other hosts use too: none of them activates its volumes when it starts. */
 export const createSharedGroup = (group: string, disk: string, tags: readonly string[]): Promise<void> =>
-  run('vgcreate', '--setautoactivation', 'n', ...addingTags(tags), group, disk)
+  run('vgcreate', ...METADATA, '--setautoactivation', 'n', ...addingTags(tags), group, disk)
 
 /** Adds a blank disk, in the same way. */
-export const extendGroup = (group: string, disk: string): Promise<void> => run('vgextend', group, disk)
+export const extendGroup = (group: string, disk: string): Promise<void> => run('vgextend', ...METADATA, group, disk)
 
 /** Uses all space of a disk that was enlarged, also while it is in use. */
 export const resizeDisk = (disk: string): Promise<void> => change('pvresize', disk)
@@ -169,6 +177,10 @@ export async function createThinPool(group: string, pool: string, size: ThinPool
   await change('lvcreate', '--type', 'thin-pool', '--zero', 'y', ...sizes, '--name', pool, group)
 }
 
+/** Makes a thin pool zero each chunk that it allocates from now on, also while it is in use. */
+export const enableZeroing = (group: string, pool: string): Promise<void> =>
+  change('lvchange', '--zero', 'y', `${group}/${pool}`)
+
 /** Creates a volume that reads as zeros and uses no space yet. */
 export const createVolume = (group: string, pool: string, name: string, sizeBytes: number): Promise<void> =>
   change('lvcreate', '--type', 'thin', '--virtualsize', `${sizeBytes}b`, '--thinpool', pool, '--name', name, group)
@@ -218,3 +230,5 @@ export const isInUse = (error: unknown): boolean =>
   says(error, /in use|is used by another device|contains a filesystem/i)
 export const isMissing = (error: unknown): boolean => says(error, /Failed to find logical volume|not found/i)
 export const hasNoSpace = (error: unknown): boolean => says(error, /insufficient free space|[Nn]ot enough free/i)
+export const hasNoMetadataSpace = (error: unknown): boolean =>
+  says(error, /exceeds maximum metadata size|too large for circular buffer/)

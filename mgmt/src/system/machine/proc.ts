@@ -76,12 +76,21 @@ export async function readLive(): Promise<boolean> {
   return isLive(await proc('cmdline'))
 }
 
-/** The commands of all processes, each with its arguments. */
-export async function readCommandLines(): Promise<string[][]> {
-  const ids = (await readdir('/proc')).filter(name => /^\d+$/.test(name))
+/**
+ * The arguments of each running process of a program. Undefined for one that is exiting: the kernel drops its command
+ * line first, and then waits for its outstanding I/O.
+ */
+export async function readArgumentsOf(program: string, root = '/proc'): Promise<(string[] | undefined)[]> {
   // A process may end in the meantime.
-  const lines = await Promise.all(ids.map(id => proc(`${id}/cmdline`).catch(() => '')))
-  return lines.filter(line => line !== '').map(line => line.replace(/\0$/, '').split('\0'))
+  const read = (id: string, name: string) => readFile(`${root}/${id}/${name}`, 'utf8').catch(() => undefined)
+  const ids = (await readdir(root)).filter(name => /^\d+$/.test(name))
+  const found = ids.map(async id => {
+    const [, name, state] = /^\d+ \((.*)\) (\S)/s.exec((await read(id, 'stat')) ?? '') ?? []
+    const line = name === program && state !== 'Z' && state !== 'X' ? await read(id, 'cmdline') : undefined
+    if (line === undefined) return []
+    return [line === '' ? undefined : line.replace(/\0$/, '').split('\0').slice(1)]
+  })
+  return (await Promise.all(found)).flat()
 }
 
 /** Unacknowledged bytes of a connection; undefined when it does not exist. */

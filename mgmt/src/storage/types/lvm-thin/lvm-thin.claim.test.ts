@@ -9,6 +9,7 @@ import { createLvmGroups } from './volume-group.driver.lvm.ts'
 const disk = vi.hoisted(() => ({
   ...{ group: 'pve', transport: 'iscsi', meanwhile: '' },
   ...{ tags: [] as string[], written: [] as string[], volumes: ['data'], content: '' },
+  skipsZeroing: false,
 }))
 
 vi.mock('../../../../../installer/execute/serving.ts', () => ({
@@ -25,13 +26,21 @@ vi.mock('../../../system/disks/lvm.ts', () => {
   const read = async () => [
     {
       ...{ name: disk.group, tags: [...disk.tags], missingDisks: 0, disks: [{ path: '/dev/sdb1' }] },
-      volumes: disk.volumes.map(name => ({ name, isThinPool: true, sizeBytes: 100, dataPercent: 10, health: '' })),
+      volumes: disk.volumes.map(name => ({
+        name,
+        isThinPool: true,
+        sizeBytes: 100,
+        dataPercent: 10,
+        health: '',
+        skipsZeroing: disk.skipsZeroing,
+      })),
     },
   ]
   return {
     readAllGroups: read,
     readGroups: read,
     activateGroup: async () => void disk.written.push('activate'),
+    enableZeroing: async (_group: string, name: string) => void disk.written.push(`zero ${name}`),
     removeGroup: async () => void disk.written.push('remove'),
     removeLabels: async (paths: string[]) => void disk.written.push(`labels ${paths}`),
     removeVolume: async (_group: string, name: string) => void disk.written.push(`volume ${name}`),
@@ -53,6 +62,7 @@ const [alpha, bravo] = [lvmThinType(newId()), lvmThinType(newId())]
 beforeEach(() =>
   Object.assign(disk, {
     ...{ group: 'pve', transport: 'iscsi', tags: [], written: [], meanwhile: '', volumes: ['data'], content: '' },
+    skipsZeroing: false,
   }),
 )
 
@@ -133,4 +143,10 @@ test('volumes that others created in the group of a pool are kept when the pool 
   Object.assign(disk, { group: placeOf(own, onDisks).group, volumes: ['pool', 'backup'] })
   await alpha.destroy(own, onDisks, task)
   expect(disk.written).toEqual(['volume pool'])
+})
+
+test('zeroing is turned on in the thin pool of an existing pool, and in no other', async () => {
+  Object.assign(disk, { skipsZeroing: true, volumes: ['other', 'data'] })
+  await alpha.attach(pool(), source, { signal })
+  expect(disk.written).toEqual(['activate', 'zero data'])
 })

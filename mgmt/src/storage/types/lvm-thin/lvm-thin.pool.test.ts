@@ -7,7 +7,12 @@ import * as files from '../../../system/files/files.ts'
 import { createLvmPool } from './lvm-thin.pool.ts'
 
 /** The real driver and the real qemu-img; LVM provides files instead of devices. */
-const fake = vi.hoisted(() => ({ root: '', sizes: new Map<string, number>(), metadataPercent: 50 }))
+const fake = vi.hoisted(() => ({
+  root: '',
+  sizes: new Map<string, number>(),
+  metadataPercent: 50,
+  skipsZeroing: false,
+}))
 
 vi.mock('../../../system/systemd/run-outside.ts', async () => {
   const { exec } = await import('../../../system/exec.ts')
@@ -30,18 +35,22 @@ vi.mock('../../../system/disks/lvm.ts', () => {
         dataPercent: 25,
         metadataPercent: fake.metadataPercent,
         health: '',
+        skipsZeroing: fake.skipsZeroing,
       }
       const disks = [...fake.sizes].map(([name, sizeBytes]) => ({ name, sizeBytes, pool: 'pool', dataPercent: 50 }))
       return [{ name: 'vmdata', missingDisks: 0, volumes: [pool, ...disks] }]
     },
     async createVolume(_group: string, _pool: string, name: string, sizeBytes: number) {
-      await writeFile(path(name), '')
+      await writeFile(path(name), fake.skipsZeroing ? 'data of a deleted volume' : '')
       await resize(name, sizeBytes)
     },
     growVolume: (_group: string, name: string, sizeBytes: number) => resize(name, sizeBytes),
     async removeVolume(_group: string, name: string) {
       fake.sizes.delete(name)
       await rm(path(name))
+    },
+    async enableZeroing() {
+      fake.skipsZeroing = false
     },
     isInUse: () => false,
     hasNoSpace: () => false,
@@ -137,4 +146,11 @@ test.each(['../../../etc/passwd', '', 'a/b', `${newId()}/..`])('makes no path of
   await expect(pool.deleteVolume({ id })).rejects.toThrow()
   await expect(pool.createVolume(id, MIB, never)).rejects.toThrow()
   await expect(pool.layers.remove({ path: join(fake.root, id), format: 'raw' })).rejects.toThrow()
+})
+
+test('a thin pool of another tool is made to zero its chunks before a volume is created in it', async () => {
+  fake.skipsZeroing = true
+  const id = newId()
+  await pool.createVolume(id, MIB, never)
+  expect(await contentAt(pool.volumePath(id), 0)).toBe(0)
 })

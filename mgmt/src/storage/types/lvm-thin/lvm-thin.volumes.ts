@@ -16,6 +16,22 @@ export const poolFull = (cause?: unknown) =>
     cause,
   })
 
+export const metadataFull = (cause: unknown) =>
+  new ApiError(
+    'no_space',
+    'The volume group cannot hold more volumes and snapshots. Delete some, or move them to a new pool.',
+    { cause },
+  )
+
+/**
+ * Without zeroing, a volume has the data of deleted ones wherever a chunk was written in part: its guest could read
+ * that, and copies would have it in place of zeros. Thin pools of other tools may be set up so.
+ */
+export async function ensureZeroing(group: lvm.VolumeGroup, thinPool: string): Promise<void> {
+  if (group.volumes.some(({ name, skipsZeroing }) => name === thinPool && skipsZeroing))
+    await lvm.enableZeroing(group.name, thinPool)
+}
+
 const inUse = (cause?: unknown) =>
   new ApiError('illegal_state', 'A running VM uses this volume. Shut the VM down first.', { cause })
 
@@ -102,6 +118,7 @@ export function volumesIn({ group, thinPool }: { group: string; thinPool: string
       await change
     } catch (error) {
       if (lvm.hasNoSpace(error)) throw poolFull(error)
+      if (lvm.hasNoMetadataSpace(error)) throw metadataFull(error)
       throw lvm.isInUse(error) ? inUse(error) : error
     }
   }
@@ -139,7 +156,9 @@ export function volumesIn({ group, thinPool }: { group: string; thinPool: string
     async make({ path }, sizeBytes) {
       const name = nameIn(path)
       if (thinPool === undefined) throw new Error('thin volumes need a thin pool')
-      if ((await find(path)) === undefined) await changing(lvm.createVolume(group, thinPool, name, sizeBytes))
+      if ((await find(path)) !== undefined) return
+      await ensureZeroing(await groupNow(), thinPool)
+      await changing(lvm.createVolume(group, thinPool, name, sizeBytes))
     },
 
     async grow({ path }, sizeBytes) {

@@ -12,7 +12,7 @@ import { groupGrowth, groupNamed, growIntoGroup } from './lvm-thin.growth.ts'
 import { othersIn } from './lvm-thin.others.ts'
 import { createLvmPool } from './lvm-thin.pool.ts'
 import { layoutOf, type Place, partOf, placeOf, tagsOfOtherHosts } from './lvm-thin.rules.ts'
-import { volumesIn } from './lvm-thin.volumes.ts'
+import { ensureZeroing, volumesIn } from './lvm-thin.volumes.ts'
 import type { LvmThinSource } from './source.schema.ts'
 
 /** Pools are checked every few seconds, and LVM reads all of its disks for a reply. */
@@ -149,13 +149,15 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
     },
 
     async attach(pool, source) {
-      const { group } = placeOf(pool, source)
+      const { group, thinPool } = placeOf(pool, source)
       await refuseUnreachable(disksOf.get(group) ?? [])
       const found = await groupNamed(group)
       if (found === undefined || found.missingDisks > 0)
         throw new ApiError('unavailable', 'A disk of this pool is missing. Connect it again.')
       await claims.claim(found, pool)
       await lvm.activateGroup(group)
+      // Existing volumes stay available when this fails. New ones are refused with the reason.
+      await ensureZeroing(found, thinPool).catch(() => {})
     },
 
     async detach(pool, source) {

@@ -5,7 +5,7 @@ import type { DiskFile, Space } from '../../storage.driver.ts'
 import { noSpace } from '../../storage.rules.ts'
 import { baseOf } from '../../volume.files.ts'
 import { partOf } from '../lvm-thin/lvm-thin.rules.ts'
-import { type Volumes, volumesIn } from '../lvm-thin/lvm-thin.volumes.ts'
+import { metadataFull, type Volumes, volumesIn } from '../lvm-thin/lvm-thin.volumes.ts'
 import type { SharedGroup } from './shared-disk.group.ts'
 import { baseIn, baseTag, baseTagsIn, devicesToChange, ownerIn, ownerTag, ownerTagsIn } from './shared-disk.rules.ts'
 
@@ -116,7 +116,9 @@ export function sharedVolumes(group: SharedGroup, hostId: string): SharedVolumes
         await refuseOthers(volumeId)
         if (sizeBytes > freeBytes) throw noSpace(sizeBytes, freeBytes, ADVICE)
         const tags = [ownerTag(hostId), ...(base ? [baseTag(nameOf(base.path))] : [])]
-        await lvm.createThickVolume(group.name, name, sizeBytes, tags)
+        await lvm.createThickVolume(group.name, name, sizeBytes, tags).catch(error => {
+          throw lvm.hasNoMetadataSpace(error) ? metadataFull(error) : error
+        })
       })
     },
 
