@@ -30,6 +30,11 @@ export interface LayerDriver {
    * VM merges them.
    */
   fit(upper: DiskFile, lower: DiskFile): Promise<void>
+  /**
+   * Enlarges the device of a file that has reached its end, also while a paused VM has it open. Without this method,
+   * files grow automatically.
+   */
+  extendIfFull?(file: DiskFile): Promise<void>
   /** Merges `upper` into its backing file `lower`. No running VM may use either. */
   merge(upper: DiskFile, lower: DiskFile, progress: Progress, signal: AbortSignal): Promise<void>
   /** Changes the backing file of `file` to `base`, or to none, and copies the data that it would lack. */

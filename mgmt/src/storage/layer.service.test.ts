@@ -38,3 +38,21 @@ it.each([
   expect((await records.volumes.list()).map(({ phase }) => phase)).toEqual(['ready', 'ready', 'ready', 'ready'])
   await core.close()
 })
+
+it.each([
+  ['a full thin pool keeps the VM paused', { availableBytes: 0 }, false],
+  ['a thin pool with space has the device checked', { availableBytes: 2 ** 30 }, true],
+  ['a thick pool needs no free space of its own', { availableBytes: 0, isThick: true }, true],
+])('after a pause for lack of space, %s', async (_, space, canWrite) => {
+  const core = testCore()
+  const records = storageRecords(core)
+  const extended: unknown[] = []
+  const layers = { extendIfFull: async (each: unknown) => void extended.push(each) }
+  const driver = { layers, space: async () => space, currentFile: () => file }
+  const pools = { usable: async () => {}, driverOf: () => driver }
+  const service = createLayerService({ core, records, pools } as unknown as StorageContext)
+  const config = { poolId: core.hostId, sizeBytes: 1, description: '' }
+  const { id } = await records.volumes.create({ name: 'data', config, phase: 'ready', hostId: core.hostId })
+  expect([await service.makeRoomToWrite(id), extended]).toEqual([canWrite, canWrite ? [file] : []])
+  await core.close()
+})

@@ -4,6 +4,9 @@ import { hasFiles } from './storage.driver.ts'
 import { checkNewVolume, spareIn } from './storage.rules.ts'
 import { undoVolume } from './volume.undo.ts'
 
+/** With less, a guest that writes would pause again at once. */
+const ENOUGH_BYTES = 256 * 1024 ** 2
+
 /** Other volumes that use files of this one as backing files. */
 export function builtOn(layers: readonly VolumeLayer[], volumeId: string): string[] {
   const own = new Set(layers.filter(layer => layer.volumeId === volumeId).map(layer => layer.path))
@@ -95,6 +98,13 @@ export function createLayerService(context: StorageContext): LayerPort {
       const space = await driver.space()
       const { sizeBytes } = record.config
       return { sizeBytes, availableBytes: space.availableBytes, spareBytes: spareIn(space) }
+    },
+    async makeRoomToWrite(volumeId) {
+      const { record, driver, layers } = await open(volumeId)
+      const { availableBytes, isThick = false } = await driver.space()
+      if (!isThick && availableBytes < ENOUGH_BYTES) return false
+      await layers.extendIfFull?.(driver.currentFile(record))
+      return true
     },
     clonesOf: async volumeId => builtOn(await (await open(volumeId)).layers.list(), volumeId),
     fit: async (volumeId, upper, lower) => await (await open(volumeId)).layers.fit(upper, lower),

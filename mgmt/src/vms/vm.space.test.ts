@@ -22,7 +22,7 @@ function paused({ problem }: { problem: string | null }) {
       },
     },
     moving: new Set(),
-    tools: { storage: { layers: { room: async (id: string) => ({ availableBytes: room[id] }) } } },
+    tools: { storage: { layers: { makeRoomToWrite: async (id: string) => room[id] !== 0 } } },
     exclusively: (_id: string, run: () => Promise<void>) => run(),
   }
   return { watch: createSpaceWatch(context as unknown as VmContext), room, done }

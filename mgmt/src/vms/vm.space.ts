@@ -4,8 +4,6 @@ import { remainingDisks } from './vm.spec.ts'
 import type { StoredVm } from './vm.store.ts'
 
 const LOOK_MS = 10_000
-/** With less, a guest that writes would pause again at once. */
-const ENOUGH_BYTES = 256 * 1024 ** 2
 
 /** Of all pauses, the hypervisor reports only this one as a problem. */
 const ranOutOfSpace = (vm: ObservedVm | undefined): boolean => vm?.power === 'paused' && vm.problem !== null
@@ -18,7 +16,7 @@ export function createSpaceWatch(context: VmContext) {
 
   const hasRoom = async ({ config }: StoredVm) => {
     for (const { volumeId } of remainingDisks(config)) {
-      if ((await tools.storage.layers.room(volumeId)).availableBytes < ENOUGH_BYTES) return false
+      if (!(await tools.storage.layers.makeRoomToWrite(volumeId))) return false
     }
     return true
   }

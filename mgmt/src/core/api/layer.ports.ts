@@ -36,6 +36,11 @@ export interface LayerPort {
   ): Promise<{ id: string }>
   /** Size of the volume, and the free space of its pool: in total, and above the reserve for running VMs. */
   room(volumeId: string): Promise<{ sizeBytes: number; availableBytes: number; spareBytes: number }>
+  /**
+   * For a VM that paused for lack of space: enlarges the device of the volume if that is full. False while its pool is.
+   * Throws `no_space` when the device cannot be enlarged.
+   */
+  makeRoomToWrite(volumeId: string): Promise<boolean>
   /** Other volumes that are based on files of this one. */
   clonesOf(volumeId: string): Promise<string[]>
   /** Called before a running VM merges `upper` into `lower`: reserves space for it there. */

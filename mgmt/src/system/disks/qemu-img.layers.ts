@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { ExecError, exec, type Run } from '../exec.ts'
 import { type DiskFormat, parsePercent } from './qemu-img.ts'
 
@@ -60,6 +61,23 @@ export async function rebase(
 /** Only writes the name of another backing file into `path`: it must have the same content as the current one. */
 export async function renameBase(path: string, base: LayerFile, run: Run = exec): Promise<void> {
   await run('qemu-img', ['rebase', '-u', '-f', 'qcow2', '-F', base.format, '-b', base.path, path])
+}
+
+const Checked = z.object({ 'image-end-offset': z.number() })
+/** All tables of the disk are read. */
+const CHECK_MS = 10 * 60_000
+/** Exit code of `check` for clusters that are allocated and not used, which a failed write can leave. */
+const LEAKS = 3
+
+/** The offset after the last cluster that a qcow2 disk uses on its device; also while a paused VM has it open. */
+export async function endOf(path: string): Promise<number> {
+  // The VM bypasses the host's cache, which may have tables of an earlier check.
+  const check = ['check', '-U', '-T', 'none', '-f', 'qcow2', '--output=json', path]
+  const printed: Buffer[] = []
+  await exec('qemu-img', check, { timeoutMs: CHECK_MS, onStdout: chunk => printed.push(chunk) }).catch(error => {
+    if (!(error instanceof ExecError) || error.exitCode !== LEAKS) throw error
+  })
+  return Checked.parse(JSON.parse(Buffer.concat(printed).toString()))['image-end-offset']
 }
 
 /** True when a file was refused because a VM has it open. */

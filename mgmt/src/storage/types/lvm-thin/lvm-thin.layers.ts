@@ -5,7 +5,7 @@ import type { Run } from '../../../system/exec.ts'
 import type { LayerDriver } from '../../layer.driver.ts'
 import type { DiskFile } from '../../storage.driver.ts'
 import { baseOf } from '../../volume.files.ts'
-import { partOf, roomFor } from './lvm-thin.rules.ts'
+import { extendedSize, partOf, roomFor } from './lvm-thin.rules.ts'
 import { poolFull, type Volumes } from './lvm-thin.volumes.ts'
 import { writeOutside } from './write-outside.ts'
 
@@ -65,6 +65,12 @@ export function createLvmLayers(
     },
 
     fit: async (upper, lower) => hold(lower, await volumes.virtualSizeOf(upper)),
+
+    async extendIfFull(file) {
+      const device = file.format === 'qcow2' ? await volumes.find(file.path) : undefined
+      const sizeBytes = device && extendedSize(device.sizeBytes, await qemuLayers.endOf(file.path))
+      if (sizeBytes !== undefined) await volumes.grow(file, sizeBytes)
+    },
 
     async merge(upper, lower, progress, signal) {
       await hold(lower, await volumes.virtualSizeOf(upper))

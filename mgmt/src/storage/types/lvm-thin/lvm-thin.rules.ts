@@ -95,6 +95,18 @@ const SECTOR = 512
 export const roomFor = (format: DiskFile['format'], sizeBytes: number): number =>
   format === 'raw' ? sizeBytes : Math.ceil((sizeBytes * (1 + TABLES.share) + TABLES.leastBytes) / SECTOR) * SECTOR
 
+/** One write of a guest needs less than this in one piece. */
+const LARGEST_WRITE = 64 * MIB
+
+/**
+ * The size that a device needs when its qcow2 disk has reached its end; undefined while there is room. Discards fragment
+ * a disk, so that it can outgrow `roomFor`.
+ */
+export function extendedSize(deviceBytes: number, endBytes: number): number | undefined {
+  if (deviceBytes - endBytes >= Math.min(LARGEST_WRITE, deviceBytes / 2)) return undefined
+  return Math.ceil((Math.max(deviceBytes, endBytes) + Math.max(256 * MIB, deviceBytes / 128)) / MIB) * MIB
+}
+
 /** LVM's maximum. */
 const MAX_METADATA = 15 * GIB
 /** LVM's estimate for each unit of space. */

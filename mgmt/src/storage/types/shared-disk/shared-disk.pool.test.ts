@@ -9,6 +9,7 @@ import type { Store } from '../../../core/store/store.ts'
 import type { LogicalVolume } from '../../../system/disks/lvm.parse.ts'
 import { renameBase } from '../../../system/disks/qemu-img.layers.ts'
 import { readQcow2 } from '../../../system/disks/qemu-img.ts'
+import { exec } from '../../../system/exec.ts'
 import { volumeContract } from '../../pool.contract.ts'
 import { createDevicePool } from '../lvm-thin/lvm-thin.pool.ts'
 import { sharedGroup } from './shared-disk.group.ts'
@@ -88,6 +89,7 @@ vi.mock('../../../system/disks/lvm.ts', () => {
     activateVolumes: async (_group: string, names: string[]) => void names.map(name => activeHere().add(name)),
     deactivateVolumes: async (_group: string, names: string[]) => void names.map(name => activeHere().delete(name)),
     isAtWork: async () => false,
+    hasNoMetadataSpace: () => false,
     isInUse: () => false,
   }
 })
@@ -220,4 +222,26 @@ test('a host that was declared gone finds its volumes closed when it returns', a
   await alone.close()
   await belongs(id, ALPHA)
   await on(ALPHA).pool.layers.settle({ id })
+})
+
+test('the device of a disk that discards have fragmented is enlarged when its end is reached, and only then', async () => {
+  const id = newId()
+  const { pool } = on(ALPHA)
+  await pool.createVolume(id, 32 * MIB, never)
+  const file = pool.currentFile({ id })
+  const deviceBytes = () => disk.volumes.get(`${id}.1.qcow2`)?.sizeBytes ?? 0
+  const first = deviceBytes()
+  await pool.layers.extendIfFull?.(file)
+  expect(deviceBytes()).toBe(first)
+
+  // Little data is left, but the disk still ends where it did.
+  const commands = ['write 0 32M', 'discard 0 30M'].flatMap(command => ['-c', command])
+  await exec('qemu-io', ['-f', 'qcow2', '-d', 'unmap', '-t', 'unsafe', ...commands, file.path])
+  disk.freeBytes = MIB
+  await expect(pool.layers.extendIfFull?.(file)).rejects.toMatchObject({ code: 'no_space' })
+  disk.freeBytes = 2 ** 40
+  for (let again = 0; again < 2; again++) {
+    await pool.layers.extendIfFull?.(file)
+    expect(Math.floor((deviceBytes() - first) / MIB)).toBe(256)
+  }
 })
