@@ -261,3 +261,19 @@ webhook: {url: "https://hook.example", token: ${SECRET}}
     }
   })
 })
+
+it.each([
+  [
+    'keys',
+    Array.from({ length: 25_000 }, (_, index) => `k${index}: 1\n`).join(''),
+    'the file has too many keys and values',
+  ],
+  ['brackets', `version: ${'['.repeat(200_000)}`, 'this is nested too deeply'],
+  ['lists', '- '.repeat(100_000), 'this is nested too deeply'],
+])('a file is not read beyond the limit of its %s', (_, text, message) => {
+  expect(parseAnswers(text)).toMatchObject({ ok: false, problems: [{ message }] })
+})
+
+it('comments do not count towards that limit', () => {
+  expect(parseAnswers(`${'# note\n'.repeat(30_000)}version: 1\n`).ok).toBe(true)
+})

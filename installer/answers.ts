@@ -1,16 +1,6 @@
-import {
-  type Document,
-  isAlias,
-  isMap,
-  isNode,
-  isScalar,
-  isSeq,
-  LineCounter,
-  type Node,
-  parseDocument,
-  visit,
-} from 'yaml'
+import { type Document, isAlias, isMap, isNode, isScalar, isSeq, type Node, visit } from 'yaml'
 import { z } from 'zod'
+import { parseBoundedYaml } from '../mgmt/src/core/lib/bounded-yaml.ts'
 import { hashWords, schemaWords, syntaxWords } from './answers.messages.ts'
 import { Answers } from './answers.schema.ts'
 import { closest, knownKeys, type SchemaNode } from './answers.suggest.ts'
@@ -30,6 +20,10 @@ export type AnswersResult =
 
 /** Far more than any answer file needs; a disk image given by mistake is refused before it is parsed. */
 export const MAX_CHARACTERS = 256 * 1024
+
+/** Keys, values and punctuation. A file that sets everything has a few hundred. */
+const MAX_TOKENS = 10_000
+const EXCEEDED = { depth: 'this is nested too deeply', tokens: 'the file has too many keys and values' }
 
 /** More would not be read; a file of another type has thousands. */
 const MAX_PROBLEMS = 50
@@ -51,13 +45,14 @@ type Locate = (offset: number) => { line: number; column: number }
  */
 export function parseAnswers(text: string): AnswersResult {
   if (text.length > MAX_CHARACTERS) return failed([{ line: 1, column: 1, message: 'the file is too large' }])
-  const lines = new LineCounter()
+  // Version 1.2, core schema: `no` is a text and 1e3 a number, as users expect.
+  const parsed = parseBoundedYaml(text, { stringKeys: true, version: '1.2', maxTokens: MAX_TOKENS })
   const locate: Locate = offset => {
-    const { line, col } = lines.linePos(offset)
+    const { line, col } = parsed.lines.linePos(offset)
     return { line: Math.max(line, 1), column: Math.max(col, 1) }
   }
-  // Version 1.2, core schema: `no` is a text and 1e3 a number, as users expect.
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, stringKeys: true, version: '1.2' })
+  if ('exceeded' in parsed) return failed([{ ...locate(parsed.offset), message: EXCEEDED[parsed.exceeded] }])
+  const { document } = parsed
   const syntax = syntaxProblems(document, locate)
   if (syntax.length > 0) return failed(syntax)
   if (document.contents === null) return failed([{ line: 1, column: 1, message: 'the file has no content' }])
