@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { sshKeyOf } from '../../mgmt/src/testing/ssh-keys.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { nameInWizard } from '../lib/flows.ts'
 import { GUESTS } from '../lib/paths.ts'
 import { uploadImage } from '../lib/upload.ts'
 import { fixture } from './fixture.ts'
 
-const KEY = `ssh-ed25519 ${'A'.repeat(68)} ada@example.org`
+const KEY = sshKeyOf('ada')
 
 describe('Linux from a cloud image', () => {
   const at = fixture({ setUp: true, seed: 0 })

@@ -2,8 +2,7 @@ import { z } from 'zod'
 import { Id, ListQuery, listOf, Timestamp } from '../core/api/common.schema.ts'
 import { ROLES } from '../core/api/permissions.ts'
 import { ConfirmWithin } from '../host/changes/change.schema.ts'
-import { CLOUD_INIT_LIMITS } from '../vms/cloud-init/cloud-init.rules.ts'
-import { SshKey } from '../vms/cloud-init/cloud-init.schema.ts'
+import { SshKeys } from '../vms/cloud-init/cloud-init.schema.ts'
 import { ADMINISTRATOR } from './user.rules.ts'
 
 export const Role = z.enum(ROLES)
@@ -52,7 +51,8 @@ export const ChangePasswordRequest = z.strictObject({ currentPassword: z.string(
 export type ChangePasswordRequest = z.infer<typeof ChangePasswordRequest>
 
 /** Public SSH keys that are added to new guests. */
-export const AccountSshKeys = z.strictObject({ sshKeys: z.array(SshKey).max(CLOUD_INIT_LIMITS.sshKeys) })
+export const AccountSshKeys = z.strictObject({ sshKeys: z.array(z.string()) })
+export const AccountSshKeysUpdate = z.strictObject({ sshKeys: SshKeys })
 
 export const ApiToken = z.strictObject({
   id: Id,

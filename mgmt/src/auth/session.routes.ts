@@ -5,6 +5,7 @@ import type { Routes } from '../core/api/http.ts'
 import { PUBLIC_BODY } from '../core/api/public-body.ts'
 import {
   AccountSshKeys,
+  AccountSshKeysUpdate,
   ChangePasswordRequest,
   LoginRequest,
   Session,
@@ -110,7 +111,7 @@ export const sessionRoutes =
         schema: {
           summary: 'Store public SSH keys for new guests',
           tags,
-          body: AccountSshKeys,
+          body: AccountSshKeysUpdate,
           response: { 200: AccountSshKeys },
         },
       },

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { recordKey } from '../core/store/keys.ts'
 import { TEST_PASSWORD, type TestApp, testApp } from '../testing/app.ts'
+import { sshKeyOf } from '../testing/ssh-keys.ts'
 
 const PASSWORD = 'a password for ada'
 let t: TestApp
@@ -43,7 +44,7 @@ it('users log in with their role, and change their own password', async () => {
   expect((await t.send('GET', '/api/v1/users', ada)).statusCode).toBe(403)
   expect((await t.send('POST', '/api/v1/users', ada, {})).statusCode).toBe(403)
 
-  const keys = { sshKeys: ['ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFakeKeyOfAdaLovelaceForThisTest0123456789 ada'] }
+  const keys = { sshKeys: [sshKeyOf('ada')] }
   const path = '/api/v1/account/ssh-keys'
   expect((await t.send('PUT', path, ada, keys)).statusCode).toBe(200)
   expect([(await t.send('GET', path, ada)).json(), (await t.send('GET', path, admin)).json()]).toEqual([

@@ -3,7 +3,6 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { z } from 'zod'
 import { newId } from '../core/lib/id.ts'
 import { ORIGIN } from '../core/store/replicated/messages.ts'
@@ -11,18 +10,11 @@ import { type Endpoint, etcdClient, toBase64 } from '../system/etcd/client.ts'
 import type { MemberSettings } from '../system/etcd/member.config.ts'
 import { type MemberProcess, processMember } from '../system/etcd/member.process.ts'
 import { memberStatus } from '../system/etcd/members.ts'
-import { exec } from '../system/exec.ts'
 import { clusterCertificates } from './cluster-ca.ts'
-
-const SCRIPT = fileURLToPath(new URL('../../../scripts/cluster-tools.sh', import.meta.url))
+import { unpacked } from './debian-tools.ts'
 
 /** Directory with etcd and serf, which are downloaded the first time. */
-export async function clusterTools(): Promise<string> {
-  // With the mirror, the proxy and the cache that this machine uses.
-  const env = Object.fromEntries(Object.entries(process.env).flatMap(([name, value]) => (value ? [[name, value]] : [])))
-  const { stdout } = await exec(SCRIPT, [], { timeoutMs: 300_000, env })
-  return stdout.trim()
-}
+export const clusterTools = (): Promise<string> => unpacked('cluster-tools.sh')
 
 /** Empties etcd for the next test. The revisions of its store begin at 0 again. */
 export async function resetEtcd(endpoint: Endpoint): Promise<void> {

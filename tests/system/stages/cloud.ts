@@ -1,5 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
+import { sshKeyOf } from '../../../mgmt/src/testing/ssh-keys.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { taskDone } from '../../lib/tasks.ts'
@@ -10,7 +11,7 @@ import { agentResponds, identityOf, runInGuest } from '../guest-agent.ts'
 import { buildGuest } from '../guest-images.ts'
 
 const SECRET = 'correct horse'
-const KEY = `ssh-ed25519 ${'A'.repeat(68)} ada@example.org`
+const KEY = sshKeyOf('ada')
 
 /** A cloud image is set up with the user's settings, and its agent reports and runs commands. */
 export function cloudStage(context: StageContext): void {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { hostNameFrom, isCloudImage, keysIn } from './cloud-init.rules.ts'
+import { hostNameFrom, isCloudImage } from './cloud-init.rules.ts'
 
 test.each([
   ['debian-13', true],
@@ -17,10 +17,3 @@ test.each([
   ['_db_.example.org', 'db.example.org'],
   ['___', 'vm'],
 ])('the VM %s is called %s', (name, expected) => expect(hostNameFrom(name)).toBe(expected))
-
-test('keys are found in a file with comments and empty lines', () => {
-  expect(keysIn('# laptop\r\nssh-ed25519 AAAA ada\r\n\n ssh-rsa BBBB ')).toEqual([
-    'ssh-ed25519 AAAA ada',
-    'ssh-rsa BBBB',
-  ])
-})

@@ -1,6 +1,5 @@
 /** Rules for cloud-init settings. The API validates by them, and the forms explain them. */
 export const CLOUD_INIT_LIMITS = {
-  sshKey: 8192,
   sshKeys: 32,
   password: 256,
   addresses: 8,
@@ -14,14 +13,8 @@ export const CLOUD_INIT_LIMITS = {
 
 /** What `useradd` accepts on every distribution. */
 export const GUEST_USER = /^[a-z_][a-z0-9_-]{0,31}$/
-/** An OpenSSH public key, including keys of security tokens. */
-export const SSH_KEY =
-  /^(ssh-(ed25519|rsa|dss)|ecdsa-sha2-nistp\d{3}|sk-[a-z0-9-]+@openssh\.com) [A-Za-z0-9+/]{40,}={0,3}( [^\r\n\0]*)?$/
 export const HOST_NAME = /^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?(\.[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?)*$/
 export const PACKAGE = /^[A-Za-z0-9][A-Za-z0-9+._:@~=/-]*$/
-
-/** Custom user data is cloud-config in YAML, or a script. */
-export const isScript = (text: string): boolean => text.startsWith('#!')
 
 /** Names that distributions give their cloud images, and common variations of them. */
 const CLOUD_IMAGE =
@@ -38,13 +31,3 @@ export function hostNameFrom(vmName: string): string {
     .map(label => label.replace(/[^a-z0-9]+/g, '-').replace(/^-+|-+$/g, ''))
   return labels.filter(label => label !== '').join('.') || 'vm'
 }
-
-/**
- * The keys in a text in the format of a `.pub` or `authorized_keys` file: one per line, with empty lines and comments
- * between them.
- */
-export const keysIn = (text: string): string[] =>
-  text
-    .split(/\r?\n/)
-    .map(line => line.trim())
-    .filter(line => line !== '' && !line.startsWith('#'))

@@ -2,15 +2,33 @@ import { z } from 'zod'
 import { NameServer } from '../../core/api/address.schema.ts'
 import { Timestamp } from '../../core/api/common.schema.ts'
 import { withPrefixLength } from '../../core/lib/ipv4.ts'
-import { GUEST_USER, HOST_NAME, CLOUD_INIT_LIMITS as LIMITS, PACKAGE, SSH_KEY } from './cloud-init.rules.ts'
-import { userDataProblem } from './user-data.parse.ts'
+import { GUEST_USER, HOST_NAME, CLOUD_INIT_LIMITS as LIMITS, PACKAGE } from './cloud-init.rules.ts'
+import { MAX_KEY_LENGTH, readSshKeys } from './ssh-key.rules.ts'
+import { userDataProblem } from './user-data/user-data.parse.ts'
 
 export const GuestUser = z.string().regex(GUEST_USER, 'use lower-case letters, digits, "-" and "_", 32 at most')
-export const SshKey = z
+
+const SshKeyText = z
   .string()
-  .trim()
-  .max(LIMITS.sshKey)
-  .regex(SSH_KEY, 'paste a public key, one line that begins with ssh-ed25519, ssh-rsa or ecdsa-sha2')
+  .max(MAX_KEY_LENGTH, { abort: true })
+  .superRefine((text, context) => {
+    const { keys, problem = keys.length === 0 ? 'paste a public key' : undefined } = readSshKeys(text)
+    if (problem !== undefined) context.addIssue({ code: 'custom', message: problem, continue: false })
+  })
+
+/** Public keys in a request. They come out as lines of `authorized_keys`. */
+export const SshKeys = z
+  .array(SshKeyText)
+  .overwrite(texts => [...new Set(texts.flatMap(text => readSshKeys(text).keys))])
+  .max(LIMITS.sshKeys)
+  .meta({ description: 'lines of authorized_keys, with or without options, or keys in the format of RFC 4716' })
+
+/** Not validated again: earlier versions accepted keys that are refused now. */
+export const StoredSshKeys = z.strictObject({
+  sshKeys: z.array(z.string()),
+  sshKeysWithOptions: z.array(z.string()).optional(),
+})
+
 /**
  * A password is never printed, and may contain anything but line breaks, which would end it in the guest's own files.
  */
@@ -38,7 +56,7 @@ export const GuestNetwork = z.strictObject({
 
 const Form = z.strictObject({
   user: GuestUser,
-  sshKeys: z.array(SshKey).max(LIMITS.sshKeys),
+  sshKeys: z.array(z.string()),
   hostName: z.string().max(253).regex(HOST_NAME, 'use letters, digits, "-" and dots between names'),
   network: GuestNetwork.nullable().meta({ description: 'of the first adapter; null for DHCP' }),
   // Earlier versions drop it when they change a VM, whose guest keeps its addresses.
@@ -57,7 +75,7 @@ export const CloudInitInput = z.strictObject({
   password: GuestPassword.nullable()
     .optional()
     .meta({ description: 'stored as a hash at once; null removes it, and when absent the current one stays' }),
-  sshKeys: Form.shape.sshKeys.default([]),
+  sshKeys: SshKeys.default([]),
   hostName: Form.shape.hostName.optional().meta({ description: "made from the VM's name when absent" }),
   network: Form.shape.network.default(null),
   otherNetworks: Form.shape.otherNetworks.meta({
@@ -67,13 +85,15 @@ export const CloudInitInput = z.strictObject({
   guestAgent: Form.shape.guestAgent.default(true),
   userData: z
     .string()
-    .max(LIMITS.userData)
+    .max(LIMITS.userData, { error: 'use 64 KiB or less', abort: true })
     .superRefine((text, context) => {
       const message = userDataProblem(text)
       if (message !== undefined) context.addIssue({ code: 'custom', message })
     })
     .optional()
-    .meta({ description: 'own cloud-config in YAML, or a script; when absent the current one stays' }),
+    .meta({
+      description: 'cloud-config, a script, a Jinja template or MIME multipart; when absent the current one stays',
+    }),
 })
 export type CloudInitInput = z.infer<typeof CloudInitInput>
 
@@ -81,12 +101,13 @@ export type CloudInitInput = z.infer<typeof CloudInitInput>
 export const GuestAccess = z.strictObject({
   user: GuestUser.optional(),
   password: GuestPassword.nullable().optional().meta({ description: 'null for none' }),
-  sshKeys: Form.shape.sshKeys.optional(),
+  sshKeys: SshKeys.optional(),
 })
 export type GuestAccess = z.infer<typeof GuestAccess>
 
 /** The stored form. It never leaves the service as it is: see `CloudInit`. */
 export const StoredCloudInit = Form.extend({
+  ...StoredSshKeys.shape,
   /** For the guest's /etc/shadow. */
   passwordHash: z.string().nullable(),
   userData: z.string(),

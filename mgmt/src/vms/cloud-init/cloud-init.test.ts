@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest'
+import { z } from 'zod'
 import { kindPrefix } from '../../core/store/keys.ts'
+import { CLOUD_INIT } from '../../testing/domain-spec.ts'
+import { sshKeyOf } from '../../testing/ssh-keys.ts'
 import { NETWORK_ID, testVms } from '../../testing/vms.ts'
-import { CloudInitInput } from './cloud-init.schema.ts'
+import { CloudInitInput, StoredCloudInit } from './cloud-init.schema.ts'
+import { shownCloudInit, withAccess } from './cloud-init.ts'
+import { seedFiles } from './seed.rules.ts'
 
 const PASSWORD = 'correct horse'
 const ask = (change: Record<string, unknown> = {}) => CloudInitInput.parse({ user: 'ada', ...change })
@@ -69,8 +74,33 @@ test.each([
 })
 
 test('keys and addresses are accepted in their usual formats', () => {
-  const key = `ssh-ed25519 ${'A'.repeat(68)} ada@example.org`
+  const key = sshKeyOf('ada')
   const input = ask({ sshKeys: [` ${key}\n`], network: { addresses: ['192.0.2.10/255.255.255.0'] } })
   expect(input.sshKeys).toEqual([key])
   expect(input.network?.addresses).toEqual(['192.0.2.10/24'])
+})
+
+test('keys keep their options, also for a clone, and are stored where earlier versions do not read them', async () => {
+  await using t = await testVms()
+  const sshKeys = [sshKeyOf('ada'), `from="192.0.2.0/24" ${sshKeyOf('eve')}`]
+  const id = await t.make({ cloudInit: { sshKeys } })
+  expect(t.service.get(id).vm.config.cloudInit?.sshKeys).toEqual(sshKeys)
+  const { entries } = await t.core.store.list(kindPrefix('vms'))
+  const VmRecord = z.object({ config: z.object({ cloudInit: StoredCloudInit }) })
+  const stored = VmRecord.parse(entries[0]?.value).config.cloudInit
+  expect(stored.sshKeys).toEqual([sshKeyOf('ada')])
+  const driver = { hashPassword: async () => '' }
+  expect(shownCloudInit(await withAccess(driver, stored, { user: 'eve' })).sshKeys).toEqual(sshKeys)
+  expect(shownCloudInit(await withAccess(driver, stored, { sshKeys: [] })).sshKeys).toEqual([])
+})
+
+test('stored keys and user data that would be refused now still open, and reach the guest', () => {
+  const old = { ...CLOUD_INIT, sshKeys: [`ssh-rsa ${'A'.repeat(40)}`], userData: '#ps1\nnetwork: {version: 2}' }
+  const userData = seedFiles('vm', { nics: [] }, StoredCloudInit.parse(old))['user-data']
+  expect(userData).toContain(btoa(old.userData))
+})
+
+test('user data that is too long is not parsed', () => {
+  const { error } = CloudInitInput.safeParse({ userData: 'a: [\n'.repeat(20_000) })
+  expect(error?.issues).toMatchObject([{ code: 'too_big' }])
 })

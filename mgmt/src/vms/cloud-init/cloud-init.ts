@@ -3,6 +3,7 @@ import type { VmDriver } from '../vm.driver.ts'
 import { hostNameFrom } from './cloud-init.rules.ts'
 import type { CloudInit, CloudInitInput, GuestAccess, StoredCloudInit } from './cloud-init.schema.ts'
 import { withNetworks } from './networks.rules.ts'
+import { sshKeysOf, storedSshKeys } from './ssh-key.rules.ts'
 
 /**
  * The stored form of a request; `present` is what the VM had. Its password, custom YAML and the networks of further
@@ -19,7 +20,7 @@ export async function storedCloudInit(
   const passwordHash =
     typeof password === 'string' ? await driver.hashPassword(password) : password === null ? null : kept
   const networks = [form.network, ...(form.otherNetworks ?? present?.otherNetworks ?? [])]
-  const settled = withNetworks({ ...form, hostName, userData, passwordHash }, networks)
+  const settled = withNetworks({ ...form, ...storedSshKeys(form.sshKeys), hostName, userData, passwordHash }, networks)
   const changed = { ...settled, changedAt: new Date().toISOString(), keepHostKeys: !vm.isNew }
   if (present === undefined) return changed
   // Saved without a change, it must not be applied again.
@@ -31,15 +32,16 @@ export async function storedCloudInit(
 export async function withAccess(
   driver: Pick<VmDriver, 'hashPassword'>,
   present: StoredCloudInit,
-  { user = present.user, sshKeys = present.sshKeys, password }: GuestAccess,
+  { user = present.user, sshKeys = sshKeysOf(present), password }: GuestAccess,
 ): Promise<StoredCloudInit> {
   const kept = password === undefined ? present.passwordHash : null
   const passwordHash = typeof password === 'string' ? await driver.hashPassword(password) : kept
-  return { ...present, user, sshKeys, passwordHash }
+  const { sshKeysWithOptions: _, ...others } = present
+  return { ...others, ...storedSshKeys(sshKeys), user, passwordHash }
 }
 
 /** The part that may be shown. */
 export function shownCloudInit(stored: StoredCloudInit): CloudInit {
-  const { passwordHash, userData, keepHostKeys: _, ...form } = stored
-  return { ...form, hasPassword: passwordHash !== null, hasUserData: userData !== '' }
+  const { passwordHash, userData, keepHostKeys: _, sshKeysWithOptions: __, ...form } = stored
+  return { ...form, sshKeys: sshKeysOf(stored), hasPassword: passwordHash !== null, hasUserData: userData !== '' }
 }

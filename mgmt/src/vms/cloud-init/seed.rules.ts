@@ -1,12 +1,21 @@
 import { contains, isAddress, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
 import { RENEW_MACHINE_ID } from '../guest/machine-id.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
-import { isScript } from './cloud-init.rules.ts'
 import type { StoredCloudInit } from './cloud-init.schema.ts'
 import { type AdapterNetwork, networksOf } from './networks.rules.ts'
+import { sshKeysOf } from './ssh-key.rules.ts'
+import { type FormConfig, mergePlan } from './user-data/merge.rules.ts'
+import { CLOUD_CONFIG, type Part } from './user-data/parts.parse.ts'
+import { readUserData } from './user-data/user-data.parse.ts'
 
-/** JSON is valid YAML, and unlike plain YAML no text in it can be mistaken for a number or a boolean. */
-const yaml = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`
+const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+
+/**
+ * JSON is valid YAML, and unlike plain YAML no text in it can be mistaken for a number or a boolean. cloud-init rejects
+ * a whole file for some characters that JSON does not escape.
+ */
+const yaml = (value: unknown): string =>
+  `${JSON.stringify(value, null, 2).replace(/[\x7f-\x9f\u2028\u2029\ufffe\uffff]/g, escaped)}\n`
 
 /** The agent is started here because packages are installed after the system looked for its device. */
 const START_AGENT = 'systemctl start qemu-guest-agent || service qemu-guest-agent start || true'
@@ -31,8 +40,9 @@ fi
 ls | grep -v '^${vmId}-' | xargs rm -rf`
 
 /** The settings of the form, as cloud-config. */
-function cloudConfig(vmId: string, wanted: StoredCloudInit): Record<string, unknown> {
-  const { user, passwordHash, sshKeys, hostName, packages, guestAgent, keepHostKeys } = wanted
+function cloudConfig(vmId: string, wanted: StoredCloudInit): FormConfig {
+  const { user, passwordHash, hostName, packages, guestAgent, keepHostKeys } = wanted
+  const sshKeys = sshKeysOf(wanted)
   const install = [...(guestAgent ? ['qemu-guest-agent'] : []), ...packages]
   return {
     hostname: hostName.split('.', 1)[0],
@@ -70,21 +80,30 @@ function cloudConfig(vmId: string, wanted: StoredCloudInit): Record<string, unkn
  * is kept.
  */
 const MERGE = 'list(append)+dict(no_replace,recurse_list)+str()'
+const REPLACE = 'list()+dict(replace)+str()'
 const BOUNDARY = '==limiquantix=='
 
-function part(type: string, text: string, headers: readonly string[] = []): string {
-  const body = Buffer.from(text).toString('base64').replace(/.{76}/g, '$&\n')
-  const head = [`Content-Type: text/${type}; charset="utf-8"`, 'Content-Transfer-Encoding: base64', ...headers]
+function encoded({ type, content, headers }: Omit<Part, 'locate'>): string {
+  const body = Buffer.from(content).toString('base64').replace(/.{76}/g, '$&\n')
+  const charset = typeof content === 'string' ? '; charset="utf-8"' : ''
+  const head = [`Content-Type: ${type}${charset}`, 'Content-Transfer-Encoding: base64', ...headers]
   return `--${BOUNDARY}\n${head.join('\n')}\n\n${body}\n`
 }
 
+const asCloudConfig = (settings: object): string => `#cloud-config\n${yaml(settings)}`
+
 function userData(vmId: string, wanted: StoredCloudInit): string {
-  const form = `#cloud-config\n${yaml(cloudConfig(vmId, wanted))}`
-  const own = wanted.userData
-  if (own.trim() === '') return form
+  const form = cloudConfig(vmId, wanted)
+  const own = readUserData(wanted.userData)
+  if (own.parts.length === 0) return asCloudConfig(form)
+  const { replaced, added } = mergePlan(form, own)
+  const merged = (settings: object, how: string) =>
+    Object.keys(settings).length === 0
+      ? []
+      : [{ type: CLOUD_CONFIG, content: asCloudConfig(settings), headers: [`Merge-Type: ${how}`] }]
+  const parts = [...own.parts, ...merged(replaced, REPLACE), ...merged(added, MERGE)]
   const head = `Content-Type: multipart/mixed; boundary="${BOUNDARY}"\nMIME-Version: 1.0\n\n`
-  const type = isScript(own) ? 'x-shellscript' : 'cloud-config'
-  return `${head}${part(type, own)}${part('cloud-config', form, [`Merge-Type: ${MERGE}`])}--${BOUNDARY}--\n`
+  return `${head}${parts.map(encoded).join('')}--${BOUNDARY}--\n`
 }
 
 const isIn = (subnet: string, address: string): boolean =>

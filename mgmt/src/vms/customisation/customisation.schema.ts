@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { UnicastMac } from '../../core/api/address.schema.ts'
-import { GuestUser, SshKey } from '../cloud-init/cloud-init.schema.ts'
+import { GuestUser, StoredSshKeys } from '../cloud-init/cloud-init.schema.ts'
 
 /** What the guest agent still has to set in a clone. It never leaves the service as it is: see `Customisation`. */
 export const StoredCustomisation = z.strictObject({
@@ -8,7 +8,7 @@ export const StoredCustomisation = z.strictObject({
   /** MAC addresses of the original, which settings of the guest may contain, and of the clone. */
   macs: z.array(z.strictObject({ from: UnicastMac, to: UnicastMac })),
   /** A user to create or to change; the password is for the guest's /etc/shadow. */
-  access: z.strictObject({ user: GuestUser, passwordHash: z.string().nullable(), sshKeys: z.array(SshKey) }).optional(),
+  access: StoredSshKeys.extend({ user: GuestUser, passwordHash: z.string().nullable() }).optional(),
   /** The guest has all of it, and uses it from its next start. */
   applied: z.literal(true).optional(),
 })

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest'
 import { kindPrefix } from '../../core/store/keys.ts'
+import { sshKeyOf } from '../../testing/ssh-keys.ts'
 import { BY, type TestVmsOptions, testVms } from '../../testing/vms.ts'
 import type { AgentCommand } from '../vm.driver.ts'
 import { VmClone, VmUpdate } from '../vm.schema.ts'
 
-const KEY = `ssh-ed25519 ${'A'.repeat(68)} ada@example.org`
+const KEY = sshKeyOf('ada')
 
 /** A VM without cloud-init, whose guest runs the scripts in `scripts`, and is connected at that time or not. */
 async function original(options: TestVmsOptions = {}, onScript: () => unknown = () => {}) {

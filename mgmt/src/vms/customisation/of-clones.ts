@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { storedSshKeys } from '../cloud-init/ssh-key.rules.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmClone, VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -32,7 +33,8 @@ export async function customisationOfClones(
   if (wanted !== undefined) {
     const { user, password, sshKeys = [] } = wanted
     if (user === undefined) throw refuse('access', 'Enter the user that the password and the SSH keys are for.')
-    access = { user, sshKeys, passwordHash: typeof password === 'string' ? await driver.hashPassword(password) : null }
+    const passwordHash = typeof password === 'string' ? await driver.hashPassword(password) : null
+    access = { user, passwordHash, ...storedSshKeys(sshKeys) }
   }
   /** The address that the settings on the disk may contain. */
   const onDisk = (mac: string) => (former?.applied ? undefined : former?.macs.find(({ to }) => to === mac)?.from) ?? mac

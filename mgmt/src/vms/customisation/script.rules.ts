@@ -1,3 +1,4 @@
+import { sshKeysOf } from '../cloud-init/ssh-key.rules.ts'
 import { RENEW_MACHINE_ID } from '../guest/machine-id.rules.ts'
 import type { StoredCustomisation } from './customisation.schema.ts'
 
@@ -61,7 +62,7 @@ const SSH_HOST_KEYS = `for key in /etc/ssh/ssh_host_*_key; do
 done`
 
 /** A new user may become root, as one that cloud-init creates. */
-const accessScript = ({ user, passwordHash, sshKeys }: NonNullable<StoredCustomisation['access']>) => `user=${user}
+const accessScript = ({ user, passwordHash, ...keys }: NonNullable<StoredCustomisation['access']>) => `user=${user}
 hash=${quoted(passwordHash ?? '')}
 if ! getent passwd "$user" >/dev/null; then
   shell=/bin/sh
@@ -77,7 +78,7 @@ if ! getent passwd "$user" >/dev/null; then
   fi
 fi
 [ -z "$hash" ] || printf '%s:%s\\n' "$user" "$hash" | chpasswd -e
-${sshKeys.length === 0 ? '' : keysScript(sshKeys)}`
+${sshKeysOf(keys).length === 0 ? '' : keysScript(sshKeysOf(keys))}`
 
 const keysScript = (sshKeys: readonly string[]) => String.raw`getent passwd "$user" | {
   IFS=: read -r _ _ uid gid _ home _

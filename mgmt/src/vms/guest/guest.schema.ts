@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
-import { GuestUser, SshKey } from '../cloud-init/cloud-init.schema.ts'
+import { SshKeys } from '../cloud-init/cloud-init.schema.ts'
 import { GUEST_LIMITS as LIMITS } from './guest.rules.ts'
 
 const Reported = z.string().nullable()
@@ -52,10 +52,10 @@ export const GuestOutput = z.strictObject({
 })
 export type GuestOutput = z.infer<typeof GuestOutput>
 
-/** Windows has names with spaces. */
+/** Any existing account: Windows and directory services have names with capitals, dots and spaces. */
 const AnyUser = z.string().min(1).max(256)
 export const GuestPasswordChange = z.strictObject({ user: AnyUser, password: z.string().min(1).max(256) })
-export const GuestSshKeys = z.strictObject({ user: GuestUser, sshKeys: z.array(SshKey).min(1).max(32) })
+export const GuestSshKeys = z.strictObject({ user: AnyUser, sshKeys: SshKeys.min(1) })
 
 export const GuestFileParams = z.strictObject({ id: Id })
 export const GuestFileQuery = z.strictObject({ path: z.string().min(1).max(4096).meta({ description: 'full path' }) })

@@ -1,11 +1,12 @@
 import { useState } from 'react'
 import { Field } from '../../../ui/Field.tsx'
 import { Input, TextArea } from '../../../ui/Input.tsx'
+import { Notice } from '../../../ui/Notice.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
 import { AccessFields } from './AccessFields.tsx'
 import type { CloudInitDraft, CloudInitIssues } from './draft.ts'
 import { NetworkFields } from './NetworkFields.tsx'
-import { useUserDataProblem } from './useUserDataProblem.ts'
+import { useUserDataCheck } from './useUserDataCheck.ts'
 
 type Props = {
   draft: CloudInitDraft
@@ -18,10 +19,15 @@ type Props = {
   hasPassword?: boolean
 }
 
+const NO_ACCESS =
+  'Neither this form nor the user data sets a password or an SSH key, so you will not be able to log in.'
+
 /** Who may log in; and below a heading the settings that are rarely changed. */
 export function CloudInitFields({ draft, onChange, errors, suggestedHostName, adapters, hasPassword = false }: Props) {
   const [opened, setOpened] = useState(false)
-  const yamlProblem = useUserDataProblem(draft.userData)
+  const { problem: yamlProblem, keyWarning, grantsAccess } = useUserDataCheck(draft.userData)
+  const hasAccess = grantsAccess !== false || hasPassword || draft.password !== '' || draft.sshKeys.trim() !== ''
+  const warning = keyWarning ?? (hasAccess ? undefined : NO_ACCESS)
   const { user: _, password: __, sshKeys: ___, ...others } = errors
   const text = (field: 'hostName' | 'packages') => ({
     value: draft[field],
@@ -38,6 +44,7 @@ export function CloudInitFields({ draft, onChange, errors, suggestedHostName, ad
           password: hasPassword ? 'Leave empty to keep the current one.' : 'Not needed with an SSH key.',
         }}
       />
+      {warning !== undefined && <Notice tone="warn">{warning}</Notice>}
       <details
         open={opened || Object.keys(others).length > 0 || yamlProblem !== undefined}
         onToggle={event => setOpened(event.currentTarget.open)}
@@ -67,7 +74,7 @@ export function CloudInitFields({ draft, onChange, errors, suggestedHostName, ad
           <Field
             label="Own cloud-config"
             error={yamlProblem ?? errors.userData}
-            hint="YAML, or a script that begins with #!. Lists such as packages are added to those of this form; for everything else, your settings take precedence."
+            hint="Cloud-config in YAML, a script, a Jinja template or MIME multipart. Lists such as packages are added to those of this form; for everything else, your settings take precedence."
           >
             <TextArea
               mono

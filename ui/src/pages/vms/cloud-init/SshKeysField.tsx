@@ -1,7 +1,8 @@
 import { useQuery } from '@tanstack/react-query'
 import { Upload } from 'lucide-react'
 import { useEffect, useRef } from 'react'
-import { keysIn } from '../../../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
+import { decodeText } from '../../../../../mgmt/src/core/lib/decode-text.ts'
+import { keysIn, readSshKeys } from '../../../../../mgmt/src/vms/cloud-init/ssh-key.rules.ts'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import { useAction } from '../../../components/useAction.ts'
@@ -21,7 +22,7 @@ export function SshKeysField({ value, onChange, error }: Props) {
     offered.current = true
     if (remembered.length > 0) onChange(remembered.join('\n'))
   }, [remembered, onChange])
-  const keys = keysIn(value)
+  const { keys } = readSshKeys(value)
   const remember = useAction({
     title: 'Remember the SSH keys',
     run: () => api('PUT', '/account/ssh-keys', { body: { sshKeys: keys } }),
@@ -29,13 +30,14 @@ export function SshKeysField({ value, onChange, error }: Props) {
     refresh: [queries.sshKeys().queryKey],
   })
   const add = async (files: readonly File[]) => {
-    const texts = await Promise.all(files.map(file => file.slice(0, 65_536).text()))
-    onChange([...new Set([...keys, ...texts.flatMap(keysIn)])].join('\n'))
+    const contents = await Promise.all(files.map(file => file.slice(0, 65_536).arrayBuffer()))
+    const texts = contents.map(content => decodeText(new Uint8Array(content)))
+    onChange([...new Set([value, ...texts].flatMap(keysIn))].join('\n'))
   }
   const isNew = remembered !== undefined && keys.length > 0 && keys.join('\n') !== remembered.join('\n')
   return (
     <div className="flex flex-col gap-2">
-      <Field label="SSH keys" error={error} hint="Public keys, one per line.">
+      <Field label="SSH keys" error={error} hint="Public keys of OpenSSH, one per line, or as PuTTYgen saves them.">
         <TextArea
           mono
           rows={2}

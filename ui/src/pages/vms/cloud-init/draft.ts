@@ -2,10 +2,9 @@ import {
   CLOUD_INIT_LIMITS,
   GUEST_USER,
   HOST_NAME,
-  keysIn,
   PACKAGE,
-  SSH_KEY,
 } from '../../../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
+import { readSshKeys } from '../../../../../mgmt/src/vms/cloud-init/ssh-key.rules.ts'
 import type { CloudInit, CloudInitInput } from '../../../api/types.ts'
 import { type NetworkDraft, networkDraftOf, networkRequest, words } from './network-draft.ts'
 
@@ -61,7 +60,7 @@ export function cloudInitRequest(draft: CloudInitDraft): CloudInitInput {
   return {
     user: user.trim(),
     ...(password !== '' && { password }),
-    sshKeys: keysIn(draft.sshKeys),
+    sshKeys: readSshKeys(draft.sshKeys).keys,
     ...(hostName.trim() !== '' && { hostName: hostName.trim() }),
     network,
     otherNetworks,
@@ -74,15 +73,17 @@ export function cloudInitRequest(draft: CloudInitDraft): CloudInitInput {
 /** Errors that prevent sending the form, by field. `hasPassword` when an existing one is kept. */
 export function cloudInitIssues(draft: CloudInitDraft, hasPassword = false): CloudInitIssues {
   const issues: CloudInitIssues = {}
-  const keys = keysIn(draft.sshKeys)
-  const wrongKey = keys.findIndex(key => !SSH_KEY.test(key))
+  const { keys, problem } = readSshKeys(draft.sshKeys)
   if (!GUEST_USER.test(draft.user.trim()))
     issues.user = 'Use lower-case letters, digits, "-" and "_", beginning with a letter.'
-  if (wrongKey >= 0)
-    issues.sshKeys = keys[wrongKey]?.includes('PRIVATE KEY')
-      ? 'This is the private key. Use the public one, from the file that ends in .pub.'
-      : `Key ${wrongKey + 1} is not a public key. Public keys begin with ssh-ed25519, ssh-rsa or ecdsa-sha2.`
-  if (draft.password === '' && !hasPassword && keys.length === 0 && draft.userData.trim() === '')
+  if (problem !== undefined) issues.sshKeys = problem
+  if (
+    draft.password === '' &&
+    !hasPassword &&
+    keys.length === 0 &&
+    problem === undefined &&
+    draft.userData.trim() === ''
+  )
     issues.password = 'Set a password or add an SSH key, otherwise nobody can log in.'
   if (draft.hostName.trim() !== '' && !HOST_NAME.test(draft.hostName.trim()))
     issues.hostName = 'Use letters, digits and "-", with dots between names.'

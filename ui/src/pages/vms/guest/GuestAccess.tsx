@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { keysIn, SSH_KEY } from '../../../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
+import { readSshKeys } from '../../../../../mgmt/src/vms/cloud-init/ssh-key.rules.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
@@ -48,7 +48,7 @@ export function SetPassword({ vm, onClose }: GuestDialogProps) {
 export function AddSshKeys({ vm, onClose }: GuestDialogProps) {
   const [user, setUser] = useState(vm.config.cloudInit?.user ?? 'root')
   const [text, setText] = useState('')
-  const keys = keysIn(text)
+  const { keys, problem } = readSshKeys(text)
   const add = useAction({
     title: 'Add SSH keys',
     run: () => guestApi.addSshKeys(vm.id, user.trim(), keys),
@@ -56,7 +56,6 @@ export function AddSshKeys({ vm, onClose }: GuestDialogProps) {
     onSuccess: onClose,
     quiet: true,
   })
-  const isWrong = keys.some(key => !SSH_KEY.test(key))
   return (
     <GuestDialog
       vm={vm}
@@ -65,17 +64,13 @@ export function AddSshKeys({ vm, onClose }: GuestDialogProps) {
       action="Add keys"
       busy={add.isPending}
       error={add.error}
-      reason={keys.length === 0 ? 'Enter a key' : isWrong ? 'Correct the keys first' : null}
+      reason={problem !== undefined ? 'Correct the keys first' : keys.length === 0 ? 'Enter a key' : null}
       onSubmit={() => add.mutate()}
     >
       <Field label="User" hint="Has to exist in the guest.">
         <Input value={user} onChange={event => setUser(event.target.value)} />
       </Field>
-      <SshKeysField
-        value={text}
-        onChange={setText}
-        error={isWrong ? 'A public key begins with ssh-ed25519, ssh-rsa or ecdsa-sha2.' : undefined}
-      />
+      <SshKeysField value={text} onChange={setText} error={problem} />
     </GuestDialog>
   )
 }
