@@ -1,4 +1,5 @@
 import type { StoredCloudInit } from '../vms/cloud-init/cloud-init.schema.ts'
+import type { DiskBus } from '../vms/devices/devices.schema.ts'
 import type { VmSpec } from '../vms/vm.driver.ts'
 import type { VmConfig } from '../vms/vm.schema.ts'
 
@@ -50,3 +51,12 @@ export function testSpec(change: Partial<VmConfig> = {}, more: Partial<VmSpec> =
     ...more,
   }
 }
+
+/** A disk on each of these buses. */
+export const disksOn = (buses: readonly DiskBus[]): VmSpec['disks'] =>
+  buses.map((bus, index) => ({
+    id: `01890000-0000-7000-8000-0000000001${String(index).padStart(2, '0')}`,
+    path: `/srv/local/volumes/${index}.qcow2`,
+    format: 'qcow2',
+    bus,
+  }))

@@ -54,7 +54,14 @@ export const chosenOptions = (options: { [K in keyof Options]?: Options[K] | und
   )
 
 /** Why the memory of a running VM cannot be saved, or undefined when it can. */
-export function whyNoMemory({ clipboard, pciDevices = [] }: { [K in keyof Options]?: Options[K] | undefined }) {
+export function whyNoMemory({
+  options: { clipboard, pciDevices = [] },
+  disks,
+}: {
+  options: Partial<Options>
+  disks: readonly { bus: string }[]
+}) {
+  if (disks.some(({ bus }) => bus === 'nvme')) return 'the state of its NVMe disks cannot be saved'
   if (pciDevices.length > 0) return 'its PCI devices keep a state of their own'
   // QEMU can save that from version 10.1 on.
   return clipboard ? 'it shares its clipboard' : undefined

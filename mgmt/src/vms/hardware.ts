@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Id } from '../core/api/common.schema.ts'
+import { BUSES, NIC_MODELS } from './devices/devices.rules.ts'
 import type { Hardware } from './domain-xml/spec.ts'
 import { GUESTS } from './guest.rules.ts'
 import { OPTION_NAMES, OPTIONS, type Options, withPresets } from './hardware.rules.ts'
@@ -50,12 +51,15 @@ function deviceChanges<T extends { id: string }>(
   now: readonly T[],
   next: readonly T[],
   nameOf: (device: T) => string,
+  kindOf: (device: T) => string,
 ): PendingChange[] {
   const [present, wanted] = [now, next].map(list => new Map(list.map(each => [nameOf(each), { ...each, id: '' }])))
   return [...new Set([...(present?.keys() ?? []), ...(wanted?.keys() ?? [])])].flatMap(name => {
     const [before, after] = [present?.get(name), wanted?.get(name)]
     if (isDeepStrictEqual(before, after)) return []
     if (after === undefined) return [{ name, now: 'in use by the guest', next: 'removed' }]
+    if (before !== undefined && kindOf(before) !== kindOf(after))
+      return [{ name, now: kindOf(before), next: kindOf(after) }]
     return [{ name, now: before === undefined ? 'missing' : 'old settings', next: before ? 'new settings' : 'added' }]
   })
 }
@@ -72,8 +76,18 @@ export const pendingChanges = (live: Hardware, defined: Hardware): PendingChange
     .filter(key => key !== 'maxMemoryMiB' || defined.memoryMiB <= live.maxMemoryMiB)
     .flatMap(key => change(key, live, defined)),
   ...optionChanges(OPTIONS, live, defined),
-  ...deviceChanges(live.disks, defined.disks, disk => `disk ${disk.path.replace(/.*\//, '')}`),
-  ...deviceChanges(live.nics, defined.nics, nic => `network adapter ${nic.mac}`),
+  ...deviceChanges(
+    live.disks,
+    defined.disks,
+    disk => `disk ${disk.path.replace(/.*\//, '')}`,
+    disk => BUSES[disk.bus].label,
+  ),
+  ...deviceChanges(
+    live.nics,
+    defined.nics,
+    nic => `network adapter ${nic.mac}`,
+    nic => NIC_MODELS[nic.model].label,
+  ),
 ]
 
 /** Whether a start would change the devices: it adds missing ones and removes ours; those of other tools stay. */

@@ -12,9 +12,11 @@ export const LIMITS = {
   diskMibPerSecond: 100_000,
   memoryMiB: { min: 32, max: 4_194_304 },
   diskGiB: { min: 1, max: 65_536 },
-  /** Per VM, and the number that can be created together with it. */
-  disks: { atOnce: 8, max: 32 },
-  nics: { atOnce: 8, max: 16 },
+  /** Per VM. */
+  disks: { max: 32 },
+  /** Each takes one of the free slots on the machine's root bus. */
+  nvmeDisks: 12,
+  nics: { max: 16 },
   /** Per VM. Each adds a file that reads may have to search, noticeably so from `many` on. */
   snapshots: { max: 100, many: 32 },
   /** Created by one request. */

@@ -8,7 +8,8 @@ import { memoryDeviceElement } from './domain-xml/machine.ts'
 import { cpuTuning, usbElement } from './domain-xml/options.ts'
 import { hardwareIn, memoryOf } from './domain-xml/parse.ts'
 import { changedNic } from './domain-xml/patch.ts'
-import { hardwareOf } from './domain-xml/spec.ts'
+import { inFreePort } from './domain-xml/ports.ts'
+import { hardwareOf, type Nic } from './domain-xml/spec.ts'
 import { targetsOf } from './domain-xml/targets.ts'
 import { asApiError } from './libvirt-messages.ts'
 import { type LiveChange, planLive } from './live.rules.ts'
@@ -46,6 +47,11 @@ export async function adjustLive(virsh: Virsh, spec: VmSpec): Promise<unknown[]>
     }
     return false
   }
+  const plugNic = async (nic: Nic) => {
+    // Read again: an earlier change may have taken or freed a port.
+    const devices = find(parseXml(await virsh.dumpXml(id, 'live')), 'devices')
+    await virsh.attachDevice(id, writeXml(inFreePort(devices, nicElement(nic))))
+  }
   const apply = async (change: LiveChange): Promise<void> => {
     switch (change.kind) {
       case 'cpus':
@@ -55,7 +61,7 @@ export async function adjustLive(virsh: Virsh, spec: VmSpec): Promise<unknown[]>
         return await setMemory(change.memoryMiB)
       case 'plugNic':
         cancelPlug(id, change.nic.mac)
-        return await virsh.attachDevice(id, writeXml(nicElement(change.nic)))
+        return await plugNic(change.nic)
       case 'unplugNic':
         cancelPlug(id, change.nic.mac)
         return await virsh.detachDevice(id, writeXml(nicElement(change.nic)))

@@ -9,6 +9,8 @@ import type {
   StoragePort,
 } from '../core/api/ports.ts'
 import type { Provisioning } from '../storage/provisioning.schema.ts'
+import { type Booting, whyNotTheseBuses } from './devices/devices.rules.ts'
+import type { DiskBus } from './devices/devices.schema.ts'
 import type { FolderService } from './folders/folder.service.ts'
 import { type Platform, whyHostCannotRun } from './presets.rules.ts'
 import type { VmConfig } from './vm.schema.ts'
@@ -29,6 +31,8 @@ export interface Checks {
   host(hostId: string): void
   /** The VM cannot crash the host. */
   platform(platform: Platform & Pick<VmConfig, 'guestType'>, hostId: string): void
+  /** The VM can have disks on these buses, and boot from the first. */
+  disks(vm: Booting, buses: readonly DiskBus[]): void
   iso(imageId: string): Promise<Medium>
   diskImage(imageId: string, sizeGiB: number): Promise<Medium>
   /** The host has the pool, and the pool supports such volumes; without an id it uses its own. */
@@ -71,6 +75,10 @@ export function createChecks(
     platform(platform, hostId) {
       const reason = whyHostCannotRun(platform, hosts.virtualisation(hostId))
       if (reason !== undefined) throw invalid(reason, 'firmware')
+    },
+    disks(vm, buses) {
+      const reason = whyNotTheseBuses(vm, buses)
+      if (reason !== undefined) throw invalid(reason, 'bus')
     },
     async iso(imageId) {
       const image = await refers('cdromImageId', storage.describeImage(imageId))

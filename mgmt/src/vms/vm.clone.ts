@@ -9,6 +9,7 @@ import { hostNameFrom } from './cloud-init/cloud-init.rules.ts'
 import { withAccess } from './cloud-init/cloud-init.ts'
 import { type AdapterNetwork, networksOf, withNetworks } from './cloud-init/networks.rules.ts'
 import { type Customise, customisationOfClones } from './customisation/of-clones.ts'
+import { withOwnIdentity } from './devices/identity.ts'
 import type { SnapshotService } from './snapshots/snapshot.service.ts'
 import { newMac } from './vm.checks.ts'
 import type { VmContext } from './vm.context.ts'
@@ -28,7 +29,7 @@ function configOf(
   networks: readonly AdapterNetwork[],
   customise: Customise | undefined,
 ): VmConfig {
-  const { template: _, protected: _protected, usbDevices: _usb, pciDevices: _pci, ...others } = source
+  const { template: _, protected: _protected, usbDevices: _usb, pciDevices: _pci, ...others } = withOwnIdentity(source)
   const { customisation: _former, cloudInit, ...original } = others
   const hostName = hostNameFrom(name)
   const nics = original.nics.map(nic => ({ ...nic, id: newId(), mac: newMac() }))

@@ -4,6 +4,8 @@ import type { Task } from '../core/tasks/task.schema.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
 import { storedCloudInit } from './cloud-init/cloud-init.ts'
 import { presetCpuModel } from './cpu-level.rules.ts'
+import { storedModel, whyUefiCannotBoot } from './devices/devices.rules.ts'
+import { newIdentity } from './devices/identity.ts'
 import { HardwareOptions } from './hardware.schema.ts'
 import { presetGrowth, presetPlatform, presetSecurity } from './presets.rules.ts'
 import { type Medium, newMac } from './vm.checks.ts'
@@ -27,12 +29,18 @@ export async function createVm(
   const { records, core, tools, checks } = context
   const hostId = wanted.hostId ?? core.hostId
   checks.host(hostId)
-  const platform = presetPlatform(wanted, {
-    guestType: wanted.guestType,
-    virtualisation: context.virtualisation(hostId),
-    bootFirmware: (await checkImages(context, wanted))?.bootFirmware,
-  })
+  const buses = wanted.disks.map(disk => disk.bus)
+  const needsBios = whyUefiCannotBoot({ ...wanted, firmware: 'uefi' }, buses[0]) !== undefined
+  const platform = presetPlatform(
+    { ...wanted, firmware: wanted.firmware ?? (needsBios ? 'bios' : undefined) },
+    {
+      guestType: wanted.guestType,
+      virtualisation: context.virtualisation(hostId),
+      bootFirmware: (await checkImages(context, wanted))?.bootFirmware,
+    },
+  )
   checks.platform({ ...platform, guestType: wanted.guestType }, hostId)
+  checks.disks({ ...wanted, ...platform }, buses)
   const nics = await chooseNics(context, wanted)
   if (wanted.folderId) await checks.folder(wanted.folderId)
 
@@ -54,6 +62,7 @@ export async function createVm(
     disks: [],
     nics,
     tags,
+    ...newIdentity(wanted),
     ...(wanted.folderId && { folderId: wanted.folderId }),
     ...(wanted.cloudInit && {
       cloudInit: await storedCloudInit(context.driver, wanted.cloudInit, { name, isNew: true }),
@@ -114,7 +123,7 @@ async function chooseNics({ checks }: VmContext, wanted: VmCreate): Promise<VmCo
       mac,
       nics.map(nic => nic.mac),
     )
-    nics.push({ id: newId(), networkId, mac, model })
+    nics.push({ id: newId(), networkId, mac, ...storedModel(model) })
   }
   return nics
 }

@@ -5,6 +5,8 @@ import { newId } from '../core/lib/id.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
 import { networksOf, withNetworks } from './cloud-init/networks.rules.ts'
+import { busOf, storedModel, whyNoHotPlug, withBus, withModel } from './devices/devices.rules.ts'
+import type { DiskBus } from './devices/devices.schema.ts'
 import { burstProblem } from './hardware.rules.ts'
 import { LIMITS } from './limits.rules.ts'
 import { newMac } from './vm.checks.ts'
@@ -20,6 +22,11 @@ const GIB = 1024 ** 3
 
 const isOn = (context: VmContext, record: StoredVm) => ['running', 'paused'].includes(context.view(record).state.power)
 
+function refuseHotPlug(bus: DiskBus): void {
+  const reason = whyNoHotPlug(bus)
+  if (reason !== undefined) throw new ApiError('illegal_state', reason)
+}
+
 /** Adds a new or an existing volume as a disk, to the running guest too. */
 export async function addDisk(
   context: VmContext,
@@ -31,9 +38,8 @@ export async function addDisk(
   if (record.config.disks.length >= LIMITS.disks.max)
     throw new ApiError('illegal_state', `A VM has at most ${LIMITS.disks.max} disks.`)
   const on = isOn(context, record)
-  if (on && wanted.bus === 'sata') {
-    throw new ApiError('illegal_state', 'A SATA disk cannot be added while the VM is on. Use virtio, or shut it down.')
-  }
+  if (on) refuseHotPlug(wanted.bus)
+  context.checks.disks(record.config, [...record.config.disks.map(busOf), wanted.bus])
   const disk = await diskStep(context, record, wanted)
   const run = async (task: TaskContext) => {
     await runSteps(context.tools, record.id, planAddDisk(disk, on), task)
@@ -72,9 +78,7 @@ export async function removeDisk(
   if (disk === undefined) throw notFound('disk', diskId)
   context.assertCan('detachDisk', record)
   const on = isOn(context, record)
-  if (on && disk.bus === 'sata') {
-    throw new ApiError('illegal_state', 'A SATA disk cannot be removed while the VM is on. Shut it down first.')
-  }
+  if (on) refuseHotPlug(busOf(disk))
   if (deleteVolume) {
     context.tools.refuseInSnapshot(disk.volumeId)
     await refuseOriginal(context, record, [disk])
@@ -88,21 +92,29 @@ export async function removeDisk(
   return await context.task('vm.remove-disk', `Remove a disk from ${record.name}`, record, by, run, { volumeIds })
 }
 
-/** Limits how much a disk may read and write. */
+/**
+ * Changes the limits of a disk, or its bus. The bus cannot be a pending change: libvirt matches the disks of the running
+ * VM and of its definition by their target names, so a snapshot would leave the definition with the old file.
+ */
 export async function updateDisk(
   context: VmContext,
   record: StoredVm,
   diskId: string,
-  { limits }: z.infer<typeof VmDiskUpdate>,
+  { limits, bus }: z.infer<typeof VmDiskUpdate>,
 ): Promise<StoredVm> {
-  if (!record.config.disks.some(disk => disk.id === diskId)) throw notFound('disk', diskId)
-  const problem = burstProblem(limits)
+  const present = record.config.disks.find(disk => disk.id === diskId)
+  if (present === undefined) throw notFound('disk', diskId)
+  const problem = limits && burstProblem(limits)
   if (problem !== undefined) throw new ApiError('invalid_request', problem, { details: { limits: problem } })
+  const changed = (disks: VmConfig['disks']) =>
+    disks.map(disk => (disk.id === diskId ? { ...withBus(disk, bus ?? busOf(disk)), ...(limits && { limits }) } : disk))
   context.assertCan('editHardware', record)
+  if (bus !== undefined && bus !== busOf(present)) {
+    context.assertCan('changeBus', record)
+    context.checks.disks(record.config, changed(record.config.disks).map(busOf))
+  }
   return await context.exclusively(record.id, () =>
-    redefine(context, record, ({ config }) => ({
-      config: { ...config, disks: config.disks.map(disk => (disk.id === diskId ? { ...disk, limits } : disk)) },
-    })),
+    redefine(context, record, ({ config }) => ({ config: { ...config, disks: changed(config.disks) } })),
   )
 }
 
@@ -127,7 +139,7 @@ export async function addNic(context: VmContext, record: StoredVm, wanted: z.inf
   const { networkId, model, mac = newMac() } = wanted
   await context.checks.network(networkId)
   context.checks.mac(mac, [])
-  const nic = { id: newId(), networkId, mac, model }
+  const nic = { id: newId(), networkId, mac, ...storedModel(model) }
   return await context.exclusively(record.id, () =>
     redefine(context, record, present => ({ config: { ...present.config, nics: [...present.config.nics, nic] } })),
   )
@@ -145,10 +157,9 @@ export async function updateNic(
   if (change.networkId !== undefined) await context.checks.network(change.networkId)
   const { networkId, connected, model } = change
   const changed = (nic: VmConfig['nics'][number]): VmConfig['nics'][number] => ({
-    ...nic,
+    ...(model === undefined ? nic : withModel(nic, model)),
     ...(networkId !== undefined && { networkId }),
     ...(connected !== undefined && { connected }),
-    ...(model !== undefined && { model }),
   })
   return await context.exclusively(record.id, () =>
     redefine(context, record, ({ config }) => ({

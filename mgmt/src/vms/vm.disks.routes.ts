@@ -40,7 +40,7 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
       {
         schema: {
           tags: ['vms'],
-          summary: 'Limit how much a disk may read and write',
+          summary: 'Change the bus of a disk, or limit how much it may read and write',
           params: DiskParams,
           body: VmDiskUpdate,
           response: { 200: Vm },

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { EventEmitter, on } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../core/api/errors.ts'
+import { BUSES } from './devices/devices.rules.ts'
 import { type Hardware, hardwareOf, otherName } from './domain-xml/spec.ts'
 import { pendingChanges } from './hardware.ts'
 import { createSimAgent, noAgent } from './sim/agent.ts'
@@ -176,7 +177,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
     async attachDisk(id, disk) {
       const vm = requireRunning(id)
       fail(vm.spec.name, 'attach')
-      if (disk.bus === 'sata')
+      if (!BUSES[disk.bus].hotPlug)
         throw new ApiError('illegal_state', 'This cannot be added while the VM runs. Shut it down first.')
       if (vm.live?.disks.every(each => each.id !== disk.id)) vm.live.disks = [...vm.live.disks, disk]
       changed(id)

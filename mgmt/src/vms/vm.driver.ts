@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream'
 import type { DiskFile, UsedFile } from '../core/api/ports.ts'
+import type { DiskBus, NicModel } from './devices/devices.schema.ts'
 import type { Hardware } from './domain-xml/spec.ts'
 import type { DiskLimits } from './hardware.schema.ts'
 import type { PowerState, VmAction, VmConfig } from './vm.schema.ts'
@@ -13,7 +14,7 @@ export interface VmSpec {
     id: string
     path: string
     format: 'qcow2' | 'raw'
-    bus: 'virtio' | 'sata' | 'scsi'
+    bus: DiskBus
     /** When absent, limits of other tools are kept. */
     limits?: DiskLimits
     /** Keeps the space that its guest discards. */
@@ -27,7 +28,7 @@ export interface VmSpec {
     bridge: string
     vlan: number | null
     mac: string
-    model: 'virtio' | 'e1000e'
+    model: NicModel
     /** False when its cable is unplugged. */
     connected: boolean
   }[]

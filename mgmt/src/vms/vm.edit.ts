@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { RecordChange } from '../core/store/records.ts'
 import { storedCloudInit } from './cloud-init/cloud-init.ts'
+import { busOf } from './devices/devices.rules.ts'
 import { HardwareOptions } from './hardware.schema.ts'
 import { presetGrowth } from './presets.rules.ts'
 import type { VmContext } from './vm.context.ts'
@@ -106,6 +107,7 @@ export async function updateVm(
   for (const verb of verbsFor(changed)) context.assertCan(verb, record)
   if (['guestType', 'firmware', 'hardwareVirtualisation'].some(key => changed.has(key)))
     context.checks.platform(config, record.hostId)
+  if (changed.has('firmware') || changed.has('bootOrder')) context.checks.disks(config, config.disks.map(busOf))
   if (changed.has('cdromImageId') && config.cdromImageId !== null) await context.checks.iso(config.cdromImageId)
   if (changed.has('driversImageId') && config.driversImageId) await context.checks.iso(config.driversImageId)
   if (changed.has('folderId') && config.folderId) await context.checks.folder(config.folderId)

@@ -1,6 +1,7 @@
 import type { z } from 'zod'
 import type { ArchivedFile, DiskFile } from '../core/api/ports.ts'
 import type { Provisioning } from '../storage/provisioning.schema.ts'
+import { busOf } from './devices/devices.rules.ts'
 import type { DiskLimits } from './hardware.schema.ts'
 import type { DiskBus, DiskRemoval, VmClone, VmConfig, VmCreate } from './vm.schema.ts'
 
@@ -86,7 +87,8 @@ export function planClone(
   wanted: Pick<VmClone, 'linked' | 'start' | 'poolId'> & { snapshotId: string },
   newId: () => string,
 ): Step[] {
-  const volumes = original.disks.flatMap(({ volumeId, bus, limits }, index): Step[] => {
+  const volumes = original.disks.flatMap((disk, index): Step[] => {
+    const [{ volumeId, limits }, bus] = [disk, busOf(disk)]
     const file = files.get(volumeId)
     const name = volumeName(vmName, index + 1)
     if (file === undefined) return []

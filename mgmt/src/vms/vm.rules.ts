@@ -13,6 +13,7 @@ export type VmVerb =
   | 'convert'
   | 'attachDisk'
   | 'detachDisk'
+  | 'changeBus'
   | 'growDisk'
   | 'moveDisk'
   | 'changeMedia'
@@ -48,6 +49,7 @@ export const VM_RULES: Record<VmVerb, Rule> = {
   convert: { states: OFF, reason: 'it is on; shut it down first' },
   attachDisk: { states: [...OFF, 'running', 'paused'], reason: 'its state is not known' },
   detachDisk: { states: [...OFF, 'running'], reason: 'only a running guest can release a disk; resume it first' },
+  changeBus: { states: OFF, reason: 'it is on; shut it down to change the bus of a disk' },
   growDisk: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or not known' },
   moveDisk: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or not known' },
   snapshot: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or not known' },

@@ -10,14 +10,14 @@ import {
   StoredCloudInit,
 } from './cloud-init/cloud-init.schema.ts'
 import { Customisation, StoredCustomisation } from './customisation/customisation.schema.ts'
+import { DiskBus, Identity, NicModel, StoredBus, StoredModel } from './devices/devices.schema.ts'
 import { Cpus, DiskLimits, HardwareOptions, MemoryMiB } from './hardware.schema.ts'
 import { LIMITS } from './limits.rules.ts'
 
 export const Firmware = z.enum(['uefi', 'bios'])
 export const GuestType = z.enum(['linux', 'windows', 'other'])
 export type GuestType = z.infer<typeof GuestType>
-export const DiskBus = z.enum(['virtio', 'sata', 'scsi'])
-export const NicModel = z.enum(['virtio', 'e1000e'])
+export { DiskBus, NicModel }
 export const BootDevice = z.enum(['disk', 'cdrom', 'network'])
 
 const Tags = z.array(z.string().min(1).max(LIMITS.tags.length)).max(LIMITS.tags.max)
@@ -49,22 +49,23 @@ export const DiskRemoval = z.enum(['keep-volume', 'delete-volume'])
 export const VmDisk = z.strictObject({
   id: Id,
   volumeId: Id,
-  bus: DiskBus,
+  ...StoredBus.shape,
   limits: DiskLimits.optional(),
   removal: DiskRemoval.optional().meta({
     description:
       'set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off',
   }),
 })
-/** The settings of a disk that can be changed, also while the VM runs. */
+/** The settings of a disk that can be changed. */
 export const VmDiskUpdate = z.strictObject({
-  limits: DiskLimits.meta({ description: 'replaces the current ones; an empty list removes all' }),
+  limits: DiskLimits.optional().meta({ description: 'replaces the current ones; an empty list removes all' }),
+  bus: DiskBus.optional().meta({ description: 'only while the VM is off; the guest needs a driver for it' }),
 })
 export const VmNic = z.strictObject({
   id: Id,
   networkId: Id,
   mac: UnicastMac,
-  model: NicModel,
+  ...StoredModel.shape,
   connected: z.boolean().optional().meta({ description: 'false when its cable is unplugged' }),
 })
 
@@ -99,11 +100,16 @@ export const VmConfig = z.strictObject({
   cloudInit: StoredCloudInit.optional(),
   // Earlier versions drop it when they change a VM: the clone then keeps the identity of its original.
   customisation: StoredCustomisation.optional(),
+  ...Identity.shape,
+  // Earlier versions drop it when they change a VM; it stays in its definition.
+  generationId: z.guid().optional().meta({ description: 'VM generation ID; a revert and a clone get a new one' }),
 })
 export type VmConfig = z.infer<typeof VmConfig>
 
 /** The config without secrets. */
 export const VmShownConfig = VmConfig.extend({
+  disks: z.array(VmDisk.omit({ controller: true }).extend({ bus: DiskBus })).max(LIMITS.disks.max),
+  nics: z.array(VmNic.omit({ emulates: true }).extend({ model: NicModel })).max(LIMITS.nics.max),
   cloudInit: CloudInit.optional(),
   customisation: Customisation.optional().meta({
     description:
@@ -182,8 +188,9 @@ export const VmCreate = z.strictObject({
   bootOrder: z.array(BootDevice).min(1).max(3).default(['disk', 'cdrom']),
   cdromImageId: Id.nullable().default(null),
   driversImageId: DriversImageId,
-  disks: z.array(NewDisk).max(LIMITS.disks.atOnce).default([]),
-  nics: z.array(NewNic).max(LIMITS.nics.atOnce).default([]),
+  disks: z.array(NewDisk).max(LIMITS.disks.max, `a VM has at most ${LIMITS.disks.max} disks`).default([]),
+  nics: z.array(NewNic).max(LIMITS.nics.max, `a VM has at most ${LIMITS.nics.max} network adapters`).default([]),
+  ...Identity.shape,
   tags: Tags.default([]),
   folderId: FolderId,
   cloudInit: CloudInitInput.optional().meta({ description: 'sets up the guest of a cloud image at its first start' }),

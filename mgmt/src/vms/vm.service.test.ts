@@ -174,8 +174,9 @@ describe('changes by other tools', () => {
     const present = await t.driver.get(id)
     if (present === undefined) throw new Error('not defined')
     const { disks, nics } = present.hardware
-    const { cloudInit: _, customisation: __, ...config } = vm.config
-    await t.driver.define({ id, name: vm.name, config: { ...config, memoryMiB: 512 }, disks, nics, cdromPath: null })
+    const { cloudInit: _, customisation: __, ...shown } = vm.config
+    const config = { ...shown, disks: [], nics: [], memoryMiB: 512 }
+    await t.driver.define({ id, name: vm.name, config, disks, nics, cdromPath: null })
     await expect.poll(() => t.service.get(id).vm.state.problem).toContain('512 MiB instead of 2048')
     await t.ended(t.service.power(id, 'start', BY))
     expect((await t.driver.get(id))?.hardware.memoryMiB).toBe(2048)

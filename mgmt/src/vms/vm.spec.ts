@@ -1,4 +1,5 @@
 import type { NetworkPort, StoragePort } from '../core/api/ports.ts'
+import { busOf, modelOf } from './devices/devices.rules.ts'
 import type { VmSpec } from './vm.driver.ts'
 import type { VmConfig } from './vm.schema.ts'
 import type { StoredVm } from './vm.store.ts'
@@ -26,7 +27,7 @@ export function specResolver(storage: StoragePort, networks: NetworkPort): SpecO
       remainingDisks(config).map(async disk => {
         const { path, format, isThick } = await storage.volumeForVm(disk.volumeId)
         const { limits } = disk
-        return { id: disk.id, path, format, bus: disk.bus, ...(limits && { limits }), ...(isThick && { isThick }) }
+        return { id: disk.id, path, format, bus: busOf(disk), ...(limits && { limits }), ...(isThick && { isThick }) }
       }),
     ),
     // A clone that does not have its own identity yet would appear on the network as its original.
@@ -34,7 +35,7 @@ export function specResolver(storage: StoragePort, networks: NetworkPort): SpecO
       config.nics.map(async nic => {
         const { bridge, vlan } = await networks.attachment(nic.networkId)
         const connected = (nic.connected ?? true) && config.customisation === undefined
-        return { id: nic.id, bridge, vlan, mac: nic.mac, model: nic.model, connected }
+        return { id: nic.id, bridge, vlan, mac: nic.mac, model: modelOf(nic), connected }
       }),
     ),
   })

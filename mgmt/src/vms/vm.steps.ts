@@ -2,6 +2,7 @@ import { ApiError, notFound } from '../core/api/errors.ts'
 import type { StoragePort } from '../core/api/ports.ts'
 import { together } from '../core/lib/together.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
+import { storedBus } from './devices/devices.rules.ts'
 import type { Checks } from './vm.checks.ts'
 import type { VmDriver } from './vm.driver.ts'
 import { describeStep, type Step } from './vm.plan.ts'
@@ -93,7 +94,7 @@ function executors({
         return make(`${name.slice(0, 54)}-${diskId.slice(-8)}`)
       throw error
     })
-    const forget = await noteDisk(vm, { id: diskId, volumeId: volume.id, bus, ...(limits && { limits }) })
+    const forget = await noteDisk(vm, { id: diskId, volumeId: volume.id, ...storedBus(bus), ...(limits && { limits }) })
     return async () => {
       await forget()
       await storage.deleteVolume(volume.id)
@@ -119,7 +120,7 @@ function executors({
       await checks.volume(volumeId)
       await storage.layers.settle(volumeId)
       const { limits } = await storage.volumeForVm(volumeId)
-      return await noteDisk(vm, { id: diskId, volumeId, bus, ...(limits && { limits }) })
+      return await noteDisk(vm, { id: diskId, volumeId, ...storedBus(bus), ...(limits && { limits }) })
     },
     async plugDisk({ diskId, ifTakenBack }, vm, _, undos) {
       const disk = await diskOf(vm, diskId)

@@ -1,6 +1,7 @@
 import type { SilentHost } from '../core/api/silent-host.ts'
 import { shownCloudInit } from './cloud-init/cloud-init.ts'
 import { shownCustomisation } from './customisation/customisation.schema.ts'
+import { busOf, modelOf } from './devices/devices.rules.ts'
 import { hardwareOf } from './domain-xml/spec.ts'
 import { describeDrift, pendingChanges } from './hardware.ts'
 import type { ObservedVm, VmSpec } from './vm.driver.ts'
@@ -74,6 +75,8 @@ const pendingOf = (observed: ObservedVm | undefined) =>
 
 const shownConfig = ({ cloudInit, customisation, ...config }: VmConfig): VmShownConfig => ({
   ...config,
+  disks: config.disks.map(({ controller, ...disk }) => ({ ...disk, bus: busOf({ ...disk, controller }) })),
+  nics: config.nics.map(({ emulates, ...nic }) => ({ ...nic, model: modelOf({ ...nic, emulates }) })),
   ...(cloudInit && { cloudInit: shownCloudInit(cloudInit) }),
   ...(customisation && { customisation: shownCustomisation(customisation) }),
 })

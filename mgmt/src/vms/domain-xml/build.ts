@@ -1,19 +1,19 @@
 import { withPresets } from '../hardware.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
+import { connectDisks } from './controllers.ts'
 import {
   bootNumbers,
   cdromElement,
   diskElement,
   driversElement,
   nicElement,
-  portElement,
-  portsFor,
   seedElement,
   serialElement,
   takeTarget,
 } from './devices.ts'
 import { diskThreadElement, onDiskThread } from './disk-thread.ts'
-import { type El, el, elements, find, writeXml } from './el.ts'
+import { type El, el, elements, writeXml } from './el.ts'
+import { setIdentity } from './identity.ts'
 import {
   clockElement,
   cpuCountElement,
@@ -33,6 +33,7 @@ import {
   watchdogElement,
 } from './options.ts'
 import { pciElement } from './pci.ts'
+import { addPorts, plugIntoPorts } from './ports.ts'
 import { noteRoom } from './room.ts'
 import { alias, type Hardware, hardwareOf } from './spec.ts'
 
@@ -40,6 +41,7 @@ import { alias, type Hardware, hardwareOf } from './spec.ts'
 export function buildDomain(spec: VmSpec): string {
   const hardware = hardwareOf(spec)
   const tuning = cpuTuneElements(withPresets(hardware.options))
+  const devices = el('devices', {}, ...deviceElements(spec.id, hardware))
   const root = el(
     'domain',
     { type: domainType(hardware) },
@@ -59,25 +61,27 @@ export function buildDomain(spec: VmSpec): string {
     // A guest that panicked is off and reported as such; a restart loop would hide it.
     el('on_crash', {}, 'destroy'),
     el('pm', {}, el('suspend-to-mem', { enabled: 'no' }), el('suspend-to-disk', { enabled: 'no' })),
-    el('devices', {}, ...devices(spec.id, hardware)),
+    devices,
   )
-  for (const disk of elements(find(root, 'devices'), 'disk')) onDiskThread(root, disk)
+  for (const disk of elements(devices, 'disk')) onDiskThread(root, disk)
+  connectDisks(root, devices, hardware.disks)
+  addPorts(devices, hardware)
+  plugIntoPorts(devices)
+  setIdentity(root, spec.config)
   noteRoom(root, hardware)
   return writeXml(root)
 }
 
-function devices(vmId: string, hardware: Hardware): El[] {
+function deviceElements(vmId: string, hardware: Hardware): El[] {
   const boot = bootNumbers(hardware)
   const options = withPresets(hardware.options)
   const taken = new Set<string>()
-  const ports = Array.from({ length: portsFor(hardware) }, (_, index) => portElement(index + 1))
   return [
     cdromElement(hardware.cdromPath, takeTarget('sata', taken), boot.get(alias.cdrom)),
     ...(hardware.driversPath === null ? [] : [driversElement(hardware.driversPath, takeTarget('sata', taken))]),
     ...(hardware.hasSeed ? [seedElement(vmId, takeTarget('scsi', taken))] : []),
     ...hardware.disks.map(disk => diskElement(disk, takeTarget(disk.bus, taken), boot.get(alias.disk(disk.id)))),
     el('controller', { type: 'pci', index: 0, model: 'pcie-root' }),
-    ...ports,
     el('controller', { type: 'scsi', index: 0, model: 'virtio-scsi' }),
     el('controller', { type: 'usb', index: 0, model: 'qemu-xhci' }),
     ...hardware.nics.map(nic => nicElement(nic, boot.get(alias.nic(nic.id)))),

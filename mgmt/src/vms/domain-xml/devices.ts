@@ -1,4 +1,5 @@
 import { GUEST_MTU, INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
+import { storedBus } from '../devices/devices.rules.ts'
 import { limitsElement } from './disk-limits.ts'
 import { spaceOf } from './disk-space.ts'
 import { type El, el } from './el.ts'
@@ -27,12 +28,24 @@ export function diskElement(disk: Disk, target: string, boot?: number): El {
     { type: diskType(disk.path), device: 'disk' },
     el('driver', { name: 'qemu', type: disk.format, cache: 'none', io: 'native', ...spaceOf(disk) }),
     sourceElement(disk.path),
-    el('target', { dev: target, bus: disk.bus }),
+    el('target', { dev: target, bus: storedBus(disk.bus).bus }),
     limitsElement(disk.limits),
     el('serial', {}, serialNumber(disk.id)),
+    // QEMU reports it as the SAS address, and Linux ignores a disk without one.
+    disk.bus === 'lsi-sas' ? el('wwn', {}, `5${serialNumber(disk.id).slice(-15)}`) : null,
     bootElement(boot),
     el('alias', { name: alias.disk(disk.id) }),
+    disk.bus === 'scsi' ? virtioScsiAddress(target) : null,
   )
+}
+
+export const driveAddress = (controller: number, target: number, unit: number): El =>
+  el('address', { type: 'drive', controller, bus: 0, target, unit })
+
+/** The address that libvirt gives `sda` to `sdg`. For later names it would add a controller of another model. */
+function virtioScsiAddress(target: string): El {
+  const position = [...target.slice('sd'.length)].reduce((sum, each) => sum * 26 + Number.parseInt(each, 36) - 9, 0)
+  return driveAddress(0, 0, position - 1)
 }
 
 /** The drive is always present, so that a medium can be inserted while the VM runs. */
@@ -60,6 +73,7 @@ function driveElement(name: string, path: string | null, target: { dev: string; 
     el('readonly'),
     bootElement(boot),
     el('alias', { name }),
+    target.bus === 'scsi' ? virtioScsiAddress(target.dev) : null,
   )
 }
 
@@ -95,14 +109,6 @@ export function serialElement(vmId: string): El {
     el('alias', { name: alias.serial }),
   )
 }
-
-/** Slots for initial and hot-plugged devices: each needs a PCI Express port of its own. */
-const SPARE_PORTS = 6
-const FIXED_DEVICES = 5
-export const portsFor = (hardware: Hardware): number =>
-  FIXED_DEVICES + hardware.disks.length + hardware.nics.length + SPARE_PORTS
-
-export const portElement = (index: number): El => el('controller', { type: 'pci', index, model: 'pcie-root-port' })
 
 /** First free target name on a bus: `vda`, `vdb`, … for virtio, `sda`, … for the others. Marks it as taken. */
 export function takeTarget(bus: Disk['bus'], taken: Set<string>): string {

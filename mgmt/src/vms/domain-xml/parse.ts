@@ -1,11 +1,13 @@
+import { NicModel } from '../devices/devices.schema.ts'
 import { chosenOptions } from '../hardware.rules.ts'
 import { GuestType } from '../vm.schema.ts'
+import { busIn } from './controllers.ts'
 import { limitsIn } from './disk-limits.ts'
 import { THICK } from './disk-space.ts'
 import { attribute, type El, elements, find, parseXml, text } from './el.ts'
 import { optionsIn } from './options.ts'
 import { pathOf } from './source.ts'
-import { alias, type Boot, type Disk, type Hardware, METADATA_NAMESPACE, type Nic } from './spec.ts'
+import { alias, aliasOf, type Boot, type Disk, type Hardware, METADATA_NAMESPACE, type Nic } from './spec.ts'
 
 /** A libvirt domain in the terms of this service. Tolerant: any tool may have created it, in any way. */
 export interface Domain {
@@ -31,7 +33,6 @@ const UNITS: Record<string, number> = {
   GiB: 2 ** 30,
 }
 
-const aliasOf = (device: El): string => attribute(find(device, 'alias'), 'name') ?? ''
 const bootOf = (device: El): number => Number(attribute(find(device, 'boot'), 'order') ?? Number.POSITIVE_INFINITY)
 
 /** The id in one of our aliases; other devices get their alias or `fallback` as id. */
@@ -66,10 +67,9 @@ export function memoryOf(root: El): Record<'bootMiB' | 'memoryMiB' | 'maxMemoryM
   return { bootMiB, memoryMiB, maxMemoryMiB: Math.max(memoryMiB, maxMiB) }
 }
 
-function diskOf(device: El): Disk[] {
+function diskOf(root: El, device: El): Disk[] {
   const path = pathOf(device)
   if (path === undefined) return []
-  const bus = attribute(find(device, 'target'), 'bus')
   const limits = limitsIn(device)
   const isThick = attribute(find(device, 'driver'), 'discard') === THICK.discard
   return [
@@ -77,7 +77,7 @@ function diskOf(device: El): Disk[] {
       id: idOf(device, alias.disk(''), path),
       path,
       format: attribute(find(device, 'driver'), 'type') === 'raw' ? 'raw' : 'qcow2',
-      bus: bus === 'sata' || bus === 'scsi' ? bus : 'virtio',
+      bus: busIn(root, device),
       ...(limits && { limits }),
       ...(isThick && { isThick }),
     },
@@ -95,7 +95,7 @@ function nicOf(device: El): Nic[] {
       bridge: attribute(find(device, 'source'), 'network') ?? attribute(find(device, 'source'), 'bridge') ?? '',
       vlan: tag === undefined ? null : Number(tag),
       mac: mac.toLowerCase(),
-      model: attribute(find(device, 'model'), 'type') === 'e1000e' ? 'e1000e' : 'virtio',
+      model: NicModel.safeParse(attribute(find(device, 'model'), 'type')).data ?? 'virtio',
       connected: attribute(find(device, 'link'), 'state') !== 'down',
     },
   ]
@@ -142,7 +142,7 @@ export function hardwareIn(root: El): Hardware {
     firmware: attribute(find(root, 'os'), 'firmware') === 'efi' || loader === 'pflash' ? 'uefi' : 'bios',
     hardwareVirtualisation: attribute(root, 'type') === 'kvm',
     bootOrder: bootOrder(devices),
-    disks: disks.filter(isDisk).flatMap(diskOf),
+    disks: disks.filter(isDisk).flatMap(disk => diskOf(root, disk)),
     cdromPath: pathOf(cdrom) ?? null,
     driversPath: pathOf(disks.find(isDrivers)) ?? null,
     hasSeed: disks.some(isSeed),

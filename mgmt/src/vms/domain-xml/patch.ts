@@ -2,14 +2,13 @@ import { INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
 import { GUESTS } from '../guest.rules.ts'
 import { withPresets } from '../hardware.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
+import { busIn, connectDisks } from './controllers.ts'
 import {
   bootNumbers,
   cdromElement,
   diskElement,
   driversElement,
   nicElement,
-  portElement,
-  portsFor,
   seedElement,
   takeTarget,
 } from './devices.ts'
@@ -17,6 +16,7 @@ import { limitsElement } from './disk-limits.ts'
 import { spaceIn } from './disk-space.ts'
 import { onDiskThread } from './disk-thread.ts'
 import { attribute, type El, el, elements, find, parseXml, put, remove, writeXml } from './el.ts'
+import { setIdentity } from './identity.ts'
 import {
   clockElement,
   cpuCountElement,
@@ -30,11 +30,10 @@ import {
 } from './machine.ts'
 import { patchOptions } from './options.ts'
 import { hardwareIn, ownMetadata } from './parse.ts'
+import { addPorts, plugIntoPorts } from './ports.ts'
 import { noteRoom } from './room.ts'
 import { pathOf, setSource } from './source.ts'
-import { alias, type Disk, type Hardware, hardwareOf, type Nic } from './spec.ts'
-
-const aliasOf = (device: El): string => attribute(find(device, 'alias'), 'name') ?? ''
+import { alias, aliasOf, type Disk, type Hardware, hardwareOf, type Nic } from './spec.ts'
 
 /**
  * The definition `xml` from libvirt, changed to match `spec`. Only elements that belong to this service are changed,
@@ -49,10 +48,13 @@ export function patchDomain(xml: string, spec: VmSpec): string {
   const devices = find(root, 'devices') ?? el('devices')
   if (find(root, 'devices') === undefined) root.children.push(devices)
   patchDisks(root, devices, spec, hardware)
+  connectDisks(root, devices, hardware.disks)
   patchNics(devices, hardware)
   patchOptions(root, devices, spec.config, withPresets(hardware.options))
   patchBootOrder(devices, hardware)
   addPorts(devices, hardware)
+  plugIntoPorts(devices)
+  setIdentity(root, spec.config)
   return writeXml(root)
 }
 
@@ -155,15 +157,15 @@ function patchDisks(root: El, devices: El, spec: VmSpec, hardware: Hardware): vo
     const found =
       present.find(device => aliasOf(device) === alias.disk(disk.id)) ??
       present.find(device => pathOf(device) === disk.path)
-    const busNow = attribute(find(found, 'target'), 'bus')
-    if (found !== undefined && busNow === disk.bus) {
+    if (found !== undefined && busIn(root, found) === disk.bus) {
       replaceSource(found, disk.path)
       setDriver(found, disk)
       put(found, el('alias', { name: alias.disk(disk.id) }))
       patchLimits(found, disk, limited.has(disk.id))
       continue
     }
-    if (found !== undefined) remove(devices, device => device === found)
+    remove(devices, device => device === found)
+    taken.delete(attribute(find(found, 'target'), 'dev') ?? '')
     devices.children.push(onDiskThread(root, diskElement(disk, takeTarget(disk.bus, taken))))
   }
 }
@@ -231,6 +233,8 @@ function patchNics(devices: El, hardware: Hardware): void {
 
 function patchNic(device: El, nic: Nic): void {
   const wanted = nicElement(nic)
+  // Its settings, such as the number of queues, belong to one model.
+  if (attribute(find(device, 'model'), 'type') !== nic.model) remove(device, child => child.name === 'driver')
   // With the id of another network's port, it would not be connected.
   if (nic.bridge === INTEGRATION_BRIDGE) remove(device, child => child.name === 'virtualport')
   refresh(device, wanted, ['mac', 'source', 'virtualport', 'model', 'mtu'])
@@ -262,12 +266,4 @@ function patchBootOrder(devices: El, hardware: Hardware): void {
     if (order === undefined) remove(device, child => child.name === 'boot')
     else put(device, el('boot', { order }))
   }
-}
-
-function addPorts(devices: El, hardware: Hardware): void {
-  const ports = elements(devices, 'controller').filter(each => attribute(each, 'type') === 'pci')
-  const used = ports.map(each => Number(attribute(each, 'index')))
-  const present = ports.filter(each => attribute(each, 'model') === 'pcie-root-port').length
-  const next = Math.max(0, ...used) + 1
-  for (let more = 0; more < portsFor(hardware) - present; more++) devices.children.push(portElement(next + more))
 }

@@ -1,6 +1,7 @@
 import { chosenOptions, type Options, withPresets } from '../hardware.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
 import type { BootDevice, VmConfig } from '../vm.schema.ts'
+import { attribute, type El, find } from './el.ts'
 
 export type Disk = VmSpec['disks'][number]
 export type Nic = VmSpec['nics'][number]
@@ -66,11 +67,14 @@ export const METADATA_NAMESPACE = 'https://limiquantix.org/xmlns/vm/1'
 export const alias = {
   disk: (diskId: string) => `ua-disk-${diskId}`,
   nic: (nicId: string) => `ua-nic-${nicId}`,
+  controller: (kind: string, number: string) => `ua-${kind}-${number}`,
   cdrom: 'ua-cdrom',
   drivers: 'ua-drivers',
   seed: 'ua-cloud-init',
   serial: 'ua-serial',
 }
+
+export const aliasOf = (device: El | undefined): string => attribute(find(device, 'alias'), 'name') ?? ''
 
 /** Serial number of a disk as the guest sees it: `/dev/disk/by-id/virtio-<this>`. virtio limits it to 20 bytes. */
 export const serialNumber = (diskId: string): string => diskId.replaceAll('-', '').slice(-20)

@@ -57,9 +57,9 @@ export function whyShared(
 }
 
 /** Why a VM with this hardware cannot move while it runs, or undefined when it can. */
-export function whyNotWhileRunning({ options }: Pick<Hardware, 'options'>): string | undefined {
-  const { usbDevices = [] } = options
-  return usbDevices.length > 0 ? 'it uses USB devices of its host' : whyNoMemory(options)
+export function whyNotWhileRunning(hardware: Pick<Hardware, 'options' | 'disks'>): string | undefined {
+  const { usbDevices = [] } = hardware.options
+  return usbDevices.length > 0 ? 'it uses USB devices of its host' : whyNoMemory(hardware)
 }
 
 /** Whether its guest may use features that only processors of the same model have. */

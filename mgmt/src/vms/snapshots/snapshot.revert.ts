@@ -1,6 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { DiskFile } from '../../core/api/ports.ts'
 import { recordKey } from '../../core/store/keys.ts'
+import { newGeneration } from '../devices/identity.ts'
 import { replacing } from '../hardware.rules.ts'
 import { startVm } from '../vm.power.ts'
 import { rebootNote } from '../vm.reboot.ts'
@@ -150,7 +151,9 @@ async function finishRevert(context: SnapshotContext, snapshot: StoredSnapshot, 
     const then = await settingsOf(context, snapshot)
     const added = vms.require(vmId).config.disks.filter(now => then.disks.every(disk => disk.volumeId !== now.volumeId))
     for (const { volumeId, limits } of added) await storage.keepLimits(volumeId, limits)
-    const vm = await vms.records.update(vmId, now => ({ config: configAfter(now.config, then) }))
+    const vm = await vms.records.update(vmId, now => ({
+      config: { ...replacing(now.config, configAfter(now.config, then)), ...newGeneration() },
+    }))
     await redefineVm(context, vm)
     if (!memory) await vms.driver.restoreFirmware(vmId, context.firmwareFiles(snapshot))
     for (const { volumeId } of revert.moves) {

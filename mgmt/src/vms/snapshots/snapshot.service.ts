@@ -116,7 +116,7 @@ export function createSnapshotService(
     task.log(`Taking the snapshot "${wanted.name}"`)
     return await takeSnapshot(context, vm, wanted, task)
   }
-  const whyNoMemoryOf = (vm: StoredVm) => whyNoMemory(vms.observer.get(vm.id)?.live?.options ?? {})
+  const whyNoMemoryOf = (vm: StoredVm) => whyNoMemory(vms.observer.get(vm.id)?.live ?? { options: {}, disks: [] })
   const checkTake = (vm: StoredVm, { memory = false } = {}) => {
     vms.assertCan('snapshot', vm)
     if (vm.config.disks.length === 0)

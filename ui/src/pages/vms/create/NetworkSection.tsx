@@ -17,8 +17,8 @@ export function NetworkSection({ form }: { form: VmCreateForm }) {
   }))
   const error = form.errorOf('nics')
   const reason =
-    draft.nics.length >= LIMITS.nics.atOnce
-      ? 'Add more once the VM exists'
+    draft.nics.length >= LIMITS.nics.max
+      ? `A VM has at most ${LIMITS.nics.max} network adapters`
       : options.length === 0
         ? 'No networks yet'
         : null

@@ -56,8 +56,7 @@ export function draftIssues(draft: VmDraft, context: DraftContext): Issues {
   Object.assign(issues, sizeIssues(draft))
   put('diskGiB', diskProblem(draft, context.imageBytes))
   if (draft.nics.some(nic => !context.networkIds.has(nic.networkId))) put('nics', 'Choose a network for every adapter.')
-  if (draft.nics.length > NICS.atOnce)
-    put('nics', `Add at most ${NICS.atOnce} network adapters here; more can follow later.`)
+  if (draft.nics.length > NICS.max) put('nics', `A VM has at most ${NICS.max} network adapters.`)
   put('tags', tagsProblem(draft.tags))
   return issues
 }

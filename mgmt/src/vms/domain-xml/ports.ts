@@ -1,0 +1,43 @@
+import { isOwnController } from './controllers.ts'
+import { attribute, type El, el, elements, find } from './el.ts'
+import { alias, aliasOf, type Hardware } from './spec.ts'
+
+/** PCI Express root ports: each device needs one of its own, also one that is added while the VM runs. */
+
+const SPARE_PORTS = 6
+const FIXED_DEVICES = 5
+
+const pciControllers = (devices: El | undefined) =>
+  elements(devices, 'controller').filter(each => attribute(each, 'type') === 'pci')
+const indexOf = (controller: El) => Number(attribute(controller, 'index'))
+const rootPorts = (devices: El | undefined) =>
+  pciControllers(devices).filter(each => attribute(each, 'model') === 'pcie-root-port')
+
+export const portElement = (index: number): El => el('controller', { type: 'pci', index, model: 'pcie-root-port' })
+
+export function addPorts(devices: El, { disks, nics }: Hardware): void {
+  const missing = FIXED_DEVICES + disks.length + nics.length + SPARE_PORTS - rootPorts(devices).length
+  const next = Math.max(0, ...pciControllers(devices).map(indexOf)) + 1
+  for (let more = 0; more < missing; more++) devices.children.push(portElement(next + more))
+}
+
+/** Gives a device the address of the first free port, unless it has an address. Returns the device. */
+export function inFreePort(devices: El | undefined, device: El): El {
+  if (find(device, 'address') !== undefined) return device
+  const addresses = elements(devices).map(each => find(each, 'address'))
+  const used = addresses.filter(each => attribute(each, 'type') === 'pci').map(each => Number(attribute(each, 'bus')))
+  const bus = rootPorts(devices)
+    .map(indexOf)
+    .find(index => !used.includes(index))
+  if (bus !== undefined) device.children.push(el('address', { type: 'pci', domain: 0, bus, slot: 0, function: 0 }))
+  return device
+}
+
+/**
+ * libvirt would put the older models behind a PCI bridge. In a port, an adapter keeps its address when its model
+ * changes, and with it its name in Linux.
+ */
+export function plugIntoPorts(devices: El): void {
+  for (const nic of elements(devices, 'interface')) if (aliasOf(nic).startsWith(alias.nic(''))) inFreePort(devices, nic)
+  for (const controller of elements(devices).filter(isOwnController)) inFreePort(devices, controller)
+}
