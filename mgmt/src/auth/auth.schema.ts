@@ -10,6 +10,9 @@ export const Role = z.enum(ROLES)
 /** 12 characters or more; length beats composition rules (NIST SP 800-63B). */
 export const Password = z.string().min(12, 'use 12 characters or more').max(256)
 
+/** A password to check. Decomposed, each of its characters may take several. */
+const TypedPassword = z.string().max(1024)
+
 /** RFC 1123 label or dotted name, as `hostname(7)` allows. */
 export const HostName = z
   .string()
@@ -31,7 +34,7 @@ export type SetupRequest = z.infer<typeof SetupRequest>
 /** Programs of the time when there was one user need not send its name. */
 export const LoginRequest = z.strictObject({
   username: z.string().max(64).default(ADMINISTRATOR),
-  password: z.string().max(256),
+  password: TypedPassword,
 })
 export type LoginRequest = z.infer<typeof LoginRequest>
 
@@ -47,7 +50,7 @@ export const Session = z.strictObject({
 })
 export type Session = z.infer<typeof Session>
 
-export const ChangePasswordRequest = z.strictObject({ currentPassword: z.string().max(256), newPassword: Password })
+export const ChangePasswordRequest = z.strictObject({ currentPassword: TypedPassword, newPassword: Password })
 export type ChangePasswordRequest = z.infer<typeof ChangePasswordRequest>
 
 /** Public SSH keys that are added to new guests. */

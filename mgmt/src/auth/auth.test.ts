@@ -1,3 +1,4 @@
+import { argon2Sync } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { openHostDatabase } from '../core/store/host-database.ts'
 import { auditStore } from './audit.ts'
@@ -16,6 +17,22 @@ describe('passwords', () => {
     expect(await verifyPassword('päss wörd', a)).toBe(true)
     expect(await verifyPassword('päss wörd ', a)).toBe(false)
     await expect(verifyPassword('x', '$2b$12$abc')).rejects.toThrow('PHC')
+  })
+
+  // Composed, decomposed, and half composed as a Vietnamese keyboard of Windows sends it.
+  const FORMS = ['Vi\u1ec7t-Nam-2026', 'Vie\u0323\u0302t-Nam-2026', 'Vi\u00ea\u0323t-Nam-2026']
+  it.each(FORMS)('are the same in each Unicode form: %j', async set => {
+    const phc = await hashPassword(set)
+    for (const typed of FORMS) expect(await verifyPassword(typed, phc)).toBe(true)
+    expect(await verifyPassword('Viet-Nam-2026', phc)).toBe(false)
+  })
+
+  it.each(FORMS)('that an earlier version hashed as typed stay valid: %j', async message => {
+    const parameters = { nonce: Buffer.from('somesalt'), tagLength: 18, memory: 8, passes: 1, parallelism: 1 }
+    const tag = argon2Sync('argon2id', { message, ...parameters })
+    const phc = `$argon2id$v=19$m=8,t=1,p=1$c29tZXNhbHQ$${tag.toString('base64')}`
+    expect(await verifyPassword(message, phc)).toBe(true)
+    expect(await verifyPassword(message.normalize('NFD'), phc)).toBe(message !== FORMS[2])
   })
 
   it('verify a hash of the reference implementation', async () => {

@@ -10,12 +10,23 @@ const TAG_LENGTH = 32
 
 const encode = (bytes: Buffer): string => bytes.toString('base64').replace(/=+$/, '')
 
+/** Devices send `ö` as one character or as a letter and a mark, so each of these forms is the same password. */
+const formsOf = (password: string): Set<string> =>
+  new Set([password, password.normalize('NFC'), password.normalize('NFD')])
+
+/**
+ * A normalised form, which every other one leads to. A decomposed password is not composed, because a version that is
+ * rolled back to only checks it as it is typed.
+ */
+const toHash = (password: string): string =>
+  password === password.normalize('NFD') ? password : password.normalize('NFC')
+
 /**
  * Hashes a password into a PHC string: `$argon2id$v=19$m=…,t=…,p=…$salt$hash`. Takes about 40 ms in the thread pool.
  */
 export async function hashPassword(password: string): Promise<string> {
   const nonce = randomBytes(16)
-  const tag = await derive('argon2id', { message: password, nonce, tagLength: TAG_LENGTH, ...COST })
+  const tag = await derive('argon2id', { message: toHash(password), nonce, tagLength: TAG_LENGTH, ...COST })
   const { memory, passes, parallelism } = COST
   return `$argon2id$v=19$m=${memory},t=${passes},p=${parallelism}$${encode(nonce)}$${encode(tag)}`
 }
@@ -26,13 +37,14 @@ export async function verifyPassword(password: string, phc: string): Promise<boo
   if (match === null) throw new Error('not an argon2id PHC string')
   const [, memory, passes, parallelism, salt = '', hash = ''] = match
   const expected = Buffer.from(hash, 'base64')
-  const tag = await derive('argon2id', {
-    message: password,
+  const parameters = {
     nonce: Buffer.from(salt, 'base64'),
     tagLength: expected.length,
     memory: Number(memory),
     passes: Number(passes),
     parallelism: Number(parallelism),
-  })
-  return timingSafeEqual(tag, expected)
+  }
+  for (const message of formsOf(password))
+    if (timingSafeEqual(await derive('argon2id', { message, ...parameters }), expected)) return true
+  return false
 }
