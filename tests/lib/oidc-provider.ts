@@ -1,4 +1,4 @@
-import { createHash, createSign, generateKeyPairSync, randomUUID } from 'node:crypto'
+import { createHash, createHmac, createSign, generateKeyPairSync, randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { createServer, request, type Server } from 'node:https'
@@ -10,6 +10,19 @@ interface Granted {
   nonce: string | null
   challenge: string | null
   claims: object
+}
+
+/** How real providers differ from the plain one. */
+export interface Quirks {
+  /** Replaces entries of the discovery document. */
+  announces?: Record<string, unknown>
+  /** Where the client has to send its secret; in the body by default. */
+  secretIn?: 'body' | 'header'
+  /** A request of a client that is refused uses up its code. */
+  burnsCodes?: boolean
+  idToken?: 'RS256' | 'HS256' | 'none' | 'encrypted'
+  /** The UserInfo endpoint responds only with this status. */
+  userInfoStatus?: number
 }
 
 const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url')
@@ -29,6 +42,7 @@ export class OidcProvider {
   moreClaims: Record<string, unknown> = {}
   /** How much its clock differs, in seconds. */
   clockOffset = 0
+  quirks: Quirks = {}
   readonly #codes = new Map<string, Granted>()
   readonly #subjects = new Map<string, string>()
   readonly #keys = generateKeyPairSync('rsa', { modulusLength: 2048 })
@@ -88,13 +102,28 @@ export class OidcProvider {
   #idToken(claims: object): string {
     const now = Math.floor(Date.now() / 1000) + this.clockOffset
     const payload = { iss: this.issuer, aud: this.clientId, iat: now, exp: now + 300, ...claims }
-    const text = `${encode({ alg: 'RS256', kid: 'first', typ: 'JWT' })}.${encode(payload)}`
+    const { idToken: alg = 'RS256' } = this.quirks
+    if (alg === 'encrypted') return `${encode({ alg: 'RSA-OAEP-256', enc: 'A256GCM' })}.a2V5.aXY.dGV4dA.dGFn`
+    const text = `${encode({ alg, kid: 'first', typ: 'JWT' })}.${encode(payload)}`
+    if (alg === 'none') return `${text}.`
+    if (alg === 'HS256') return `${text}.${createHmac('sha256', this.clientSecret).update(text).digest('base64url')}`
     return `${text}.${createSign('RSA-SHA256').update(text).sign(this.#keys.privateKey, 'base64url')}`
   }
 
-  #exchange(form: URLSearchParams): [status: number, body: object] {
-    if (form.get('client_id') !== this.clientId || form.get('client_secret') !== this.clientSecret)
+  #isClient(form: URLSearchParams, authorization = ''): boolean {
+    const inHeader = atob(authorization.replace(/^Basic /, ''))
+      .split(':')
+      .map(part => decodeURIComponent(part.replaceAll('+', ' ')))
+    const [id, secret] =
+      this.quirks.secretIn === 'header' ? inHeader : [form.get('client_id'), form.get('client_secret')]
+    return id === this.clientId && secret === this.clientSecret
+  }
+
+  #exchange(form: URLSearchParams, authorization: string | undefined): [status: number, body: object] {
+    if (!this.#isClient(form, authorization)) {
+      if (this.quirks.burnsCodes) this.#codes.delete(form.get('code') ?? '')
       return [401, { error: 'invalid_client', error_description: 'Invalid client credentials' }]
+    }
     const granted = this.#codes.get(form.get('code') ?? '')
     this.#codes.delete(form.get('code') ?? '')
     const challenge = createHash('sha256')
@@ -126,6 +155,7 @@ export class OidcProvider {
           response_types_supported: ['code'],
           id_token_signing_alg_values_supported: ['RS256'],
           authorization_response_iss_parameter_supported: true,
+          ...this.quirks.announces,
         })
       case `${base}/keys`:
         return void json(200, {
@@ -136,9 +166,17 @@ export class OidcProvider {
         if ('location' in next) return void response.writeHead(302, next).end()
         return void response.writeHead(400, { 'content-type': 'text/plain' }).end(next.page)
       }
-      case `${base}/token`:
-        return void json(...this.#exchange(new URLSearchParams(body)))
+      case `${base}/token`: {
+        const { authorization } = incoming.headers
+        const [status, value] = this.#exchange(new URLSearchParams(body), authorization)
+        // As RFC 6749 demands of a response to a client that has used the header.
+        if (status === 401 && authorization !== undefined) response.setHeader('www-authenticate', 'Basic realm="test"')
+        return void json(status, value)
+      }
       case `${base}/userinfo`: {
+        const { userInfoStatus } = this.quirks
+        if (userInfoStatus === 401) response.setHeader('www-authenticate', 'Bearer error="invalid_token"')
+        if (userInfoStatus !== undefined) return void response.writeHead(userInfoStatus).end()
         const sub = this.#subjects.get(incoming.headers.authorization?.replace(/^Bearer /i, '') ?? '')
         return void (sub === undefined ? json(401, {}) : json(200, { sub, ...this.moreClaims }))
       }

@@ -1,7 +1,7 @@
 import { ApiError } from '../core/api/errors.ts'
-import { type ExternalUser, type GroupRoles, noRole, roleOfGroups } from './external.rules.ts'
-import { isReserved, MAX_USERS, plainName } from './user.rules.ts'
-import { UserName } from './user.schema.ts'
+import { admitsWithoutGroups, type ExternalUser, type GroupRoles, noRole, roleOfGroups } from './external.rules.ts'
+import { asUserName, substituteNames } from './external-name.rules.ts'
+import { isReserved, MAX_USERS } from './user.rules.ts'
 import { newAccessId, type StoredUser, type UserStore } from './user.store.ts'
 
 /** How often the record is written again when it changes at the same time. */
@@ -14,21 +14,29 @@ interface Admission {
   settings: string
 }
 
-/** The name for a user who logs in for the first time. Throws `forbidden` when it cannot be used. */
-function newName(users: UserStore, { name }: ExternalUser): string {
-  const valid = UserName.safeParse(name)
-  if (!valid.success) {
-    const text = `The name "${name.slice(0, 100)}" cannot be used here: ${valid.error.issues[0]?.message}.`
-    throw new ApiError('forbidden', text)
-  }
-  if (isReserved(valid.data) || users.find(valid.data) !== undefined) {
-    const text = `Another user of this cluster is called "${valid.data}". An administrator has to delete that one, or you need another name.`
-    throw new ApiError('forbidden', text)
-  }
+/** The name for a user who logs in for the first time. Throws `forbidden` when another user is called the same. */
+function newName(users: UserStore, user: ExternalUser): { name: string; isSubstitute: boolean } {
   if (users.list().length >= MAX_USERS) {
     throw new ApiError('forbidden', `There are ${MAX_USERS} users. An administrator has to delete some first.`)
   }
-  return valid.data
+  const own = asUserName(user.names[0] ?? '')
+  if (own !== undefined && isReserved(own)) {
+    const text = `The name "${own}" is reserved here. Log in with another account of the provider, or have this one renamed there.`
+    throw new ApiError('forbidden', text)
+  }
+  const holder = own === undefined ? undefined : users.find(own)
+  if (own !== undefined && holder === undefined) return { name: own, isSubstitute: false }
+  const isTaken = holder !== undefined && !holder.hasSubstituteName
+  const name = isTaken ? undefined : substituteNames(user).find(each => !isReserved(each) && !users.find(each))
+  if (name !== undefined) return { name, isSubstitute: true }
+  const text = `Another user of this cluster is called "${own ?? substituteNames(user)[0]}". An administrator has to delete that one, or you need another name.`
+  throw new ApiError('forbidden', text)
+}
+
+/** Without a full name, a user with a substitute name is still recognised by the one at the provider. */
+function fullNameOf({ fullName, names: [name = ''] }: ExternalUser): string {
+  const shown = fullName.trim() || (asUserName(name) === undefined ? name.trim() : '')
+  return shown.slice(0, 128).toWellFormed()
 }
 
 /**
@@ -41,6 +49,8 @@ export async function admit(
   { source, rules, settings }: Admission,
 ): Promise<string> {
   const { issuer, subject } = user
+  if (user.whyGroupsUnknown !== undefined && !admitsWithoutGroups(rules))
+    throw new ApiError('forbidden', `Your role cannot be determined. ${user.whyGroupsUnknown}`)
   const role = roleOfGroups(user.groups, rules)
   const isSame = ({ external }: StoredUser) => external?.issuer === issuer && external.subject === subject
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -51,17 +61,18 @@ export async function admit(
       if (known !== undefined) await users.change(known, { accessId: newAccessId() })
       throw new ApiError('forbidden', noRole(user, settings))
     }
-    const fullName = user.fullName.trim().slice(0, 128)
+    const fullName = fullNameOf(user)
     if (known === undefined) {
-      const name = newName(users, user)
+      const { name, isSubstitute } = newName(users, user)
       const access = { role, disabled: false, passwordHash: null, accessId: newAccessId() }
-      if (await users.create(name, { fullName, ...access, external: { source, issuer, subject } })) return name
-    } else if (present !== undefined) {
+      const origin = { external: { source, issuer, subject }, ...(isSubstitute && { hasSubstituteName: true }) }
+      if (await users.create(name, { fullName, ...access, ...origin })) return name
+    } else if (present !== undefined && isSame(present.user)) {
       const isUnchanged = present.user.role === role && present.user.fullName === fullName
       if (isUnchanged) return known
       const accessId = present.user.role === role ? present.user.accessId : newAccessId()
       if (await users.put(known, { ...present.user, role, fullName, accessId }, present.revision)) return known
     }
   }
-  throw new ApiError('etag_mismatch', `The user "${plainName(user.name)}" is being changed. Try again.`)
+  throw new ApiError('etag_mismatch', 'Your user is being changed. Try again.')
 }

@@ -21,18 +21,39 @@ export interface ExternalUser {
   /** Identifies the service and the user there, whatever the user is called. */
   readonly issuer: string
   readonly subject: string
-  readonly name: string
+  /** What the user is called there, best first. Any text. */
+  readonly names: readonly string[]
   readonly fullName: string
   readonly groups: readonly string[]
+  /** Set when the service could not tell the groups, which is not the same as being in none. */
+  readonly whyGroupsUnknown?: string | undefined
 }
 
-/** Undefined when the user may not log in. Group names are the same in upper and lower case. */
+/**
+ * The form in which groups are compared: whatever their case and Unicode form, and with or without the slash that begins
+ * a path in Keycloak. `/it/admins` is neither `admins` nor `/it`.
+ */
+export const groupKey = (group: string): string =>
+  group
+    .normalize('NFC')
+    .toLowerCase()
+    .replace(/^\/(?=[^/])/, '')
+
+/** Whether a group with this role may do less than everybody else. The roles are listed from the one that may do the most. */
+export const isRestriction = (role: Role, otherwise: Role | null): boolean =>
+  otherwise !== null && ROLES.indexOf(role) > ROLES.indexOf(otherwise)
+
+/** Undefined when the user may not log in. */
 export function roleOfGroups(groups: readonly string[], rules: GroupRoles): Role | undefined {
-  const own = new Set(groups.map(group => group.toLowerCase()))
-  const roles = new Set(rules.groups.filter(({ group }) => own.has(group.toLowerCase())).map(({ role }) => role))
-  // The roles are listed from the one that may do the most.
+  const own = new Set(groups.map(groupKey))
+  const matches = (key: string) => own.has(key) || own.has(key.replace(/\/$/, ''))
+  const roles = new Set(rules.groups.filter(({ group }) => matches(groupKey(group))).map(({ role }) => role))
   return ROLES.find(role => roles.has(role)) ?? rules.otherwise ?? undefined
 }
+
+/** Whether a user whose groups are unknown can log in: only with a role that no group would lower. */
+export const admitsWithoutGroups = ({ groups, otherwise }: GroupRoles): boolean =>
+  otherwise !== null && !groups.some(({ role }) => isRestriction(role, otherwise))
 
 const SHOWN_GROUPS = 10
 

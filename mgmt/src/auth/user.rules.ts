@@ -7,6 +7,10 @@ const RESERVED = new Set(['anonymous', 'console', 'system', 'unknown'])
 /** With those of other services who have logged in here. */
 export const MAX_USERS = 5_000
 
+export const MAX_NAME_LENGTH = 64
+/** Only ASCII, so that no name can look like another one in the audit log. */
+export const NAME_PATTERN = /^[a-z0-9][a-z0-9._@+-]*$/
+
 /** User names are compared in lower case, as most directories do. */
 export const plainName = (typed: string): string => typed.trim().toLowerCase()
 

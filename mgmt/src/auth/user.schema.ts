@@ -1,15 +1,15 @@
 import { z } from 'zod'
 import { listOf } from '../core/api/common.schema.ts'
 import { Password, Role } from './auth.schema.ts'
-import { plainName } from './user.rules.ts'
+import { MAX_NAME_LENGTH, NAME_PATTERN, plainName } from './user.rules.ts'
 
 /** Also an e-mail address, which many directories use as the name. */
 export const UserName = z
   .string()
   .overwrite(plainName)
   .min(1)
-  .max(64)
-  .regex(/^[a-z0-9][a-z0-9._@+-]*$/, 'use letters, digits, ".", "-", "_", "@" and "+", starting with a letter or digit')
+  .max(MAX_NAME_LENGTH)
+  .regex(NAME_PATTERN, 'use letters, digits, ".", "-", "_", "@" and "+", starting with a letter or digit')
 
 const FullName = z.string().trim().max(128)
 const Disabled = z.boolean().meta({ description: 'A disabled user cannot log in, and has no session' })

@@ -19,6 +19,8 @@ const Stored = z.strictObject({
   accessId: z.string(),
   sshKeys: z.array(z.string()).optional(),
   external: z.strictObject({ source: z.literal('single-sign-on'), issuer: z.string(), subject: z.string() }).optional(),
+  /** The name is not the one that the other service has for this user, so it may be that of another user there. */
+  hasSubstituteName: z.boolean().optional(),
 })
 type Stored = z.infer<typeof Stored>
 export type StoredUser = Omit<Stored, 'format'>

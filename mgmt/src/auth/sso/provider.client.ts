@@ -1,3 +1,4 @@
+import type { Identity } from './claims.rules.ts'
 import type { SsoConfig } from './sso.schema.ts'
 
 export type Provider = Pick<SsoConfig, 'issuer' | 'clientId' | 'clientSecret' | 'ca' | 'scope'>
@@ -10,12 +11,12 @@ export interface LoginSecrets {
   readonly verifier: string
 }
 
-export type Claims = Readonly<Record<string, unknown>> & { readonly sub: string }
-
 /** An OpenID Connect provider. Everything rejects with an `ApiError` that says what to do. */
 export interface ProviderClient {
+  /** Asks the provider afresh whether users can log in with it. */
+  check(provider: Provider): Promise<void>
   /** Address of the page on which the user logs in. The provider then sends the browser to `redirectUri`. */
   loginUrl(provider: Provider, redirectUri: string, secrets: LoginSecrets): Promise<string>
   /** What the provider knows about the user; `returned` is the address that it sent the browser to. */
-  claims(provider: Provider, returned: URL, secrets: LoginSecrets): Promise<Claims>
+  identify(provider: Provider, returned: URL, secrets: LoginSecrets): Promise<Identity>
 }

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { request } from 'node:https'
 import { ApiError } from '../../core/api/errors.ts'
 import { trusting } from '../../core/lib/certificates.ts'
-import { explainConnection } from '../../system/network/connection-error.ts'
+import { explainConnection, isCertificateError, isUntrusted } from '../../system/network/connection-error.ts'
 
 const MAX_BYTES = 1024 * 1024
 const RESPONSE_MS = 15_000
@@ -49,7 +49,14 @@ export function createFetch(ca: string | null) {
       })
     } catch (error) {
       if (signal.aborted) throw unreachable(url, `No response within ${RESPONSE_MS / 1000} s.`, error)
-      throw unreachable(url, explainConnection(error, { server: hostname, port: Number(port || 443) }).message, error)
+      const { message } = explainConnection(error, { server: hostname, port: Number(port || 443) })
+      if (!isCertificateError(error)) throw unreachable(url, message, error)
+      const text = !isUntrusted(error)
+        ? message
+        : ca === null
+          ? `The certificate of ${hostname} was not issued by a public CA. Enter the certificate of its CA in Settings → Single sign-on.`
+          : `${message} Enter the certificate of the CA that has issued it, or none for a public CA.`
+      throw new ApiError('unavailable', text, { cause: error })
     }
   }
 }

@@ -128,16 +128,18 @@ it('lets in nobody without a role, nobody who is disabled, and nobody under the 
   const refused = await logIn()
   expect([refused.statusCode, refused.json().message]).toEqual([
     403,
-    'You have no role here: your groups are vm-admins, staff. An administrator can give a group a role in Settings → Single sign-on.',
+    'You have no role here: your groups are /vm-admins, staff. An administrator can give a group a role in Settings → Single sign-on.',
   ])
   await turnOn({ otherwise: 'viewer' })
-  for (const preferred_username of ['admin', 'console', 'bob']) {
-    await t.send('POST', '/api/v1/users', admin, { name: 'bob', role: 'viewer', password: 'the password of bob' })
+  await t.send('POST', '/api/v1/users', admin, { name: 'bob', role: 'viewer', password: 'the password of bob' })
+  for (const [preferred_username, text] of [
+    ['Admin', 'The name "admin" is reserved here.'],
+    ['console', 'The name "console" is reserved here.'],
+    ['bob', 'Another user of this cluster is called "bob"'],
+  ]) {
     provider.user = { ...ADA, preferred_username }
-    expect((await logIn()).json().message).toContain(`Another user of this cluster is called "${preferred_username}"`)
+    expect((await logIn()).json().message).toContain(text)
   }
-  provider.user = { ...ADA, preferred_username: 'Ada Lovelace' }
-  expect((await logIn()).json().message).toContain('The name "Ada Lovelace" cannot be used here')
   provider.user = ADA
   expect((await logIn()).statusCode).toBe(200)
   await t.send('PATCH', '/api/v1/users/ada', { ...admin, 'if-match': '*' }, { disabled: true })
@@ -187,7 +189,9 @@ it('refuses settings that cannot work', async () => {
   expect(await message({ issuer: '' })).toContain('enter the issuer')
   expect(await message({ clientId: ' ' })).toContain('enter the client ID')
   expect(await message({ issuer: `${provider.issuer}/x` })).toContain('There is no OpenID Connect provider at')
-  expect(await message({ ca: null })).toContain('was not issued by the given CA')
+  expect(await message({ ca: null })).toBe(
+    'The certificate of localhost was not issued by a public CA. Enter the certificate of its CA in Settings → Single sign-on.',
+  )
   expect(await message({ ca: 'nonsense' })).toContain('The CA certificate cannot be used')
   expect(await message({ groups: [{ group: 'x', role: 'root' }] })).toContain('groups')
   expect((await t.send('GET', SETTINGS, admin)).json()).toMatchObject({ enabled: false, issuer: '' })

@@ -5,8 +5,9 @@ import { randomSecret } from '../../core/lib/secrets.ts'
 import { admit } from '../admission.ts'
 import type { Throttle } from '../throttle.ts'
 import { newAccessId, type UserStore } from '../user.store.ts'
+import { userFrom } from './claims.rules.ts'
 import type { LoginSecrets, ProviderClient } from './provider.client.ts'
-import { rolesInDoubt, userFrom } from './sso.rules.ts'
+import { rolesInDoubt } from './sso.rules.ts'
 import type { SsoConfig, SsoSettings, SsoUpdate } from './sso.schema.ts'
 import type { SsoStore } from './sso.store.ts'
 
@@ -66,7 +67,7 @@ export function createSsoService(store: SsoStore, users: UserStore, provider: Pr
       const next: SsoConfig = { ...update, clientSecret: clientSecret === '' ? null : (clientSecret ?? kept) }
       checkCa(next.ca)
       if (next.enabled) {
-        await provider.loginUrl(next, `https://localhost${RETURN_PATH}`, secretsOf(''))
+        await provider.check(next)
         // First: a crash in between must not leave a session that the new settings do not allow.
         await endSessionsInDoubt(present, next)
       }
@@ -98,14 +99,17 @@ export function createSsoService(store: SsoStore, users: UserStore, provider: Pr
       await throttle.attempt(
         address,
         async () => {
-          const claims = await provider.claims(config, returned, secrets)
+          const identity = await provider.identify(config, returned, secrets)
           // The rules may have changed while the provider was asked.
+          const rules = requireOn()
+          if (rules.issuer !== config.issuer || rules.clientId !== config.clientId)
+            throw new ApiError('forbidden', 'The provider was changed during this login. Log in again.')
           const admission = {
             source: 'single-sign-on',
-            rules: requireOn(),
+            rules,
             settings: 'Settings → Single sign-on',
           } as const
-          name = await admit(users, userFrom(claims, config), admission)
+          name = await admit(users, userFrom(identity, rules), admission)
           return true
         },
         true,

@@ -1,8 +1,24 @@
+const UNTRUSTED = [
+  'SELF_SIGNED_CERT_IN_CHAIN',
+  'DEPTH_ZERO_SELF_SIGNED_CERT',
+  'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+  'UNABLE_TO_GET_ISSUER_CERT',
+  'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
+]
+
+const codeOf = (error: unknown): string => (error instanceof Error && 'code' in error ? String(error.code) : '')
+
+/** Whether no trusted CA has issued the certificate of the server. */
+export const isUntrusted = (error: unknown): boolean => UNTRUSTED.includes(codeOf(error))
+
+/** Whether the server was reached, and its certificate refused. */
+export const isCertificateError = (error: unknown): boolean => isUntrusted(error) || codeOf(error).includes('CERT')
+
 /** Explains why a TLS connection to `server` failed, with a hint for the user. */
 export function explainConnection(error: unknown, { server, port }: { server: string; port: number }): Error {
-  const code = error instanceof Error && 'code' in error ? String(error.code) : ''
   const at = `${server} port ${port}`
-  const foreign = `The certificate of ${server} was not issued by the given CA.`
+  if (isUntrusted(error))
+    return new Error(`The certificate of ${server} was not issued by the given CA.`, { cause: error })
   const texts: Record<string, string> = {
     ECONNREFUSED: `No service is listening on ${at}.`,
     ENOTFOUND: `The name ${server} cannot be resolved.`,
@@ -12,12 +28,7 @@ export function explainConnection(error: unknown, { server, port }: { server: st
     ECONNRESET: `${at} ended the connection.`,
     ERR_TLS_CERT_ALTNAME_INVALID: `The certificate of the server is not for ${server}.`,
     CERT_HAS_EXPIRED: `The certificate of ${server} has expired.`,
-    SELF_SIGNED_CERT_IN_CHAIN: foreign,
-    DEPTH_ZERO_SELF_SIGNED_CERT: foreign,
-    UNABLE_TO_VERIFY_LEAF_SIGNATURE: foreign,
-    UNABLE_TO_GET_ISSUER_CERT: foreign,
-    UNABLE_TO_GET_ISSUER_CERT_LOCALLY: foreign,
   }
   const reason = error instanceof Error ? error.message : String(error)
-  return new Error(texts[code] ?? `The connection to ${at} failed: ${reason}`, { cause: error })
+  return new Error(texts[codeOf(error)] ?? `The connection to ${at} failed: ${reason}`, { cause: error })
 }
