@@ -1,0 +1,25 @@
+import { execFileSync } from 'node:child_process'
+import { inRepo } from './paths.ts'
+
+/** The released commits, oldest first. Their API and their data keep working. */
+export const RELEASES = ['6198db09', '6e324a39'] as const
+export type Release = (typeof RELEASES)[number]
+
+/** A host can roll back to this release, and share a cluster with it during an update. */
+export const PREVIOUS: Release = '6e324a39'
+
+function git(release: Release, ...args: string[]): Buffer {
+  try {
+    return execFileSync('git', args, { cwd: inRepo('.'), maxBuffer: 256 * 1024 * 1024, stdio: 'pipe' })
+  } catch (cause) {
+    throw new Error(`git cannot read the release ${release}; in a shallow clone, run git fetch --unshallow`, { cause })
+  }
+}
+
+export const releasedFile = (release: Release, path: string): string =>
+  git(release, 'show', `${release}:${path}`).toString('utf8')
+
+/** Writes these paths of a release below `directory`. */
+export function extractRelease(release: Release, paths: readonly string[], directory: string): void {
+  execFileSync('tar', ['-x', '-C', directory], { input: git(release, 'archive', release, ...paths) })
+}
