@@ -39,6 +39,9 @@ export default defineConfig({
         test: { name: 'repo', include: ['tests/repo/**/*.test.ts'], ...quick },
       },
       {
+        test: { name: 'integration', include: ['tests/compatibility/**/*.test.ts'], ...quick },
+      },
+      {
         test: {
           name: 'e2e',
           include: ['tests/e2e/**/*.test.ts'],

@@ -7,6 +7,8 @@ import { join } from 'node:path'
 import { ApiClient } from './api.ts'
 import { saveArtifact } from './artifacts.ts'
 import { inRepo } from './paths.ts'
+import type { Release } from './releases.ts'
+import { currentService, releasedService } from './service-bundle.ts'
 import { until } from './wait.ts'
 
 /**
@@ -53,7 +55,14 @@ export interface SimOptions {
   rebootMs?: number
   /** Public key that updates are verified with. */
   updateKey?: KeyObject
+  /** Runs this release instead of the work tree. */
+  release?: Release
 }
+
+/** The first release has no clusters, and rejects the settings that came with them. */
+const FIRST_RELEASE: Release = '6198db09'
+
+type Launch = (release: Release | undefined) => Promise<ChildProcess>
 
 /**
  * The real service on simulated drivers, with the built UI and its own state directory. Its log becomes an artifact
@@ -63,27 +72,30 @@ export class SimService {
   readonly url: string
   readonly stateDir: string
   private readonly host: string
-  private readonly launch: () => ChildProcess
-  private child: ChildProcess
+  private readonly launch: Launch
+  private child: ChildProcess | undefined
   private readonly log: string[] = []
-  private ended = false
+  private ended = true
 
-  private constructor(url: string, stateDir: string, launch: () => ChildProcess, host = 'sim-host') {
+  private constructor(url: string, stateDir: string, launch: Launch, host = 'sim-host') {
     this.host = host
     this.url = url
     this.stateDir = stateDir
     this.launch = launch
-    this.child = this.run()
   }
 
-  private run(): ChildProcess {
-    const child = this.launch()
+  /** Starts the process and waits until it responds. */
+  private async run(release: Release | undefined): Promise<void> {
+    const child = await this.launch(release)
+    this.child = child
     this.ended = false
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', chunk => this.log.push(String(chunk)))
     child.on('exit', () => {
       this.ended = true
     })
-    return child
+    const isDecided = async () => this.ended || (await this.responds())
+    await until('the simulated service responds', isDecided, { deadlineMs: 300_000, everyMs: 100 })
+    if (this.ended) throw new Error(`the simulated service ended while it started:\n${this.log.join('')}`)
   }
 
   /**
@@ -117,17 +129,22 @@ export class SimService {
         ...(options.host && { hosts: [options.host] }),
       },
     }
-    writeFileSync(config, JSON.stringify(settings))
+    const { validateResponses, cluster: _, sim, ...common } = settings
+    const firstSettings = { ...common, checkAnswers: validateResponses, sim: { seed: sim.seed } }
     const args = ['serve', '--config', config, '--setup-code-file', join(stateDir, 'code-for-tests')]
     const node = inRepo('node_modules/.bin/node')
     // Each start would compile the same sources again.
     const env = { ...process.env, NODE_COMPILE_CACHE: inRepo('build/cache/node') }
     const inside = options.namespace === undefined ? [] : ['ip', 'netns', 'exec', options.namespace]
-    const [program = node, ...all] = [...inside, node, inRepo('mgmt/src/main.ts'), ...args]
-    const launch = () => spawn(program, all, { env, stdio: ['ignore', 'pipe', 'pipe'] })
+    const launch: Launch = async release => {
+      writeFileSync(config, JSON.stringify(release === FIRST_RELEASE ? firstSettings : settings))
+      const script = await (release === undefined ? currentService() : releasedService(release))
+      const [program = node, ...all] = [...inside, node, script, ...args]
+      return spawn(program, all, { env, stdio: ['ignore', 'pipe', 'pipe'] })
+    }
     const service = new SimService(`https://${address}:${port}`, stateDir, launch, options.host)
     try {
-      await until('the simulated service answers', () => service.responds(), { deadlineMs: 300_000 })
+      await service.run(options.release)
     } catch (error) {
       await service.stop()
       throw new Error(`the simulated service did not start:\n${service.log.join('')}`, { cause: error })
@@ -136,7 +153,6 @@ export class SimService {
   }
 
   private async responds(): Promise<boolean> {
-    if (this.ended) throw new Error('it ended')
     const api = await ApiClient.connect(this.url)
     return (await api.call('GET', '/healthz')).status === 200
   }
@@ -146,7 +162,7 @@ export class SimService {
   }
 
   get pid(): number {
-    return this.child.pid ?? 0
+    return this.child?.pid ?? 0
   }
 
   /** Completes the setup over the API and returns a logged-in client. */
@@ -161,16 +177,15 @@ export class SimService {
 
   private async end(): Promise<void> {
     if (this.ended) return
-    const ended = new Promise(resolve => this.child.once('exit', resolve))
-    this.child.kill('SIGTERM')
+    const ended = new Promise(resolve => this.child?.once('exit', resolve))
+    this.child?.kill('SIGTERM')
     await ended
   }
 
-  /** Starts it again, with the state that it has stored. */
-  async restart(): Promise<void> {
+  /** Starts the service of the work tree, or of a release, on the state that is stored. */
+  async restart(release?: Release): Promise<void> {
     await this.end()
-    this.child = this.run()
-    await until('the simulated service responds again', () => this.responds(), { deadlineMs: 300_000 })
+    await this.run(release)
   }
 
   /** Stops it and deletes its state. */

@@ -1,0 +1,89 @@
+import { createHash } from 'node:crypto'
+import type { ApiClient } from '../lib/api.ts'
+import type { OpenApi } from '../lib/openapi.ts'
+import { listOf } from './populate.ts'
+
+/** What the API shows of stored data, by the path of each resource or setting. */
+export type Inventory = Record<string, unknown>
+
+/** Lists, with what belongs to each of their items. */
+const LISTS: Readonly<Record<string, readonly string[]>> = {
+  // Time, keyboard and guest shutdown are files of the real drivers, which the simulated ones do not keep.
+  '/hosts': ['log-forwarding', 'firewall'],
+  '/vms': ['snapshots', 'snapshot-schedule'],
+  '/volumes': [],
+  '/pools': [],
+  '/images': ['content'],
+  '/uploads': [],
+  '/networks': [],
+  '/folders': [],
+  '/users': [],
+  '/tokens': [],
+  '/cluster/placement-rules': [],
+  '/tasks': [],
+  '/audit': [],
+}
+const SETTINGS = [
+  '/account/ssh-keys',
+  '/settings/downloads',
+  '/settings/single-sign-on',
+  '/cluster/balancing',
+  '/cluster/high-availability',
+]
+
+/** State is read from the machine, but these parts of it follow from what is stored. */
+const STORED_STATE = ['phase', 'hostId', 'files', 'attachedTo', 'sha256', 'virtualSizeBytes', 'poolId', 'encrypted']
+/** These change by use, or with the version. */
+const VOLATILE = ['updatedAt', 'lastUsedAt', 'hosts']
+
+function storedPart(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(storedPart)
+  if (typeof value !== 'object' || value === null) return value
+  const entries = Object.entries(value).filter(([key]) => !VOLATILE.includes(key))
+  const ofState = (state: object) => Object.entries(state).filter(([key]) => STORED_STATE.includes(key))
+  return Object.fromEntries(
+    entries.map(([key, inner]) => [key, key === 'state' ? Object.fromEntries(ofState(inner)) : storedPart(inner)]),
+  )
+}
+
+async function read(api: ApiClient, path: string): Promise<unknown> {
+  const { status, body, bytes } = await api.call('GET', `/api/v1${path}`)
+  if (status !== 200) throw new Error(`GET ${path}: ${status} ${bytes.toString()}`)
+  return body === undefined ? createHash('sha256').update(bytes).digest('hex') : storedPart(body)
+}
+
+/** Reads everything that the API `offered` has. */
+export async function inventoryOf(api: ApiClient, offered: OpenApi): Promise<Inventory> {
+  const has = (path: string) => offered.paths[`/api/v1${path}`]?.get !== undefined
+  const inventory: Inventory = {}
+  for (const path of SETTINGS.filter(has)) inventory[path] = await read(api, path)
+  for (const [list, parts] of Object.entries(LISTS).filter(([path]) => has(path))) {
+    for (const item of await listOf<{ id?: string; name?: string; requestId?: string; endedAt?: unknown }>(api, list)) {
+      // A task that still runs will change.
+      if (item.endedAt === null) continue
+      // Each host numbers its own audit log, so the id of an entry is not unique in a cluster.
+      const path = `${list}/${item.requestId ?? item.id ?? item.name}`
+      inventory[path] = storedPart(item)
+      for (const part of parts.filter(each => has(`${list}/{id}/${each}`)))
+        inventory[`${path}/${part}`] = await read(api, `${path}/${part}`)
+    }
+  }
+  return inventory
+}
+
+/**
+ * Where `found` lacks something of `expected`, or has another value. It may have more. With `newFields`, `expected`
+ * comes from a later version, whose added fields need not be found; resources and items of arrays must be.
+ */
+export function losses(expected: Inventory, found: Inventory, { newFields = false } = {}): string[] {
+  function compare(a: unknown, b: unknown, at: string): string[] {
+    const differs = [`${at}: was ${JSON.stringify(a)}, is ${JSON.stringify(b)}`]
+    if (typeof a !== 'object' || a === null) return a === b ? [] : differs
+    if (typeof b !== 'object' || b === null) return differs
+    if (Array.isArray(a) && a.length !== (b as unknown[]).length) return differs
+    return Object.entries(a)
+      .filter(([key]) => !newFields || key in b)
+      .flatMap(([key, inner]) => compare(inner, (b as Inventory)[key], `${at}.${key}`))
+  }
+  return Object.entries(expected).flatMap(([path, value]) => compare(value, found[path], path))
+}

@@ -1,0 +1,161 @@
+import { readFileSync } from 'node:fs'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import { ApiClient } from '../lib/api.ts'
+import type { OpenApi } from '../lib/openapi.ts'
+import { inRepo } from '../lib/paths.ts'
+import { PREVIOUS, RELEASES, type Release, releasedFile } from '../lib/releases.ts'
+import { PASSWORD, SimService } from '../lib/service.ts'
+import { until } from '../lib/wait.ts'
+import { type Inventory, inventoryOf, losses } from './inventory.ts'
+import { createWithNewValues } from './new-values.ts'
+import { finished, idOf, listOf, populate, type Secrets, USER_PASSWORD } from './populate.ts'
+
+/** The data is written by the code of the releases, through their API, on simulated drivers. */
+
+const LONG = 300_000
+const SOON = { deadlineMs: 60_000 }
+const CURRENT: OpenApi = JSON.parse(readFileSync(inRepo('mgmt/openapi.json'), 'utf8'))
+const apiOf = (release: Release): OpenApi => JSON.parse(releasedFile(release, 'mgmt/openapi.json'))
+
+async function logIn(service: SimService): Promise<ApiClient> {
+  const api = await ApiClient.connect(service.url)
+  await api.login(PASSWORD)
+  return api
+}
+
+async function expectAccess(api: ApiClient, { token, user }: Secrets): Promise<void> {
+  expect(await listOf(api.as(token), '/vms')).not.toEqual([])
+  if (user !== undefined) await api.as().post('/api/v1/session', { username: user, password: USER_PASSWORD })
+}
+
+/** Each VM of `populate` starts, so its definition, disks and networks are usable too. */
+async function expectVmsToStart(api: ApiClient, prefix: string): Promise<void> {
+  const vms = (await listOf<Vm>(api, '/vms')).filter(({ name }) => name.startsWith(`${prefix}-`))
+  expect(vms).not.toEqual([])
+  const cycle = async ({ id, state }: Vm) => {
+    // The simulator forgets which VMs ran, and switches some on when it starts.
+    for (const action of state.power === 'running' ? ['stop', 'start', 'stop'] : ['start', 'stop'])
+      await finished(api, api.post(`/api/v1/vms/${id}/actions/${action}`))
+  }
+  await Promise.all(vms.map(cycle))
+}
+
+/** Writes with the current service: to the release's records, new ones, and new ones with values added since. */
+async function writeWithCurrent(api: ApiClient) {
+  for (const list of ['/vms', '/volumes', '/networks'])
+    for (const { id, name } of (await listOf(api, list)).filter(each => /^old-(web|db|spare|nat)$/.test(each.name)))
+      await finished(api, api.change('PATCH', `/api/v1${list}/${id}`, { name: `${name}-renamed` }))
+  const secrets = await populate(api, CURRENT, 'new', 1)
+  const inventory = await inventoryOf(api, apiOf(PREVIOUS))
+  const added = await createWithNewValues(api, apiOf(PREVIOUS), CURRENT, await idOf(api, '/networks', 'new-nat'))
+  return { secrets, inventory, added }
+}
+type Written = Awaited<ReturnType<typeof writeWithCurrent>>
+
+async function expectPreviousToRead(api: ApiClient, { secrets, inventory, added }: Written): Promise<void> {
+  const found = await inventoryOf(api, apiOf(PREVIOUS))
+  expect(losses(inventory, found, { newFields: true })).toEqual([])
+  expect(added.filter(({ list, id }) => found[`${list}/${id}`] === undefined)).toEqual([])
+  await expectAccess(api, secrets)
+}
+
+describe.each(RELEASES)('a lone host that ran %s', release => {
+  let service: SimService
+  let stored: Inventory
+  let secrets: Secrets
+  let session: ApiClient
+
+  beforeAll(async () => {
+    service = await SimService.start({ release, seed: 0, ...(release === PREVIOUS && { host: 'alpha' }) })
+    session = await service.setUp()
+    secrets = await populate(session, apiOf(release), 'old', 0)
+    stored = await inventoryOf(session, apiOf(release))
+  }, LONG)
+  afterAll(() => service?.stop())
+
+  it('has all its data after the update', { timeout: LONG }, async () => {
+    await service.restart()
+    // With the certificate and the session from before.
+    expect(losses(stored, await inventoryOf(session, apiOf(release)))).toEqual([])
+    await expectAccess(await logIn(service), secrets)
+    await expectVmsToStart(session, 'old')
+  })
+
+  if (release !== PREVIOUS) return
+
+  it('can roll back after further use, and be updated again', { timeout: LONG }, async () => {
+    const written = await writeWithCurrent(session)
+    const beforeRollback = await inventoryOf(session, CURRENT)
+    await service.restart(PREVIOUS)
+    await expectPreviousToRead(session, written)
+    await expectVmsToStart(await logIn(service), 'new')
+    await service.restart()
+    expect(losses(beforeRollback, await inventoryOf(await logIn(service), CURRENT))).toEqual([])
+  })
+})
+
+describe(`a cluster that ran ${PREVIOUS}`, () => {
+  let alpha: SimService
+  let bravo: SimService
+  let stored: Inventory
+  let secrets: Secrets
+
+  /** Logs in when the host sees both members, and can write. */
+  async function whenWhole(service: SimService): Promise<ApiClient> {
+    const api = await until('it accepts the administrator', () => logIn(service), SOON)
+    const isWhole = async () => {
+      const { readOnlyReason, members } = await api.get<{
+        readOnlyReason: string | null
+        members: { status: string }[]
+      }>('/api/v1/cluster')
+      const hosts = await listOf<{ state: { status: string } }>(api, '/hosts')
+      const statuses = [...members, ...hosts.map(({ state }) => state)].map(({ status }) => status)
+      return readOnlyReason === null && statuses.filter(status => status === 'online').length === 4
+    }
+    await until('both members are online', isWhole, SOON)
+    return api
+  }
+
+  async function expectAllOn(service: SimService): Promise<void> {
+    const api = await whenWhole(service)
+    expect(losses(stored, await inventoryOf(api, apiOf(PREVIOUS)))).toEqual([])
+    await expectAccess(api, secrets)
+  }
+
+  beforeAll(async () => {
+    alpha = await SimService.start({ release: PREVIOUS, seed: 0, host: 'alpha' })
+    bravo = await SimService.start({ release: PREVIOUS, seed: 0, host: 'bravo' })
+    const first = await alpha.setUp()
+    const access = { address: new URL(bravo.url).host, code: bravo.setupCode }
+    await finished(first, first.post('/api/v1/cluster/members', access))
+    const api = await whenWhole(alpha)
+    secrets = await populate(api, apiOf(PREVIOUS), 'old', 0)
+    const vm = { name: 'old-remote', hostId: await idOf(api, '/hosts', 'bravo'), memoryMiB: 512, nics: [] }
+    await finished(api, api.post('/api/v1/vms', { ...vm, disks: [{ sizeGiB: 1 }] }))
+    await api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: true })
+    stored = await inventoryOf(api, apiOf(PREVIOUS))
+  }, LONG)
+  afterAll(() => Promise.all([alpha?.stop(), bravo?.stop()]))
+
+  it('has all its data on both members when one is updated', { timeout: LONG }, async () => {
+    await alpha.restart()
+    await expectAllOn(alpha)
+    await expectAllOn(bravo)
+  })
+
+  it('has all its data when both are updated', { timeout: LONG }, async () => {
+    await bravo.restart()
+    await expectAllOn(bravo)
+    await expectVmsToStart(await whenWhole(alpha), 'old')
+  })
+
+  it('can roll back after further use, one member after the other', { timeout: LONG }, async () => {
+    const written = await writeWithCurrent(await whenWhole(alpha))
+    for (const member of [bravo, alpha]) {
+      await member.restart(PREVIOUS)
+      await expectPreviousToRead(await whenWhole(member), written)
+    }
+    await expectVmsToStart(await whenWhole(alpha), 'new')
+  })
+})
