@@ -73,7 +73,7 @@ describe('programs are started in one place', () => {
   })
 })
 
-describe('rooms', () => {
+describe('layers', () => {
   it('every import refers to a file', () => {
     const known = new Set(repoFiles())
     expect(broken(({ to }) => to.startsWith('mgmt/') && !known.has(to))).toEqual([])
@@ -86,11 +86,11 @@ describe('rooms', () => {
   })
 
   it('services, routes, rules and plans do not import system/ or a real driver, not even indirectly', () => {
-    const rooms = someOf(
+    const services = someOf(
       files.filter(path => /\.(service|routes|rules|plan|steps|store|schema)\.ts$/.test(path)),
       'services',
     )
-    const ways = rooms.map(path => wayTo(path, imports, to => isIn('system')(to) || isDriver(to)))
+    const ways = services.map(path => wayTo(path, imports, to => isIn('system')(to) || isDriver(to)))
     expect(ways.filter(way => way !== undefined).map(way => way.join(' → '))).toEqual([])
   })
 
@@ -126,11 +126,13 @@ describe('rooms', () => {
     expect(broken(foreign)).toEqual([])
   })
 
-  it('core/ imports no feature, except types of accounts and certificates', () => {
+  it('core/ imports only types of features: schemas in its ports, accounts and certificates in HTTP', () => {
     someOf(files.filter(isIn('core')), 'files in core/')
-    expect(broken(({ from, to, typeOnly }) => isIn('core')(from) && featureOf(to) !== undefined && !typeOnly)).toEqual(
-      [],
-    )
+    const allowed = ({ from, to }: Import) =>
+      (isIn('core/api')(from) && isPublic(to)) ||
+      (isIn('core/http')(from) && (isIn('auth')(to) || isIn('host/certificate')(to)))
+    const wrong = (edge: Import) => featureOf(edge.to) !== undefined && !(edge.typeOnly && allowed(edge))
+    expect(broken(edge => isIn('core')(edge.from) && wrong(edge))).toEqual([])
   })
 
   it("only the simulation imports simulated drivers, apart from the features' entry points and the composition root", () => {
