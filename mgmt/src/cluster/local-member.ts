@@ -37,6 +37,8 @@ export interface LocalMember extends LocalMemberOptions {
   readonly present: { readonly membership: Membership; readonly store: ReplicatedStore } | undefined
   /** Whether this host runs a member of etcd; undefined until that was checked. */
   votes: boolean | undefined
+  /** False once it has prepared the other hosts for its shutdown: it then leaves the voters and their records alone. */
+  mayLead: boolean
   /** Opens this host's copy of the cluster, which becomes the current one with `use`. */
   openCopy(membership: Membership): ReplicatedStore
   use(membership: Membership, store: ReplicatedStore): void
@@ -94,6 +96,7 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
   return {
     ...options,
     votes: undefined,
+    mayLead: true,
     get present() {
       return present
     },

@@ -68,7 +68,8 @@ export async function settleVoters(
   local.votes = true
   // The records may be outdated: the leader writes them, and may have changed before it could.
   const own = ownEndpoint(self)
-  if (listed.isLearner || !(await memberStatus(client, own).catch(() => undefined))?.isLeader) return false
+  if (listed.isLearner || !local.mayLead) return false
+  if (!(await memberStatus(client, own).catch(() => undefined))?.isLeader) return false
   return await lead(changesAt(own), { ...surroundings, members, store })
 }
 

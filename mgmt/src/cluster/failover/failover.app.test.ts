@@ -1,12 +1,16 @@
 import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simulated-hosts.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
+import { memberStore } from '../member.store.ts'
+import { hasQuorumWithout, SIM_TIMES } from './failover.rules.ts'
 import type { FailoverState } from './failover.schema.ts'
+import { failoverStore } from './failover.store.ts'
 
 /** Whole services with etcd. The end of one is the end of its simulated VMs. */
 
@@ -122,4 +126,57 @@ test('a host that shuts down in order loses no VM', async () => {
   const { hosts } = await get<FailoverState>(PATH)
   expect(hosts.find(({ name }) => name === 'bravo')).toMatchObject({ vms: 0, awaitingRestart: 0 })
   bravo = await start('bravo', bravo.deps.config.listen.port)
+}, 120_000)
+
+const leaseOf = async ({ id }: SimulatedHost) => await failoverStore(bravo.deps.core.store).lease(id)
+
+test('the voting host of two shuts down, and the protected VM of the other keeps running', async () => {
+  const { id } = await find('stays', bravo)
+  // A simulated host starts with its VMs running.
+  await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: true, vmIds: [id] })
+  await alpha.close()
+  await delay(SIM_TIMES.endMs + 2 * SIM_TIMES.renewMs)
+  expect(await runningOn(bravo)).toContain('stays')
+  expect((await leaseOf(bravo))?.problem).toContain('planned downtime of alpha')
+  alpha = await start('alpha', alpha.deps.config.listen.port)
+  await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: true, vmIds: [id], problem: null })
+}, 120_000)
+
+/** Makes a host store its lease as an earlier version does, which knows only the records of the members. */
+function asEarlierVersion({ deps, id }: SimulatedHost): () => void {
+  const { store } = deps.core
+  const { commit } = store
+  store.commit = async (operations, conditions) => {
+    const yields = hasQuorumWithout(id, await memberStore(store).list())
+    const earlier = operations.map(each =>
+      each.op === 'put' && each.key.includes('failover-lease-')
+        ? { ...each, value: { ...(each.value as object), yields, problem: null, shuttingDown: undefined } }
+        : each,
+    )
+    return await commit(earlier, conditions)
+  }
+  return () => {
+    store.commit = commit
+  }
+}
+
+test('the voting host makes an earlier version suspend self-fencing, until it is back', async () => {
+  const restore = asEarlierVersion(bravo)
+  await expect.poll(() => failoverStore(alpha.deps.core.store).lease(bravo.id), SOON).not.toHaveProperty('shuttingDown')
+  await alpha.close()
+  expect(await leaseOf(bravo)).toMatchObject({ yields: false })
+  alpha = await start('alpha', alpha.deps.config.listen.port)
+  await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: true })
+  restore()
+}, 120_000)
+
+test('a host suspends self-fencing when a voting host of an earlier version begins to reboot', async () => {
+  asEarlierVersion(alpha)
+  // It keeps the host from rebooting: a real one is gone a moment after its guests.
+  const guestsOff = Promise.withResolvers<void>()
+  alpha.deps.features.guestShutdown.service.end = () => guestsOff.promise
+  await alpha.api('POST', `/hosts/${alpha.id}/actions/reboot`, { confirmName: 'alpha' })
+  await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: false })
+  guestsOff.reject(new Error('a guest does not shut down'))
+  await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: true })
 }, 120_000)

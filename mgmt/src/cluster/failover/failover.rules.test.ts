@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import {
   distributorOf,
   hasQuorumWithout,
+  losesQuorum,
   SIM_TIMES,
   silenceOf,
   TIMES,
@@ -22,6 +23,21 @@ test.each([
   ['a', '', true],
 ])('%s of the voters "%s" can be missing: %s', (host, voters, expected) => {
   expect(hasQuorumWithout(host, members(voters))).toBe(expected)
+})
+
+test.each([
+  ['a', 'a', true],
+  ['a', 'b', false],
+  ['abc', 'a', false],
+  ['abc', 'ab', true],
+  ['abc', 'ade', false],
+])('the voters "%s" lose their quorum without "%s": %s', (voters, down, expected) => {
+  expect(losesQuorum(members(voters), [...down])).toBe(expected)
+})
+
+test('a voter that has failed does not count towards the quorum', () => {
+  const all = members('abc').map(member => ({ ...member, isSilent: member.id === 'c' }))
+  expect(losesQuorum(all, ['a'])).toBe(true)
 })
 
 /** Looks at the leases of `b` at these times, and renews the own one each time. */

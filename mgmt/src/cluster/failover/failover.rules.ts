@@ -10,7 +10,7 @@ export interface Times {
   startMs: number
   /** Without a renewal for this time, a host ends its protected VMs. */
   endMs: number
-  /** If it has not done so by then, the guard resets it. */
+  /** The guard kills those that still run ten seconds before this time, and resets the host now if one survives. */
   resetMs: number
   /**
    * After this time other hosts take over. The guard itself may hang: then it is started again, or the watchdog resets the
@@ -31,6 +31,25 @@ export function hasQuorumWithout(hostId: string, members: readonly { id: string;
   const voters = members.filter(({ voter }) => voter)
   const others = voters.filter(({ id }) => id !== hostId).length
   return voters.length === 0 || 2 * others > voters.length
+}
+
+/** Whether the cluster has no quorum while these hosts are down. */
+export function losesQuorum(
+  members: readonly { id: string; voter: boolean; isSilent?: boolean | undefined }[],
+  downIds: readonly string[],
+): boolean {
+  const voters = members.filter(({ voter }) => voter)
+  const remaining = voters.filter(({ id, isSilent }) => !isSilent && !downIds.includes(id))
+  return voters.length > 0 && 2 * remaining.length <= voters.length
+}
+
+/**
+ * When a host fences itself whose last confirmed renewal was sent at `since`. A service that has just started first gets
+ * the chance to renew the lease, as far as the guard leaves time for that.
+ */
+export function expiryOf(since: number, serviceStart: number | undefined, { renewMs, endMs, resetMs }: Times): number {
+  const latest = since + (endMs + resetMs) / 2
+  return Math.max(since + endMs, Math.min((serviceStart ?? since) + renewMs, latest))
 }
 
 /** The part of a lease that tells whether it was renewed. */

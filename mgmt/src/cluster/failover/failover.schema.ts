@@ -35,5 +35,7 @@ export const Lease = z.strictObject({
   vmIds: z.array(Id),
   /** Why it protects none. */
   problem: z.string().nullable(),
+  /** The host reboots or powers off as planned. Earlier versions do not report it. */
+  shuttingDown: z.boolean().optional(),
 })
 export type Lease = z.infer<typeof Lease>

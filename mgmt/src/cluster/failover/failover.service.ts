@@ -1,21 +1,24 @@
+import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, FailoverPort, ProtectionPort, Service } from '../../core/api/ports.ts'
 import { follow } from '../../core/store/follow.ts'
 import { recordKey } from '../../core/store/keys.ts'
-import type { Cluster } from '../cluster.schema.ts'
 import { type Member, memberStore } from '../member.store.ts'
 import { createDistribution } from './distribution.ts'
 import { type Times, type Watch, watchLeases } from './failover.rules.ts'
 import type { FailoverSettings, FailoverState } from './failover.schema.ts'
 import { failoverStore, readSettings, SETTINGS_KEY } from './failover.store.ts'
 import type { GuardDriver } from './guard.driver.ts'
+import { createPlannedDowntime, type DowntimePorts } from './planned-downtime.ts'
 import { createProtections } from './protection.ts'
 import { hostReports } from './report.rules.ts'
 import { createSelfFencing } from './self-fencing.ts'
 
-/** Time for the last renewal of a host that shuts down. */
+/** Time for the last renewal of a service that stops. */
 const LAST_MS = 3_000
+/** The same when the host shuts down, and the others may have to suspend self-fencing first. */
+const SHUTDOWN_MS = 15_000
 /** VMs change several times when they start. */
 const SOON_MS = 500
 
@@ -28,12 +31,12 @@ export interface FailoverService extends Service, ProtectionPort {
 /** High availability: VMs of failed hosts start on others. */
 export function createFailoverService(
   core: Core,
-  options: {
+  options: DowntimePorts & {
     guard: GuardDriver
     times: Times
     vms(): FailoverPort
     generation(): number | undefined
-    cluster(): Promise<Cluster>
+    isHostStopping(): Promise<boolean>
   },
 ): FailoverService {
   const { guard, times, vms } = options
@@ -51,7 +54,16 @@ export function createFailoverService(
     members = await records.list()
     return members
   }
-  const fencing = createSelfFencing({ ...parts, guard, protections, members: readMembers })
+  const downtime = createPlannedDowntime({ ...options, core, store })
+  let isShuttingDown = false
+  const fencing = createSelfFencing({
+    ...parts,
+    guard,
+    protections,
+    members: readMembers,
+    whySuspended: downtime.whySuspended,
+    isShuttingDown: () => isShuttingDown,
+  })
   const nameOf = (hostId: string) => members.find(({ id }) => id === hostId)?.name
   const distribution = createDistribution({ ...parts, nameOf, signal })
 
@@ -150,13 +162,14 @@ export function createFailoverService(
       }
       enabled = (await store.settings()).enabled
       await follow(core.store, SETTINGS_KEY, note, { signal, log: core.log })
+      await downtime.watch(lookNow, signal)
       core.events.subscribe(
         undefined,
         event => event.type === 'resource' && event.kind === 'vms' && lookSoon(),
         () => {},
       )
       const check = setInterval(() => {
-        fencing.fenceIfExpired().catch(error => core.log.error({ err: error }, 'protected VMs could not be ended'))
+        fencing.fenceIfExpired().catch(error => core.log.error({ err: error }, 'self-fencing has failed'))
       }, times.renewMs / 10)
       signal.addEventListener('abort', () => clearInterval(check), { once: true })
       working = run()
@@ -164,12 +177,18 @@ export function createFailoverService(
     async close() {
       closing.abort()
       lookNow()
+      isShuttingDown = enabled === true && isMember() && (await options.isHostStopping().catch(() => false))
+      const late = AbortSignal.timeout(isShuttingDown ? SHUTDOWN_MS : LAST_MS)
       const last = async () => {
         await working
         // A host that was shut down has no VMs that others should start.
         if (isOn()) await fencing.renew()
+        if (!isShuttingDown) return
+        await downtime
+          .untilOthersSuspend(late)
+          .catch(error => core.log.warn({ err: error }, 'other hosts have not suspended self-fencing'))
       }
-      await Promise.race([last().catch(() => {}), delay(LAST_MS, undefined, { ref: false })])
+      await Promise.race([last().catch(() => {}), once(late, 'abort')])
     },
   }
 }

@@ -4,7 +4,7 @@ import type { Store } from '../../core/store/store.ts'
 import { FailoverSettings, Lease } from './failover.schema.ts'
 
 export const SETTINGS_KEY = recordKey('settings', 'high-availability')
-const LEASES = `${kindPrefix('settings')}failover-lease-`
+export const LEASES = `${kindPrefix('settings')}failover-lease-`
 export const leaseKey = (hostId: string): string => `${LEASES}${hostId}`
 
 export interface StoredLease {
@@ -27,6 +27,11 @@ export const failoverStore = (store: Store) => ({
   async leases(): Promise<StoredLease[]> {
     const { entries } = await store.list(LEASES)
     return entries.map(({ value, revision }) => ({ lease: parseStored(Lease, value), revision }))
+  },
+  /** Resolves when the copy of this host has all that the cluster has decided so far. Throws without quorum. */
+  async catchUp(hostId: string): Promise<void> {
+    // Whether the condition holds does not matter: without one, etcd would respond without asking the majority.
+    await store.commit([], [{ key: leaseKey(hostId), revision: 0 }])
   },
   async renew(lease: Lease): Promise<void> {
     await store.commit([{ op: 'put', key: leaseKey(lease.hostId), value: Lease.parse(lease) }])

@@ -4,6 +4,8 @@ import type { GuardDriver } from './guard.driver.ts'
 export const createSimGuard = (): GuardDriver => ({
   now: () => performance.now(),
   start: async () => {},
-  resetAt: async () => {},
+  arm: async () => {},
+  order: async () => undefined,
+  heartbeat: async () => {},
   stop: async () => {},
 })

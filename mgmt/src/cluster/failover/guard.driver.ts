@@ -1,13 +1,24 @@
+/** What the guard enforces, unless it is armed again before. */
+export interface GuardOrder {
+  /** By this time of `now`, the VMs are off or the host is reset. */
+  readonly deadline: number
+  readonly vmIds: readonly string[]
+}
+
 /**
- * Resets this host when it may no longer run its protected VMs and has not ended them: the service has crashed or hangs.
- * It works without the service.
+ * The backstop of self-fencing, which works without the service and without libvirt. It restarts a service that hangs,
+ * kills the VMs shortly before their deadline, and resets the host if one of them survives that.
  */
 export interface GuardDriver {
   /** Milliseconds since the boot, with those in which the host was suspended. */
   now(): number
   /** Starts the guard, if it does not run. Throws with the reason when this host cannot have one. */
   start(): Promise<void>
-  /** Resets the host at this time of `now`, unless it is called again before. Undefined: never. */
-  resetAt(time: number | undefined): Promise<void>
+  /** Undefined disarms it. */
+  arm(order: GuardOrder | undefined): Promise<void>
+  /** The current order, which outlasts the service, but not a reboot. */
+  order(): Promise<GuardOrder | undefined>
+  /** Tells the guard that the service does not hang. To be called often while it is armed. */
+  heartbeat(): Promise<void>
   stop(): Promise<void>
 }

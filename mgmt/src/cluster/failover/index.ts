@@ -1,4 +1,5 @@
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
+import { isSystemStopping } from '../../system/systemd/systemctl.ts'
 import { failoverRoutes } from './failover.routes.ts'
 import { SIM_TIMES, TIMES } from './failover.rules.ts'
 import { createFailoverService, type FailoverService } from './failover.service.ts'
@@ -12,6 +13,12 @@ export function failoverFeature({ core, config, sim, local }: FeatureContext, po
     vms: () => ports.failover,
     generation: () => local.present?.membership.generation,
     cluster: () => ports.cluster.get(),
+    // A simulated host ends with its service.
+    isHostStopping: sim ? async () => true : isSystemStopping,
+    peers: () => ports.peers,
+    stopLeading() {
+      local.mayLead = false
+    },
   })
   return {
     service,

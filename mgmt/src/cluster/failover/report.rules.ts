@@ -36,6 +36,8 @@ export function hostReports(
     const remaining = countOn(id, vmIds)
     const responds = status !== 'unreachable'
     const interrupted = (problem: string) => ({ id, name, responds, vms: 0, awaitingRestart: remaining, problem })
+    if (!responds && hasQuorum && !yields && remaining > 0)
+      return interrupted(`Not responding. Failover was suspended for it, so it keeps its ${counted(remaining)}.`)
     if (!responds) return interrupted(ofFailedHost(vmIds.length, remaining, hasQuorum && yields))
     if (!hasQuorum && yields && remaining > 0)
       return interrupted(`No quorum. It keeps ${counted(remaining)} off until quorum is restored.`)

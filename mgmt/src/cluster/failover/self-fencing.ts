@@ -1,8 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, FailoverPort, OwnVm } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
-import { OutcomeUnknownError } from '../../core/store/store.ts'
-import { hasQuorumWithout, type Times } from './failover.rules.ts'
+import { CopyBehindError, OutcomeUnknownError } from '../../core/store/store.ts'
+import { expiryOf, hasQuorumWithout, type Times } from './failover.rules.ts'
 import type { Lease } from './failover.schema.ts'
 import type { FailoverStore } from './failover.store.ts'
 import type { GuardDriver } from './guard.driver.ts'
@@ -27,6 +27,14 @@ export interface SelfFencing {
   isOutdated(): boolean
 }
 
+/** The VMs that other hosts may restart, and the earliest time from which they count. The guard enforces it. */
+interface Term {
+  readonly since: number
+  readonly vmIds: readonly string[]
+}
+
+const union = (...lists: Iterable<string>[]): string[] => [...new Set(lists.flatMap(list => [...list]))]
+
 export function createSelfFencing(options: {
   core: Pick<Core, 'hostId' | 'log'>
   store: FailoverStore
@@ -36,24 +44,30 @@ export function createSelfFencing(options: {
   vms(): FailoverPort
   members(): Promise<readonly { id: string; voter: boolean }[]>
   generation(): number
+  /** Why this host must keep its VMs without quorum for now. */
+  whySuspended(): Promise<string | undefined>
+  isShuttingDown(): boolean
 }): SelfFencing {
   const { core, store, guard, times, protections, vms } = options
   const { hostId, log } = core
-  /** The last lease that was confirmed, and when it was sent. */
+  /** The last lease that was confirmed while the copy of the store was current, and when it was sent. */
   let held: { lease: Lease; at: number } | undefined
-  /** Since when others may count, if they may start VMs of this host. */
-  let armedSince: number | undefined
+  /** Only a confirmed renewal extends or ends it. */
+  let term: Term | undefined
   /** VMs that ran here before the host failed, or was cut off. */
   const toResume = new Set<string>()
   /** The VMs of all leases that the others may know. */
   const leased = new Set<string>()
-  let hasRead = false
+  let restoredAt: number | undefined
+  let restoring: Promise<void> | undefined
+  let guardProblem: string | null = null
   let isFencing = false
+  let fencings = 0
   let isResuming = false
-  let seen: readonly OwnVm[] = []
+  let seen: readonly OwnVm[] | undefined
 
-  /** While the hypervisor does not respond, its VMs may run. */
-  const look = () => {
+  /** While the hypervisor does not respond, its VMs may run. Undefined before its first response. */
+  const ownVms = () => {
     try {
       seen = vms().ownVms()
     } catch (error) {
@@ -61,39 +75,51 @@ export function createSelfFencing(options: {
     }
     return seen
   }
-  const protectedOn = () => look().filter(vm => vm.isOn && protections.of(vm.id) === null)
-  const leasedOn = () => look().filter(({ id, isOn }) => isOn && (protections.of(id) === null || leased.has(id)))
+  const running = () => (ownVms() ?? []).flatMap(({ id, isOn }) => (isOn ? [id] : []))
+  const runningProtected = () => running().filter(id => protections.of(id) === null)
 
-  const arm = async (since: number) => {
-    armedSince = since
-    await guard.resetAt(since + times.resetMs)
+  const setTerm = async (next: Term | undefined) => {
+    await guard.arm(next && { deadline: next.since + times.resetMs, vmIds: next.vmIds })
+    term = next
   }
-  const disarm = async () => {
-    armedSince = undefined
-    await guard.resetAt(undefined)
-  }
+  const isExpired = () => term !== undefined && guard.now() >= expiryOf(term.since, restoredAt, times)
+  /** Whether it is certain that no other host has taken over a VM of the lease. */
+  const isWithinTerm = () => term !== undefined && !isExpired()
+  const holdsLease = () =>
+    held !== undefined && ((!held.lease.yields && term === undefined) || guard.now() - held.at < times.startMs)
 
-  /** What the last service has left, or the boot before. */
-  const readStored = async () => {
-    if (hasRead) return
+  /** The lease of the previous service, or the previous boot, still binds this one. */
+  const readPrevious = async () => {
+    const order = await guard.order()
+    term = order && { since: order.deadline - times.resetMs, vmIds: order.vmIds }
+    restoredAt = guard.now()
     const lease = await store.lease(hostId)
-    for (const id of lease?.vmIds ?? []) {
+    for (const id of union(lease?.vmIds ?? [], term?.vmIds ?? [])) {
       toResume.add(id)
       leased.add(id)
     }
-    if (lease?.yields === false) held = { lease, at: 0 }
-    hasRead = true
+    // Any other host may have stored a later lease than its copy has.
+    if (lease?.yields === false && !hasQuorumWithout(hostId, await options.members())) held = { lease, at: 0 }
+  }
+  const restore = () => {
+    restoring ??= readPrevious().catch(error => {
+      restoring = undefined
+      throw error
+    })
+    return restoring
   }
 
   /** After a confirmed renewal, this host knows which VMs others have taken over. */
   const resume = () => {
-    if (toResume.size === 0 || isResuming) return
+    if (toResume.size === 0 || isResuming || isFencing) return
     isResuming = true
-    const ids = [...toResume]
+    const [ids, before] = [[...toResume], fencings]
     vms()
       .resume(ids)
       .then(
-        () => ids.forEach(id => void toResume.delete(id)),
+        () => {
+          if (fencings === before) for (const id of ids) toResume.delete(id)
+        },
         error => log.warn({ err: error }, 'VMs that ran before this host failed are not continued yet'),
       )
       .finally(() => {
@@ -101,87 +127,125 @@ export function createSelfFencing(options: {
       })
   }
 
-  const fence = async (running: readonly OwnVm[]) => {
-    const ids = running.map(({ id }) => id)
-    log.error({ vms: ids }, 'this host is cut off from the cluster, and ends its protected VMs')
+  const fence = async (ids: readonly string[]) => {
+    log.error({ vms: ids }, 'the lease of this host has expired: forcing its protected VMs off')
+    fencings += 1
     for (const id of ids) toResume.add(id)
     const ended = await Promise.allSettled(ids.map(id => vms().end(id)))
     const failure = ended.find(each => each.status === 'rejected')
     // The next check tries again, and the guard does not wait for it.
-    if (failure !== undefined) log.error({ err: failure.reason }, 'a protected VM does not end')
+    if (failure !== undefined) log.error({ err: failure.reason }, 'a protected VM cannot be forced off')
   }
 
-  const holdsLease = () => held !== undefined && (!held.lease.yields || guard.now() - held.at < times.startMs)
+  const draftLease = async (): Promise<Lease> => {
+    await protections.look(ownVms() ?? [])
+    const protectedIds = runningProtected()
+    // Others may have taken over VMs that run here, because this host was suspended.
+    if (!holdsLease() && !isWithinTerm()) for (const id of protectedIds) toResume.add(id)
+    guardProblem = await guard.start().then(
+      () => null,
+      error => `It cannot reset itself: ${error instanceof Error ? error.message : String(error)}`,
+    )
+    const wanted = guardProblem === null ? union(protectedIds, toResume, await vms().arriving()) : []
+    const canBeReplaced = hasQuorumWithout(hostId, await options.members())
+    const suspension = canBeReplaced ? await options.whySuspended() : undefined
+    return {
+      format: 1,
+      hostId,
+      turn: newId(),
+      generation: options.generation(),
+      yields: canBeReplaced && suspension === undefined,
+      // A VM that joined an expired term would be forced off at once. The next renewal adds it.
+      vmIds: isExpired() ? wanted.filter(id => term?.vmIds.includes(id)) : wanted,
+      problem: guardProblem ?? suspension ?? null,
+      shuttingDown: options.isShuttingDown(),
+    }
+  }
+
+  /**
+   * A renewal keeps other hosts from restarting the VMs, so a host that cannot start them itself must not send one. It can
+   * only when its copy of the store is current. This also keeps it from starting a term while there is no quorum.
+   */
+  const nextLease = async (): Promise<Lease> => {
+    const lease = await draftLease()
+    const on = running()
+    if (lease.vmIds.length === 0 || (isWithinTerm() && [...toResume].every(id => on.includes(id)))) return lease
+    await store.catchUp(hostId)
+    return await draftLease()
+  }
 
   return {
     holdsLease,
 
     async covers(vmId) {
-      await readStored()
+      await restore()
       return leased.has(vmId)
     },
 
     isOutdated() {
-      const ids = protectedOn().map(({ id }) => id)
-      const known = held?.lease.vmIds ?? []
-      return held?.lease.problem === null && (ids.length !== known.length || ids.some(id => !known.includes(id)))
+      if (held === undefined || guardProblem !== null) return false
+      const [ids, known] = [runningProtected(), held.lease.vmIds]
+      return ids.length !== known.length || ids.some(id => !known.includes(id))
     },
 
     async renew() {
-      await readStored()
-      await protections.look(look())
-      const running = protectedOn().map(({ id }) => id)
-      // Others may have taken over VMs that run here, because this host was suspended.
-      if (!holdsLease()) for (const id of running) toResume.add(id)
-      const yields = hasQuorumWithout(hostId, await options.members())
-      const problem = await guard.start().then(
-        () => null,
-        error => `It cannot reset itself: ${error instanceof Error ? error.message : String(error)}`,
-      )
-      const vmIds = problem === null ? [...new Set([...running, ...toResume, ...(await vms().arriving())])] : []
-      const binds = yields && vmIds.length > 0
+      await restore()
+      const lease = await nextLease()
+      const { vmIds } = lease
+      const binds = lease.yields && vmIds.length > 0
       const sentAt = guard.now()
-      const wasArmed = armedSince !== undefined
-      // Before others may start them, it is certain that they end here.
-      if (binds && !wasArmed) await arm(sentAt)
-      const generation = options.generation()
+      const before = term
+      // The guard is armed for a VM before others can know of it.
+      if (binds && vmIds.some(id => !before?.vmIds.includes(id)))
+        await setTerm({ since: before?.since ?? sentAt, vmIds: union(before?.vmIds ?? [], vmIds) })
       for (const id of vmIds) leased.add(id)
-      const lease: Lease = { format: 1, hostId, turn: newId(), generation, yields, vmIds, problem }
+      const confirm = () => setTerm(binds ? { since: sentAt, vmIds } : undefined)
       try {
         await store.renew(lease)
       } catch (error) {
-        if (!wasArmed && !(error instanceof OutcomeUnknownError)) await disarm()
+        if (error instanceof CopyBehindError && isWithinTerm()) {
+          // The other hosts see the renewal, so the VMs that run here keep running.
+          await confirm()
+          for (const id of running()) toResume.delete(id)
+        } else if (!(error instanceof OutcomeUnknownError) && term !== before) await setTerm(before)
         throw error
       }
       const at = guard.now()
+      await confirm()
       held = { lease, at: sentAt }
       for (const id of leased) if (!vmIds.includes(id)) leased.delete(id)
-      if (binds) await arm(sentAt)
-      else await disarm()
       resume()
       return { sentAt, at }
     },
 
     async fenceIfExpired() {
-      const since = armedSince ?? (held?.lease.yields ? held.at : undefined)
-      if (since === undefined || guard.now() - since < times.endMs || isFencing) return
+      await restore()
+      if (term === undefined) return
+      guard.heartbeat().catch(error => log.warn({ err: error }, 'the guard gets no heartbeat'))
+      if (!isExpired() || isFencing) return
+      // At every check: one may have been starting at the last.
+      const ids = running().filter(id => term?.vmIds.includes(id))
+      if (ids.length === 0) return
       isFencing = true
       try {
-        // One may have been starting at the last check.
-        const running = leasedOn()
-        if (running.length > 0) await fence(running)
-        if (armedSince !== undefined && leasedOn().length === 0) await disarm()
+        await fence(ids)
       } finally {
         isFencing = false
       }
     },
 
     async withdraw() {
-      if (held === undefined && (await store.lease(hostId)) === undefined) return
-      await readStored()
+      await restore()
+      if (held === undefined && term === undefined && (await store.lease(hostId)) === undefined) return
+      const isMember = (await options.members()).some(({ id }) => id === hostId)
+      if (term !== undefined && held === undefined && !isMember) {
+        // It has lost its membership with a restart of the service. The others still have its lease, and restart the VMs.
+        if (!isExpired() || ownVms() === undefined || running().some(id => term?.vmIds.includes(id))) return
+        toResume.clear()
+      }
       await store.remove(hostId)
       held = undefined
-      await disarm()
+      await setTerm(undefined)
       await guard.stop()
       resume()
     },

@@ -2,6 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
 import type { Cluster } from '../cluster.schema.ts'
+import { failoverStore } from '../failover/failover.store.ts'
 import { effectsOn, whyNotUpdate, whyStay } from './rolling.checks.rules.ts'
 import { Readiness, type RollingCheck } from './rolling.schema.ts'
 
@@ -80,7 +81,7 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
           ...(staged === undefined || answers.length === 0 ? [] : whyNotUpdate(hosts, staged.version)),
           ...obstacles,
         ],
-        warnings: [...effectsOn(cluster), ...warnings],
+        warnings: [...effectsOn(cluster, (await failoverStore(core.store).settings()).enabled), ...warnings],
       }
     },
   }

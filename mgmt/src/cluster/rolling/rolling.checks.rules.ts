@@ -25,11 +25,13 @@ export function whyStay({ members, readOnlyReason }: State, hostId: string): str
 }
 
 /** What a restart of all hosts means for the users of this cluster. */
-export function effectsOn({ members }: State): string[] {
+export function effectsOn({ members }: State, hasFailover = false): string[] {
   const voters = members.filter(({ voter }) => voter)
   const [only, ...more] = voters
   if (members.length < 2 || only === undefined || more.length > 0) return []
-  return [`While ${only.name} restarts, the configuration cannot be changed: it is the only voting host.`]
+  const readOnly = `While ${only.name} restarts, the configuration cannot be changed: it is the only voting host.`
+  const suspended = 'Failover is suspended during that time. Protected VMs on the other host keep running.'
+  return hasFailover ? [readOnly, suspended] : [readOnly]
 }
 
 interface HostVersion {

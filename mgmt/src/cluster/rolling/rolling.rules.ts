@@ -7,6 +7,14 @@ export const isActive = ({ status }: Pick<Plan, 'status'>): boolean => status ==
 export const turnOf = (plan: Plan): Turn | undefined =>
   isActive(plan) ? plan.hosts.find(({ step }) => step !== 'done') : undefined
 
+const GOING_DOWN: readonly RollingStep[] = ['emptying', 'restarting', 'returning']
+
+/** The host that is about to reboot, or has done so and may still roll back. */
+export function hostGoingDown(plan: Plan): string | undefined {
+  const turn = turnOf(plan)
+  return turn !== undefined && GOING_DOWN.includes(turn.step) ? turn.id : undefined
+}
+
 export const newTurn = ({ id, name }: Pick<Turn, 'id' | 'name'>): Turn => ({
   ...{ id, name, step: 'waiting', since: null, waitsFor: null, isSkipped: false },
   ...{ bootId: null, nextVersion: null, isInMaintenance: false, hasBegun: false },

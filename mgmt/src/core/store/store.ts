@@ -54,6 +54,15 @@ export class OutcomeUnknownError extends ApiError {
   }
 }
 
+/** Thrown by `commit` when the cluster has accepted it, but the copy of this host does not follow: its disk may be full. */
+export class CopyBehindError extends OutcomeUnknownError {
+  constructor(cause?: unknown) {
+    super(cause)
+    this.name = 'CopyBehindError'
+    this.message = 'The change was saved in the cluster, but this host cannot update its copy. Check its free space.'
+  }
+}
+
 /** Keys of a lease are deleted when it is not renewed for `ttlSeconds`, which may be longer than requested. */
 export interface Lease {
   id: string

@@ -53,6 +53,12 @@ export async function isUnderWay(unit: string): Promise<boolean> {
   return ['activating', 'active', 'deactivating', 'reloading'].includes(stdout.trim())
 }
 
+/** True once a reboot or shutdown of the machine has begun. */
+export async function isSystemStopping(): Promise<boolean> {
+  const { stdout } = await exec('systemctl', ['show', '--property=SystemState', '--value'], { timeoutMs: 5_000 })
+  return stdout.trim() === 'stopping'
+}
+
 /** Names of the failed units. */
 export async function failedUnits(): Promise<string[]> {
   const { stdout } = await exec('systemctl', ['list-units', '--failed', '--plain', '--no-legend', '--no-pager'])

@@ -1,8 +1,10 @@
 import { join } from 'node:path'
+import Database from 'better-sqlite3'
 import { pino } from 'pino'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { memberStatus } from '../../../system/etcd/members.ts'
 import { clusterTools, etcdMembers } from '../../../testing/etcd.ts'
+import { CopyBehindError } from '../store.ts'
 import { fillCluster } from './fill.ts'
 import { openReplicatedStore } from './open.ts'
 import type { ReplicatedStore } from './replicated.ts'
@@ -116,6 +118,17 @@ describe('three hosts with certificates', { timeout: 60_000 }, () => {
     } finally {
       process.kill(member.runner.pid ?? 0, 'SIGCONT')
     }
+  })
+
+  it('tell a commit that only the own copy lacks from one with an unknown outcome', async () => {
+    const { store, member } = one()
+    const copy = new Database(join(cluster.directory, `${member.settings.hostId}.db`))
+    onTestFinished(() => void copy.close())
+    copy.exec("CREATE TRIGGER is_full BEFORE INSERT ON kv BEGIN SELECT RAISE(ABORT, 'disk is full'); END")
+    await expect(store.commit([put('/behind', 1)])).rejects.toBeInstanceOf(CopyBehindError)
+    expect([await store.get('/behind'), (await three().store.get('/behind'))?.value]).toEqual([undefined, 1])
+    copy.exec('DROP TRIGGER is_full')
+    await expect.poll(() => store.get('/behind'), soon).toMatchObject({ value: 1 })
   })
 })
 

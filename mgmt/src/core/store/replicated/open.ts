@@ -3,7 +3,7 @@ import { EtcdError, toBase64 } from '../../../system/etcd/client.ts'
 import { ApiError } from '../../api/errors.ts'
 import { history } from '../history.ts'
 import { checkOperations } from '../operations.ts'
-import { OutcomeUnknownError } from '../store.ts'
+import { CopyBehindError, OutcomeUnknownError } from '../store.ts'
 import { committer } from './commit.ts'
 import { connection as connect } from './connection.ts'
 import { openCopy } from './copy.ts'
@@ -32,10 +32,10 @@ export function openReplicatedStore(options: ReplicatedStoreOptions): Replicated
     const until = AbortSignal.any([signal, connection.closed])
     while (!isReached()) await advanced(until)
   }
-  const caughtUp = async (revision: number) => {
+  const caughtUp = async (revision: number, isSaved = false) => {
     const isThere = () => copy.revision() >= revision
     await reached(() => isThere() || isRemoved(), AbortSignal.timeout(CATCH_UP_MS)).catch(error => {
-      throw new OutcomeUnknownError(error)
+      throw isSaved ? new CopyBehindError(error) : new OutcomeUnknownError(error)
     })
     if (!isThere()) throw new OutcomeUnknownError()
   }
@@ -70,7 +70,7 @@ export function openReplicatedStore(options: ReplicatedStoreOptions): Replicated
       const offset = await ready()
       const changes = operations.some(({ op, key }) => op === 'put' || copy.get(key) !== undefined)
       const result = await commit(operations, conditions, { offset, changes })
-      await caughtUp(result.revision)
+      await caughtUp(result.revision, result.ok && changes)
       return result.ok ? { ok: true, revision: result.revision } : { ok: false, conflicts: result.conflicts }
     },
 

@@ -7,7 +7,8 @@ import type { Store } from '../store.ts'
  * the network nor a majority. Revisions are the same on all hosts and never go back.
  *
  * `commit` resolves when the own copy has the commit too. It throws `unavailable` at once, with the reason, while the
- * cluster cannot decide anything, and `OutcomeUnknownError` when it stopped to respond in the middle.
+ * cluster cannot decide anything, and `OutcomeUnknownError` when it stopped to respond in the middle. That is a
+ * `CopyBehindError` when only the copy lacks the commit.
  */
 export interface ReplicatedStore extends Store {
   /** True when changes can be made, otherwise why not, as a sentence for operators. */

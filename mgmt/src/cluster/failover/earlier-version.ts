@@ -1,0 +1,76 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { z } from 'zod'
+import type { MemberPort } from '../../core/api/peers.ts'
+import type { Core } from '../../core/api/ports.ts'
+import type { Store } from '../../core/store/store.ts'
+import { askPeer } from '../../core/tasks/run-on-peer.ts'
+import { memberStore } from '../member.store.ts'
+import { type FailoverStore, SETTINGS_KEY } from './failover.store.ts'
+
+/**
+ * Planned downtime of the voting host of two, while one of them runs an earlier version. Such a host neither announces
+ * a shutdown nor reacts to one, and its lease has no `shuttingDown`.
+ */
+
+/** A host reports that it is shutting down for at least a second. */
+const ASK_MS = 400
+const IDLE_MS = 5_000
+const TIMEOUT_MS = 2_000
+const HostStatus = z.object({ state: z.object({ status: z.string() }) })
+
+/** Asks a voting host of an earlier version whether it is shutting down. */
+export function watchEarlierVoter(options: {
+  core: Pick<Core, 'hostId' | 'store'>
+  store: FailoverStore
+  peers(): MemberPort
+}) {
+  const { core, store } = options
+  let shuttingDown: string | undefined
+
+  const findVoter = async () => {
+    const members = await memberStore(core.store).list()
+    const voter = members.length === 2 ? members.find(({ id, voter }) => voter && id !== core.hostId) : undefined
+    const lease = voter && (await store.lease(voter.id))
+    return lease?.shuttingDown === undefined ? lease?.hostId : undefined
+  }
+  const isShuttingDown = async (hostId: string) => {
+    const request = { path: `/api/v1/hosts/${hostId}`, signal: AbortSignal.timeout(TIMEOUT_MS) }
+    return HostStatus.parse(await askPeer(options.peers(), hostId, request)).state.status === 'shutting-down'
+  }
+
+  return {
+    /** Its id, from the start of its shutdown until it responds again. */
+    shuttingDown: () => shuttingDown,
+    async run(changed: () => void, signal: AbortSignal): Promise<void> {
+      while (!signal.aborted) {
+        const before = shuttingDown
+        let voterId: string | undefined
+        try {
+          voterId = await findVoter()
+          shuttingDown = voterId !== undefined && (await isShuttingDown(voterId)) ? voterId : undefined
+        } catch {
+          // Without a response, the last one still applies.
+        }
+        if (shuttingDown !== before) changed()
+        await delay(voterId === undefined ? IDLE_MS : ASK_MS, undefined, { signal, ref: false }).catch(() => {})
+      }
+    },
+  }
+}
+
+/**
+ * An earlier version suspends self-fencing only when its member record says that there is no quorum without it. So the
+ * voting host marks it as a voter. etcd is not changed, and any version corrects the record when the voting host is back.
+ */
+export async function suspendEarlierVersion(store: Store, hostId: string): Promise<void> {
+  const members = memberStore(store)
+  for (let found = await members.get(hostId); found?.member.voter === false; found = await members.get(hostId)) {
+    const { id: _, ...record } = found.member
+    await members.put(hostId, { ...record, voter: true }, found.revision)
+  }
+  // Any write of the setting makes it renew its lease at once.
+  const settings = await store.get(SETTINGS_KEY)
+  if (settings === undefined) return
+  const { key, value, revision } = settings
+  await store.commit([{ op: 'put', key, value }], [{ key, revision }])
+}

@@ -1,0 +1,90 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { MemberPort } from '../../core/api/peers.ts'
+import type { Core } from '../../core/api/ports.ts'
+import { follow } from '../../core/store/follow.ts'
+import type { Cluster } from '../cluster.schema.ts'
+import { memberStore } from '../member.store.ts'
+import { hostGoingDown } from '../rolling/rolling.rules.ts'
+import { PLAN_KEY, planStore } from '../rolling/rolling.store.ts'
+import { suspendEarlierVersion, watchEarlierVoter } from './earlier-version.ts'
+import { losesQuorum } from './failover.rules.ts'
+import { type FailoverStore, LEASES } from './failover.store.ts'
+
+const POLL_MS = 100
+
+/**
+ * A planned reboot or shutdown can cost the cluster its quorum, as that of the voting host of two always does. The other
+ * hosts could not renew their leases and would fence themselves, so they suspend self-fencing before: they store a lease
+ * that lets nobody take over their VMs.
+ */
+export interface PlannedDowntime {
+  /** Why this host suspends self-fencing, as a sentence for operators. */
+  whySuspended(): Promise<string | undefined>
+  /** Calls `changed` when that may have changed, until `signal` is aborted. */
+  watch(changed: () => void, signal: AbortSignal): Promise<void>
+  /** For a host that has announced its shutdown: resolves when the others can do without it. */
+  untilOthersSuspend(signal: AbortSignal): Promise<void>
+}
+
+export interface DowntimePorts {
+  peers(): MemberPort
+  cluster(): Promise<Cluster>
+  /** Keeps this host from correcting the records of the members. */
+  stopLeading(): void
+}
+
+export function createPlannedDowntime(
+  options: DowntimePorts & { core: Pick<Core, 'hostId' | 'log' | 'store'>; store: FailoverStore },
+): PlannedDowntime {
+  const { core, store } = options
+  const members = memberStore(core.store)
+  const plans = planStore(core.store)
+  const earlierVoter = watchEarlierVoter(options)
+
+  /** The other hosts that are going down, or are down, as planned. */
+  const plannedIds = async (): Promise<string[]> => {
+    const announced = (await store.leases()).flatMap(({ lease }) => (lease.shuttingDown ? [lease.hostId] : []))
+    const plan = (await plans.get())?.plan
+    const all = [...announced, plan && hostGoingDown(plan), earlierVoter.shuttingDown()]
+    return all.filter((id): id is string => id !== undefined && id !== core.hostId)
+  }
+
+  return {
+    async whySuspended() {
+      const [all, ids] = [await members.list(), await plannedIds()]
+      const names = all.filter(({ id, voter }) => voter && ids.includes(id)).map(({ name }) => name)
+      if (names.length === 0 || !losesQuorum(all, ids)) return undefined
+      return `Failover is suspended during the planned downtime of ${names.join(' and ')}, which leaves the cluster without quorum. Its VMs keep running.`
+    },
+
+    async watch(changed, signal) {
+      const announced = new Set<string>()
+      const noteLease = (key: string, value: unknown) => {
+        const isShuttingDown = (value as { shuttingDown?: unknown } | undefined)?.shuttingDown === true
+        if (isShuttingDown === announced.has(key)) return
+        if (isShuttingDown) announced.add(key)
+        else announced.delete(key)
+        changed()
+      }
+      await follow(core.store, LEASES, noteLease, { signal, log: core.log })
+      await follow(core.store, PLAN_KEY, changed, { signal, log: core.log })
+      void earlierVoter.run(changed, signal)
+    },
+
+    async untilOthersSuspend(signal) {
+      const all = await members.list()
+      const down = [core.hostId, ...(await plannedIds())]
+      if (!losesQuorum(all, down)) return
+      const cluster = await options.cluster()
+      const others = cluster.members.filter(({ id, status }) => !down.includes(id) && status !== 'unreachable')
+      const fencing = async () =>
+        (await store.leases()).filter(({ lease }) => lease.yields && others.some(({ id }) => id === lease.hostId))
+      const [first] = await fencing()
+      if (all.length === 2 && first !== undefined && first.lease.shuttingDown === undefined) {
+        options.stopLeading()
+        await suspendEarlierVersion(core.store, first.lease.hostId)
+      }
+      while ((await fencing()).length > 0) await delay(POLL_MS, undefined, { signal })
+    },
+  }
+}
