@@ -16,11 +16,14 @@ const BY_STATUS: Record<number, [ErrorCode, string]> = {
   431: ['too_large', 'The headers are too large.'],
 }
 
+/** More than any form has fields; a long list can have an issue for each item. */
+const MAX_ISSUES = 100
+
 /** Lists the invalid fields with their dotted paths, for forms. */
 function validationError(error: FastifyError): ApiError {
   const context = error.validationContext ?? 'request'
   const validation = hasZodFastifySchemaValidationErrors(error) ? error.validation : []
-  const issues = validation.map(({ instancePath, message }) => ({
+  const issues = validation.slice(0, MAX_ISSUES).map(({ instancePath, message }) => ({
     in: context,
     path: instancePath.replace(/^\//, '').replaceAll('/', '.'),
     message: message ?? 'is not valid',

@@ -60,6 +60,27 @@ describe('the route table', () => {
     }
   })
 
+  it('treats a path with a trailing slash like the path without it', async () => {
+    const viewer = await t.token('viewer')
+    for (const operation of operations.filter(each => !isStream(each))) {
+      const { method, url } = operation
+      for (const headers of operation.permission === 'public' ? [viewer] : [{}, viewer]) {
+        const withSlash = await status({ ...operation, url: `${url}/` }, headers)
+        expect([method, url, withSlash]).toEqual([method, url, await status(operation, headers)])
+      }
+    }
+    expect((await t.send('GET', '/api/v1/vms//?name=a/', viewer)).json()).toMatchObject({ items: [] })
+    expect((await t.send('GET', '/healthz/', {})).statusCode).toBe((await t.send('GET', '/healthz', {})).statusCode)
+  })
+
+  it('audits such a request under the same target', async () => {
+    const headers = await t.token('administrator')
+    const vm = 'vms/0198c0de-0000-7000-8000-000000000001'
+    await t.send('POST', `/api/v1/${vm}/actions/start/`, headers, {})
+    const { items } = (await t.send('GET', '/api/v1/audit?limit=1', headers)).json()
+    expect(items).toMatchObject([{ action: 'vm.start', target: vm }])
+  })
+
   it.each(ROLES)('gives the role %s exactly its permissions', async role => {
     const headers = await t.token(role)
     for (const operation of closed()) {

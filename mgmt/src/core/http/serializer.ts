@@ -1,5 +1,7 @@
 import { serializerCompiler as zodSerializer, validatorCompiler as zodValidator } from '@fastify/type-provider-zod'
 import type { FastifyInstance } from 'fastify'
+import type { z } from 'zod'
+import { abortAtMaxLength } from './length-limits.ts'
 
 /** Texts of at least this length are encoded once here, instead of piece by piece during encryption. */
 const LARGE = 16 * 1024
@@ -15,6 +17,9 @@ const toJson = (response: unknown): string => {
  * has checked the handlers' types, and validating a long list costs more than everything else (docs/adr/0003).
  */
 export function useSchemas(app: FastifyInstance, { validateResponses }: { validateResponses: boolean }): void {
-  app.setValidatorCompiler(zodValidator)
+  app.setValidatorCompiler<z.ZodType>(route => {
+    abortAtMaxLength(route.schema)
+    return zodValidator(route)
+  })
   app.setSerializerCompiler(validateResponses ? zodSerializer : () => toJson)
 }

@@ -8,6 +8,7 @@ import { ApiError } from '../api/errors.ts'
 import { errorBody, sendError } from './errors.ts'
 import { BODY_LIMIT, limitConnections, limitRequests, MAX_HEADER_SIZE } from './limits.ts'
 import { passedOn } from './passed-on.ts'
+import { withoutTrailingSlash } from './trailing-slash.ts'
 
 /** Timeout of a TLS handshake, in milliseconds. */
 const HANDSHAKE_TIMEOUT_MS = 10_000
@@ -42,6 +43,7 @@ const options = (log: Logger): FastifyServerOptions => ({
   genReqId: raw => passedOn(raw)?.requestId ?? randomUUID(),
   requestIdHeader: false,
   bodyLimit: BODY_LIMIT,
+  rewriteUrl: ({ url = '/' }) => withoutTrailingSlash(url),
   routerOptions: { maxParamLength: 200, ignoreTrailingSlash: false },
   forceCloseConnections: true,
   return503OnClosing: true,
