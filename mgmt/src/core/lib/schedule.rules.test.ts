@@ -61,3 +61,14 @@ it('a missed time is made up for, unless it is too late', () => {
   expect(isDue(daily, { doneAt: Date.parse('2026-12-21T02:00:10Z'), now })).toBe(false)
   expect(isDue(daily, { doneAt: now + 1, now })).toBe(false)
 })
+
+it.each([
+  ['America/New_York', '2026-03-08', '02:30', '2026-03-08T07:30Z'],
+  ['America/New_York', '2026-03-08', '03:30', '2026-03-08T07:30Z'],
+  ['America/Los_Angeles', '2026-03-08', '06:00', '2026-03-08T13:00Z'],
+  ['America/New_York', '2026-11-01', '01:30', '2026-11-01T05:30Z'],
+  ['America/Santiago', '2026-09-06', '00:30', '2026-09-06T04:30Z'],
+  ['Pacific/Auckland', '2026-09-27', '02:30', '2026-09-26T14:30Z'],
+])('when clocks change in %s on %s, %s is at %s', (timeZone, date, time, moment) => {
+  expect(dueAround(Schedule.parse({ every: 'once', date, time, timeZone }), 0).next).toBe(Date.parse(moment))
+})

@@ -16,10 +16,12 @@ function shownAt(moment: number, timeZone: string): number {
   return Date.UTC(year, month - 1, day, hour, minute, second)
 }
 
-/** The moment of a local time in this zone; a time skipped in spring is an hour later. */
+/** The moment of a local time in this zone. A time skipped in spring is an hour later; of a repeated one, the first. */
 function momentOf(shown: number, timeZone: string): number {
-  const guess = shown - (shownAt(shown, timeZone) - shown)
-  return shown - (shownAt(guess, timeZone) - guess)
+  const withOffsetAt = (moment: number) => shown - (shownAt(moment, timeZone) - moment)
+  const [before, after] = [withOffsetAt(shown - DAY), withOffsetAt(shown + DAY)]
+  if (before === after) return before
+  return [before, after].find(moment => shownAt(moment, timeZone) === shown) ?? before
 }
 
 /** The last time up to `now` at which it was due, or `-Infinity`, and the next one, or `Infinity`. */
