@@ -5,6 +5,8 @@ export interface Checksum {
   digest: string
 }
 
+/** The longest path, and a digest. */
+const MAX_LINE = 4300
 const DIGITS = { 64: 'sha256', 128: 'sha512' } as const
 
 function checksumOf(digits: string): Checksum | undefined {
@@ -12,13 +14,20 @@ function checksumOf(digits: string): Checksum | undefined {
   return algorithm && /^[0-9a-f]+$/i.test(digits) ? { algorithm, digest: digits.toLowerCase() } : undefined
 }
 
+interface Line {
+  /** Relative to the folder in which the list was made; empty for a digest alone. */
+  path: string
+  checksum: Checksum
+}
+
 /** The forms of a line: `DIGEST  name` and `DIGEST *name` (sha256sum), `SHA256 (name) = DIGEST` (BSD), a digest alone. */
-function parseLine(line: string): { name: string; checksum: Checksum } | undefined {
+function parseLine(line: string): Line | undefined {
   const text = line.trim()
+  if (text.length > MAX_LINE) return undefined
   const [, bsdName, bsdDigits] = /^SHA-?(?:256|512) ?\((.+)\) ?= ?([0-9a-f]+)$/i.exec(text) ?? []
   const [, digits = '', name = ''] = /^\\?([0-9a-f]{64,128})(?:\s+\*?(.+))?$/i.exec(text) ?? []
   const checksum = checksumOf(bsdDigits ?? digits)
-  return checksum && { name: (bsdName ?? name).replace(/^.*[/\\]/, ''), checksum }
+  return checksum && { path: (bsdName ?? name).replace(/\\+/g, '/').replace(/^(\.\/)+/, ''), checksum }
 }
 
 /** Parses a checksum that a user entered: digits, also with the name of the algorithm or of the file. */
@@ -27,28 +36,49 @@ export function parseChecksum(text: string): Checksum | undefined {
   return parseLine(plain)?.checksum ?? checksumOf(plain.replace(/[\s:-]/g, ''))
 }
 
-/**
- * The checksum of `fileName` in a list. When the name is missing, the only checksum in the list counts: files for a
- * single image often name the build behind a link called "latest". This does not apply to the list of a `folder`, which
- * may lack the file.
- */
-export function checksumFor(fileName: string, list: string, of: 'file' | 'folder' = 'file'): Checksum | undefined {
-  const lines = list.split(/\r\n|[\r\n]/).flatMap(line => parseLine(line) ?? [])
-  const named = lines.findLast(line => line.name === fileName)
-  const [only, ...others] = lines
-  const isMeant = others.length === 0 && (of === 'file' || only?.name === '')
-  return named?.checksum ?? (isMeant ? only?.checksum : undefined)
-}
+const nameIn = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
+const folderOf = (path: string): string => path.slice(0, path.lastIndexOf('/') + 1)
 
 /**
- * Where publishers store the checksums of a file, the most likely URL first: for all files in its folder, or for it
- * alone.
+ * The checksum of a file in a list. `path` is that of the file's URL, and `listPath` that of the list's.
+ *
+ * A list with a single checksum counts whatever name it has: such files often name the build behind a link called
+ * "latest". This does not apply to the list of a `folder`, which may lack the file.
  */
+export function checksumFor(
+  path: string,
+  list: string,
+  { of = 'file', listPath = '' }: { of?: 'file' | 'folder'; listPath?: string } = {},
+): Checksum | undefined {
+  const lines = list.split(/\r\n|[\r\n]/).flatMap(line => parseLine(line) ?? [])
+  const namesakes = lines.filter(line => nameIn(line.path) === nameIn(path)).reverse()
+  const exact = namesakes.find(line => folderOf(listPath) + line.path === path)
+  // The list is somewhere else, or was made in a folder further up.
+  const [closest] = namesakes
+    .filter(line => `/${path}`.endsWith(`/${line.path}`))
+    .sort((a, b) => b.path.length - a.path.length)
+  // Lines that all have the same folder name the one in which the files were built.
+  const isOneFolder = new Set((of === 'file' ? namesakes : lines).map(line => folderOf(line.path))).size === 1
+  const [only, ...others] = lines
+  const isOnlyMeant = others.length === 0 && (of === 'file' || only?.path === '')
+  return (exact ?? closest ?? (isOneFolder ? namesakes[0] : undefined) ?? (isOnlyMeant ? only : undefined))?.checksum
+}
+
+/** Names of lists, the most likely first; "*" stands for the name of the file. */
+const LISTS = [
+  ...['SHA256SUMS', 'SHA512SUMS', '*.sha256', '*.sha512'],
+  ...['sha256sums', 'CHECKSUM', '*.sha256sum', '*.sha512sum'],
+  ...['sha256sum.txt', 'sha256sums.txt', 'SHA256SUMS.txt', 'checksums.txt'],
+  ...['*.CHECKSUM', '*.SHA256', 'CHECKSUM.SHA256', 'sha512sums'],
+]
+
+/** Where publishers store the checksums of a file: for all files in its folder, or for it alone. */
 export function checksumUrls(url: string): { address: string; of: 'file' | 'folder' }[] {
   const { origin, pathname } = new URL(url)
   const file = `${origin}${pathname}`
-  return [
-    ...['SHA256SUMS', 'SHA512SUMS'].map(name => ({ address: new URL(name, file).href, of: 'folder' as const })),
-    ...['sha256', 'sha512'].map(suffix => ({ address: `${file}.${suffix}`, of: 'file' as const })),
-  ]
+  return LISTS.map(name =>
+    name.startsWith('*')
+      ? { address: file + name.slice(1), of: 'file' }
+      : { address: new URL(name, file).href, of: 'folder' },
+  )
 }

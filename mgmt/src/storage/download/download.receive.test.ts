@@ -1,5 +1,6 @@
 import { PassThrough, Readable } from 'node:stream'
 import { afterEach, expect, it, vi } from 'vitest'
+import { ApiError } from '../../core/api/errors.ts'
 import { testStorage, tinyIso } from '../../testing/storage.ts'
 import { ImageImport } from './download.schema.ts'
 import { readText } from './download.text.ts'
@@ -11,7 +12,7 @@ const FOLDER = 'https://files.example/a'
 /**
  * Downloads from a simulated server, which has one ISO under every name, and these texts. Nothing leaves this process.
  */
-async function download(fileName: string, texts: Record<string, string>, fields: Partial<ImageImport> = {}) {
+async function download(fileName: string, texts: Record<string, string | Error>, fields: Partial<ImageImport> = {}) {
   const content = tinyIso()
   const bodies: Readable[] = []
   await using t = await testStorage({
@@ -24,7 +25,11 @@ async function download(fileName: string, texts: Record<string, string>, fields:
         const sizeBytes = fileName === 'huge.iso' ? 2 ** 60 : content.length
         return { body, position: 0, sizeBytes, version: undefined }
       },
-      text: async url => texts[url.slice(FOLDER.length + 1)],
+      async text(url) {
+        const found = texts[url.slice(FOLDER.length + 1)]
+        if (found instanceof Error) throw found
+        return found
+      },
     },
   })
   const input = ImageImport.parse({ name: 'image', url: `${FOLDER}/${fileName}`, ...fields })
@@ -39,6 +44,22 @@ it('a file whose name contains a literal "%" is downloaded', async () => {
 it('the checksum of the only other file in the folder is not used for it', async () => {
   const { ended } = await download('b.iso', { SHA256SUMS: `${'a'.repeat(64)}  a.iso\n` })
   expect(ended.status).toBe('succeeded')
+})
+
+it.each(['sha256sums', 'CHECKSUM', 'a.iso.sha256sum'])('the list %s is found', async name => {
+  const { ended } = await download('a.iso', { [name]: `${'a'.repeat(64)}  a.iso\n` })
+  expect(ended.error?.code).toBe('verification_failed')
+})
+
+it('an error at a guessed list does not end the download, but one at a named list does', async () => {
+  const lists = {
+    SHA256SUMS: new ApiError('unavailable', 'The server responds with 500.'),
+    SHA512SUMS: new ApiError('invalid_request', 'It redirects in a loop.'),
+  }
+  const { ended } = await download('a.iso', lists)
+  expect(ended.status).toBe('succeeded')
+  expect(ended.log.map(line => line.message)).toContain('SHA256SUMS could not be read: The server responds with 500.')
+  expect((await download('a.iso', lists, { checksumUrl: `${FOLDER}/SHA256SUMS` })).ended.status).toBe('failed')
 })
 
 it('secrets in the URL of a list are not shown', async () => {

@@ -4,9 +4,9 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { StorageContext } from '../storage.context.ts'
 import { checkDeclaredSize, reserveReached, roomIn } from '../storage.rules.ts'
 import type { StoredUpload } from '../storage.store.ts'
-import { checksumFor, checksumUrls } from './checksum.rules.ts'
+import { findPublishedChecksum } from './checksum.find.ts'
 import type { Download, DownloadClient, DownloadOptions } from './download.client.ts'
-import { type DownloadSource, redactedUrl } from './download.schema.ts'
+import type { DownloadSource } from './download.schema.ts'
 
 /**
  * Pauses between attempts without progress, in seconds; after the last one the download fails, and can be resumed by
@@ -15,16 +15,6 @@ import { type DownloadSource, redactedUrl } from './download.schema.ts'
 const PAUSES = [1, 2, 5, 10, 30, 60, 120, 300]
 
 export type Receive = (uploadId: string, isPatient: boolean, task: TaskContext) => Promise<StoredUpload>
-
-function fileNameOf(url: string): string {
-  const name = new URL(url).pathname.split('/').at(-1) ?? ''
-  try {
-    return decodeURIComponent(name)
-  } catch {
-    // A literal "%".
-    return name
-  }
-}
 
 const isTemporary = (error: unknown) => error instanceof ApiError && error.code === 'unavailable'
 
@@ -43,22 +33,12 @@ export function createReceiver(
   const findChecksum = async (record: StoredUpload, options: DownloadOptions, task: TaskContext) => {
     const { sha256, source } = record.config
     if (source === undefined || sha256 !== null || source.sha512 !== null) return record
-    const { url, checksumUrl } = source
-    const lists = checksumUrl === null ? checksumUrls(url) : [{ address: checksumUrl, of: 'file' as const }]
-    for (const { address, of } of lists) {
-      const found = checksumFor(fileNameOf(url), (await client.text(address, options)) ?? '', of)
-      if (found === undefined) continue
-      task.log(`Its checksum is in ${fileNameOf(address)}`)
-      const { algorithm, digest } = found
-      return await change(record.id, algorithm === 'sha256' ? { sha256: digest } : {}, {
-        sha512: algorithm === 'sha512' ? digest : null,
-      })
-    }
-    if (checksumUrl !== null) {
-      throw new ApiError('invalid_request', `${redactedUrl(checksumUrl)} holds no checksum of this file.`)
-    }
-    task.log('No checksum was found beside the file: it is not compared')
-    return record
+    const found = await findPublishedChecksum(source, url => client.text(url, options), task.log)
+    if (found === undefined) return record
+    const { algorithm, digest } = found
+    return await change(record.id, algorithm === 'sha256' ? { sha256: digest } : {}, {
+      sha512: algorithm === 'sha512' ? digest : null,
+    })
   }
 
   /** Streams the data of one connection. True when the file is complete. */

@@ -4,6 +4,7 @@ import { checksumFor, parseChecksum } from './checksum.rules.ts'
 import { guardedLookup } from './guarded-lookup.ts'
 
 const ONE = 'a'.repeat(64)
+const ZERO = '0'.repeat(64)
 const OTHER = 'B'.repeat(128)
 
 it.each(['93.184.215.14', '2606:2800:21f:cb07:6820:80da:af6b:8b2c', '::ffff:93.184.215.14', '64:ff9b::5db8:d70e'])(
@@ -65,4 +66,19 @@ it.each([
 it('ignores the checksum of another file', () => {
   expect(checksumFor('c', `${ONE}  a\n${ONE}  b\n`)).toBeUndefined()
   expect(checksumFor('c', '<html>404</html>')).toBeUndefined()
+})
+
+it.each([
+  ['beside it', '/v1/disk.img', '/v1/SUMS', `${ONE}  disk.img\n${ZERO}  arm64/disk.img`],
+  ['in a folder below', '/v1/amd64/disk.img', '/v1/SUMS', `${ONE}  ./amd64/disk.img\n${ZERO}  disk.img`],
+  ['in a folder of the same name', '/a/disk.img', '/a/SUMS', `${ONE}  disk.img\n${ZERO}  a/disk.img`],
+  ['on another server', '/v1/amd64/disk.img', '/SUMS', `${ONE} *amd64\\disk.img\n${ZERO} *arm64\\disk.img`],
+  ['under the path of its build', '/v1/disk.img', '/v1/SUMS', `${ONE}  /out/disk.img\n${ZERO}  /out/other.img`],
+])('a file %s is told from its namesakes', (_, path, listPath, list) => {
+  expect(checksumFor(path, list, { of: 'folder', listPath })?.digest).toBe(ONE)
+})
+
+it('a namesake does not stand in for a file that the list lacks', () => {
+  const list = `${ZERO}  other.img\n${ZERO}  arm64/disk.img`
+  expect(checksumFor('/v1/disk.img', list, { of: 'folder', listPath: '/v1/SUMS' })).toBeUndefined()
 })

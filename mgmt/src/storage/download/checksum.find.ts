@@ -1,0 +1,55 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { type Checksum, checksumFor, checksumUrls } from './checksum.rules.ts'
+import { redactedUrl } from './download.schema.ts'
+
+/** Lists that are requested together; servers limit the connections of a client. */
+const AT_ONCE = 4
+
+function pathOf(url: string): string {
+  const { pathname } = new URL(url)
+  try {
+    return decodeURIComponent(pathname)
+  } catch {
+    // A literal "%".
+    return pathname
+  }
+}
+
+/**
+ * The checksum that was published for a file: in the list that the user named, which must have it, or in one beside the
+ * file. Those are only guessed, so a server's error for one of them is no reason to give up the file.
+ */
+export async function findPublishedChecksum(
+  { url, checksumUrl }: { url: string; checksumUrl: string | null },
+  read: (url: string) => Promise<string | undefined>,
+  log: (message: string) => void,
+): Promise<Checksum | undefined> {
+  const lookIn = async ({ address, of }: { address: string; of: 'file' | 'folder' }) => {
+    const listPath = pathOf(address)
+    const name = listPath.split('/').at(-1)
+    try {
+      return { name, checksum: checksumFor(pathOf(url), (await read(address)) ?? '', { of, listPath }) }
+    } catch (error) {
+      if (checksumUrl !== null || !(error instanceof ApiError)) throw error
+      return { name, error }
+    }
+  }
+  const lists = checksumUrl === null ? checksumUrls(url) : [{ address: checksumUrl, of: 'file' as const }]
+  let failure: string | undefined
+  for (let done = 0; done < lists.length; done += AT_ONCE) {
+    const results = await Promise.all(lists.slice(done, done + AT_ONCE).map(lookIn))
+    const found = results.find(({ checksum }) => checksum !== undefined)
+    if (found !== undefined) {
+      log(`Its checksum is in ${found.name}`)
+      return found.checksum
+    }
+    const failed = results.flatMap(({ name, error }) => (error ? [`${name} could not be read: ${error.message}`] : []))
+    failure ??= failed[0]
+    if (failed.length === results.length) break
+  }
+  if (checksumUrl !== null)
+    throw new ApiError('invalid_request', `${redactedUrl(checksumUrl)} holds no checksum of this file.`)
+  if (failure !== undefined) log(failure)
+  log('No checksum was found beside the file: it is not compared')
+  return undefined
+}
