@@ -5,9 +5,9 @@ import { together } from '../core/lib/together.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
 import { adaptersOfClones, fixedAddresses } from './clone.rules.ts'
-import { hostNameFrom } from './cloud-init/cloud-init.rules.ts'
 import { withAccess } from './cloud-init/cloud-init.ts'
 import { type AdapterNetwork, networksOf, withNetworks } from './cloud-init/networks.rules.ts'
+import { cloneNames, hostNameOfClone } from './customisation/clone-names.rules.ts'
 import { type Customise, customisationOfClones } from './customisation/of-clones.ts'
 import { withOwnIdentity } from './devices/identity.ts'
 import type { SnapshotService } from './snapshots/snapshot.service.ts'
@@ -31,7 +31,7 @@ function configOf(
 ): VmConfig {
   const { template: _, protected: _protected, usbDevices: _usb, pciDevices: _pci, ...others } = withOwnIdentity(source)
   const { customisation: _former, cloudInit, ...original } = others
-  const hostName = hostNameFrom(name)
+  const hostName = hostNameOfClone(name)
   const nics = original.nics.map(nic => ({ ...nic, id: newId(), mac: newMac() }))
   return {
     ...original,
@@ -74,7 +74,7 @@ export async function cloneVm(
   const cloudInit = source.cloudInit && access && (await withAccess(context.driver, source.cloudInit, access))
   const customise = await customisationOfClones(context, original, source, wanted)
   const { name, count } = wanted
-  const names = count === 1 ? [name] : Array.from({ length: count }, (_, index) => `${name}-${index + 1}`)
+  const names = cloneNames(name, count)
 
   const networksIn = ({ cloudInit }: VmConfig) => (cloudInit === undefined ? [] : networksOf(cloudInit))
   const taken = fixedAddresses([...records.all()].flatMap(({ config }) => networksIn(config)))

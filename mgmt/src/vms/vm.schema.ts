@@ -21,6 +21,8 @@ export { DiskBus, NicModel }
 export const BootDevice = z.enum(['disk', 'cdrom', 'network'])
 
 const Tags = z.array(z.string().min(1).max(LIMITS.tags.length)).max(LIMITS.tags.max)
+/** Tags in a request: without outer spaces, each once. */
+export const TagsInput = Tags.overwrite(tags => [...new Set(tags.map(tag => tag.trim()))].filter(tag => tag !== ''))
 
 const FolderId = Id.nullable().optional().meta({ description: 'folder that it is kept in; null or absent at the top' })
 
@@ -191,7 +193,7 @@ export const VmCreate = z.strictObject({
   disks: z.array(NewDisk).max(LIMITS.disks.max, `a VM has at most ${LIMITS.disks.max} disks`).default([]),
   nics: z.array(NewNic).max(LIMITS.nics.max, `a VM has at most ${LIMITS.nics.max} network adapters`).default([]),
   ...Identity.shape,
-  tags: Tags.default([]),
+  tags: TagsInput.default([]),
   folderId: FolderId,
   cloudInit: CloudInitInput.optional().meta({ description: 'sets up the guest of a cloud image at its first start' }),
   hostId: Id.optional().meta({ description: 'host to run on; when absent, the cluster chooses one' }),
@@ -224,7 +226,7 @@ export const VmUpdate = z.strictObject({
   bootOrder: z.array(BootDevice).min(1).max(3).optional(),
   cdromImageId: Id.nullable().optional(),
   driversImageId: DriversImageId,
-  tags: Tags.optional(),
+  tags: TagsInput.optional(),
   folderId: FolderId,
   template: z.boolean().optional().meta({ description: 'only of a VM that is off' }),
   protected: z.boolean().optional(),
@@ -257,7 +259,7 @@ export type VmMoveDisks = z.infer<typeof VmMoveDisks>
 
 /** Copies of a VM with ids, MAC addresses and, where it can be set, an identity of their own. */
 export const VmClone = z.strictObject({
-  name: Name.meta({ description: 'with a count above 1 followed by a number: web-1, web-2 …' }),
+  name: Name.meta({ description: 'with a count above 1 it gets a number: web-1, web-2 …, db-1.example.org' }),
   count: z.number().int().min(1).max(LIMITS.clones).default(1),
   linked: z.boolean().default(false).meta({
     description: 'made at once and without space, but built on the disks of the original, which cannot be deleted',

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
 import { LIMITS } from '../../vms/limits.rules.ts'
+import { TagsInput } from '../../vms/vm.schema.ts'
 
 export const RULE_LIMITS = { rules: 200, vms: 200, hosts: 64 } as const
 
@@ -56,13 +57,15 @@ export const PlacementRule = z.strictObject({
 export type PlacementRule = z.infer<typeof PlacementRule>
 export const PlacementRuleList = listOf(PlacementRule)
 
+const RuleTags = TagsInput.meta({ description: settings.tags.description })
+
 export const RuleCreate = z.strictObject({
   name: RuleName,
   type: settings.type,
   strength: settings.strength.default('should'),
   enabled: settings.enabled.default(true),
   vmIds: settings.vmIds.default([]),
-  tags: settings.tags.default([]),
+  tags: RuleTags.default([]),
   hostIds: settings.hostIds.default([]),
 })
 export type RuleCreate = z.infer<typeof RuleCreate>
@@ -73,7 +76,7 @@ export const RuleUpdate = z.strictObject({
   strength: settings.strength.optional(),
   enabled: settings.enabled.optional(),
   vmIds: settings.vmIds.optional(),
-  tags: settings.tags.optional(),
+  tags: RuleTags.optional(),
   hostIds: settings.hostIds.optional(),
 })
 export type RuleUpdate = z.infer<typeof RuleUpdate>

@@ -8,7 +8,7 @@ import type { StoredCustomisation } from './customisation.schema.ts'
 /** What the guest agent has to set in one clone. */
 export type Customise = (hostName: string, nics: VmConfig['nics']) => StoredCustomisation
 
-/** A host name of `hostNameFrom` without its domain: the guest stays in that of the original. */
+/** A host name of `hostNameOfClone` without its domain: the guest stays in that of the original. */
 const shortName = (hostName: string): string => hostName.replace(/\..*/, '')
 
 /** Undefined when the clones keep the identity of the original, or get one from cloud-init. */

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
+import { sshKeyOf } from '../../testing/ssh-keys.ts'
 import { testVms } from '../../testing/vms.ts'
 import type { AgentCommand } from '../vm.driver.ts'
-import { Guest, GuestCommand } from './guest.schema.ts'
+import { Guest, GuestCommand, GuestSshKeys } from './guest.schema.ts'
 
 const command = (line: string | string[]) => GuestCommand.parse({ command: line })
 
@@ -101,4 +102,9 @@ test('an agent that hangs has a limited number of waiting requests', async () =>
   await using t = await withAgent(() => new Promise(() => {}))
   const asked = Array.from({ length: 17 }, () => t.guests.setTime(t.id))
   await expect(asked.at(-1)).rejects.toMatchObject({ code: 'rate_limited' })
+})
+
+test.each(['ada.lovelace', 'Administrator', 'ada@corp.example'])('keys can be added for the user %s', user => {
+  const request = { user, sshKeys: [sshKeyOf('ada')] }
+  expect(GuestSshKeys.parse(request)).toEqual(request)
 })

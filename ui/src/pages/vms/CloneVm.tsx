@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { type FormEvent, useId, useState } from 'react'
+import { cloneNames } from '../../../../mgmt/src/vms/customisation/clone-names.rules.ts'
 import { LIMITS } from '../../../../mgmt/src/vms/limits.rules.ts'
 import { fieldErrors } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
@@ -22,6 +23,8 @@ import type { AccessDraft } from './cloud-init/AccessFields.tsx'
 import { wholeNumber } from './create/draft.ts'
 import { vmApi } from './vm-api.ts'
 import { poolsOfHosts } from './vm-pools.ts'
+
+const rangeOf = (names: readonly string[]) => `${names[0]} to ${names.at(-1)}`
 
 type Props = {
   vm: Vm
@@ -97,7 +100,7 @@ export function CloneVm({ vm, snapshot, onClose }: Props) {
         <Field
           label="Name"
           error={fieldErrors(clone.error).name}
-          hint={isCount && number > 1 ? `${name}-1 to ${name}-${number}` : undefined}
+          hint={isCount && number > 1 ? rangeOf(cloneNames(name, number)) : undefined}
         >
           <Input value={name} onChange={event => setName(event.target.value)} />
         </Field>

@@ -1,0 +1,6 @@
+import { expect, it } from 'vitest'
+import { VmUpdate } from '../vm.schema.ts'
+
+it('tags lose their outer spaces and their duplicates', () => {
+  expect(VmUpdate.parse({ tags: [' web', 'web ', 'Web', ' ', 'two words'] }).tags).toEqual(['web', 'Web', 'two words'])
+})
