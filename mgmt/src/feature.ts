@@ -36,6 +36,7 @@ import type {
   UsagePort,
   VmMovePort,
 } from './core/api/ports.ts'
+import type { ProxyPort } from './core/api/proxy.ports.ts'
 import type { WithoutHost } from './core/api/silent-host.ts'
 import type { NumberedEventHub } from './core/events/index.ts'
 import type { ExchangeableStore } from './core/store/exchangeable.ts'
@@ -82,6 +83,7 @@ export interface Ports {
   readonly cluster: ClusterPort
   readonly placement: PlacementPort
   readonly peers: PeerPort & MemberPort & StreamPort
+  readonly proxy: ProxyPort
   readonly monitoring: MonitoringPort
   readonly supportData: SupportData
   readonly certificate: Pick<CertificatePort, 'describe'> & IdentityPort

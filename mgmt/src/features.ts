@@ -30,6 +30,7 @@ import { updatesFeature } from './host/updates/index.ts'
 import { monitoringPort } from './monitoring.ts'
 import { networksFeature } from './network/index.ts'
 import { prometheusFeature } from './prometheus/index.ts'
+import { proxyFeature } from './proxy/index.ts'
 import { storageFeature } from './storage/index.ts'
 import { vmsFeature } from './vms/index.ts'
 
@@ -95,6 +96,9 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     get certificate() {
       return features.certificate.service
     },
+    get proxy() {
+      return proxy.service
+    },
     monitoring: monitoringPort(() => features, context.core.tasks),
     get supportData() {
       const all: Feature[] = Object.values(features)
@@ -119,6 +123,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
   const hosts = hostsFeature(context, ports, hostDriver)
   const maintenance = maintenanceFeature(context, ports)
   const changes = await changesFeature(context, ports, executors)
+  const proxy = proxyFeature(context)
   const storage = storageFeature(context, ports)
   const networks = networksFeature(context, ports)
   /** In the order in which they start. */
@@ -155,6 +160,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     management: managementFeature(context, ports),
     security: securityFeature(context, ports),
     time: timeFeature(context, ports),
+    proxy,
     // It looks at all the others.
     alerts: alertsFeature(context, ports),
     prometheus: prometheusFeature(context, ports),

@@ -120,6 +120,7 @@ describe('in a cluster', () => {
       'POST /api/v1/vms/:id/console/viewer',
       'PUT /api/v1/account/ssh-keys',
       'PUT /api/v1/settings/downloads',
+      'PUT /api/v1/settings/proxy',
       'PUT /api/v1/settings/single-sign-on',
     ])
   })

@@ -37,7 +37,7 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
     core,
     {
       ...{ openPool, poolTypes, isOwnPoolEncrypted },
-      ...{ downloads: createHttpDownloads(), peers, imagePeers: imagePeers(() => ports.peers) },
+      ...{ downloads: createHttpDownloads(ports.proxy), peers, imagePeers: imagePeers(() => ports.peers) },
     },
     ports,
   )

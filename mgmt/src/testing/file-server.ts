@@ -1,4 +1,5 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 
 /** The response of a server on loopback for a path. */
@@ -28,20 +29,21 @@ function send(request: IncomingMessage, response: ServerResponse, file: ServedFi
 }
 
 /** A web server on loopback; `paths` may be changed while it runs. A text is a URL that it redirects to. */
-export async function fileServer(paths: Record<string, ServedFile | string>) {
+export async function fileServer(paths: Record<string, ServedFile | string>, tls?: { cert: Buffer; key: Buffer }) {
   const asked: string[] = []
-  const server = createServer((request, response) => {
+  const respond = (request: IncomingMessage, response: ServerResponse) => {
     const { range, 'if-range': ifRange } = request.headers
     asked.push([request.url, range, ifRange].filter(Boolean).join(' '))
     const found = paths[request.url ?? '']
     if (typeof found === 'object') return send(request, response, found)
     if (found !== undefined) response.setHeader('location', found)
     response.writeHead(found === undefined ? 404 : 302).end()
-  })
+  }
+  const server = tls === undefined ? createServer(respond) : createTlsServer(tls, respond)
   await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve))
   const { port } = server.address() as AddressInfo
   return {
-    url: `http://127.0.0.1:${port}`,
+    url: `${tls === undefined ? 'http' : 'https'}://127.0.0.1:${port}`,
     port,
     asked,
     async [Symbol.asyncDispose]() {

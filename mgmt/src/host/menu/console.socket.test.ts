@@ -12,6 +12,7 @@ import { createSimKeyboardDriver } from '../keyboard/keyboard.driver.sim.ts'
 import { createKeyboardService } from '../keyboard/keyboard.service.ts'
 import { createSimSupportDriver } from '../support/support.driver.sim.ts'
 import { createSupportService } from '../support/support.service.ts'
+import { download } from '../updates/download.ts'
 import { createSimUpdateDriver } from '../updates/update.driver.sim.ts'
 import { createUpdateService } from '../updates/update.service.ts'
 import { askService, fetchFromService, ServiceDown, sendToService } from './console.client.ts'
@@ -34,7 +35,7 @@ beforeEach(async () => {
   const hosts = { hostIds: () => [core.hostId], hostName: () => 'alpha' }
   const driver = createSimUpdateDriver({ directory: join(directory, 'update'), version: '1.0.0' })
   const extensions = () => ({ requireFor: async () => {} })
-  const options = { key: KEYS.publicKey, architecture: 'x86-64', extensions }
+  const options = { key: KEYS.publicKey, architecture: 'x86-64', extensions, download }
   const supportDriver = createSimSupportDriver({ directory: join(directory, 'support') })
   const unused = () => {
     throw new Error('not used here')

@@ -1,20 +1,22 @@
-import { Readable } from 'node:stream'
+import type { Readable } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
+import { NO_PROXY, type ProxyPort } from '../../core/api/proxy.ports.ts'
+import { webGet } from '../../core/web/web-get.ts'
+
+/** A server that sends nothing for this long has stalled. */
+const SILENCE_MS = 300_000
 
 /** Downloads a URL. Rejects with `unavailable` and a readable reason. */
-export async function download(url: string, signal: AbortSignal): Promise<Readable> {
-  const response = await fetch(url, { signal, redirect: 'follow' }).catch((error: unknown) => {
-    signal.throwIfAborted()
-    const { cause } = error instanceof Error ? error : { cause: undefined }
-    const why = cause instanceof Error ? cause.message : String(error)
-    throw new ApiError('unavailable', `The host cannot reach this URL: ${why}`, { cause: error })
+export async function download(url: string, signal: AbortSignal, proxies: ProxyPort = NO_PROXY): Promise<Readable> {
+  const { response, sender } = await webGet(url, { proxies, signal, mayDowngrade: true }).catch((error: unknown) => {
+    if (!(error instanceof ApiError)) throw error
+    throw new ApiError('unavailable', `The host cannot reach this URL: ${error.message}`, { cause: error })
   })
-  if (!response.ok || response.body === null) {
-    await response.body?.cancel()
-    throw new ApiError('unavailable', `The server responded with ${response.status} ${response.statusText}.`)
-  }
-  const stream = Readable.fromWeb(response.body)
   // The reader gets the error too; an early one must not end the process.
-  stream.on('error', () => {})
-  return stream
+  response.on('error', () => {})
+  if (response.statusCode !== 200) {
+    response.destroy()
+    throw new ApiError('unavailable', `${sender} responded with ${response.statusCode} ${response.statusMessage}.`)
+  }
+  return response.setTimeout(SILENCE_MS, () => response.destroy(new Error('the server has stopped sending')))
 }

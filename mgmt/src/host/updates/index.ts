@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
+import { download } from './download.ts'
 import { updateKey } from './key.ts'
 import { createLinuxUpdateDriver } from './update.driver.linux.ts'
 import { updateRoutes } from './update.routes.ts'
@@ -19,6 +20,7 @@ export async function updatesFeature(
     key: await updateKey(config.updateKeyFile),
     architecture: ARCHITECTURES[process.arch] ?? process.arch,
     extensions: () => ports.extensions,
+    download: (url, signal) => download(url, signal, ports.proxy),
   })
   return { service, routes: [updateRoutes(service)], background: { updates: service } }
 }

@@ -9,6 +9,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { testCore } from '../../testing/core.ts'
 import { KEYS, testBundle } from '../../testing/update-bundle.ts'
+import { download } from './download.ts'
 import { createSimUpdateDriver } from './update.driver.sim.ts'
 import { createUpdateService, type UpdateService } from './update.service.ts'
 
@@ -27,7 +28,7 @@ const make = (keys: { publicKey?: typeof KEYS.publicKey } = KEYS) => {
   const requireFor = async (version: string) => {
     if (missing !== undefined) throw new ApiError('illegal_state', `${missing} for ${version}`)
   }
-  const options = { key: keys.publicKey, architecture: 'x86-64', extensions: () => ({ requireFor }) }
+  const options = { key: keys.publicKey, architecture: 'x86-64', extensions: () => ({ requireFor }), download }
   return createUpdateService(core, driver, hosts, options)
 }
 const receive = (bytes: Buffer) => service.receive(core.hostId, Readable.from([bytes]))

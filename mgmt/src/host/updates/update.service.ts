@@ -4,7 +4,6 @@ import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, ExtensionPort, HostPort, Requestor, Service, UpdatePort } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Manifest } from './bundle.format.ts'
-import { download } from './download.ts'
 import { inspectHead, requireCompatible, requireKey } from './update.accept.ts'
 import type { Staged, UpdateDriver } from './update.driver.ts'
 import { isOnTrial, nextOf, otherOf, outcomeOf, type SlotFacts } from './update.rules.ts'
@@ -38,13 +37,15 @@ export interface UpdateOptions {
   /** systemd's name. */
   architecture: string
   extensions(): Pick<ExtensionPort, 'requireFor'>
+  /** Rejects with `unavailable` and a readable reason. */
+  download(url: string, signal: AbortSignal): Promise<Readable>
 }
 
 export function createUpdateService(
   core: Pick<Core, 'hostStore' | 'tasks' | 'events' | 'log' | 'hostId'>,
   driver: UpdateDriver,
   hosts: HostPort,
-  { key, architecture, extensions }: UpdateOptions,
+  { key, architecture, extensions, download }: UpdateOptions,
 ): UpdateService {
   const records = updateStore(core.hostStore)
   /** Hosts with an upload or download in progress. */

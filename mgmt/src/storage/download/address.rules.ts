@@ -47,3 +47,9 @@ function isPublic6([a = 0, b = 0, c = 0, d = 0, e = 0, f = 0, g = 0, h = 0]: rea
 /** True for the address of a public server: not one of this host, its networks, or a cloud's metadata service. */
 export const isPublicAddress = (address: string): boolean =>
   address.includes(':') ? isPublic6(groupsOf(address)) : isPublic4(parseAddress(address))
+
+/** Names that no public DNS server knows: those without a domain, and domains that are reserved or customary for private use. */
+export const isLocalName = (name: string): boolean =>
+  /^[^.]*$|\.(localhost|localdomain|local|internal|intranet|private|corp|home|lan|home\.arpa)$/i.test(
+    name.replace(/\.$/, ''),
+  )

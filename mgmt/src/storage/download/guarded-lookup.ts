@@ -1,18 +1,7 @@
 import type { LookupAddress } from 'node:dns'
 import type { LookupFunction } from 'node:net'
 
-/** A name that only has addresses that are not allowed. */
-export class RefusedAddress extends Error {
-  readonly address: string
-
-  constructor(address: string) {
-    super(`${address} is not a public address`)
-    this.name = 'RefusedAddress'
-    this.address = address
-  }
-}
-
-type ListLookup = (
+export type ListLookup = (
   name: string,
   options: { all: true; family?: number | 'IPv4' | 'IPv6' },
   callback: (error: NodeJS.ErrnoException | null, found: LookupAddress[]) => void,
@@ -22,13 +11,17 @@ type ListLookup = (
  * Removes addresses that are not allowed. The connection uses this result and does not resolve the name again, so no
  * DNS server can return one address for the check and another one for the connection.
  */
-export function guardedLookup(lookup: ListLookup, isAllowed: (address: string) => boolean): LookupFunction {
+export function guardedLookup(
+  lookup: ListLookup,
+  isAllowed: (address: string) => boolean,
+  refusal: (address: string) => Error,
+): LookupFunction {
   return (name, { all, family }, callback) => {
     lookup(name, { all: true, ...(family === undefined ? {} : { family }) }, (error, found) => {
       if (error !== null) return callback(error, [])
       const allowed = found.filter(({ address }) => isAllowed(address))
       const [first] = allowed
-      if (first === undefined) return callback(new RefusedAddress(found[0]?.address ?? name), [])
+      if (first === undefined) return callback(refusal(found[0]?.address ?? name), [])
       if (all === true) callback(null, allowed)
       else callback(null, first.address, first.family)
     })

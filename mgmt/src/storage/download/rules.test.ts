@@ -23,18 +23,22 @@ it('connects only to the allowed addresses of a name', async () => {
     'two.example': ['10.0.0.1', '93.184.215.14'],
     'inside.example': ['10.0.0.1', 'fd00::1'],
   }
-  const lookup = guardedLookup((name, _, callback) => {
-    const found = (names[name] ?? []).map(address => ({ address, family: address.includes(':') ? 6 : 4 }))
-    callback(null, found)
-  }, isPublicAddress)
+  const lookup = guardedLookup(
+    (name, _, callback) => {
+      const found = (names[name] ?? []).map(address => ({ address, family: address.includes(':') ? 6 : 4 }))
+      callback(null, found)
+    },
+    isPublicAddress,
+    address => new Error(address),
+  )
   const ask = (name: string, all: boolean) =>
     new Promise((resolve, reject) => {
       lookup(name, { all }, (error, found) => (error === null ? resolve(found) : reject(error)))
     })
   expect(await ask('two.example', true)).toEqual([{ address: '93.184.215.14', family: 4 }])
   expect(await ask('two.example', false)).toBe('93.184.215.14')
-  await expect(ask('inside.example', true)).rejects.toMatchObject({ address: '10.0.0.1' })
-  await expect(ask('inside.example', false)).rejects.toMatchObject({ address: '10.0.0.1' })
+  await expect(ask('inside.example', true)).rejects.toThrow('10.0.0.1')
+  await expect(ask('inside.example', false)).rejects.toThrow('10.0.0.1')
 })
 
 it.each([

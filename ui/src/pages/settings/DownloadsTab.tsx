@@ -8,6 +8,7 @@ import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Card } from '../../ui/Card.tsx'
 import { Switch } from '../../ui/Switch.tsx'
+import { ProxyCard } from './ProxyCard.tsx'
 
 function PrivateAddresses({ present }: { present: Tagged<DownloadSettings> }) {
   const denied = useDenied('settings:write')
@@ -35,7 +36,7 @@ function PrivateAddresses({ present }: { present: Tagged<DownloadSettings> }) {
   )
 }
 
-/** The sources from which hosts may download images. */
+/** The sources from which hosts may download, and the way there. */
 export function DownloadsTab() {
   const query = useQuery(queries.downloadSettings())
   return (
@@ -45,6 +46,7 @@ export function DownloadsTab() {
           {present => <PrivateAddresses present={present} />}
         </QueryState>
       </Card>
+      <ProxyCard />
     </div>
   )
 }

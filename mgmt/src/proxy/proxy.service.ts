@@ -1,0 +1,76 @@
+import { getCACertificates } from 'node:tls'
+import { ApiError } from '../core/api/errors.ts'
+import type { Core } from '../core/api/ports.ts'
+import type { ProxyPort } from '../core/api/proxy.ports.ts'
+import { checkCaCertificates, readCertificates } from '../core/lib/certificates.ts'
+import { parseStored } from '../core/lib/parse-stored.ts'
+import { recordKey } from '../core/store/keys.ts'
+import { isException } from './exceptions.ts'
+import { parseProxyUrl } from './proxy.rules.ts'
+import { type ProxySettings, type ProxyUpdate, StoredProxy } from './proxy.schema.ts'
+
+/** The HTTP proxy through which all hosts of a cluster download. */
+export interface ProxyService extends ProxyPort {
+  /** The revision is 0 until a user changes the settings. */
+  get(): Promise<{ settings: ProxySettings; revision: number }>
+  /** Throws `etag_mismatch` and `invalid_request`. */
+  change(wanted: ProxyUpdate, revision: number): Promise<ProxySettings>
+}
+
+const KEY = recordKey('settings', 'proxy')
+const NONE: StoredProxy = { url: null, user: '', password: '', exceptions: [], ca: null }
+
+const shown = ({ password, ...settings }: StoredProxy): ProxySettings => ({ ...settings, hasPassword: password !== '' })
+
+const invalid = (path: string, message: string) =>
+  new ApiError('invalid_request', message, { details: { issues: [{ in: 'body', path, message }] } })
+
+function toStore({ exceptions, ca, ...wanted }: ProxyUpdate, present: StoredProxy): StoredProxy {
+  const address = wanted.url === null ? undefined : parseProxyUrl(wanted.url)
+  if (address === undefined) return NONE
+  try {
+    if (ca !== null) checkCaCertificates(ca)
+  } catch (error) {
+    throw invalid('ca', `The CA certificate cannot be used: ${error instanceof Error ? error.message : error}.`)
+  }
+  const { url } = address
+  const user = address.user || wanted.user
+  const given = address.password || wanted.password
+  if (user === '' && given) throw invalid('user', 'Enter the user name that the password belongs to.')
+  // Otherwise whoever may change the settings could have the stored password sent to a server of their own.
+  if (user !== '' && given === undefined && present.password !== '' && (url !== present.url || user !== present.user))
+    throw invalid('password', 'Enter the password again, because the proxy or the user name has changed.')
+  return { url, user, password: user === '' ? '' : (given ?? present.password), exceptions, ca }
+}
+
+export function createProxyService({ store, events }: Pick<Core, 'store' | 'events'>): ProxyService {
+  const read = async () => {
+    const entry = await store.get(KEY)
+    return { stored: entry ? parseStored(StoredProxy, entry.value) : NONE, revision: entry?.revision ?? 0 }
+  }
+  return {
+    async get() {
+      const { stored, revision } = await read()
+      return { settings: shown(stored), revision }
+    },
+
+    async change(wanted, revision) {
+      const value = toStore(wanted, (await read()).stored)
+      const { ok } = await store.commit([{ op: 'put', key: KEY, value }], [{ key: KEY, revision }])
+      if (!ok)
+        throw new ApiError('etag_mismatch', 'These settings were changed by someone else. Reload them and try again.')
+      events.resource('settings', 'proxy', 'updated')
+      return shown(value)
+    },
+
+    async proxyFor(target) {
+      const { url, user, password, exceptions, ca } = (await read()).stored
+      if (url === null || isException(target, exceptions)) return undefined
+      return {
+        url: new URL(url),
+        authorization: user === '' ? undefined : `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`,
+        ca: ca === null ? undefined : [...getCACertificates(), ...readCertificates(ca).map(String)],
+      }
+    },
+  }
+}

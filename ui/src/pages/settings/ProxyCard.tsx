@@ -1,0 +1,112 @@
+import { queryOptions, useQuery } from '@tanstack/react-query'
+import { type FormEvent, useState } from 'react'
+import { exceptionsIn } from '../../../../mgmt/src/proxy/proxy.rules.ts'
+import type { ProxySettings, ProxyUpdate } from '../../../../mgmt/src/proxy/proxy.schema.ts'
+import { useDenied } from '../../api/can.ts'
+import { api, getTagged, type Tagged } from '../../api/client.ts'
+import { fieldErrors } from '../../api/errors.ts'
+import { FormError } from '../../components/FormError.tsx'
+import { QueryState } from '../../components/QueryState.tsx'
+import { useAction } from '../../components/useAction.ts'
+import { Button } from '../../ui/Button.tsx'
+import { Card } from '../../ui/Card.tsx'
+import { Field } from '../../ui/Field.tsx'
+import { Input, TextArea } from '../../ui/Input.tsx'
+
+const proxyQuery = queryOptions({
+  queryKey: ['settings', 'one', 'proxy'],
+  queryFn: ({ signal }) => getTagged<ProxySettings>('/settings/proxy', { signal }),
+})
+
+const fieldsOf = ({ url, user, exceptions, ca }: ProxySettings) => ({
+  url: url ?? '',
+  user,
+  password: '',
+  exceptions: exceptions.join(', '),
+  ca: ca ?? '',
+})
+type Fields = ReturnType<typeof fieldsOf>
+
+const updateOf = ({ url, user, password, exceptions, ca }: Fields): ProxyUpdate => ({
+  url: url.trim() === '' ? null : url,
+  user,
+  ...(password !== '' && { password }),
+  exceptions: exceptionsIn(exceptions),
+  ca: ca.trim() === '' ? null : ca,
+})
+
+function ProxyForm({ present }: { present: Tagged<ProxySettings> }) {
+  const denied = useDenied('settings:write')
+  const [fields, setFields] = useState(() => fieldsOf(present))
+  const save = useAction({
+    title: 'Change the proxy',
+    run: () => api('PUT', '/settings/proxy', { body: updateOf(fields), ifMatch: present.etag }),
+    done: 'Proxy settings saved',
+    refresh: [proxyQuery.queryKey],
+    quiet: true,
+  })
+  const errors = fieldErrors(save.error)
+  const bind = (name: keyof Fields) => ({
+    value: fields[name],
+    onChange: (event: { target: { value: string } }) => setFields({ ...fields, [name]: event.target.value }),
+  })
+  const submit = (event: FormEvent) => {
+    event.preventDefault()
+    if (denied === null) save.mutate()
+  }
+  return (
+    <form onSubmit={submit} className="flex flex-col gap-4">
+      <Field
+        label="Proxy URL"
+        error={errors.url}
+        hint="All hosts download images, OVAs and updates through it. Leave empty to connect directly."
+      >
+        <Input placeholder="http://proxy.example.org:3128" spellCheck={false} {...bind('url')} />
+      </Field>
+      {fields.url.trim() !== '' && (
+        <>
+          <div className="grid gap-4 sm:grid-cols-2">
+            <Field label="User name" error={errors.user} hint="If the proxy requires one.">
+              <Input autoComplete="off" {...bind('user')} />
+            </Field>
+            <Field
+              label="Password"
+              error={errors.password}
+              hint={present.hasPassword ? 'Leave empty to keep the current one.' : undefined}
+            >
+              <Input type="password" autoComplete="new-password" {...bind('password')} />
+            </Field>
+          </div>
+          <Field
+            label="Exceptions"
+            error={errors.exceptions}
+            hint="Reached directly: names with their subdomains, addresses and subnets, separated by commas."
+          >
+            <Input placeholder="example.org, 192.0.2.0/24" spellCheck={false} {...bind('exceptions')} />
+          </Field>
+          <Field label="CA certificate (PEM)" error={errors.ca} hint="Only for a proxy that inspects HTTPS.">
+            <TextArea mono rows={3} spellCheck={false} {...bind('ca')} />
+          </Field>
+        </>
+      )}
+      {Object.keys(errors).length === 0 && <FormError error={save.error} />}
+      <div>
+        <Button type="submit" variant="primary" busy={save.isPending} disabledReason={denied}>
+          Save
+        </Button>
+      </div>
+    </form>
+  )
+}
+
+/** The HTTP proxy through which hosts download. */
+export function ProxyCard() {
+  const query = useQuery(proxyQuery)
+  return (
+    <Card title="HTTP proxy">
+      <QueryState query={query} what="the proxy settings">
+        {present => <ProxyForm key={present.etag} present={present} />}
+      </QueryState>
+    </Card>
+  )
+}
