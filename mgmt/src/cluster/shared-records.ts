@@ -110,11 +110,15 @@ export const deletesOf = (records: readonly HostRecord[]): Operation[] =>
 
 const Network = z.looseObject({
   name: z.string(),
-  config: z.looseObject({ network: z.looseObject({ type: z.literal('bridged'), vlan: z.number().nullable() }) }),
+  config: z.looseObject({
+    network: z.looseObject({ type: z.literal('bridged'), vlan: z.number().nullable(), trunk: z.string().optional() }),
+  }),
 })
 const bridgedOf = (id: string, value: unknown) => {
   const network = Network.safeParse(value).data
-  return network && { id, name: network.name, vlan: network.config.network.vlan }
+  if (network === undefined) return undefined
+  const { vlan, trunk } = network.config.network
+  return { id, name: network.name, vlan, ...(trunk !== undefined && { trunk }) }
 }
 const Vm = z.looseObject({
   name: z.string(),

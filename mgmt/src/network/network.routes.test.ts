@@ -68,6 +68,24 @@ describe('the networks API', () => {
     expect((await t.call('GET', `/${id}/leases`)).status).toBe(404)
   })
 
+  it('takes VLANs and trunks in their usual forms, and returns them in one', async () => {
+    await using t = await serve()
+    const forms = [
+      [{ vlan: 0 }, { vlan: null }],
+      [{ vlan: '30' }, { vlan: 30 }],
+      [{ vlan: 4095 }, { vlan: null, trunk: 'all' }],
+      [{ vlan: '10,20' }, { vlan: null, trunk: '10,20' }],
+      [{ trunk: '30, 10-12' }, { vlan: null, trunk: '10-12,30' }],
+    ]
+    for (const [index, [given, stored]] of forms.entries()) {
+      const common = { type: 'bridged', description: '' }
+      const { body } = await t.call('POST', '', { name: `lan-${index}`, config: { ...common, ...given } })
+      expect(body.config).toEqual({ ...common, ...stored })
+      const again = await t.call('PATCH', `/${body.id}`, { config: body.config }, { 'if-match': '*' })
+      expect(again.body.config).toEqual(body.config)
+    }
+  })
+
   describe('refuses', () => {
     let t: Awaited<ReturnType<typeof serve>>
     beforeAll(async () => {
@@ -85,7 +103,9 @@ describe('the networks API', () => {
       ['a gateway in the range', nat({ dhcp: { rangeStart: '10.90.0.1', rangeEnd: '10.90.0.20' } })],
       ['the subnet of another network', nat({ subnet: '10.77.0.0/16', dhcp: null })],
       ['an unknown field', nat({ script: '/bin/sh' })],
-      ['a VLAN that does not exist', { type: 'bridged', description: '', vlan: 4095 }],
+      ['a VLAN that does not exist', { type: 'bridged', description: '', vlan: 4096 }],
+      ['both a VLAN and a trunk', { type: 'bridged', description: '', vlan: 5, trunk: '10,20' }],
+      ['an empty trunk', { type: 'bridged', description: '', trunk: '' }],
       ['no type', { description: '' }],
     ])('%s', async (_, config) => {
       expect(await t.call('POST', '', { name: 'evil', config })).toMatchObject({

@@ -2,6 +2,7 @@ import { ApiError } from '../core/api/errors.ts'
 import { overlap, parseSubnet } from '../core/lib/ipv4.ts'
 import { configProblem, type NatConfig, natOf, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkConfig } from './network.schema.ts'
+import { isSameVlans } from './vlan.rules.ts'
 
 /** Validation of networks. Pure. */
 
@@ -53,7 +54,7 @@ export function checkChange(name: string, before: NetworkConfig, after: NetworkC
   if (usedBy === 0) return
   const moves =
     (before.type !== 'bridged' && after.type !== 'bridged' && before.subnet !== after.subnet) ||
-    (before.type === 'bridged' && after.type === 'bridged' && before.vlan !== after.vlan)
+    (before.type === 'bridged' && after.type === 'bridged' && !isSameVlans(before, after))
   if (!moves) return
   const what = before.type === 'bridged' ? 'VLAN' : 'subnet'
   throw new ApiError('in_use', `${usedBy} network adapters use "${name}": detach them to change its ${what}.`)

@@ -1,15 +1,41 @@
 import { z } from 'zod'
 import { NameServer4, UnicastMac } from '../core/api/address.schema.ts'
 import { Description, Id, listOf, Name, Timestamp } from '../core/api/common.schema.ts'
+import { parseTrunk, parseVlan } from './vlan.rules.ts'
 
 const Ipv4 = z.ipv4()
 const Cidr4 = z.cidrv4()
 
-/** VMs are connected to the physical network of the uplink, optionally in a VLAN. */
+/** VMs are connected to the physical network of the uplink, untagged, in a VLAN, or by a trunk. */
 export const BridgedConfig = z.strictObject({
   type: z.literal('bridged'),
   description: Description,
-  vlan: z.number().int().min(1).max(4094).nullable(),
+  vlan: z.number().int().min(1).max(4094).nullable().meta({ description: 'null for untagged traffic, and in a trunk' }),
+  trunk: z.string().optional().meta({
+    description: 'VLANs that the guests tag themselves: `all`, or a list such as `10,20-30`, in which 0 is untagged',
+  }),
+})
+
+/** Long enough for every other VLAN. */
+const VlanList = z.string().max(12_000)
+
+/** Takes VLANs in the forms that other products use, and gives the stored one. */
+const BridgedInput = BridgedConfig.extend({
+  vlan: z.union([z.number().int(), VlanList]).nullable().default(null).meta({
+    description: '1 to 4094; null or 0 for untagged. 4095 and lists such as `10,20` are taken as `trunk`',
+  }),
+  trunk: VlanList.nullish().meta(BridgedConfig.shape.trunk.meta() ?? {}),
+}).transform(({ vlan, trunk, ...rest }, context): z.infer<typeof BridgedConfig> => {
+  const refuse = (field: string, message: string) => {
+    context.addIssue({ code: 'custom', path: [field], message })
+    return z.NEVER
+  }
+  const access = parseVlan(vlan)
+  if ('problem' in access) return refuse('vlan', access.problem)
+  if (trunk === undefined || trunk === null) return { ...rest, ...access }
+  if (access.vlan !== null || access.trunk !== undefined) return refuse('vlan', 'Set either vlan or trunk, not both.')
+  const listed = parseTrunk(trunk)
+  return 'problem' in listed ? refuse('trunk', listed.problem) : { ...rest, ...listed }
 })
 
 /** A private network behind the host, with DHCP and address translation. */
@@ -32,6 +58,8 @@ export const OverlayConfig = z.strictObject({
 export const NetworkConfig = z.discriminatedUnion('type', [BridgedConfig, NatConfig, OverlayConfig])
 export type NetworkConfig = z.infer<typeof NetworkConfig>
 
+const NetworkInput = z.discriminatedUnion('type', [BridgedInput, NatConfig, OverlayConfig])
+
 export const Network = z.strictObject({
   id: Id,
   name: Name,
@@ -49,9 +77,9 @@ export const Network = z.strictObject({
   updatedAt: Timestamp,
 })
 export type Network = z.infer<typeof Network>
-export const NetworkCreate = z.strictObject({ name: Name, config: NetworkConfig })
+export const NetworkCreate = z.strictObject({ name: Name, config: NetworkInput })
 export type NetworkCreate = z.infer<typeof NetworkCreate>
-export const NetworkUpdate = z.strictObject({ name: Name.optional(), config: NetworkConfig.optional() })
+export const NetworkUpdate = z.strictObject({ name: Name.optional(), config: NetworkInput.optional() })
 export type NetworkUpdate = z.infer<typeof NetworkUpdate>
 export const NetworkList = listOf(Network)
 

@@ -15,6 +15,7 @@ import type { OverlayDriver } from './overlay/overlay.driver.ts'
 import { OVERLAY_NETWORKS } from './overlay/overlay.records.ts'
 import { INTEGRATION_BRIDGE } from './overlay/overlay.rules.ts'
 import { createOverlayService } from './overlay/overlay.service.ts'
+import { portVlanOf } from './vlan.rules.ts'
 
 export interface NetworkService extends Service, NetworkPort {
   /** Networks that VMs of this host can use. */
@@ -318,7 +319,7 @@ export function createNetworkService(
         throw new ApiError('illegal_state', `The network "${name}" is on another host. Choose one that this host has.`)
       if (phase !== 'ready') throw new ApiError('illegal_state', `The network "${name}" is not ready.`)
       const { network } = config
-      if (network.type === 'bridged') return { name, bridge: driver.uplinkBridge, vlan: network.vlan }
+      if (network.type === 'bridged') return { name, bridge: driver.uplinkBridge, vlan: portVlanOf(network) }
       return { name, bridge: network.type === 'nat' ? bridgeOf(networkId) : INTEGRATION_BRIDGE, vlan: null }
     },
 

@@ -22,6 +22,7 @@ import { type TestCore, testCore } from './core.ts'
 
 export const BY = { name: 'admin' }
 export const NETWORK_ID = '01890000-0000-7000-8000-0000000000aa'
+export const UNTAGGED_ID = '01890000-0000-7000-8000-0000000000ab'
 
 /** A request in the format of the API, with its defaults. */
 export const wanted = (change: Record<string, unknown> = {}) =>
@@ -29,6 +30,7 @@ export const wanted = (change: Record<string, unknown> = {}) =>
 
 const networks: NetworkPort = {
   async attachment(id) {
+    if (id === UNTAGGED_ID) return { name: 'uplink', bridge: 'br-uplink', vlan: 0 }
     if (id !== NETWORK_ID) throw notFound('network', id)
     return { name: 'nat', bridge: 'br-test', vlan: null }
   },

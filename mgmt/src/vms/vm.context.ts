@@ -19,6 +19,7 @@ import type { Virtualisation } from '../host/overview/host.schema.ts'
 import type { GuestAddresses } from './guest/addresses.ts'
 import type { Sampler } from './metrics/sampler.ts'
 import { whyHostCannotRun } from './presets.rules.ts'
+import { hasOpenPort } from './vlans/open-ports.rules.ts'
 import type { Checks } from './vm.checks.ts'
 import type { ObservedVm, VmDriver, VmSpec } from './vm.driver.ts'
 import { shownMedia } from './vm.media.ts'
@@ -239,7 +240,9 @@ export function createContext(
       const observed = observer.get(id)
       // A VM that was renamed while it ran still has its former name there.
       const isRenamed = observed !== undefined && observed.name !== records.find(id)?.name
-      return observed === undefined || isRenamed || specs.get(id) === undefined || drift(id) !== undefined
+      const spec = specs.get(id)
+      if (observed === undefined || isRenamed || spec === undefined) return true
+      return drift(id) !== undefined || hasOpenPort(observed.hardware.nics, spec.nics)
     },
 
     require: records.known,

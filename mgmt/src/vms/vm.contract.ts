@@ -272,6 +272,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
         },
         { ...spec, nics: [nic, { ...nic, id: newId(), mac: '52:54:00:0c:0f:ff', vlan: null, model: 'e1000e' }] },
         { ...spec, nics: [{ ...nic, bridge: 'br-other', vlan: null }] },
+        ...[0, '10', '0,10,20-30'].map(vlan => ({ ...spec, nics: [{ ...nic, vlan }] })),
         { ...spec, disks: first === undefined ? [] : [{ ...first, bus: 'sata' }] },
         { ...spec, disks: spec.disks.map(disk => ({ ...disk, bus: 'scsi' as const })) },
         { ...spec, disks: [], nics: [] },

@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream'
 import type { DiskFile, UsedFile } from '../core/api/ports.ts'
+import type { PortVlan } from '../network/vlan.rules.ts'
 import type { DiskBus, NicModel } from './devices/devices.schema.ts'
 import type { Hardware } from './domain-xml/spec.ts'
 import type { DiskLimits } from './hardware.schema.ts'
@@ -26,7 +27,7 @@ export interface VmSpec {
   nics: {
     id: string
     bridge: string
-    vlan: number | null
+    vlan: PortVlan
     mac: string
     model: NicModel
     /** False when its cable is unplugged. */

@@ -26,6 +26,7 @@ import { createScreenshots } from './screenshots.ts'
 import { refuseFrozen } from './snapshots/snapshot.frozen.ts'
 import { createSnapshotService, type SnapshotService } from './snapshots/snapshot.service.ts'
 import { snapshotRecords } from './snapshots/snapshot.store.ts'
+import { openPortCloser } from './vlans/open-ports.ts'
 import { autostart, startAgain } from './vm.autostart.ts'
 import { createChecks } from './vm.checks.ts'
 import { cloneTo } from './vm.clone-elsewhere.ts'
@@ -148,6 +149,7 @@ export function createVmService(
   const snapshotStore = snapshotRecords(core)
   const notifyChanged = (id: string | undefined) => {
     for (const each of id === undefined ? [...records.all()].map(record => record.id) : [id]) {
+      void repaired.promise.then(() => closeOpenPorts(each))
       const record = records.find(each)
       if (record === undefined || !core.owns(record)) continue
       core.events.resource('vms', each, 'updated')
@@ -191,6 +193,7 @@ export function createVmService(
     refuseInSnapshot: volumeId => snapshots.refuseInSnapshot(volumeId),
     refuseFrozen: (volumeId, path) => refuseFrozen(snapshotStore, volumeId, path),
   })
+  const closeOpenPorts = openPortCloser(context, networks, closing.signal)
   const snapshots = createSnapshotService(context, snapshotStore, storage)
   const schedules = createScheduleService(context, snapshots)
   const placement = {

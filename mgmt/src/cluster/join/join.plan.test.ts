@@ -49,6 +49,14 @@ describe('a host that joins', () => {
     expect(plan.changes).toEqual(['The network "lan" becomes "office" of the cluster, also in VLAN 7.'])
   })
 
+  test('does not take a trunk for the untagged network', () => {
+    const trunk = record('networks', idOf(10), 'firewall', { network: { type: 'bridged', vlan: null, trunk: '10,20' } })
+    const inventory = { ...EMPTY, bridged: [{ id: idOf(20), name: 'uplink', vlan: null }] }
+    expect(recordPlan(inventory, host([trunk])).records.map(({ id }) => id)).toEqual([idOf(10)])
+    const trunks = { ...EMPTY, bridged: [{ id: idOf(20), name: 'all', vlan: null, trunk: 'all' }] }
+    expect(recordPlan(trunks, host([network(idOf(11), 'uplink', null)])).records).toHaveLength(1)
+  })
+
   test('changes a duplicate MAC address while the VM is off, and is refused while it runs', () => {
     const inventory = { ...EMPTY, macs: { [macOf(1)]: 'db', [macOf(2)]: 'db' } }
     const records = [vm(idOf(1), 'web', [macOf(1)]), vm(idOf(2), 'mail', [macOf(3)])]

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { isSameVlans } from '../../network/vlan.rules.ts'
 import { resourceOf } from '../settings.rules.ts'
 import type { Inventory } from './join.schema.ts'
 
@@ -31,7 +32,7 @@ const Named = z.looseObject({ name: z.string(), hostId: z.string() })
 const Vm = z.looseObject({ config: z.looseObject({ nics: z.array(z.looseObject({ mac: z.string() })) }) })
 const Bridged = z.looseObject({
   config: z.looseObject({
-    network: z.looseObject({ type: z.literal('bridged'), vlan: z.number().nullable() }),
+    network: z.looseObject({ type: z.literal('bridged'), vlan: z.number().nullable(), trunk: z.string().optional() }),
   }),
 })
 
@@ -105,12 +106,12 @@ export function recordPlan(inventory: Inventory, host: JoiningHost): RecordPlan 
   for (const { kind, id, value } of own) {
     const bridged = kind === 'networks' ? Bridged.safeParse(value).data : undefined
     if (bridged === undefined) continue
-    const { vlan } = bridged.config.network
-    const same = inventory.bridged.find(network => network.id === id || network.vlan === vlan)
+    const { vlan, trunk } = bridged.config.network
+    const same = inventory.bridged.find(network => network.id === id || isSameVlans(network, { vlan, trunk }))
     if (same === undefined) continue
     merged.add(id)
     if (same.id !== id) replacements.set(id, same.id)
-    const where = vlan === null ? 'without a VLAN' : `in VLAN ${vlan}`
+    const where = trunk ? `a trunk (${trunk})` : vlan === null ? 'without a VLAN' : `in VLAN ${vlan}`
     const { name } = Named.parse(value)
     if (name !== same.name) changes.push(`The network "${name}" becomes "${same.name}" of the cluster, also ${where}.`)
   }

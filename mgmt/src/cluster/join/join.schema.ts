@@ -38,7 +38,7 @@ export const Inventory = z.object({
   names: z.array(z.string()),
   /** MAC addresses with their VMs. */
   macs: z.record(z.string(), z.string()),
-  bridged: z.array(z.object({ id: Id, name: z.string(), vlan: z.number().nullable() })),
+  bridged: z.array(z.object({ id: Id, name: z.string(), vlan: z.number().nullable(), trunk: z.string().optional() })),
 })
 export type Inventory = z.infer<typeof Inventory>
 

@@ -5,6 +5,7 @@ import type { Certificate, CertificateUpload } from '../../auth/auth.schema.ts'
 import type { Change } from '../../host/changes/change.schema.ts'
 import type { ExtensionName, ExtensionStatus } from '../../host/extensions/extension.schema.ts'
 import type { Host, Virtualisation } from '../../host/overview/host.schema.ts'
+import type { PortVlan } from '../../network/vlan.rules.ts'
 import type { Provisioning } from '../../storage/provisioning.schema.ts'
 import type { BootFirmware } from '../../storage/storage.schema.ts'
 import type { DiskLimits } from '../../vms/hardware.schema.ts'
@@ -180,7 +181,7 @@ export interface OpenMove {
 /** Networks, for other features. */
 export interface NetworkPort {
   /** Where a VM's network adapter is attached. Throws `not_found`. */
-  attachment(networkId: string): Promise<{ name: string; bridge: string; vlan: number | null }>
+  attachment(networkId: string): Promise<{ name: string; bridge: string; vlan: PortVlan }>
   /** Addresses that DHCP assigned to this MAC address. */
   addressesOf(mac: string): string[]
 }

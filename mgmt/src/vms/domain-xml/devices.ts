@@ -5,6 +5,7 @@ import { spaceOf } from './disk-space.ts'
 import { type El, el } from './el.ts'
 import { diskType, sourceElement } from './source.ts'
 import { alias, type Boot, type Disk, files, type Hardware, type Nic, serialNumber } from './spec.ts'
+import { vlanElement } from './vlan.ts'
 
 /** `bootOrder` in libvirt's form: a number for each device, counted through the types in order. */
 export function bootNumbers(hardware: Hardware): Map<string, number> {
@@ -86,7 +87,7 @@ export function nicElement(nic: Nic, boot?: number): El {
     el('mac', { address: nic.mac }),
     el('source', { bridge: nic.bridge }),
     el('virtualport', { type: 'openvswitch' }, isOverlay ? el('parameters', { interfaceid: nic.id }) : null),
-    nic.vlan === null ? null : el('vlan', {}, el('tag', { id: nic.vlan })),
+    vlanElement(nic.vlan),
     el('model', { type: nic.model }),
     isOverlay ? el('mtu', { size: GUEST_MTU }) : null,
     nic.connected ? null : el('link', { state: 'down' }),

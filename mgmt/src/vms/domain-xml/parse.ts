@@ -8,6 +8,7 @@ import { attribute, type El, elements, find, parseXml, text } from './el.ts'
 import { optionsIn } from './options.ts'
 import { pathOf } from './source.ts'
 import { alias, aliasOf, type Boot, type Disk, type Hardware, METADATA_NAMESPACE, type Nic } from './spec.ts'
+import { vlanIn } from './vlan.ts'
 
 /** A libvirt domain in the terms of this service. Tolerant: any tool may have created it, in any way. */
 export interface Domain {
@@ -87,13 +88,12 @@ function diskOf(root: El, device: El): Disk[] {
 function nicOf(device: El): Nic[] {
   const mac = attribute(find(device, 'mac'), 'address')
   if (mac === undefined) return []
-  const tag = attribute(find(device, 'vlan', 'tag'), 'id')
   return [
     {
       id: idOf(device, alias.nic(''), mac),
       // While it runs, libvirt adds the bridge to the name of its network.
       bridge: attribute(find(device, 'source'), 'network') ?? attribute(find(device, 'source'), 'bridge') ?? '',
-      vlan: tag === undefined ? null : Number(tag),
+      vlan: vlanIn(device),
       mac: mac.toLowerCase(),
       model: NicModel.safeParse(attribute(find(device, 'model'), 'type')).data ?? 'virtio',
       connected: attribute(find(device, 'link'), 'state') !== 'down',

@@ -240,7 +240,7 @@ function patchNic(device: El, nic: Nic): void {
   refresh(device, wanted, ['mac', 'source', 'virtualport', 'model', 'mtu'])
   remove(device, child => child.name === 'vlan' || child.name === 'link')
   if (!nic.connected) device.children.push(el('link', { state: 'down' }))
-  if (nic.vlan !== null) device.children.push(el('vlan', {}, el('tag', { id: nic.vlan })))
+  device.children.push(...elements(wanted, 'vlan'))
 }
 
 /**

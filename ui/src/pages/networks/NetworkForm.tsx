@@ -2,7 +2,8 @@ import { Field } from '../../ui/Field.tsx'
 import { Input, TextArea } from '../../ui/Input.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Switch } from '../../ui/Switch.tsx'
-import { derived, type NetworkDraft, type NetworkIssues } from './network-form.ts'
+import { derived, type NetworkDraft, type NetworkIssues, vlansOf } from './network-form.ts'
+import { trunkText } from './network-view.ts'
 
 type Props = {
   draft: NetworkDraft
@@ -12,10 +13,17 @@ type Props = {
   fixedType: boolean
 }
 
+/** 4095 or a list makes a trunk, which users should notice before they save. */
+function vlanHint(draft: NetworkDraft): string {
+  const vlans = vlansOf(draft)
+  if ('trunk' in vlans && vlans.trunk !== undefined) return `This makes a trunk of ${trunkText(vlans.trunk)}.`
+  return '1 to 4094. Leave empty for untagged traffic only.'
+}
+
 /** Fields of a network; empty ones are derived from the subnet. */
 export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
   const filled = derived(draft)
-  const text = (field: 'name' | 'vlan' | 'subnet' | 'rangeStart' | 'rangeEnd' | 'dnsServers') => ({
+  const text = (field: 'name' | 'vlan' | 'trunk' | 'subnet' | 'rangeStart' | 'rangeEnd' | 'dnsServers') => ({
     value: draft[field],
     onChange: (event: React.ChangeEvent<HTMLInputElement>) => onChange({ [field]: event.target.value }),
   })
@@ -50,9 +58,27 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
         />
       )}
       {draft.type === 'bridged' ? (
-        <Field label="VLAN" error={errors.vlan} hint="1 to 4094. Leave empty for untagged.">
-          <Input inputMode="numeric" placeholder="None" {...text('vlan')} />
-        </Field>
+        <>
+          <Switch
+            label="Trunk"
+            hint="Guests tag their own traffic, as a firewall or a router does."
+            checked={draft.isTrunk}
+            onChange={isTrunk => onChange({ isTrunk })}
+          />
+          {draft.isTrunk ? (
+            <Field
+              label="Allowed VLANs"
+              error={errors.trunk}
+              hint="For example 10,20-30. Add 0 for untagged traffic. Leave empty for all VLANs, including that of the hosts."
+            >
+              <Input mono placeholder="All" {...text('trunk')} />
+            </Field>
+          ) : (
+            <Field label="VLAN" error={errors.vlan} hint={vlanHint(draft)}>
+              <Input placeholder="None" {...text('vlan')} />
+            </Field>
+          )}
+        </>
       ) : (
         <>
           <Field

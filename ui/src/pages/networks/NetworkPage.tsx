@@ -24,7 +24,7 @@ import { ConnectedVms } from './ConnectedVms.tsx'
 import { Leases } from './Leases.tsx'
 import { NetworkPanel } from './NetworkPanel.tsx'
 import { networkApi, whyNotDelete } from './network-api.ts'
-import { rangeOf, STATUS_VIEWS, TYPE_LABELS } from './network-view.ts'
+import { rangeOf, STATUS_VIEWS, segmentOf, TYPE_LABELS } from './network-view.ts'
 
 /** A network with its VMs and leases. */
 export function NetworkPage() {
@@ -97,7 +97,7 @@ function NetworkView({ network }: { network: Tagged<Network> }) {
             columns={2}
             items={[
               config.type === 'bridged'
-                ? { label: 'VLAN', value: config.vlan ?? 'None' }
+                ? { label: 'VLAN', value: config.trunk ? segmentOf(network) : (config.vlan ?? 'None (untagged only)') }
                 : { label: 'Subnet', value: config.subnet },
               { label: 'Bridge', value: <span className="font-mono text-xs">{state.bridge}</span> },
               { label: 'Gateway', value: state.gateway },

@@ -17,6 +17,7 @@ import { type NetworkDraft, type NetworkIssues, networkDraft, networkIssues, net
 const FIELD_OF: Record<string, keyof NetworkDraft> = {
   name: 'name',
   'config.vlan': 'vlan',
+  'config.trunk': 'trunk',
   'config.subnet': 'subnet',
   'config.dhcp.rangeStart': 'rangeStart',
   'config.dhcp.rangeEnd': 'rangeEnd',

@@ -26,6 +26,16 @@ it('creates bridged networks with and without VLAN', () => {
   expect(NetworkCreate.parse(networkRequest(fresh({ vlan: ' 42 ' }))).config).toMatchObject({ vlan: 42 })
 })
 
+it.each<[Partial<NetworkDraft>, string]>([
+  [{ isTrunk: true, vlan: '5' }, 'all'],
+  [{ isTrunk: true, trunk: '20, 10' }, '10,20'],
+  [{ vlan: '4095' }, 'all'],
+])('creates a trunk from %j, and keeps it when it is edited', (values, trunk) => {
+  const { name, config } = networkRequest(fresh(values))
+  expect(config).toEqual({ type: 'bridged', description: '', vlan: null, trunk })
+  expect(networkRequest(networkDraft({ ...nat, name, config }, []))).toEqual({ name, config })
+})
+
 it('creates overlay networks with a subnet of their own', () => {
   const draft = fresh({ type: 'overlay', dnsServers: '9.9.9.9' })
   expect(networkIssues(draft, [nat])).toEqual({})
@@ -39,7 +49,8 @@ it('keeps unchanged values of an existing network', () => {
 
 it.each<[keyof NetworkDraft, Partial<NetworkDraft>]>([
   ['name', { name: 'NAT' }],
-  ['vlan', { vlan: '4095' }],
+  ['vlan', { vlan: '4096' }],
+  ['trunk', { isTrunk: true, trunk: '30-20' }],
   ['vlan', { vlan: '1.5' }],
   ['subnet', { type: 'nat', subnet: '10.77.0.128/25' }],
   ['subnet', { type: 'nat', subnet: '8.8.8.0/24' }],

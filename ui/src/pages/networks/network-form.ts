@@ -7,6 +7,7 @@ import {
   withPrefixLength,
 } from '../../../../mgmt/src/core/lib/ipv4.ts'
 import { configProblem, type UsedSubnet } from '../../../../mgmt/src/network/nat.rules.ts'
+import { ALL, parseTrunk, parseVlan } from '../../../../mgmt/src/network/vlan.rules.ts'
 import type { Network, NetworkConfig, NetworkCreate } from '../../api/types.ts'
 import { nameProblem } from '../names.ts'
 import { defaultRange, freeSubnet } from './ipv4.ts'
@@ -17,6 +18,9 @@ export type NetworkDraft = {
   type: NetworkConfig['type']
   description: string
   vlan: string
+  isTrunk: boolean
+  /** Empty for all VLANs. */
+  trunk: string
   subnet: string
   dhcp: boolean
   /** Empty values are derived from the subnet. */
@@ -39,6 +43,8 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
     type: 'bridged',
     description: '',
     vlan: '',
+    isTrunk: false,
+    trunk: '',
     subnet: freeSubnet(subnetsOf(all).map(({ subnet }) => parseSubnet(subnet))) ?? '',
     dhcp: true,
     rangeStart: '',
@@ -48,7 +54,11 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
   if (!existing) return blank
   const { config } = existing
   const common = { ...blank, name: existing.name, type: config.type, description: config.description }
-  if (config.type === 'bridged') return { ...common, vlan: config.vlan === null ? '' : String(config.vlan) }
+  if (config.type === 'bridged') {
+    const { vlan, trunk } = config
+    if (trunk === undefined) return { ...common, vlan: String(vlan ?? '') }
+    return { ...common, isTrunk: true, trunk: trunk === ALL ? '' : trunk }
+  }
   const { subnet } = config
   const addressed = { ...common, subnet, dnsServers: config.dnsServers.join(' ') }
   if (config.type === 'overlay') return addressed
@@ -59,6 +69,9 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
     rangeEnd: config.dhcp?.rangeEnd ?? '',
   }
 }
+
+export const vlansOf = (draft: NetworkDraft) =>
+  draft.isTrunk ? parseTrunk(draft.trunk.trim() || ALL) : parseVlan(draft.vlan)
 
 const subnetOf = (draft: NetworkDraft) => withPrefixLength(draft.subnet)
 
@@ -114,10 +127,8 @@ export function networkIssues(draft: NetworkDraft, others: readonly Network[]): 
   const name = nameProblem(draft.name, names, 'network')
   const issues: NetworkIssues = name ? { name } : {}
   if (draft.type !== 'bridged') return { ...issues, ...subnetIssues(draft, others) }
-  const vlan = draft.vlan.trim()
-  if (vlan !== '' && !(/^\d+$/.test(vlan) && Number(vlan) >= 1 && Number(vlan) <= 4094)) {
-    issues.vlan = 'Use a number from 1 to 4094, or leave it empty for no VLAN.'
-  }
+  const vlans = vlansOf(draft)
+  if ('problem' in vlans) issues[draft.isTrunk ? 'trunk' : 'vlan'] = vlans.problem
   return issues
 }
 
@@ -125,8 +136,9 @@ export function networkIssues(draft: NetworkDraft, others: readonly Network[]): 
 export function networkRequest(draft: NetworkDraft): NetworkCreate {
   const { name, description } = draft
   if (draft.type === 'bridged') {
-    const vlan = draft.vlan.trim() === '' ? null : Number(draft.vlan)
-    return { name, config: { type: 'bridged', description, vlan } }
+    const vlans = vlansOf(draft)
+    if ('problem' in vlans) throw new Error(vlans.problem)
+    return { name, config: { type: 'bridged', description, ...vlans } }
   }
   const addressed = { description, subnet: subnetOf(draft), dnsServers: dnsOf(draft) }
   if (draft.type === 'overlay') return { name, config: { type: 'overlay', ...addressed } }

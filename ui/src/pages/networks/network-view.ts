@@ -1,3 +1,4 @@
+import { ALL } from '../../../../mgmt/src/network/vlan.rules.ts'
 import type { Network } from '../../api/types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
@@ -10,9 +11,13 @@ export const STATUS_VIEWS: Record<Network['state']['status'], { tone: Tone; labe
   down: { tone: 'bad', label: 'Down' },
 }
 
+export const trunkText = (trunk: string): string =>
+  trunk === ALL ? 'all VLANs' : `${/\D/.test(trunk) ? 'VLANs' : 'VLAN'} ${trunk.replaceAll(',', ', ')}`
+
 /** The VLAN or subnet, which distinguishes networks of the same type. */
 export function segmentOf({ config }: Pick<Network, 'config'>): string {
   if (config.type !== 'bridged') return config.subnet
+  if (config.trunk !== undefined) return `Trunk of ${trunkText(config.trunk)}`
   return config.vlan === null ? 'No VLAN' : `VLAN ${config.vlan}`
 }
 

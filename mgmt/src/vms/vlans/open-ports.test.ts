@@ -1,0 +1,55 @@
+import { describe, expect, it } from 'vitest'
+import { BY, testVms, UNTAGGED_ID } from '../../testing/vms.ts'
+import type { VmDriver } from '../vm.driver.ts'
+
+/** Defines adapters as earlier versions did: without any VLAN setting. */
+const earlierVersion = (driver: VmDriver): VmDriver => ({
+  ...driver,
+  define: (spec, ...how) => driver.define({ ...spec, nics: spec.nics.map(nic => ({ ...nic, vlan: null })) }, ...how),
+})
+
+async function updatedHost() {
+  const t = await testVms({ wrapDriver: earlierVersion })
+  const id = await t.make({ nics: [{ networkId: UNTAGGED_ID }] })
+  await t.service.close()
+  const vlans = async () => {
+    const vm = await t.driver.get(id)
+    return { defined: vm?.hardware.nics[0]?.vlan, live: vm?.live?.nics[0]?.vlan }
+  }
+  return { t, id, vlans, [Symbol.asyncDispose]: t[Symbol.asyncDispose] }
+}
+
+describe('an adapter that an earlier version has defined on an untagged network', () => {
+  it('is restricted while its VM runs', async () => {
+    await using host = await updatedHost()
+    const { t, id, vlans } = host
+    await t.driver.act(id, 'start')
+    expect(await vlans()).toEqual({ defined: null, live: null })
+    const service = await t.again()
+    await expect.poll(vlans).toEqual({ defined: 0, live: 0 })
+    await expect.poll(() => service.list()[0]?.state).toMatchObject({ problem: null, restartRequired: false })
+  })
+
+  it('is not reported as a change by another tool, and is restricted before its VM starts', async () => {
+    await using host = await updatedHost()
+    const { t, id, vlans } = host
+    const atStart: unknown[] = []
+    const { act } = t.driver
+    t.driver.act = async (...action) => {
+      atStart.push((await vlans()).defined)
+      await act(...action)
+    }
+    const service = await t.again()
+    expect(service.list()[0]?.state.problem).toBeNull()
+    await service.power(id, 'start', BY)
+    await expect.poll(() => atStart).toEqual([0])
+  })
+
+  it('is restricted when its VM appears later, as from a snapshot or another host', async () => {
+    await using host = await updatedHost()
+    const { t, id, vlans } = host
+    await t.again()
+    await t.driver.act(id, 'start')
+    await expect.poll(vlans).toEqual({ defined: 0, live: 0 })
+  })
+})
