@@ -118,7 +118,7 @@ export interface PoolTypeOptions {
 /** One line per type, as in `types/types.sim.ts`. */
 export const realPoolTypes = ({ encryption, ...options }: PoolTypeOptions & { encryption: Encryption }): PoolTypes => ({
   ceph: cephType(options),
-  disk: withEncryption(createDiskType(), encryption),
+  disk: withEncryption(createDiskType(options.hostId), encryption),
   'lvm-thin': withEncryption(lvmThinType(options.hostId), encryption),
   nfs: nfsPoolType(options),
   'shared-disk': sharedDiskType(options),

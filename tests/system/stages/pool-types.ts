@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { newId } from '../../../mgmt/src/core/lib/id.ts'
 import type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
+import { labelOfHost } from '../../../mgmt/src/host/disks/pool-owner.rules.ts'
 import { hostTag } from '../../../mgmt/src/storage/types/lvm-thin/lvm-thin.rules.ts'
 import { hostMark, hostMarkName, MARK, markName } from '../../../mgmt/src/storage/types/nfs/marks.rules.ts'
 import { IscsiServer, Nfs3Server, NfsServer } from '../../lib/storage-servers.ts'
@@ -68,6 +69,22 @@ export function poolTypesStage(context: StageContext): void {
         await inDialog('thin', /^LVM-thin/, dialog => dialog.getByRole('checkbox', { name: /4 GiB/ }).check())
       }, 300_000)
       poolContract(context, { name: 'thin', hasThick: false, stored: () => context.run(LOGICAL_VOLUMES) })
+      it('zeroes new chunks again after another tool has turned that off', async () => {
+        await context.run('lvchange --zero n --select segtype=thin-pool')
+        const poolId = (await poolRequests(context).pool('thin')).id
+        // The service reuses LVM's report for two seconds.
+        const isZeroing = async () => {
+          const name = `zeroed-${newId().slice(-6)}`
+          await done(send('/volumes', { name, poolId, sizeBytes: 2 ** 24 }))
+          const [volume] = (await itemsOf<{ id: string; name: string }>('/volumes')).filter(each => each.name === name)
+          await taskEnd(
+            context.api,
+            (await context.api.change<{ taskId: string }>('DELETE', `/api/v1/volumes/${volume?.id}`)).taskId,
+          )
+          return (await context.run('lvs --noheadings -o zero --select segtype=thin-pool')) === 'zero'
+        }
+        await until('a new volume has turned zeroing on', isZeroing, { deadlineMs: TASK_MS })
+      }, 600_000)
       it('is removed', () => remove('thin').then(expectBlank), 300_000)
     })
   })
@@ -149,9 +166,26 @@ export function poolTypesStage(context: StageContext): void {
       await done(send(`${host}/disks/${disk.id}/actions/wipe`, { confirm: disk.id }))
     }, 600_000)
 
+    it('is refused with the Disk pool of another host, until it is released', async () => {
+      const host = (await hostPath(context)).replace('/api/v1', '')
+      const label = () => context.run(`blkid --probe --output value --match-tag LABEL ${disk.path}`)
+      const fileSystem = newId()
+      const make = `mkfs.xfs -q -L ${labelOfHost(newId())} -m uuid=${fileSystem} ${disk.path}`
+      await context.run(`${make} && udevadm trigger --settle ${disk.path}`, TASK_MS)
+      const source = { type: 'disk', disk: disk.id, fileSystem }
+      await expectRefusal(source, 'belongs to another host')
+      await done(send(`${host}/disks/${disk.id}/actions/release`, { confirm: disk.id }))
+      await done(send('/pools', { name: 'taken-over', source }))
+      expect(await label()).toBe(labelOfHost(host))
+      await remove('taken-over')
+      expect(await label()).toBe('lqx-pool')
+      await done(send(`${host}/disks/${disk.id}/actions/wipe`, { confirm: disk.id }))
+    }, 600_000)
+
     describe('Shared disk', () => {
       it('is created in the browser', async () => {
         await inDialog('san', /^Shared disk/, dialog => dialog.getByRole('radio', { name: /4 GiB/ }).check())
+        expect(Number.parseFloat(await context.run('vgs --noheadings --units m -o vg_mda_size'))).toBeGreaterThan(31)
       }, 300_000)
       poolContract(context, { name: 'san', hasThick: false, stored: () => context.run(LOGICAL_VOLUMES) })
       it('is removed', async () => {

@@ -1,10 +1,13 @@
 import { inspectJoinedDisks } from '../../../../installer/execute/serving.ts'
 import { fileSystemOn } from '../../system/disks/lsblk.ts'
 import { stopArray } from '../../system/disks/md.ts'
+import { isReachable } from '../../system/disks/reachable.ts'
 import { smartReport } from '../../system/disks/smartctl.ts'
 import { wipe } from '../../system/disks/wipefs.ts'
+import { labelUnmounted, readXfsLabel } from '../../system/disks/xfs-label.ts'
 import type { DiskDriver } from './disk.driver.ts'
-import { POOL_LABEL } from './disk.rules.ts'
+import { isSeenByOthers } from './disk.rules.ts'
+import { isPoolLabel, POOL_LABEL } from './pool-owner.rules.ts'
 
 /** Asking a disk can wake it: reports are reused for a while. */
 const HEALTH_AGE_MS = 10 * 60_000
@@ -18,11 +21,14 @@ export function createLinuxDiskDriver(): DiskDriver {
       if (report === undefined || report.passed === null) return 'unknown'
       return report.passed ? 'good' : 'failing'
     },
-    async poolOn({ path, content }) {
-      if (content !== 'xfs') return null
-      const { label, uuid } = await fileSystemOn(path)
-      return label === POOL_LABEL ? uuid : null
+    async poolOn(disk) {
+      const { path, content } = disk
+      // A disk without a working path would keep the whole list waiting.
+      if (content !== 'xfs' || !(await isReachable(path))) return null
+      const found = await (isSeenByOthers(disk) ? readXfsLabel(path).catch(() => null) : fileSystemOn(path))
+      return found !== null && isPoolLabel(found.label) ? found : null
     },
+    release: ({ path }) => labelUnmounted(path, POOL_LABEL),
     labelOf: async ({ path }) => (await fileSystemOn(path)).label,
     async wipe({ path, partitions, holders }) {
       for (const array of holders) await stopArray(array.path)

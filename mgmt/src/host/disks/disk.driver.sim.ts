@@ -1,6 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { DiskDriver } from './disk.driver.ts'
 import { type Disk, diskWithId, idOf } from './disk.rules.ts'
+import { labelOfHost, POOL_LABEL } from './pool-owner.rules.ts'
 
 const TB = 1e12
 
@@ -12,6 +13,13 @@ const disk = (path: string, name: string, changes: Partial<Disk> = {}): Disk => 
   ...changes,
 })
 
+const CLAIMED = 'dm-uuid-mpath-36001405000000002'
+/** The file systems of pools, by the serial numbers of their disks. */
+const POOLS: Readonly<Record<string, string>> = {
+  FORMER: '0198c0de-0000-7000-8000-0000000000f0',
+  CLAIMED: '0198c0de-0000-7000-8000-0000000000f1',
+}
+
 const blank = { partitionTable: null, content: null, partitions: [], memberOf: [], partOf: [] }
 
 export interface SimDisks extends DiskDriver {
@@ -21,8 +29,8 @@ export interface SimDisks extends DiskDriver {
 }
 
 /**
- * The system's disk, one with a user's photos, one that is failing, one with a pool of an earlier installation, one
- * of a storage system, and blank ones.
+ * The system's disk, one with a user's photos, one that is failing, one with a pool of an earlier installation, two
+ * of a storage system, of which one has a pool of another host, and blank ones.
  */
 export function createSimDisks(): SimDisks {
   const photos = {
@@ -47,8 +55,14 @@ export function createSimDisks(): SimDisks {
     disk('/dev/mapper/36001405000000001', 'dm-uuid-mpath-36001405000000001', {
       ...{ model: 'Simulated LUN', serial: 'LUN1', sizeBytes: 5 * TB, transport: 'iscsi' },
     }),
+    disk('/dev/mapper/36001405000000002', CLAIMED, {
+      model: 'Simulated array',
+      serial: 'CLAIMED',
+      transport: 'fc',
+      content: 'xfs',
+    }),
   ]
-  const labels = new Map<string, string>()
+  const labels = new Map([[CLAIMED, labelOfHost('0198c0de-0000-7000-8000-0000000000e1')]])
   const change = (id: string, changes: Partial<Disk>) => {
     const found = diskWithId(disks, id)
     if (found === undefined) throw new ApiError('unavailable', `The disk ${id} is missing.`)
@@ -58,8 +72,11 @@ export function createSimDisks(): SimDisks {
     now: () => disks,
     list: () => Promise.resolve(disks.map(each => ({ ...each }))),
     health: ({ serial }) => Promise.resolve(serial === 'FAILING' ? 'failing' : 'good'),
-    poolOn: ({ serial, content }) =>
-      Promise.resolve(serial === 'FORMER' && content === 'xfs' ? '0198c0de-0000-7000-8000-0000000000f0' : null),
+    async poolOn(found) {
+      const uuid = found.content === 'xfs' ? POOLS[found.serial] : undefined
+      return uuid === undefined ? null : { uuid, label: labels.get(idOf(found)) || POOL_LABEL }
+    },
+    release: async found => void labels.delete(idOf(found)),
     wipe: async found => change(idOf(found), blank),
     labelOf: async found => labels.get(idOf(found)) ?? '',
     fill(id, content, label = '') {

@@ -1,7 +1,7 @@
 import { accepted } from '../../core/api/accepted.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
-import { DiskParams, HostDisks, WipeDisk } from './disk.schema.ts'
+import { DiskParams, HostDisks, ReleaseDisk, WipeDisk } from './disk.schema.ts'
 import type { DiskService } from './disk.service.ts'
 
 const tags = ['hosts']
@@ -40,6 +40,25 @@ export const diskRoutes =
         const { id, disk } = request.params
         const requestor = { name: request.principal?.name ?? 'unknown' }
         return accepted(reply, await service.wipe(id, disk, request.body, requestor))
+      },
+    )
+
+    api.post(
+      '/hosts/:id/disks/:disk/actions/release',
+      {
+        config: { permission: 'storage:write', audit: 'host.release-disk' },
+        schema: {
+          tags,
+          summary: 'Let a host use the pool on a disk that belonged to another one',
+          params: DiskParams,
+          body: ReleaseDisk,
+          response: { 202: TaskAccepted },
+        },
+      },
+      async (request, reply) => {
+        const { id, disk } = request.params
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        return accepted(reply, await service.release(id, disk, request.body, requestor))
       },
     )
   }

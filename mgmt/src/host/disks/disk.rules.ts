@@ -15,8 +15,6 @@ export interface PoolOnDisks {
   isOwn: boolean
 }
 
-/** Label of the file system on the disk of a pool. */
-export const POOL_LABEL = 'lqx-pool'
 /** Several hosts can be connected to the same disk, for example to those of a SAS storage system. */
 const SHARED: readonly string[] = ['iscsi', 'fc', 'fcoe', 'sas']
 

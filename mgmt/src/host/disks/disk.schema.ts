@@ -2,6 +2,13 @@ import { z } from 'zod'
 import { Id, ResourceRef } from '../../core/api/common.schema.ts'
 import { EncryptedPool } from '../../storage/encryption/encryption.schema.ts'
 
+export const PoolOwner = z.strictObject({
+  hostName: z.string().nullable().meta({ description: 'null when it is not known' }),
+  isRunning: z.boolean().meta({ description: 'it responds: the disk can neither be released nor erased' }),
+  problem: z.string(),
+})
+export type PoolOwner = z.infer<typeof PoolOwner>
+
 /** A whole disk of a host, and what is on it. */
 export const HostDisk = z.strictObject({
   id: z.string().meta({ description: 'persistent name, from /dev/disk/by-id if it has one there' }),
@@ -20,6 +27,9 @@ export const HostDisk = z.strictObject({
   }),
   formerPool: z.uuid().nullable().meta({
     description: 'file system of a pool that is on it and not in use, for example from before an installation',
+  }),
+  poolOwner: PoolOwner.optional().meta({
+    description: 'another host, which has a pool on it: `formerPool` is null until the disk is released',
   }),
   formerEncryptedPool: EncryptedPool.optional().meta({
     description: 'encrypted pool that is on it and not in use; `id` is `fileSystem` or `formerPool` of a new source',
@@ -43,3 +53,9 @@ export const WipeDisk = z.strictObject({
     .meta({ description: 'the id of the disk, as confirmation: everything on it will be lost' }),
 })
 export type WipeDisk = z.infer<typeof WipeDisk>
+export const ReleaseDisk = z.strictObject({
+  confirm: z.string().max(255).meta({
+    description: 'the id of the disk, as confirmation: if the other host still uses it, everything on it will be lost',
+  }),
+})
+export type ReleaseDisk = z.infer<typeof ReleaseDisk>

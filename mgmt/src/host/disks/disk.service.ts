@@ -1,20 +1,27 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { Core, HostPort, Requestor, StoragePort } from '../../core/api/ports.ts'
+import type { Core, HostPort, NeighbourPort, Requestor, StoragePort } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { poolInLabel } from '../../storage/encryption/encryption.rules.ts'
 import type { DiskDriver } from './disk.driver.ts'
-import { contentsOf, idOf, partnersOf, requireUnused, userOf } from './disk.rules.ts'
-import type { HostDisk, WipeDisk } from './disk.schema.ts'
+import { contentsOf, type Disk, idOf, isSeenByOthers, partnersOf, requireUnused, userOf } from './disk.rules.ts'
+import type { HostDisk, ReleaseDisk, WipeDisk } from './disk.schema.ts'
+import { isOfOtherHost, ownerBy } from './pool-owner.rules.ts'
 
 export interface DiskService {
   /** Throws `not_found`. */
   list(hostId: string): Promise<HostDisk[]>
   /** Erases an unused disk. Throws `not_found`, `in_use`, and `invalid_request` without the confirmation. */
   wipe(hostId: string, disk: string, request: WipeDisk, requestor: Requestor): Promise<Task>
+  /**
+   * Lets this host use the pool that another one has left on a disk. Throws `not_found`, `in_use` while that host
+   * responds, `illegal_state` for a disk without such a pool, and `invalid_request` without the confirmation.
+   */
+  release(hostId: string, disk: string, request: ReleaseDisk, requestor: Requestor): Promise<Task>
 }
 
 interface DiskPorts {
   readonly hosts: HostPort
+  readonly neighbours: NeighbourPort
   readonly storage: Pick<StoragePort, 'poolsOnDisks'>
 }
 
@@ -26,6 +33,32 @@ export function createDiskService(
   const requireHost = (hostId: string) => {
     if (!ports.hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
   }
+  /** The pool on a disk that no pool of this cluster uses. */
+  const poolOn = async (hostId: string, disk: Disk): Promise<Pick<HostDisk, 'formerPool' | 'poolOwner'>> => {
+    const found = await driver.poolOn(disk)
+    if (found === null || !isSeenByOthers(disk) || !isOfOtherHost(found.label, hostId))
+      return { formerPool: found?.uuid ?? null }
+    return { formerPool: null, poolOwner: ownerBy(found.label, await ports.neighbours.hostsAround()) }
+  }
+  /** Throws `in_use` also for a disk with the pool of a running host outside of this cluster. */
+  const findUnused = async (hostId: string, id: string) => {
+    const disk = requireUnused(await driver.list(), id, await ports.storage.poolsOnDisks())
+    const { poolOwner } = await poolOn(hostId, disk)
+    if (poolOwner?.isRunning) throw new ApiError('in_use', `${disk.path} cannot be used: ${poolOwner.problem}`)
+    return { disk, isClaimed: poolOwner !== undefined }
+  }
+  const start = (hostId: string, kind: string, title: string, requestor: Requestor, work: () => Promise<void>) => {
+    const host = { kind: 'hosts', id: hostId, name: ports.hosts.hostName(hostId) } as const
+    return core.tasks.start({ kind, title, targets: [host], requestor: requestor.name }, async () => {
+      await work()
+      core.events.resource('hosts', hostId, 'updated')
+    })
+  }
+  const unconfirmed = (warning: string, id: string) =>
+    new ApiError('invalid_request', `${warning} Confirm with its name: ${id}`, {
+      details: { confirm: 'is not the name of the disk' },
+    })
+
   return {
     async list(hostId) {
       requireHost(hostId)
@@ -41,7 +74,7 @@ export function createDiskService(
             health: await driver.health(disk),
             contents: contentsOf(disk),
             partners: partnersOf(disk, disks),
-            formerPool: usedBy === null ? await driver.poolOn(disk) : null,
+            ...(usedBy === null ? await poolOn(hostId, disk) : { formerPool: null }),
             ...(formerEncryptedPool && { formerEncryptedPool }),
             usedBy,
           }
@@ -51,21 +84,27 @@ export function createDiskService(
 
     async wipe(hostId, id, { confirm }, requestor) {
       requireHost(hostId)
-      const find = async () => requireUnused(await driver.list(), id, await ports.storage.poolsOnDisks())
-      const disk = await find()
+      const { disk } = await findUnused(hostId, id)
       if (confirm !== id) {
         const lost = [disk.path, ...partnersOf(disk, await driver.list())].join(', ')
-        throw new ApiError('invalid_request', `Everything on ${lost} will be lost. Confirm with its name: ${id}`, {
-          details: { confirm: 'is not the name of the disk' },
-        })
+        throw unconfirmed(`Everything on ${lost} will be lost.`, id)
       }
-      const host = { kind: 'hosts', id: hostId, name: ports.hosts.hostName(hostId) } as const
-      const spec = { kind: 'host.wipe-disk', title: `Erase the disk ${id}`, targets: [host], requestor: requestor.name }
-      return await core.tasks.start(spec, async () => {
-        // It may have come into use between the check and the lock.
-        await driver.wipe(await find())
-        core.events.resource('hosts', hostId, 'updated')
-      })
+      // It may have come into use between the check and the lock.
+      const wipe = async () => await driver.wipe((await findUnused(hostId, id)).disk)
+      return await start(hostId, 'host.wipe-disk', `Erase the disk ${id}`, requestor, wipe)
+    },
+
+    async release(hostId, id, { confirm }, requestor) {
+      requireHost(hostId)
+      const findClaimed = async () => {
+        const { disk, isClaimed } = await findUnused(hostId, id)
+        if (!isClaimed) throw new ApiError('illegal_state', `${disk.path} has no pool of another host.`)
+        return disk
+      }
+      const { path } = await findClaimed()
+      if (confirm !== id) throw unconfirmed(`If another host still uses ${path}, everything on it will be lost.`, id)
+      const release = async () => await driver.release(await findClaimed())
+      return await start(hostId, 'host.release-disk', `Release the disk ${id}`, requestor, release)
     },
   }
 }

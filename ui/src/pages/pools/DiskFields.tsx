@@ -7,6 +7,7 @@ import { Notice } from '../../ui/Notice.tsx'
 import { Skeleton } from '../../ui/Skeleton.tsx'
 import { paths } from '../../util/paths.ts'
 import { isBlankDisk } from '../hosts/disks/disk-view.ts'
+import { ClaimedDisk } from './ClaimedDisk.tsx'
 import { DiskCards } from './DiskCards.tsx'
 import type { SourceFieldsProps } from './pool-forms.ts'
 
@@ -20,29 +21,34 @@ export function DiskFields({ hostId, onChange }: SourceFieldsProps) {
         const usable = disks.filter(
           disk => isBlankDisk(disk) || disk.formerPool !== null || disk.formerEncryptedPool?.type === 'disk',
         )
-        if (usable.length === 0)
-          return (
-            <Notice tone="info" title="This host has no blank disk">
-              Insert one, or erase one that is no longer needed:{' '}
-              <TextLink href={paths.host(hostId, 'disks')}>Disks of the host</TextLink>
-            </Notice>
-          )
         return (
-          <DiskCards
-            disks={usable}
-            value={chosen}
-            onChange={id => {
-              setChosen(id)
-              const { formerPool, formerEncryptedPool } = usable.find(disk => disk.id === id) ?? {}
-              const fileSystem = formerEncryptedPool?.id ?? formerPool
-              onChange({
-                type: 'disk',
-                disk: id,
-                ...(fileSystem && { fileSystem }),
-                ...(formerEncryptedPool && { encrypted: true }),
-              })
-            }}
-          />
+          <>
+            {usable.length === 0 ? (
+              <Notice tone="info" title="This host has no blank disk">
+                Insert one, or erase one that is no longer needed:{' '}
+                <TextLink href={paths.host(hostId, 'disks')}>Disks of the host</TextLink>
+              </Notice>
+            ) : (
+              <DiskCards
+                disks={usable}
+                value={chosen}
+                onChange={id => {
+                  setChosen(id)
+                  const { formerPool, formerEncryptedPool } = usable.find(disk => disk.id === id) ?? {}
+                  const fileSystem = formerEncryptedPool?.id ?? formerPool
+                  onChange({
+                    type: 'disk',
+                    disk: id,
+                    ...(fileSystem && { fileSystem }),
+                    ...(formerEncryptedPool && { encrypted: true }),
+                  })
+                }}
+              />
+            )}
+            {disks.map(disk => (
+              <ClaimedDisk key={disk.id} hostId={hostId} disk={disk} />
+            ))}
+          </>
         )
       }}
     </QueryState>

@@ -40,6 +40,11 @@ export const poolApi = {
     api<TaskAccepted>('POST', `/hosts/${hostId}/volume-groups/${encodeURIComponent(group)}/actions/release`, {
       body: { confirm: group },
     }),
+  /** The same for the pool on a disk. */
+  releaseDisk: (hostId: string, disk: string) =>
+    api<TaskAccepted>('POST', `/hosts/${hostId}/disks/${encodeURIComponent(disk)}/actions/release`, {
+      body: { confirm: disk },
+    }),
   /** For an offline pool, this also deletes the records of its content. */
   remove: ({ id, state }: Pool) =>
     api<TaskAccepted>('DELETE', `/pools/${id}`, {

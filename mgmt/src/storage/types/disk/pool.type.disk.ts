@@ -1,14 +1,17 @@
 import { join } from 'node:path'
 import { inspectJoinedDisks } from '../../../../../installer/execute/serving.ts'
 import { ApiError } from '../../../core/api/errors.ts'
-import { diskWithId, POOL_LABEL, requireBlank, requireUnused } from '../../../host/disks/disk.rules.ts'
+import { diskWithId, isSeenByOthers, requireBlank, requireUnused } from '../../../host/disks/disk.rules.ts'
+import { claimedDisk, isOfOtherHost, labelOfHost, POOL_LABEL } from '../../../host/disks/pool-owner.rules.ts'
 import { growXfs, makeXfs } from '../../../system/disks/mkfs.ts'
 import { wipe } from '../../../system/disks/wipefs.ts'
+import { labelMounted, labelUnmounted, readXfsLabel } from '../../../system/disks/xfs-label.ts'
 import * as files from '../../../system/files/files.ts'
 import { isMounted, mountAt, unmountAt } from '../../../system/systemd/mount-unit.ts'
 import { createDirPool } from '../../pool.driver.dir.ts'
 import type { PoolRef, PoolType } from '../../pool.types.ts'
 import { diskSizes } from '../larger-disks.ts'
+import { refuseUnreachable } from '../last-reply.ts'
 import { mountPointOf } from '../mount-point.ts'
 import type { DiskSource } from './source.schema.ts'
 
@@ -24,8 +27,8 @@ const isThere = async (pool: PoolRef, source: DiskSource) =>
 const missing = (disk: string) =>
   new ApiError('unavailable', `The disk "${disk}" is missing. Check that it is connected, and its cable or slot.`)
 
-/** A pool on one disk of a host, with an XFS file system. */
-export function createDiskType(): PoolType<DiskSource> {
+/** A pool on one disk of the host `hostId`, with an XFS file system. */
+export function createDiskType(hostId: string): PoolType<DiskSource> {
   const pathOf = ({ id }: PoolRef) => mountPointOf(id)
   const sizes = diskSizes()
   const disks = async () => (await inspectJoinedDisks()).disks
@@ -35,6 +38,20 @@ export function createDiskType(): PoolType<DiskSource> {
       () => true,
       () => false,
     )
+  const ownLabel = labelOfHost(hostId)
+  /** A disk that is not found by its name may be one of a storage system. */
+  const mayBeShared = async (id: string) => {
+    const disk = diskWithId(await disks(), id)
+    return disk === undefined || isSeenByOthers(disk)
+  }
+  /** Throws `in_use` when another host may have the file system mounted. True when it has to be claimed. */
+  const needsClaim = async (device: string, disk: string) => {
+    await refuseUnreachable([device])
+    const { label } = await readXfsLabel(device)
+    if (label === ownLabel || !(await mayBeShared(disk))) return false
+    if (isOfOtherHost(label, hostId)) throw claimedDisk(disk)
+    return true
+  }
 
   return {
     shared: false,
@@ -45,24 +62,33 @@ export function createDiskType(): PoolType<DiskSource> {
       const device = join('/dev/disk/by-uuid', fileSystem)
       if ((await files.linkTarget(device)) === undefined || !(await files.isSame(path, device)))
         throw new ApiError('not_found', `There is no pool with this file system on ${path}.`)
+      await needsClaim(device, disk)
     },
 
     async create(pool, { disk, fileSystem }, task) {
-      if (fileSystem !== undefined) return task.log(`Using the pool that is on ${disk}`)
-      const path = task.devices?.[0] ?? requireBlank(await disks(), disk).path
+      const [unlocked] = task.devices ?? []
+      if (fileSystem !== undefined) {
+        task.log(`Using the pool that is on ${disk}`)
+        // An encrypted pool cannot be released beforehand, because its label is hidden: the passphrase is the confirmation.
+        if (unlocked !== undefined && (await mayBeShared(disk))) await labelUnmounted(unlocked, ownLabel)
+        return
+      }
+      const path = unlocked ?? requireBlank(await disks(), disk).path
       task.log(`Creating a file system on ${path}`)
-      await makeXfs(path, POOL_LABEL, pool.id, task.signal)
+      await makeXfs(path, (await mayBeShared(disk)) ? ownLabel : POOL_LABEL, pool.id, task.signal)
     },
 
     async attach(pool, source, { signal }) {
       if (!(await isThere(pool, source))) throw missing(source.disk)
-      const path = pathOf(pool)
-      if (await isMounted(path)) {
-        if (await responds(path)) return
+      const [path, device] = [pathOf(pool), deviceOf(pool, source)]
+      const isUnclaimed = await needsClaim(device, source.disk)
+      const wasMounted = await isMounted(path)
+      if (!wasMounted || !(await responds(path))) {
         // It was unplugged, and is back under another name.
-        await unmountAt(path)
+        if (wasMounted) await unmountAt(path)
+        await mountAt(path, device, { type: 'xfs', options: OPTIONS, signal })
       }
-      await mountAt(path, deviceOf(pool, source), { type: 'xfs', options: OPTIONS, signal })
+      if (isUnclaimed) await labelMounted(path, ownLabel)
     },
 
     async detach(pool) {
@@ -71,8 +97,12 @@ export function createDiskType(): PoolType<DiskSource> {
 
     async destroy(pool, source, task) {
       const { disk, fileSystem } = source
-      if (fileSystem !== undefined)
+      if (fileSystem !== undefined) {
+        const device = deviceOf(pool, source)
+        const isOwn = (await isThere(pool, source)) && (await readXfsLabel(device)).label === ownLabel
+        if (isOwn) await labelUnmounted(device, POOL_LABEL).catch(() => task.log('The disk stays marked as used.'))
         return task.log(`What is on the disk ${disk} stays. It can be erased on the page of the host.`)
+      }
       const found = diskWithId(await disks(), disk)
       if (found === undefined) {
         task.log(`The disk ${disk} is missing, and was not erased.`)
@@ -80,7 +110,10 @@ export function createDiskType(): PoolType<DiskSource> {
       }
       // A disk with other content now belongs to someone else. Without a serial number, its name may refer to another
       // disk.
-      if (found.content === 'xfs' && (await files.isSame(found.path, deviceOf(pool, source)))) await wipe([found.path])
+      if (found.content !== 'xfs' || !(await files.isSame(found.path, deviceOf(pool, source)))) return
+      // An interrupted removal is completed at the next start: another host may have taken the pool over by then.
+      const isOthers = isSeenByOthers(found) && isOfOtherHost((await readXfsLabel(found.path)).label, hostId)
+      if (!isOthers) await wipe([found.path])
     },
 
     async space(pool, source) {

@@ -1,5 +1,6 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import { type Disk, diskWithId, requireBlank, requireUnused } from '../../../host/disks/disk.rules.ts'
+import { claimedDisk, isOfOtherHost } from '../../../host/disks/pool-owner.rules.ts'
 import { createSimType, type SimTypeOptions } from '../../pool.type.sim.ts'
 import type { PoolType } from '../../pool.types.ts'
 import type { DiskSource } from './source.schema.ts'
@@ -7,6 +8,7 @@ import type { DiskSource } from './source.schema.ts'
 /** The disks of the simulated host. */
 export interface SimulatedDisks {
   now(): readonly Disk[]
+  labelOf(disk: Disk): Promise<string>
   fill(id: string, content: string | null, label?: string): void
 }
 
@@ -18,8 +20,11 @@ export function createSimDiskType(
     ...options,
     shared: false,
     capacityBytes: ({ disk }) => diskWithId(disks.now(), disk)?.sizeBytes ?? 0,
-    check: async ({ disk, fileSystem }) =>
-      void (fileSystem === undefined ? requireBlank(disks.now(), disk) : requireUnused(disks.now(), disk)),
+    async check({ disk, fileSystem }) {
+      if (fileSystem === undefined) return void requireBlank(disks.now(), disk)
+      // Simulated hosts claim no disks, so every owner is another host.
+      if (isOfOtherHost(await disks.labelOf(requireUnused(disks.now(), disk)), '')) throw claimedDisk(disk)
+    },
     async reach({ disk }) {
       if (diskWithId(disks.now(), disk) === undefined)
         throw new ApiError('unavailable', `The disk "${disk}" is missing.`)

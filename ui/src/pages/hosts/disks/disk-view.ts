@@ -8,9 +8,10 @@ const STORAGE_SYSTEMS: readonly string[] = ['iscsi', 'fc', 'fcoe', 'sas']
 export const isOfStorageSystem = ({ transport }: HostDisk): boolean => STORAGE_SYSTEMS.includes(transport ?? '')
 
 /** The user of a disk, or its content. */
-export function describeUse({ contents, formerPool, formerEncryptedPool, usedBy }: HostDisk): string {
+export function describeUse({ contents, formerPool, formerEncryptedPool, poolOwner, usedBy }: HostDisk): string {
   if (usedBy?.what === 'system') return 'System'
   if (usedBy?.pool) return `Pool ${usedBy.pool.name}`
+  if (poolOwner) return `Holds a pool of ${poolOwner.hostName ?? 'another host'}`
   if (formerPool !== null) return 'Holds a pool that is not in use'
   if (formerEncryptedPool) return 'Holds an encrypted pool that is not in use'
   return contents === null ? 'Blank' : `Holds ${contents}`
@@ -18,12 +19,15 @@ export function describeUse({ contents, formerPool, formerEncryptedPool, usedBy 
 
 /** Why a disk cannot be erased; null when it can. */
 export const whyNotWipe = (disk: HostDisk): string | null =>
-  disk.usedBy?.problem ?? (disk.contents === null ? 'It is blank already' : null)
+  disk.usedBy?.problem ??
+  (disk.poolOwner?.isRunning ? disk.poolOwner.problem : null) ??
+  (disk.contents === null ? 'It is blank already' : null)
 
 /** The warning before a disk is erased. */
-export function eraseWarning({ contents, partners = [] }: HostDisk): string {
+export function eraseWarning({ contents, partners = [], poolOwner }: HostDisk): string {
   const others = partners.join(', ')
   const group =
     others && ` It is in a RAID or volume group with ${others}: what these disks hold together can be lost too.`
-  return `EVERYTHING on this disk is lost: ${contents}.${group} This cannot be undone.`
+  const pool = poolOwner ? ' It has a pool that another host may still use.' : ''
+  return `EVERYTHING on this disk is lost: ${contents}.${group}${pool} This cannot be undone.`
 }

@@ -1,0 +1,45 @@
+import { useDenied } from '../../api/can.ts'
+import type { HostDisk } from '../../api/types.ts'
+import { useAction } from '../../components/useAction.ts'
+import { confirm } from '../../stores/confirm.ts'
+import { Button } from '../../ui/Button.tsx'
+import { Notice } from '../../ui/Notice.tsx'
+import { formatBytes } from '../../util/units.ts'
+import { poolApi } from './pool-api.ts'
+
+/** A disk of a storage system with the pool of another host, and how to take it over. */
+export function ClaimedDisk({ hostId, disk }: { hostId: string; disk: HostDisk }) {
+  const { id, model, path, sizeBytes, poolOwner } = disk
+  const denied = useDenied('storage:write')
+  const release = useAction({
+    title: `Release ${path}`,
+    run: () => poolApi.releaseDisk(hostId, id),
+    refresh: [['hosts'], ['tasks']],
+  })
+  if (poolOwner === undefined) return null
+  const ask = async () => {
+    const host = poolOwner.hostName === null ? 'another host' : `the host "${poolOwner.hostName}"`
+    const yes = await confirm({
+      title: `Release ${path}?`,
+      message: `Its pool was last used by ${host}. Make sure that this host is switched off, or not connected to the disk any more: two hosts on one file system destroy all volumes in it.`,
+      action: 'Release',
+      typeName: id,
+    })
+    if (yes) release.mutate()
+  }
+  return (
+    <Notice
+      tone="warn"
+      title={`${model || 'Disk'}, ${formatBytes(sizeBytes)}: ${path}`}
+      actions={
+        !poolOwner.isRunning && (
+          <Button size="sm" busy={release.isPending} disabledReason={denied} onClick={() => void ask()}>
+            Release…
+          </Button>
+        )
+      }
+    >
+      {poolOwner.problem}
+    </Notice>
+  )
+}
