@@ -9,7 +9,17 @@ const RECENT = 200
 export const monitoringPort = (
   features: () => Pick<
     Features,
-    'alerts' | 'hosts' | 'vms' | 'storage' | 'hardware' | 'mirror' | 'time' | 'updates' | 'certificate' | 'cluster'
+    | 'alerts'
+    | 'hosts'
+    | 'vms'
+    | 'storage'
+    | 'networks'
+    | 'hardware'
+    | 'mirror'
+    | 'time'
+    | 'updates'
+    | 'certificate'
+    | 'cluster'
   >,
   tasks: TaskRunner,
 ): MonitoringPort => ({
@@ -24,6 +34,7 @@ export const monitoringPort = (
       .filter(record => states.includes(powerOf(record)))
       .map(view)
   },
+  networks: async () => (await features().networks.service.list()).map(features().networks.service.view),
   pools: async () => await features().storage.service.pools.list(),
   disksOfPool: async poolId => await features().storage.service.poolClusters.get(poolId),
   diskHealth: async hostId => (await features().hardware.service.get(hostId)).disks,

@@ -76,7 +76,7 @@ export function planAlerts({ stored, seen, isObserved, since, now, scale }: Situ
       continue
     }
     const from = since.get(id) ?? now
-    if (now - from < raiseAfter * 1000 * scale) {
+    if (now - from < (problem.raiseAfter ?? raiseAfter) * 1000 * scale) {
       waiting.set(id, from)
       continue
     }

@@ -9,6 +9,7 @@ import type { HostMirror } from '../host/mirror/mirror.schema.ts'
 import type { Host } from '../host/overview/host.schema.ts'
 import type { TimeState } from '../host/time/time.schema.ts'
 import type { HostUpdate } from '../host/updates/update.schema.ts'
+import type { Network } from '../network/network.schema.ts'
 import type { Pool } from '../storage/storage.schema.ts'
 import type { CephCluster } from '../storage/types/ceph/cluster.schema.ts'
 import type { Vm } from '../vms/vm.schema.ts'
@@ -20,6 +21,8 @@ import { BUSY_PERCENT, EXPIRES_DAYS, OVERCOMMITTED } from './conditions.rules.ts
 export interface Problem extends Pick<Alert, 'kind' | 'severity' | 'title' | 'message' | 'resource' | 'page'> {
   /** What distinguishes it from others of its kind. */
   subject: string
+  /** In seconds, instead of that of its kind. */
+  raiseAfter?: number
 }
 
 type Named = Pick<ResourceRef, 'id' | 'name'>
@@ -60,6 +63,32 @@ export const failedCheck = (host: Named, check: string, reason: string): Problem
   title: `${host.name} is not healthy: ${check}`,
   message: `${reason.replace(/\.$/, '')}. See the logs of the host.`,
 })
+
+/**
+ * One for all networks of a host, because they usually fail together. The uplink has a health check. Its kind is one that
+ * earlier versions can read.
+ */
+export function networkProblems(host: Named, networks: readonly Network[]): Problem[] {
+  const unwell = networks.filter(({ config, state }) => config.type !== 'bridged' && state.status !== 'active')
+  const down = unwell.filter(({ state }) => state.status === 'down')
+  const [first, ...others] = down.length > 0 ? down : unwell
+  if (first === undefined) return []
+  const { status, problem } = first.state
+  const which = others.length === 0 ? `Network ${first.name} is` : `${others.length + 1} networks are`
+  return [
+    {
+      ...ofHost(host),
+      kind: 'service',
+      subject: `${host.id} guest networks`,
+      page: others.length === 0 ? `/networks/${first.id}` : '/networks',
+      severity: status === 'down' ? 'critical' : 'warning',
+      title: `${which} ${status} on ${host.name}`,
+      message: problem ?? 'See the logs of the host.',
+      // Longer than a repair takes.
+      raiseAfter: 30,
+    },
+  ]
+}
 
 export function diskProblems(host: Named, disks: readonly InventoryDisk[]): Problem[] {
   return disks.flatMap((disk): Problem[] => {

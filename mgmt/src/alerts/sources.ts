@@ -68,6 +68,11 @@ export function ownSources(
       look: () => (cluster.readOnlyReason === null ? [] : [problems.cutOff(host, cluster.readOnlyReason)]),
     },
     health: { kinds: ['service'], every: MINUTE / 2, look: async () => failed((await health()).checks) },
+    networks: {
+      kinds: ['service'],
+      every: 0,
+      look: async () => problems.networkProblems(host, await port.networks()),
+    },
     certificate: {
       ...{ kinds: ['certificate'], every: 5 * MINUTE },
       look: () => problems.certificateProblems(host, port.certificate(), Date.now()),

@@ -62,7 +62,7 @@ export function networkContract(makeDriver: () => Promise<NetworkDriver>): void 
       }
     })
 
-    it('is not healthy without its rules in the packet filter', async () => {
+    it('stays healthy when another one is removed', async () => {
       const driver = await makeDriver()
       const [one, other] = [natSpec(3), natSpec(4)]
       try {
@@ -92,6 +92,13 @@ export function networkContract(makeDriver: () => Promise<NetworkDriver>): void 
     await driver.remove(spec)
     expect((await driver.observe(spec)).up).toBe(true)
     await driver.check()
+  })
+
+  it('replaces the rules that protect other machines, also by none', async () => {
+    const driver = await makeDriver()
+    await expect(driver.guard({ members: ['192.0.2.1', '192.0.2.2'], storage: ['192.0.2.2'] })).resolves.toBeUndefined()
+    await expect(driver.guard({ members: [], storage: [] })).resolves.toBeUndefined()
+    await expect(driver.guardUplink()).resolves.toBeUndefined()
   })
 
   it('reports the subnets of the host without those of its own networks', async () => {

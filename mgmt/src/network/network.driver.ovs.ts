@@ -4,8 +4,10 @@ import { parseLeases } from '../system/network/dnsmasq.ts'
 import * as ip from '../system/network/ip.ts'
 import * as nft from '../system/network/nft.ts'
 import * as ovs from '../system/network/ovs.ts'
+import { ipv4AddressesOf } from '../system/network/reach.ts'
 import * as systemctl from '../system/systemd/systemctl.ts'
 import { renderDnsmasq } from './dnsmasq.render.ts'
+import { renderGuard, UPLINK_FLOWS } from './guard/guard.render.ts'
 import { gatewayOf, type NatConfig, natOf } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec, ObservedNetwork } from './network.driver.ts'
 import { bridgeMac, bridgeOf, isOurBridge } from './network.rules.ts'
@@ -88,8 +90,12 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
     uplinkBridge,
 
     async filter(specs) {
-      await nft.run(renderFilter(specs))
+      await nft.run(renderFilter(specs, uplinkBridge))
     },
+
+    guard: infrastructure => nft.run(renderGuard(infrastructure)),
+    guardUplink: () => ovs.addFlows(uplinkBridge, UPLINK_FLOWS),
+    resolve: ipv4AddressesOf,
 
     async apply(spec) {
       const nat = natOf(spec.config)

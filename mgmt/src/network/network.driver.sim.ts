@@ -1,5 +1,6 @@
 import { ApiError } from '../core/api/errors.ts'
 import { formatAddress, parseAddress } from '../core/lib/ipv4.ts'
+import type { Infrastructure } from './guard/guard.render.ts'
 import { gatewayOf, natOf } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
 import type { Lease } from './network.schema.ts'
@@ -18,6 +19,8 @@ export interface SimNetworkOptions {
   hostSubnets?: readonly string[]
   /** Name of a network by id: names that end in `error-503` or `error-500` make its setup fail. */
   nameOf?: (id: string) => Promise<string | undefined>
+  /** What DNS knows. */
+  names?: Readonly<Record<string, string[]>>
   chaosPercent?: number
 }
 
@@ -25,6 +28,7 @@ export interface SimNetworks extends NetworkDriver {
   /** Filtered and configured networks, for tests. */
   readonly filtered: ReadonlySet<string>
   readonly applied: ReadonlyMap<string, NetworkSpec>
+  readonly guarded: Infrastructure | undefined
   /** Simulates a restart of Open vSwitch, or a manual change. */
   lose(id: string): void
   /** To be called when adapters were added or removed. */
@@ -38,6 +42,7 @@ export function createSimNetworks(options: SimNetworkOptions = {}): SimNetworks 
   const applied = new Map<string, NetworkSpec>()
   let filtered = new Set<string>()
   const watchers = new Set<() => void>()
+  let guarded: Infrastructure | undefined
   let calls = 0
 
   const mayFail = async (id: string) => {
@@ -55,6 +60,9 @@ export function createSimNetworks(options: SimNetworkOptions = {}): SimNetworks 
     get filtered() {
       return filtered
     },
+    get guarded() {
+      return guarded
+    },
     lose(id) {
       applied.delete(id)
     },
@@ -64,6 +72,17 @@ export function createSimNetworks(options: SimNetworkOptions = {}): SimNetworks 
 
     async filter(specs) {
       filtered = new Set(specs.filter(spec => natOf(spec.config) !== undefined).map(spec => spec.id))
+    },
+
+    async guard(infrastructure) {
+      guarded = infrastructure
+    },
+    guardUplink: async () => {},
+
+    async resolve(name) {
+      const addresses = options.names?.[name]
+      if (addresses === undefined) throw new Error(`${name} is not known`)
+      return addresses
     },
 
     async apply(spec) {

@@ -1,3 +1,4 @@
+import type { Infrastructure } from './guard/guard.render.ts'
 import type { Lease, NetworkConfig } from './network.schema.ts'
 
 /** A network as configured on the host. `bridge` has at most 15 bytes, the kernel's limit for interface names. */
@@ -21,6 +22,12 @@ export interface NetworkDriver {
    * Replaces the packet filter by the rules for these networks, atomically. Called before `apply` and after `remove`.
    */
   filter(specs: readonly NetworkSpec[]): Promise<void>
+  /** Replaces the rules that protect these machines from guests, and the tunnels from unencrypted packets. */
+  guard(infrastructure: Infrastructure): Promise<void>
+  /** Keeps guests on the uplink from hiding a VLAN tag behind another one. A restart of the switch undoes it. */
+  guardUplink(): Promise<void>
+  /** The IPv4 addresses of a name. */
+  resolve(name: string): Promise<string[]>
   apply(spec: NetworkSpec): Promise<void>
   /** Reverts `apply`; does nothing when the network does not exist. */
   remove(spec: Pick<NetworkSpec, 'id' | 'bridge'>): Promise<void>

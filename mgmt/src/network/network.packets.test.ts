@@ -1,12 +1,14 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { exec } from '../system/exec.ts'
 import { parseLeases } from '../system/network/dnsmasq.ts'
 import { renderDnsmasq } from './dnsmasq.render.ts'
+import { renderGuard } from './guard/guard.render.ts'
 import { natSpec } from './network.contract.ts'
 import { renderFilter } from './nft.render.ts'
+import { MESH, TUNNEL_PORT } from './overlay/overlay.rules.ts'
 
 /**
  * Real packets through the real rules and the real DHCP server, in separate network namespaces: `host` with the bridges
@@ -70,7 +72,7 @@ describe.runIf(possible)('packets of NAT networks', () => {
     await address(host, 'uplink', '192.0.2.1/30')
     await address(out, 'eth0', `${OUT}/30`)
     await exec('ip', ['netns', 'exec', host, 'tee', '/proc/sys/net/ipv4/ip_forward'], { input: '1' })
-    await exec('ip', ['netns', 'exec', host, 'nft', '-f', '-'], { input: renderFilter([a, b]) })
+    await exec('ip', ['netns', 'exec', host, 'nft', '-f', '-'], { input: renderFilter([a, b], 'uplink') })
     const conf = join(dir, 'a.conf')
     await writeFile(conf, renderDnsmasq(a, { leaseFile: join(dir, 'a.leases'), mtu: 1400 }) ?? '')
     stays(host, 'dnsmasq', '--keep-in-foreground', `--conf-file=${conf}`)
@@ -161,6 +163,59 @@ describe.runIf(possible)('packets of NAT networks', () => {
     expect(await connects(guestB, '192.0.2.1', '443')).toBe(false)
     expect(await connects(guestA, '10.201.1.1', '53')).toBe(true)
   }, 20_000)
+
+  describe('with the address of the host', () => {
+    const [MEMBER, STORAGE, PRINTER, ASIDE] = ['198.51.100.2', '198.51.100.3', '198.51.100.4', '203.0.113.2']
+    const connects = (to: string, port: number, from = guestB) =>
+      succeeds(inside(from, 'busybox', 'nc', '-w', '1', to, String(port), '-e', '/bin/true'))
+
+    beforeAll(async () => {
+      await exec('ip', ['-n', host, 'route', 'add', 'default', 'via', OUT])
+      for (const each of [MEMBER, STORAGE, PRINTER]) await address(out, 'eth0', `${each}/32`)
+      await cable(host, 'aside', out, 'eth1')
+      await address(host, 'aside', '203.0.113.1/24')
+      await address(out, 'eth1', `${ASIDE}/24`)
+      const input = renderGuard({ members: [MEMBER], storage: [STORAGE] })
+      await exec('ip', ['netns', 'exec', host, 'nft', '-f', '-'], { input })
+      const servers = `for (const port of [53, 631, 2049, 3260])
+        require('node:net').createServer(s => s.on('error', () => {}).end()).listen(port)`
+      stays(out, process.execPath, '-e', servers)
+      await vi.waitFor(async () => expect(await connects(PRINTER, 3260, host)).toBe(true), { timeout: 20_000 })
+    }, 60_000)
+
+    it.each([
+      ['a printer', PRINTER, 631],
+      ['the DNS service of a storage server', STORAGE, 53],
+    ])('a guest reaches %s', async (_, to, port) => {
+      expect(await connects(to, port)).toBe(true)
+    })
+
+    it.each([
+      ['a member of the cluster', MEMBER, 631],
+      ['a storage server', STORAGE, 631],
+      ['NFS at any address', PRINTER, 2049],
+      ['iSCSI at any address', PRINTER, 3260],
+      ['another network of the host', ASIDE, 631],
+    ])('only the host reaches %s', async (_, to, port) => {
+      expect(await connects(to, port, host)).toBe(true)
+      expect(await connects(to, port)).toBe(false)
+    })
+
+    it('tunnel packets enter and leave only by the mesh', async () => {
+      await cable(host, MESH, out, 'mesh')
+      await address(host, MESH, '172.31.0.1/30')
+      await address(out, 'mesh', '172.31.0.2/30')
+      const echo = `const s = require('node:dgram').createSocket('udp4').bind(${TUNNEL_PORT})
+        s.on('message', (m, from) => s.send(m, from.port, from.address))`
+      const ask = (to: string) => `const s = require('node:dgram').createSocket('udp4')
+        s.on('message', () => process.exit(0)).send('x', ${TUNNEL_PORT}, '${to}'); setTimeout(() => process.exit(1), 1000)`
+      const echoes = (from: string, to: string) => succeeds(inside(from, process.execPath, '-e', ask(to)))
+      for (const name of [host, out]) stays(name, process.execPath, '-e', echo)
+      await expect.poll(() => echoes(out, '172.31.0.1'), { timeout: 20_000 }).toBe(true)
+      await expect.poll(() => echoes(host, '172.31.0.2'), { timeout: 20_000 }).toBe(true)
+      expect(await Promise.all([echoes(out, '192.0.2.1'), echoes(host, OUT)])).toEqual([false, false])
+    }, 60_000)
+  })
 
   it('a guest with a foreign address has no connection', async () => {
     await address(guestB, 'eth0', '172.30.0.1/24')

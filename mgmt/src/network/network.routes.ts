@@ -4,6 +4,7 @@ import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
 import { fromOtherHosts } from '../core/api/other-hosts.ts'
 import { paginate, paginateAll } from '../core/api/page.ts'
+import { withOtherHosts } from './network.rules.ts'
 import { LeaseList, Network, NetworkCreate, NetworkList, NetworkUpdate } from './network.schema.ts'
 import type { NetworkService } from './network.service.ts'
 
@@ -20,7 +21,9 @@ export function networkRoutes(networks: NetworkService): Routes {
       },
       async request => {
         const others = await fromOtherHosts<Network>(request, 'networks')
-        return await paginateAll(await networks.list(), others, request.query, networks.view)
+        return await paginateAll(await networks.list(), others, request.query, record =>
+          withOtherHosts(networks.view(record), others),
+        )
       },
     )
 
@@ -46,7 +49,9 @@ export function networkRoutes(networks: NetworkService): Routes {
       async (request, reply) => {
         const record = await networks.get(request.params.id)
         reply.header('etag', etagOf(record.revision))
-        return networks.view(record)
+        const isShared = record.config.network.type === 'overlay'
+        const others = isShared ? await fromOtherHosts<Network>(request, 'networks') : []
+        return withOtherHosts(networks.view(record), others)
       },
     )
 

@@ -1,12 +1,12 @@
 import { ApiError } from '../core/api/errors.ts'
 import { overlap, parseSubnet } from '../core/lib/ipv4.ts'
 import { configProblem, type NatConfig, natOf, type UsedSubnet } from './nat.rules.ts'
-import type { NetworkConfig } from './network.schema.ts'
+import type { Network, NetworkConfig } from './network.schema.ts'
 import { isSameVlans } from './vlan.rules.ts'
 
 /** Validation of networks. Pure. */
 
-const BRIDGE_PREFIX = 'lqx'
+export const BRIDGE_PREFIX = 'lqx'
 /** Digits of the id in a bridge's name, which is limited to 15 bytes. The end of a UUID is its random part. */
 const ID_DIGITS = 10
 
@@ -44,6 +44,15 @@ export function sharedSubnetProblem(id: string, config: NetworkConfig, others: R
     return `Its subnet overlaps with ${nat.subnet} of another network on this host, so VMs here may not reach other networks.`
   }
   return null
+}
+
+/** An overlay network is only as healthy as on its worst host. `others` are the networks as other hosts see them. */
+export function withOtherHosts(network: Network, others: readonly Network[]): Network {
+  if (network.config.type !== 'overlay' || network.state.status !== 'active') return network
+  const unwell = others.find(({ id, state }) => id === network.id && state.status !== 'active')
+  if (unwell === undefined) return network
+  const problem = `Another host reports: ${unwell.state.problem}`
+  return { ...network, state: { ...network.state, status: 'degraded', problem } }
 }
 
 /** Throws when a change would disconnect VMs or change the type of a network. */

@@ -2,8 +2,10 @@ import { describe, expect, it } from 'vitest'
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import type { UsagePort } from '../core/api/ports.ts'
 import { newId } from '../core/lib/id.ts'
+import { recordKey } from '../core/store/keys.ts'
 import type { Store } from '../core/store/store.ts'
 import { testCore } from '../testing/core.ts'
+import { clusterOf } from '../testing/networks.ts'
 import { createSimNetworks, type SimNetworkOptions } from './network.driver.sim.ts'
 import type { NetworkConfig } from './network.schema.ts'
 import { createNetworkService } from './network.service.ts'
@@ -48,7 +50,12 @@ async function make(options: SimNetworkOptions = {}, lookEveryMs = 20, store?: S
     vmsOnHost: () => ({ total: 0, running: 0 }),
   }
   const start = async () => {
-    const service = createNetworkService(core, { networks: driver, overlay }, { usage }, { lookEveryMs })
+    const service = createNetworkService(
+      core,
+      { networks: driver, overlay },
+      { usage, cluster: clusterOf() },
+      { lookEveryMs },
+    )
     await service.start()
     return service
   }
@@ -83,6 +90,28 @@ const nat = (second: number, fields: Partial<Extract<NetworkConfig, { type: 'nat
 })
 const bridged = (vlan: number | null): NetworkConfig => ({ type: 'bridged', description: '', vlan })
 const adapter = { kind: 'vms', id: newId(), name: 'web-1' } as const
+
+it('guests are kept from the members and storage servers that the records name, as these change', async () => {
+  await using t = await make({ names: { 'nas.example': ['192.0.2.20', '192.0.2.21'] } }, 60_000)
+  expect(t.driver.guarded).toEqual({ members: [], storage: [] })
+  const put = (key: string, value: object) => ({ op: 'put', key, value }) as const
+  const pool = (source: object) => put(recordKey('pools', newId()), { config: { source } })
+  const nfs = pool({ type: 'nfs', server: 'nas.example:2050' })
+  await t.core.store.commit([
+    put(recordKey('members', newId()), { addresses: ['192.0.2.7', '2001:db8::7'] }),
+    nfs,
+    pool({ type: 'nfs', server: 'unknown.example' }),
+    pool({ type: 'ceph', monitors: ['192.0.2.30:6789', '[v2:192.0.2.31:3300/0,v1:192.0.2.31:6789/0]'] }),
+    pool({ type: 'disk' }),
+  ])
+  await t.core.hostStore.commit([put(recordKey('settings', 'iscsi-target-1'), { portals: ['192.0.2.40:3260'] })])
+  const others = ['192.0.2.30', '192.0.2.31', '192.0.2.40']
+  await expect
+    .poll(() => t.driver.guarded)
+    .toEqual({ members: ['192.0.2.7'], storage: ['192.0.2.20', '192.0.2.21', ...others] })
+  await t.core.store.commit([{ op: 'delete', key: nfs.key }])
+  await expect.poll(() => t.driver.guarded?.storage).toEqual(others)
+})
 
 describe('first start', () => {
   it("creates the uplink and a NAT network that does not overlap with the host's addresses, once", async () => {

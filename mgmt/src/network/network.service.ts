@@ -1,10 +1,11 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../core/api/errors.ts'
-import type { Core, NetworkPort, Service, UsagePort } from '../core/api/ports.ts'
+import type { ClusterPort, Core, NetworkPort, Service, UsagePort } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
 import { newId } from '../core/lib/id.ts'
 import { follow } from '../core/store/follow.ts'
 import { withFreeName } from '../core/store/own.ts'
+import { createGuard } from './guard/guard.ts'
+import { limitedRate } from './limited-rate.ts'
 import { natOf, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
 import { bridgeOf, checkChange, checkConfig, freeNatConfig } from './network.rules.ts'
@@ -31,6 +32,7 @@ export interface NetworkService extends Service, NetworkPort {
 
 /** A check starts several processes per NAT network, so it runs rarely; changed leases are noticed at once. */
 const CHECK_EVERY_MS = 30_000
+/** Guests can change leases at any rate. */
 const LEASES_PAUSE_MS = 250
 
 const failed = (name: string, cause: unknown) =>
@@ -38,21 +40,30 @@ const failed = (name: string, cause: unknown) =>
     ? cause
     : new ApiError('unavailable', `"${name}" could not be set up on the host. See the logs of the host.`, { cause })
 
-/** `ports.usage` is read late, so that it may be created after this. */
+/** `ports` are read late, so that they may be created after this. */
 export function createNetworkService(
   core: Core,
   { networks: driver, overlay: overlayDriver }: { networks: NetworkDriver; overlay: OverlayDriver },
-  ports: { readonly usage: UsagePort },
+  ports: { readonly usage: UsagePort; readonly cluster: Pick<ClusterPort, 'get'> },
   { lookEveryMs: checkEveryMs = CHECK_EVERY_MS } = {},
 ): NetworkService {
   const records = networkRecords(core)
   const watch = createNetworkWatch(core, driver)
-  const overlay = createOverlayService(core, overlayDriver, async () =>
-    (await records.list()).flatMap(({ id, name, config: { network } }) =>
-      network.type === 'overlay' ? [{ id, name, config: network }] : [],
-    ),
-  )
   const ended = new AbortController()
+  const guard = createGuard(core, driver, ended.signal)
+  const overlay = createOverlayService(
+    core,
+    {
+      driver: overlayDriver,
+      cluster: () => ports.cluster,
+      networks: async () =>
+        (await records.list()).flatMap(({ id, name, config: { network } }) =>
+          network.type === 'overlay' ? [{ id, name, config: network }] : [],
+        ),
+      requireGuard: async () => (guard.isInPlace() ? undefined : await guard.update()),
+    },
+    checkEveryMs,
+  )
   let timer: NodeJS.Timeout | undefined
   /** Changes run one after another, because all networks share one packet filter. */
   let last: Promise<unknown> = Promise.resolve()
@@ -107,6 +118,7 @@ export function createNetworkService(
       if (network.type === 'overlay') await overlay.sync(true)
       await driver.filter([...(await readySpecs()), specOf(record)])
       await watch.apply(specOf(record))
+      if (network.type === 'overlay') await overlay.look()
       const ready = await records.update(record.id, { phase: 'ready' })
       changed(record.id, 'created')
       return ready
@@ -159,12 +171,14 @@ export function createNetworkService(
     inTurn(async () => {
       await attempt('unfinished networks cannot be removed', removeUnfinished)
       await attempt('the built-in networks cannot be created', makeBuiltIn)
-      await attempt('networks cannot be set up', async () => {
-        const specs = await readySpecs()
+      await attempt('the packet filter cannot be set', () => guard.update(true))
+      // During the boot, the bridge may not exist yet. A switch that stays away fails the health check.
+      await driver.guardUplink().catch(error => core.log.warn({ err: error }, 'the uplink cannot be configured'))
+      await attempt('overlay networks cannot be set up', async () => {
         const isWell = ({ id, config }: NetworkSpec) => config.type !== 'overlay' || watch.observed(id).up
-        await overlay.sync(!specs.every(isWell))
-        await watch.converge(specs)
+        await overlay.sync(!(await readySpecs()).every(isWell))
       })
+      await attempt('networks cannot be set up', async () => watch.converge(await readySpecs()))
     })
   /** The overlay networks that this host has set up. */
   let overlays: readonly NetworkSpec[] = []
@@ -176,45 +190,32 @@ export function createNetworkService(
         const present = specs.filter(({ config }) => config.type === 'overlay')
         const gone = overlays.filter(({ id }) => !present.some(each => each.id === id))
         overlays = present
-        await overlay.sync()
+        await attempt('overlay networks cannot be set up', overlay.sync)
+        if (overlay.hasFailed()) await overlay.look()
         for (const spec of gone) await removeHere(spec)
         await watch.converge(specs)
         for (const { id } of present) changed(id, 'updated')
       }),
     )
-  let reading: Promise<void> | undefined
-  let isStale = false
-  let leasesReadAt = Number.NEGATIVE_INFINITY
-  /** Guests can change leases at any rate, so they are read at a limited one. */
-  const readLeases = (): Promise<void> => {
-    isStale = true
-    const read = async () => {
-      while (isStale) {
-        const pause = Math.max(0, leasesReadAt + LEASES_PAUSE_MS - performance.now())
-        if (pause > 0) await delay(pause, undefined, { signal: ended.signal }).catch(() => {})
-        if (ended.signal.aborted) return
-        isStale = false
-        leasesReadAt = performance.now()
-        await attempt('leases cannot be read', async () => watch.refreshLeases(await readySpecs()))
-      }
-    }
-    reading ??= read().finally(() => {
-      reading = undefined
-    })
-    return reading
-  }
+  const leases = limitedRate(
+    () => attempt('leases cannot be read', async () => watch.refreshLeases(await readySpecs())),
+    LEASES_PAUSE_MS,
+    ended.signal,
+  )
 
   const view = (record: StoredNetwork): Network => {
     const { up, problem: found, gateway } = watch.observed(record.id)
     const { network, builtIn } = record.config
-    const problem = found ?? overlay.problemOf(record.id)
+    const trouble = network.type === 'overlay' ? overlay.troubleOf(record.id) : undefined
+    const isUnguarded = network.type !== 'bridged' && !guard.isInPlace()
+    const problem = trouble?.problem ?? found ?? (isUnguarded ? 'The rules of the packet filter are missing.' : null)
     const bridges = { bridged: driver.uplinkBridge, nat: bridgeOf(record.id), overlay: INTEGRATION_BRIDGE }
     return {
       id: record.id,
       name: record.name,
       config: network,
       state: {
-        status: up ? (problem === null ? 'active' : 'degraded') : 'down',
+        status: up && trouble?.status !== 'down' ? (problem === null ? 'active' : 'degraded') : 'down',
         bridge: bridges[network.type],
         gateway,
         leases: network.type === 'overlay' ? overlay.countOf(record.id) : watch.leases(record.id).length,
@@ -230,23 +231,25 @@ export function createNetworkService(
   return {
     async start() {
       await attempt('networks cannot be repaired', recover)
+      await attempt('hosts and storage servers cannot be followed', guard.follow)
       await attempt('changes of overlay networks cannot be followed', overlay.start)
       await attempt('overlay networks cannot be followed', () =>
         follow(core.store, OVERLAY_NETWORKS, () => void followOverlays(), { signal: ended.signal, log: core.log }),
       )
       await attempt('the packet filter cannot be set', async () => driver.filter(await readySpecs()))
       await check()
-      await readLeases()
-      await attempt('leases cannot be followed', () => driver.watchLeases(() => void readLeases(), ended.signal))
-      timer = setInterval(() => void check().then(readLeases), checkEveryMs).unref()
+      await leases.request()
+      await attempt('leases cannot be followed', () => driver.watchLeases(() => void leases.request(), ended.signal))
+      timer = setInterval(() => void check().then(leases.request), checkEveryMs).unref()
     },
 
     async close() {
       clearInterval(timer)
       ended.abort()
       await last
-      await reading
+      await leases.idle()
       await overlay.close()
+      await guard.close()
     },
 
     list: async () => (await records.list()).filter(record => record.phase === 'ready' && isHere(record)),
@@ -323,6 +326,7 @@ export function createNetworkService(
       return { name, bridge: network.type === 'nat' ? bridgeOf(networkId) : INTEGRATION_BRIDGE, vlan: null }
     },
 
+    awaitConnected: overlay.awaitConnected,
     addressesOf: mac => [...watch.addressesOf(mac), ...overlay.addressesOf(mac)],
   }
 }

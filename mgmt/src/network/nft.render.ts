@@ -1,8 +1,7 @@
 import { gatewayOf, type NatConfig, natOf, servesDns } from './nat.rules.ts'
 import type { NetworkSpec } from './network.driver.ts'
-import { MESH, TUNNEL_PORT } from './overlay/overlay.rules.ts'
 
-/** Name of the table with all of our rules. */
+/** Name of the table with the rules of the networks. */
 export const TABLE = 'limiquantix'
 
 interface Nat {
@@ -26,55 +25,55 @@ const input = (nat: Nat): string[] => [
   `iifname "${nat.bridge}" drop`,
 ]
 
-/** Tunnels between hosts are encrypted, so that nobody else can send packets into overlay networks. */
-const onlyEncrypted = `udp dport ${TUNNEL_PORT} iifname != "${MESH}" drop`
-
 const SMALLER_SEGMENTS = 'tcp flags & (syn | rst) == syn tcp option maxseg size set rt mtu'
 
-const forward = ({ bridge, config }: Nat, others: readonly Nat[]): string[] => [
+/** The guest is told at once, instead of waiting for a timeout. */
+export const REFUSE = 'reject with icmpx admin-prohibited'
+
+/** NFS and iSCSI servers grant access by address, on each of their own addresses. */
+const STORAGE_PORTS = '{ 2049, 3260 }'
+
+const forward = ({ bridge, config }: Nat, uplink: string): string[] => [
   // Limits TCP segments to the uplink's MTU, for paths that block the ICMP messages about it.
   `iifname "${bridge}" ${SMALLER_SEGMENTS}`,
   `oifname "${bridge}" ${SMALLER_SEGMENTS}`,
   // Guests may only use addresses of their subnet, and no IPv6.
   `iifname "${bridge}" meta nfproto ipv6 drop`,
   `iifname "${bridge}" ip saddr != ${config.subnet} drop`,
-  ...others.map(other => `iifname "${bridge}" oifname "${other.bridge}" drop`),
+  // Neither other guests' networks nor anything else that the host is connected to, such as its management controller.
+  `iifname "${bridge}" oifname != "${uplink}" drop`,
+  // Routers do not forward to link-local addresses (RFC 3927).
+  `iifname "${bridge}" ip daddr 169.254.0.0/16 drop`,
+  `iifname "${bridge}" meta l4proto { tcp, udp } th dport ${STORAGE_PORTS} ${REFUSE}`,
   `oifname "${bridge}" ct state established,related accept`,
   // Drops new connections to guests from outside and from other networks.
   `oifname "${bridge}" drop`,
 ]
 
-const chain = (name: string, hook: string, rules: readonly string[]): string =>
+export const chain = (name: string, hook: string, rules: readonly string[]): string =>
   [`  chain ${name} {`, `    ${hook}`, ...rules.map(rule => `    ${rule}`), '  }'].join('\n')
 
+/** A script that replaces a table atomically. Deleting a missing table is an error, so it is created first. */
+export const table = (name: string, chains: readonly string[]): string =>
+  [`table inet ${name} { }`, `delete table inet ${name}`, `table inet ${name} {`, ...chains, '}', ''].join('\n')
+
 /**
- * The rules of all networks that this host is the gateway of, as input for `nft -f -`. The kernel replaces the table atomically. Values are bridge
- * names, addresses and subnets that were generated or validated.
+ * The rules of all networks that this host is the gateway of, as input for `nft -f -`. Values are bridge names, addresses
+ * and subnets that were generated or validated.
  */
-export function renderFilter(specs: readonly NetworkSpec[]): string {
+export function renderFilter(specs: readonly NetworkSpec[], uplink: string): string {
   const nats = specs.flatMap(({ bridge, config }) => {
     const nat = natOf(config)
     return nat === undefined ? [] : [{ bridge, config: nat }]
   })
-  const hasOverlay = specs.some(({ config }) => config.type === 'overlay')
-  const others = (nat: Nat) => nats.filter(other => other !== nat)
   const masquerade = ({ bridge, config }: Nat) => `ip saddr ${config.subnet} oifname != "${bridge}" masquerade`
-  return [
-    // Deleting a missing table is an error, so it is created first.
-    `table inet ${TABLE} { }`,
-    `delete table inet ${TABLE}`,
-    `table inet ${TABLE} {`,
-    chain('input', 'type filter hook input priority filter; policy accept;', [
-      ...(hasOverlay ? [onlyEncrypted] : []),
-      ...nats.flatMap(input),
-    ]),
+  return table(TABLE, [
+    chain('input', 'type filter hook input priority filter; policy accept;', nats.flatMap(input)),
     chain(
       'forward',
       'type filter hook forward priority filter; policy accept;',
-      nats.flatMap(nat => forward(nat, others(nat))),
+      nats.flatMap(nat => forward(nat, uplink)),
     ),
     chain('postrouting', 'type nat hook postrouting priority srcnat; policy accept;', nats.map(masquerade)),
-    '}',
-    '',
-  ].join('\n')
+  ])
 }

@@ -6,7 +6,9 @@ import { exec } from '../system/exec.ts'
 import { renderDnsmasq } from './dnsmasq.render.ts'
 import { natSpec } from './network.contract.ts'
 import type { NetworkSpec } from './network.driver.ts'
-import { renderFilter } from './nft.render.ts'
+import { renderFilter as render } from './nft.render.ts'
+
+const renderFilter = (specs: readonly NetworkSpec[]) => render(specs, 'br-uplink')
 
 const works = (command: string, args: string[]) =>
   exec(command, args).then(
@@ -82,8 +84,7 @@ describe('the packet filter', () => {
 
   it('isolates networks, protects the host, and translates outgoing packets', () => {
     const text = renderFilter([a, b])
-    expect(text).toContain(`iifname "${a.bridge}" oifname "${b.bridge}" drop`)
-    expect(text).toContain(`iifname "${b.bridge}" oifname "${a.bridge}" drop`)
+    for (const { bridge } of [a, b]) expect(text).toContain(`iifname "${bridge}" oifname != "br-uplink" drop`)
     expect(text).toContain(`ip saddr 10.201.1.0/24 oifname != "${a.bridge}" masquerade`)
     expect(text).toContain(`iifname "${a.bridge}" ip saddr != 10.201.1.0/24 drop`)
     expect(text.indexOf('dport 53 accept')).toBeLessThan(text.indexOf(`iifname "${a.bridge}" drop`))

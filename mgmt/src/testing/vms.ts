@@ -34,6 +34,7 @@ const networks: NetworkPort = {
     if (id !== NETWORK_ID) throw notFound('network', id)
     return { name: 'nat', bridge: 'br-test', vlan: null }
   },
+  awaitConnected: async () => {},
   addressesOf: () => ['10.77.0.10'],
 }
 

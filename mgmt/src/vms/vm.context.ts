@@ -73,6 +73,8 @@ export interface VmContext {
   forget(id: string): void
   /** Whether a guest agent has responded in the VM before. */
   hasAgent(id: string): boolean
+  /** Waits a short time until the networks of a VM that has just been started or moved carry its packets. */
+  awaitNetworks(id: string): Promise<void>
   /** Computes again how the VM should be defined, from its current circumstances. */
   learn(id: string): Promise<void>
   /** True when the next start would not apply the config: the definition is missing, or another tool changed it. */
@@ -225,6 +227,7 @@ export function createContext(
     commonCpuLevel: () => ports.placement.commonCpuLevel(),
     whyNoVms: ports.maintenance.whyNoVms,
     whyNotHere: async vmId => await ports.protection.whyNotHere(vmId),
+    awaitNetworks: id => ports.networks.awaitConnected(records.find(id)?.config.nics ?? []),
     settle: parts.settle,
     hasAgent: parts.hasAgent,
     forget(id) {

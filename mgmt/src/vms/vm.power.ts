@@ -75,6 +75,7 @@ export async function startVm(context: VmContext, id: string): Promise<void> {
   // The host may have been put into maintenance since the request.
   context.checks.host(record.hostId)
   await driver.act(id, 'start')
+  await context.awaitNetworks(id)
 }
 
 export const isOff = (vm: ObservedVm | undefined): boolean =>

@@ -6,6 +6,7 @@ import type { HostMirror } from '../../host/mirror/mirror.schema.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import type { TimeState } from '../../host/time/time.schema.ts'
 import type { HostUpdate } from '../../host/updates/update.schema.ts'
+import type { Network } from '../../network/network.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import type { CephCluster } from '../../storage/types/ceph/cluster.schema.ts'
 import type { PowerState, Vm } from '../../vms/vm.schema.ts'
@@ -35,6 +36,8 @@ export interface MonitoringPort {
   vms(): Vm[]
   vmCounters(vmId: string): VmCounters
   vmsIn(...states: PowerState[]): Vm[]
+  /** As this host sees them. */
+  networks(): Promise<Network[]>
   pools(): Promise<Pool[]>
   /** The cluster of disks behind a pool. */
   disksOfPool(poolId: string): Promise<CephCluster>

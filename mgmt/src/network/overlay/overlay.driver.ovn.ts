@@ -4,11 +4,13 @@ import { z } from 'zod'
 import * as files from '../../system/files/files.ts'
 import * as ovs from '../../system/network/ovs.ts'
 import { databasesAt, type Transact } from '../../system/network/ovsdb.ts'
+import { responds } from '../../system/network/reach.ts'
 import { ensureWireguard, newKeys, removeWireguard, renderWireguard } from '../../system/network/wireguard.ts'
 import * as systemctl from '../../system/systemd/systemctl.ts'
 import { bridgeMac, bridgeOf, isOurBridge } from '../network.rules.ts'
 import type { OverlayDriver, OverlayPeer, OverlayState } from './overlay.driver.ts'
 import { GUEST_MTU, INTEGRATION_BRIDGE, MESH, MESH_MTU, MESH_PORT, meshAddressOf } from './overlay.rules.ts'
+import { awaitFlows, settles, tunnelError } from './ovn.probes.ts'
 import { NORTHBOUND_TABLES, planChassis, renderNorthbound } from './ovn.render.ts'
 import { planRows } from './ovsdb.plan.ts'
 
@@ -21,10 +23,16 @@ export interface OvnOptions {
 
 const SOCKET = '/run/ovn/databases.sock'
 const databases = databasesAt(SOCKET)
+const switchDatabase = databasesAt('/run/openvswitch/db.sock')
+const DATABASES = 'limiquantix-ovn-databases.service'
+const NORTHD = 'limiquantix-ovn-northd.service'
+const CONTROLLER = 'limiquantix-ovn-controller.service'
 /** In the order in which they start. */
-const UNITS = ['limiquantix-ovn-databases', 'limiquantix-ovn-northd', 'limiquantix-ovn-controller'].map(
-  name => `${name}.service`,
-)
+const UNITS = [DATABASES, NORTHD, CONTROLLER]
+/** A restarted ovn-controller leaves the old flows in place for so long, while it computes the new ones. */
+const KEEP_FLOWS_MS = 2_000
+const SETTLE_MS = 20_000
+const TUNNEL_MS = 3_000
 const Keys = z.object({ privateKey: z.string(), publicKey: z.string() })
 
 /** Makes both databases of OVN as `state` says. Each is changed in one transaction. */
@@ -46,13 +54,23 @@ export async function writeDatabases(transact: Transact, { networks, peers, isHe
   await write(north, planRows(await read(north, NORTHBOUND_TABLES), renderNorthbound(networks, isHere)))
 }
 
+async function findFailure(): Promise<string | null> {
+  const dead = UNITS.find(unit => !systemctl.unitRuns(unit))
+  if (dead !== undefined) return `${dead} does not run`
+  if (!(await settles(databases, SETTLE_MS))) return 'OVN does not apply changes to the switch'
+  const error = await tunnelError(switchDatabase)
+  return error === undefined ? null : `Open vSwitch cannot create a tunnel (${error})`
+}
+
 /** OVN with databases of its own on each host, and WireGuard between the hosts. */
 export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDriver {
   const keyFile = join(stateDir, 'overlay-key.json')
   const meshDir = join(runDir, 'overlay')
   const meshFile = join(meshDir, 'wireguard.conf')
   /** Undefined until it is known: an earlier process of this service may have started it. */
-  let isRunning: boolean | undefined
+  let isPresent: boolean | undefined
+  /** The last `apply` has succeeded. */
+  let isComplete = false
   /** The last mesh that was set up. */
   let mesh: string | undefined
   let gateways = ''
@@ -93,25 +111,25 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
     mesh = next
   }
 
-  const start = async (hostId: string) => {
+  const prepareSwitch = async (hostId: string) => {
     await ovs.setExternalIds({
       'ovn-remote': `unix:${SOCKET}`,
       'ovn-encap-type': 'geneve',
       'ovn-encap-ip': meshAddressOf(hostId),
       // Otherwise it makes no tunnels to hosts that have other databases.
       'ovn-is-interconn': 'true',
+      'ovn-ofctrl-wait-before-clear': String(KEEP_FLOWS_MS),
     })
     await ovs.ensureControlledBridge(INTEGRATION_BRIDGE)
-    for (const unit of UNITS) await systemctl.startUnit(unit)
-    isRunning = true
   }
 
   const stop = async () => {
+    isComplete = false
     for (const unit of UNITS.toReversed()) await systemctl.stopUnit(unit)
     await ovs.deleteBridge(INTEGRATION_BRIDGE)
     await removeWireguard(MESH)
     await files.remove(meshFile)
-    isRunning = false
+    isPresent = false
     mesh = undefined
     gateways = ''
   }
@@ -134,17 +152,33 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
     publicKey: async () => (await readKeys()).publicKey,
     async apply(state, isCheck) {
       if (state.networks.length === 0) {
-        isRunning ??= (await ovs.listBridges()).some(({ name }) => name === INTEGRATION_BRIDGE)
-        if (isRunning) await stop()
+        isPresent ??= (await ovs.listBridges()).some(({ name }) => name === INTEGRATION_BRIDGE)
+        if (isPresent) await stop()
         return
       }
-      if (!isRunning || isCheck) await start(state.hostId)
-      await connect(state.hostId, state.peers, isCheck)
-      await writeDatabases(databases, state)
+      const isFull = isCheck || !isComplete
+      isPresent = true
+      isComplete = false
+      if (isFull) await prepareSwitch(state.hostId)
       await makeGateways(
         state.networks.map(({ id }) => id),
-        isCheck,
+        isFull,
       )
+      if (isFull) for (const unit of [DATABASES, NORTHD]) await systemctl.startUnit(unit)
+      await writeDatabases(databases, state)
+      // After the databases are filled: with empty ones it would remove the flows of running VMs.
+      if (isFull) await systemctl.startUnit(CONTROLLER)
+      // Last, so that the VMs of this host reach each other without it.
+      await connect(state.hostId, state.peers, isFull)
+      isComplete = true
     },
+
+    async observe(hostIds) {
+      const probes = hostIds.map(id => responds(meshAddressOf(id), TUNNEL_MS))
+      const [failure, responses] = await Promise.all([findFailure(), Promise.all(probes)])
+      return { failure, unreachable: hostIds.filter((_, index) => !responses[index]) }
+    },
+
+    awaitPort: (adapterId, timeoutMs) => awaitFlows(switchDatabase, adapterId, timeoutMs),
   }
 }

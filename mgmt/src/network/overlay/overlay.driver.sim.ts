@@ -3,18 +3,31 @@ import type { OverlayDriver, OverlayState } from './overlay.driver.ts'
 export interface SimOverlay extends OverlayDriver {
   /** What was applied last; undefined while there are no networks. */
   readonly applied: OverlayState | undefined
+  /** For tests: while it is set, OVN is dead and cannot be started. */
+  failure: string | null
+  /** For tests: ids of the hosts whose tunnels are blocked. */
+  readonly blocked: Set<string>
 }
 
 /** Overlay networks in memory. */
 export function createSimOverlay(): SimOverlay {
   let applied: OverlayState | undefined
-  return {
+  const overlay: SimOverlay = {
     get applied() {
       return applied
     },
+    failure: null,
+    blocked: new Set(),
     publicKey: async () => Buffer.alloc(32, 7).toString('base64'),
     async apply(state) {
+      if (state.networks.length > 0 && overlay.failure !== null) throw new Error(overlay.failure)
       applied = state.networks.length === 0 ? undefined : state
     },
+    observe: async hostIds => ({
+      failure: overlay.failure,
+      unreachable: hostIds.filter(id => overlay.blocked.has(id)),
+    }),
+    awaitPort: async () => overlay.failure === null,
   }
+  return overlay
 }

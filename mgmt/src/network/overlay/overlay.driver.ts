@@ -18,6 +18,13 @@ export interface OverlayState {
   isHere(hostId: string): boolean
 }
 
+export interface OverlayFindings {
+  /** Why no VM can be connected on this host, as part of a sentence; null when OVN works. */
+  readonly failure: string | null
+  /** Ids of the hosts that do not respond through their tunnel. */
+  readonly unreachable: readonly string[]
+}
+
 /** Overlay networks on this host: switches that span all hosts, and encrypted tunnels between them. */
 export interface OverlayDriver {
   /** The key by which the other hosts recognise this one. It is created the first time. */
@@ -27,4 +34,8 @@ export interface OverlayDriver {
    * often. `isCheck` also repairs what something else has changed.
    */
   apply(state: OverlayState, isCheck: boolean): Promise<void>
+  /** Tests whether a change still gets through to the switch, and the tunnels to these hosts. Takes seconds when not. */
+  observe(hostIds: readonly string[]): Promise<OverlayFindings>
+  /** Resolves with true when the switch forwards the packets of a running VM's adapter, with false after `timeoutMs`. */
+  awaitPort(adapterId: string, timeoutMs: number): Promise<boolean>
 }

@@ -5,12 +5,13 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import { exec } from '../../system/exec.ts'
-import { databasesAt } from '../../system/network/ovsdb.ts'
+import { awaitRow, databasesAt } from '../../system/network/ovsdb.ts'
 import type { OverlayConfig } from '../nat.rules.ts'
 import { bridgeMac, bridgeOf } from '../network.rules.ts'
 import { writeDatabases } from './overlay.driver.ovn.ts'
 import type { OverlayState } from './overlay.driver.ts'
 import { GUEST_MTU, meshAddressOf } from './overlay.rules.ts'
+import { awaitFlows, settles } from './ovn.probes.ts'
 import type { OverlayPort } from './ovn.render.ts'
 
 /**
@@ -65,8 +66,7 @@ describe.runIf(possible)('packets of overlay networks', () => {
     isHere: id => id === host.id,
   })
   const write = async () => {
-    for (const host of hosts)
-      await writeDatabases(databasesAt(join(host.dir, 'ovn.sock'), tool('ovsdb-client')), stateOf(host))
+    for (const host of hosts) await writeDatabases(databasesAt(join(host.dir, 'ovn.sock')), stateOf(host))
   }
 
   const startHost = async (host: Host) => {
@@ -112,6 +112,9 @@ describe.runIf(possible)('packets of overlay networks', () => {
     await exec('ip', ['-n', name, 'address', 'add', `${meshAddressOf(id)}/32`, 'dev', 'wire', 'nodad'])
     const databases = [`--ovnnb-db=unix:${dir}/ovn.sock`, `--ovnsb-db=unix:${dir}/ovn.sock`]
     stays('ovn-northd', 'northd', ...databases)
+    // As its unit does.
+    const southbound = { database: 'OVN_Southbound', table: 'SB_Global', where: [] }
+    await vi.waitFor(() => awaitRow(databasesAt(`${dir}/ovn.sock`), southbound, 20_000), patient)
     stays('ovn-controller', 'controller', `unix:${dir}/ovs.sock`)
     // As on a host: an interface of its own is the gateway.
     const gateway = bridgeOf(network.id)
@@ -156,7 +159,7 @@ describe.runIf(possible)('packets of overlay networks', () => {
   }, TEST_MS)
 
   it('changes nothing when everything is as it should be', async () => {
-    const client = databasesAt(join(one.dir, 'ovn.sock'), tool('ovsdb-client'))
+    const client = databasesAt(join(one.dir, 'ovn.sock'))
     const changes: object[] = []
     await writeDatabases((database, operations) => {
       changes.push(...operations.filter(operation => !('op' in operation && operation.op === 'select')))
@@ -164,6 +167,17 @@ describe.runIf(possible)('packets of overlay networks', () => {
     }, stateOf(one))
     expect(changes).toEqual([])
   })
+
+  it(
+    'reports when changes have reached the switch, and which adapters are connected',
+    async () => {
+      const [ovn, ovs] = [databasesAt(join(one.dir, 'ovn.sock')), databasesAt(join(one.dir, 'ovs.sock'))]
+      await expect.poll(() => settles(ovn, 20_000), patient).toBe(true)
+      expect(await awaitFlows(ovs, web.id, 20_000)).toBe(true)
+      expect(await awaitFlows(ovs, db.id, 100)).toBe(false)
+    },
+    TEST_MS,
+  )
 
   it(
     'guests get their addresses, gateway, DNS server, MTU and domain by DHCP',
@@ -228,6 +242,24 @@ describe.runIf(possible)('packets of overlay networks', () => {
       await write()
       await exec('ip', ['-n', guests.db, 'address', 'add', '10.201.8.3/24', 'dev', 'eth0'])
       await expect.poll(() => pings(guests.web, '10.201.8.3'), patient).toBe(true)
+    },
+    TEST_MS,
+  )
+
+  it(
+    'writes more adapters at once than fit into the argument of a program',
+    async () => {
+      const id = newId()
+      const ports = Array.from({ length: 400 }, (_, index) => ({
+        ...port(index + 2, `vm-${index}`, two),
+        networkId: id,
+        mac: `52:54:00:01:${(0x1000 + index).toString(16).replace(/../, '$&:')}`,
+      }))
+      const large = { id, config: { ...config, subnet: '10.202.0.0/20' }, ports }
+      const client = databasesAt(join(one.dir, 'ovn.sock'))
+      await writeDatabases(client, { ...stateOf(one), networks: [large] })
+      const [rows] = await client('OVN_Northbound', [{ op: 'select', table: 'Logical_Switch_Port', where: [] }])
+      expect(rows).toHaveLength(ports.length + 1)
     },
     TEST_MS,
   )

@@ -5,7 +5,9 @@ import { recordKey } from '../../core/store/keys.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
 import type { Store } from '../../core/store/store.ts'
 import { testCore } from '../../testing/core.ts'
+import { clusterOf, type Member } from '../../testing/networks.ts'
 import { createSimNetworks } from '../network.driver.sim.ts'
+import { withOtherHosts } from '../network.rules.ts'
 import type { NetworkConfig } from '../network.schema.ts'
 import { createNetworkService } from '../network.service.ts'
 import { createSimOverlay } from './overlay.driver.sim.ts'
@@ -13,11 +15,13 @@ import { createSimOverlay } from './overlay.driver.sim.ts'
 const config: NetworkConfig = { type: 'overlay', description: '', subnet: '10.88.0.0/24', dnsServers: [] }
 
 /** The networks of one host. Hosts of a cluster have the same store. */
-async function startHost(store: Store) {
+async function startHost(store: Store, lookEveryMs = 60_000) {
   const core = testCore(store)
   const [networks, overlay] = [createSimNetworks(), createSimOverlay()]
   const usage = { usersOfNetwork: () => [] } as Partial<UsagePort> as UsagePort
-  const service = createNetworkService(core, { networks, overlay }, { usage }, { lookEveryMs: 60_000 })
+  const members: Member[] = [{ id: core.hostId, name: 'alpha', status: 'online' }]
+  const ports = { usage, cluster: clusterOf(members) }
+  const service = createNetworkService(core, { networks, overlay }, ports, { lookEveryMs })
   await service.start()
   const member = { format: 1, addresses: ['fe80::1', '192.0.2.7'] }
   await store.commit([{ op: 'put', key: recordKey('members', core.hostId), value: member }])
@@ -26,6 +30,8 @@ async function startHost(store: Store) {
     service,
     networks,
     overlay,
+    members,
+    stateOf: async (id: string) => service.view(await service.get(id)).state,
     async [Symbol.asyncDispose]() {
       await service.close()
       await core.close()
@@ -86,5 +92,61 @@ describe('an overlay network', () => {
     await expect.poll(() => one.service.addressesOf(web.mac)).toEqual([])
     const next = await putVm(store, 'next', one.core.hostId, id)
     await expect.poll(() => two.service.addressesOf(next.mac)).toEqual(['10.88.0.2'])
+  })
+})
+
+describe('the state of an overlay network', () => {
+  it('is down while OVN is dead, also for other hosts, and NAT networks are still repaired', async () => {
+    const store = openSqliteStore(':memory:')
+    await using one = await startHost(store, 30)
+    await using two = await startHost(store, 30)
+    const record = await one.service.create({ name: 'app', config })
+    one.overlay.failure = 'ovn-northd does not run'
+    await expect
+      .poll(() => one.stateOf(record.id))
+      .toMatchObject({ status: 'down', problem: expect.stringContaining('On alpha, ovn-northd does not run.') })
+    await expect.poll(() => two.stateOf(record.id)).toMatchObject({ status: 'active' })
+    expect(withOtherHosts(two.service.view(record), [one.service.view(record)]).state).toMatchObject({
+      status: 'degraded',
+      problem: expect.stringContaining('ovn-northd does not run'),
+    })
+
+    const nat = [...one.networks.applied.values()].find(spec => spec.config.type === 'nat')?.id ?? ''
+    one.networks.lose(nat)
+    await expect.poll(() => one.networks.applied.has(nat)).toBe(true)
+
+    one.overlay.failure = null
+    await expect.poll(() => one.stateOf(record.id)).toMatchObject({ status: 'active', problem: null })
+  })
+
+  it('names a tunnel that is down, unless the host at its other end is', async () => {
+    await using host = await startHost(openSqliteStore(':memory:'), 30)
+    const { id } = await host.service.create({ name: 'app', config })
+    const bravo: Member = { id: newId(), name: 'bravo', status: 'online' }
+    host.overlay.blocked.add(bravo.id)
+    host.members.push(bravo)
+    await expect
+      .poll(() => host.stateOf(id))
+      .toMatchObject({
+        status: 'degraded',
+        problem: expect.stringContaining('The tunnel from alpha to bravo is down.'),
+      })
+    bravo.status = 'unreachable'
+    await expect.poll(() => host.stateOf(id)).toMatchObject({ status: 'active' })
+  })
+
+  it('is degraded, and opens no tunnel, while the packet filter cannot drop unencrypted packets', async () => {
+    const store = openSqliteStore(':memory:')
+    await using one = await startHost(store)
+    await using two = await startHost(store, 30)
+    const { guard } = two.networks
+    two.networks.guard = () => Promise.reject(new Error('nft fails'))
+    const nat = (await two.service.list()).find(({ config }) => config.network.type === 'nat')?.id ?? ''
+    await expect.poll(() => two.stateOf(nat)).toMatchObject({ status: 'degraded' })
+    const { id } = await one.service.create({ name: 'app', config })
+    await expect.poll(async () => (await two.stateOf(id)).problem).toContain('Changes cannot be applied on alpha')
+    expect(two.overlay.applied).toBeUndefined()
+    two.networks.guard = guard
+    await expect.poll(() => two.stateOf(id)).toMatchObject({ status: 'active' })
   })
 })

@@ -1,9 +1,10 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { Core, Service } from '../../core/api/ports.ts'
+import type { ClusterPort, Core, Service } from '../../core/api/ports.ts'
 import { follow } from '../../core/store/follow.ts'
 import { kindPrefix } from '../../core/store/keys.ts'
 import type { OverlayConfig } from '../nat.rules.ts'
 import type { OverlayDriver } from './overlay.driver.ts'
+import { createOverlayHealth, type OverlayTrouble } from './overlay.health.ts'
 import { addressAt, numbersOf, placeOf, planAssignments, tunnelKeyOf } from './overlay.rules.ts'
 import { OVERLAY_ADDRESSES, OVERLAY_HOSTS, overlayStore } from './overlay.store.ts'
 import type { OverlayNetwork } from './ovn.render.ts'
@@ -25,11 +26,28 @@ export interface OverlayService extends Service {
   addressesOf(mac: string): string[]
   /** How many adapters of a network have an address. */
   countOf(networkId: string): number
-  /** Why a network does not work as it should, on all hosts; null when it does. */
-  problemOf(networkId: string): string | null
+  /** Why a network does not work as it should on this host. */
+  troubleOf(networkId: string): OverlayTrouble | undefined
+  /** The last `sync` has thrown. */
+  hasFailed(): boolean
+  /** Checks OVN and the tunnels now. */
+  look(): Promise<void>
+  /** Waits a short time until those of these adapters that are in overlay networks are connected. Never rejects. */
+  awaitConnected(adapters: readonly { id: string; networkId: string }[]): Promise<void>
   /** Throws when a new network would have the number of another one in tunnels. */
   checkKey(networkId: string): Promise<void>
 }
+
+export interface OverlayParts {
+  readonly driver: OverlayDriver
+  readonly cluster: () => Pick<ClusterPort, 'get'>
+  networks(): Promise<readonly OverlayRecord[]>
+  /** Rejects unless the packet filter drops unencrypted tunnel packets. */
+  requireGuard(): Promise<void>
+}
+
+/** Flows take a fraction of a second. A VM does not wait longer for a network that has a problem. */
+const CONNECT_MS = 5_000
 
 /**
  * Overlay networks on this host. Every host configures its own OVN from the shared records, so that a network works as
@@ -37,14 +55,15 @@ export interface OverlayService extends Service {
  */
 export function createOverlayService(
   core: Core,
-  driver: OverlayDriver,
-  networks: () => Promise<readonly OverlayRecord[]>,
+  { driver, cluster, networks, requireGuard }: OverlayParts,
+  checkEveryMs: number,
 ): OverlayService {
   const store = overlayStore(core.store)
   const ended = new AbortController()
   let addresses = new Map<string, string[]>()
   let shown: readonly OverlayNetwork[] = []
   let full: readonly string[] = []
+  let hasFailed = false
 
   /** Assigns and releases addresses. Without a majority of the hosts, the present ones stay. */
   const assign = async (records: readonly OverlayRecord[]) => {
@@ -93,6 +112,7 @@ export function createOverlayService(
       for (const { mac, number } of ports)
         addresses.set(mac, [...(addresses.get(mac) ?? []), addressAt(config.subnet, number)])
     }
+    if (present.length > 0) await requireGuard()
     await driver.apply(
       { hostId: core.hostId, networks: present, peers, isHere: hostId => core.owns({ hostId }) },
       isCheck,
@@ -110,11 +130,34 @@ export function createOverlayService(
       const check = isCheckDue
       isCheckDue = false
       const done = change(check)
-      running = done.catch(() => {})
+      running = done.then(
+        () => {
+          hasFailed = false
+        },
+        () => {
+          hasFailed = true
+        },
+      )
       await done
     })
     return next
   }
+
+  const health = createOverlayHealth(
+    core,
+    {
+      driver,
+      cluster,
+      isInUse: () => shown.length > 0,
+      hasFailed: () => hasFailed,
+      idle: () => running,
+      repair: () => sync(true),
+      onChange() {
+        for (const { id } of shown) core.events.resource('networks', id, 'updated')
+      },
+    },
+    checkEveryMs,
+  )
 
   const syncSoon = () => {
     sync().catch(error => {
@@ -128,6 +171,10 @@ export function createOverlayService(
     async start() {
       const prefixes = [kindPrefix('vms'), kindPrefix('members'), OVERLAY_ADDRESSES, OVERLAY_HOSTS]
       for (const prefix of prefixes) await follow(core.store, prefix, syncSoon, { signal: ended.signal, log: core.log })
+      // After the first attempt, before which nothing runs. `close` does not wait for a check that hangs.
+      void sync()
+        .catch(() => {})
+        .then(() => health.run(ended.signal))
     },
 
     async close() {
@@ -138,7 +185,25 @@ export function createOverlayService(
 
     addressesOf: mac => [...(addresses.get(mac) ?? [])],
     countOf: networkId => shown.find(({ id }) => id === networkId)?.ports.length ?? 0,
-    problemOf: networkId => (full.includes(networkId) ? 'Its subnet has no free address.' : null),
+    hasFailed: () => hasFailed,
+    look: health.look,
+
+    troubleOf(networkId) {
+      const own = full.includes(networkId) ? 'Its subnet has no free address.' : undefined
+      return health.trouble() ?? (own === undefined ? undefined : { status: 'degraded', problem: own })
+    },
+
+    async awaitConnected(adapters) {
+      if (health.trouble()?.status === 'down') return
+      const awaited = adapters.filter(({ networkId }) => shown.some(({ id }) => id === networkId))
+      await Promise.all(
+        awaited.map(async ({ id }) => {
+          const isConnected = await driver.awaitPort(id, CONNECT_MS).catch(() => false)
+          if (!isConnected)
+            core.log.warn({ adapter: id }, 'a network adapter is not connected to its overlay network yet')
+        }),
+      )
+    },
 
     async checkKey(networkId) {
       const key = tunnelKeyOf(networkId)

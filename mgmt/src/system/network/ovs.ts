@@ -48,6 +48,11 @@ export async function probeBridge(name: string): Promise<void> {
   await exec('ovs-ofctl', [WAIT, 'probe', name])
 }
 
+/** Adds OpenFlow rules, or replaces those with the same match. They are lost when ovs-vswitchd ends. */
+export async function addFlows(bridge: string, flows: readonly string[]): Promise<void> {
+  await exec('ovs-ofctl', [WAIT, 'add-flows', bridge, '-'], { input: `${flows.join('\n')}\n` })
+}
+
 /** Removes a bridge with its ports; does nothing when it does not exist. */
 export async function deleteBridge(name: string): Promise<void> {
   await exec('ovs-vsctl', [WAIT, '--if-exists', 'del-br', name])

@@ -43,9 +43,14 @@ export async function isActive(unit: string): Promise<boolean> {
  */
 export function instanceRuns(unit: string): boolean {
   const template = unit.slice(0, unit.indexOf('@')).replaceAll('-', '\\x2d')
-  const events = `/sys/fs/cgroup/system.slice/system-${template}.slice/${unit}/cgroup.events`
-  return /^populated 1$/m.test(readTextNow(events) ?? '')
+  return isPopulated(`system-${template}.slice/${unit}`)
 }
+
+/** The same for a unit that is not an instance. */
+export const unitRuns = (unit: string): boolean => isPopulated(unit)
+
+const isPopulated = (group: string): boolean =>
+  /^populated 1$/m.test(readTextNow(`/sys/fs/cgroup/system.slice/${group}/cgroup.events`) ?? '')
 
 /** True while a oneshot unit is running. */
 export async function isUnderWay(unit: string): Promise<boolean> {

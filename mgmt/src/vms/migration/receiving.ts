@@ -145,7 +145,9 @@ export function createReceiving(context: VmContext): Receiving {
     async resume(vmId) {
       const vm = await driver.get(vmId)
       if (isOff(vm)) throw illegal('The VM is not on the other host.')
-      if (vm?.power === 'paused') await driver.act(vmId, 'resume')
+      if (vm?.power !== 'paused') return
+      await context.awaitNetworks(vmId)
+      await driver.act(vmId, 'resume')
     },
     drop,
   }

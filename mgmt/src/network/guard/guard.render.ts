@@ -1,0 +1,41 @@
+import { BRIDGE_PREFIX } from '../network.rules.ts'
+import { chain, REFUSE, table } from '../nft.render.ts'
+import { MESH, TUNNEL_PORT } from '../overlay/overlay.rules.ts'
+
+/** Rules that exist whichever networks there are. */
+export const GUARD_TABLE = 'limiquantix_guard'
+
+/** IPv4 addresses of the machines that trust the address of this host, which guests behind it also have. */
+export interface Infrastructure {
+  readonly members: readonly string[]
+  readonly storage: readonly string[]
+}
+
+/** As input for `nft -f -`. The addresses were validated. */
+export function renderGuard({ members, storage }: Infrastructure): string {
+  const toAny = (addresses: readonly string[], rest: string) =>
+    addresses.length === 0 ? [] : [`iifname "${BRIDGE_PREFIX}*" ip daddr { ${addresses.join(', ')} } ${rest}`]
+  return table(GUARD_TABLE, [
+    // The kernel takes Geneve packets from anyone, and sends them by the default route while there is no mesh.
+    chain('input', 'type filter hook input priority filter; policy accept;', [
+      `udp dport ${TUNNEL_PORT} iifname != "${MESH}" drop`,
+    ]),
+    chain('output', 'type filter hook output priority filter; policy accept;', [
+      `udp dport ${TUNNEL_PORT} oifname != "${MESH}" drop`,
+    ]),
+    chain('forward', 'type filter hook forward priority filter; policy accept;', [
+      ...toAny(members, REFUSE),
+      // At small sites, the file server is often the DNS server too.
+      ...toAny(storage, 'meta l4proto { tcp, udp } th dport 53 accept'),
+      ...toAny(storage, REFUSE),
+    ]),
+  ])
+}
+
+/**
+ * OpenFlow rules for the uplink's bridge. An access port accepts a tag with the VLAN ID 0 and removes it, which would
+ * uncover a second tag of the guest's choice.
+ */
+export const UPLINK_FLOWS = ['0x8100', '0x88a8'].map(
+  innerTag => `priority=100,vlan_tci=0x1000/0x1fff,dl_type=${innerTag},actions=drop`,
+)

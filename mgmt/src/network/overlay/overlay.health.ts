@@ -1,0 +1,87 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { ClusterPort, Core } from '../../core/api/ports.ts'
+import type { OverlayDriver } from './overlay.driver.ts'
+
+/** What is wrong with all overlay networks on this host. */
+export interface OverlayTrouble {
+  readonly status: 'degraded' | 'down'
+  readonly problem: string
+}
+
+interface Watched {
+  readonly driver: Pick<OverlayDriver, 'observe'>
+  readonly cluster: () => Pick<ClusterPort, 'get'>
+  /** False while there is no overlay network, and nothing runs. */
+  isInUse(): boolean
+  /** The last attempt to configure the host has failed. */
+  hasFailed(): boolean
+  /** Resolves when the attempt that is in progress has ended. */
+  idle(): Promise<void>
+  repair(): Promise<void>
+  onChange(): void
+}
+
+/** While something is wrong, checks are this much more frequent. */
+const HURRY = 3
+
+/** Checks OVN and the tunnels regularly, and repairs them. */
+export function createOverlayHealth(core: Pick<Core, 'hostId' | 'log'>, watched: Watched, everyMs: number) {
+  const { driver, cluster, isInUse, hasFailed, idle, repair, onChange } = watched
+  let trouble: OverlayTrouble | undefined
+  /** The hosts that did not respond in the last check. One miss is normal while a host sets up its end of the tunnel. */
+  let missed: readonly string[] = []
+
+  const diagnose = async (): Promise<OverlayTrouble | undefined> => {
+    const { members } = await cluster().get()
+    const host = members.find(({ id }) => id === core.hostId)?.name ?? 'this host'
+    // A host that is off or unreachable has an alert of its own.
+    const peers = members.filter(({ id, status }) => id !== core.hostId && status === 'online')
+    const { failure, unreachable } = await driver.observe(peers.map(({ id }) => id)).catch(error => {
+      core.log.warn({ err: error }, 'the state of overlay networks cannot be read')
+      return { failure: 'OVN does not respond', unreachable: missed }
+    })
+    const cutOff = peers.filter(({ id }) => unreachable.includes(id) && missed.includes(id))
+    missed = unreachable
+    if (failure !== null) {
+      const effect = 'VMs there get no addresses, and those that start or move are not connected'
+      return { status: 'down', problem: `On ${host}, ${failure}. ${effect}. See the logs of the host.` }
+    }
+    if (hasFailed()) {
+      return { status: 'degraded', problem: `Changes cannot be applied on ${host}. See the logs of the host.` }
+    }
+    if (cutOff.length === 0) return undefined
+    const names = cutOff.map(({ name }) => name).join(', ')
+    const advice = 'Allow UDP port 51820 between the hosts, and check that they run the same version.'
+    return { status: 'degraded', problem: `The tunnel from ${host} to ${names} is down. ${advice}` }
+  }
+
+  const look = async () => {
+    await idle()
+    const found = isInUse() ? await diagnose() : undefined
+    // The last network may have been deleted meanwhile.
+    const next = isInUse() ? found : undefined
+    if (!isInUse()) missed = []
+    if (next?.problem === trouble?.problem) return
+    trouble = next
+    onChange()
+  }
+
+  return {
+    trouble: () => (isInUse() ? trouble : undefined),
+    look,
+
+    /** Resolves when `signal` is aborted. */
+    async run(signal: AbortSignal): Promise<void> {
+      while (!signal.aborted) {
+        const isSuspect = () => trouble !== undefined || missed.length > 0 || hasFailed()
+        try {
+          await look()
+          if (isSuspect() && !signal.aborted) await repair()
+        } catch (error) {
+          if (!signal.aborted) core.log.warn({ err: error }, 'overlay networks cannot be checked or repaired')
+        }
+        await delay(isSuspect() ? everyMs / HURRY : everyMs, undefined, { signal, ref: false }).catch(() => {})
+      }
+    },
+  }
+}

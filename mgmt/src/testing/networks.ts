@@ -1,0 +1,9 @@
+import type { Cluster, ClusterMember } from '../cluster/cluster.schema.ts'
+import type { ClusterPort } from '../core/api/ports.ts'
+
+export type Member = Pick<ClusterMember, 'id' | 'name' | 'status'>
+
+/** As much of a cluster as networks look at. */
+export const clusterOf = (members: readonly Member[] = []): Pick<ClusterPort, 'get'> => ({
+  get: async () => ({ members }) as Cluster,
+})
