@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config'
+import { labPool } from './tests/containers/lab/pool.ts'
 import { LongestFirst } from './tests/lib/longest-first.ts'
 
 /**
@@ -48,6 +49,17 @@ export default defineConfig({
           globalSetup: ['tests/e2e/setup.ts'],
           testTimeout: 60_000,
           hookTimeout: 120_000,
+          ...twoAtATime,
+        },
+      },
+      {
+        test: {
+          name: 'containers',
+          include: ['tests/containers/*.test.ts'],
+          globalSetup: ['tests/containers/lab/setup.ts'],
+          pool: labPool,
+          testTimeout: 600_000,
+          hookTimeout: 600_000,
           ...twoAtATime,
         },
       },

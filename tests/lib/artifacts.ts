@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { RunnerTestSuite } from 'vitest'
 import { inRepo } from './paths.ts'
 
 /** Directory for screenshots, logs and journals of failed tests. */
@@ -15,3 +16,8 @@ export function saveArtifact(name: string, content: string | Uint8Array): string
   writeFileSync(path, content)
   return path
 }
+
+/** Whether artifacts of a suite are worth keeping. */
+export const hasFailed = ({ tasks, result }: RunnerTestSuite): boolean =>
+  result?.state === 'fail' ||
+  tasks.some(task => (task.type === 'suite' ? hasFailed(task) : task.result?.state === 'fail'))

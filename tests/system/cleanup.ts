@@ -1,11 +1,8 @@
 import { rmSync } from 'node:fs'
 import type { RunnerTestSuite } from 'vitest'
 import { afterAll } from 'vitest'
+import { hasFailed } from '../lib/artifacts.ts'
 import { machineDirectories } from './machine.ts'
-
-const hasFailed = ({ tasks, result }: RunnerTestSuite): boolean =>
-  result?.state === 'fail' ||
-  tasks.some(task => (task.type === 'suite' ? hasFailed(task) : task.result?.state === 'fail'))
 
 /**
  * After each file: deletes the disks of its machines, some gigabytes each, unless they are needed to understand a

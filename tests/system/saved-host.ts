@@ -17,6 +17,7 @@ import {
   type ResumeOptions,
   type SavedHost,
 } from './emulated-machine.ts'
+import type { Machine } from './machine.ts'
 
 /**
  * A host that was booted and set up once, and saved while it was running. Tests that do not need the boot continue from
@@ -75,7 +76,7 @@ export async function saveHost(machine: EmulatedMachine): Promise<void> {
 }
 
 /** Completes the first-time setup of a machine that has booted. */
-export async function setUp({ url, fingerprint, setupCode }: EmulatedMachine): Promise<void> {
+export async function setUp({ url, fingerprint, setupCode }: Machine): Promise<void> {
   const api = await ApiClient.connect(url, fingerprint)
   await api.post('/api/v1/setup', { setupCode, password: PASSWORD, hostName: HOST_NAME })
 }

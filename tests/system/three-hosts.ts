@@ -9,8 +9,8 @@ import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
 import type { Machine } from './machine.ts'
 
-/** Each has a processor of its own at best, and there are three. */
-export const BUSY_MS = 600_000
+/** Ends a test that hangs. Three emulated hosts share two processors; in a lab, hosts are containers. */
+export const BUSY_MS = process.env.LAB_NODE === undefined ? 600_000 : 180_000
 export const soon = { deadlineMs: BUSY_MS, everyMs: 1_000 }
 /** Of the blank disk that each emulated host has. */
 export const DATA_SERIAL = 'DATA'

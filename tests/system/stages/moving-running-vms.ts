@@ -5,18 +5,14 @@ import type { VmMoveOptions } from '../../../mgmt/src/vms/migration/migration.sc
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { ConsoleClient } from '../../lib/console.ts'
 import { GUESTS } from '../../lib/paths.ts'
-import { NfsServer } from '../../lib/storage-servers.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
 import { HOST_NAME, StageContext } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
 import type { Machine } from '../machine.ts'
-import { freePorts, machineDirectory } from '../machine.ts'
-import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'
+import { BRAVO, BUSY_MS, type NfsExport, soon, type ThreeHosts } from '../three-hosts.ts'
 
-/** The computer that the tests run on, as a machine sees it in QEMU's own network. */
-const HERE = '10.0.2.2'
 const NOTE = 'written on the first host'
 
 /** Has a guest write a block each second to its memory and to its disk, past the system on it. */
@@ -37,7 +33,7 @@ const BLOCKS = /blocks=(\d+)/
 export function movingRunningVmsStage(hosts: ThreeHosts): void {
   describe('a running VM', () => {
     const context = new StageContext()
-    let nfs: NfsServer
+    let nfs: NfsExport
     let vm: Vm
     const ids = new Map<string, string>()
     const idOf = (name: string) => ids.get(name) ?? expect.fail(`there is no host "${name}"`)
@@ -79,12 +75,9 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
     }
 
     beforeAll(async () => {
-      const directory = await machineDirectory('live-migration')
-      const [port] = await freePorts()
-      nfs = await NfsServer.start(directory, port)
+      nfs = await hosts.startNfs('live-migration')
       for (const { id, name } of await hosts.list<Host>('hosts')) ids.set(name, id)
-      const source = { type: 'nfs', server: `${HERE}:${port}`, path: '/vms' }
-      await taskDone(hosts.api, await hosts.api.post('/api/v1/pools', { name: 'nas', source }), BUSY_MS)
+      await taskDone(hosts.api, await hosts.api.post('/api/v1/pools', { name: 'nas', source: nfs.source }), BUSY_MS)
       const pool = async () => (await hosts.list<Pool>('pools')).find(({ name }) => name === 'nas')
       const isThere = async () => (await pool())?.state.hosts?.filter(({ status }) => status === 'online').length === 2
       await until('both hosts use the pool', isThere, soon)

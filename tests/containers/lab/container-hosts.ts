@@ -1,0 +1,72 @@
+import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
+import { join } from 'node:path'
+import { until } from '../../lib/wait.ts'
+import { setUp } from '../../system/saved-host.ts'
+import { BUSY_MS, type NfsExport, type Other, soon, ThreeHosts } from '../../system/three-hosts.ts'
+import { Container, FIRST_ADDRESS, SHARED } from './container.ts'
+
+/** The test, as hosts reach it. */
+const HERE = '10.0.2.2'
+
+/** Up to three hosts in containers. */
+export class ContainerHosts extends ThreeHosts<Container> {
+  private readonly name: string
+
+  constructor(name: string) {
+    super()
+    this.name = name
+  }
+
+  get all(): Container[] {
+    return [...(this.machine ? [this.machine] : []), ...this.others.values()]
+  }
+
+  async start(): Promise<void> {
+    this.machine = new Container(`${this.name}-alpha`, FIRST_ADDRESS)
+    await setUp(await this.machine.boot())
+    await this.logIn()
+  }
+
+  async boot({ name, address }: Other): Promise<Container> {
+    const host = this.others.get(name) ?? new Container(`${this.name}-${name}`, address)
+    this.others.set(name, host)
+    return await host.boot()
+  }
+
+  private async restarted(host: Container, boots: number, deadlineMs = BUSY_MS): Promise<void> {
+    await until(`${host.name} restarts`, () => host.boots > boots, { deadlineMs })
+    await host.started()
+  }
+
+  async reboot(other: Other): Promise<void> {
+    const host = this.machineOf(other)
+    const { boots } = host
+    await this.requestReboot(other)
+    await this.restarted(host, boots)
+    await this.allOnline()
+  }
+
+  async followRestarts(): Promise<void> {
+    await Promise.all(this.all.map(host => this.restarted(host, host.boots, 2 * BUSY_MS)))
+    await until('the first host responds', () => this.logIn().then(() => true), soon)
+  }
+
+  async leadTo(other: Other, address: string): Promise<void> {
+    this.machineOf(other).address = address
+  }
+
+  /** What the stand-in for `mount.nfs` binds, and a port that accepts connections. */
+  async startNfs(): Promise<NfsExport> {
+    const server = createServer(socket => socket.on('error', () => {}).end()).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const { port } = server.address() as AddressInfo
+    const directory = join(SHARED, 'exports', String(port))
+    mkdirSync(directory, { recursive: true })
+    // Hosts recognise a mounted export by this name.
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=16g,mode=755', `${HERE}:/vms`, directory])
+    return { source: { type: 'nfs', server: `${HERE}:${port}`, path: '/vms' }, stop: async () => void server.close() }
+  }
+}

@@ -1,0 +1,55 @@
+import { afterAll, afterEach, expect, type RunnerTestSuite } from 'vitest'
+import { hasFailed } from '../../lib/artifacts.ts'
+import type { Container } from './container.ts'
+import { faultsIn, type JournalEntry } from './health.rules.ts'
+import { STAND_INS } from './stand-ins.ts'
+
+const OF_STAND_INS = STAND_INS.flatMap(({ journal }) => journal ?? [])
+const FIELDS = '--output-fields=MESSAGE,PRIORITY,SYSLOG_IDENTIFIER'
+
+let ofThisTest: RegExp[] = []
+
+/** Lets the current test cause faults that match, as `faultsIn` writes them. */
+export function tolerate(...patterns: readonly RegExp[]): void {
+  ofThisTest.push(...patterns)
+}
+
+/** What systemd says when a test kills the management service. */
+export const KILLED_SERVICE =
+  /^systemd: limiquantixd\.service: (Main process exited, code=killed, status=9|Failed with result 'signal'|Scheduled restart)/
+
+/**
+ * Fails each test of the suite during which a host had a failed or restarting unit, a killed process, or an error in its
+ * journal. At the end, saves the journals if a test has failed, and powers the hosts off.
+ */
+export function watchHealth(hosts: () => readonly Container[], tolerated: readonly RegExp[]): void {
+  const cursors = new Map<Container, string>()
+
+  const newFaults = async (host: Container) => {
+    // A host that is just booting or ending has written what it has.
+    await host.sh('journalctl --sync', 20_000).catch(() => {})
+    const cursor = cursors.get(host)
+    const lines = host.journal('--output=json', '--all', FIELDS, ...(cursor ? [`--after-cursor=${cursor}`] : []))
+    const entries = lines.split('\n').flatMap(line => (line === '' ? [] : [JSON.parse(line) as JournalEntry]))
+    const last = entries.at(-1)
+    if (last !== undefined) cursors.set(host, last.__CURSOR)
+    const known = [...OF_STAND_INS, ...tolerated, ...ofThisTest]
+    return faultsIn(entries)
+      .filter(fault => !known.some(pattern => pattern.test(fault)))
+      .map(fault => `[${host.name}] ${fault}`)
+  }
+
+  afterEach(async () => {
+    const faults = (await Promise.all(hosts().map(newFaults))).flat()
+    ofThisTest = []
+    expect([...new Set(faults)].join('\n'), 'faults in the journals of the hosts').toBe('')
+  })
+
+  // biome-ignore lint/correctness/noEmptyPattern: vitest gives the suite second, and demands a pattern for the first
+  afterAll(async ({}, suite) => {
+    for (const host of hosts()) {
+      if (hasFailed(suite as RunnerTestSuite)) await host.saveArtifacts()
+      await host.off()
+    }
+  })
+}

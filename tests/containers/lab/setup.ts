@@ -1,0 +1,26 @@
+import { execFileSync, spawnSync } from 'node:child_process'
+import { existsSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { setup as buildGuests } from '../../system/setup.ts'
+import { prepareRoot } from './root.ts'
+
+/** A lab cannot remove the control group that it is in. */
+function removeEndedGroups(): void {
+  const mounts = execFileSync('findmnt', ['--noheadings', '--output', 'TARGET', '--types', 'cgroup2'], {
+    encoding: 'utf8',
+  })
+  const [root = ''] = mounts.split('\n')
+  for (const name of readdirSync(root)) {
+    const pid = /^limiquantix-lab-(\d+)$/.exec(name)?.[1]
+    if (pid !== undefined && !existsSync(`/proc/${pid}`))
+      spawnSync('find', [join(root, name), '-depth', '-type', 'd', '-delete'])
+  }
+}
+
+/** Once before the tests. Whatever needs the network happens here: a lab has none. */
+export async function setup(): Promise<() => void> {
+  if (process.getuid?.() !== 0) throw new Error('hosts in containers need root')
+  await prepareRoot()
+  buildGuests()
+  return removeEndedGroups
+}

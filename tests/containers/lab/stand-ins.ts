@@ -1,0 +1,170 @@
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+
+/**
+ * Everything in which a host in a container differs from an installed one. These files lie over the image; the product
+ * knows nothing of them. In the host, `/lab/shared` is the same directory for all hosts and the test, and `/lab/host` is
+ * the host's own.
+ */
+export interface StandIn {
+  /** What a container lacks, and what it has instead. */
+  what: string
+  /** The files of `tests/system/` that run the real thing. */
+  coveredBy: readonly string[]
+  /** Content by path. Those that begin with `#!` are executable. */
+  files?: Record<string, string>
+  /** Units that never start. */
+  masked?: readonly string[]
+  /** Shell commands that run before any unit of the product. */
+  atBoot?: string
+  /** Errors that this causes in the journal. */
+  journal?: readonly RegExp[]
+}
+
+const UNITS = 'etc/systemd/system'
+const script = (text: string) => `#!/bin/sh\nset -eu\n${text.trim()}\n`
+/** A unit that succeeds without doing its work. */
+const idle = (unit: string) => ({ [`${UNITS}/${unit}.d/lab.conf`]: '[Service]\nExecStart=\nExecStart=/usr/bin/true\n' })
+
+export const STAND_INS: readonly StandIn[] = [
+  {
+    what: 'No firmware, boot loader or disks: /var is a directory, and the local pool is XFS in a file.',
+    coveredBy: ['appliance', 'update', 'mirror'],
+    masked: [
+      'systemd-growfs@.service',
+      'limiquantix-esp.service',
+      'limiquantix-boot-menu.service',
+      'limiquantix-assemble-mirror.service',
+      'limiquantix-health-uncounted.service',
+    ],
+    files: {
+      'usr/lib/limiquantix/update': script(`
+        [ "$1" = status ]
+        . /usr/lib/os-release
+        printf 'running %s\\nkernel limiquantix_%s.efi\\n' "$IMAGE_VERSION" "$IMAGE_VERSION"`),
+    },
+    journal: [/^libvirtd: .*(dmi\/id|dmidecode)/],
+    // Those of the build machine, which the host could list but not open.
+    atBoot: 'for each in block class/block dev/block; do mount -t tmpfs -o ro tmpfs /sys/$each; done',
+  },
+  {
+    what: "No screen, keyboard or serial port: tests read the console's text from its file. The power button is a signal.",
+    coveredBy: ['appliance', 'console'],
+    masked: ['limiquantix-keyboard.service', 'limiquantix-menu@.service'],
+  },
+  {
+    what: "The kernel's settings are the build machine's and read-only, except for those of the network and the host name.",
+    coveredBy: ['appliance'],
+    atBoot: `
+      mount --mkdir -t proc proc /run/lab-proc
+      mount --bind /run/lab-proc/sys/kernel/hostname /proc/sys/kernel/hostname
+      umount /run/lab-proc`,
+  },
+  {
+    what: "The clock is the build machine's, and is never set.",
+    coveredBy: ['host'],
+    masked: ['systemd-timesyncd.service'],
+    journal: [/org\.freedesktop\.timesync1/],
+  },
+  {
+    what: 'No KVM, AppArmor or control groups for guests: QEMU emulates them, unconfined.',
+    coveredBy: ['appliance', 'guests'],
+    files: {
+      ...idle('limiquantix-apparmor.service'),
+      'etc/libvirt/qemu.conf': 'security_driver = "none"\ncgroup_controllers = []\nnamespaces = []\n',
+    },
+    journal: [/^libvirtd: Unable to open \/dev\/kvm/],
+  },
+  {
+    what: 'No network card: the script of the uplink is shown a virtual interface as one.',
+    coveredBy: ['appliance', 'host', 'hardware'],
+    files: {
+      [`${UNITS}/limiquantix-uplink.service.d/lab.conf`]: '[Service]\nEnvironment=SYS_CLASS_NET=/run/lab-cards\n',
+    },
+    atBoot: `
+      mkdir -p /run/lab-cards/eth0/device
+      ln -s /sys/class/net/eth0/type /sys/class/net/eth0/address /sys/class/net/eth0/carrier /run/lab-cards/eth0/
+      sysctl --quiet net.ipv6.conf.eth0.disable_ipv6=1 net.ipv4.conf.eth0.arp_ignore=8
+      sysctl --quiet net.ipv6.conf.mesh0.disable_ipv6=1 net.ipv4.conf.mesh0.arp_ignore=8
+      # A port of the kernel's switch receives nothing itself.
+      nft 'add table netdev lab; add chain netdev lab card { type filter hook ingress device eth0 priority 0; policy drop; }'`,
+  },
+  {
+    what: "No kernel module for Open vSwitch: it switches in user space, and completes the packets' checksums there.",
+    coveredBy: ['appliance', 'overlay'],
+    files: {
+      'usr/sbin/ovs-vsctl': script(`
+        previous=
+        for argument; do
+          [ "$previous" != add-br ] || set -- "$@" -- set bridge "$argument" datapath_type=netdev
+          previous=$argument
+        done
+        exec /usr/bin/ovs-vsctl "$@"`),
+      [`${UNITS}/ovs-vswitchd.service.d/lab.conf`]:
+        '[Service]\nExecStartPre=/usr/bin/ovs-vsctl --no-wait set Open_vSwitch . other_config:userspace-tso-enable=true\n',
+      'usr/lib/limiquantix/dhcp-checksums': script(''),
+    },
+  },
+  {
+    what: 'No WireGuard: the mesh is a second cable, unencrypted, which is pulled together with the first.',
+    coveredBy: ['overlay'],
+    files: {
+      'usr/sbin/wg': script(''),
+      // Tunnels in user space have to begin at a bridge of Open vSwitch.
+      'usr/sbin/ip': script(`
+        case $* in
+        'link add dev '*' type wireguard')
+          /usr/bin/ip link set mesh0 up
+          exec ovs-vsctl --may-exist add-br "$4" -- --may-exist add-port "$4" mesh0 ;;
+        'link delete dev lqx-mesh') exec ovs-vsctl del-br "$4" ;;
+        esac
+        exec /usr/bin/ip "$@"`),
+    },
+  },
+  {
+    what: "No watchdog: when the guard asks the kernel for a reset, the test's process ends the container and boots it.",
+    coveredBy: ['high-availability'],
+    files: { 'etc/systemd/system.conf.d/lab.conf': '[Manager]\nRuntimeWatchdogSec=0\nRebootWatchdogSec=0\n' },
+    atBoot: `
+      ln -s null /dev/watchdog0
+      sed 's,/proc/sysrq-trigger,/lab/host/sysrq,' /usr/lib/limiquantix/guard | install /dev/stdin /run/lab-guard
+      mount --bind /run/lab-guard /usr/lib/limiquantix/guard`,
+  },
+  {
+    what: 'No NFS client: an export is a directory that all hosts share, which keeps working when a cable is pulled.',
+    coveredBy: ['network-storage', 'live-migration', 'high-availability'],
+    files: {
+      'usr/sbin/mount.nfs': script(`
+        port=$(echo "$*" | sed -n 's/.*[ ,]port=\\([0-9]*\\).*/\\1/p')
+        exec mount --bind "/lab/shared/exports/$port" "$2"`),
+    },
+  },
+]
+
+const BOOT_UNIT = `[Unit]
+DefaultDependencies=no
+Before=local-fs-pre.target ovsdb-server.service
+Wants=local-fs-pre.target
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/lab/at-boot
+`
+
+/** Writes the stand-ins as a layer of the root file system. */
+export function writeStandIns(layer: string): void {
+  const at = (path: string) => {
+    mkdirSync(dirname(join(layer, path)), { recursive: true })
+    return join(layer, path)
+  }
+  const write = (path: string, text: string) =>
+    writeFileSync(at(path), text, { mode: text.startsWith('#!') ? 0o755 : 0o644 })
+  for (const { files = {}, masked = [] } of STAND_INS) {
+    for (const [path, text] of Object.entries(files)) write(path, text)
+    for (const unit of masked) symlinkSync('/dev/null', at(`${UNITS}/${unit}`))
+  }
+  write('lab/at-boot', script(STAND_INS.flatMap(({ atBoot }) => atBoot ?? []).join('\n')))
+  write(`${UNITS}/lab.service`, BOOT_UNIT)
+  symlinkSync('../lab.service', at(`${UNITS}/sysinit.target.wants/lab.service`))
+  for (const name of ['repository', 'shared', 'host']) mkdirSync(at(`lab/${name}`))
+}
