@@ -31,7 +31,7 @@ export default defineConfig({
             '{mgmt,ui,kernel-config,image,installer,pxe}/**/*.test.{ts,tsx}',
             'tests/{lib,powercut}/**/*.test.ts',
           ],
-          exclude: ['**/node_modules/**'],
+          exclude: ['**/node_modules/**', '**/*.host.test.ts'],
           setupFiles: ['tests/lib/shared-modules.ts'],
           ...quick,
         },

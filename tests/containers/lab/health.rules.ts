@@ -5,6 +5,7 @@ export interface JournalEntry {
   MESSAGE?: string | number[] | null
   PRIORITY?: string
   SYSLOG_IDENTIFIER?: string
+  _COMM?: string
 }
 
 const ERROR_PRIORITY = 3
@@ -22,7 +23,8 @@ function errorOfService(message: string): string | undefined {
 
 /** What went wrong, as `program: message`. */
 export function faultsIn(entries: readonly JournalEntry[]): string[] {
-  return entries.flatMap(({ MESSAGE, PRIORITY, SYSLOG_IDENTIFIER: program }) => {
+  return entries.flatMap(({ MESSAGE, PRIORITY, SYSLOG_IDENTIFIER, _COMM }) => {
+    const program = SYSLOG_IDENTIFIER ?? _COMM
     const message = Array.isArray(MESSAGE) ? Buffer.from(MESSAGE).toString() : (MESSAGE ?? '')
     const isFault = Number(PRIORITY) <= ERROR_PRIORITY || (program === 'systemd' && OF_A_UNIT.test(message))
     const fault = isFault ? message : errorOfService(message)

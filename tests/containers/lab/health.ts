@@ -5,7 +5,7 @@ import { faultsIn, type JournalEntry } from './health.rules.ts'
 import { STAND_INS } from './stand-ins.ts'
 
 const OF_STAND_INS = STAND_INS.flatMap(({ journal }) => journal ?? [])
-const FIELDS = '--output-fields=MESSAGE,PRIORITY,SYSLOG_IDENTIFIER'
+const FIELDS = '--output-fields=MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_COMM'
 
 let ofThisTest: RegExp[] = []
 

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto'
-import { beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
 import type { Upload, Volume } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
@@ -31,9 +31,6 @@ export function crashStage(context: StageContext): void {
   describe('kill -9 of the service', () => {
     let imageId: string
     let before: Awaited<ReturnType<typeof inventory>>
-
-    // An open page reports in the browser's console that its server is unreachable.
-    beforeAll(() => context.visitor.page.goto('about:blank'))
 
     it('during an upload loses no acknowledged data', async () => {
       const bytes = randomBytes(96 * 1024 * 1024)

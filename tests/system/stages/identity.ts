@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import { beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import type { Change } from '../../../mgmt/src/host/changes/change.schema.ts'
 import { selfSigned } from '../../../mgmt/src/system/openssl.ts'
 import { ApiClient } from '../../lib/api.ts'
@@ -8,7 +8,6 @@ import { Pebble } from '../../lib/pebble.ts'
 import { until } from '../../lib/wait.ts'
 import { becomes, connection, hostPath } from '../changes.ts'
 import { HOST_NAME, type StageContext } from '../context.ts'
-import { emulated } from '../emulated-machine.ts'
 
 /** This machine, as the appliance reaches it. */
 const BUILD_MACHINE = '10.0.2.2'
@@ -18,9 +17,6 @@ const ACME = '/api/v1/certificate/acme'
 /** The host's name and certificate, which are pending changes like its network. */
 export function identityStage(context: StageContext): void {
   describe('the identity of the host', () => {
-    // An open page reports in the browser's console that its server is unreachable.
-    beforeAll(() => context.visitor.page.goto('about:blank'))
-
     it('a new name is removed when the change is reverted', async () => {
       const { id } = await context.api.change<Change>('PATCH', await hostPath(context), {
         ...{ hostName: 'another-name', confirmWithinSeconds: 120 },
@@ -47,11 +43,7 @@ export function identityStage(context: StageContext): void {
       // The previous one is restored in the same way.
       for (const pem of [own, await context.run(`cat ${file}`)]) {
         const [key = '', certificate = ''] = pem.split(/(?=-----BEGIN CERTIFICATE)/)
-        const { fingerprint256, validFrom } = new X509Certificate(certificate)
-        // The clock of a resumed host may be behind this computer's, whose openssl has just created the first.
-        if (context.machine.accelerator !== 'container') await emulated(context.machine).setTime()
-        const isValid = async () => Number(await context.run('date +%s')) * 1000 > Date.parse(validFrom)
-        await until('it is valid on the host', isValid, { deadlineMs: 60_000 })
+        const { fingerprint256 } = new X509Certificate(certificate)
         const { id } = await context.api.change<Change>('PUT', '/api/v1/certificate', {
           ...{ certificate, key, confirmWithinSeconds: 120 },
         })
@@ -68,9 +60,8 @@ export function identityStage(context: StageContext): void {
     }, 180_000)
 
     it('a certificate is issued by a CA, and replaced by the previous one without confirmation', async () => {
-      const dns = await DnsServer.listen(name => (name === OWN_NAME ? '127.0.0.1' : undefined))
-      const httpPort = Number(new URL(context.machine.plainUrl).port)
-      const pebble = await Pebble.start({ dnsPort: dns.port, httpPort, address: BUILD_MACHINE })
+      const dns = await DnsServer.listen(name => (name === OWN_NAME ? new URL(context.machine.url).hostname : undefined))
+      const pebble = await Pebble.start({ dnsPort: dns.port, httpPort: 80, address: BUILD_MACHINE })
       const shown = async () => (await ApiClient.connect(context.machine.url)).pinned.certificate
       try {
         await context.api.change('PUT', ACME, {

@@ -7,18 +7,13 @@ import { snapshotContract } from './snapshots.contract.ts'
 import { vmContract } from './vm.contract.ts'
 import { createLibvirtDriver } from './vm.driver.libvirt.ts'
 
-/**
- * Set to a libvirt URI (`qemu:///system`) to run the contract against a real hypervisor: on a host with libvirtd, as
- * root. Its guests are emulated, and have no network adapter and no system.
- */
-const uri = process.env.LIMIQUANTIX_TEST_LIBVIRT
-
+/** Its guests are emulated, and have no network adapter and no system. */
 const make = async () => {
   // Not below /tmp: raw caching needs a file system that supports O_DIRECT, and the user of QEMU needs access to it.
   const directory = await mkdtemp('/var/lib/libvirt/images/contract-')
   await exec('chmod', ['711', directory])
   return {
-    driver: createLibvirtDriver(uri),
+    driver: createLibvirtDriver(),
     async makeDisk(name: string) {
       const path = join(directory, name)
       const format = name === 'iso' ? 'raw' : 'qcow2'
@@ -34,7 +29,7 @@ const make = async () => {
   }
 }
 
-describe.runIf(uri !== undefined)('on a real hypervisor (LIMIQUANTIX_TEST_LIBVIRT)', () => {
+describe('on a real hypervisor', () => {
   vmContract('libvirt', make)
   snapshotContract('libvirt', make)
 })
