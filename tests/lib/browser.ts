@@ -13,10 +13,13 @@ interface Finding {
   nodes: { target: string[] }[]
 }
 
-/** Debian's Chromium with software rendering, because test machines have no GPU. */
+/**
+ * Debian's Chromium with software rendering, because test machines have no GPU. The headless shell is its engine
+ * without the browser's own windows and services, and takes a third of the processor time to start.
+ */
 export async function openBrowser(): Promise<Browser> {
   return await chromium.launch({
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell',
     args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'],
   })
 }
