@@ -85,6 +85,12 @@ export async function listenForMembers(
   // Uploads may take long; an idle connection is closed later than the other members do.
   server.requestTimeout = 0
   server.keepAliveTimeout = 75_000
+  // Includes those in their handshake, which would otherwise become connections that outlive `close`.
+  const sockets = new Set<Duplex>()
+  server.on('connection', socket => {
+    sockets.add(socket)
+    socket.once('close', () => sockets.delete(socket))
+  })
   server.on('secureConnection', socket => {
     const hostId = String(socket.getPeerCertificate().subject?.CN)
     markAuthenticated(server, socket)
@@ -112,7 +118,7 @@ export async function listenForMembers(
     close: () =>
       new Promise(resolve => {
         server.close(() => resolve())
-        for (const socket of connections.keys()) socket.destroy()
+        for (const socket of [...connections.keys(), ...sockets]) socket.destroy()
       }),
   }
 }
