@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { afterAll, expect, it } from 'vitest'
+import { currentService } from '../tests/lib/service-bundle.ts'
 
-const MAIN = fileURLToPath(new URL('../mgmt/src/main.ts', import.meta.url))
+const MAIN = await currentService()
 const folder = mkdtempSync(join(tmpdir(), 'lqx-answers-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 

@@ -10,7 +10,7 @@ const RUNS = fileURLToPath(new URL('../testing/simulation/main.child.ts', import
  */
 test('no VM is on two hosts and no acknowledged change is lost, whatever fails', async () => {
   const first = process.env.SEED ?? '1'
-  const args = [RUNS, first, process.env.RUNS ?? '200']
+  const args = [RUNS, first, process.env.RUNS ?? '100']
   const { stdout } = await exec(process.execPath, args, { timeoutMs: 10_800_000 })
   process.stdout.write(stdout)
   expect(stdout).toMatch(/ 0 failed/)

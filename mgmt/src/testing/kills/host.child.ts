@@ -3,6 +3,7 @@
  * request. Arguments: the directory with its state, and when to die while it starts.
  */
 import { writeSync } from 'node:fs'
+import { flushCompileCache } from 'node:module'
 import { createInterface } from 'node:readline'
 import { openHost, type Report } from './host.ts'
 import { type Moment, mortalProcess } from './mortal.ts'
@@ -31,6 +32,8 @@ async function main(): Promise<void> {
     await perform(request.operation)
     return { steps: mortal.begin() }
   }
+  // Node would write it on exit, which a killed process never reaches.
+  flushCompileCache()
   respond({ steps: mortal.begin() })
   for await (const line of createInterface(process.stdin))
     respond(await handle(JSON.parse(line)).catch(error => ({ error: String(error?.stack) })))
