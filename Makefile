@@ -40,7 +40,7 @@ test-due: ## Run the emulated tests that are most overdue, for MINUTES=n, or tho
 test-full: ## Run all emulated tests; takes many hours without KVM
 	@scripts/node.sh tests/due.ts --all
 
-check: ## Lint, type-check and unit-test; needs no image and no browser
+check: ## Lint, type-check and unit-test; needs no image, no browser and no root
 	@scripts/test.sh check
 
 powercut: image ## Cut the power CUTS=200 times during an update, check the disk, boot N=6 of them (SEED=1)

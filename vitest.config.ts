@@ -1,25 +1,30 @@
+import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { labPool } from './tests/containers/lab/pool.ts'
+import { BESIDE_SOURCES, integrationFiles, NOT_HERE } from './tests/lib/integration-files.ts'
 import { LongestFirst } from './tests/lib/longest-first.ts'
 
 /**
- * Four projects, run one by one by the scripts of package.json. `unit` and `repo` are quick and parallel. A file of `e2e`
- * or `system` drives one long-lived thing of its own (a browser with a service, an appliance). No retries.
- *
- * Two processors have more done with two of these: browser tests took 441 s instead of 561 s, and two emulated machines
- * of one processor each start sooner than one after the other (tests/system/machine.ts).
+ * For files that drive something long-lived of their own: a browser with a service, or hosts. Two processors get more
+ * done with two of them than with one. No retries.
  */
 const twoAtATime = { fileParallelism: true, maxWorkers: 2, isolate: true } as const
 
 /**
- * A worker for each processor, though the image may be built beside them: many tests wait for programs that they start.
- * A busy computer takes long for that, so the deadlines are only there to end a test that hangs.
+ * Two workers for each processor, because tests wait about as long as they compute. A busy computer makes them wait
+ * much longer, so the deadlines are only there to end a test that hangs.
  */
 const quick = {
-  ...{ maxWorkers: '100%', isolate: false, testTimeout: 60_000, hookTimeout: 60_000 },
+  maxWorkers: Math.min(2 * availableParallelism(), 16),
+  isolate: false,
+  testTimeout: 60_000,
+  hookTimeout: 60_000,
   expect: { poll: { timeout: 30_000 } },
 } as const
 
+const slowFiles = integrationFiles()
+
+/** scripts/test.sh runs the projects one after the other; tests/README.md describes them. */
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
@@ -27,11 +32,8 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
-          include: [
-            '{mgmt,ui,kernel-config,image,installer,pxe}/**/*.test.{ts,tsx}',
-            'tests/{lib,powercut}/**/*.test.ts',
-          ],
-          exclude: ['**/node_modules/**', '**/*.host.test.ts'],
+          include: BESIDE_SOURCES,
+          exclude: [...NOT_HERE, ...slowFiles],
           setupFiles: ['tests/lib/shared-modules.ts'],
           ...quick,
         },
@@ -40,13 +42,19 @@ export default defineConfig({
         test: { name: 'repo', include: ['tests/repo/**/*.test.ts'], ...quick },
       },
       {
-        test: { name: 'integration', include: ['tests/compatibility/**/*.test.ts'], ...quick },
+        test: {
+          name: 'integration',
+          include: [...slowFiles, 'tests/compatibility/**/*.test.ts'],
+          globalSetup: ['tests/lib/service-setup.ts'],
+          setupFiles: ['tests/lib/shared-modules.ts'],
+          ...quick,
+        },
       },
       {
         test: {
           name: 'e2e',
           include: ['tests/e2e/**/*.test.ts'],
-          globalSetup: ['tests/e2e/setup.ts'],
+          globalSetup: ['tests/lib/service-setup.ts', 'tests/e2e/setup.ts'],
           testTimeout: 60_000,
           hookTimeout: 120_000,
           ...twoAtATime,

@@ -7,23 +7,13 @@
  *        due.ts --list         prints what is due, and runs nothing
  */
 import { execFileSync } from 'node:child_process'
-import { globSync } from 'node:fs'
-import { basename } from 'node:path'
 import { parseArgs } from 'node:util'
 import { ensureImage } from '../image/build.ts'
 import { inRepo } from './lib/paths.ts'
 import { runFile } from './lib/runner/run-file.ts'
-import { appendRun, dateOf, lineOf, RUN_LOG, type Run, readRuns } from './lib/runner/run-log.ts'
-import { asManyAsFit, dueTable, type Entry, minutesOf, schedule } from './lib/runner/schedule.ts'
-
-/** Every `make test` runs this file, so it is never due. */
-const EVERY_TIME = 'appliance'
-
-const nameOf = (path: string) => basename(path, '.test.ts')
-const FILES = globSync(inRepo('tests/system/*.test.ts')).map(nameOf)
-
-const entriesOf = (files: readonly string[]) => schedule(files, readRuns())
-const due = () => entriesOf(FILES.filter(file => file !== EVERY_TIME))
+import { appendRun, dateOf, lineOf, RUN_LOG, type Run } from './lib/runner/run-log.ts'
+import { asManyAsFit, dueTable, type Entry, minutesOf } from './lib/runner/schedule.ts'
+import { due, EVERY_TIME, entriesOf, FILES, nameOf } from './lib/runner/system-files.ts'
 
 function chosen(list: string): Entry[] {
   const files = [

@@ -1,28 +1,19 @@
 /**
- * Prints what each stage took, how each file of the slow stage went, and every test that failed with the first lines of its errors, from the
- * reports of vitest.
+ * Ends `make check` and `make test`: what each stage and each slow file took, the first lines of every error, what was
+ * skipped, and the verdict, which is also the exit code. With `--due`, also the emulated tests that are due.
  *
- * usage: tests/summary.ts DIRECTORY
+ * usage: tests/summary.ts [--due] DIRECTORY
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { basename, join } from 'node:path'
-import { stripVTControlCharacters } from 'node:util'
+import { parseArgs, stripVTControlCharacters } from 'node:util'
+import { countsOf, type Report, readReport } from './lib/report.ts'
+import { dueLines } from './lib/runner/schedule.ts'
+import { due } from './lib/runner/system-files.ts'
+import { verdictOf } from './lib/verdict.ts'
 
-/** The used part of a report: vitest's reporter `json`, in Jest's format. */
-interface Report {
-  testResults: {
-    name: string
-    /** Set for a file that could not be run. */
-    message?: string
-    /** Milliseconds since 1970. */
-    startTime: number
-    endTime: number
-    assertionResults: { fullName: string; status: string; failureMessages?: string[] }[]
-  }[]
-}
-
-const SLOW_STAGE = 'product'
+const SLOW_STAGES = ['containers', 'product']
 /**
  * Names of the files that scripts/test.sh and tests/lib/machine-times.ts write: one line each, with the numbers after
  * the name.
@@ -42,17 +33,18 @@ const brief = (message: string): string[] =>
 function table({ testResults }: Report): string {
   const rows = [...testResults]
     .sort((a, b) => b.endTime - b.startTime - (a.endTime - a.startTime))
-    .map(({ name, startTime, endTime, assertionResults }) => {
-      const count = (status: string) => assertionResults.filter(each => each.status === status).length
-      const [passed, failed] = [count('passed'), count('failed')]
+    .map(result => {
+      const { name, startTime, endTime } = result
+      const { passed, failed, skipped } = countsOf({ testResults: [result] })
       const seconds = Math.round((endTime - startTime) / 1000)
-      return `| ${basename(name)} | ${passed} | ${failed} | ${assertionResults.length - passed - failed} | ${seconds} |`
+      return `| ${basename(name)} | ${passed} | ${failed} | ${skipped} | ${seconds} |`
     })
-  return ['| file | passed | failed | left out | seconds |', '|---|---|---|---|---|', ...rows].join('\n')
+  return ['| file | passed | failed | skipped | seconds |', '|---|---|---|---|---|', ...rows].join('\n')
 }
 
-const [directory] = process.argv.slice(2)
-if (directory === undefined) throw new Error('usage: tests/summary.ts DIRECTORY')
+const { values, positionals } = parseArgs({ options: { due: { type: 'boolean' } }, allowPositionals: true })
+const [directory] = positionals
+if (directory === undefined) throw new Error('usage: tests/summary.ts [--due] DIRECTORY')
 
 /** A name and numbers from each line of a file; empty when it was not written. */
 function linesOf(file: string): [string, ...number[]][] {
@@ -84,28 +76,29 @@ if (machines.length > 0) {
   const rows = machines.map(([name, cpu = 0]) => `| ${name} | ${minutes(cpu)} |`)
   console.log(['', '| emulated machine | processor time |', '|---|---|', ...rows].join('\n'))
 }
-const stages = linesOf(STAGES)
-if (stages.length > 0) console.log(`\n${stageTable(stages)}`)
-const reports = readdirSync(directory)
-  .filter(name => name.endsWith('.json'))
-  .map(name => ({
-    stage: basename(name, '.json'),
-    report: JSON.parse(readFileSync(join(directory, name), 'utf8')) as Report,
-  }))
-for (const { stage, report } of reports) if (stage === SLOW_STAGE) console.log(`\n${table(report)}`)
-/** One line for each failure, so that the end of a long log names them all. */
-const overview: string[] = []
-for (const { stage, report } of reports) {
-  for (const { name, message = '', assertionResults } of report.testResults) {
-    const failed = assertionResults.filter(({ status }) => status === 'failed')
-    if (failed.length === 0 && message !== '') {
-      console.log([`\n${stage}: ${basename(name)}`, ...brief(message)].join('\n'))
-      overview.push(basename(name))
-    }
-    for (const { fullName, failureMessages = [] } of failed) {
-      console.log([`\n${stage}: ${fullName}`, ...failureMessages.flatMap(brief)].join('\n'))
-      overview.push(`${basename(name)}: ${fullName}`)
-    }
+const times = linesOf(STAGES)
+const stages = times.map(([name, , , exitCode = 1]) => ({
+  name,
+  exitCode,
+  report: readReport(join(directory, `${name}.json`)),
+}))
+for (const { name, report } of stages) if (report && SLOW_STAGES.includes(name)) console.log(`\n${table(report)}`)
+console.log(`\n${stageTable(times)}`)
+
+const print = (title: string, lines: readonly string[]) => {
+  if (lines.length > 0) console.log([`\n${title}`, ...lines].join('\n'))
+}
+for (const { name: stage, report } of stages) {
+  for (const { name, message = '', assertionResults } of report?.testResults ?? []) {
+    print(`${stage}: ${basename(name)}`, brief(message))
+    for (const { fullName, failureMessages = [] } of assertionResults)
+      print(`${stage}: ${fullName}`, failureMessages.flatMap(brief))
   }
 }
-if (overview.length > 0) console.log(['\nfailed:', ...overview].join('\n'))
+
+const { passed, failed, failures, leftOut } = verdictOf(stages, { strict: process.env.CI === 'true' })
+print('left out, because a tool or a privilege is missing (in CI, these fail):', leftOut)
+print('failed:', failures)
+if (values.due) print('emulated tests that are due (make test-due MINUTES=n):', dueLines(due()))
+console.log(`\n${passed} passed, ${failed} failed`)
+if (failed > 0 || passed === 0) process.exitCode = 1

@@ -1,14 +1,12 @@
 import { execFileSync } from 'node:child_process'
 import { inRepo } from '../lib/paths.ts'
 import { PACKED_UI } from '../lib/service.ts'
-import { currentService } from '../lib/service-bundle.ts'
 
 /**
- * Once before the browser tests: the service, the UI as it ships, unless the image contains it already, and the guests as files to
+ * Once before the browser tests: the UI as it ships, unless the image contains it already, and the guests as files to
  * upload.
  */
-export async function setup(): Promise<void> {
-  process.env.SERVICE_BUNDLE = await currentService()
+export function setup(): void {
   // With Vitest's own NODE_ENV, Vite would pack React's slow development build.
   const env = { ...process.env, NODE_ENV: 'production' }
   const run = (file: string, args: string[]) =>

@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs'
 export interface Report {
   testResults: {
     name: string
+    status: string
     /** Set for a file that could not be run. */
     message?: string
     /** Milliseconds since 1970. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { resultOf } from './run-file.ts'
 import { dateOf, lineOf, parseRuns, type Run, readRuns } from './run-log.ts'
-import { asManyAsFit, dueTable, schedule } from './schedule.ts'
+import { asManyAsFit, dueLines, dueTable, schedule } from './schedule.ts'
 
 const runs = parseRuns(`# a comment
 recent 0123abcd 2026-03-01T10:00Z passed 4 60
@@ -58,6 +58,10 @@ describe('the schedule', () => {
   it('is printed with the last run of each file', () => {
     expect(dueTable(entries)).toContain('| new | never run | ? |')
     expect(dueTable(entries)).toContain('| broken | failed on 2026-03-02 at 4567abcd+ | 10 |')
+    expect(dueLines(entries.slice(0, 3))).toEqual([
+      'never run: new',
+      'failed or incomplete: skipping (2026-02-01), broken (2026-03-02)',
+    ])
   })
 })
 

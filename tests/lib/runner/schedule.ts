@@ -54,3 +54,12 @@ export function dueTable(entries: readonly Entry[]): string {
   })
   return ['| emulated tests, most urgent first | last run | minutes |', '|---|---|---|', ...rows].join('\n')
 }
+
+/** The same in three lines at most. */
+export function dueLines(entries: readonly Entry[]): string[] {
+  const nameOf = ({ file, last }: Entry) => (last === undefined ? file : `${file} (${last.date.slice(0, 10)})`)
+  return ['never run', 'failed or incomplete', 'passed, longest ago first'].flatMap((title, rank) => {
+    const names = entries.filter(entry => urgency(entry) === rank).map(nameOf)
+    return names.length === 0 ? [] : [`${title}: ${names.join(', ')}`]
+  })
+}

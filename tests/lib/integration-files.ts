@@ -1,0 +1,28 @@
+import { globSync, readFileSync } from 'node:fs'
+import { inRepo } from './paths.ts'
+
+/** Tests that are beside the file that they test. */
+export const BESIDE_SOURCES = [
+  '{mgmt,ui,kernel-config,image,installer,pxe}/**/*.test.{ts,tsx}',
+  'tests/{lib,powercut}/**/*.test.ts',
+]
+
+/** `x.host.test.ts` runs inside a host, started by the project `containers`. */
+export const NOT_HERE = ['**/node_modules/**', '**/*.host.test.ts']
+
+/** Helpers that start etcd, Pebble, whole clusters, or the service as a process. */
+const SLOW_HELPERS =
+  /\/(testing\/(etcd|local-hosts|simulated-hosts|cluster-with-pool)|lib\/(pebble|segment|service|service-bundle))\.ts'/
+/** Tests that run a program of their own, to kill it or to replace its clock. */
+const CHILD_PROGRAM = /\.child\.ts'/
+
+/**
+ * Those of `BESIDE_SOURCES` that take seconds and wait for real servers. They belong to the project `integration`,
+ * which `make test` runs and `make check` does not.
+ */
+export function integrationFiles(): string[] {
+  return globSync(BESIDE_SOURCES, { cwd: inRepo('.'), exclude: NOT_HERE }).filter(path => {
+    const text = readFileSync(inRepo(path), 'utf8')
+    return SLOW_HELPERS.test(text) || CHILD_PROGRAM.test(text)
+  })
+}
