@@ -29,3 +29,6 @@ export function decodeText(bytes: Uint8Array): Decoded {
     return { line: before.split('\n').length, message: 'is not UTF-8 text; save it as UTF-8' }
   }
 }
+
+/** The YAML library does not know files whose lines end in a carriage return alone. */
+export const withLineFeeds = (text: string): string => (text.includes('\n') ? text : text.replaceAll('\r', '\n'))

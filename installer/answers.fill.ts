@@ -1,4 +1,5 @@
 import { parseDocument } from 'yaml'
+import { withLineFeeds } from './answers.decode.ts'
 import { parseAnswers } from './answers.ts'
 
 /** Values of one machine, for answer files that are used for many. */
@@ -10,7 +11,7 @@ export interface MachineValues {
 
 /** A valid answer file, completed with the values of one machine. Pure. */
 export function fillAnswers(text: string, { hostName, webhook }: MachineValues): string {
-  const document = parseDocument(text, { version: '1.2' })
+  const document = parseDocument(withLineFeeds(text), { version: '1.2' })
   if (hostName !== null) document.set('hostName', hostName)
   document.set('webhook', { url: webhook })
   return document.toString()
@@ -26,7 +27,7 @@ export function passwordIn(text: string): string | undefined {
 
 /** The same file with the password replaced by its hash (PHC string). Pure. */
 export function withPasswordHash(text: string, hash: string): string {
-  const document = parseDocument(text, { version: '1.2' })
+  const document = parseDocument(withLineFeeds(text), { version: '1.2' })
   document.deleteIn(PASSWORD)
   document.setIn(['administrator', 'passwordHash'], hash)
   return document.toString()

@@ -1,6 +1,7 @@
 import { inspect } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { LAYOUTS } from '../mgmt/src/host/keyboard/keyboard.rules.ts'
+import { fillAnswers } from './answers.fill.ts'
 import { MAX_CHARACTERS, parseAnswers } from './answers.ts'
 
 const problemsOf = (text: string): string[] => {
@@ -217,7 +218,7 @@ describe('problems are reported with line and column', () => {
     expect(problemsOf('x'.repeat(MAX_CHARACTERS + 1))).toEqual(['1:1: the file is too large'])
     expect(problemsOf('\u0000\u0001')).not.toEqual([])
     expect(problemsOf(`version: 1\n${'['.repeat(20_000)}`)).not.toEqual([])
-    expect(problemsOf('[{a: '.repeat(20_000)).length).toBe(50)
+    expect(problemsOf('a: 1\n'.repeat(200)).length).toBe(50)
     expect(problemsOf('%YAML 1.1\n---\nversion: 1\n')).toEqual(['1:1: directives (%) are not supported'])
     expect(problemsOf('a: &a [x]\nb: [*a, *a]\nversion: 1\n')).toContain(
       '2:5: aliases (*) are not supported; put a text that begins with * in quotes',
@@ -276,4 +277,18 @@ it.each([
 
 it('comments do not count towards that limit', () => {
   expect(parseAnswers(`${'# note\n'.repeat(30_000)}version: 1\n`).ok).toBe(true)
+})
+
+it.each([
+  ['version:\u00a01\nkeyboard: de\n', /non-breaking space/],
+  ['```yaml\nversion: 1\n```\n', /Markdown/],
+])('the damage that %j got from a web page is named', (text, cause) => {
+  const result = parseAnswers(text)
+  expect(result.ok || result.problems[0]).toMatchObject({ line: 1, message: expect.stringMatching(cause) })
+})
+
+it('lines may end in a carriage return alone', () => {
+  const text = 'version: 1\rkeyboard: de\r'
+  for (const each of [text, fillAnswers(text, { hostName: 'a', webhook: 'https://example.org/' })])
+    expect(parseAnswers(each)).toMatchObject({ ok: true, answers: { keyboard: 'de' } })
 })

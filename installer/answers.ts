@@ -1,6 +1,7 @@
 import { type Document, isAlias, isMap, isNode, isScalar, isSeq, type Node, visit } from 'yaml'
 import { z } from 'zod'
-import { parseBoundedYaml } from '../mgmt/src/core/lib/bounded-yaml.ts'
+import { parseBoundedYaml, pasteDamage } from '../mgmt/src/core/lib/bounded-yaml.ts'
+import { withLineFeeds } from './answers.decode.ts'
 import { hashWords, schemaWords, syntaxWords } from './answers.messages.ts'
 import { Answers } from './answers.schema.ts'
 import { closest, knownKeys, type SchemaNode } from './answers.suggest.ts'
@@ -43,8 +44,9 @@ type Locate = (offset: number) => { line: number; column: number }
  * Reads an answer file. Returns all problems at once, in the order of the file. Pure; no message contains a value of
  * the file.
  */
-export function parseAnswers(text: string): AnswersResult {
-  if (text.length > MAX_CHARACTERS) return failed([{ line: 1, column: 1, message: 'the file is too large' }])
+export function parseAnswers(file: string): AnswersResult {
+  if (file.length > MAX_CHARACTERS) return failed([{ line: 1, column: 1, message: 'the file is too large' }])
+  const text = withLineFeeds(file)
   // Version 1.2, core schema: `no` is a text and 1e3 a number, as users expect.
   const parsed = parseBoundedYaml(text, { stringKeys: true, version: '1.2', maxTokens: MAX_TOKENS })
   const locate: Locate = offset => {
@@ -53,7 +55,7 @@ export function parseAnswers(text: string): AnswersResult {
   }
   if ('exceeded' in parsed) return failed([{ ...locate(parsed.offset), message: EXCEEDED[parsed.exceeded] }])
   const { document } = parsed
-  const syntax = syntaxProblems(document, locate)
+  const syntax = syntaxProblems(document, text, locate)
   if (syntax.length > 0) return failed(syntax)
   if (document.contents === null) return failed([{ line: 1, column: 1, message: 'the file has no content' }])
   const hashes = hashProblems(document, text, locate)
@@ -90,10 +92,10 @@ const failed = (problems: AnswerProblem[]): AnswersResult => ({
   problems: problems.toSorted((a, b) => a.line - b.line || a.column - b.column).slice(0, MAX_PROBLEMS),
 })
 
-function syntaxProblems(document: Document.Parsed, locate: Locate): AnswerProblem[] {
-  const problems = [...document.errors, ...document.warnings].map(({ code, pos }) => ({
+function syntaxProblems(document: Document.Parsed, text: string, locate: Locate): AnswerProblem[] {
+  const problems = [...document.errors, ...document.warnings].slice(0, MAX_PROBLEMS).map(({ code, pos }) => ({
     ...locate(pos[0]),
-    message: syntaxWords(code),
+    message: pasteDamage(text, pos[0]) ?? syntaxWords(code),
   }))
   if (document.directives.yaml.explicit) problems.push({ line: 1, column: 1, message: syntaxWords('BAD_DIRECTIVE') })
   visit(document, {

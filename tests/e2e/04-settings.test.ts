@@ -27,6 +27,25 @@ describe('settings', () => {
     expect((await at.api.as(secret).call('GET', '/api/v1/vms')).status).toBe(401)
   })
 
+  it('sets a proxy for downloads, explains a wrong exception, and does not show its password again', async () => {
+    const { page } = at.visitor
+    await page.getByRole('tab', { name: 'Downloads' }).click()
+    await page.getByRole('textbox', { name: 'Proxy URL' }).fill('ada:open-sesame@127.0.0.1:3128')
+    await page.getByRole('textbox', { name: 'Exceptions' }).fill('example.org, 10.*')
+    await page.getByRole('button', { name: 'Save' }).click()
+    await page.getByText(/"10\.\*" is not a name/).waitFor()
+    await page.getByRole('textbox', { name: 'Exceptions' }).fill('example.org, 10.0.0.0/8')
+    await page.getByRole('button', { name: 'Save' }).click()
+    await page.getByText('Leave empty to keep the current one.').waitFor()
+    await at.visitor.screenshot('proxy for downloads')
+    expect(await page.getByRole('textbox', { name: 'Proxy URL' }).inputValue()).toBe('http://127.0.0.1:3128')
+    expect(await at.api.get('/api/v1/settings/proxy')).toMatchObject({
+      user: 'ada',
+      hasPassword: true,
+      exceptions: ['example.org', '10.0.0.0/8'],
+    })
+  })
+
   it('shows the certificate that the server presents', async () => {
     const { page } = at.visitor
     await page.getByRole('tab', { name: 'Certificate' }).click()

@@ -30,14 +30,31 @@ describe('Linux from a cloud image', () => {
     await page.getByRole('switch', { name: /^Set up with cloud-init/ }).waitFor()
     await page.getByRole('button', { name: 'Create only' }).click()
     await page.getByText(/otherwise nobody can log in/).waitFor()
+    await page.getByText(/^Host name, network/).click()
+    const yaml = page.getByRole('textbox', { name: 'Own cloud-config' })
+    const warning = page.getByText(/you will not be able to log in/)
+    await yaml.fill('timezone: UTC')
+    await warning.waitFor()
+    await at.visitor.screenshot('user data without a login')
+    await yaml.fill('password: open-sesame-7')
+    await warning.waitFor({ state: 'hidden' })
   })
 
   it('accepts keys, remembers them for the account, and names the line of a mistake in custom YAML', async () => {
     const { page } = at.visitor
-    await page.getByRole('textbox', { name: 'SSH keys' }).fill(KEY)
+    const keys = page.getByRole('textbox', { name: 'SSH keys' })
+    await keys.fill(KEY.slice(0, 68))
+    await page
+      .getByText(/^This key is incomplete or damaged/)
+      .first()
+      .waitFor()
+    await keys.fill('')
+    const putty = `---- BEGIN SSH2 PUBLIC KEY ----\r\nComment: "ada@example.org"\r\n${KEY.split(' ')[1]}\r\n---- END SSH2 PUBLIC KEY ----`
+    const file = { name: 'putty.pub', mimeType: 'text/plain', buffer: Buffer.from(`\ufeff${putty}`, 'utf16le') }
+    await page.getByLabel('Files with SSH keys').setInputFiles(file)
+    await expect.poll(() => keys.inputValue()).toBe(KEY)
     await page.getByRole('button', { name: 'Remember for next time' }).click()
     await page.getByText(/remembered for your next VMs/).waitFor()
-    await page.getByText(/^Host name, network/).click()
     const yaml = page.getByRole('textbox', { name: 'Own cloud-config' })
     await yaml.fill('packages: nginx')
     await page.getByText(/^Line 1: "packages" has to be a list/).waitFor()

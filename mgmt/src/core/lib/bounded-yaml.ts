@@ -68,3 +68,10 @@ function duplicateKeys(document: Document.Parsed): YAMLParseError[] {
   })
   return errors
 }
+
+/** The cause of a syntax error at `offset`, if its line has something that comes with text copied from a web page. */
+export function pasteDamage(text: string, offset: number): string | undefined {
+  const line = text.slice(text.lastIndexOf('\n', offset - 1) + 1).split('\n', 1)[0] ?? ''
+  if (line.startsWith('```')) return 'this line belongs to Markdown; remove it'
+  return line.includes('\u00a0') ? 'this line contains a non-breaking space; replace it with a normal one' : undefined
+}

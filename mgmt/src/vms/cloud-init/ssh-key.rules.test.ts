@@ -31,6 +31,7 @@ test.each([
   ['missing padding', `ecdsa-sha2-nistp256 ${ECDSA.replace(/=+$/, '')}`, [`ecdsa-sha2-nistp256 ${ECDSA}`]],
   ['the format of PuTTYgen', rfc4716(DATA, 'Comment: "ada@example.org"'), [KEY]],
   ['continued headers', rfc4716(RSA, 'Subject: ada', 'Comment: 3072-bit \\', 'RSA'), [`ssh-rsa ${RSA} 3072-bit RSA`]],
+  ['that format from a web page', rfc4716(DATA).replaceAll(' ', '\u00a0'), [`ssh-ed25519 ${DATA}`]],
   ['both formats', `${rfc4716(ECDSA)}${KEY}`, [`ecdsa-sha2-nistp256 ${ECDSA}`, KEY]],
 ])('keys with %s are normalised', (_, text, keys) => {
   expect(readSshKeys(text)).toEqual({ keys, problem: undefined })

@@ -93,7 +93,7 @@ export function keysIn(text: string): string[] {
   let block: string[] | undefined
   // Zero-width characters come with text that was copied from web pages.
   for (const typed of text.replace(/[\0\u200b\u2060\ufeff]/g, '').split(/[\r\n\u2028\u2029]+/)) {
-    const line = typed.trim()
+    const line = typed.replaceAll('\u00a0', ' ').trim()
     if (/^-+ ?BEGIN SSH2 PUBLIC KEY/.test(line)) block = []
     else if (block !== undefined && /^-+ ?END SSH2 PUBLIC KEY/.test(line)) {
       keys.push(fromRfc4716(block))

@@ -98,6 +98,8 @@ const REFUSED: [string, RegExp][] = [
   ['hostname: {{ name }}\n', /^Line 1: .*## template: jinja/],
   ['a: &x 1\nb: &x 2\n', /^Line 2: .*anchor/],
   ['a: 1\nb: \x1b[1m\n', /^Line 2: .*control character/],
+  ['a: 1\nb: one\u2028two\n', /^Line 2: .*line separator/],
+  ['a: !!binary H4sIA\n', /^Line 1: .*Base64/],
   ['a: 2026-02-30\n', /^Line 1: .*date/],
   ['users:\n  - eve\n  -\n', /^Line 3: .*is empty/],
   ['users:\n  name: eve\n  groups: [adm]\n', /^Line 2: .*"- name: "/],

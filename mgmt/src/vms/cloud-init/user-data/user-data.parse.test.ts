@@ -27,6 +27,8 @@ test.each([
   ['hostname: a\nhostname: b\n', /^Line 2: this key occurs twice/],
   ['hostname: a\n---\ntimezone: UTC\n', /^Line 2: a second YAML document/],
   ['apt:\n\u00a0\u00a0proxy: a\nhostname: a\n', /^Line 2: .*non-breaking/],
+  ['a:\u00a01\nb: 2\n', /^Line 1: .*non-breaking/],
+  ['```yaml\na: 1\n```\n', /^Line 1: .*Markdown/],
   ['write_files:\n  - /etc/motd\n', /^Line 2: .*"path:"/],
   ['#cloud-config\nnetwork:\n  version: 2\n', /^Line 2: .*"Fixed IP address"/],
   ['version: 2\nethernets:\n  eth0: {dhcp4: true}\n', /^Line 2: .*"Fixed IP address"/],

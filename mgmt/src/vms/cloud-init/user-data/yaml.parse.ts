@@ -1,5 +1,5 @@
 import { CST, type ErrorCode, isAlias, isMap, isNode, isScalar, isSeq, Lexer, type Node, type Scalar } from 'yaml'
-import { MAX_DEPTH, parseBoundedYaml } from '../../../core/lib/bounded-yaml.ts'
+import { MAX_DEPTH, parseBoundedYaml, pasteDamage } from '../../../core/lib/bounded-yaml.ts'
 import { lineAt, UserDataError } from './problem.rules.ts'
 
 /** YAML as cloud-init reads it. Its parser, PyYAML, implements YAML 1.1 and is stricter than the one used here. */
@@ -50,6 +50,8 @@ function checkTokens(text: string): void {
     if (type === 'flow-seq-end' || type === 'flow-map-end') brackets -= 1
     const tab = type === 'block' ? tabInBlock(token) : type === 'space' || type === 'plain' ? token.indexOf('\t') : -1
     if (tab !== undefined && tab >= 0) throw refuse(tab, TAB)
+    const separator = type?.endsWith('quoted-scalar') ? -1 : token.search(/[\x85\u2028\u2029](?!\n|$)/)
+    if (separator >= 0) throw refuse(separator, 'this line contains an invisible line separator. Retype it.')
     if (type === 'plain' && brackets > 0 && /^:|\?/.test(token))
       throw refuse(0, `inside brackets, cloud-init does not accept a value with "?" or a leading ":". ${QUOTE}`)
     offset += token.length
@@ -57,6 +59,8 @@ function checkTokens(text: string): void {
 }
 
 function scalarType({ type, tag, source = '' }: Scalar, line: number): 'null' | 'boolean' | 'number' | 'string' {
+  if (tag?.endsWith(':binary') && source.replace(/[^A-Za-z0-9+/=]/g, '').length % 4 !== 0)
+    throw new UserDataError(line, 'this binary value is not complete Base64.')
   if (type !== 'PLAIN' || tag !== undefined) return 'string'
   if (source === '=' || source === '<<') throw new UserDataError(line, `put "${source}" in quotes.`)
   if (/^\d{4}-\d\d-\d\d$/.test(source) && new Date(source).toJSON()?.startsWith(source) !== true)
@@ -130,7 +134,10 @@ export function readYaml(text: string, { uniqueKeys = true } = {}): Value {
   const at = (offset = 0) => parsed.lines.linePos(offset).line
   if ('exceeded' in parsed) throw new UserDataError(at(parsed.offset), `nest at most ${MAX_DEPTH - 2} levels.`)
   const [error] = parsed.document.errors
-  if (error !== undefined) throw new UserDataError(at(error.pos[0]), MESSAGES[error.code] ?? error.message)
+  if (error !== undefined) {
+    const [offset] = error.pos
+    throw new UserDataError(at(offset), pasteDamage(text, offset)?.concat('.') ?? MESSAGES[error.code] ?? error.message)
+  }
   checkTokens(text)
   return converter(node => at(node.range?.[0]))(parsed.document.contents, 1)
 }
