@@ -6,7 +6,7 @@ import { onContainer } from './lab/suite.ts'
 
 const FILES = globSync('mgmt/src/**/*.host.test.ts', { cwd: inRepo('') }).sort()
 const VITEST = [
-  'cd /lab/repository && NO_COLOR=1 node_modules/.bin/node node_modules/vitest/vitest.mjs run --configLoader=native',
+  'cd /lab/repository && HOME=/tmp NO_COLOR=1 node_modules/.bin/node node_modules/vitest/vitest.mjs run --configLoader=native',
   '--config=tests/containers/lab/on-host.config.ts --reporter=default --reporter=json --outputFile.json=/tmp/report.json',
 ].join(' ')
 

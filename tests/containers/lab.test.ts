@@ -51,9 +51,13 @@ onContainers('a host in a container', { name: 'lab' }, hosts => {
       expect(faults()).toMatch(fault)
   })
 
-  it('is reset by its guard, and keeps its disks', async () => {
+  it('is reset by its guard when a VM cannot be killed, and keeps its disks', async () => {
     const bootId = await output('cat /proc/sys/kernel/random/boot_id')
-    await hosts.first.sh('systemctl stop limiquantixd; echo 1 >/run/limiquantix/guard; systemctl --no-block start limiquantix-guard')
+    // A zombie, like a VM that waits for its storage, is still there after SIGKILL.
+    await hosts.first.sh(`systemctl stop limiquantixd
+      cd /run/libvirt/qemu && echo '<uuid>stuck</uuid>' >stuck.xml
+      systemd-run sh -c 'sleep 1 & echo $$! >/run/libvirt/qemu/stuck.pid; exec sleep 600'
+      echo '1 stuck' >/run/limiquantix/guard && systemctl start limiquantix-guard`)
     await until('it is reset', () => hosts.first.boots === 2, soon)
     await hosts.first.started()
     expect(hosts.first.resets).toBe(1)

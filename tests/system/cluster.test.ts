@@ -12,6 +12,7 @@ import { HOST_NAME, PASSWORD } from './context.ts'
 import type { EmulatedMachine } from './emulated-machine.ts'
 import { resumeHost } from './saved-host.ts'
 import { continueAtConsole } from './stages/lost-majority.ts'
+import { serialTerminal } from './terminal.ts'
 
 /**
  * Where the two hosts reach each other: both are addresses of this computer's loopback interface. The first is the one
@@ -168,7 +169,7 @@ describe('an appliance and a simulated host', () => {
     await until('changes are refused', async () => (await cluster()).readOnlyReason !== null, { deadlineMs: 120_000 })
     const token = { body: { name: 'after-all', role: 'viewer' } }
     expect((await onAppliance.call('POST', '/api/v1/tokens', token)).status).toBe(503)
-    await continueAtConsole(machine.appliance, (await cluster()).name)
+    await continueAtConsole(serialTerminal(machine.appliance), (await cluster()).name)
     expect((await onAppliance.call('POST', '/api/v1/tokens', token)).status).toBe(201)
     expect(await run('virsh domstate from-afar')).toBe('running')
   }, 900_000)

@@ -58,10 +58,10 @@ async function matchingHost(): Promise<SavedHost | undefined> {
 }
 
 /** While one test holds this, others that need the saved host wait. */
-export const savingHost = async () => await alone('saved-host')
+const savingHost = async () => await alone('saved-host')
 
 /** Saves a machine that was booted with `TO_BE_SAVED` and is set up. It continues afterwards. */
-export async function saveHost(machine: EmulatedMachine): Promise<void> {
+async function saveHost(machine: EmulatedMachine): Promise<void> {
   await rm(directory, { recursive: true, force: true })
   await mkdir(directory, { recursive: true })
   // With KVM a boot takes seconds, and memory cannot always be saved where it is nested.

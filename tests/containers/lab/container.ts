@@ -10,6 +10,7 @@ import { saveArtifact } from '../../lib/artifacts.ts'
 import { inRepo } from '../../lib/paths.ts'
 import { until } from '../../lib/wait.ts'
 import type { Machine, ShellAnswer } from '../../system/machine.ts'
+import type { Terminal } from '../../system/terminal.ts'
 import { LAYERS } from './root.ts'
 import { writeStandIns } from './stand-ins.ts'
 
@@ -151,14 +152,32 @@ export class Container implements Machine {
     return pids.length === 0 ? undefined : Math.min(...pids.map(Number))
   }
 
-  async sh(command: string, deadlineMs = 60_000): Promise<ShellAnswer> {
+  private spawnInside(...command: readonly string[]) {
     const init = this.init()
     if (init === undefined) throw new Error(`${this.name} is off`)
     const enter = [`--target=${init}`, '--mount', '--pid', '--net', '--uts', '--ipc', '--time', '--root', '--wd']
-    // As standard input, so that the command is not among the processes that it may look for.
-    const shell = spawn('/usr/bin/nsenter', [...enter, '/usr/bin/bash', '-c', 'eval "$(cat)" 2>&1'], {
-      env: ENVIRONMENT,
+    return spawn('/usr/bin/nsenter', [...enter, ...command], { env: ENVIRONMENT })
+  }
+
+  /** A console with the host's menu. It ends with the host. */
+  terminal(): Terminal {
+    const { stdin, stdout } = this.spawnInside('script', '-qc', '/usr/lib/limiquantix/console-menu tty1', '/dev/null')
+    let shown = ''
+    stdout.setEncoding('utf8').on('data', chunk => {
+      shown += chunk.replaceAll('\r', '')
     })
+    return {
+      shown: async () => shown,
+      type: async keys => {
+        shown = ''
+        stdin.write(keys)
+      },
+    }
+  }
+
+  async sh(command: string, deadlineMs = 60_000): Promise<ShellAnswer> {
+    // As standard input, so that the command is not among the processes that it may look for.
+    const shell = this.spawnInside('bash', '-c', 'eval "$(cat)" 2>&1')
     let output = ''
     for (const stream of [shell.stdout, shell.stderr])
       stream.setEncoding('utf8').on('data', chunk => {

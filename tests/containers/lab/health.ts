@@ -4,6 +4,8 @@ import type { Container } from './container.ts'
 import { faultsIn, type JournalEntry } from './health.rules.ts'
 import { STAND_INS } from './stand-ins.ts'
 
+/** libvirt logs these as errors on any healthy host: a guest has no agent, or a client has ended. */
+const ORDINARY = [/^libvirtd: Guest agent is not responding/, /^libvirtd: End of file while reading data/]
 const OF_STAND_INS = STAND_INS.flatMap(({ journal }) => journal ?? [])
 const FIELDS = '--output-fields=MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_COMM'
 
@@ -33,7 +35,7 @@ export function watchHealth(hosts: () => readonly Container[], tolerated: readon
     const entries = lines.split('\n').flatMap(line => (line === '' ? [] : [JSON.parse(line) as JournalEntry]))
     const last = entries.at(-1)
     if (last !== undefined) cursors.set(host, last.__CURSOR)
-    const known = [...OF_STAND_INS, ...tolerated, ...ofThisTest]
+    const known = [...ORDINARY, ...OF_STAND_INS, ...tolerated, ...ofThisTest]
     return faultsIn(entries)
       .filter(fault => !known.some(pattern => pattern.test(fault)))
       .map(fault => `[${host.name}] ${fault}`)

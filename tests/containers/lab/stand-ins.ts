@@ -1,4 +1,4 @@
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
 /**
@@ -11,7 +11,7 @@ export interface StandIn {
   what: string
   /** The files of `tests/system/` that run the real thing. */
   coveredBy: readonly string[]
-  /** Content by path. Those that begin with `#!` are executable. */
+  /** Content by path. Those that begin with `#!` are executable; several for one path are joined. */
   files?: Record<string, string>
   /** Units that never start. */
   masked?: readonly string[]
@@ -73,7 +73,7 @@ export const STAND_INS: readonly StandIn[] = [
       ...idle('limiquantix-apparmor.service'),
       'etc/libvirt/qemu.conf': 'security_driver = "none"\ncgroup_controllers = []\nnamespaces = []\n',
     },
-    journal: [/^libvirtd: Unable to open \/dev\/kvm/],
+    journal: [/^libvirtd: Unable to open \/dev\/kvm/, /^libvirtd: error from service: .*FileNotFound/],
   },
   {
     what: 'No network card: the script of the uplink is shown a virtual interface as one.',
@@ -134,6 +134,7 @@ export const STAND_INS: readonly StandIn[] = [
     what: 'No NFS client: an export is a directory that all hosts share, which keeps working when a cable is pulled.',
     coveredBy: ['network-storage', 'live-migration', 'high-availability'],
     files: {
+      'etc/libvirt/qemu.conf': 'shared_filesystems = ["/run/limiquantix-pools"]\n',
       'usr/sbin/mount.nfs': script(`
         port=$(echo "$*" | sed -n 's/.*[ ,]port=\\([0-9]*\\).*/\\1/p')
         exec mount --bind "/lab/shared/exports/$port" "$2"`),
@@ -158,7 +159,7 @@ export function writeStandIns(layer: string): void {
     return join(layer, path)
   }
   const write = (path: string, text: string) =>
-    writeFileSync(at(path), text, { mode: text.startsWith('#!') ? 0o755 : 0o644 })
+    appendFileSync(at(path), text, { mode: text.startsWith('#!') ? 0o755 : 0o644 })
   for (const { files = {}, masked = [] } of STAND_INS) {
     for (const [path, text] of Object.entries(files)) write(path, text)
     for (const unit of masked) symlinkSync('/dev/null', at(`${UNITS}/${unit}`))

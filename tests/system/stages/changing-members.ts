@@ -10,35 +10,41 @@ import { GOOD } from '../update.images.ts'
 
 const NEW_ADDRESS = '10.0.2.18'
 
-/** A host gets another address and other versions, and stays a member. */
-export function changingMembersStage(hosts: ThreeHosts, bundle: () => string): void {
+async function charlie(hosts: ThreeHosts): Promise<string> {
+  const found = (await hosts.list<Host>('hosts')).find(({ name }) => name === 'charlie')
+  return found === undefined ? expect.fail('charlie is not in the list') : `/api/v1/hosts/${found.id}`
+}
+const member = async (hosts: ThreeHosts) => (await hosts.cluster()).members.find(({ name }) => name === 'charlie')
+
+export function newAddressStage(hosts: ThreeHosts): void {
   describe('a member', () => {
     beforeEach(async () => await hosts.allOnline(), BUSY_MS)
-    const charlie = async () => {
-      const found = (await hosts.list<Host>('hosts')).find(({ name }) => name === 'charlie')
-      return found === undefined ? expect.fail('charlie is not in the list') : `/api/v1/hosts/${found.id}`
-    }
-    const member = async () => (await hosts.cluster()).members.find(({ name }) => name === 'charlie')
-    /** Asked through the first host, which shows that it is a member. */
-    const runs = async (version: string) =>
-      (await hosts.api.get<HostUpdate>(`${await charlie()}/update`)).running === version
 
     it('gets another address, which the others learn', async () => {
       const { api } = hosts
-      const path = `${await charlie()}/management-network`
+      const path = `${await charlie(hosts)}/management-network`
       const config = { method: 'static', addresses: [`${NEW_ADDRESS}/24`], gateway: '10.0.2.2', dns: ['10.0.2.3'] }
       const change = await api.change<Change>('PUT', path, { config, confirmWithinSeconds: 600 })
       await hosts.leadTo(CHARLIE, NEW_ADDRESS)
       await hosts.confirm(change)
       const isKnown = async () =>
-        (await member())?.addresses.includes(NEW_ADDRESS) && (await member())?.status === 'online'
+        (await member(hosts))?.addresses.includes(NEW_ADDRESS) && (await member(hosts))?.status === 'online'
       await until('the others know it', isKnown, soon)
       expect(await api.get(path)).toMatchObject({ config: { addresses: [`${NEW_ADDRESS}/24`] } })
     }, 1_200_000)
+  })
+}
+
+export function otherVersionStage(hosts: ThreeHosts, bundle: () => string): void {
+  describe('a member', () => {
+    beforeEach(async () => await hosts.allOnline(), BUSY_MS)
+    /** Asked through the first host, which shows that it is a member. */
+    const runs = async (version: string) =>
+      (await hosts.api.get<HostUpdate>(`${await charlie(hosts)}/update`)).running === version
 
     it('runs another version than the others, and returns to the one before', async () => {
       const { api } = hosts
-      const update = `${await charlie()}/update`
+      const update = `${await charlie(hosts)}/update`
       const { running: shipped } = await api.get<HostUpdate>(update)
       const body = await readFile(bundle())
       const onCharlie = await hosts.loggedIn(CHARLIE)
@@ -56,7 +62,7 @@ export function changingMembersStage(hosts: ThreeHosts, bundle: () => string): v
       await until('it is a member with the version before', () => runs(shipped), soon)
       const tokens = await hosts.list<{ name: string }>('tokens', await hosts.loggedIn(CHARLIE))
       expect(tokens.map(({ name }) => name)).toContain('while-newer')
-      await until('it votes', async () => (await member())?.voter, soon)
+      await until('it votes', async () => (await member(hosts))?.voter, soon)
     }, 3_600_000)
   })
 }

@@ -29,7 +29,7 @@ export function guestStage(context: StageContext): void {
       expect(await context.run(`sha256sum /srv/local/images/${image.id}* | cut -d' ' -f1`)).toBe(sum)
     })
 
-    it('is created and started in the wizard, under real KVM', async () => {
+    it('is created and started in the wizard, under KVM where the host has it', async () => {
       await createInBrowser(
         context.visitor,
         {
@@ -41,7 +41,7 @@ export function guestStage(context: StageContext): void {
       vm = await context.vm('guest')
       await context.expectPower(vm, 'running')
       const xml = await context.virsh(`dumpxml ${vm.id}`)
-      expect(xml).toMatch(/<domain type='kvm'/)
+      expect(xml).toContain(`<domain type='${context.machine.accelerator === 'container' ? 'qemu' : 'kvm'}'`)
       expect(xml).toContain(`<name>guest</name>`)
       expect(xml).toContain(`${vm.config.disks[0]?.volumeId}.1.qcow2`)
       expect(xml).toContain(vm.config.nics[0]?.mac ?? 'a network adapter')

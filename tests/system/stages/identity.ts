@@ -60,7 +60,9 @@ export function identityStage(context: StageContext): void {
     }, 180_000)
 
     it('a certificate is issued by a CA, and replaced by the previous one without confirmation', async () => {
-      const dns = await DnsServer.listen(name => (name === OWN_NAME ? new URL(context.machine.url).hostname : undefined))
+      const dns = await DnsServer.listen(name =>
+        name === OWN_NAME ? new URL(context.machine.url).hostname : undefined,
+      )
       const pebble = await Pebble.start({ dnsPort: dns.port, httpPort: 80, address: BUILD_MACHINE })
       const shown = async () => (await ApiClient.connect(context.machine.url)).pinned.certificate
       try {

@@ -1,14 +1,12 @@
-import type { Appliance } from '../../../image/qemu/appliance.ts'
 import { until } from '../../lib/wait.ts'
-import { serialTerminal, talk } from '../terminal.ts'
+import { type Terminal, talk } from '../terminal.ts'
 
 /** Ends what hangs: a busy emulated host takes a minute for each answer. */
 const DEADLINE_MS = 600_000
 const soon = { deadlineMs: DEADLINE_MS, everyMs: 1_000 }
 
 /** Continues a cluster that has lost its majority, in the menu of a host's console. */
-export async function continueAtConsole(appliance: Appliance, clusterName: string): Promise<void> {
-  const terminal = serialTerminal(appliance)
+export async function continueAtConsole(terminal: Terminal, clusterName: string): Promise<void> {
   await terminal.type('\r')
   const offer = /(\d+)\) Continue the cluster without the other hosts\nNumber: $/
   const number = await until('the menu offers it', async () => offer.exec(await terminal.shown())?.[1], soon)

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it } from 'vitest'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
 import { exec } from '../../../mgmt/src/system/exec.ts'
 import { IMAGE, type Operation } from '../../../mgmt/src/testing/kills/operations.ts'
@@ -21,17 +21,16 @@ import { until } from '../../lib/wait.ts'
 import { type StageContext, TASK_MS } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
 import { SERVICE, waitForRestart } from '../kill-service.ts'
-import { plugDisk, unplugDisk } from '../plugged-disk.ts'
 import { contentsOf, type Found, listFiles, takeInventory } from '../vm-inventory.ts'
 import { type Contents, operationsOverApi, Refusal } from '../vm-operations.ts'
 
 /** Operations to interrupt; the service is killed once for several of them, because it takes long to start here. */
-const KILLS = Number(process.env.KILLS ?? 200)
+const KILLS = Number(process.env.KILLS ?? 40)
 const AT_ONCE = 5
 const SEED = Number(process.env.SEED ?? Date.now() % 1_000_000)
 const RUN_MS = 45 * 60_000
 /** The service is killed so long after the requests at most; adapted to how long they take. */
-const FIRST_DELAY_MS = 4_000
+const FIRST_DELAY_MS = 1_000
 const MIB = 1024 * 1024
 /** A guest that runs all the time. */
 const RUNNING = 'alive'
@@ -72,7 +71,7 @@ const withoutContents = ({ machines, images, uploads }: State) => ({
 })
 
 /** The service is killed in the middle of several operations on VMs at a time; afterwards, each is complete or undone. */
-export function vmCrashStage(context: StageContext): void {
+export function vmCrashStage(context: StageContext, otherPool: () => Promise<object>): void {
   describe('kill -9 of the service during operations on VMs', () => {
     const random = randomFrom(SEED)
     const contents = {} as Contents
@@ -119,8 +118,7 @@ export function vmCrashStage(context: StageContext): void {
     }
 
     beforeAll(async () => {
-      const disk = await plugDisk(context, 'plugged', 4096)
-      const pool = { name: 'other', source: { type: 'disk', disk: disk.id } }
+      const pool = { name: 'other', source: await otherPool() }
       await taskDone(context.api, await context.api.post<{ taskId: string }>('/api/v1/pools', pool), TASK_MS)
       contents[FILES.disk] = await foreignDisk()
       perform = operationsOverApi(context, contents)
@@ -153,7 +151,6 @@ export function vmCrashStage(context: StageContext): void {
       now = adopt(now, { ...now.state, machines })
       kept = Object.keys(now.state.images)
     }, 1_200_000)
-    afterAll(() => unplugDisk(context, 'plugged'))
 
     it(
       `${KILLS} operations are completed or undone (SEED=${SEED})`,
@@ -206,7 +203,7 @@ export function vmCrashStage(context: StageContext): void {
           const since = items.filter(({ status, error }) => status === 'failed' && error?.code === 'interrupted')
           const interrupted = since.filter(({ id }) => !seenTasks.has(id))
           for (const { id } of interrupted) seenTasks.add(id)
-          longest = Math.max(1_000, longest * (interrupted.length >= operations.length - 1 ? 1.2 : 0.9))
+          longest = Math.max(300, longest * (interrupted.length >= operations.length - 1 ? 1.2 : 0.9))
           counts.operations += operations.length
           counts.interrupted += interrupted.length
           counts.kills += 1

@@ -1,0 +1,62 @@
+import { expect, it } from 'vitest'
+import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
+import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import { taskDone } from '../lib/tasks.ts'
+import { until } from '../lib/wait.ts'
+import { HOST_NAME } from '../system/context.ts'
+import { acrossHostsStage } from '../system/stages/across-hosts.ts'
+import { newAddressStage } from '../system/stages/changing-members.ts'
+import { joiningWithVmsStage } from '../system/stages/joining-with-vms.ts'
+import { continueAtConsole } from '../system/stages/lost-majority.ts'
+import { BRAVO, BUSY_MS, CHARLIE, soon } from '../system/three-hosts.ts'
+import { onContainers } from './lab/suite.ts'
+
+/** Nothing but the image, and what an operator types. The last tests lose hosts for good. */
+onContainers('three hosts', { name: 'three-hosts' }, hosts => {
+  joiningWithVmsStage(hosts)
+
+  it('charlie is found on the network, and joins with the code on its console', async () => {
+    await hosts.bootAndJoin(CHARLIE)
+  })
+
+  it('all three vote, and a VM is created on one from the page of another', async () => {
+    const voters = async () => (await hosts.cluster()).members.filter(({ voter }) => voter).length
+    await until('three vote', async () => (await voters()) === 3, soon)
+    const onCharlie = await hosts.loggedIn(CHARLIE)
+    const hostId = (await hosts.list<Host>('hosts', onCharlie)).find(({ name }) => name === 'bravo')?.id
+    const wanted = { name: 'anywhere', hostId, firmware: 'bios', memoryMiB: 256, disks: [{ sizeGiB: 1 }] }
+    await taskDone(onCharlie, await onCharlie.post('/api/v1/vms', wanted), BUSY_MS)
+    expect((await hosts.machineOf(BRAVO).sh('virsh -q list --all --name')).output).toContain('anywhere')
+    const seen = async () => (await hosts.list<Vm>('vms')).map(({ name, state }) => `${name} on ${state.hostName}`)
+    await until('the first host shows it', async () => (await seen()).includes('anywhere on bravo'), soon)
+  })
+
+  acrossHostsStage(hosts)
+  newAddressStage(hosts)
+
+  it('without the majority changes are refused, until the first continues without the others', async () => {
+    const { api } = hosts
+    for (const other of [BRAVO, CHARLIE]) await hosts.machineOf(other).off()
+    const isReadOnly = async () => (await hosts.cluster()).readOnlyReason !== null
+    await until('it notices', isReadOnly, soon)
+    const token = { name: 'refused', role: 'viewer' }
+    expect((await api.call('POST', '/api/v1/tokens', { body: token })).status).toBe(503)
+    await continueAtConsole(hosts.first.terminal(), (await hosts.cluster()).name)
+    await api.post('/api/v1/tokens', { ...token, name: 'taken' })
+  })
+
+  it('one is declared gone with its VMs, and the other comes back by itself', async () => {
+    const { api } = hosts
+    await until('bravo does not respond', async () => (await hosts.statuses()).bravo === 'unreachable', soon)
+    const bravo = (await hosts.cluster()).members.find(({ name }) => name === 'bravo')
+    const gone = `/api/v1/cluster/members/${bravo?.id}/actions/declare-gone`
+    await taskDone(api, await api.post(gone, { confirmName: 'bravo' }), BUSY_MS)
+    expect((await hosts.list<Vm>('vms')).filter(({ state }) => state.hostName === 'bravo')).toEqual([])
+
+    await hosts.boot(CHARLIE)
+    await until('charlie is online', async () => (await hosts.statuses()).charlie === 'online', soon)
+    expect(Object.keys(await hosts.statuses()).sort()).toEqual(['charlie', HOST_NAME])
+    const tokens = async () => await hosts.list<{ name: string }>('tokens', await hosts.loggedIn(CHARLIE))
+    await until('it follows', async () => (await tokens()).some(({ name }) => name === 'taken'), soon)
+  })
+})
