@@ -1,3 +1,4 @@
+import { lookup } from 'node:dns/promises'
 import { connect } from 'node:net'
 import { explainConnection } from '../network/connection-error.ts'
 import { runOutside } from '../systemd/run-outside.ts'
@@ -5,6 +6,12 @@ import { runOutside } from '../systemd/run-outside.ts'
 const PORT = 2049
 const CONNECT_MS = 5_000
 const CHECK_MS = 45_000
+
+/** 6 for a server that has only IPv6 addresses. A name that is not found is reported when it is used. */
+export async function familyOf(server: string): Promise<4 | 6> {
+  const addresses = await lookup(server, { all: true }).catch(() => [])
+  return addresses.length > 0 && addresses.every(({ family }) => family === 6) ? 6 : 4
+}
 
 /** Resolves when `server` accepts connections for NFS, so that an unreachable server is not tried for minutes. */
 async function reach(server: string, port: number, signal: AbortSignal): Promise<void> {

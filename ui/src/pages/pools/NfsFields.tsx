@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { parseExport } from '../../../../mgmt/src/storage/types/nfs/export.rules.ts'
+import { readExport } from '../../../../mgmt/src/storage/types/nfs/export.rules.ts'
 import { TextLink } from '../../components/Link.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
@@ -15,14 +15,16 @@ const VERSIONS = [
 /** An export of an NFS server. The first field also accepts the complete address, as copied from elsewhere. */
 export function NfsFields({ onChange, errors }: SourceFieldsProps) {
   const [fields, setFields] = useState({ server: '', path: '', version: '4' as '3' | '4' })
-  const found = parseExport(fields.server, fields.path)
+  const found = readExport(fields.server, fields.path)
   const change = (part: Partial<typeof fields>) => {
     const { server, path, version } = { ...fields, ...part }
     setFields({ server, path, version })
-    const isUsable = !('problem' in parseExport(server, path))
+    const isUsable = !('problem' in readExport(server, path))
     onChange(isUsable ? { type: 'nfs', server, ...(path.trim() !== '' && { path }), version } : null)
   }
-  const problem = fields.server !== '' && fields.path !== '' && 'problem' in found ? found.problem : undefined
+  // Not while only the name of the server is being typed.
+  const isEntered = fields.path !== '' || /\/./.test(fields.server.replace('://', ''))
+  const problem = isEntered && 'problem' in found ? found.problem : undefined
   return (
     <>
       <Field

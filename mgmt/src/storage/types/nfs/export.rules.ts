@@ -53,3 +53,62 @@ export function parseExport(server: string, path?: string): NfsExport | { proble
 /** In the form that mount(8) expects. */
 export const deviceOf = ({ server, path }: NfsExport): string =>
   `${server.includes(':') ? `[${server}]` : server}:${path}`
+
+const unquoted = (text: string) => text.trim().replace(/^(["'])(.*)\1$/, '$2')
+
+/** What is pasted with an export, and would become a part of its directory. The first match counts. */
+const NO_EXPORT: readonly [RegExp, string][] = [
+  [/^(?!nfs4?:|smb:|cifs:)[a-z][a-z0-9+.-]*:\/\/./i, 'this is no address of an NFS server: write nas.example:/srv/vms'],
+  [/^(sudo\s+)?mount(\.nfs4?)?\s/, 'this is a command: write only its export, such as nas.example:/srv/vms'],
+  [
+    /\s\S+\s+nfs4?(\s|$)/,
+    'this is a line of fstab or mount: write only its first column, such as nas.example:/srv/vms',
+  ],
+  [
+    /\s(\S*\((\w+,)*(rw|ro|a?sync|\w+_squash|\w+_check)[,)]|\(everyone\)|\*|[\d.]{7,15}(\/\d+)?(,|$))/,
+    'this is a line of an export list: write only the directory, without its clients',
+  ],
+  [
+    /^nfs4?:\/\/[^?]*\?|[?,\s](-o\s|\w*(vers|version|options|proto|size|timeo)=)/i,
+    'mount options cannot be set: write the export without them, and choose the version of NFS separately',
+  ],
+]
+
+/** A URL encodes characters as `%20`, fstab and export lists as `\040`. Undefined when that is malformed. */
+function decoded(text: string): string | undefined {
+  const isUrl = SCHEME.test(text)
+  const octal = (escapes: string) =>
+    escapes.replace(/\\(\d{3})/g, (_, code: string) => `%${Number.parseInt(code, 8).toString(16).padStart(2, '0')}`)
+  try {
+    if (isUrl) return decodeURIComponent(text)
+    return text.replace(/(\\[0-3][0-7]{2})+/g, escapes => decodeURIComponent(octal(escapes))).replaceAll('\\ ', ' ')
+  } catch {
+    return undefined
+  }
+}
+
+/**
+ * The same for input, which may be copied from a file or from another product: it is decoded, and refused when it is more
+ * than an export. Stored pools are not read this way, because their directories may have any name.
+ */
+export function readExport(server: string, path = ''): NfsExport | { problem: string } {
+  const fields = [server, path].map(unquoted)
+  const problem = NO_EXPORT.find(([pattern]) => fields.some(field => pattern.test(field)))?.[1]
+  if (problem !== undefined) return { problem }
+  const [host, directory] = fields.map(field => (field.startsWith('\\\\') ? field : decoded(field)))
+  if (host === undefined || directory === undefined)
+    return { problem: 'the exported directory is not encoded correctly' }
+  if (directory.startsWith('\\\\')) return parseExport(directory)
+  if (/^[a-z]:[\\/]|\\/i.test(directory))
+    return { problem: 'this is a Windows path: write the name under which it is exported, such as /vms' }
+  if (!SCHEME.test(directory) && !/^[^/]+:\//.test(directory)) return parseExport(host, directory)
+
+  const whole = parseExport(directory)
+  if ('problem' in whole || host === '') return whole
+  const named = parseExport(host, '/')
+  if ('problem' in named) return named
+  if (named.server.toLowerCase() === whole.server.toLowerCase()) return { ...whole, port: whole.port ?? named.port }
+  return {
+    problem: `two servers are named, ${named.server} and ${whole.server}: write only the directory in its field`,
+  }
+}

@@ -15,8 +15,13 @@ export const versionsToTry = (version: NfsSource['version'] = '4'): readonly ('4
   version === '4' ? ['4', '4.1'] : [version]
 
 /** A disk that waits is better than one with errors: guests continue when the server is back. Pure. */
-export function mountOptions({ port }: Pick<NfsExport, 'port'>, version: '4' | '4.1' | '3'): string[] {
-  const options = ['hard', 'retry=0', 'proto=tcp', ...SAFE]
+export function mountOptions(
+  { port }: Pick<NfsExport, 'port'>,
+  version: '4' | '4.1' | '3',
+  family: 4 | 6 = 4,
+): string[] {
+  // `tcp` means IPv4 only (nfs(5)).
+  const options = ['hard', 'retry=0', `proto=${family === 6 ? 'tcp6' : 'tcp'}`, ...SAFE]
   // Locks of NFS 3 need two more services on both sides, which listen on the network.
   const spoken = version === '3' ? ['vers=3', 'nolock'] : [`vers=${version}`]
   return [...spoken, ...options, ...(port === undefined ? [] : [`port=${port}`])]
@@ -45,7 +50,8 @@ const PROBLEMS: readonly [RegExp, (names: { server: string; path: string }) => s
   ],
   [
     /no such file or directory/i,
-    ({ server, path }) => `${server} does not export ${path}. Check the directory in the export list of the server.`,
+    ({ server, path }) =>
+      `${server} does not export ${path}. Check the directory in the export list of the server${/%[0-9a-f]{2}/i.test(path) ? ', and write it without codes such as %20' : ''}.`,
   ],
   [
     /access denied|permission denied|operation not permitted/i,

@@ -15,6 +15,7 @@ const server = vi.hoisted(() => ({
 
 vi.mock('../mount-point.ts', () => ({ mountPointOf: () => server.root }))
 vi.mock('../../../system/disks/nfs.ts', () => ({
+  familyOf: async (host: string) => (host.includes(':') ? 6 : 4),
   async tryExport(_export: unknown, options: readonly string[]) {
     if (server.fails.some(version => options.includes(version))) throw new Error('dd: Input/output error\nnot-readable')
     const marks = (await readdir(server.root)).filter(name => name.startsWith('.limiquantix-'))
@@ -132,4 +133,12 @@ test('another address is accepted when it leads to the directory of the pool', a
   const other = { id: newId(), name: 'other' }
   const refused = type.changeAddress?.(other, { present: source, wanted }, { signal })
   await expect(refused).rejects.toThrow('/srv/vms on 192.0.2.7 is not the directory of "other"')
+})
+
+test.each([
+  ['nas.example', 'proto=tcp'],
+  ['2001:db8::5', 'proto=tcp6'],
+])('the server %s is mounted with %s', async (address, option) => {
+  await type.create({ id: newId(), name: 'nas' }, { ...source, server: address }, task)
+  expect(server.options).toContain(option)
 })

@@ -2,7 +2,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { ApiError } from '../../../core/api/errors.ts'
 import { recordKey } from '../../../core/store/keys.ts'
-import { tryExport } from '../../../system/disks/nfs.ts'
+import { familyOf, tryExport } from '../../../system/disks/nfs.ts'
 import { listNames, remove, removeIfEmpty, replaceFile } from '../../../system/files/files.ts'
 import { existsByChild, spaceByChild } from '../../../system/files/space.ts'
 import { isMounted, mountAt, mountedFrom, unmountAt } from '../../../system/systemd/mount-unit.ts'
@@ -45,9 +45,10 @@ export function nfsPoolType({ hostId, store, peers }: Installation): PoolType<Nf
   /** Tries an export. Returns the options to mount it with, and the marks of pools there. */
   const examine = async (source: NfsSource, signal: AbortSignal) => {
     const from = exportOf(source)
+    const family = await familyOf(from.server)
     let problem: ApiError | undefined
     for (const version of versionsToTry(source.version)) {
-      const options = mountOptions(from, version)
+      const options = mountOptions(from, version, family)
       try {
         const lines = await tryExport({ ...from, device: deviceOf(from) }, checkOptions(options), signal)
         return { options, marks: marksIn(lines) }
