@@ -6,7 +6,7 @@ import { neverStoreSecret } from './encryption/encryption.routes.ts'
 import type { PoolChanges } from './pool.changes.ts'
 import type { PoolClusters } from './pool.cluster.ts'
 import { PoolDisks } from './storage.schema.ts'
-import { CephCluster, CephDiskRemoval, CephHostRemoval } from './types/ceph/cluster.schema.ts'
+import { CephCluster, CephCopies, CephDiskRemoval, CephHostRemoval } from './types/ceph/cluster.schema.ts'
 
 const tags = ['pools']
 const PoolOfHost = z.strictObject({ id: Id, poolId: Id })
@@ -83,6 +83,25 @@ export const poolClusterRoutes =
         const { id, poolId } = request.params
         const requestor = { name: request.principal?.name ?? 'unknown' }
         return accepted(reply, await clusters.removeHost(poolId, id, requestor), poolId)
+      },
+    )
+
+    api.post(
+      '/pools/:id/actions/increase-copies',
+      {
+        schema: {
+          tags,
+          summary: 'Keep more copies of all data in a Ceph pool',
+          params: IdParams,
+          body: CephCopies,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'pool.increase-copies' },
+      },
+      async (request, reply) => {
+        const { id } = request.params
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        return accepted(reply, await clusters.raiseCopies(id, request.body.copies, requestor), id)
       },
     )
 

@@ -6,13 +6,15 @@ import type { Task } from '../core/tasks/task.schema.ts'
 import type { PoolTask, PoolType, PoolTypes } from './pool.types.ts'
 import { refOf, refuseLocked, type StorageContext } from './storage.context.ts'
 import type { StoredPool } from './storage.store.ts'
-import { whyIncomplete, whyVmsWait } from './types/ceph/ceph.copies.rules.ts'
+import { refuseCopies, whyIncomplete, whyVmsWait } from './types/ceph/ceph.copies.rules.ts'
 import type { CephCluster, CephHostRemoval } from './types/ceph/cluster.schema.ts'
 import { PoolSource } from './types/source.schema.ts'
 
 export interface PoolClusters extends CopiesPort {
   /** Throws `illegal_state` for a pool whose cluster was not created here. */
   get(poolId: string): Promise<CephCluster>
+  /** Throws `invalid_request` unless these are more copies, and `illegal_state` for too few disks or an unhealthy pool. */
+  raiseCopies(poolId: string, copies: number, requestor: Requestor): Promise<Task>
   /** Removes a disk when its data is on others. When cancelled, the disk is used as before. */
   removeDisk(poolId: string, disk: number, requestor: Requestor): Promise<Task>
   /** The same for all disks of a host, which serves this request. */
@@ -52,22 +54,28 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
       throw new ApiError('illegal_state', `"${pool.name}" is being created or removed. Wait until that has ended.`)
     return { name: pool.name, record: pool, source, type }
   }
-  /** Starts a task that changes the members of the cluster. */
+  /** Starts a task that changes the cluster. */
   const change = async (
     pool: OpenCluster,
     title: string,
     requestor: Requestor,
     run: (pool: OpenCluster, task: PoolTask) => Promise<PoolSource> | undefined,
+    how = { kind: 'pool.remove-disk', cancellable: true },
   ): Promise<Task> => {
     const ref = refOf('pools', pool.record)
     refuseLocked(context, ref)
-    const spec = { kind: 'pool.remove-disk', title, targets: [ref], requestor: requestor.name, cancellable: true }
+    const spec = { ...how, title, targets: [ref], requestor: requestor.name }
     return await core.tasks.start(spec, async task => {
       const left = await run(pool, task)
-      const how = { ofAnyHost: true }
+      const anywhere = { ofAnyHost: true }
       // Another host may have changed it in the meantime.
       if (left !== undefined && !isDeepStrictEqual(left, pool.source))
-        await records.pools.update(ref.id, ({ config }) => ({ config: { ...config, source: left } }), undefined, how)
+        await records.pools.update(
+          ref.id,
+          ({ config }) => ({ config: { ...config, source: left } }),
+          undefined,
+          anywhere,
+        )
       await pools.look(ref.id)
       core.events.resource('pools', ref.id, 'updated')
     })
@@ -126,6 +134,15 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
 
     async expectAbsence(isAbsent) {
       for (const { pool, type } of await managed()) await type.expectAbsence?.(pool, isAbsent)
+    },
+
+    async raiseCopies(id, copies, requestor) {
+      const pool = await open(id)
+      const { name, type, record, source } = pool
+      refuseCopies(name, await type.cluster(record, source), copies)
+      const raise = () => type.raiseCopies?.(record, source, copies)
+      const how = { kind: 'pool.increase-copies', cancellable: false }
+      return await change(pool, `Keep ${copies} copies in ${name}`, requestor, raise, how)
     },
 
     async removeDisk(id, disk, requestor) {

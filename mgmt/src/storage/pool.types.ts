@@ -82,6 +82,8 @@ export interface PoolType<Source> {
   expectAbsence?(pool: PoolRef, isAbsent: boolean): Promise<void>
   /** Completes on this host what was started on another; called regularly. */
   settle?(): Promise<void>
+  /** Increases the number of copies, which are created in the background. Returns the new source of the pool. */
+  raiseCopies?(pool: PoolRef, source: Source, copies: number): Promise<Source>
   /** Removes a disk by its number, when all data is safe without it. Returns the new source of the pool. */
   removeDisk?(pool: PoolRef, source: Source, disk: number, task: PoolTask): Promise<Source>
   /** The same for all disks of this host, whose id this is: then it is no part of the cluster any more. */

@@ -3,7 +3,7 @@ import { Description, Id, ListQuery, listOf, Name, ResourceRef, Timestamp } from
 import { Firmware } from '../vms/vm.schema.ts'
 import { NewPassphrase, Passphrase } from './encryption/encryption.schema.ts'
 import { Provisioning } from './provisioning.schema.ts'
-import { POOL_TYPES, PoolSource } from './types/source.schema.ts'
+import { POOL_TYPES, PoolSource, PoolSourceInput } from './types/source.schema.ts'
 
 const PoolStatus = z.enum(['online', 'offline'])
 const PoolAlert = z.enum(['none', 'warning', 'critical'])
@@ -64,7 +64,7 @@ const CephKey = z
 export const PoolCreate = z.strictObject({
   name: Name,
   description: Description.default(''),
-  source: PoolSource,
+  source: PoolSourceInput,
   hostId: Id.optional().meta({ description: 'host that creates it; by default, the responding host' }),
   key: CephKey,
   passphrase: NewPassphrase.optional(),
@@ -78,7 +78,7 @@ export const PoolUpdate = z.strictObject({
   name: Name.optional(),
   description: Description.optional(),
   maintenance: z.boolean().optional(),
-  source: PoolSource.optional().meta({
+  source: PoolSourceInput.optional().meta({
     description:
       'another address of the same storage: the server and directory of an NFS pool, or the monitors of an existing Ceph cluster',
   }),

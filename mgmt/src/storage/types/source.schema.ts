@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import { CephSource } from './ceph/source.schema.ts'
+import { CephSource, CephSourceInput } from './ceph/source.schema.ts'
 import { DiskSource } from './disk/source.schema.ts'
 import { LvmThinSource } from './lvm-thin/source.schema.ts'
-import { NfsSource } from './nfs/source.schema.ts'
+import { NfsSource, NfsSourceInput } from './nfs/source.schema.ts'
 import { SharedDiskSource } from './shared-disk/source.schema.ts'
 
 /** The storage of a pool. Free of secrets, which are in records of their own. One line per type of pool. */
@@ -14,6 +14,14 @@ export const PoolSource = z.discriminatedUnion('type', [
   SharedDiskSource,
 ])
 export type PoolSource = z.infer<typeof PoolSource>
+/** The same in a request: more forms are understood, and what cannot work is refused. */
+export const PoolSourceInput = z.discriminatedUnion('type', [
+  CephSourceInput,
+  DiskSource,
+  LvmThinSource,
+  NfsSourceInput,
+  SharedDiskSource,
+])
 export const POOL_TYPES = [
   'ceph',
   'disk',

@@ -7,6 +7,8 @@ import { devicesIn } from './osd-devices.ts'
 
 export interface Administration {
   configFile: string
+  /** For queries as another user than the administrator. */
+  user?: string
 }
 
 const COMMAND_MS = 90_000
@@ -21,10 +23,10 @@ const PROGRAM = `
 import json, rados, sys
 limits = dict(client_mount_timeout='${CONNECT_SECONDS}', rados_mon_op_timeout='${REPLY_SECONDS}')
 try:
-    with rados.Rados(conffile=sys.argv[1], name='client.admin', conf=limits) as cluster:
+    with rados.Rados(conffile=sys.argv[1], name='client.' + sys.argv[2], conf=limits) as cluster:
         for line in sys.stdin:
             words, data = json.loads(line)
-            number, reply, message = cluster.mon_command(json.dumps(words), data.encode())
+            number, reply, message = cluster.mon_command(json.dumps(words), bytes.fromhex(data))
             if number != 0:
                 print(words['prefix'] + ': ' + message, file=sys.stderr)
                 sys.exit(abs(number))
@@ -45,13 +47,17 @@ interface Limits {
   timeoutMs?: number | undefined
 }
 
-async function send(
-  { configFile }: Administration,
-  commands: readonly (readonly [Command, string])[],
+/** Commands with their input; the replies as they are. */
+export async function send(
+  { configFile, user = 'admin' }: Administration,
+  commands: readonly (readonly [Command, string | Buffer])[],
   { signal, timeoutMs = COMMAND_MS }: Limits = {},
 ): Promise<Buffer[]> {
-  const { stdout } = await exec('python3', ['-I', '-c', PROGRAM, configFile], {
-    ...{ timeoutMs, shownAs: 'ceph', input: commands.map(each => `${JSON.stringify(each)}\n`).join('') },
+  const lines = commands.map(([words, data]) => `${JSON.stringify([words, Buffer.from(data).toString('hex')])}\n`)
+  const { stdout } = await exec('python3', ['-I', '-c', PROGRAM, configFile, user], {
+    timeoutMs,
+    shownAs: 'ceph',
+    input: lines.join(''),
     ...(signal && { signal }),
   })
   return stdout
@@ -87,12 +93,13 @@ const Use = z.object({
       kb_used: z.number().default(0),
       status: z.string().optional(),
       reweight: z.number().optional(),
+      crush_weight: z.number().default(0),
       children: z.array(z.number()).optional(),
     }),
   ),
 })
 
-const Status = z.object({
+export const Status = z.object({
   health: z.object({
     status: z.enum(['HEALTH_OK', 'HEALTH_WARN', 'HEALTH_ERR']),
     checks: z.record(z.string(), z.object({ summary: z.object({ message: z.string() }) })),
@@ -154,6 +161,8 @@ export interface OsdUse {
   isIn: boolean
   sizeBytes: number
   usedBytes: number
+  /** Its size in the cluster's map, which the monitors know too. */
+  weightBytes?: number
   /** The physical disk. */
   device?: string | undefined
 }
@@ -175,12 +184,13 @@ export async function osdsWithDevices(at: Administration, timeoutMs: number): Pr
 export const osdsByMonitors = async (at: Administration): Promise<OsdUse[]> =>
   osdsIn(await command(at, { prefix: 'osd tree' }))
 
-function osdsIn(reply: unknown): OsdUse[] {
+export function osdsIn(reply: unknown): OsdUse[] {
   const { nodes } = Use.parse(reply)
   return nodes
     .filter(({ type }) => type === 'osd')
-    .map(({ id, status: present, reweight = 0, kb, kb_used }) => ({
+    .map(({ id, status: present, reweight = 0, kb, kb_used, crush_weight }) => ({
       ...{ id, isUp: present === 'up', isIn: reweight > 0, sizeBytes: kb * 1024, usedBytes: kb_used * 1024 },
+      weightBytes: crush_weight * 1024 ** 4,
       host: nodes.find(node => node.type === 'host' && node.children?.includes(id))?.name,
     }))
 }

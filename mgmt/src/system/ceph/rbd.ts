@@ -109,7 +109,7 @@ export const isMissing = (error: unknown): boolean => endedWith(error, 2)
 export const isBusy = (error: unknown): boolean => endedWith(error, 16)
 const says = (error: unknown, text: RegExp): boolean => error instanceof ExecError && text.test(error.stderr)
 export const isDenied = (error: unknown): boolean =>
-  endedWith(error, 13) || says(error, /auth_bad_method|Permission denied|Operation not permitted/)
+  endedWith(error, 13) || says(error, /auth_bad_method|permission (denied|error)|Operation not permitted/i)
 export const isThere = (error: unknown): boolean => endedWith(error, 17)
 export const hasNoSpace = (error: unknown): boolean => endedWith(error, 28, 122)
 /** Also when the command timed out: without the disks of the cluster it would wait forever. */
@@ -117,3 +117,8 @@ export const isSilent = (error: unknown): boolean =>
   endedWith(error, 110) ||
   (error instanceof ExecError && error.timedOut) ||
   (!isDenied(error) && says(error, /failed to fetch mon config|timed out/i))
+/** The last message of a tool that failed; undefined for other errors. */
+export const reasonOf = (error: unknown): string | undefined =>
+  error instanceof ExecError && error.exitCode !== null
+    ? error.stderr.trim().split('\n').at(-1) || `error ${error.exitCode}`
+    : undefined

@@ -1,10 +1,11 @@
 import { useState } from 'react'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
+import { Notice } from '../../ui/Notice.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { CephDisks, type DisksOfHost } from './CephDisks.tsx'
-import { splitMonitors } from './pool-address.ts'
+import { copiesWarning, hostsWarning } from './ceph-warnings.ts'
 import type { SourceFieldsProps } from './pool-forms.ts'
 
 const COPIES = [
@@ -32,11 +33,13 @@ export function CephFields({ hostId, onChange, errors }: SourceFieldsProps) {
   const connect = (change: Partial<typeof NOTHING>) => {
     const next = { ...cluster, ...change }
     setCluster(next)
-    const { user, pool, key } = next
-    const monitors = splitMonitors(next.monitors)
-    const isComplete = monitors.length > 0 && user !== '' && pool !== '' && key !== ''
-    onChange(isComplete ? { type: 'ceph', monitors, user: user.replace(/^client\./, ''), pool } : null, key)
+    const { monitors, user, pool, key } = next
+    const isComplete = [monitors.trim(), user, pool, key].every(value => value !== '')
+    // The service takes the list apart, and names what is wrong with it.
+    onChange(isComplete ? { type: 'ceph', monitors: [monitors], user, pool } : null, key)
   }
+  const hostsWithDisks = hosts.filter(({ disks }) => disks.length > 0).length
+  const warnings = hostsWithDisks === 0 ? [] : [copiesWarning(chosen), hostsWarning(hostsWithDisks, chosen)]
   return (
     <>
       <RadioCards
@@ -69,7 +72,7 @@ export function CephFields({ hostId, onChange, errors }: SourceFieldsProps) {
           <Field
             label="Copies"
             error={errors.copies}
-            hint="Each is on another disk, on another host if there are enough, and takes its full space. The number cannot be changed later."
+            hint="Each is on another disk, on another host if there are enough, and takes its full space. The number can be increased later."
           >
             <Select
               options={COPIES.filter(({ value }) => Number(value) <= most)}
@@ -80,13 +83,26 @@ export function CephFields({ hostId, onChange, errors }: SourceFieldsProps) {
               }}
             />
           </Field>
+          {warnings.map(
+            warning =>
+              warning && (
+                <Notice key={warning} tone="warn">
+                  {warning}
+                </Notice>
+              ),
+          )}
         </>
       ) : (
         <>
-          <Field label="Monitors" error={errors.monitors} hint="Their addresses, separated by commas." required>
+          <Field
+            label="Monitors"
+            error={errors.monitors}
+            hint="Their addresses, or the line mon_host of ceph.conf."
+            required
+          >
             <Input value={cluster.monitors} onChange={event => connect({ monitors: event.target.value })} />
           </Field>
-          <Field label="Pool" error={errors.pool} required>
+          <Field label="Pool" error={errors.pool} hint="A replicated pool, without a namespace." required>
             <Input value={cluster.pool} onChange={event => connect({ pool: event.target.value.trim() })} />
           </Field>
           <Field label="User" error={errors.user} hint="Such as limiquantix, for client.limiquantix." required>

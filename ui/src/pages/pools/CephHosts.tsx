@@ -5,6 +5,7 @@ import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
+import { hostsWarning } from './ceph-warnings.ts'
 import { poolApi } from './pool-api.ts'
 
 type CephHost = CephCluster['hosts'][number]
@@ -39,7 +40,7 @@ export function CephHosts({ pool, cluster, nameOf, denied }: Props) {
         : `The host does not respond. Remove it only if it is lost permanently: the other disks get new copies of its data. ${RETURNS}`
     const yes = await confirm({
       title: isLost(host) ? `Remove ${name} without its response?` : `Remove all disks of ${name}?`,
-      message,
+      message: [message, hostsWarning(hosts.length - 1, cluster.copies)].filter(Boolean).join(' '),
       action: 'Remove',
       ...(isLost(host) && { typeName: name }),
     })

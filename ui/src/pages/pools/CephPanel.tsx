@@ -14,6 +14,7 @@ import { SidePanel } from '../../ui/SidePanel.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { formatBytes } from '../../util/units.ts'
+import { CephCopies } from './CephCopies.tsx'
 import { CephHosts } from './CephHosts.tsx'
 import { poolApi } from './pool-api.ts'
 import { whyBusy } from './pool-view.ts'
@@ -67,6 +68,7 @@ export function CephPanel({ pool, onClose }: { pool: Pool; onClose: () => void }
                 {copies === 1 ? 'One copy' : `${copies} copies`} of everything. {monitors.responding} of{' '}
                 {monitors.total} {monitors.total === 1 ? 'monitor responds' : 'monitors respond'}.
               </p>
+              <CephCopies pool={pool} cluster={cluster} denied={denied} />
               {completePercent < 100 && (
                 <Meter label="Data with all copies" value={completePercent / 100} warnAt={2} badAt={2} />
               )}

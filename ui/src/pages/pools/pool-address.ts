@@ -1,4 +1,5 @@
-import { parseExport } from '../../../../mgmt/src/storage/types/nfs/export.rules.ts'
+import { parseMonitors } from '../../../../mgmt/src/storage/types/ceph/access.rules.ts'
+import { readExport } from '../../../../mgmt/src/storage/types/nfs/export.rules.ts'
 import type { Pool, PoolUpdate } from '../../api/types.ts'
 
 /** The address of storage that the hosts do not run themselves, as entered. */
@@ -13,8 +14,6 @@ export function addressOf({ config: { source } }: Pool): PoolAddress | null {
   return { type: 'ceph', monitors: source.monitors.join(', '), key: '' }
 }
 
-export const splitMonitors = (text: string): string[] => text.split(/[\s,]+/).filter(address => address !== '')
-
 /** The part of a request that changes the address, or what is wrong with it. Nothing when it is the present one. */
 export function addressChange(
   pool: Pool,
@@ -24,13 +23,13 @@ export function addressChange(
   if (address === null || JSON.stringify(address) === JSON.stringify(addressOf(pool))) return {}
   if (address.type === 'nfs' && source?.type === 'nfs') {
     const { server, path } = address
-    const found = parseExport(server, path)
+    const found = readExport(server, path)
     if ('problem' in found) return { problem: `Check the address: ${found.problem}.` }
     return { source: { ...source, server, path } }
   }
   if (address.type !== 'ceph' || source?.type !== 'ceph') return {}
-  const monitors = splitMonitors(address.monitors)
-  if (monitors.length === 0) return { problem: 'Enter the address of a monitor.' }
+  const monitors = parseMonitors(address.monitors)
+  if ('problem' in monitors) return { problem: `Check the monitors: ${monitors.problem}.` }
   const { key } = address
   return { source: { ...source, monitors }, ...(key !== '' && { key }) }
 }

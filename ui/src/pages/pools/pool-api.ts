@@ -26,6 +26,8 @@ export const poolApi = {
     api<TaskAccepted>('POST', `/pools/${id}/actions/set-automatic-unlock`, { body: { passphrase, enabled } }),
   removeDisk: (id: string, { number, hostId }: Pick<CephCluster['disks'][number], 'number' | 'hostId'>) =>
     api<TaskAccepted>('POST', `${placeOf(id, hostId)}/actions/remove-disk`, { body: { disk: number } }),
+  increaseCopies: (id: string, copies: number) =>
+    api<TaskAccepted>('POST', `/pools/${id}/actions/increase-copies`, { body: { copies } }),
   /** Of other tools, by their names in LVM. */
   importVolumes: (id: string, names: readonly string[]) =>
     api<TaskAccepted>('POST', `/pools/${id}/actions/import-volumes`, { body: { names } }),

@@ -28,10 +28,17 @@ it('Ceph is created on blank disks, reports its health, grows, and releases a di
     })
     const refused = await post(`/pools/${poolId}/actions/remove-disk`, { disk: 0 })
     expect((await server.deps.core.tasks.wait(refused.taskId)).error?.message).toContain('Add a disk first')
+    const increase = `/pools/${poolId}/actions/increase-copies`
+    expect((await post(increase, { copies: 3 })).message).toContain('3 copies need 3 disks')
     await done(`/pools/${poolId}/actions/add-disks`, { disks: [ids[2]] })
     expect(await get(`/pools/${poolId}/cluster`)).toMatchObject({ health: 'good', copies: 2, disks: [{}, {}, {}] })
     await done(`/pools/${poolId}/actions/remove-disk`, { disk: 0 })
     expect((await get(`/pools/${poolId}`)).config.source.disks).toEqual(ids.slice(1))
+
+    await done(`/pools/${poolId}/actions/add-disks`, { disks: [ids[0]] })
+    expect((await post(increase, { copies: 2 })).message).toContain('can only be increased')
+    await done(increase, { copies: 3 })
+    expect((await get(`/pools/${poolId}`)).config.source.copies).toBe(3)
 
     await storageRecords(server.deps.core).pools.update(poolId, { phase: 'deleting' })
     expect(await get(`/pools/${poolId}/cluster`)).toMatchObject({ code: 'illegal_state' })
@@ -90,8 +97,9 @@ it('an existing cluster is used with a key, which is neither shown nor part of a
     const post = async (payload: object) => (await server.send('POST', '/api/v1/pools', admin, payload)).json()
     const source = { type: 'ceph', monitors: ['192.0.2.7'], user: 'vms', pool: 'rbd' }
     expect(await post({ name: 'far', source })).toMatchObject({ code: 'invalid_request' })
+    const pasted = { ...source, monitors: ['mon_host = 192.0.2.7'], user: 'client.vms' }
     const key = Buffer.alloc(28, 7).toString('base64')
-    const { taskId, resourceId } = await post({ name: 'far', source, key })
+    const { taskId, resourceId } = await post({ name: 'far', source: pasted, key })
     expect((await server.deps.core.tasks.wait(taskId)).error).toBeNull()
     const shown = await server.send('GET', `/api/v1/pools/${resourceId}`, admin)
     expect(shown.json().config.source).toEqual(source)

@@ -1,3 +1,4 @@
+import { ApiError } from '../../../core/api/errors.ts'
 import type { CephCluster } from './cluster.schema.ts'
 
 /** Problems of Ceph during which no further host with disks may go down. */
@@ -12,6 +13,23 @@ export function whyIncomplete(name: string, { disks, completePercent, problems }
   if (serious !== undefined) return `The pool "${name}" has a problem: ${serious.problem}`
   const isComplete = completePercent === 100 && disks.every(({ status }) => status === 'working')
   return isComplete ? undefined : `Some data in the pool "${name}" does not have all of its copies yet.`
+}
+
+/** Throws unless the number of copies can be changed to `wanted` now. */
+export function refuseCopies(name: string, cluster: CephCluster, wanted: number): void {
+  const { copies, disks } = cluster
+  if (wanted <= copies)
+    throw new ApiError(
+      'invalid_request',
+      `"${name}" keeps ${copies} ${copies === 1 ? 'copy' : 'copies'}. The number can only be increased.`,
+    )
+  if (disks.length < wanted)
+    throw new ApiError(
+      'illegal_state',
+      `${wanted} copies need ${wanted} disks, and "${name}" has ${disks.length}. Add disks first.`,
+    )
+  const incomplete = whyIncomplete(name, cluster)
+  if (incomplete !== undefined) throw new ApiError('illegal_state', `${incomplete} Try again when it is healthy.`)
 }
 
 /** The effect on VMs when a single host is off: each copy is on another host only if there are three. */

@@ -40,6 +40,15 @@ const WORDS: Readonly<Record<string, Words>> = {
   TOO_FEW_OSDS: ['There are fewer disks than copies.', 'Add disks.'],
 }
 
+/** Ceph does not check this itself. */
+export const UNSPREAD: CephProblem = {
+  code: 'COPIES_ON_ONE_HOST',
+  problem: 'Some data can have all of its copies on one host.',
+  advice:
+    'This is corrected automatically when the pool is healthy, and each host has space for its copies. If it stays, add disks to the smaller host.',
+  severity: 'warning',
+}
+
 /** Not useful for users, or reported better elsewhere. */
 const SILENT = new Set([
   'MGR_MODULE_DEPENDENCY',

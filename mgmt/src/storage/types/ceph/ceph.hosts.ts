@@ -5,9 +5,10 @@ import { readText } from '../../../system/files/files.ts'
 import type { PoolRef } from '../../pool.types.ts'
 import { type NewCluster, writeHostSettings } from './ceph.cluster.ts'
 import { poll } from './ceph.poll.ts'
-import { isSpareMonitor, leastWitnesses, nameOfHost, ruleFor, wantsMonitor } from './ceph.rules.ts'
+import { isSpareMonitor, nameOfHost, wantsMonitor } from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
 import { addressIn, keyring, monitorsIn, withAddress, withMonitors } from './config.rules.ts'
+import { settleCopies } from './placement.ts'
 
 /** Further hosts of a cluster: each stores data on its own disks, and some of them run monitors. */
 
@@ -110,20 +111,6 @@ export async function leaveHost(hostId: string, note: (monitors: string[]) => Pr
   await ceph.command(administration, { prefix: 'osd crush rm', name })
   await note(await monitorAddresses())
   await daemons.removeAll()
-}
-
-const Names = z.array(z.string())
-
-/** Keeps the copies on different hosts when there are enough of them, otherwise on different disks. */
-export async function settleCopies(copies: number, hosts: number, at = administration): Promise<void> {
-  const { name, domain } = ruleFor(copies, hosts)
-  const pools = Names.parse(await ceph.command(at, { prefix: 'osd pool ls' }))
-  // Has no effect when it exists.
-  const rule = { prefix: 'osd crush rule create-replicated', name, root: 'default', type: domain }
-  const value = String(leastWitnesses(hosts))
-  const witnesses = { prefix: 'config set', who: 'mon', name: 'mon_osd_min_down_reporters', value }
-  const use = pools.map(pool => ({ prefix: 'osd pool set', pool, var: 'crush_rule', val: name }))
-  await ceph.commands(at, [rule, witnesses, ...use])
 }
 
 /** Ends what `joinHost` began, once a disk of this host is up. */

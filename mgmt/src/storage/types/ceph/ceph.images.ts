@@ -33,7 +33,13 @@ export function explainAccess(error: unknown): unknown {
       'Ceph has no pool of this name. Check the name, or create the pool there first.',
       { cause: error },
     )
-  return rbd.isSilent(error) ? silent(error) : error
+  if (rbd.isSilent(error)) return silent(error)
+  const reason = rbd.reasonOf(error)
+  if (reason === undefined) return error
+  const advice = rbd.hasNoSpace(error)
+    ? 'Free space in the pool, or raise its quota.'
+    : 'Check the monitors and the pool.'
+  return new ApiError('unavailable', `Ceph reports "${reason}". ${advice}`, { cause: error })
 }
 
 /** The meaning of an error for a user who wants to change a volume. */

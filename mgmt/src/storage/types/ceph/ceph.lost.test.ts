@@ -22,6 +22,7 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
     cluster.isSilent = false
   },
 }))
+vi.mock('../../../system/ceph/crush.ts', () => ({ readPools: async () => [], addRule: async () => {} }))
 vi.mock('../../../system/ceph/ceph.ts', () => {
   const run = ({ prefix, id, pgid, name }: Record<string, unknown>) =>
     cluster.commands.push([prefix, id ?? pgid ?? name].filter(each => each !== undefined).join(' '))

@@ -4,11 +4,11 @@ import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import type { PoolPeers } from '../../pool.peers.ts'
 import type { PoolTask } from '../../pool.types.ts'
-import { settleCopies } from './ceph.hosts.ts'
 import { isOnlyMissing, isUndecided } from './ceph.lost.rules.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { Members } from './ceph.state.ts'
 import type { CephHostRemoval } from './cluster.schema.ts'
+import { settleCopies } from './placement.ts'
 
 /** Removes the disks, the monitor and the manager of a host that does not respond, from any other host. */
 

@@ -3,8 +3,10 @@ import type { HostDisk } from '../../../host/disks/disk.schema.ts'
 import type { PoolPeers } from '../../pool.peers.ts'
 import type { PoolRef, PoolTask } from '../../pool.types.ts'
 import type { OtherHosts } from './ceph.cluster.ts'
-import { copiesOf, placesOf, ruleFor } from './ceph.rules.ts'
+import { copiesOf, placesOf } from './ceph.rules.ts'
 import type { CephStore } from './ceph.store.ts'
+import { ruleFor } from './placement.rules.ts'
+import { settleCopies } from './placement.ts'
 import type { CephSource } from './source.schema.ts'
 
 /** A pool on disks of several hosts: each adds its own, requested by the first. */
@@ -59,6 +61,8 @@ export function otherHostsOf(
         task.log(`Adding the disks of ${host}`)
         await peers.addDisks(hostId, pool.id, disks, { ...task, log: line => task.log(`${host}: ${line}`) })
       }
+      // A host with an earlier version may not know the rule.
+      await settleCopies(copiesOf(source), placesOf(source).hosts)
     },
   }
 }

@@ -3,8 +3,9 @@ import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import type { PoolRef, PoolTask } from '../../pool.types.ts'
 import { disksHere, forgetNumber, removeDisk } from './ceph.disks.ts'
-import { settleCopies } from './ceph.hosts.ts'
 import { poll } from './ceph.poll.ts'
+import { fits } from './placement.rules.ts'
+import { settleCopies } from './placement.ts'
 
 const administration = { configFile: daemons.CONFIG }
 /** The other disks must stay below this share. */
@@ -21,7 +22,9 @@ export function refuseRemoval(osds: readonly ceph.OsdUse[], ids: readonly number
     )
   const used = osds.reduce((sum, { usedBytes }) => sum + usedBytes, 0)
   const room = others.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
-  if (used > room * MAX_USED)
+  // The total can suffice while one host is too small for its copies.
+  const isKnown = others.every(({ weightBytes }) => weightBytes !== undefined)
+  if (used > room * MAX_USED || (isKnown && !fits(used / copies, copies, others)))
     throw new ApiError('no_space', `The other disks have too little space for what is on ${these}. Add a disk first.`)
 }
 

@@ -14,10 +14,8 @@ import {
   poolOf,
   redundancyOf,
   refuseNamesake,
-  ruleFor,
   spaceAskedAfter,
   spaceCountsFor,
-  spaceIn,
   wantsMonitor,
 } from './ceph.rules.ts'
 import { keyring, withMonitors } from './config.rules.ts'
@@ -45,9 +43,7 @@ describe('a cluster', () => {
     expect([1, 2, 3].map(leastWitnesses)).toEqual([1, 1, 2])
   })
 
-  it('keeps copies on different hosts when there are enough, and has one monitor or three', () => {
-    expect([1, 2, 3].map(hosts => ruleFor(3, hosts).name)).toEqual(['by-disk', 'by-disk', 'by-host'])
-    expect(ruleFor(1, 3).name).toBe('by-disk')
+  it('has one monitor or three', () => {
     expect(wantsMonitor('b', ['a', 'b'], ['a'])).toBe(false)
     expect(wantsMonitor('b', ['a', 'b', 'c'], ['a'])).toBe(true)
     expect(wantsMonitor('d', ['a', 'b', 'c', 'd'], ['a', 'b', 'c'])).toBe(false)
@@ -68,11 +64,6 @@ describe('a cluster', () => {
   it('limits the memory of its disks to what the host has', () => {
     expect(memoryPerDisk(4 * GIB, 3)).toBe(939_524_096)
     expect(memoryPerDisk(512 * GIB, 4)).toBe(4 * GIB)
-  })
-
-  it('calculates space by copies, without the part that Ceph keeps free', () => {
-    expect(spaceIn({ totalBytes: 3000, availableBytes: 3000 }, 3)).toEqual({ capacityBytes: 950, availableBytes: 950 })
-    expect(spaceIn({ totalBytes: 3000, availableBytes: 100 }, 3).availableBytes).toBe(0)
   })
 
   it('keeps the location of its disks when the host is renamed, and starts with the right rule', () => {

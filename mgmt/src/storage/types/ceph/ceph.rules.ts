@@ -1,5 +1,4 @@
 import { ApiError } from '../../../core/api/errors.ts'
-import type { Space } from '../../storage.driver.ts'
 import type { PoolSource } from '../source.schema.ts'
 import type { CephAccess, OwnAccess } from './ceph.store.ts'
 import { type KeyOf, settings } from './config.rules.ts'
@@ -26,6 +25,14 @@ export function refuseNamesake(
   const message = `"${other.name}" uses a Ceph pool that is called "${wanted.pool}" too. Create one with another name in Ceph, and use that.`
   throw new ApiError('in_use', message)
 }
+
+/** Such a pool cannot store the headers of disk images. */
+export const erasureCoded = (pool: string, cause?: unknown): ApiError =>
+  new ApiError(
+    'invalid_request',
+    `The Ceph pool "${pool}" is erasure-coded, which is not supported. Choose a replicated pool.`,
+    { details: { 'source.pool': 'is erasure-coded: choose a replicated pool' }, cause },
+  )
 
 const GIB = 1024 ** 3
 /** The minimum that a disk's daemon accepts. */
@@ -65,7 +72,7 @@ export function firstRedundancy(source: CephSource): Redundancy {
   return redundancyOf(source, disks, hosts)
 }
 
-/** The number that the pool was created with. */
+/** The number that the pool was created with, or increased to. */
 export const copiesOf = (source: CephSource): number => source.copies ?? Math.min(3, placesOf(source).disks || 3)
 
 /** The stored source of a pool after its creation: disks of other hosts are found by their content. */
@@ -73,12 +80,6 @@ export function madeOf(source: CephSource): CephSource {
   const { otherHosts: _, ...own } = source
   return source.disks === undefined ? source : { ...own, copies: copiesOf(source) }
 }
-
-/** How the copies are kept apart: on different hosts as soon as there are enough of them. */
-export const ruleFor = (copies: number, hosts: number) =>
-  copies > 1 && hosts >= copies
-    ? ({ name: 'by-host', domain: 'host' } as const)
-    : ({ name: 'by-disk', domain: 'osd' } as const)
 
 /**
  * Whether a host gets a monitor. A majority of them has to respond: two are worse than one, so there is one until a
@@ -203,16 +204,6 @@ export function firstKeys(access: OwnAccess, manager: KeyOf): KeyOf[] {
     { name: `client.${user}`, key, capabilities: { mon: 'profile rbd', mgr: profile, osd: profile } },
     { ...manager, capabilities: { mon: 'allow profile mgr', osd: 'allow *', mds: 'allow *' } },
   ]
-}
-
-/** Ceph accepts no more writes when a disk is as full as this. */
-const FULL = 0.95
-
-/** Space for volumes, when everything is stored in this number of copies. */
-export function spaceIn(raw: { totalBytes: number; availableBytes: number }, copies: number): Space {
-  const capacityBytes = Math.floor((raw.totalBytes * FULL) / copies)
-  const reserved = raw.totalBytes * (1 - FULL)
-  return { capacityBytes, availableBytes: Math.max(0, Math.floor((raw.availableBytes - reserved) / copies)) }
 }
 
 /** How long after a reply the free space is requested again: on a slow host, that must not keep a processor busy. */

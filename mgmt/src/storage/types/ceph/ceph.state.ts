@@ -1,8 +1,11 @@
 import * as ceph from '../../../system/ceph/ceph.ts'
-import { problemsIn } from './ceph.health.ts'
+import { readPools } from '../../../system/ceph/crush.ts'
+import { problemsIn, UNSPREAD } from './ceph.health.ts'
 import { isOnlyMissing } from './ceph.lost.rules.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { CephCluster, CephClusterHost } from './cluster.schema.ts'
+import { byHost } from './placement.rules.ts'
+import { isUnspread } from './placement.ts'
 
 const HEALTH = { HEALTH_OK: 'good', HEALTH_WARN: 'warning', HEALTH_ERR: 'critical' } as const
 
@@ -26,7 +29,10 @@ export async function clusterState(
     .osdsWithDevices(administration, MANAGER_MS)
     .catch(async () => await ceph.osdsByMonitors(administration))
   const hostOf = (name: string | undefined) => members.hostIds().find(id => nameOfHost(id) === name) ?? null
-  const problems = problemsIn(status.health.checks)
+  const reported = problemsIn(status.health.checks)
+  const isAtRisk = byHost(osds).length === 2 && isUnspread(await readPools(administration), osds)
+  const problems = isAtRisk ? [...reported, UNSPREAD] : reported
+  const health = reported.length === 0 ? 'good' : HEALTH[status.health.status]
   const names = [...new Set([...osds.flatMap(({ host }) => host ?? []), ...status.monitors])].sort()
   const hosts = names.map(async (name): Promise<CephClusterHost> => {
     const hostId = hostOf(name)
@@ -39,7 +45,7 @@ export async function clusterState(
   const { pgs_by_state: groups, num_pgs } = status.pgmap
   const onlyMissing = groups.reduce((sum, { state_name, count }) => sum + (isOnlyMissing(state_name) ? count : 0), 0)
   return {
-    health: problems.length === 0 ? 'good' : HEALTH[status.health.status],
+    health: health === 'good' && isAtRisk ? 'warning' : health,
     problems,
     copies,
     completePercent: Math.floor(ceph.completeness(status.pgmap) * 1000) / 10,

@@ -5,6 +5,7 @@ import { cephUpkeep } from './ceph.upkeep.ts'
 const host = vi.hoisted(() => ({
   ...{ config: '', daemons: [] as string[], done: [] as string[], monitors: [] as string[], addresses: [] as string[] },
   ...{ joining: undefined as number | undefined, groups: [] as object[], isUp: true },
+  repairs: 0,
 }))
 
 vi.mock('../../../system/files/files.ts', () => ({ readText: async () => host.config }))
@@ -27,12 +28,15 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
   },
   removeAll: async () => void host.done.push('left'),
 }))
+vi.mock('./placement.ts', () => ({
+  settleCopies: async (copies: number, hosts: number) => void host.done.push(`${copies} copies on ${hosts} hosts`),
+  repairPlacement: async () => void host.repairs++,
+}))
 vi.mock('../../../system/ceph/ceph.ts', () => ({
   async command(_at: unknown, { prefix, name }: { prefix: string; name?: string }) {
     if (name !== undefined) host.done.push(`${prefix} ${name}`)
-    return prefix === 'osd pool ls' ? ['p'] : { osds: [{ osd: 0, uuid: '1' }] }
+    return { osds: [{ osd: 0, uuid: '1' }] }
   },
-  commands: async (_at: unknown, [rule]: { name: string }[]) => void host.done.push(`rule ${rule?.name}`),
   osdsByMonitors: async () => ['host-a', 'b'].map((name, id) => ({ id, host: name, isUp: host.isUp, isIn: true })),
   monitorMap: async () => ({ monitors: host.monitors, addresses: [host.config.match(/addr = (.*)/)?.[1]] }),
 }))
@@ -100,7 +104,7 @@ it('an interrupted join is completed when a disk of the host is up', async () =>
   expect([host.done, host.joining]).toEqual([[], 2])
   host.isUp = true
   await keepUp('p', accessTo('192.0.2.1'))
-  expect([host.done, host.joining]).toEqual([['rule by-host'], undefined])
+  expect([host.done, host.joining]).toEqual([['2 copies on 2 hosts'], undefined])
 })
 
 it('an interrupted join is undone when no disk was added', async () => {
@@ -119,4 +123,12 @@ it('a joining host keeps its daemons while its disk is disconnected', async () =
   Object.assign(host, { joining: 2, isUp: false })
   await upkeep()('p', accessTo('192.0.2.1'))
   expect([host.done, host.joining]).toEqual([[], 2])
+})
+
+it('a host with a monitor checks the placement of the copies, but not at each call', async () => {
+  host.repairs = 0
+  const keepUp = upkeep()
+  await keepUp('p', accessTo('192.0.2.1'))
+  await keepUp('p', accessTo('192.0.2.1'))
+  expect(host.repairs).toBe(1)
 })

@@ -14,9 +14,11 @@ import {
 import { leaveWhereRemoved } from './ceph.returned.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
+import { repairPlacement } from './placement.ts'
 
 /** Interval at which a host checks whether the cluster needs another monitor. */
 const SETTLE_MS = 60_000
+const REPAIR_MS = 5 * 60_000
 
 /** The address at which the other hosts reach this one; undefined without a network. */
 export const preferredAddress = (all: readonly string[]): string | undefined => all.find(isIPv4) ?? all[0]
@@ -80,6 +82,13 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
     await keepMonitors(poolId, await monitorAddresses())
   }
 
+  let repairedAt = 0
+  const repair = async () => {
+    if (Date.now() - repairedAt < REPAIR_MS) return
+    repairedAt = Date.now()
+    await repairPlacement()
+  }
+
   return async (poolId: string, access: OwnAccess): Promise<void> => {
     const here = await daemons.daemonsHere()
     // A join was interrupted before its settings were written, or a removal after they were deleted.
@@ -93,5 +102,6 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
     if (copies !== undefined) return await continueJoin(poolId, access, copies)
     const hasMoved = await followAddress(access)
     await settleMonitors(poolId, access, hasMoved)
+    if ((await daemons.daemonsHere()).some(each => each.startsWith('mon.'))) await repair()
   }
 }

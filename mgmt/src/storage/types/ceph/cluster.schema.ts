@@ -50,6 +50,10 @@ export const CephDiskRemoval = z.strictObject({
   disk: z.number().int().min(0).meta({ description: 'its number in the cluster' }),
 })
 
+export const CephCopies = z.strictObject({
+  copies: z.number().int().min(2).max(3).meta({ description: 'more than the pool has' }),
+})
+
 export const CephHostRemoval = z.strictObject({
   host: z.string().min(1).max(255).meta({ description: 'its `name` in `hosts` of the cluster' }),
   confirmName: z

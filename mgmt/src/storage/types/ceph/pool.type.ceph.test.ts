@@ -54,9 +54,18 @@ vi.mock('../../../system/ceph/ceph.ts', () => ({
     command: async () => ({ osds: [] }),
   },
 }))
+vi.mock('../../../system/ceph/crush.ts', () => ({ readPools: async () => [] }))
+vi.mock('../../../system/ceph/df.ts', () => ({ isErasureCoded: async ({ pool }: { pool: string }) => pool === 'ec' }))
 vi.mock('../../../system/ceph/rbd.ts', () => ({
+  isSilent: () => false,
+  isMissing: () => false,
+  reasonOf: () => undefined,
   createImage: () => Promise.reject(new Error('the key is wrong')),
-  ...{ isDenied: () => true, disconnectAll: async () => {}, hasDevices: async () => host.hasDevices },
+  ...{
+    isDenied: ({ message }: Error) => message === 'the key is wrong',
+    disconnectAll: async () => {},
+    hasDevices: async () => host.hasDevices,
+  },
 }))
 vi.mock('../../../system/ceph/daemons.ts', () => ({
   ...{ CONFIG: 'ceph.conf', ADMIN_KEYRING: 'admin.keyring' },
@@ -141,6 +150,13 @@ it('a cluster that cannot be used leaves no programs on the host', async () => {
   await expect(typeOn().check(far, { signal, others: [], secret: 'wrong' })).rejects.toThrow('Ceph refuses the user')
   expect(host.done).toEqual(['activated', 'deactivated'])
   expect(host.clients.size).toBe(0)
+})
+
+it('an erasure-coded pool is refused with the reason', async () => {
+  await expect(typeOn().check({ ...far, pool: 'ec' }, { signal, others: [], secret: 'k' })).rejects.toMatchObject({
+    code: 'invalid_request',
+    message: expect.stringContaining('"ec" is erasure-coded'),
+  })
 })
 
 const monitors = ['192.0.2.1', '192.0.2.2', '192.0.2.3']

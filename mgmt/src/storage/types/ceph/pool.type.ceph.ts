@@ -7,7 +7,7 @@ import { recordKey } from '../../../core/store/keys.ts'
 import { diskWithId, type PoolOnDisks, requireBlank } from '../../../host/disks/disk.rules.ts'
 import { monitorMap } from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
-import * as rados from '../../../system/ceph/rados.ts'
+import { isErasureCoded, readUsage } from '../../../system/ceph/df.ts'
 import * as rbd from '../../../system/ceph/rbd.ts'
 import type { PoolRef, PoolTask, PoolType, PoolTypeOptions } from '../../pool.types.ts'
 import type { Space } from '../../storage.driver.ts'
@@ -29,6 +29,8 @@ import { spaceSeen } from './ceph.space.ts'
 import { clusterState, type Members } from './ceph.state.ts'
 import { type CephAccess, cephStore } from './ceph.store.ts'
 import { cephUpkeep, preferredAddress } from './ceph.upkeep.ts'
+import { spaceOf } from './placement.rules.ts'
+import { raiseCopies } from './placement.ts'
 import type { CephSource } from './source.schema.ts'
 import { writePastCache } from './write-outside.ts'
 
@@ -78,10 +80,10 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
 
   const space = (pool: PoolRef, source: CephSource): Promise<Space> =>
     seen(pool.id, async () => {
-      const { copies, ...raw } = await rados.readSpace(placeOf(pool, source)).catch(error => {
+      const usage = await readUsage(placeOf(pool, source)).catch(error => {
         throw explainAccess(error)
       })
-      return rules.spaceIn(raw, copies ?? rules.copiesOf(source))
+      return spaceOf(usage, source.disks !== undefined)
     })
 
   const ownAddress = (): string => {
@@ -105,7 +107,10 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
   /** Tries the operations that a pool needs. */
   const tryImages = async (at: rbd.RbdPool) => {
     const image = `check-${randomUUID()}`
-    await rbd.createImage(at, image, 1024 ** 2)
+    await rbd.createImage(at, image, 1024 ** 2).catch(async error => {
+      const isCoded = !rbd.isSilent(error) && (await isErasureCoded(at).catch(() => false))
+      throw isCoded ? rules.erasureCoded(at.pool, error) : error
+    })
     await rbd.removeImage(at, image)
   }
   const tryAccess = (access: CephAccess) =>
@@ -331,6 +336,11 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
     },
 
     cluster: (pool, source) => asAdministrator(pool, at => clusterState(at, members, rules.copiesOf(source))),
+
+    async raiseCopies(pool, source, copies) {
+      await asAdministrator(pool, at => raiseCopies(at, copies))
+      return { ...source, copies }
+    },
 
     async removeDisk(pool, source, disk, task) {
       // Disks of other hosts may have the same names.

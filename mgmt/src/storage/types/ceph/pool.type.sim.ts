@@ -7,8 +7,9 @@ import { hasFiles } from '../../storage.driver.ts'
 import type { SimulatedDisks } from '../disk/pool.type.sim.ts'
 import { withoutFiles } from '../lvm-thin/pool.type.sim.ts'
 import type { SimPoolHost } from '../types.sim.ts'
-import { copiesOf, firstRedundancy, madeOf, nameOfHost, spaceIn, whyNeeded } from './ceph.rules.ts'
+import { copiesOf, firstRedundancy, madeOf, nameOfHost, whyNeeded } from './ceph.rules.ts'
 import { simClusterState } from './ceph.state.sim.ts'
+import { spaceIn } from './placement.rules.ts'
 import type { CephSource } from './source.schema.ts'
 
 const TIB = 1024 ** 4
@@ -96,6 +97,7 @@ export function createSimCephType(
       const here = await hosts()
       return ids.some(disk => here.some(({ id }) => id === hostOf(pool, disk))) ? whyNeeded(pool.name, true) : undefined
     },
+    raiseCopies: async (_pool, source, copies) => ({ ...source, copies }),
     async removeDisk(_pool, source, disk, task) {
       const id = source.disks?.[disk]
       if (id === undefined) throw notFound('disk', String(disk))

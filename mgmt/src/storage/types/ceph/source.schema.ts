@@ -1,56 +1,86 @@
 import { z } from 'zod'
 import { Id } from '../../../core/api/common.schema.ts'
+import { CEPH_NAME, NO_DATA_POOL, NO_NAMESPACES, parseMonitors, parsePool, parseUser } from './access.rules.ts'
 
 const DiskId = z
   .string()
   .regex(/^[A-Za-z0-9][A-Za-z0-9._:+@=-]*$/)
   .max(255)
 
-/** Characters that Ceph accepts in the name of a pool or a user, without those that have a meaning in a path. */
-const CephName = z
-  .string()
-  .regex(/^[A-Za-z0-9][A-Za-z0-9_.-]*$/)
-  .max(100)
+const CephName = z.string().regex(CEPH_NAME).max(100)
 
 export const FailureDomain = z.enum(['disk', 'host']).meta({
   description: 'what may fail as a whole: `disk` has the copies on different disks, `host` on different hosts',
 })
 export type FailureDomain = z.infer<typeof FailureDomain>
 
-/** Ceph storage: on disks of hosts, or in an existing cluster. */
-export const CephSource = z
-  .strictObject({
-    type: z.literal('ceph'),
-    disks: z.array(DiskId).max(64).optional().meta({
-      description: 'names in /dev/disk/by-id of blank disks of the host that creates it; empty when they were removed',
-    }),
-    otherHosts: z
-      .array(z.strictObject({ hostId: Id, disks: z.array(DiskId).min(1).max(64) }))
-      .min(1)
-      .max(63)
-      .optional()
-      .meta({ description: 'further hosts with blank disks, when it is created on several' }),
-    copies: z
-      .number()
-      .int()
-      .min(1)
-      .max(3)
-      .optional()
-      .meta({ description: 'of all data; by default 3, or the number of disks if there are fewer' }),
-    failureDomain: FailureDomain.optional(),
-    monitors: z
-      .array(z.string().min(1).max(255))
-      .min(1)
-      .max(16)
-      .optional()
-      .meta({ description: 'addresses of the monitors of an existing cluster, instead of disks' }),
-    user: CephName.optional().meta({ description: 'of an existing cluster, without `client.`' }),
-    pool: CephName.optional().meta({ description: 'of an existing cluster' }),
-  })
-  .refine(({ disks, monitors }) => (disks === undefined) !== (monitors === undefined), 'name either disks or monitors')
-  .refine(({ disks, otherHosts }) => disks !== undefined || otherHosts === undefined, 'name disks of this host too')
-  .refine(
-    ({ monitors, user, pool }) => monitors === undefined || (user !== undefined && pool !== undefined),
-    'an existing cluster needs a user and a pool',
-  )
+/** Names the limit for options that other products have. */
+function unsupported(issue: z.core.$ZodRawIssue): string | undefined {
+  const keys = issue.code === 'unrecognized_keys' ? issue.keys.join() : ''
+  if (/namespace/i.test(keys)) return NO_NAMESPACES
+  return /data.?pool/i.test(keys) ? NO_DATA_POOL : undefined
+}
+
+const sourceWith = (Monitors: z.ZodType<string[], string[]>, User: z.ZodString, Pool: z.ZodString) =>
+  z
+    .strictObject(
+      {
+        type: z.literal('ceph'),
+        disks: z.array(DiskId).max(64).optional().meta({
+          description:
+            'names in /dev/disk/by-id of blank disks of the host that creates it; empty when they were removed',
+        }),
+        otherHosts: z
+          .array(z.strictObject({ hostId: Id, disks: z.array(DiskId).min(1).max(64) }))
+          .min(1)
+          .max(63)
+          .optional()
+          .meta({ description: 'further hosts with blank disks, when it is created on several' }),
+        copies: z
+          .number()
+          .int()
+          .min(1)
+          .max(3)
+          .optional()
+          .meta({ description: 'of all data; by default 3, or the number of disks if there are fewer' }),
+        failureDomain: FailureDomain.optional(),
+        monitors: Monitors.optional().meta({
+          description: 'addresses of the monitors of an existing cluster, instead of disks',
+        }),
+        user: User.optional().meta({ description: 'of an existing cluster; stored without `client.`' }),
+        pool: Pool.optional().meta({ description: 'replicated pool of an existing cluster' }),
+      },
+      { error: unsupported },
+    )
+    .refine(
+      ({ disks, monitors }) => (disks === undefined) !== (monitors === undefined),
+      'name either disks or monitors',
+    )
+    .refine(({ disks, otherHosts }) => disks !== undefined || otherHosts === undefined, 'name disks of this host too')
+    .refine(
+      ({ monitors, user, pool }) => monitors === undefined || (user !== undefined && pool !== undefined),
+      'an existing cluster needs a user and a pool',
+    )
+
+/** Ceph storage: on disks of hosts, or in an existing cluster. Earlier versions stored monitors as they were entered. */
+export const CephSource = sourceWith(z.array(z.string().min(1).max(255)).min(1).max(16), CephName, CephName)
 export type CephSource = z.infer<typeof CephSource>
+
+/** Replaces a value by its usual form, or reports why it has none. */
+const normalising =
+  <T extends string | string[]>(parse: (value: T) => T | { problem: string }) =>
+  (context: z.core.ParsePayload<T>) => {
+    const found = parse(context.value)
+    if (typeof found === 'string' || Array.isArray(found)) context.value = found as T
+    else context.issues.push({ code: 'custom', message: (found as { problem: string }).problem, input: context.value })
+  }
+
+/** The same in a request. */
+export const CephSourceInput = sourceWith(
+  z
+    .array(z.string().max(4000, { abort: true }))
+    .max(64, { abort: true })
+    .check(normalising<string[]>(texts => parseMonitors(texts.join('\n')))),
+  z.string().check(normalising(parseUser)),
+  z.string().check(normalising(parsePool)),
+)
