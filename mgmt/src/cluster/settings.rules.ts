@@ -23,6 +23,7 @@ export const SETTINGS: Readonly<Record<string, Belonging>> = {
   'user-': 'installation',
   // A host that leaves stays connected.
   'iscsi-shared-': 'installation',
+  'iscsi-other-shared-': 'installation',
   'iscsi-secret-': 'installation',
 
   cluster: 'cluster',

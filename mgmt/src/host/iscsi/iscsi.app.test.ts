@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { kindPrefix } from '../../core/store/keys.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
 import { FoundTargets, HostIscsi } from './iscsi.schema.ts'
 
@@ -33,6 +34,26 @@ describe('iSCSI targets of a host', () => {
     })
     const silent = await server.send('POST', `${path}/actions/discover`, admin, { address: 'error.example' })
     expect([silent.json().code, silent.json().message]).toEqual(['unavailable', expect.stringContaining('respond')])
+  })
+
+  it('are found with CHAP where the discovery requires it', async () => {
+    const discover = async (more: object) =>
+      (await server.send('POST', `${path}/actions/discover`, admin, { address: 'chap.example', ...more })).json()
+    expect((await discover({})).message).toContain('If it requires CHAP for discovery')
+    expect((await discover({ chap: { user: 'u', password: 'correct-password' } })).items).toHaveLength(2)
+  })
+
+  it('may have names outside of the standard, which are stored where earlier versions do not read', async () => {
+    const target = 'iqn.2015-1.example:RAID.data1'
+    const shared = '/api/v1/cluster/iscsi/targets'
+    expect((await run('POST', shared, { target, portals: ['10.0.0.5'] })).status).toBe('succeeded')
+    expect((await get()).targets).toMatchObject([{ target, state: 'connected' }])
+    const { store, hostStore, hostId } = server.deps.core
+    expect((await hostStore.list(`${kindPrefix('settings')}iscsi-target-${hostId}-`)).entries).toEqual([])
+    expect((await store.list(`${kindPrefix('settings')}iscsi-shared-`)).entries).toEqual([])
+    const [{ id }] = (await server.send('GET', '/api/v1/cluster/iscsi', admin)).json().targets
+    expect((await run('DELETE', `${shared}/${id}`)).status).toBe('succeeded')
+    expect((await get()).targets).toEqual([])
   })
 
   it('are connected, by all paths', async () => {
@@ -78,7 +99,7 @@ describe('iSCSI targets of a host', () => {
   })
 
   it('are refused with an invalid address or name', async () => {
-    for (const wrong of [{ portals: ['a b'] }, { target: 'iqn.2026-12.x:../../etc' }, { target: 'disks' }]) {
+    for (const wrong of [{ portals: ['a b'] }, { target: 'iqn.2026-12.x:../../etc' }, { target: '../disks' }]) {
       const response = await server.send('POST', `${path}/targets`, admin, {
         target: DISKS,
         portals: ['nas'],

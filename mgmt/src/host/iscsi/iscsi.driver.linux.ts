@@ -5,7 +5,7 @@ import * as iscsiadm from '../../system/disks/iscsiadm.ts'
 import { removeMultipath, revivePaths, startMultipath } from '../../system/disks/multipath.ts'
 import type { IscsiDriver } from './iscsi.driver.ts'
 import { createRevival } from './iscsi.revival.ts'
-import { type Portal, portalText, usedText } from './iscsi.rules.ts'
+import { discoveryRefused, type Portal, portalText, usedText } from './iscsi.rules.ts'
 
 /** The domain is Debian's, whose initiator this is. */
 const NAME_PREFIX = 'iqn.1993-08.org.debian:01:'
@@ -17,14 +17,23 @@ async function joinedDisks(target: string) {
   return (await Promise.all(disks.map(disk => multipathOf(disk)))).filter(each => each !== undefined)
 }
 
+const silent = (portal: Portal, cause: unknown) =>
+  new ApiError(
+    'unavailable',
+    `${portalText(portal)} does not respond. Check the address, the network and the firewall of the storage system.`,
+    { cause },
+  )
+
 function explained(error: unknown, portal: Portal): unknown {
   const at = portalText(portal)
   if (iscsiadm.isRefused(error)) {
     const message = `${at} refuses this host. Check name and password, and that the target allows the iSCSI name of this host.`
     return new ApiError('unavailable', message, { cause: error })
   }
-  if (!iscsiadm.isUnreachable(error)) return error
-  const message = `${at} does not respond. Check the address, the network and the firewall of the storage system.`
+  if (iscsiadm.isUnreachable(error)) return silent(portal, error)
+  const reason = iscsiadm.reasonOf(error)
+  if (reason === undefined) return error
+  const message = `The login to ${at} failed (${reason}). Check address and target name, and that the target allows the iSCSI name of this host.`
   return new ApiError('unavailable', message, { cause: error })
 }
 
@@ -38,6 +47,8 @@ async function initiatorName(): Promise<string> {
 
 /** The machine that this process runs on. */
 export function createLinuxIscsiDriver(): IscsiDriver {
+  const revive = createRevival({ sessions: iscsiSessions, multipathOf, revivePaths })
+  let isTidy = false
   const pathOf = async (disk: string) => {
     const joined = await multipathOf(disk)
     return joined ? `/dev/mapper/${joined.name}` : `/dev/${disk}`
@@ -45,10 +56,14 @@ export function createLinuxIscsiDriver(): IscsiDriver {
   return {
     initiatorName,
 
-    async discover(_hostId, portal, signal) {
+    async discover(_hostId, portal, login, signal) {
       try {
-        return await iscsiadm.discover(portal, signal)
+        return await iscsiadm.discover(portal, login, signal)
       } catch (error) {
+        // iscsiadm tries again for longer than a user waits.
+        if (signal.aborted) throw silent(portal, error)
+        if (iscsiadm.isRefused(error))
+          throw new ApiError('unavailable', discoveryRefused(portal, login !== undefined), { cause: error })
         throw explained(error, portal)
       }
     },
@@ -90,7 +105,12 @@ export function createLinuxIscsiDriver(): IscsiDriver {
       await iscsiadm.disconnect(target)
     },
 
-    revive: createRevival({ sessions: iscsiSessions, multipathOf, revivePaths }),
+    async revive() {
+      await revive()
+      if (isTidy) return
+      isTidy = true
+      await iscsiadm.forgetDiscoveries()
+    },
     rescan: () => iscsiadm.rescan(),
   }
 }

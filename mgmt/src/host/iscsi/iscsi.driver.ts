@@ -14,7 +14,12 @@ export interface IscsiDriver {
   /** Creates one if the host has none. */
   initiatorName(hostId: string): Promise<string>
   /** The targets that a storage system offers this host. */
-  discover(hostId: string, portal: Portal, signal: AbortSignal): Promise<{ target: string; portal: Portal }[]>
+  discover(
+    hostId: string,
+    portal: Portal,
+    login: IscsiLogin | undefined,
+    signal: AbortSignal,
+  ): Promise<{ target: string; portal: Portal }[]>
   /** Never waits for a storage system. */
   sessions(hostId: string): Promise<Session[]>
   /** Adds one path; an existing one is ignored. */

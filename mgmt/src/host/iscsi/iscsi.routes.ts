@@ -25,7 +25,7 @@ export const iscsiRoutes =
     api.post(
       '/hosts/:id/iscsi/actions/discover',
       {
-        config: { permission: 'settings:write', audit: 'host.discover-iscsi' },
+        config: { permission: 'settings:write', audit: 'host.discover-iscsi', idempotent: false },
         schema: {
           tags,
           summary: 'List the targets that a storage system offers a host',
@@ -34,7 +34,7 @@ export const iscsiRoutes =
           response: { 200: FoundTargets },
         },
       },
-      async request => await service.discover(request.params.id, request.body.address),
+      async request => await service.discover(request.params.id, request.body),
     )
 
     api.post(

@@ -2,7 +2,7 @@ import { parseEndpoint } from '../../core/lib/endpoint.ts'
 
 const PORT = 3260
 /** iSCSI qualified names, and the two forms that hardware has. */
-const TARGET =
+const STANDARD_NAME =
   /^(iqn\.\d{4}-\d{2}\.[a-z0-9][a-z0-9.-]*(:[^\s/]+)?|eui\.[0-9a-f]{16}|naa\.[0-9a-f]{16}([0-9a-f]{16})?)$/i
 
 export interface Portal {
@@ -13,14 +13,36 @@ export interface Portal {
 /** Parses the address of a target as users enter it; the port is usually 3260. Pure. */
 export function parsePortal(text: string): Portal | { problem: string } {
   // Tools write the portal group after a comma.
-  const found = parseEndpoint(text.trim().replace(/,\d+$/, ''))
+  const found = parseEndpoint(text.trim().replace(/,-?\d+$/, ''))
   return 'problem' in found ? found : { address: found.host, port: found.port ?? PORT }
 }
 
 export const portalText = ({ address, port }: Portal): string =>
   `${address.includes(':') ? `[${address}]` : address}:${port}`
 
-export const isTargetName = (text: string): boolean => text.length <= 223 && TARGET.test(text)
+/** Versions that accept only these cannot read a record with another name. */
+export const isStandardName = (text: string): boolean => text.length <= 223 && STANDARD_NAME.test(text)
+
+/** Many targets ignore the standard's syntax. The initiator needs a name that is safe for a directory and an argument. */
+export const isTargetName = (text: string): boolean =>
+  isStandardName(text) || (/^[\p{L}\p{N}_][^\s/\p{C}]*$/u.test(text) && new TextEncoder().encode(text).length <= 223)
+
+/**
+ * The portals to offer for a target that was found at `asked`. One that listens on all addresses may report none in
+ * particular, and a link-local address is of no use without an interface. Pure.
+ */
+export function usablePortals(reported: readonly Portal[], asked: Portal): string[] {
+  const usable = reported
+    .map(({ address, port }) => ({ address: /^(0\.0\.0\.0|[0:]+)$/.test(address) ? asked.address : address, port }))
+    .flatMap(portal => {
+      const found = parsePortal(portalText(portal))
+      return 'problem' in found || /^fe[89ab][0-9a-f]:/.test(found.address) ? [] : portalText(found)
+    })
+  return usable.length === 0 ? [portalText(asked)] : [...new Set(usable)]
+}
+
+export const discoveryRefused = (portal: Portal, hasLogin: boolean): string =>
+  `${portalText(portal)} refuses the discovery. ${hasLogin ? 'Check the CHAP user and password for discovery' : 'If it requires CHAP for discovery, enter user and password'}, or enter the name of the target.`
 
 /** Why a target stays connected. Pure. */
 export const usedText = (disk: string): string =>

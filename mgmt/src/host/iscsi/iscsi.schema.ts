@@ -19,7 +19,7 @@ const PortalAddress = z
 const TargetName = z
   .string()
   .trim()
-  .refine(isTargetName, 'write a target name such as iqn.2026-12.example:disks')
+  .refine(isTargetName, 'write a target name such as iqn.2026-12.example:disks, without spaces and slashes')
   .meta({ description: 'iSCSI qualified name of the target' })
 
 const text = z.string().regex(/^[\x21-\x7e]+$/, 'use letters, digits and signs, without spaces')
@@ -58,7 +58,11 @@ export const DisconnectCheck = z.strictObject({
 })
 export type DisconnectCheck = z.infer<typeof DisconnectCheck>
 
-export const DiscoverTargets = z.strictObject({ address: PortalAddress })
+export const DiscoverTargets = z.strictObject({
+  address: PortalAddress,
+  chap: Login.optional().meta({ description: 'If the storage system requires CHAP for discovery; not stored' }),
+})
+export type DiscoverTargets = z.infer<typeof DiscoverTargets>
 export const FoundTargets = z.strictObject({
   items: z.array(z.strictObject({ target: z.string(), portals: z.array(z.string()) })),
 })

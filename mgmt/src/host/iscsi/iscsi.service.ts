@@ -4,15 +4,22 @@ import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { IscsiDriver, Session } from './iscsi.driver.ts'
 import { keepConnected } from './iscsi.reconnect.ts'
-import { connectionState, parsePortal, poolOn, portalText, usedText } from './iscsi.rules.ts'
-import type { ConnectTarget, FoundTargets, HostIscsi, IscsiTarget, TargetConfig } from './iscsi.schema.ts'
+import { connectionState, parsePortal, poolOn, portalText, usablePortals, usedText } from './iscsi.rules.ts'
+import type {
+  ConnectTarget,
+  DiscoverTargets,
+  FoundTargets,
+  HostIscsi,
+  IscsiTarget,
+  TargetConfig,
+} from './iscsi.schema.ts'
 import { iscsiStore, type StoredTarget } from './iscsi.store.ts'
 
 export interface IscsiService extends Service {
   /** Throws `not_found`. */
   get(hostId: string): Promise<HostIscsi>
   /** The targets that a storage system offers a host. Throws `unavailable` with the reason. */
-  discover(hostId: string, address: string): Promise<FoundTargets>
+  discover(hostId: string, request: DiscoverTargets): Promise<FoundTargets>
   /**
    * Connects a host to a target permanently. Another portal of a connected target is an additional path. When no portal
    * responds, the target is not stored; with `keep`, it is, and the host tries again.
@@ -94,16 +101,19 @@ export function createIscsiService(
     close: connections.close,
     get,
 
-    async discover(hostId, address) {
+    async discover(hostId, { address, chap }) {
       known(hostId)
       const portal = parsePortal(address)
       if ('problem' in portal) throw new ApiError('invalid_request', `Check the address: ${portal.problem}.`)
       await driver.initiatorName(hostId)
-      const found = await driver.discover(hostId, portal, AbortSignal.timeout(DISCOVER_MS))
+      const found = await driver.discover(hostId, portal, chap, AbortSignal.timeout(DISCOVER_MS))
       return {
         items: unique(found.map(({ target }) => target)).map(target => ({
           target,
-          portals: unique(found.filter(each => each.target === target).map(each => portalText(each.portal))),
+          portals: usablePortals(
+            found.filter(each => each.target === target).map(each => each.portal),
+            portal,
+          ),
         })),
       }
     },

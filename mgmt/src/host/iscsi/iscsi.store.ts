@@ -2,9 +2,12 @@ import { z } from 'zod'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { kindPrefix } from '../../core/store/keys.ts'
 import type { Store } from '../../core/store/store.ts'
+import { isStandardName } from './iscsi.rules.ts'
 import { type IscsiLogin, TargetConfig } from './iscsi.schema.ts'
 
 const TARGETS = `${kindPrefix('settings')}iscsi-target-`
+/** Targets without a standard name, where earlier versions do not read: one of them would hide all others there. */
+const OTHERS = `${TARGETS}other-`
 const PASSWORDS = `${kindPrefix('settings')}iscsi-password-`
 const Password = z.strictObject({ password: z.string() })
 
@@ -19,17 +22,25 @@ export function iscsiStore(store: Store) {
   const keyOf = (hostId: string, id: string) => `${hostId}-${id}`
   return {
     async list(hostId: string): Promise<StoredTarget[]> {
-      const prefix = `${TARGETS}${hostId}-`
-      return (await store.list(prefix)).entries.map(({ key, value }) => ({
-        ...{ id: key.slice(prefix.length), hostId, config: parseStored(TargetConfig, value) },
-      }))
+      const lists = [`${TARGETS}${hostId}-`, `${OTHERS}${hostId}-`].map(async prefix =>
+        (await store.list(prefix)).entries.map(({ key, value }) => ({
+          id: key.slice(prefix.length),
+          hostId,
+          config: parseStored(TargetConfig, value),
+        })),
+      )
+      return (await Promise.all(lists)).flat()
     },
     async put({ hostId, id, config }: StoredTarget, password: string | undefined): Promise<void> {
       const key = keyOf(hostId, id)
       const secret = { key: `${PASSWORDS}${key}` }
       await store.commit([
         password === undefined ? { op: 'delete', ...secret } : { op: 'put', ...secret, value: { password } },
-        { op: 'put', key: `${TARGETS}${key}`, value: TargetConfig.parse(config) },
+        {
+          op: 'put',
+          key: `${isStandardName(config.target) ? TARGETS : OTHERS}${key}`,
+          value: TargetConfig.parse(config),
+        },
       ])
     },
     async loginOf({ hostId, id, config }: StoredTarget): Promise<IscsiLogin | undefined> {
@@ -39,7 +50,9 @@ export function iscsiStore(store: Store) {
     },
     async delete(hostId: string, id: string): Promise<void> {
       const key = keyOf(hostId, id)
-      await store.commit([`${TARGETS}${key}`, `${PASSWORDS}${key}`].map(each => ({ op: 'delete' as const, key: each })))
+      await store.commit(
+        [TARGETS, OTHERS, PASSWORDS].map(prefix => ({ op: 'delete' as const, key: `${prefix}${key}` })),
+      )
     },
   }
 }

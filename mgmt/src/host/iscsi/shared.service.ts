@@ -159,7 +159,8 @@ export function createSharedTargets(
   return {
     get,
     async start() {
-      await follow(core.store, SHARED, catchUpSoon, { signal: closing.signal, log: core.log })
+      for (const prefix of SHARED)
+        await follow(core.store, prefix, catchUpSoon, { signal: closing.signal, log: core.log })
     },
     async close() {
       closing.abort()

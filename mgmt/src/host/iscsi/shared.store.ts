@@ -2,9 +2,13 @@ import { z } from 'zod'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { kindPrefix } from '../../core/store/keys.ts'
 import type { Store } from '../../core/store/store.ts'
+import { isStandardName } from './iscsi.rules.ts'
 import { type IscsiLogin, SharedTarget } from './iscsi.schema.ts'
 
-export const SHARED = `${kindPrefix('settings')}iscsi-shared-`
+const STANDARD = `${kindPrefix('settings')}iscsi-shared-`
+/** Targets without a standard name, where earlier versions do not read: one of them would hide all others there. */
+const OTHERS = `${kindPrefix('settings')}iscsi-other-shared-`
+export const SHARED = [STANDARD, OTHERS]
 const PASSWORDS = `${kindPrefix('settings')}iscsi-secret-`
 const FOLLOWED = `${kindPrefix('settings')}iscsi-followed-`
 const Password = z.strictObject({ password: z.string() })
@@ -14,10 +18,13 @@ const Followed = z.strictObject({ version: z.string() })
 export function sharedStore(store: Store) {
   return {
     async list(): Promise<{ id: string; config: SharedTarget }[]> {
-      return (await store.list(SHARED)).entries.map(({ key, value }) => ({
-        id: key.slice(SHARED.length),
-        config: parseStored(SharedTarget, value),
-      }))
+      const lists = SHARED.map(async prefix =>
+        (await store.list(prefix)).entries.map(({ key, value }) => ({
+          id: key.slice(prefix.length),
+          config: parseStored(SharedTarget, value),
+        })),
+      )
+      return (await Promise.all(lists)).flat()
     },
     async loginOf(id: string, { user }: SharedTarget): Promise<IscsiLogin | undefined> {
       const entry = user === null ? undefined : await store.get(`${PASSWORDS}${id}`)
@@ -27,11 +34,15 @@ export function sharedStore(store: Store) {
     async put(id: string, config: SharedTarget, password: string | undefined): Promise<void> {
       await store.commit([
         ...(password === undefined ? [] : [{ op: 'put' as const, key: `${PASSWORDS}${id}`, value: { password } }]),
-        { op: 'put', key: `${SHARED}${id}`, value: SharedTarget.parse(config) },
+        {
+          op: 'put',
+          key: `${isStandardName(config.target) ? STANDARD : OTHERS}${id}`,
+          value: SharedTarget.parse(config),
+        },
       ])
     },
     async delete(id: string): Promise<void> {
-      await store.commit([SHARED, PASSWORDS].map(prefix => ({ op: 'delete' as const, key: `${prefix}${id}` })))
+      await store.commit([...SHARED, PASSWORDS].map(prefix => ({ op: 'delete' as const, key: `${prefix}${id}` })))
     },
   }
 }

@@ -9,6 +9,15 @@ it('reads the targets of a storage system', () => {
   ])
 })
 
+it('reads targets without a portal group', () => {
+  const output = '192.0.2.5:3260,-1 iqn.2005-10.org.freenas.ctl:vms\n[fe80::1%eth0]:3260,-1 disks\r\nnas:3260 a b\n'
+  expect(parseTargets(output).map(({ target, portal }) => [portal.address, target])).toEqual([
+    ['192.0.2.5', 'iqn.2005-10.org.freenas.ctl:vms'],
+    ['fe80::1%eth0', 'disks'],
+    ['nas', 'a b'],
+  ])
+})
+
 it('replaces the login in the settings of a target', () => {
   const record =
     '# BEGIN RECORD 2.1.11\nnode.name = x\nnode.session.auth.authmethod = None\nnode.startup = manual\n# END RECORD\n'

@@ -2,13 +2,14 @@ import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ExecError } from '../exec.ts'
-import { replaceFile } from '../files/files.ts'
+import { makeDirectory, removeTree, replaceFile } from '../files/files.ts'
 import { type OutsideOptions, runOutside } from '../systemd/run-outside.ts'
 import { startUnit } from '../systemd/systemctl.ts'
 import { iscsiSessions } from './iscsi.sysfs.ts'
 
 /** Targets and their settings, as iscsid reads them; only root can read them. */
 const STATE = '/var/lib/iscsi'
+const DISCOVERIES = join(STATE, 'send_targets')
 const NAME_FILE = join(STATE, 'initiatorname.iscsi')
 
 /** Exit codes of iscsiadm (iscsi_err.h). */
@@ -39,6 +40,12 @@ export const isRefused = (error: unknown): boolean => endedWith(error, REFUSED)
 export const isUnreachable = (error: unknown): boolean =>
   endedWith(error, TIMED_OUT) || (error instanceof ExecError && error.timedOut)
 
+/** The last message of iscsiadm after it has failed; undefined for other errors. */
+export const reasonOf = (error: unknown): string | undefined =>
+  error instanceof ExecError && error.exitCode !== null && !error.aborted
+    ? (error.stderr.trim().split('\n').at(-1) ?? '').replace(/^iscsiadm: /, '')
+    : undefined
+
 /** The name by which targets know this host. */
 export async function readInitiatorName(): Promise<string | undefined> {
   const text = await readFile(NAME_FILE, 'utf8').catch(() => '')
@@ -49,10 +56,13 @@ export async function writeInitiatorName(name: string): Promise<void> {
   await replaceFile(NAME_FILE, `InitiatorName=${name}\n`, 0o600)
 }
 
-/** Lines such as `10.0.0.5:3260,1 iqn.2026-12.example:disks`, also with an IPv6 address in brackets. */
+/**
+ * Lines such as `10.0.0.5:3260,1 iqn.2026-12.example:disks`, also with an IPv6 address in brackets. The portal group is
+ * -1 when the target reports none.
+ */
 export function parseTargets(output: string): { target: string; portal: Portal }[] {
   return output.split('\n').flatMap(line => {
-    const [, bracketed, plain, port, target] = /^(?:\[(.+)\]|([^:]+)):(\d+),\d+ (\S+)$/.exec(line.trim()) ?? []
+    const [, bracketed, plain, port, target] = /^(?:\[(\S+)\]|(\S+)):(\d+)(?:,-?\d+)?\s+(.+)$/.exec(line.trim()) ?? []
     const address = bracketed ?? plain
     if (address === undefined || target === undefined) return []
     return { target, portal: { address, port: Number(port) } }
@@ -64,16 +74,59 @@ async function ready(): Promise<void> {
   await Promise.all(['modprobe@iscsi_tcp.service', 'iscsid.socket'].map(unit => startUnit(unit)))
 }
 
-/** The targets that a server offers to this host. Stores nothing. */
-export async function discover(portal: Portal, signal: AbortSignal): Promise<{ target: string; portal: Portal }[]> {
-  await ready()
-  const args = ['-m', 'discovery', '-t', 'sendtargets', '-o', 'nonpersistent', '-p', written(portal)]
+/** The settings of a discovery with CHAP. Pure. */
+export const discoveryRecord = ({ address, port }: Portal, { user, password }: Login): string =>
+  [
+    ['type', 'sendtargets'],
+    ['sendtargets.address', address],
+    ['sendtargets.port', port],
+    ['sendtargets.auth.authmethod', 'CHAP'],
+    ['sendtargets.auth.username', user],
+    ['sendtargets.auth.password', password],
+  ]
+    .map(([name, value]) => `discovery.${name} = ${value}\n`)
+    .join('')
+
+async function sendTargets(mode: readonly string[], portal: Portal, signal: AbortSignal) {
+  const args = [...mode, '-t', 'sendtargets', '-o', 'nonpersistent', '-p', written(portal)]
   try {
     return parseTargets(await iscsiadm(args, { signal }))
   } catch (error) {
     if (endedWith(error, [NOTHING_FOUND])) return []
     throw error
   }
+}
+
+/** Discoveries with CHAP run one after another, because they share a directory. */
+let lastDiscovery: Promise<unknown> = Promise.resolve()
+function inTurn<T>(work: () => Promise<T>): Promise<T> {
+  const next = lastDiscovery.then(work)
+  lastDiscovery = next.catch(() => {})
+  return next
+}
+
+/** Deletes the password of a discovery that the end of the service has interrupted. */
+export const forgetDiscoveries = (): Promise<void> => inTurn(() => removeTree(DISCOVERIES))
+
+/** The targets that a server offers to this host. Stores nothing. */
+export async function discover(
+  portal: Portal,
+  login: Login | undefined,
+  signal: AbortSignal,
+): Promise<{ target: string; portal: Portal }[]> {
+  await ready()
+  if (login === undefined) return await sendTargets(['-m', 'discovery'], portal, signal)
+  return await inTurn(async () => {
+    // In a file: as an argument, every process could read the password.
+    const directory = join(DISCOVERIES, `${portal.address},${portal.port}`)
+    try {
+      await makeDirectory(directory, 0o700)
+      await replaceFile(join(directory, 'st_config'), discoveryRecord(portal, login), 0o600)
+      return await sendTargets(['-m', 'discoverydb', '--discover'], portal, signal)
+    } finally {
+      await removeTree(directory)
+    }
+  })
 }
 
 /** Settings of a record with another login. Pure. */

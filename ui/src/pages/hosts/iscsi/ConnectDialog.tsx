@@ -11,11 +11,18 @@ import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Modal } from '../../../ui/Modal.tsx'
 import { Select } from '../../../ui/Select.tsx'
+import { ChapFields, chapIn, NO_LOGIN } from './ChapFields.tsx'
 import { clusterIscsi } from './cluster-iscsi.ts'
 
 type Found = FoundTargets['items'][number]
 
-/** Finds the targets of a storage system and connects one. */
+const WAYS = [
+  { value: 'discovery', label: 'Ask the storage system' },
+  { value: 'chap', label: 'Ask the storage system, with CHAP' },
+  { value: 'typed', label: 'Enter the name of the target' },
+] as const
+
+/** Connects a target that a storage system lists, or whose name is entered. */
 export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => void }) {
   const formId = useId()
   const hosts = useQuery(clusterIscsi).data?.hosts ?? []
@@ -23,10 +30,18 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
   const [found, setFound] = useState<Found[]>([])
   const [target, setTarget] = useState('')
   const [portals, setPortals] = useState<readonly string[]>([])
-  const [login, setLogin] = useState({ user: '', password: '' })
+  const [login, setLogin] = useState(NO_LOGIN)
+  const [way, setWay] = useState<(typeof WAYS)[number]['value']>('discovery')
+  const [discoveryLogin, setDiscoveryLogin] = useState(NO_LOGIN)
+  const [typed, setTyped] = useState('')
   const [everywhere, setEverywhere] = useState(true)
   const isForAll = everywhere && hosts.length > 1
-  const chosen = found.find(each => each.target === target)
+  const isTyped = way === 'typed'
+  const chosen = isTyped ? undefined : found.find(each => each.target === target)
+  const isReady = isTyped || chosen !== undefined
+  const wanted = isTyped
+    ? { target: typed.trim(), portals: address.split(/[\s;]+|,(?!-?\d+(?:[\s,;]|$))/).filter(Boolean) }
+    : { target, portals }
 
   const choose = (name: string, among = found) => {
     setTarget(name)
@@ -35,26 +50,37 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
   const discover = useAction({
     title: 'Find targets',
     quiet: true,
-    run: () => api<FoundTargets>('POST', `/hosts/${host.id}/iscsi/actions/discover`, { body: { address } }),
+    run: () =>
+      api<FoundTargets>('POST', `/hosts/${host.id}/iscsi/actions/discover`, {
+        body: { address, ...(way === 'chap' && chapIn(discoveryLogin)) },
+      }),
     onSuccess: ({ items }) => {
       setFound(items)
       choose(items[0]?.target ?? '', items)
+      // Most storage systems have the same credentials for both.
+      if (way === 'chap' && login.user === '') setLogin(discoveryLogin)
     },
   })
   const connect = useAction({
     title: 'Connect a target',
     quiet: true,
     run: async () => {
-      const body = { target, portals, ...(login.user !== '' && { chap: login }) }
+      const body = { ...wanted, ...chapIn(login) }
       await api<TaskAccepted>('POST', isForAll ? '/cluster/iscsi/targets' : `/hosts/${host.id}/iscsi/targets`, { body })
     },
     refresh: [['hosts'], ['cluster'], ['tasks']],
     onSuccess: onClose,
   })
-  const reason = portals.length === 0 ? 'Select a target and a portal' : null
+  const missing = isTyped ? 'Enter an address and the name of the target' : 'Select a target and a portal'
+  const reason = wanted.portals.length === 0 || wanted.target === '' ? missing : null
+  const startOver = () => {
+    setFound([])
+    discover.reset()
+    connect.reset()
+  }
   const submit = (event: FormEvent) => {
     event.preventDefault()
-    if (!chosen) discover.mutate()
+    if (!isReady) discover.mutate()
     else if (reason === null) connect.mutate()
   }
   return (
@@ -66,7 +92,7 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
-          {chosen ? (
+          {isReady ? (
             <Button type="submit" form={formId} variant="primary" busy={connect.isPending} disabledReason={reason}>
               Connect
             </Button>
@@ -85,15 +111,31 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
       }
     >
       <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field label="Storage system" hint="Name or IP address, with a port unless it is 3260.">
+        <Field
+          label="Storage system"
+          hint={`Name or IP address, with a port unless it is 3260.${isTyped ? ' Separate several portals with spaces.' : ''}`}
+        >
           <Input
             value={address}
             onChange={event => {
               setAddress(event.target.value)
-              setFound([])
+              startOver()
             }}
           />
         </Field>
+        <Field label="Discovery">
+          <Select
+            options={WAYS}
+            value={way}
+            onChange={next => {
+              setWay(next)
+              startOver()
+            }}
+          />
+        </Field>
+        {way === 'chap' && !chosen && (
+          <ChapFields label="Discovery" value={discoveryLogin} onChange={setDiscoveryLogin} />
+        )}
         {hosts.length > 1 && (
           <div className="text-sm">
             <p>iSCSI names that the storage system has to allow:</p>
@@ -111,10 +153,16 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
             </ul>
           </div>
         )}
-        {discover.isSuccess && !chosen && !discover.isPending && found.length === 0 && address !== '' && (
+        {discover.isSuccess && found.length === 0 && (
           <p className="text-pretty text-ink-2">
-            No target is offered to this host. On the storage system, allow the iSCSI name of the host.
+            No target is offered to this host. On the storage system, allow the iSCSI name of the host. If it hides its
+            targets, choose another way under "Discovery".
           </p>
+        )}
+        {isTyped && (
+          <Field label="Target name" hint="Such as iqn.2026-12.example:disks.">
+            <Input value={typed} onChange={event => setTyped(event.target.value)} />
+          </Field>
         )}
         {chosen && (
           <>
@@ -139,23 +187,16 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
               ))}
               <p className="text-xs text-ink-3">The disks stay available as long as one of them responds.</p>
             </fieldset>
-            <div className="grid gap-4 sm:grid-cols-2">
-              <Field label="CHAP user" hint="Leave empty if the target requires none.">
-                <Input
-                  autoComplete="off"
-                  value={login.user}
-                  onChange={event => setLogin({ ...login, user: event.target.value })}
-                />
-              </Field>
-              <Field label="CHAP password">
-                <Input
-                  type="password"
-                  autoComplete="new-password"
-                  value={login.password}
-                  onChange={event => setLogin({ ...login, password: event.target.value })}
-                />
-              </Field>
-            </div>
+          </>
+        )}
+        {isReady && (
+          <>
+            <ChapFields
+              label="CHAP"
+              hint="Leave empty if the target requires none."
+              value={login}
+              onChange={setLogin}
+            />
             {hosts.length > 1 && (
               <Checkbox
                 label={`Connect all ${hosts.length} hosts`}
