@@ -1,11 +1,11 @@
-import { afterAll, afterEach, expect, type RunnerTestSuite } from 'vitest'
+import { afterAll, afterEach, type RunnerTestSuite } from 'vitest'
 import { hasFailed } from '../../lib/artifacts.ts'
 import type { Container } from './container.ts'
 import { faultsIn, type JournalEntry } from './health.rules.ts'
 import { STAND_INS } from './stand-ins.ts'
 
 /** libvirt logs these as errors on any healthy host: a guest has no agent, or a client has ended. */
-const ORDINARY = [/^libvirtd: Guest agent is not responding/, /^libvirtd: End of file while reading data/]
+const ORDINARY = [/^libvirtd: Guest agent is not responding/, /^libvirtd: (End of file while reading data|internal error: client socket is closed)/]
 const OF_STAND_INS = STAND_INS.flatMap(({ journal }) => journal ?? [])
 const FIELDS = '--output-fields=MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_COMM'
 
@@ -44,7 +44,7 @@ export function watchHealth(hosts: () => readonly Container[], tolerated: readon
   afterEach(async () => {
     const faults = (await Promise.all(hosts().map(newFaults))).flat()
     ofThisTest = []
-    expect([...new Set(faults)].join('\n'), 'faults in the journals of the hosts').toBe('')
+    if (faults.length > 0) throw new Error(['faults in the journals:', ...new Set(faults)].join('\n+ '))
   })
 
   // biome-ignore lint/correctness/noEmptyPattern: vitest gives the suite second, and demands a pattern for the first

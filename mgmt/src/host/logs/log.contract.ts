@@ -37,7 +37,8 @@ export function logContract(makeDriver: () => Promise<{ driver: LogDriver; hostI
       const word = (/[a-z]{4,}/i.exec(readable(some.message))?.[0] ?? '').toUpperCase()
       const found = await driver.search(hostId, { limit: 5, text: word }, never)
       expect(found.entries.length).toBeGreaterThan(0)
-      expect(found.entries.every(entry => readable(entry.message).toUpperCase().includes(word))).toBe(true)
+      // The journal also finds it in the further fields of a message in JSON.
+      expect(found.entries.every(entry => entry.message.toUpperCase().includes(word))).toBe(true)
     })
 
     it('returns nothing for an empty range', async () => {
