@@ -5,7 +5,10 @@ import { faultsIn, type JournalEntry } from './health.rules.ts'
 import { STAND_INS } from './stand-ins.ts'
 
 /** libvirt logs these as errors on any healthy host: a guest has no agent, or a client has ended. */
-const ORDINARY = [/^libvirtd: Guest agent is not responding/, /^libvirtd: (End of file while reading data|internal error: client socket is closed)/]
+const ORDINARY = [
+  /^libvirtd: Guest agent is not responding/,
+  /^libvirtd: (End of file while reading data|internal error: client socket is closed)/,
+]
 const OF_STAND_INS = STAND_INS.flatMap(({ journal }) => journal ?? [])
 const FIELDS = '--output-fields=MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_COMM'
 
