@@ -44,6 +44,7 @@ export const SETTINGS: Readonly<Record<string, Belonging>> = {
   'arriving-vm-': id => `vms/${id}`,
   'arriving-snapshot-': id => `snapshots/${id}`,
   'failover-state-': id => `vms/${id}`,
+  'layout-of-vm-': id => `vms/${id}`,
   // The volume is deleted. Its files are in this pool.
   'left-volume-': (_id, value) => {
     const left = InPool.safeParse(value).data

@@ -27,10 +27,23 @@ export function powerOf(stats: DomainStats): PowerState {
   return STATES[state] ?? 'unknown'
 }
 
+export const hasIoError = (stats: DomainStats): boolean =>
+  numberOf(stats, 'state.state') === PAUSED && numberOf(stats, 'state.reason') === PAUSED_IO_ERROR
+
+/** By the output of `domblkerror`, which has a line such as `vda: no space` for each disk with an error. */
+export const ioErrorOf = (diskErrors: string): 'space' | 'storage' =>
+  /: no space/.test(diskErrors) && !/: unspecified error/.test(diskErrors) ? 'space' : 'storage'
+
 /** The problem that `domstats --state` reports. `watchdog` is what the VM's does when its guest stops responding. */
-export function problemOf(stats: DomainStats, watchdog?: string): string | null {
+export function problemOf(
+  stats: DomainStats,
+  watchdog?: string,
+  pausedFor: 'space' | 'storage' = 'space',
+): string | null {
   const [state, reason] = [numberOf(stats, 'state.state'), numberOf(stats, 'state.reason')]
-  if (state === PAUSED && reason === PAUSED_IO_ERROR) {
+  if (hasIoError(stats)) {
+    if (pausedFor === 'storage')
+      return 'Paused by an I/O error: the storage of one of its disks does not respond. No write is lost, and it resumes automatically when the storage is back.'
     return 'Paused for lack of space: the pool of one of its disks is full. It continues automatically when there is space again.'
   }
   if (state === PAUSED && reason === PAUSED_WATCHDOG)

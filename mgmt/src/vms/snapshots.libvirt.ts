@@ -10,6 +10,7 @@ import { followJob, POLL_MS } from './block-job.libvirt.ts'
 import { parseDomain } from './domain-xml/parse.ts'
 import { withFiles, withVariables } from './domain-xml/patch.ts'
 import { files } from './domain-xml/spec.ts'
+import { withKeptClusters } from './domain-xml/start.ts'
 import { type OpenDisk, openDisks } from './domain-xml/targets.ts'
 import { asApiError } from './libvirt-messages.ts'
 import type { FirmwareFiles, VmDriver } from './vm.driver.ts'
@@ -77,7 +78,7 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
         // libvirt only loads memory into a domain of the same name. The next start gives it the present one again.
         const { name: former } = parseDomain(saved)
         if (former !== name) await virsh.rename(id, former)
-        await disks.restoreMemory(virsh, memoryPath, withFiles(saved, hardware.disks))
+        await disks.restoreMemory(virsh, memoryPath, withKeptClusters(withFiles(saved, hardware.disks)))
         await keepVariables(id)
       } catch (error) {
         throw asApiError(error)

@@ -17,6 +17,7 @@ import type { Task } from '../core/tasks/task.schema.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
 import type { Virtualisation } from '../host/overview/host.schema.ts'
 import type { GuestAddresses } from './guest/addresses.ts'
+import type { Layouts } from './layout/layouts.ts'
 import type { Sampler } from './metrics/sampler.ts'
 import { whyHostCannotRun } from './presets.rules.ts'
 import { hasOpenPort } from './vlans/open-ports.rules.ts'
@@ -117,6 +118,7 @@ export function createContext(
     records: VmRecords
     observer: VmObserver
     checks: Checks
+    layouts: Layouts
     sampler: Sampler
     guestAddresses: Pick<GuestAddresses, 'of'>
     settle: VmContext['settle']
@@ -146,7 +148,8 @@ export function createContext(
   }
   const learn = async (record: Parameters<SpecOf>[0], observed: ObservedVm | undefined) => {
     await noteFiles(record, observed)
-    const spec = await resolve(record)
+    const layout = observed === undefined ? await parts.layouts.of(record.id) : undefined
+    const spec = { ...(await resolve(record)), layout }
     specs.set(record.id, spec)
     return spec
   }
@@ -212,6 +215,7 @@ export function createContext(
       noteFiles: async record => await noteFiles(record, await observer.refresh(record.id)),
       finishRemovals: removalFinisher({ core, records, driver, storage, specOf }),
       checks: parts.checks,
+      layouts: parts.layouts,
       forgetSnapshots: parts.forgetSnapshots,
       refuseInSnapshot: parts.refuseInSnapshot,
       refuseFrozen: parts.refuseFrozen,

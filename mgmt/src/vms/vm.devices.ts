@@ -124,6 +124,8 @@ export async function growDisk(context: VmContext, volumeId: string, sizeBytes: 
   const record = [...records.complete()].find(vm => vm.config.disks.some(disk => disk.volumeId === volumeId))
   if (record === undefined) throw notFound('virtual machine', `with the volume ${volumeId}`)
   context.assertCan('growDisk', record)
+  if (record.config.disks.some(disk => disk.volumeId === volumeId && busOf(disk) === 'nvme'))
+    throw new ApiError('illegal_state', 'An NVMe disk cannot grow while its VM is on. Shut it down first.')
   await context.exclusively(record.id, async () => {
     await tools.noteFiles(record)
     const { path } = await tools.storage.volumeForVm(volumeId)

@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { ApiError, notFound } from '../core/api/errors.ts'
+import { isReadable } from '../system/disks/dd.ts'
 import { removeUnfinishedRules } from '../system/libvirt/apparmor.ts'
 import { isMarked, mark, removeLog, removeSeed, removeVariables, startedAt } from '../system/libvirt/libvirt-files.ts'
 import { Virsh } from '../system/libvirt/virsh.ts'
@@ -11,6 +12,7 @@ import { writeSeedOf } from './cloud-init/seed.libvirt.ts'
 import { openLibvirtConsole } from './console/libvirt-console.ts'
 import { buildDomain } from './domain-xml/build.ts'
 import { cdromElement, diskElement, takeTarget } from './domain-xml/devices.ts'
+import { keepingClusters } from './domain-xml/disk-space.ts'
 import { onDiskThread } from './domain-xml/disk-thread.ts'
 import { parseXml, writeXml } from './domain-xml/el.ts'
 import { parseDomain } from './domain-xml/parse.ts'
@@ -18,9 +20,10 @@ import { domainParser } from './domain-xml/parsed.ts'
 import { patchDomain, withoutChains, withVariables } from './domain-xml/patch.ts'
 import { withRoom } from './domain-xml/room.ts'
 import { alias, files, otherName } from './domain-xml/spec.ts'
+import { upToDate, withKeptClusters } from './domain-xml/start.ts'
 import { targetsOf } from './domain-xml/targets.ts'
 import { pendingChanges } from './hardware.ts'
-import { agentError, asApiError, powerOf, problemOf, sampleOf } from './libvirt-messages.ts'
+import { agentError, asApiError, hasIoError, ioErrorOf, powerOf, problemOf, sampleOf } from './libvirt-messages.ts'
 import { adjustLive } from './live.libvirt.ts'
 import { libvirtMoves } from './moves.libvirt.ts'
 import { refuseNeededDevices } from './pci.libvirt.ts'
@@ -39,6 +42,8 @@ export function createLibvirtDriver(uri = 'qemu:///system'): VmDriver {
 /** libvirt's error when it wants to enter the namespace of a QEMU that has just ended. */
 const PROCESS_IS_GONE = /does not provide mount namespace|domain is not running/
 
+const UNKNOWN_MACHINE = /does not support machine type/
+
 const isActive = (stats: DomainStats): boolean => !['off', 'crashed'].includes(powerOf(stats))
 
 class LibvirtDriver implements VmDriver {
@@ -49,6 +54,7 @@ class LibvirtDriver implements VmDriver {
   readonly mergeDisk: SnapshotVerbs['mergeDisk']
   readonly moveDisk: VmDriver['moveDisk']
   readonly usedFiles: VmDriver['usedFiles']
+  readonly isReadable = isReadable
   readonly saveFirmware: SnapshotVerbs['saveFirmware']
   readonly restoreFirmware: SnapshotVerbs['restoreFirmware']
   readonly sendVm: VmDriver['sendVm']
@@ -132,12 +138,23 @@ class LibvirtDriver implements VmDriver {
     try {
       if (before !== undefined && before !== name) await this.#virsh.rename(spec.id, name)
       const named = { ...spec, name }
-      await this.#virsh.define(present === undefined ? buildDomain(named) : patchDomain(present, named))
+      if (present === undefined) await this.#defineNew(named)
+      else await this.#virsh.define(patchDomain(present, named))
     } catch (error) {
       if (name !== before) this.#ids.delete(name)
       throw asApiError(error)
     }
     return present === undefined
+  }
+
+  async #defineNew(spec: VmSpec): Promise<void> {
+    try {
+      await this.#virsh.define(buildDomain(spec))
+    } catch (error) {
+      if (spec.layout === undefined || !UNKNOWN_MACHINE.test(String(error))) throw error
+      // It comes from a host with a newer QEMU.
+      await this.#virsh.define(buildDomain({ ...spec, layout: { ...spec.layout, machine: 'q35' } }))
+    }
   }
 
   /**
@@ -186,14 +203,14 @@ class LibvirtDriver implements VmDriver {
 
   async #start(id: string): Promise<void> {
     const { xml, isSaved } = await this.#virsh.nextStart(id)
-    const permanent = withoutChains(xml) ?? xml
+    const permanent = upToDate(withoutChains(xml) ?? xml)
     await refuseNeededDevices(permanent)
     if (permanent !== xml) await this.#virsh.define(permanent)
-    const [settled, growing] = [withVariables(permanent), withRoom(permanent)]
+    const [settled, running] = [withVariables(permanent), withKeptClusters(withRoom(permanent) ?? permanent)]
     const options = { newVariables: settled !== undefined }
-    // With a memory maximum in its definition, earlier versions could not change its CPUs.
-    if (growing === undefined || isSaved) await this.#virsh.start(id, options)
-    else await this.#virsh.startOnce(growing, options)
+    // Earlier versions could not change a definition that has the settings of the running VM.
+    if (running === permanent || isSaved) await this.#virsh.start(id, options)
+    else await this.#virsh.startOnce(running, options)
     if (settled !== undefined) await this.#virsh.define(settled)
   }
 
@@ -206,7 +223,7 @@ class LibvirtDriver implements VmDriver {
     if (parseDomain(live).hardware.disks.some(each => each.path === disk.path)) return
     const device = diskElement(disk, takeTarget(disk.bus, new Set(targetsOf(live).values())))
     try {
-      await this.#virsh.attachDevice(id, writeXml(onDiskThread(parseXml(live), device)))
+      await this.#virsh.attachDevice(id, writeXml(onDiskThread(parseXml(live), keepingClusters(device))))
     } catch (error) {
       throw asApiError(error)
     }
@@ -318,6 +335,8 @@ class LibvirtDriver implements VmDriver {
     this.#ids.set(domain.name, id)
     const on = isActive(stats)
     const live = on ? this.#live.parse(id, xml.live).hardware : null
+    // It may have been stopped since.
+    const pausedFor = hasIoError(stats) ? ioErrorOf(await this.#virsh.diskErrors(id).catch(() => '')) : undefined
     return {
       id,
       name: domain.name,
@@ -327,7 +346,9 @@ class LibvirtDriver implements VmDriver {
       hardware: domain.hardware,
       live,
       restartRequired: live !== null && pendingChanges(live, domain.hardware).length > 0,
-      problem: problemOf(stats, domain.hardware.options.watchdog),
+      problem: problemOf(stats, domain.hardware.options.watchdog, pausedFor),
+      pausedFor,
+      layout: domain.layout,
     }
   }
 

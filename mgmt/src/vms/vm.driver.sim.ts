@@ -7,6 +7,7 @@ import { type Hardware, hardwareOf, otherName } from './domain-xml/spec.ts'
 import { pendingChanges } from './hardware.ts'
 import { createSimAgent, noAgent } from './sim/agent.ts'
 import { simFailures } from './sim/failures.ts'
+import { simLayout } from './sim/layout.ts'
 import { simAdjust } from './sim/live.ts'
 import { simSample } from './sim/load.ts'
 import { simMoves } from './sim/moves.ts'
@@ -99,6 +100,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
     live: vm.live === null ? null : structuredClone(vm.live),
     restartRequired: vm.live !== null && pendingChanges(vm.live, hardwareOf(vm.spec)).length > 0,
     problem: vm.power === 'crashed' ? 'It ended unexpectedly. Start it again.' : null,
+    layout: vm.spec.layout,
   })
 
   /** Replaces the file of a disk, in the guest and in its definition. */
@@ -137,6 +139,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
   return {
     list: async () => [...vms.values()].map(observe),
     ping: async () => {},
+    isReadable: async () => true,
     async get(id) {
       const vm = vms.get(id)
       return vm === undefined ? undefined : observe(vm)
@@ -144,7 +147,8 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
     async define(spec) {
       fail(spec.name, 'define')
       const present = vms.get(spec.id)
-      const named = { ...structuredClone(spec), name: nameFor(spec, present) }
+      const layout = simLayout(spec, (present?.spec ?? spec).layout)
+      const named = { ...structuredClone(spec), name: nameFor(spec, present), layout }
       if (present !== undefined) present.spec = named
       else {
         const fresh = { power: 'off', startedAt: null, live: null, leaving: new Set<string>() } as const

@@ -4,6 +4,7 @@ import type { PortVlan } from '../network/vlan.rules.ts'
 import type { DiskBus, NicModel } from './devices/devices.schema.ts'
 import type { Hardware } from './domain-xml/spec.ts'
 import type { DiskLimits } from './hardware.schema.ts'
+import type { Layout } from './layout/layout.schema.ts'
 import type { PowerState, VmAction, VmConfig } from './vm.schema.ts'
 
 /** A VM resolved to what the hypervisor needs: paths and bridges instead of ids. */
@@ -33,6 +34,8 @@ export interface VmSpec {
     /** False when its cable is unplugged. */
     connected: boolean
   }[]
+  /** For a VM that was defined before, here or on another host. An existing definition keeps its own. */
+  layout?: Layout | undefined
 }
 
 /** What the hypervisor reports about a VM, whichever tool created it. */
@@ -53,6 +56,10 @@ export interface ObservedVm {
   restartRequired: boolean
   /** The problem that the hypervisor reports, and what to do. */
   problem: string | null
+  /** The I/O error that has paused it: no space, or any other failure of its storage. */
+  pausedFor?: 'space' | 'storage' | undefined
+  /** Of its definition. */
+  layout?: Layout | undefined
 }
 
 /**
@@ -208,6 +215,8 @@ export interface VmDriver extends RunningMoves {
    * definition.
    */
   usedFiles(id: string): Promise<UsedFile[]>
+  /** Whether the storage behind the file of a disk responds, within a few seconds. */
+  isReadable(path: string): Promise<boolean>
   /** Copies the UEFI variables and the state of the TPM of a VM, as far as it has them, to these files. */
   saveFirmware(id: string, to: FirmwareFiles): Promise<void>
   /** Restores these files to a VM that is off, also to one that never had any. */

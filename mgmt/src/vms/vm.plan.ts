@@ -19,6 +19,7 @@ export type Step =
       content?: ArchivedFile | undefined
       poolId: string | undefined
       provisioning?: Provisioning | undefined
+      temporary?: true
       bus: z.infer<typeof DiskBus>
     }
   | {

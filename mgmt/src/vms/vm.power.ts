@@ -39,6 +39,7 @@ export async function actOnVm(
       else {
         // A reboot that waits for the guest does not start a VM again that is stopped here.
         context.shuttingDown.delete(record.id)
+        if (action === 'resume') await refuseElsewhere(context, record.id)
         await context.driver.act(record.id, action)
       }
     } finally {
@@ -48,11 +49,15 @@ export async function actOnVm(
   })
 }
 
+async function refuseElsewhere(context: VmContext, id: string): Promise<void> {
+  const elsewhere = await context.whyNotHere(id)
+  if (elsewhere !== undefined) throw new ApiError('illegal_state', `Not possible: ${elsewhere}`)
+}
+
 /** Starts a VM; first defines it when its definition is missing or does not match the config. */
 export async function startVm(context: VmContext, id: string): Promise<void> {
   const { driver, observer, tools } = context
-  const elsewhere = await context.whyNotHere(id)
-  if (elsewhere !== undefined) throw new ApiError('illegal_state', `Not possible: ${elsewhere}`)
+  await refuseElsewhere(context, id)
   await context.settle(id)
   await tools.finishRemovals(id)
   for (const { volumeId } of remainingDisks(context.require(id).config)) {

@@ -8,6 +8,7 @@ import { fromOtherHosts } from '../core/api/other-hosts.ts'
 import { paginateAll } from '../core/api/page.ts'
 import { UserData } from './cloud-init/cloud-init.schema.ts'
 import { consoleRoutes } from './console/console.routes.ts'
+import { virtioRoutes } from './devices/virtio.routes.ts'
 import { folderRoutes } from './folders/folder.routes.ts'
 import { guestRoutes } from './guest/guest.routes.ts'
 import { VmMigrate, VmMoveOptions } from './migration/migration.schema.ts'
@@ -309,6 +310,7 @@ export function vmRoutes(service: VmService): Routes {
     )
 
     await diskRoutes(service)(api)
+    await virtioRoutes(service)(api)
     await folderRoutes(service.folders)(api)
     await guestRoutes(service.guests)(api)
     await snapshotRoutes(service.snapshots)(api)

@@ -53,6 +53,8 @@ export const VmDisk = z.strictObject({
   volumeId: Id,
   ...StoredBus.shape,
   limits: DiskLimits.optional(),
+  // Earlier versions drop it when they change a VM: the disk is then an ordinary one.
+  temporary: z.boolean().optional().meta({ description: 'added to prepare the switch to VirtIO, which deletes it' }),
   removal: DiskRemoval.optional().meta({
     description:
       'set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off',

@@ -1,4 +1,3 @@
-import type { z } from 'zod'
 import type { Metrics } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { VmCounters } from '../core/api/monitoring.ports.ts'
@@ -8,12 +7,14 @@ import type { SilentHost } from '../core/api/silent-host.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import { type ConsoleSessions, createConsoleSessions } from './console/console-sessions.ts'
 import { createCustomiser } from './customisation/customiser.ts'
+import { createDeviceService, type DeviceService, type VmWithRevision } from './devices/device.service.ts'
 import { createFailover } from './failover/failover.ts'
 import { createFolderService, type FolderService } from './folders/folder.service.ts'
 import { createGuestAddresses } from './guest/addresses.ts'
 import { createAgents } from './guest/agent.ts'
 import { createGuestService, type GuestService } from './guest/guest.service.ts'
 import { createSeenAgents } from './guest/seen-agents.ts'
+import { createLayouts } from './layout/layouts.ts'
 import { createMetricsMoves, type MovedMetrics } from './metrics/moves.ts'
 import { createSampler } from './metrics/sampler.ts'
 import { createMigrationService, type MigrationService } from './migration/index.ts'
@@ -34,7 +35,7 @@ import { createContext, type VmPorts } from './vm.context.ts'
 import { frozenCopier } from './vm.copy-frozen.ts'
 import { createVm, deleteVm } from './vm.create.ts'
 import { finishChanges } from './vm.defining.ts'
-import { addDisk, addNic, growDisk, removeDisk, removeNic, updateDisk, updateNic } from './vm.devices.ts'
+import { growDisk } from './vm.devices.ts'
 import type { VmDriver } from './vm.driver.ts'
 import { adjust, updateVm } from './vm.edit.ts'
 import { insertLater, noteWishes } from './vm.insert.ts'
@@ -45,32 +46,14 @@ import { createObserver } from './vm.observer.ts'
 import { actOnVm } from './vm.power.ts'
 import { finishReboots } from './vm.reboot.ts'
 import { repairInterrupted } from './vm.recovery.ts'
-import type {
-  NewNic,
-  PowerState,
-  Vm,
-  VmAction,
-  VmClone,
-  VmCreate,
-  VmDiskAdd,
-  VmDiskUpdate,
-  VmMoveDisks,
-  VmNicUpdate,
-  VmUpdate,
-} from './vm.schema.ts'
+import type { PowerState, Vm, VmAction, VmClone, VmCreate, VmMoveDisks, VmUpdate } from './vm.schema.ts'
 import { createSpaceWatch } from './vm.space.ts'
 import { type StoredVm, vmRecords } from './vm.store.ts'
 import { followVolume, usageOf } from './vm.usage.ts'
 import { viewOfUnreachable } from './vm.view.ts'
 
-/** A VM with the revision of its config, the source of its ETag. */
-export interface VmWithRevision {
-  vm: Vm
-  revision: number
-}
-
 /** Use cases of VMs, and the part that other features use. All throw `ApiError` for what the user can correct. */
-export interface VmService extends Service, UsagePort, GuestPort, ImportPort {
+export interface VmService extends Service, DeviceService, UsagePort, GuestPort, ImportPort {
   readonly snapshots: SnapshotService
   readonly schedules: ScheduleService
   readonly folders: FolderService
@@ -104,12 +87,6 @@ export interface VmService extends Service, UsagePort, GuestPort, ImportPort {
   power(id: string, action: VmAction, by: Requestor): Promise<Task>
   /** Moves all of its disks to another pool. */
   moveDisks(id: string, to: VmMoveDisks, by: Requestor): Promise<Task>
-  addDisk(id: string, disk: z.infer<typeof VmDiskAdd>, by: Requestor): Promise<Task>
-  removeDisk(id: string, diskId: string, deleteVolume: boolean, by: Requestor): Promise<Task>
-  updateDisk(id: string, diskId: string, change: z.infer<typeof VmDiskUpdate>): Promise<VmWithRevision>
-  addNic(id: string, nic: z.infer<typeof NewNic>): Promise<VmWithRevision>
-  updateNic(id: string, nicId: string, change: z.infer<typeof VmNicUpdate>): Promise<VmWithRevision>
-  removeNic(id: string, nicId: string): Promise<VmWithRevision>
   /** The systems inside the VMs. */
   readonly guests: GuestService
   /** The load in the `seconds` before `end`, in Unix seconds, by default now. */
@@ -154,6 +131,7 @@ export function createVmService(
       if (record === undefined || !core.owns(record)) continue
       core.events.resource('vms', each, 'updated')
       customiser.look(each)
+      layouts.follow(each)
       // Its guest may have released a disk.
       if (observer.known) context.tools.finishRemovals(each).catch(error => removalFailed(each, error))
       const isOther = id !== undefined && observer.get(id) !== undefined && context.needsDefinition(id)
@@ -163,6 +141,7 @@ export function createVmService(
   const removalFailed = (id: string, error: unknown) =>
     core.log.warn({ err: error, vm: id }, 'a removed disk is still there; it is tried again when the VM changes')
   const observer = createObserver(driver, core.log, notifyChanged)
+  const layouts = createLayouts(core, records, observer, closing.signal)
   const anyRuns = () => [...observer.all()].some(vm => vm.power === 'running')
   const sampler = createSampler(driver, core, anyRuns, id => records.find(id)?.config.cpus)
   const metricsMoves = createMetricsMoves(core, records, sampler, () => options.peers?.())
@@ -176,7 +155,11 @@ export function createVmService(
   const notifyUpdated = (id: string) => core.events.resource('vms', id, 'updated')
   const guestAddresses = createGuestAddresses(agentOf, runningIds, notifyUpdated)
   const context = createContext(core, driver, ports, {
-    ...{ records, observer, checks, guestAddresses },
+    records,
+    observer,
+    checks,
+    guestAddresses,
+    layouts,
     sampler: { ...sampler, forget: metricsMoves.forget },
     async forgetSnapshots(vm) {
       await snapshots.forget(vm)
@@ -276,6 +259,7 @@ export function createVmService(
           void migration.start(closing.signal)
           schedules.start()
           space.start()
+          layouts.removeOrphans().catch(error => core.log.debug({ err: error }, 'layouts of deleted VMs remain'))
           return snapshots.finishMerges()
         })
     },
@@ -335,25 +319,7 @@ export function createVmService(
       return moved ?? (await actOnVm(context, record, action, by, options.shutdownMs))
     },
     moveDisks: async (id, to, by) => await moveDisks(context, context.require(id), to, by),
-    addDisk: async (id, disk, by) => await addDisk(context, context.require(id), disk, by),
-    removeDisk: async (id, diskId, deleteVolume, by) =>
-      await removeDisk(context, context.require(id), diskId, deleteVolume, by),
-    async updateDisk(id, diskId, change) {
-      await updateDisk(context, context.require(id), diskId, change)
-      return view(id)
-    },
-    async addNic(id, nic) {
-      await addNic(context, context.require(id), nic)
-      return view(id)
-    },
-    async updateNic(id, nicId, change) {
-      await updateNic(context, context.require(id), nicId, change)
-      return view(id)
-    },
-    async removeNic(id, nicId) {
-      await removeNic(context, context.require(id), nicId)
-      return view(id)
-    },
+    ...createDeviceService(context, snapshots, options.shutdownMs),
     guests,
     counters: sampler.counters,
     metrics: (id, seconds, end) => sampler.read(context.require(id).id, seconds, end),

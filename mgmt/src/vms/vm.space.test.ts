@@ -1,16 +1,15 @@
 import pino from 'pino'
 import { expect, test } from 'vitest'
 import type { VmContext } from './vm.context.ts'
+import type { ObservedVm } from './vm.driver.ts'
 import { createSpaceWatch } from './vm.space.ts'
 
-const GIB = 1024 ** 3
-
-/** One VM with two disks, in pools with this much free space. */
-function paused({ problem }: { problem: string | null }) {
-  const room: Record<string, number> = { a: GIB, b: 0 }
+/** One paused VM with two disks. The pool of the second is full, and does not respond. */
+function paused(pausedFor: ObservedVm['pausedFor']) {
+  const around = { hasRoom: false, responds: false, whyNotHere: undefined as string | undefined, now: 0 }
   const done: string[] = []
   const vm = { id: 'vm', name: 'vm', config: { disks: [{ volumeId: 'a' }, { volumeId: 'b' }] } }
-  const observed = { power: 'paused', problem }
+  const observed = { power: 'paused', problem: 'paused', pausedFor }
   const context = {
     core: { owns: () => true, log: pino({ enabled: false }) },
     records: { all: () => [vm] },
@@ -18,29 +17,51 @@ function paused({ problem }: { problem: string | null }) {
     driver: {
       async act(_id: string, action: string) {
         done.push(action)
-        Object.assign(observed, { power: 'running', problem: null })
+        observed.pausedFor = undefined
       },
+      isReadable: async (path: string) => path === 'a' || around.responds,
     },
     moving: new Set(),
-    tools: { storage: { layers: { makeRoomToWrite: async (id: string) => room[id] !== 0 } } },
+    tools: {
+      storage: {
+        volumeForVm: async (id: string) => ({ path: id }),
+        layers: { makeRoomToWrite: async (id: string) => id === 'a' || around.hasRoom },
+      },
+    },
+    whyNotHere: async () => around.whyNotHere,
     exclusively: (_id: string, run: () => Promise<void>) => run(),
   }
-  return { watch: createSpaceWatch(context as unknown as VmContext), room, done }
+  const watch = createSpaceWatch(context as unknown as VmContext, () => around.now)
+  const resumesAfter = async (change: Partial<typeof around>) => {
+    Object.assign(around, change)
+    await watch.look()
+    return done.splice(0).includes('resume')
+  }
+  return { resumesAfter, observed }
 }
 
-test('a VM that ran out of space continues once all of its pools have space', async () => {
-  const { watch, room, done } = paused({ problem: 'no space' })
-  await watch.look()
-  expect(done).toEqual([])
-  room.b = GIB
-  await watch.look()
-  await watch.look()
-  expect(done).toEqual(['resume'])
+test('a VM that ran out of space resumes once all of its pools have space', async () => {
+  const { resumesAfter } = paused('space')
+  expect(await resumesAfter({ responds: true })).toBe(false)
+  expect(await resumesAfter({ hasRoom: true })).toBe(true)
+  expect(await resumesAfter({})).toBe(false)
 })
 
-test('a VM that a user paused stays paused', async () => {
-  const { watch, room, done } = paused({ problem: null })
-  room.b = GIB
-  await watch.look()
-  expect(done).toEqual([])
+test('a VM whose storage failed resumes when it responds, and after another failure a minute later', async () => {
+  const { resumesAfter, observed } = paused('storage')
+  expect(await resumesAfter({ hasRoom: true })).toBe(false)
+  expect(await resumesAfter({ responds: true })).toBe(true)
+  observed.pausedFor = 'storage'
+  expect(await resumesAfter({ now: 59_000 })).toBe(false)
+  expect(await resumesAfter({ now: 60_000 })).toBe(true)
+})
+
+test.each(['space', 'storage'] as const)('a VM that another host may run is not resumed (%s)', async pausedFor => {
+  const { resumesAfter } = paused(pausedFor)
+  expect(await resumesAfter({ hasRoom: true, responds: true, whyNotHere: 'Another host has it.' })).toBe(false)
+  expect(await resumesAfter({ whyNotHere: undefined })).toBe(true)
+})
+
+test('a VM that a user or its watchdog paused stays paused', async () => {
+  expect(await paused(undefined).resumesAfter({ hasRoom: true, responds: true })).toBe(false)
 })

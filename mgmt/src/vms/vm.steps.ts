@@ -3,6 +3,7 @@ import type { StoragePort } from '../core/api/ports.ts'
 import { together } from '../core/lib/together.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
 import { storedBus } from './devices/devices.rules.ts'
+import type { Layouts } from './layout/layouts.ts'
 import type { Checks } from './vm.checks.ts'
 import type { VmDriver } from './vm.driver.ts'
 import { describeStep, type Step } from './vm.plan.ts'
@@ -21,6 +22,7 @@ export interface StepTools {
   /** Makes the next start define the VM again, whatever its definition contains. */
   invalidateDefinition(id: string): void
   checks: Pick<Checks, 'host' | 'volume'>
+  layouts: Pick<Layouts, 'save' | 'forget'>
   forgetSnapshots(vm: StoredVm): Promise<void>
   /** Throws `in_use` when a snapshot contains the volume. */
   refuseInSnapshot(volumeId: string): void
@@ -57,6 +59,7 @@ function executors({
   checks,
   finishRemovals,
   forgetSnapshots,
+  layouts,
 }: StepTools): {
   [K in Step['kind']]: Do<K>
 } {
@@ -86,7 +89,7 @@ function executors({
   /** Creates a volume for a disk. The default name may belong to a volume that an earlier VM of this name left. */
   const makeDisk = async (
     vm: StoredVm,
-    { name, diskId, bus, limits }: Pick<Extract<Step, { kind: 'cloneVolume' }>, 'name' | 'diskId' | 'bus' | 'limits'>,
+    { name, diskId, bus, ...step }: Extract<Step, { kind: 'createVolume' | 'cloneVolume' }>,
     make: (name: string) => Promise<{ id: string }>,
   ): Promise<Undo> => {
     const volume = await make(name).catch(error => {
@@ -94,7 +97,9 @@ function executors({
         return make(`${name.slice(0, 54)}-${diskId.slice(-8)}`)
       throw error
     })
-    const forget = await noteDisk(vm, { id: diskId, volumeId: volume.id, ...storedBus(bus), ...(limits && { limits }) })
+    const { limits, temporary } = { limits: undefined, temporary: undefined, ...step }
+    const settings = { ...storedBus(bus), ...(limits && { limits }), ...(temporary && { temporary }) }
+    const forget = await noteDisk(vm, { id: diskId, volumeId: volume.id, ...settings })
     return async () => {
       await forget()
       await storage.deleteVolume(volume.id)
@@ -206,6 +211,7 @@ function executors({
       return undefined
     },
     async deleteRecord(_, vm) {
+      await layouts.forget(vm.id)
       await records.delete(vm.id)
       return undefined
     },

@@ -168,6 +168,11 @@ export class Virsh {
     return parseDomainStats(await this.#look({ name: 'domstats', options: ['--raw', '--state'], args }))
   }
 
+  /** The disks of a running domain whose last request has failed, one on each line. */
+  async diskErrors(domain: string): Promise<string> {
+    return await this.#look({ name: 'domblkerror', args: [domain] })
+  }
+
   /** Counters of all running domains in one call. */
   async stats(): Promise<DomainStats[]> {
     const options = ['--raw', '--list-active', '--nowait', '--cpu-total', '--balloon', '--block', '--interface']

@@ -1,5 +1,6 @@
 import { withPresets } from '../hardware.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
+import { setAddressBits } from './address-bits.ts'
 import { connectDisks } from './controllers.ts'
 import {
   bootNumbers,
@@ -9,11 +10,11 @@ import {
   nicElement,
   seedElement,
   serialElement,
-  takeTarget,
 } from './devices.ts'
 import { diskThreadElement, onDiskThread } from './disk-thread.ts'
 import { type El, el, elements, writeXml } from './el.ts'
 import { setIdentity } from './identity.ts'
+import { applyLayout, targetNamer } from './layout.ts'
 import {
   clockElement,
   cpuCountElement,
@@ -41,7 +42,8 @@ import { alias, type Hardware, hardwareOf } from './spec.ts'
 export function buildDomain(spec: VmSpec): string {
   const hardware = hardwareOf(spec)
   const tuning = cpuTuneElements(withPresets(hardware.options))
-  const devices = el('devices', {}, ...deviceElements(spec.id, hardware))
+  const devices = el('devices', {}, ...deviceElements(spec, hardware))
+  if (spec.layout !== undefined) applyLayout(devices, spec.layout)
   const root = el(
     'domain',
     { type: domainType(hardware) },
@@ -52,7 +54,7 @@ export function buildDomain(spec: VmSpec): string {
     cpuCountElement(hardware),
     diskThreadElement(),
     ...(tuning.length > 0 ? [el('cputune', {}, ...tuning)] : []),
-    osElement(spec.id, hardware),
+    osElement(spec.id, hardware, spec.layout?.machine),
     el('features', {}, el('acpi'), el('apic'), el('vmport', { state: 'off' }), enlightenmentsElement(hardware)),
     cpuElement(hardware),
     clockElement(hardware),
@@ -69,18 +71,21 @@ export function buildDomain(spec: VmSpec): string {
   plugIntoPorts(devices)
   setIdentity(root, spec.config)
   noteRoom(root, hardware)
+  setAddressBits(root)
   return writeXml(root)
 }
 
-function deviceElements(vmId: string, hardware: Hardware): El[] {
+function deviceElements({ id: vmId, layout }: VmSpec, hardware: Hardware): El[] {
   const boot = bootNumbers(hardware)
   const options = withPresets(hardware.options)
-  const taken = new Set<string>()
+  const targetOf = targetNamer(layout)
   return [
-    cdromElement(hardware.cdromPath, takeTarget('sata', taken), boot.get(alias.cdrom)),
-    ...(hardware.driversPath === null ? [] : [driversElement(hardware.driversPath, takeTarget('sata', taken))]),
-    ...(hardware.hasSeed ? [seedElement(vmId, takeTarget('scsi', taken))] : []),
-    ...hardware.disks.map(disk => diskElement(disk, takeTarget(disk.bus, taken), boot.get(alias.disk(disk.id)))),
+    cdromElement(hardware.cdromPath, targetOf(alias.cdrom, 'sata'), boot.get(alias.cdrom)),
+    ...(hardware.driversPath === null ? [] : [driversElement(hardware.driversPath, targetOf(alias.drivers, 'sata'))]),
+    ...(hardware.hasSeed ? [seedElement(vmId, targetOf(alias.seed, 'scsi'))] : []),
+    ...hardware.disks.map(disk =>
+      diskElement(disk, targetOf(alias.disk(disk.id), disk.bus), boot.get(alias.disk(disk.id))),
+    ),
     el('controller', { type: 'pci', index: 0, model: 'pcie-root' }),
     el('controller', { type: 'scsi', index: 0, model: 'virtio-scsi' }),
     el('controller', { type: 'usb', index: 0, model: 'qemu-xhci' }),

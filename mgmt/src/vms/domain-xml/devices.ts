@@ -19,6 +19,9 @@ export function bootNumbers(hardware: Hardware): Map<string, number> {
 
 const bootElement = (order: number | undefined): El | null => (order === undefined ? null : el('boot', { order }))
 
+/** The VM pauses when its storage fails. Given the error, a guest would remount read-only, or crash its database. */
+export const ERROR_POLICY = 'stop'
+
 /**
  * Raw caching with native I/O: writes that the guest was told are complete are on the disk, and memory is not used
  * twice.
@@ -27,7 +30,14 @@ export function diskElement(disk: Disk, target: string, boot?: number): El {
   return el(
     'disk',
     { type: diskType(disk.path), device: 'disk' },
-    el('driver', { name: 'qemu', type: disk.format, cache: 'none', io: 'native', ...spaceOf(disk) }),
+    el('driver', {
+      name: 'qemu',
+      type: disk.format,
+      cache: 'none',
+      io: 'native',
+      error_policy: ERROR_POLICY,
+      ...spaceOf(disk),
+    }),
     sourceElement(disk.path),
     el('target', { dev: target, bus: storedBus(disk.bus).bus }),
     limitsElement(disk.limits),

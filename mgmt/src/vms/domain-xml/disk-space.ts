@@ -1,3 +1,4 @@
+import { attribute, type El, find } from './el.ts'
 import type { Disk } from './spec.ts'
 
 type Attributes = Readonly<Record<string, string>>
@@ -19,4 +20,19 @@ export function spaceIn(present: Attributes, disk: Pick<Disk, 'isThick'>): Attri
   const wasThick = present.discard === THICK.discard && present.detect_zeroes === THICK.detect_zeroes
   if (wasThick) return THIN
   return present.discard === THIN.discard ? { ...THIN, ...present } : {}
+}
+
+/** Whether a disk is in qcow2 format on a block device. */
+export const isQcow2OnDevice = (disk: El): boolean =>
+  attribute(disk, 'type') === 'block' && attribute(find(disk, 'driver'), 'type') === 'qcow2'
+
+/**
+ * Makes qcow2 on a block device keep the clusters that its guest discards, while their space still goes back to the
+ * pool. Otherwise it fragments, and grows past the end of the device. Only for running VMs: libvirt rejects the setting
+ * with raw disks, and an earlier version would leave it in the definition when a merge makes the disk raw.
+ */
+export function keepingClusters(disk: El): El {
+  const driver = find(disk, 'driver')
+  if (driver !== undefined && isQcow2OnDevice(disk)) driver.attributes.discard_no_unref = 'on'
+  return disk
 }

@@ -1,10 +1,12 @@
 import { NicModel } from '../devices/devices.schema.ts'
 import { chosenOptions } from '../hardware.rules.ts'
+import type { Layout } from '../layout/layout.schema.ts'
 import { GuestType } from '../vm.schema.ts'
 import { busIn } from './controllers.ts'
 import { limitsIn } from './disk-limits.ts'
 import { THICK } from './disk-space.ts'
 import { attribute, type El, elements, find, parseXml, text } from './el.ts'
+import { layoutIn } from './layout.ts'
 import { optionsIn } from './options.ts'
 import { pathOf } from './source.ts'
 import { alias, aliasOf, type Boot, type Disk, type Hardware, METADATA_NAMESPACE, type Nic } from './spec.ts'
@@ -17,6 +19,7 @@ export interface Domain {
   /** It contains our metadata. */
   managed: boolean
   hardware: Hardware
+  layout: Layout | undefined
   /** Socket of its screen, if it is running and has one. */
   vncSocket: string | null
   /** Socket of its first serial port. */
@@ -163,6 +166,7 @@ export function parseDomain(xml: string): Domain {
     name: text(find(root, 'name')) ?? '',
     managed: ownMetadata(root) !== undefined,
     hardware: hardwareIn(root),
+    layout: layoutIn(root),
     vncSocket: attribute(vncListen, 'socket') ?? attribute(vnc, 'socket') ?? null,
     serialSocket: attribute(find(serial, 'source'), 'path') ?? null,
   }

@@ -13,7 +13,7 @@ import {
   takeTarget,
 } from './devices.ts'
 import { limitsElement } from './disk-limits.ts'
-import { spaceIn } from './disk-space.ts'
+import { isQcow2OnDevice, spaceIn } from './disk-space.ts'
 import { onDiskThread } from './disk-thread.ts'
 import { attribute, type El, el, elements, find, parseXml, put, remove, writeXml } from './el.ts'
 import { setIdentity } from './identity.ts'
@@ -179,6 +179,7 @@ function setDriver(device: El, disk: Pick<Disk, 'format' | 'isThick'>): void {
   const present = find(device, 'driver')?.attributes ?? {}
   const driver = el('driver', { ...present, ...spaceIn(present, disk), type: disk.format })
   refresh(device, el('disk', {}, driver), ['driver'])
+  if (!isQcow2OnDevice(device)) Reflect.deleteProperty(find(device, 'driver')?.attributes ?? {}, 'discard_no_unref')
 }
 
 /** libvirt records the backing files of a disk, and would look for them even after a merge has removed them. */

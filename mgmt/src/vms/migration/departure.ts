@@ -143,6 +143,7 @@ export function createDepartures(
       if (!sent.has(volumeId)) await tools.storage.endMoves(volumeId)
     // The records name the files of its disks; its definition is no longer needed.
     await tools.noteFiles(record)
+    await tools.layouts.save(id)
     const schedule = (await parts.schedules.get(id)).view.config
     const snapshots = parts.snapshotsOf(id).map(snapshot => snapshot.id)
     await parts.states.pack(id, snapshots)

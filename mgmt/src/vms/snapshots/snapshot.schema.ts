@@ -13,6 +13,7 @@ export const Snapshot = z.strictObject({
     parentId: Id.nullable().meta({ description: 'the snapshot that the VM was based on when this one was taken' }),
     memory: z.boolean().meta({ description: 'it holds the memory too: reverting continues where the guest was' }),
     scheduled: z.boolean().meta({ description: 'taken by the schedule, which also deletes it, unless it is renamed' }),
+    beforeVirtio: z.boolean().optional().meta({ description: 'taken before the VM was switched to VirtIO' }),
   }),
   state: z.strictObject({
     phase: z.enum(['creating', 'ready', 'deleting']),

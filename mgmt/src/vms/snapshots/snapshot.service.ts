@@ -32,6 +32,8 @@ export interface SnapshotService {
   takeForClones(vm: StoredVm, name: string, task: Work): Promise<string>
   keepForClones(id: string): Promise<void>
   deleteForClones(id: string, task: Work): Promise<void>
+  /** Takes one as a part of the switch to VirtIO. */
+  takeBeforeVirtio(vm: StoredVm, task: Work): Promise<void>
   /** Throws when no snapshot of this VM can be taken now. */
   refuseTake(vm: StoredVm): void
   /** Takes one as a part of another task, and deletes older ones taken in this way. */
@@ -81,12 +83,12 @@ export function createSnapshotService(
     const sizes = new Map((await layersOf([...volumeIds])).map(layer => [layer.path, layer.allocatedBytes]))
     return async (record: StoredSnapshot): Promise<Snapshot> => {
       const { id, phase, createdAt, updatedAt, config } = record
-      const { title, description, parentId, memory, scheduled, disks } = config
+      const { title, description, parentId, memory, scheduled, beforeVirtio, disks } = config
       const onDisks = disks.reduce((sum, { file }) => sum + (sizes.get(file.path) ?? 0), 0)
       return {
         id,
         name: title,
-        config: { description, parentId, memory, scheduled },
+        config: { description, parentId, memory, scheduled, ...(beforeVirtio && { beforeVirtio }) },
         state: { phase, sizeBytes: onDisks + (await storage.layers.stateBytes(id)), diskCount: disks.length },
         createdAt,
         updatedAt,
@@ -286,6 +288,11 @@ export function createSnapshotService(
     // The task may have been cancelled; the cleanup is not.
     deleteForClones: async (id, task) =>
       await deleteSnapshot(context, id, { ...task, signal: new AbortController().signal }),
+
+    async takeBeforeVirtio(vm, task) {
+      const name = 'Before the switch to VirtIO'
+      await take(vm, { name, description: '', memory: false, quiesce: false, beforeVirtio: true }, task)
+    },
 
     refuseTake: checkTake,
     async takeScheduled(vm, { keep, quiesce }, task) {

@@ -21,6 +21,7 @@ const SnapshotRecord = z.strictObject({
   scheduled: z.boolean(),
   /** Taken for clones that are being created. The next start deletes it, unless one is based on it. */
   forClones: z.boolean().optional(),
+  beforeVirtio: z.boolean().optional(),
   /** Name of the VM in the hypervisor at that time. */
   vmName: z.string().optional(),
   /** The VM's settings at that time. */

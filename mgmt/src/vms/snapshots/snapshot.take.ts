@@ -23,7 +23,7 @@ export async function currentSnapshot({ snapshots, storage }: SnapshotContext, v
 export async function takeSnapshot(
   context: SnapshotContext,
   vm: StoredVm,
-  wanted: SnapshotCreate & { scheduled?: boolean; forClones?: boolean },
+  wanted: SnapshotCreate & { scheduled?: boolean; forClones?: boolean; beforeVirtio?: boolean },
   task: Work,
 ): Promise<StoredSnapshot> {
   const { vms, snapshots, storage } = context
@@ -49,6 +49,7 @@ export async function takeSnapshot(
         memory,
         scheduled: wanted.scheduled ?? false,
         ...(wanted.forClones && { forClones: true }),
+        ...(wanted.beforeVirtio && { beforeVirtio: true }),
         // The memory can only be loaded under the name that the hypervisor knows.
         vmName: observed?.name ?? vm.name,
         vm: vm.config,

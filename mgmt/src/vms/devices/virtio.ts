@@ -1,0 +1,137 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import { newId } from '../../core/lib/id.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { LIMITS } from '../limits.rules.ts'
+import type { SnapshotService } from '../snapshots/snapshot.service.ts'
+import type { VmContext } from '../vm.context.ts'
+import { redefine } from '../vm.edit.ts'
+import { planAddDisk, planRemoveDisk } from '../vm.plan.ts'
+import { isOff, SHUTDOWN_MS, shutDown, startVm } from '../vm.power.ts'
+import { notingReboot } from '../vm.reboot.ts'
+import type { VmConfig } from '../vm.schema.ts'
+import { runSteps } from '../vm.steps.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { busOf, modelOf, withBus, withModel } from './devices.rules.ts'
+import { isVirtio, whyNotToVirtio } from './virtio.rules.ts'
+import type { VirtioPrepare, VirtioUndo } from './virtio.schema.ts'
+
+const GIB = 1024 ** 3
+
+const refused = (reason: string) => new ApiError('illegal_state', reason)
+
+/** Inserts the drivers' CD, and adds a small VirtIO disk that makes the guest load their storage driver. */
+export async function prepareVirtio(
+  context: VmContext,
+  vm: StoredVm,
+  { driversImageId }: VirtioPrepare,
+  by: Requestor,
+): Promise<Task> {
+  context.assertCan('attachDisk', vm)
+  if (driversImageId !== undefined) await context.checks.iso(driversImageId)
+  const needsDisk = vm.config.disks.every(disk => disk.bus !== 'virtio')
+  if (needsDisk && vm.config.disks.length >= LIMITS.disks.max)
+    throw refused(`A VM has at most ${LIMITS.disks.max} disks. Change the bus of a data disk to VirtIO instead.`)
+  return await context.task('vm.prepare-virtio', `Prepare ${vm.name} for VirtIO`, vm, by, async task => {
+    const isOn = !isOff(await context.observer.refresh(vm.id))
+    if (driversImageId !== undefined) {
+      const imageId = await context.tools.storage.bringImage(driversImageId, task)
+      // A second drive cannot be added to a running VM.
+      const medium = isOn ? { cdromImageId: imageId } : { driversImageId: imageId }
+      await redefine(context, vm, ({ config }) => ({ config: { ...config, ...medium } }), undefined, isOn)
+    }
+    if (!needsDisk) return
+    const volume = { name: `${vm.name.slice(0, 51)}-virtio-prep`, sizeBytes: GIB, imageId: null, poolId: undefined }
+    const disk = { kind: 'createVolume', diskId: newId(), ...volume, bus: 'virtio', temporary: true } as const
+    await runSteps(context.tools, vm.id, planAddDisk(disk, isOn), task)
+    await context.observer.refresh(vm.id)
+  })
+}
+
+/**
+ * Changes all disks and adapters to VirtIO, after a snapshot. A running VM is shut down for that and started again, also
+ * when the switch fails.
+ */
+export async function switchToVirtio(
+  context: VmContext,
+  snapshots: SnapshotService,
+  vm: StoredVm,
+  by: Requestor,
+  shutdownMs = SHUTDOWN_MS,
+): Promise<Task> {
+  const wasRunning = context.powerOf(vm) === 'running'
+  context.assertCan(wasRunning ? 'shutdown' : 'changeBus', vm)
+  const reason = whyNotToVirtio(context.view(vm).config)
+  if (reason !== undefined) throw refused(reason)
+  snapshots.refuseTake(vm)
+  const change = async (task: TaskContext) => {
+    await refuseUnlessOff(context, vm)
+    await removeTemporaryDisks(context, vm, task)
+    await snapshots.takeBeforeVirtio(context.require(vm.id), task)
+    task.log('Changing its disks and network adapters to VirtIO')
+    await redefine(context, context.require(vm.id), ({ config }) => ({ config: withVirtio(config) }))
+  }
+  return await context.task('vm.switch-to-virtio', `Switch ${vm.name} to VirtIO`, vm, by, async task => {
+    if (!wasRunning) return await change(task)
+    await notingReboot(context, vm.id, task, async () => {
+      // No other task may start it before it has its new devices.
+      await shutDown(context, vm.id, { ...task, unlock() {} }, shutdownMs)
+      try {
+        await change(task)
+      } finally {
+        task.log('Starting it')
+        await startVm(context, vm.id)
+        await context.observer.refresh(vm.id)
+      }
+    })
+  })
+}
+
+/** Gives a VM that is off the buses and models of a snapshot again. Unlike a revert, that keeps its data. */
+export async function undoVirtio(
+  context: VmContext,
+  snapshots: SnapshotService,
+  vm: StoredVm,
+  { snapshotId }: VirtioUndo,
+): Promise<void> {
+  context.assertCan('changeBus', vm)
+  const then = snapshots.stateOf(vm.id, snapshotId).vm
+  const next = withDevicesOf(vm.config, then)
+  context.checks.disks(next, next.disks.map(busOf))
+  await context.exclusively(vm.id, () =>
+    redefine(context, vm, ({ config }) => ({ config: withDevicesOf(config, then) })),
+  )
+}
+
+async function refuseUnlessOff({ observer }: VmContext, { id }: StoredVm): Promise<void> {
+  if (!isOff(await observer.refresh(id))) throw refused('The VM was started in the meantime. Try again.')
+}
+
+/** The volume of one that a snapshot contains is kept. */
+async function removeTemporaryDisks({ tools }: VmContext, vm: StoredVm, task: TaskContext): Promise<void> {
+  const isInSnapshot = (volumeId: string) => {
+    try {
+      tools.refuseInSnapshot(volumeId)
+      return false
+    } catch (error) {
+      if (error instanceof ApiError && error.code === 'in_use') return true
+      throw error
+    }
+  }
+  for (const disk of vm.config.disks.filter(each => each.temporary))
+    await runSteps(tools, vm.id, planRemoveDisk(disk, false, !isInSnapshot(disk.volumeId)), task)
+}
+
+const withVirtio = (config: VmConfig): VmConfig => ({
+  ...config,
+  disks: config.disks.map(disk => (isVirtio(busOf(disk)) ? disk : withBus(disk, 'virtio'))),
+  nics: config.nics.map(nic => withModel(nic, 'virtio')),
+})
+
+/** Devices that were added since stay as they are. */
+const withDevicesOf = (config: VmConfig, then: VmConfig): VmConfig => ({
+  ...config,
+  disks: config.disks.map(disk => withBus(disk, busOf(then.disks.find(({ id }) => id === disk.id) ?? disk))),
+  nics: config.nics.map(nic => withModel(nic, modelOf(then.nics.find(({ id }) => id === nic.id) ?? nic))),
+})

@@ -1,0 +1,23 @@
+import { attribute, type El, el, find, put } from './el.ts'
+import { memoryOf } from './parse.ts'
+
+/** QEMU's default for all processor models but the host's own. */
+const DEFAULT_BITS = 40
+/** Beside its memory, a VM has the hole below 4 GiB, the slots for more memory, and 32 GiB for PCI devices. */
+const OTHER_GIB = 48
+/** AMD reserves the addresses from here to 1 TiB. QEMU puts the memory of a VM that would reach them above them. */
+const RESERVED_FROM_GIB = 1012
+
+/**
+ * Gives a large VM enough physical address bits, without which QEMU does not start it. They follow from its size alone,
+ * so they are the same on every host, and a host with that much memory has at least as many.
+ */
+export function setAddressBits(root: El): void {
+  const cpu = find(root, 'cpu')
+  const neededGiB = memoryOf(root).maxMemoryMiB / 1024 + OTHER_GIB
+  if (cpu === undefined || attribute(cpu, 'mode') === 'host-passthrough' || neededGiB <= RESERVED_FROM_GIB) return
+  const present = find(cpu, 'maxphysaddr')
+  const bits = 30 + Math.ceil(Math.log2(neededGiB + 1024))
+  if (attribute(present, 'mode') !== 'passthrough' && Number(attribute(present, 'bits') ?? DEFAULT_BITS) < bits)
+    put(cpu, el('maxphysaddr', { mode: 'emulate', bits }))
+}

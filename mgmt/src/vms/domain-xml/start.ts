@@ -1,0 +1,30 @@
+import { setAddressBits } from './address-bits.ts'
+import { ERROR_POLICY } from './devices.ts'
+import { keepingClusters } from './disk-space.ts'
+import { type El, elements, find, parseXml, writeXml } from './el.ts'
+import { alias, aliasOf } from './spec.ts'
+
+const ourDisks = (root: El): El[] =>
+  elements(find(root, 'devices'), 'disk').filter(disk => aliasOf(disk).startsWith(alias.disk('')))
+
+/** The same text when `change` has no effect. */
+function edited(xml: string, change: (root: El) => void): string {
+  const root = parseXml(xml)
+  const before = writeXml(root)
+  change(root)
+  const after = writeXml(root)
+  return after === before ? xml : after
+}
+
+/** Adds the settings that a definition of an earlier version lacks. */
+export const upToDate = (xml: string): string =>
+  edited(xml, root => {
+    setAddressBits(root)
+    for (const disk of ourDisks(root)) {
+      const driver = find(disk, 'driver')
+      if (driver !== undefined) driver.attributes.error_policy ??= ERROR_POLICY
+    }
+  })
+
+/** The definition for one run of the VM; see `keepingClusters`. */
+export const withKeptClusters = (xml: string): string => edited(xml, root => ourDisks(root).forEach(keepingClusters))
