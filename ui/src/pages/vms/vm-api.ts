@@ -32,8 +32,13 @@ export const vmApi = {
   addDisk: (id: string, body: DiskRequest) => api<TaskAccepted>('POST', `/vms/${id}/disks`, { body }),
   removeDisk: (id: string, diskId: string, deleteVolume: boolean) =>
     api<unknown>('DELETE', `/vms/${id}/disks/${diskId}`, { query: { deleteVolume } }),
-  updateDisk: (id: string, diskId: string, limits: NonNullable<VmDisk['limits']>) =>
-    api<unknown>('PATCH', `/vms/${id}/disks/${diskId}`, { body: { limits } }),
+  updateDisk: (id: string, diskId: string, body: Partial<Pick<VmDisk, 'limits' | 'bus'>>) =>
+    api<unknown>('PATCH', `/vms/${id}/disks/${diskId}`, { body }),
+  prepareVirtio: (id: string, driversImageId: string | undefined) =>
+    api<TaskAccepted>('POST', `/vms/${id}/actions/prepare-virtio`, { body: { driversImageId } }),
+  switchToVirtio: (id: string) => api<TaskAccepted>('POST', `/vms/${id}/actions/switch-to-virtio`),
+  undoVirtio: (id: string, snapshotId: string) =>
+    api<Vm>('POST', `/vms/${id}/actions/undo-virtio`, { body: { snapshotId } }),
   addNic: (id: string, body: NicRequest) => api<unknown>('POST', `/vms/${id}/nics`, { body }),
   updateNic: (id: string, nicId: string, body: Partial<Pick<VmNic, 'networkId' | 'connected' | 'model'>>) =>
     api<unknown>('PATCH', `/vms/${id}/nics/${nicId}`, { body }),

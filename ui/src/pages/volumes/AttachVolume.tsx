@@ -10,7 +10,7 @@ import { Combobox } from '../../ui/Combobox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Modal } from '../../ui/Modal.tsx'
 import { Select } from '../../ui/Select.tsx'
-import { BUSES } from '../vms/hardware/AddDisk.tsx'
+import { BUS_OPTIONS } from '../vms/hardware/device-options.ts'
 import { type VmDisk, vmApi } from '../vms/vm-api.ts'
 
 /** Attaches a free volume to a VM as a disk. */
@@ -58,7 +58,7 @@ export function AttachVolume({ volume, onClose }: { volume: Volume; onClose: () 
           />
         </Field>
         <Field label="Bus">
-          <Select options={BUSES} value={bus} onChange={setBus} />
+          <Select options={BUS_OPTIONS} value={bus} onChange={setBus} />
         </Field>
         <FormError error={attach.error} />
       </form>

@@ -1,4 +1,5 @@
 import { ChevronRight } from 'lucide-react'
+import { whyUefiCannotBoot } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
 import { whyHostCannotRun } from '../../../../../mgmt/src/vms/presets.rules.ts'
 import { Combobox } from '../../../ui/Combobox.tsx'
 import { Field } from '../../../ui/Field.tsx'
@@ -8,7 +9,7 @@ import { Select } from '../../../ui/Select.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
 import { folderChoices } from '../folders/FolderDialogs.tsx'
 import { useFolders } from '../folders/useFolders.ts'
-import { BUSES } from '../hardware/AddDisk.tsx'
+import { BUS_OPTIONS, busHint } from '../hardware/device-options.ts'
 import { TagInput } from '../TagInput.tsx'
 import { CpuModelField } from './CpuModelField.tsx'
 import type { VmDraft } from './draft.ts'
@@ -56,8 +57,12 @@ export function AdvancedSection({ form }: { form: VmCreateForm }) {
           onChange={autostart => set({ autostart })}
         />
         <div className="grid gap-4 sm:grid-cols-2">
-          <Field label="Disk bus">
-            <Select options={BUSES} value={draft.diskBus} onChange={diskBus => set({ diskBus })} />
+          <Field
+            label="Disk bus"
+            hint={busHint(draft.diskBus)}
+            error={whyUefiCannotBoot({ firmware: platform.firmware, bootOrder: ['disk'] }, draft.diskBus)}
+          >
+            <Select options={BUS_OPTIONS} value={draft.diskBus} onChange={diskBus => set({ diskBus })} />
           </Field>
           <HostField form={form} />
         </div>

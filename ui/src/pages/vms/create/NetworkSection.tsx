@@ -5,7 +5,7 @@ import { Card } from '../../../ui/Card.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { segmentOf, TYPE_LABELS } from '../../networks/network-view.ts'
-import { NIC_MODELS } from '../hardware/AddNic.tsx'
+import { MODEL_OPTIONS } from '../hardware/device-options.ts'
 import type { VmCreateForm } from './useVmCreate.ts'
 
 /** The network adapters. */
@@ -52,7 +52,7 @@ export function NetworkSection({ form }: { form: VmCreateForm }) {
               <Select
                 aria-label={`Model of adapter ${index + 1}`}
                 className="w-44 max-sm:w-24"
-                options={NIC_MODELS}
+                options={MODEL_OPTIONS}
                 value={nic.model}
                 onChange={model => dispatch({ type: 'setNic', key: nic.key, values: { model } })}
               />

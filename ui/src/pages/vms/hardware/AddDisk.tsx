@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { type FormEvent, useId, useState } from 'react'
+import { whyNoHotPlug } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
 import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/limits.rules.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
@@ -19,12 +20,8 @@ import { type Provisioning, ProvisioningField } from '../../volumes/Provisioning
 import { leastGiB, wholeNumber } from '../create/draft.ts'
 import { DISK_PROBLEM } from '../create/validate.ts'
 import { type DiskRequest, type VmDisk, vmApi } from '../vm-api.ts'
-
-export const BUSES = [
-  { value: 'virtio', label: 'virtio (fastest)' },
-  { value: 'scsi', label: 'SCSI' },
-  { value: 'sata', label: 'SATA (any guest)' },
-] as const
+import { isOn } from '../vm-state.ts'
+import { BUS_OPTIONS, busHint } from './device-options.ts'
 
 type Source = 'new' | 'image' | 'volume'
 type Draft = {
@@ -73,7 +70,8 @@ export function AddDisk({ vm, onClose }: { vm: Vm; onClose: () => void }) {
   const volumes = useQuery(queries.volumes()).data ?? []
   const free = volumes.filter(volume => volume.state.attachedTo === null && volume.state.phase === 'ready')
   const image = images.find(each => each.id === draft.imageId)
-  const checked = check(draft, image?.state.virtualSizeBytes)
+  const busProblem = isOn(vm) ? whyNoHotPlug(draft.bus) : undefined
+  const checked = busProblem ? { problem: busProblem } : check(draft, image?.state.virtualSizeBytes)
   const add = useAction({
     title: 'Add disk',
     run: (request: DiskRequest) => vmApi.addDisk(vm.id, request),
@@ -185,8 +183,8 @@ export function AddDisk({ vm, onClose }: { vm: Vm; onClose: () => void }) {
             />
           </>
         )}
-        <Field label="Bus" error={errors.bus}>
-          <Select options={BUSES} value={draft.bus} onChange={bus => set({ bus })} />
+        <Field label="Bus" error={busProblem ?? errors.bus} hint={busHint(draft.bus)}>
+          <Select options={BUS_OPTIONS} value={draft.bus} onChange={bus => set({ bus })} />
         </Field>
         <FormError error={add.error} />
       </form>

@@ -12,11 +12,7 @@ import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { SidePanel } from '../../../ui/SidePanel.tsx'
 import { type NicRequest, type VmNic, vmApi } from '../vm-api.ts'
-
-export const NIC_MODELS = [
-  { value: 'virtio', label: 'virtio (fastest)' },
-  { value: 'e1000e', label: 'Intel e1000e (any guest)' },
-] as const
+import { MODEL_OPTIONS } from './device-options.ts'
 
 /** Adds a network adapter to a VM. */
 export function AddNic({ vm, onClose }: { vm: Vm; onClose: () => void }) {
@@ -67,7 +63,7 @@ export function AddNic({ vm, onClose }: { vm: Vm; onClose: () => void }) {
           />
         </Field>
         <Field label="Model" error={errors.model}>
-          <Select options={NIC_MODELS} value={model} onChange={setModel} />
+          <Select options={MODEL_OPTIONS} value={model} onChange={setModel} />
         </Field>
         <Field label="MAC address" error={errors.mac ?? macProblem} hint="Leave empty to generate one.">
           <Input mono placeholder="52:54:00:12:34:56" value={mac} onChange={event => setMac(event.target.value)} />

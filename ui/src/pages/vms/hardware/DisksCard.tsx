@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
-import { Expand, Gauge, Plus, Unplug } from 'lucide-react'
+import { Cable, Expand, Gauge, Plus, Unplug } from 'lucide-react'
 import { useState } from 'react'
+import { BUSES, whyNoHotPlug } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
 import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import { queries } from '../../../api/queries.ts'
@@ -15,19 +16,16 @@ import { whyNotGrow } from '../../volumes/volume-rules.ts'
 import type { VmDisk } from '../vm-api.ts'
 import { isOn } from '../vm-state.ts'
 import { AddDisk } from './AddDisk.tsx'
+import { ChangeBus } from './ChangeBus.tsx'
 import { DetachDisk } from './DetachDisk.tsx'
 import { LimitDisk, limitsText } from './LimitDisk.tsx'
 
 type Panel =
   | { kind: 'add' }
+  | { kind: 'bus'; disk: VmDisk }
   | { kind: 'limit'; disk: VmDisk }
   | { kind: 'detach'; disk: VmDisk }
   | { kind: 'grow'; volume: Volume }
-
-/** A SATA disk cannot be unplugged from a running VM, the other buses allow it. */
-function whyBusOnly(vm: Vm, disk: VmDisk): string | null {
-  return disk.bus === 'sata' && isOn(vm) ? 'Not possible: SATA disks can be removed only while the VM is off' : null
-}
 
 /** The VM's disks. */
 export function DisksCard({ vm }: { vm: Vm }) {
@@ -46,6 +44,7 @@ export function DisksCard({ vm }: { vm: Vm }) {
         <span key="name" className="font-medium">
           {name}
           {index === 0 && <span className="ml-2 text-xs font-normal text-ink-3">first</span>}
+          {disk.temporary && <span className="ml-2 text-xs font-normal text-ink-3">temporary</span>}
           {limitsText(disk.limits) && (
             <span className="ml-2 text-xs font-normal text-ink-3">limited to {limitsText(disk.limits)}</span>
           )}
@@ -59,9 +58,7 @@ export function DisksCard({ vm }: { vm: Vm }) {
         </span>,
         formatBytes(volume?.config.sizeBytes),
         formatBytes(volume?.state.allocatedBytes),
-        <span key="bus" className="font-mono text-xs">
-          {disk.bus}
-        </span>,
+        BUSES[disk.bus].label,
         <span key="actions" className="flex justify-end gap-0.5">
           <IconButton
             size="sm"
@@ -69,6 +66,13 @@ export function DisksCard({ vm }: { vm: Vm }) {
             icon={<Expand />}
             disabledReason={denied ?? (volume ? whyNotGrow(volume, vm) : 'Its volume is still loading')}
             onClick={() => volume && setPanel({ kind: 'grow', volume })}
+          />
+          <IconButton
+            size="sm"
+            label={`Change the bus of ${name}`}
+            icon={<Cable />}
+            disabledReason={denied ?? whyNot('changeBus', vm)}
+            onClick={() => setPanel({ kind: 'bus', disk })}
           />
           <IconButton
             size="sm"
@@ -81,7 +85,7 @@ export function DisksCard({ vm }: { vm: Vm }) {
             size="sm"
             label={disk.removal ? `Ask the guest again to release ${name}` : `Detach ${name}`}
             icon={<Unplug />}
-            disabledReason={denied ?? whyNot('detachDisk', vm) ?? whyBusOnly(vm, disk)}
+            disabledReason={denied ?? whyNot('detachDisk', vm) ?? (isOn(vm) ? whyNoHotPlug(disk.bus) : null)}
             onClick={() => setPanel({ kind: 'detach', disk })}
           />
         </span>,
@@ -113,6 +117,9 @@ export function DisksCard({ vm }: { vm: Vm }) {
       {panel?.kind === 'add' && <AddDisk vm={vm} onClose={close} />}
       {panel?.kind === 'detach' && (
         <DetachDisk vm={vm} disk={panel.disk} volume={volumeOf(panel.disk)} onClose={close} />
+      )}
+      {panel?.kind === 'bus' && (
+        <ChangeBus vm={vm} disk={panel.disk} name={volumeOf(panel.disk)?.name ?? 'the disk'} onClose={close} />
       )}
       {panel?.kind === 'limit' && (
         <LimitDisk vm={vm} disk={panel.disk} name={volumeOf(panel.disk)?.name ?? 'disk'} onClose={close} />

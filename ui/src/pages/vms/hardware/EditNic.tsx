@@ -9,7 +9,7 @@ import { Field } from '../../../ui/Field.tsx'
 import { Modal } from '../../../ui/Modal.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { type VmNic, vmApi } from '../vm-api.ts'
-import { NIC_MODELS } from './AddNic.tsx'
+import { MODEL_OPTIONS } from './device-options.ts'
 
 /** Connects an adapter to another network, also while the VM runs. */
 export function EditNic({ vm, nic, onClose }: { vm: Vm; nic: VmNic; onClose: () => void }) {
@@ -55,7 +55,7 @@ export function EditNic({ vm, nic, onClose }: { vm: Vm; nic: VmNic; onClose: () 
           />
         </Field>
         <Field label="Model" hint="A running VM gets another model with its next restart.">
-          <Select options={NIC_MODELS} value={model} onChange={setModel} />
+          <Select options={MODEL_OPTIONS} value={model} onChange={setModel} />
         </Field>
         <FormError error={save.error} />
       </div>

@@ -12,6 +12,7 @@ import { PendingChanges } from './PendingChanges.tsx'
 import { PlatformRows } from './PlatformRows.tsx'
 import { MemoryRow, ProcessorRow } from './SizeRows.tsx'
 import { UsbRow } from './UsbRow.tsx'
+import { VirtioCard } from './VirtioCard.tsx'
 
 /** The virtual hardware of the guest. */
 export function HardwareTab({ vm }: { vm: Tagged<Vm> }) {
@@ -27,6 +28,7 @@ export function HardwareTab({ vm }: { vm: Tagged<Vm> }) {
       <DisksCard vm={vm} />
       <CdromCard vm={vm} />
       <NetworkCard vm={vm} />
+      <VirtioCard vm={vm} />
       <details className="group rounded-md border bg-panel">
         <summary className="flex min-h-10 list-none items-center gap-2 px-4 text-sm font-medium select-none [&::-webkit-details-marker]:hidden">
           <ChevronRight aria-hidden className="size-3.5 text-ink-3 transition-transform group-open:rotate-90" />

@@ -39,7 +39,7 @@ export function LimitDisk({ vm, disk, name, onClose }: Props) {
     : (burstProblem(limits) ?? null)
   const save = useAction({
     title: `Limit ${name}`,
-    run: () => vmApi.updateDisk(vm.id, disk.id, limits),
+    run: () => vmApi.updateDisk(vm.id, disk.id, { limits }),
     done: `Limits of ${name} saved`,
     refresh: [['vms']],
     onSuccess: onClose,

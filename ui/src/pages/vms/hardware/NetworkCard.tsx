@@ -1,6 +1,7 @@
 import { useQueries, useQuery } from '@tanstack/react-query'
 import { Cable, Pencil, Plus, Trash2, Unplug } from 'lucide-react'
 import { useState } from 'react'
+import { NIC_MODELS } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
 import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import { queries } from '../../../api/queries.ts'
@@ -63,9 +64,7 @@ export function NetworkCard({ vm }: { vm: Vm }) {
       </span>,
       <CopyText key="mac" text={nic.mac} label="MAC address" />,
       addresses.has(nic.mac) ? <CopyText key="ip" text={addresses.get(nic.mac) ?? ''} label="IP address" /> : '–',
-      <span key="model" className="font-mono text-xs">
-        {nic.model}
-      </span>,
+      NIC_MODELS[nic.model].label,
       <span key="actions" className="flex justify-end gap-0.5">
         <IconButton
           size="sm"

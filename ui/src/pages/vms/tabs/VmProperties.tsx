@@ -56,6 +56,10 @@ export function VmProperties({ vm }: { vm: Vm }) {
               },
           { label: 'Created', value: <Ago at={vm.createdAt} /> },
           { label: 'Identifier', value: <CopyText text={vm.id} label="identifier" /> },
+          config.biosUuid === undefined
+            ? null
+            : { label: 'BIOS UUID', value: <CopyText text={config.biosUuid} label="BIOS UUID" /> },
+          config.serialNumber === undefined ? null : { label: 'Serial number', value: config.serialNumber },
           config.tags.length === 0
             ? null
             : {
