@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { newId } from '../core/lib/id.ts'
 import { CLOUD_INIT, testSpec } from '../testing/domain-spec.ts'
+import { DiskBus, NicModel } from './devices/devices.schema.ts'
 import { hardwareOf } from './domain-xml/spec.ts'
 import type { VmDriver, VmDriverEvent, VmSpec } from './vm.driver.ts'
 
@@ -89,6 +90,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
           live: null,
           restartRequired: false,
           problem: null,
+          layout: expect.objectContaining({ machine: expect.stringMatching(/^pc-q35-\d/) }),
         })
       }
       expect((await driver.list()).filter(vm => vm.id === spec.id)).toHaveLength(1)
@@ -262,7 +264,6 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
         model: 'virtio' as const,
         connected: true,
       }
-      const [first] = spec.disks
       const variants: VmSpec[] = [
         { ...spec, config: { ...spec.config, firmware: 'uefi', cpus: 4, memoryMiB: 512 } },
         {
@@ -273,8 +274,8 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
         { ...spec, nics: [nic, { ...nic, id: newId(), mac: '52:54:00:0c:0f:ff', vlan: null, model: 'e1000e' }] },
         { ...spec, nics: [{ ...nic, bridge: 'br-other', vlan: null }] },
         ...[0, '10', '0,10,20-30'].map(vlan => ({ ...spec, nics: [{ ...nic, vlan }] })),
-        { ...spec, disks: first === undefined ? [] : [{ ...first, bus: 'sata' }] },
-        { ...spec, disks: spec.disks.map(disk => ({ ...disk, bus: 'scsi' as const })) },
+        ...NicModel.options.map(model => ({ ...spec, nics: [{ ...nic, model }] })),
+        ...DiskBus.options.map(bus => ({ ...spec, disks: spec.disks.map(disk => ({ ...disk, bus })) })),
         { ...spec, disks: [], nics: [] },
         spec,
       ]

@@ -75,6 +75,7 @@ async function host(store: Store = core.store) {
     powerOf: () => power,
     tools: {
       noteFiles: async () => {},
+      layouts: { save: async () => {} },
       specOf: async (vm: { id: string }) => vm,
       storage: {
         layers: { statePath: (id: string, part: string) => join(root, `${id}.${part}`), removeState() {} },
