@@ -10,6 +10,7 @@ export const GUESTS = {
   iso: inRepo('build/guests/guest.iso'),
   anywhere: inRepo('build/guests/anywhere.iso'),
   disk: inRepo('build/guests/guest.qcow2'),
+  anyHardware: inRepo('build/guests/any-hardware.qcow2'),
   /** These have folders of their own, and are only created for system tests. */
   cloud: inRepo('build/guests/cloud.qcow2'),
   hardware: inRepo('build/guests/hardware.iso'),
