@@ -16,6 +16,11 @@ it('takes the title from the text and gives every other heading an anchor', () =
   expect(html).not.toContain('<h1')
 })
 
+it('gives repeated headings different anchors', () => {
+  const { sections } = renderDoc('# T\n\n## NFS\n### Limits\n## iSCSI\n### Limits\n')
+  expect(sections.map(({ anchor }) => anchor)).toEqual(['nfs', 'limits', 'iscsi', 'limits-1'])
+})
+
 it('links pages within the help, and nothing outside of it', () => {
   const { html } = renderDoc('# T\n\n[a](api.md) [b](./answers.md#disks) [c](../openapi.json) [d](adr/0001.md) [e](#t)')
   expect(html).toContain('<a href="/help/api">a</a>')

@@ -32,6 +32,7 @@ function hrefOf(href: string): string | undefined {
 export function renderDoc(markdown: string): Doc {
   let title: string | undefined
   const sections: { title: string; anchor: string }[] = []
+  const seen = new Map<string, number>()
   const marked = new Marked({
     renderer: {
       heading({ tokens, depth, text }) {
@@ -40,7 +41,10 @@ export function renderDoc(markdown: string): Doc {
           title = text
           return ''
         }
-        const anchor = anchorOf(text)
+        // Repeated headings are numbered, as on code hosting sites.
+        const earlier = seen.get(anchorOf(text)) ?? 0
+        seen.set(anchorOf(text), earlier + 1)
+        const anchor = earlier === 0 ? anchorOf(text) : `${anchorOf(text)}-${earlier}`
         sections.push({ title: text.replaceAll(/[`*]/g, ''), anchor })
         return `<h${depth} id="${anchor}">${inner}</h${depth}>\n`
       },

@@ -1,7 +1,7 @@
 import { Dialog } from '@base-ui/react/dialog'
 import { useQueryClient } from '@tanstack/react-query'
 import { Outlet, useLocation } from '@tanstack/react-router'
-import { useEffect, useRef } from 'react'
+import { useEffect, useLayoutEffect, useRef } from 'react'
 import { followEvents } from '../api/events.ts'
 import type { Task } from '../api/types.ts'
 import { useStore } from '../stores/create-store.ts'
@@ -39,11 +39,15 @@ function PhoneNav() {
   )
 }
 
-/** Moves the focus to the new page, like a full page load. */
+/** Moves the focus to the top of the new page, like a full page load. */
 function useFocusOnNavigation() {
   const main = useRef<HTMLElement>(null)
   const { pathname } = useLocation()
   const previous = useRef(pathname)
+  // Before the effects of the page, which may scroll to a section.
+  useLayoutEffect(() => {
+    if (previous.current !== pathname) main.current?.scrollTo(0, 0)
+  }, [pathname])
   useEffect(() => {
     if (previous.current !== pathname) main.current?.focus()
     previous.current = pathname
