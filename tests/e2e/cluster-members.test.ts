@@ -67,7 +67,6 @@ it('a VM is created on another host, or on the one that has most room, with the 
     await page.goto('/vms/new')
     await page.getByLabel('Name', { exact: true }).fill(name)
     await page.getByRole('radio', { name: /^Nothing/ }).check()
-    await page.locator('summary', { hasText: 'Advanced' }).click()
     await page.getByLabel('Host', { exact: true }).selectOption({ label: host })
     await page.getByRole('button', { name: 'Create only' }).click()
     await until(`${name} is there`, async () => (await hostOf(name)) !== undefined, soon)

@@ -72,6 +72,7 @@ export const Network = z.strictObject({
     usedBy: z.number().int().meta({ description: 'VM network adapters on it' }),
     problem: z.string().nullable(),
     builtIn: z.boolean().meta({ description: 'created at first boot; cannot be deleted' }),
+    hostId: Id.optional().meta({ description: 'the only host that has it; absent when all do' }),
   }),
   createdAt: Timestamp,
   updatedAt: Timestamp,

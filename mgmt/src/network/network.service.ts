@@ -222,6 +222,7 @@ export function createNetworkService(
         usedBy: usedBy(record.id),
         problem,
         builtIn,
+        ...(network.type === 'nat' && { hostId: record.hostId }),
       },
       createdAt: record.createdAt,
       updatedAt: record.updatedAt,

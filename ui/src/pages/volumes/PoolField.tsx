@@ -10,6 +10,10 @@ type Props = {
   content: Pool['state']['content'][number]
   /** null for the default pool. */
   value: string | null
+  /** The host that needs it: pools of other hosts are left out. By default all are offered. */
+  hostId?: string | undefined
+  /** The cluster chooses the host, so the default pool is not known yet. It is offered with an empty id. */
+  isPlaced?: boolean
   onChange: (poolId: string) => void
 }
 
@@ -28,13 +32,25 @@ export const poolOption = (pool: Pool) => ({
 })
 
 /** Chooses a pool for a new resource. With a single pool, nothing is shown. */
-export function PoolField({ content, value, onChange }: Props) {
-  const pools = (useQuery(queries.pools()).data ?? []).filter(pool => pool.state.content.includes(content))
+export function PoolField({ content, value, hostId, isPlaced = false, onChange }: Props) {
+  const cluster = useQuery(queries.cluster()).data
+  const isOn = ({ config }: Pool, id: string | undefined) => !cluster?.id || id === undefined || config.hostId === id
+  const pools = (useQuery(queries.pools()).data ?? [])
+    .filter(
+      pool => pool.state.content.includes(content) && (pool.config.shared || pool.id === value || isOn(pool, hostId)),
+    )
+    .sort((a, b) => a.name.localeCompare(b.name))
   if (pools.length < 2) return null
-  const options = pools.map(poolOption)
+  // Each host has a default pool, and a request without a pool gets that of the host that carries it out.
+  const preset = isPlaced ? undefined : pools.find(pool => pool.state.default && isOn(pool, hostId ?? cluster?.hostId))
+  const automatic = isPlaced ? [{ value: '', label: 'Automatic: local storage of its host' }] : []
   return (
     <Field label="Pool">
-      <Select options={options} value={value ?? pools.find(pool => pool.state.default)?.id ?? ''} onChange={onChange} />
+      <Select
+        options={[...automatic, ...pools.map(poolOption)]}
+        value={value ?? preset?.id ?? ''}
+        onChange={onChange}
+      />
     </Field>
   )
 }

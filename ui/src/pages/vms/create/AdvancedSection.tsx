@@ -13,7 +13,6 @@ import { BUS_OPTIONS, busHint } from '../hardware/device-options.ts'
 import { TagInput } from '../TagInput.tsx'
 import { CpuModelField } from './CpuModelField.tsx'
 import type { VmDraft } from './draft.ts'
-import { HostField } from './HostField.tsx'
 import type { VmCreateForm } from './useVmCreate.ts'
 
 /** Settings that most VMs leave at their defaults. */
@@ -64,7 +63,6 @@ export function AdvancedSection({ form }: { form: VmCreateForm }) {
           >
             <Select options={BUS_OPTIONS} value={draft.diskBus} onChange={diskBus => set({ diskBus })} />
           </Field>
-          <HostField form={form} />
         </div>
         {folders.length > 0 && (
           <Field label="Folder">

@@ -14,7 +14,7 @@ const SPACE = {
 
 /** The first disk. */
 export function DiskSection({ form }: { form: VmCreateForm }) {
-  const { draft, dispatch, image, warnings } = form
+  const { draft, dispatch, image, warnings, placement, isCluster } = form
   const copied = draft.source === 'image'
   const least = copied && image ? `The image needs at least ${leastGiB(image.state.virtualSizeBytes)} GiB. ` : ''
   return (
@@ -48,8 +48,10 @@ export function DiskSection({ form }: { form: VmCreateForm }) {
             </Field>
             <PoolField
               content="volumes"
+              hostId={placement.poolsOf}
+              isPlaced={isCluster && placement.poolsOf === undefined}
               value={draft.poolId}
-              onChange={poolId => dispatch({ type: 'set', values: { poolId, provisioning: 'thin' } })}
+              onChange={poolId => dispatch({ type: 'set', values: { poolId: poolId || null, provisioning: 'thin' } })}
             />
             <ProvisioningField
               poolId={draft.poolId}

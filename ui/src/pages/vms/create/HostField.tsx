@@ -5,7 +5,8 @@ import type { VmCreateForm } from './useVmCreate.ts'
 
 /** Where the VM runs: a host, or the cluster's placement. */
 export function HostField({ form }: { form: VmCreateForm }) {
-  const { draft, dispatch, hosts = [], isCluster } = form
+  const { draft, dispatch, hosts = [], isCluster, host } = form
+  const { pool, boundBy } = form.placement
   const here = useSession()?.hostName
   if (hosts.length < 2) return null
   const automatic = [
@@ -14,7 +15,8 @@ export function HostField({ form }: { form: VmCreateForm }) {
   ]
   const thisHost = { value: 'spread', label: here ? `${here} (this host)` : 'This host' }
   const named = hosts
-    .filter(host => isCluster || host.name !== here)
+    .filter(({ name }) => isCluster || name !== here)
+    .toSorted((a, b) => a.name.localeCompare(b.name))
     .map(({ id, name, state }) => ({
       value: id,
       label: state.maintenance === 'off' ? name : `${name} (maintenance)`,
@@ -22,10 +24,18 @@ export function HostField({ form }: { form: VmCreateForm }) {
     }))
   const choose = (value: string) => {
     const isHost = value !== 'spread' && value !== 'pack'
-    dispatch({ type: 'set', values: isHost ? { hostId: value } : { hostId: null, placement: value } })
+    // The disk follows to the pool of the new host.
+    const isLeftBehind = isCluster && isHost && pool?.config.shared === false && pool.config.hostId !== value
+    const disk = isLeftBehind && { poolId: null }
+    dispatch({ type: 'set', values: isHost ? { hostId: value, ...disk } : { hostId: null, placement: value } })
   }
   return (
-    <Field label="Host" error={form.errorOf('hostId')}>
+    <Field
+      label="Host"
+      error={form.errorOf('hostId')}
+      hint={boundBy && `It runs on ${host?.name}, the only host with ${boundBy}.`}
+      className="max-w-100"
+    >
       <Select
         options={[...(isCluster ? automatic : [thisHost]), ...named]}
         value={draft.hostId ?? draft.placement}

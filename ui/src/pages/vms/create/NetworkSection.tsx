@@ -10,8 +10,8 @@ import type { VmCreateForm } from './useVmCreate.ts'
 
 /** The network adapters. */
 export function NetworkSection({ form }: { form: VmCreateForm }) {
-  const { draft, dispatch, networks } = form
-  const options = (networks ?? []).map(network => ({
+  const { draft, dispatch, placement } = form
+  const options = placement.networks.map(network => ({
     value: network.id,
     label: `${network.name} (${TYPE_LABELS[network.config.type]}, ${segmentOf(network)})`,
   }))

@@ -13,7 +13,15 @@ function startOf(source: BootSource, image: string | undefined): string {
   return image ? `Copy of ${image}` : 'No disk image chosen yet'
 }
 
-function lines({ draft, image, networks, host, platform, cpuModel }: VmCreateForm): [label: string, text: string][] {
+function lines({
+  draft,
+  image,
+  networks,
+  host,
+  placement,
+  platform,
+  cpuModel,
+}: VmCreateForm): [label: string, text: string][] {
   const cpus = wholeNumber(draft.cpus)
   const disk = wholeNumber(draft.diskGiB) || undefined
   const hasDisk = draft.withDisk || draft.source === 'image'
@@ -24,9 +32,10 @@ function lines({ draft, image, networks, host, platform, cpuModel }: VmCreateFor
     ['Processor', !cpus ? '–' : [plural(cpus, 'CPU'), ...(cpuModel === 'host' ? [] : [cpuModel])].join(', ')],
     ['Memory', formatMiB(memoryMiB(draft.memory))],
     ['Disk', hasDisk ? `${formatMiB(disk && disk * 1024)}, ${draft.diskBus}` : 'None'],
+    ['Pool', hasDisk ? (placement.pool?.name ?? 'Local storage of its host') : '–'],
     ['Network', names.join(', ') || 'None'],
     ['Firmware', platform.firmware === 'uefi' ? 'UEFI' : 'BIOS'],
-    ['Runs on', host?.name ?? 'This host'],
+    ['Runs on', host?.name ?? 'Automatic'],
   ]
 }
 

@@ -3,10 +3,9 @@ import { useEffect, useMemo, useReducer, useRef, useState } from 'react'
 import { commonCpuLevel, presetCpuModel } from '../../../../../mgmt/src/vms/cpu-level.rules.ts'
 import { guestTypeOf } from '../../../../../mgmt/src/vms/guest.rules.ts'
 import { explainPreset, presetPlatform } from '../../../../../mgmt/src/vms/presets.rules.ts'
-import { useSession } from '../../../api/can.ts'
 import { fieldErrors, toFailure } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Host, Image, Network } from '../../../api/types.ts'
+import type { Image, Network } from '../../../api/types.ts'
 import { focusFirstError } from '../../../components/focus.ts'
 import { useSearchParam } from '../../../components/page.ts'
 import { useAction } from '../../../components/useAction.ts'
@@ -14,14 +13,9 @@ import { freeName, takenNames, vmNameFrom } from '../../names.ts'
 import { vmApi } from '../vm-api.ts'
 import { cloudInitState } from './cloud-init.ts'
 import { type DraftField, draftReducer, EMPTY_DRAFT, type VmDraft } from './draft.ts'
+import { placementOf } from './placement.ts'
 import { fieldOfPath, requestOf } from './request.ts'
 import { type Capacity, draftIssues, draftWarnings, type Issues } from './validate.ts'
-
-/** The host on which the VM will run, if known: by default the one that serves this page. */
-function chosenHost(hosts: readonly Host[] | undefined, hostId: string | null, here: string | undefined) {
-  if (hostId !== null) return hosts?.find(host => host.id === hostId)
-  return hosts?.length === 1 ? hosts[0] : hosts?.find(host => host.name === here)
-}
 
 /** Errors of the API, by field; those without a field are shown above the buttons. */
 function apiIssues(error: unknown, draft: VmDraft): Issues {
@@ -81,31 +75,42 @@ export function useVmCreate(
     dispatch({ type: 'addNic', networkId: suggested.id })
   }, [suggested])
 
-  const host = chosenHost(hosts, draft.hostId, useSession()?.hostName)
+  const cluster = useQuery(queries.cluster()).data
+  const isCluster = (cluster?.id ?? null) !== null
+  const hereId = cluster?.hostId
+  const placement = placementOf(draft, {
+    hosts: hosts ?? [],
+    pools: pools ?? [],
+    networks: networks ?? [],
+    isCluster,
+    hereId,
+  })
+  const hostWith = (hostId: string | undefined) => hosts?.find(({ id }) => id === hostId)
+  /** Undefined while the cluster is free to choose. */
+  const host = hostWith(placement.hostId)
   const presetFor = {
     guestType: draft.guestType,
-    virtualisation: host?.state.virtualisation ?? 'hardware',
+    virtualisation: (host ?? hostWith(hereId))?.state.virtualisation ?? 'hardware',
     bootFirmware: image?.state.bootFirmware,
   }
   const platform = presetPlatform(draft, presetFor)
 
-  const cluster = useQuery(queries.cluster()).data
-  const isCluster = (cluster?.id ?? null) !== null
   const members = cluster?.members ?? []
   const cpuModel = draft.cpuModel ?? presetCpuModel(commonCpuLevel(members), platform).cpuModel ?? 'host'
-  // The cluster chooses a host with enough resources.
-  const measured = draft.hostId === null && isCluster ? undefined : host
-  const capacity: Capacity | undefined = measured && {
-    threads: measured.state.cpu.threads,
-    memoryMiB: measured.state.memoryBytes / 2 ** 20,
-    freeBytes: pools?.find(pool => (draft.poolId === null ? pool.state.default : pool.id === draft.poolId))?.state
-      .availableBytes,
+  // Otherwise the cluster chooses a host with enough resources.
+  const capacity: Capacity | undefined = host && {
+    threads: host.state.cpu.threads,
+    memoryMiB: host.state.memoryBytes / 2 ** 20,
+    freeBytes: placement.pool?.state.availableBytes,
   }
-  const issues = draftIssues(draft, {
-    takenNames: taken,
-    imageBytes: image?.state.virtualSizeBytes,
-    networkIds: new Set(networks?.map(network => network.id)),
-  })
+  const issues: Issues = {
+    ...placement.issues,
+    ...draftIssues(draft, {
+      takenNames: taken,
+      imageBytes: image?.state.virtualSizeBytes,
+      networkIds: new Set(networks?.map(network => network.id)),
+    }),
+  }
   const create = useAction({
     title: `Create ${draft.name}`,
     run: (start: boolean) =>
@@ -128,7 +133,8 @@ export function useVmCreate(
     dispatch(action)
   }
   /** A field shows its error once it has lost the focus, or once the form was sent. */
-  const errorOf = (field: DraftField) => refusals[field] ?? (showAll || touched.has(field) ? issues[field] : undefined)
+  const errorOf = (field: DraftField) =>
+    refusals[field] ?? (showAll || touched.has(field) ? issues : placement.issues)[field]
   const submit = (start: boolean) => {
     setShowAll(true)
     if (Object.keys({ ...issues, ...cloudInit.issues }).length > 0) return focusFirstError()
@@ -147,6 +153,7 @@ export function useVmCreate(
     cpuModel,
     image,
     host,
+    placement,
     virtualisation: presetFor.virtualisation,
     platform,
     platformNotes: explainPreset(platform, presetFor),

@@ -173,6 +173,7 @@ export function AddDisk({ vm, onClose }: { vm: Vm; onClose: () => void }) {
           <>
             <PoolField
               content="volumes"
+              hostId={vm.state.hostId}
               value={draft.poolId}
               onChange={poolId => set({ poolId, provisioning: 'thin' })}
             />
