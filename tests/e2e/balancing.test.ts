@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Cluster } from '../../mgmt/src/cluster/cluster.schema.ts'
+import type { Pool, Volume } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { SimService } from '../lib/service.ts'
 import { taskDone } from '../lib/tasks.ts'
@@ -59,26 +60,82 @@ it('a recommended move is applied, and fulfils the rule', async () => {
   await card.getByText('No recommendations: the hosts are balanced.').waitFor({ timeout: 30_000 })
 }, 180_000)
 
-it('before a maintenance, the dialog names the VMs that cannot move', async () => {
+it('a new VM gets the host and the pool that the form shows', async () => {
+  const { page } = at.visitor
+  await page.goto('/vms/new')
+  await page.getByLabel('Name', { exact: true }).fill('placed')
+  await page.getByRole('radio', { name: /^Nothing/ }).check()
+  const shown = (term: string) => page.locator(`dt:text-is("${term}") + dd`).textContent()
+  const pool = page.getByLabel('Pool', { exact: true })
+  await expect.poll(() => pool.locator('option:checked').textContent()).toBe('Automatic: local storage of its host')
+  expect(await shown('Runs on')).toBe('Automatic')
+
+  const poolId = (await list<Pool>('pools')).find(({ name }) => name === 'local-bravo')?.id ?? ''
+  await pool.selectOption(poolId)
+  await page.getByText('It runs on bravo, the only host with the pool local-bravo.').waitFor()
+  expect([await shown('Runs on'), await shown('Pool')]).toEqual(['bravo', 'local-bravo'])
+  const networks = await page.getByLabel('Network of adapter 1').locator('option').allInnerTexts()
+  expect(networks.map(text => text.split(' ')[0]).sort()).toEqual(['nat-bravo', 'uplink'])
+  await at.visitor.screenshot('the host and the pool of a new VM')
+
+  await page.getByLabel('Host', { exact: true }).selectOption({ label: 'alpha' })
+  expect([await shown('Runs on'), await shown('Pool')]).toEqual(['alpha', 'local'])
+  await page.getByLabel('Host', { exact: true }).selectOption({ label: 'Automatic: the least used host' })
+  await pool.selectOption(poolId)
+  await page.getByRole('button', { name: 'Create only' }).click()
+  const poolOfDisk = async () => (await list<Volume>('volumes'))[0]?.config.poolId
+  await expect.poll(poolOfDisk, { timeout: 30_000 }).toBe(poolId)
+  expect(await hostOf('placed')).toBe('bravo')
+}, 120_000)
+
+it('before a maintenance, the dialog says how many VMs are shut down, and offers to copy their disks', async () => {
   const { page } = at.visitor
   // The rule now keeps the other host from taking it, unless that is the only one.
   const { hostId } = await at.api.get<Cluster>('/api/v1/cluster')
   const disks = [{ sizeGiB: 1 }]
-  await taskDone(
-    at.api,
-    await at.api.post('/api/v1/vms', { name: 'local', hostId, memoryMiB: 256, disks, start: true }),
-  )
+  for (const name of ['local-1', 'local-2'])
+    await taskDone(at.api, await at.api.post('/api/v1/vms', { name, hostId, memoryMiB: 256, disks, start: true }))
   await page.goto(`/hosts/${hostId}`)
-  await page.getByRole('button', { name: 'Maintenance', exact: true }).click()
+  const checked = Promise.withResolvers<void>()
+  await page.route('**/maintenance?*', route => checked.promise.then(() => route.continue()), { times: 1 })
+  const open = () => page.getByRole('button', { name: 'Maintenance', exact: true }).click()
+  await open()
   const dialog = page.getByRole('alertdialog')
-  await dialog.getByText('1 VM can move while running.').waitFor()
-  await dialog.getByText('Only its host has the disk', { exact: false }).waitFor()
+  const enter = dialog.getByRole('button', { name: 'Enter maintenance mode', exact: true })
+  expect(await enter.isDisabled()).toBe(true)
+  checked.resolve()
+  await dialog.getByText('1 VM is live-migrated, 2 VMs are shut down.').waitFor()
+  expect(await dialog.getByRole('listitem').allInnerTexts()).toEqual([
+    expect.stringMatching(/^2 VMs stay off .* local storage of this host\.\s+local-1, local-2$/),
+  ])
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('what a maintenance means')
-  await dialog.getByRole('button', { name: 'Enter maintenance mode' }).click()
-  await page.getByText('Shut down until it ends: local', { exact: false }).waitFor({ timeout: 60_000 })
-  expect(await Promise.all(['web-1', 'web-2', 'local'].map(hostOf))).toEqual(['bravo', 'bravo', 'alpha'])
+  await dialog.getByRole('button', { name: 'Shut down 2 VMs and enter maintenance mode' }).click()
+  await page.getByText(/Shut down until it ends: local-., local-./).waitFor({ timeout: 60_000 })
+  expect(await Promise.all(['web-1', 'web-2', 'local-1'].map(hostOf))).toEqual(['bravo', 'bravo', 'alpha'])
   await page.getByRole('button', { name: 'End maintenance' }).click()
-  const isOn = async () => (await list<Vm>('vms')).find(({ name }) => name === 'local')?.state.power === 'running'
-  await until('it runs again', isOn, soon)
+  const running = async () => (await list<Vm>('vms')).filter(({ state }) => state.power === 'running').length
+  await until('they run again', async () => (await running()) === 4, soon)
+
+  await open()
+  await dialog.getByRole('checkbox', { name: /^Copy local disks/ }).check()
+  await dialog
+    .getByText('2 VMs are live-migrated, none is shut down. Disks are copied to local-bravo on bravo.')
+    .waitFor()
+  await at.visitor.screenshot('a maintenance that copies disks')
+  await enter.click()
+  await page.getByText('This host is in maintenance mode').waitFor({ timeout: 60_000 })
+  expect([await hostOf('local-1'), await hostOf('local-2'), await running()]).toEqual(['bravo', 'bravo', 4])
 }, 180_000)
+
+it('a page opens at its top', async () => {
+  const { page } = at.visitor
+  await page.setViewportSize({ width: 1360, height: 400 })
+  await page.goto('/cluster')
+  await page.getByRole('region', { name: 'Load balancing' }).scrollIntoViewIfNeeded()
+  const scrolled = () => page.evaluate<number>(`document.querySelector('main').scrollTop`)
+  expect(await scrolled()).toBeGreaterThan(0)
+  await page.getByRole('link', { name: 'Dashboard' }).click()
+  await page.getByRole('heading', { name: 'Dashboard' }).waitFor()
+  expect(await scrolled()).toBe(0)
+})

@@ -1,4 +1,4 @@
-import { queryOptions } from '@tanstack/react-query'
+import { keepPreviousData, queryOptions } from '@tanstack/react-query'
 import { api, listAll } from './client.ts'
 import type { Balancing, MaintenanceOutlook, PlacementRule } from './types.ts'
 
@@ -20,7 +20,17 @@ export const balancing = () =>
     refetchInterval: INTERVAL_MS,
   })
 
-/** Which VMs of a host can move to others before its maintenance, or are kept off by it. */
+/** What a maintenance of a host would do to its VMs. An earlier result is never reused: VMs may have started since. */
+export const maintenancePreview = (hostId: string, copyDisks: boolean) =>
+  queryOptions({
+    queryKey: ['hosts', 'one', hostId, 'maintenance', { copyDisks }],
+    queryFn: ({ signal }) =>
+      api<MaintenanceOutlook>('GET', `/hosts/${hostId}/maintenance?copyDisks=${copyDisks}`, { signal }),
+    placeholderData: keepPreviousData,
+    gcTime: 0,
+  })
+
+/** Which VMs of a host its maintenance keeps off. */
 export const hostMaintenance = (hostId: string) =>
   queryOptions({
     queryKey: ['hosts', 'one', hostId, 'maintenance'],

@@ -225,6 +225,7 @@ export async function judgeOtherHosts(
   const best = placeVm(needsOf(vm), able, 'spread')
   const placement = best.hostId === undefined ? placeVm(needsOf(vm), rooms, 'spread') : best
   const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
+  const sources = await Promise.all(idsOf(copied).map(async id => (await placed(store, 'volumes', id))?.config.poolId))
   return {
     bound: bound === undefined ? null : sentence(bound),
     hosts: rooms.map(room => {
@@ -235,10 +236,15 @@ export async function judgeOtherHosts(
     }),
     bestId: placement.hostId ?? null,
     copied: idsOf(copied),
+    ...(lists.pools.some(({ id, state }) => sources.includes(id) && state.encrypted) && { hasEncryptedCopies: true }),
     pools: pools
       .filter(({ id }) => rooms.some(({ poolIds }) => poolIds.includes(id)))
       .map(({ id, name, config, state }) => ({
-        ...{ id, name, shared: config.shared, availableBytes: state.availableBytes },
+        id,
+        name,
+        shared: config.shared,
+        availableBytes: state.availableBytes,
+        ...(state.encrypted && { encrypted: true }),
       })),
   }
 }

@@ -15,6 +15,10 @@ export interface VmOutlook {
   hostName: string | null
   /** Why it does not simply move: a sentence. */
   reason: string | null
+  /** What has to be copied for a move, when only its host has some of its disks. */
+  localDiskBytes: number | null
+  /** The pool that these are copied to. */
+  poolName: string | null
 }
 
 /** Moves of this host's VMs, for the host that balances the load. */

@@ -39,7 +39,8 @@ export interface MoveChoices {
   bestId: string | null
   /** Volumes that have to be copied to another pool. */
   copied: string[]
-  pools: { id: string; name: string; shared: boolean; availableBytes: number }[]
+  hasEncryptedCopies?: boolean
+  pools: { id: string; name: string; shared: boolean; availableBytes: number; encrypted?: boolean }[]
 }
 
 /** Chooses hosts, for other features. `coming` are VMs that are on their way to a host, and count as if they ran there. */

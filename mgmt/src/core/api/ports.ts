@@ -302,20 +302,27 @@ export interface GuestPort {
    * failures are in their tasks. Throws `unavailable` while the hypervisor does not respond.
    */
   startAgain(vmIds: readonly string[], signal: AbortSignal): Promise<void>
-  /** What would happen to the running VMs of a host, or to those in `vmIds` that it has, if they were moved now. */
-  outlook(hostId: string, vmIds?: readonly string[]): Promise<VmOutlook[]>
+  /** What would happen to the VMs of a host that are on, or to those in `vmIds` that it has, if they were moved now. */
+  outlook(
+    hostId: string,
+    options?: { vmIds?: readonly string[] | undefined; copyDisks?: boolean },
+  ): Promise<VmOutlook[]>
   /**
    * Moves the running VMs of a host to other hosts without interrupting them, as far as possible. The log contains the
    * new host of each, or the reason why it stays.
    */
-  moveRunning(hostId: string, requestor: Requestor, task: Pick<TaskContext, 'signal' | 'log'>): Promise<void>
+  moveRunning(
+    hostId: string,
+    options: { requestor: Requestor; copyDisks?: boolean },
+    task: Pick<TaskContext, 'signal' | 'log'>,
+  ): Promise<void>
   /**
    * Moves the VMs of a host that are off to other hosts, as far as possible, and starts those in `start` there. The log
    * contains the new host of each VM, or the reason why it was not moved.
    */
   moveAway(
     hostId: string,
-    options: { start: readonly string[]; requestor: Requestor },
+    options: { start: readonly string[]; requestor: Requestor; copyDisks?: boolean },
     task: Pick<TaskContext, 'signal' | 'log'>,
   ): Promise<void>
 }

@@ -41,4 +41,6 @@ export interface TaskEngine {
   holder(targetId: string): Task | undefined
   /** Resolves with the ended task. */
   wait(taskId: string): Promise<Task>
+  /** Cancels a task. Throws `not_found`, `illegal_state`. */
+  cancel(id: string): Task
 }

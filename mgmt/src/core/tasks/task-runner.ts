@@ -17,8 +17,6 @@ const PRUNE_EVERY = 500
 export interface TaskRunner extends TaskEngine {
   get(id: string): Task
   list: TaskStore['list']
-  /** Cancels a task. Throws `not_found`, `illegal_state`. */
-  cancel(id: string): Task
   /** Aborts running tasks and waits for them, at most `graceMs` milliseconds. No task starts afterwards. */
   close(graceMs: number): Promise<void>
 }

@@ -15,12 +15,20 @@ test('running VMs move away before a maintenance, and it is said before which ca
   const db = await t.vm('db', { hostId: alpha, start: true, disks: [{ sizeGiB: 1 }] })
   const path = `/hosts/${alpha}`
   const outlook = async () => (await t.send('GET', `${path}/maintenance`)).body
-  const stays = { id: db, name: 'db', outcome: 'stays', hostName: null }
+  const stays = {
+    id: db,
+    name: 'db',
+    outcome: 'stays',
+    hostName: null,
+    poolName: null,
+    localDiskBytes: expect.any(Number),
+  }
   expect(await outlook()).toEqual({
     phase: 'off',
+    shutdowns: 1,
     vms: expect.arrayContaining([
-      { id: web, name: 'web', outcome: 'moves', hostName: 'bravo', reason: null },
-      { ...stays, reason: expect.stringContaining('Only its host has the disk') },
+      { id: web, name: 'web', outcome: 'moves', hostName: 'bravo', reason: null, localDiskBytes: null, poolName: null },
+      { ...stays, reason: 'Its disks are on local storage of this host.' },
     ]),
   })
   const { log } = await t.done(`${path}/actions/enter-maintenance?moveVms=true`)
@@ -38,4 +46,36 @@ test('running VMs move away before a maintenance, and it is said before which ca
   await t.done(`${path}/actions/exit-maintenance`)
   expect([(await t.stateOf(db)).power, (await t.stateOf(web)).hostName]).toEqual(['running', 'bravo'])
   expect((await t.send('GET', `/hosts/${bravo}/maintenance`)).body.vms.length).toBeGreaterThan(0)
+})
+
+const path = () => `/hosts/${alpha}`
+
+test('no more VMs are shut down than agreed, and a paused one counts', async () => {
+  const paused = await t.vm('paused', { hostId: alpha, start: true, disks: [{ sizeGiB: 1 }] })
+  await t.done(`/vms/${paused}/actions/pause`)
+  expect((await t.send('GET', `${path()}/maintenance`)).body.shutdowns).toBe(2)
+  const { taskId } = (await t.send('POST', `${path()}/actions/enter-maintenance?moveVms=true&maxShutdowns=1`)).body
+  const task = async () => (await t.send('GET', `/tasks/${taskId}`)).body
+  await expect.poll(async () => (await task()).error?.message, SOON).toMatch(/than the 1 that you agreed to: .*paused/)
+  const isTakenBack = async () => (await t.send('GET', '/tasks')).body.items[0]
+  await expect.poll(isTakenBack, SOON).toMatchObject({ kind: 'host.exit-maintenance', status: 'succeeded' })
+  expect((await t.send('GET', path())).body.state).toMatchObject({ maintenance: 'off', vms: { running: 2 } })
+})
+
+test('local disks are copied on request, as the preview says, but not those of VMs that are off', async () => {
+  const off = await t.vm('off', { hostId: alpha, disks: [{ sizeGiB: 1 }] })
+  const { shutdowns, vms } = (await t.send('GET', `${path()}/maintenance?copyDisks=true`)).body
+  const target = { hostName: 'bravo', poolName: expect.stringMatching(/^local/) }
+  expect(shutdowns).toBe(1)
+  expect(vms).toEqual(
+    expect.arrayContaining([
+      expect.objectContaining({ name: 'db', outcome: 'moves', ...target }),
+      expect.objectContaining({ name: 'paused', outcome: 'restarts', reason: 'It is paused.', ...target }),
+    ]),
+  )
+  const { log } = await t.done(`${path()}/actions/enter-maintenance?moveVms=true&copyDisks=true&maxShutdowns=1`)
+  expect(log).toContain('"db" runs on bravo now')
+  for (const { id } of vms)
+    await expect.poll(() => t.stateOf(id), SOON).toMatchObject({ hostName: 'bravo', power: 'running' })
+  expect((await t.stateOf(off)).hostName).toBe('alpha')
 })

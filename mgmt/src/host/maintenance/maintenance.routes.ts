@@ -5,9 +5,20 @@ import type { Routes } from '../../core/api/http.ts'
 import { MaintenanceOutlook } from './maintenance.schema.ts'
 import type { MaintenanceService } from './maintenance.service.ts'
 
+const PreviewQuery = z.object({
+  copyDisks: z.enum(['true', 'false']).default('false').meta({
+    description:
+      'with `moveVms`, also move running VMs with local disks, by copying these to a local pool of another host',
+  }),
+})
+
 const EnterQuery = z.strictObject({
   moveVms: z.enum(['true', 'false']).default('false').meta({
     description: 'move the VMs whose disks are in shared pools to other hosts, and start those that were running',
+  }),
+  ...PreviewQuery.shape,
+  maxShutdowns: z.coerce.number().int().min(0).optional().meta({
+    description: 'fail without shutting anything down when more VMs than these are left after the live migrations',
   }),
 })
 
@@ -23,10 +34,11 @@ export const maintenanceRoutes =
           tags: ['hosts'],
           summary: 'Get which VMs can move to other hosts before a maintenance, or are kept off by it',
           params: IdParams,
+          querystring: PreviewQuery,
           response: { 200: MaintenanceOutlook },
         },
       },
-      async request => await service.outlook(request.params.id),
+      async request => await service.outlook(request.params.id, { copyDisks: request.query.copyDisks === 'true' }),
     )
 
     api.post(
@@ -43,8 +55,9 @@ export const maintenanceRoutes =
       },
       async (request, reply) => {
         const requestor = { name: request.principal?.name ?? 'unknown' }
-        const moveVms = request.query.moveVms === 'true'
-        return accepted(reply, await service.enter(request.params.id, requestor, { moveVms }))
+        const { moveVms, copyDisks, maxShutdowns } = request.query
+        const options = { moveVms: moveVms === 'true', copyDisks: copyDisks === 'true', maxShutdowns }
+        return accepted(reply, await service.enter(request.params.id, requestor, options))
       },
     )
 

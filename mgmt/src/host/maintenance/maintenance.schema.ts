@@ -5,6 +5,7 @@ import { Maintenance } from '../overview/host.schema.ts'
 /** What a maintenance means for the VMs of a host. */
 export const MaintenanceOutlook = z.strictObject({
   phase: Maintenance,
+  shutdowns: z.number().int().optional().meta({ description: 'how many of the VMs do not move while they run' }),
   vms: z
     .array(
       z.strictObject({
@@ -16,8 +17,10 @@ export const MaintenanceOutlook = z.strictObject({
         }),
         hostName: z.string().nullable().meta({ description: 'the other host' }),
         reason: z.string().nullable().meta({ description: 'why it cannot move while it runs' }),
+        localDiskBytes: z.number().nullable().meta({ description: 'data that `copyDisks` has to copy for its move' }),
+        poolName: z.string().nullable().meta({ description: 'the pool that it is copied to' }),
       }),
     )
-    .meta({ description: 'the running VMs; during the maintenance, those that it keeps off' }),
+    .meta({ description: 'the VMs that are on; during the maintenance, those that it keeps off' }),
 })
 export type MaintenanceOutlook = z.infer<typeof MaintenanceOutlook>

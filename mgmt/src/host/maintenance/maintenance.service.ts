@@ -13,20 +13,31 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { MaintenanceOutlook } from './maintenance.schema.ts'
 import { type MaintenanceRecord, maintenanceStore } from './maintenance.store.ts'
 
+export type EnterOptions = Pick<MaintenanceRecord, 'moveVms' | 'copyDisks' | 'maxShutdowns'>
+
 export interface MaintenanceService extends Service, MaintenancePort {
   /**
    * Shuts down the VMs of a host; from then on none is created or started there, also after a reboot. With `moveVms`,
    * other hosts take over as many as possible: while they run, or after their shutdown, and then start them again.
+   * The task fails before any shutdown when more than `maxShutdowns` VMs are left to shut down.
    * Cancelling the task ends the maintenance and starts the other VMs again. Throws `not_found`, `illegal_state`.
    */
-  enter(hostId: string, requestor: Requestor, options?: { moveVms: boolean }): Promise<Task>
+  enter(hostId: string, requestor: Requestor, options?: EnterOptions): Promise<Task>
   /**
    * What would happen to the running VMs if others were to take them over. During the maintenance: the VMs that it keeps
    * off. Throws `not_found`.
    */
-  outlook(hostId: string): Promise<MaintenanceOutlook>
+  outlook(hostId: string, options?: { copyDisks: boolean }): Promise<MaintenanceOutlook>
   /** Ends it, and starts the VMs that `enter` has shut down. Throws `not_found`, `illegal_state`. */
   exit(hostId: string, requestor: Requestor): Promise<Task>
+}
+
+/** A migration may have failed, or a VM was started since the preview. */
+function refuseMore(left: readonly { name: string }[], agreed: number): void {
+  if (left.length <= agreed) return
+  const names = left.slice(0, 10).map(({ name }) => name)
+  const text = `More VMs would have to be shut down than the ${agreed} that you agreed to: ${names.join(', ')}${left.length > names.length ? ` and ${left.length - names.length} more` : ''}. None was shut down. The log of this task has the reasons.`
+  throw new ApiError('illegal_state', text)
 }
 
 /** `ports` are read late, so that they may be created after this. */
@@ -53,23 +64,38 @@ export function createMaintenanceService(
     run: (task: TaskContext) => Promise<void>,
   ) => core.tasks.start({ kind, title, cancellable, requestor, targets: [{ kind: 'hosts', id: hostId, name }] }, run)
 
-  const enter: MaintenanceService['enter'] = async (hostId, { name: requestor }, { moveVms } = { moveVms: false }) => {
+  const enter: MaintenanceService['enter'] = async (hostId, { name: requestor }, options = {}) => {
+    const { moveVms = false, copyDisks = false, maxShutdowns } = options
     const name = nameOf(hostId)
     const spec = { kind: 'host.enter-maintenance', title: `Put ${name} into maintenance mode`, cancellable: true }
+    let hasAskedGuests = present.has(hostId)
     const task = await begin({ hostId, name, requestor }, spec, async task => {
       const running = async () => (await ports.guests.running(hostId)).map(({ id }) => id)
       const { vmIds } = present.get(hostId) ?? { vmIds: await running() }
-      await note(hostId, { phase: 'entering', vmIds, ...(moveVms && { moveVms }) })
-      if (moveVms) await ports.guests.moveRunning(hostId, { name: requestor }, task)
+      await note(hostId, {
+        phase: 'entering',
+        vmIds,
+        ...(moveVms && { moveVms }),
+        ...(copyDisks && { copyDisks }),
+        ...(maxShutdowns !== undefined && { maxShutdowns }),
+      })
+      const moving = { requestor: { name: requestor }, copyDisks }
+      if (moveVms) await ports.guests.moveRunning(hostId, moving, task)
+      task.signal.throwIfAborted()
+      if (maxShutdowns !== undefined) refuseMore(await ports.guests.running(hostId), maxShutdowns)
+      hasAskedGuests = true
       await ports.guestShutdown.end(hostId, task)
-      if (moveVms) await ports.guests.moveAway(hostId, { start: vmIds, requestor: { name: requestor } }, task)
+      if (moveVms) await ports.guests.moveAway(hostId, { ...moving, start: vmIds }, task)
       await note(hostId, { phase: 'on', vmIds })
     })
     const takeBack = async () => {
       // When the service stops, the next one continues with it.
       const { status, error } = await core.tasks.wait(task.id)
       const isOver = status !== 'succeeded' && error?.code !== 'interrupted'
-      if (isOver && present.has(hostId)) await exit(hostId, { name: requestor })
+      if (!isOver || !present.has(hostId)) return
+      // Otherwise the end of the maintenance would wait for guests that nobody has asked to shut down.
+      if (!hasAskedGuests) await note(hostId, { phase: 'leaving', vmIds: [] })
+      await exit(hostId, { name: requestor })
     }
     takeBack().catch(error => core.log.error({ err: error, host: name }, 'maintenance could not be taken back'))
     return task
@@ -99,7 +125,7 @@ export function createMaintenanceService(
         const record = await store.get(hostId)
         if (record === undefined) continue
         present.set(hostId, record)
-        if (record.phase === 'entering') await enter(hostId, { name: 'system' }, { moveVms: record.moveVms ?? false })
+        if (record.phase === 'entering') await enter(hostId, { name: 'system' }, record)
         if (record.phase === 'leaving') await exit(hostId, { name: 'system' })
       }
     },
@@ -111,10 +137,18 @@ export function createMaintenanceService(
       if (present.get(hostId)?.phase === 'on') refuse(hostId, 'in maintenance mode already')
       return await enter(hostId, by, options)
     },
-    async outlook(hostId) {
+    async outlook(hostId, { copyDisks } = { copyDisks: false }) {
       nameOf(hostId)
       const phase = stateOf(hostId)
-      return { phase, vms: await ports.guests.outlook(hostId, phase === 'on' ? present.get(hostId)?.vmIds : undefined) }
+      const vmIds = phase === 'on' ? present.get(hostId)?.vmIds : undefined
+      const vms = await ports.guests.outlook(hostId, { vmIds, copyDisks })
+      // Guests that are being created or deleted, or that another tool has defined, are shut down too.
+      for (const { id, name } of phase === 'on' ? [] : await ports.guests.running(hostId)) {
+        if (vms.some(vm => vm.id === id)) continue
+        const reason = 'It is being created or deleted, or was not created by LimiQuantix.'
+        vms.push({ id, name, outcome: 'stays', hostName: null, reason, localDiskBytes: null, poolName: null })
+      }
+      return { phase, shutdowns: vms.filter(({ outcome }) => outcome !== 'moves').length, vms }
     },
     async exit(hostId, by) {
       nameOf(hostId)

@@ -10,6 +10,8 @@ const Maintenance = z.strictObject({
   vmIds: z.array(z.string()),
   /** VMs are moved to other hosts if possible. */
   moveVms: z.boolean().optional(),
+  copyDisks: z.boolean().optional(),
+  maxShutdowns: z.number().int().optional(),
 })
 export type MaintenanceRecord = z.infer<typeof Maintenance>
 

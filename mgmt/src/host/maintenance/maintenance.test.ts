@@ -36,8 +36,16 @@ function create(): MaintenanceService {
       running: async () => running.map(name => ({ id: name, name, isPaused: false })),
       act: async () => {},
       moveRunning: async () => {},
-      outlook: async (_hostId, vmIds = running) =>
-        vmIds.map(id => ({ id, name: id, outcome: 'stays', hostName: null, reason: 'It has to.' })),
+      outlook: async (_hostId, { vmIds = running } = {}) =>
+        vmIds.map(id => ({
+          id,
+          name: id,
+          outcome: 'stays',
+          hostName: null,
+          reason: 'It has to.',
+          localDiskBytes: null,
+          poolName: null,
+        })),
       async moveAway(_hostId, { start }) {
         moved = [...start]
       },

@@ -41,6 +41,15 @@ export const VmMoveOptions = z.strictObject({
   copies: z
     .array(z.strictObject({ volumeId: Id, name: z.string(), sizeBytes: z.number(), usedBytes: z.number() }))
     .meta({ description: 'disks that only its host has, and that are copied to another pool' }),
-  pools: z.array(z.strictObject({ id: Id, name: z.string(), shared: z.boolean(), availableBytes: z.number() })),
+  hasEncryptedCopies: z.boolean().optional().meta({ description: 'one of these disks is in an encrypted pool' }),
+  pools: z.array(
+    z.strictObject({
+      id: Id,
+      name: z.string(),
+      shared: z.boolean(),
+      availableBytes: z.number(),
+      encrypted: z.boolean().optional(),
+    }),
+  ),
 })
 export type VmMoveOptions = z.infer<typeof VmMoveOptions>

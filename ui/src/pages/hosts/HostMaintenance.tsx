@@ -8,8 +8,8 @@ import type { Host, TaskAccepted } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Notice } from '../../ui/Notice.tsx'
-import { MaintenanceDialog } from './MaintenanceDialog.tsx'
-import { KeptOff } from './MaintenanceOutlook.tsx'
+import { type EnterOptions, MaintenanceDialog } from './MaintenanceDialog.tsx'
+import { KeptOff } from './MaintenancePreview.tsx'
 
 /** Puts a host into maintenance mode, and ends that. */
 export function HostMaintenance({ host }: { host: Host }) {
@@ -18,8 +18,9 @@ export function HostMaintenance({ host }: { host: Host }) {
   const isOn = maintenance === 'on'
   const change = useAction({
     title: `${isOn ? 'End the maintenance of' : 'Put into maintenance mode:'} ${host.name}`,
-    run: (moveVms: boolean) => {
-      const action = isOn ? 'exit-maintenance' : `enter-maintenance${moveVms ? '?moveVms=true' : ''}`
+    run: (options: EnterOptions) => {
+      const query = new URLSearchParams(Object.entries(options).map(([name, value]) => [name, String(value)]))
+      const action = isOn ? 'exit-maintenance' : `enter-maintenance?${query}`
       return api<TaskAccepted>('POST', `/hosts/${host.id}/actions/${action}`)
     },
     refresh: [['hosts'], ['tasks']],
@@ -37,7 +38,7 @@ export function HostMaintenance({ host }: { host: Host }) {
         icon={<Wrench />}
         disabledReason={denied ?? reason ?? busy}
         busy={change.isPending}
-        onClick={() => (isOn ? change.mutate(false) : setAsking(true))}
+        onClick={() => (isOn ? change.mutate({}) : setAsking(true))}
       >
         {isOn ? 'End maintenance' : 'Maintenance'}
       </Button>
@@ -46,9 +47,9 @@ export function HostMaintenance({ host }: { host: Host }) {
           host={host}
           hasOthers={members.length > 1}
           onClose={() => setAsking(false)}
-          onEnter={moveVms => {
+          onEnter={options => {
             setAsking(false)
-            change.mutate(moveVms)
+            change.mutate(options)
           }}
         />
       )}

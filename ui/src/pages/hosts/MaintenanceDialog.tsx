@@ -1,53 +1,105 @@
+import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { toFailure } from '../../api/errors.ts'
+import { maintenancePreview } from '../../api/placement-queries.ts'
 import type { Host } from '../../api/types.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Modal } from '../../ui/Modal.tsx'
+import { Notice } from '../../ui/Notice.tsx'
+import { formatBytes, plural } from '../../util/units.ts'
 import { vmsWarning } from './host-state.ts'
-import { MoveOutlook } from './MaintenanceOutlook.tsx'
+import { MaintenancePreview } from './MaintenancePreview.tsx'
+import { enterLabel, planOf } from './maintenance-plan.ts'
+
+/** The query of the request. */
+export type EnterOptions = { moveVms?: true; copyDisks?: true; maxShutdowns?: number }
 
 type Props = {
   host: Host
   /** Whether there are hosts that can take over its virtual machines. */
   hasOthers: boolean
   onClose: () => void
-  onEnter: (moveVms: boolean) => void
+  onEnter: (options: EnterOptions) => void
 }
 
-/** Asks before a host is put into maintenance mode, and whether other hosts take over its virtual machines. */
+const CHECKING = 'Checking which virtual machines can move…'
+
+/** Asks before a host is put into maintenance mode, and says what that does to its virtual machines. */
 export function MaintenanceDialog({ host, hasOthers, onClose, onEnter }: Props) {
-  const [moves, setMoves] = useState(true)
+  const [wantsMoves, setMoves] = useState(true)
+  const [copies, setCopies] = useState(false)
+  const moves = hasOthers && wantsMoves
+  const { data, error, isPlaceholderData, refetch } = useQuery({
+    ...maintenancePreview(host.id, copies),
+    enabled: moves,
+  })
+  const latest = moves && data !== undefined ? planOf(data.vms) : undefined
+  const plan = isPlaceholderData ? undefined : latest
+  const shutDown = moves ? (plan?.shutDown ?? 0) : host.state.vms.running
+  const unchecked = error ? 'The check has failed.' : CHECKING
+  const enter = () => {
+    // A host with an earlier version refuses options that it does not know.
+    const limit = data?.shutdowns !== undefined && { maxShutdowns: shutDown }
+    onEnter(moves ? { moveVms: true, ...(copies && { copyDisks: true }), ...limit } : {})
+  }
   return (
     <Modal
       open
       role="alertdialog"
-      size="sm"
       onClose={onClose}
       title={`Put ${host.name} into maintenance mode?`}
-      description={
-        `${hasOthers && moves ? '' : vmsWarning(host.state.vms.running)} Until you end the maintenance, no virtual machine is created or started on ` +
-        'this host, also after a reboot. Then those that were shut down start again.'
-      }
+      description="Until you end the maintenance, no virtual machine is created or started on this host, even after a reboot. Then those that were shut down start again."
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
-          <Button variant="danger" onClick={() => onEnter(hasOthers && moves)}>
-            Enter maintenance mode
+          <Button
+            variant={shutDown > 0 ? 'danger' : 'primary'}
+            disabledReason={moves && plan === undefined ? unchecked : null}
+            onClick={enter}
+          >
+            {enterLabel(shutDown)}
           </Button>
         </>
       }
     >
-      {hasOthers && (
-        <div className="flex flex-col gap-3">
+      <div className="flex flex-col gap-3">
+        {hasOthers && (
           <Checkbox
-            checked={moves}
+            checked={wantsMoves}
             onChange={setMoves}
             label="Move virtual machines to other hosts"
-            hint="Those with their disks in shared pools, while they run if possible. They stay there."
+            hint="By live migration where possible. They do not return automatically."
           />
-          {moves && <MoveOutlook hostId={host.id} />}
-        </div>
-      )}
+        )}
+        {moves && (copies || (latest?.local.vms ?? 0) > 0) && (
+          <Checkbox
+            checked={copies}
+            onChange={setCopies}
+            label="Copy local disks to other hosts"
+            hint={
+              latest &&
+              `${formatBytes(latest.local.bytes)} of ${plural(latest.local.vms, 'running VM')}. This takes longer; the disks are then deleted here.`
+            }
+          />
+        )}
+        {!moves && <p className="font-medium">{vmsWarning(host.state.vms.running)}</p>}
+        {plan !== undefined && <MaintenancePreview plan={plan} />}
+        {moves && plan === undefined && !error && <p role="status">{CHECKING}</p>}
+        {moves && plan === undefined && error && (
+          <Notice
+            tone="bad"
+            title="It is not known which virtual machines can move"
+            actions={
+              <Button size="sm" onClick={() => void refetch()}>
+                Check again
+              </Button>
+            }
+          >
+            {toFailure(error).message}
+          </Notice>
+        )}
+      </div>
     </Modal>
   )
 }

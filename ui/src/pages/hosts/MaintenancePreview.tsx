@@ -1,50 +1,56 @@
 import { useQuery } from '@tanstack/react-query'
 import { hostMaintenance } from '../../api/placement-queries.ts'
-import type { MaintenanceOutlook } from '../../api/types.ts'
 import { Notice } from '../../ui/Notice.tsx'
 import { plural } from '../../util/units.ts'
+import type { Group, MaintenancePlan } from './maintenance-plan.ts'
 
-type Vm = MaintenanceOutlook['vms'][number]
+/** More names than these are behind a click. */
+const SHOWN = 6
 
-export const OUTCOMES: Record<Vm['outcome'], (vm: Vm) => string> = {
-  moves: ({ hostName }) => `moves to ${hostName} while it runs.`,
-  restarts: ({ hostName }) => `is shut down, and starts on ${hostName}.`,
-  stays: () => 'is shut down until the maintenance ends.',
-}
-
-/** The VMs that do not simply move, each with the reason. */
-function Others({ vms }: { vms: readonly Vm[] }) {
+function Names({ names }: { names: readonly string[] }) {
+  if (names.length <= SHOWN) return <p className="break-words text-ink-2">{names.join(', ')}</p>
   return (
-    <ul className="mt-1 flex max-h-48 flex-col gap-1 overflow-y-auto">
-      {vms.map(vm => (
-        <li key={vm.id}>
-          <span className="font-medium">{vm.name}</span> {OUTCOMES[vm.outcome](vm)} {vm.reason}
-        </li>
-      ))}
-    </ul>
+    <details className="break-words text-ink-2">
+      <summary>{`${names.slice(0, SHOWN).join(', ')} and ${names.length - SHOWN} more`}</summary>
+      {names.slice(SHOWN).join(', ')}
+    </details>
   )
 }
 
-/** Says before a maintenance which virtual machines move to other hosts, and which cannot. */
-export function MoveOutlook({ hostId }: { hostId: string }) {
-  const { data } = useQuery(hostMaintenance(hostId))
-  if (data === undefined) return <p role="status">Checking which virtual machines can move…</p>
-  const others = data.vms.filter(({ outcome }) => outcome !== 'moves')
-  const moving = data.vms.length - others.length
-  if (data.vms.length === 0) return null
+function fateOf({ restarts, names: { length } }: Group): string {
+  const verb = (one: string) => `${plural(length, 'VM')} ${one}${length === 1 ? 's' : ''}`
+  return restarts ? `${verb('restart')} on another host.` : `${verb('stay')} off until the maintenance ends.`
+}
+
+/** Says before a maintenance how many virtual machines are migrated, and why the others are shut down. */
+export function MaintenancePreview({ plan }: { plan: MaintenancePlan }) {
+  const { migrated, shutDown, groups, targets } = plan
+  if (migrated + shutDown === 0) return <p role="status">No virtual machines are running on this host.</p>
+  const are = (count: number) => `${plural(count, 'VM')} ${count === 1 ? 'is' : 'are'}`
   return (
     <>
-      {moving > 0 && <p>{`${plural(moving, 'VM')} can move while running.`}</p>}
-      {others.length > 0 && (
-        <Notice tone="warn" title="These cannot move while they run">
-          <Others vms={others} />
+      <p role="status">
+        {migrated === 0 ? 'No VM is' : are(migrated)} live-migrated,{' '}
+        {shutDown === 0 ? 'none is shut down' : <strong>{are(shutDown)} shut down</strong>}.
+        {targets.length > 0 && ` Disks are copied to ${targets.join(', ')}.`}
+      </p>
+      {shutDown > 0 && (
+        <Notice tone="warn">
+          <ul aria-label="Why VMs are shut down" className="flex flex-col gap-2">
+            {groups.map(group => (
+              <li key={`${group.restarts} ${group.reason}`}>
+                <span className="font-medium text-ink">{fateOf(group)}</span> {group.reason}
+                <Names names={group.names} />
+              </li>
+            ))}
+          </ul>
         </Notice>
       )}
     </>
   )
 }
 
-/** The VMs that are off because of the present maintenance. */
+/** The VMs that are off because of the current maintenance. */
 export function KeptOff({ hostId }: { hostId: string }) {
   const names = useQuery(hostMaintenance(hostId)).data?.vms.map(({ name }) => name) ?? []
   return names.length === 0 ? null : <> Shut down until it ends: {names.join(', ')}.</>
