@@ -85,7 +85,7 @@ it('a new VM gets the host and the pool that the form shows', async () => {
   await page.getByRole('button', { name: 'Create only' }).click()
   const poolOfDisk = async () => (await list<Volume>('volumes'))[0]?.config.poolId
   await expect.poll(poolOfDisk, { timeout: 30_000 }).toBe(poolId)
-  expect(await hostOf('placed')).toBe('bravo')
+  await expect.poll(() => hostOf('placed'), { timeout: 30_000 }).toBe('bravo')
 }, 120_000)
 
 it('before a maintenance, the dialog says how many VMs are shut down, and offers to copy their disks', async () => {
@@ -132,10 +132,16 @@ it('a page opens at its top', async () => {
   const { page } = at.visitor
   await page.setViewportSize({ width: 1360, height: 400 })
   await page.goto('/cluster')
+  const openDashboard = async () => {
+    await page.getByRole('link', { name: 'Dashboard', exact: true }).click()
+    await page.getByRole('heading', { name: 'Dashboard' }).waitFor()
+  }
+  // The first time, it is too short to be scrolled while it loads.
+  await openDashboard()
+  await page.goBack()
   await page.getByRole('region', { name: 'Load balancing' }).scrollIntoViewIfNeeded()
   const scrolled = () => page.evaluate<number>(`document.querySelector('main').scrollTop`)
   expect(await scrolled()).toBeGreaterThan(0)
-  await page.getByRole('link', { name: 'Dashboard' }).click()
-  await page.getByRole('heading', { name: 'Dashboard' }).waitFor()
+  await openDashboard()
   expect(await scrolled()).toBe(0)
 })

@@ -108,21 +108,21 @@ it('a shared pool is created once for all hosts, and shows which of them cannot 
 it('a host that stops responding is shown as such, with its VMs', async () => {
   const { page } = at.visitor
   await page.goto('/cluster')
-  await page.getByText('Changes are not possible while alpha does not respond.', { exact: false }).waitFor()
-  await page.getByRole('cell', { name: '1 VM stops, no changes are possible' }).waitFor()
+  await page.getByText('If alpha fails, the cluster loses quorum', { exact: false }).waitFor()
+  await page.getByRole('cell', { name: '1 VM stops. The cluster loses quorum: no changes are possible' }).waitFor()
   await page.getByRole('button', { name: 'Copy fingerprint of bravo' }).waitFor()
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('the hosts of a cluster and their certificates')
   process.kill(bravo.pid, 'SIGSTOP')
   try {
-    await page.getByText('Not responding').waitFor()
+    await page.getByText('Not responding').first().waitFor()
     await at.visitor.screenshot('a host that does not respond')
     const lost = (await list<Vm>(at.api, 'vms')).find(vm => vm.name.endsWith('-bravo'))
     expect(lost?.state).toMatchObject({ power: 'unknown', problem: expect.stringContaining('bravo does not respond') })
   } finally {
     process.kill(bravo.pid, 'SIGCONT')
   }
-  await page.getByText('Not responding').waitFor({ state: 'detached' })
+  await page.getByText('Not responding').first().waitFor({ state: 'detached' })
 })
 
 it('a running VM moves to the other host, with its disk', async () => {

@@ -1,5 +1,7 @@
+import { useQuery } from '@tanstack/react-query'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
+import { highAvailability } from '../../api/failover-queries.ts'
 import type { Cluster, TaskAccepted } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
@@ -9,6 +11,7 @@ import { Notice } from '../../ui/Notice.tsx'
 /** Explains why nothing can be changed, and offers a solution when the other hosts are lost. */
 export function ReadOnlyNotice({ cluster }: { cluster: Cluster }) {
   const denied = useDenied('settings:write')
+  const isProtecting = useQuery(highAvailability()).data?.enabled
   const go = useAction({
     title: 'Continue without the others',
     run: () => api<TaskAccepted>('POST', '/cluster/actions/continue-alone', { body: { confirmName: cluster.name } }),
@@ -34,9 +37,10 @@ export function ReadOnlyNotice({ cluster }: { cluster: Cluster }) {
         </Button>
       }
     >
-      {cluster.readOnlyReason} Virtual machines keep running, and can be started and stopped. Accounts, API tokens,
-      networks and the configuration of virtual machines cannot be changed. Settings of a single host, such as its
-      address, can, and are kept.
+      {cluster.readOnlyReason} Virtual machines keep running, and can be started and stopped
+      {isProtecting && ', except those that high availability protects: they are forced off until quorum is restored'}.
+      Accounts, API tokens, networks and the configuration of virtual machines cannot be changed. Settings of a single
+      host, such as its address, can, and are kept.
     </Notice>
   )
 }

@@ -43,8 +43,8 @@ test("the effect of each host's failure depends on the other hosts, and on the V
   expect(failureOf(a, { members }, 2)).toBe('2 VMs stop')
   expect(failureOf(d, { members }, 0)).toBe('Nothing stops')
   const lost = { members: members.map(each => (each === b ? { ...b, status: 'unreachable' as const } : each)) }
-  expect(failureOf(a, lost, 1)).toBe('1 VM stops. Quorum is lost: no changes are possible')
-  expect(failureOf(a, lost, 0)).toBe('Quorum is lost: no changes are possible')
+  expect(failureOf(a, lost, 1)).toBe('1 VM stops. The cluster loses quorum: no changes are possible')
+  expect(failureOf(a, lost, 0)).toBe('The cluster loses quorum: no changes are possible')
   expect(failureOf(d, lost, 0)).toBe('Nothing stops')
 })
 
@@ -56,6 +56,6 @@ test('with high availability, VMs restart on other hosts while there is a majori
   const broken = protection.map(each => ({ ...each, problem: 'It cannot reset itself.' }))
   expect(failureOf(a, { members }, 3, broken)).toBe('3 VMs stop')
   const lost = { members: members.map(each => (each === b ? { ...b, status: 'unreachable' as const } : each)) }
-  const text = '3 VMs stop. Quorum is lost: no changes are possible, and 2 protected VMs on c are forced off'
+  const text = '3 VMs stop. The cluster loses quorum: no changes are possible, and 2 protected VMs on c are forced off'
   expect(failureOf(a, lost, 3, protection)).toBe(text)
 })

@@ -68,6 +68,6 @@ export function failureOf(
   const forcedOff = protection.reduce((sum, host) => sum + (fenced.some(({ id }) => id === host.id) ? host.vms : 0), 0)
   const fencing = `, and ${plural(forcedOff, 'protected VM')} on ${AND.format(namesOf(fenced))} ${forcedOff === 1 ? 'is' : 'are'} forced off`
   const quorum =
-    spareVotes(members) < 0 ? [] : [`Quorum is lost: no changes are possible${forcedOff > 0 ? fencing : ''}`]
+    spareVotes(members) < 0 ? [] : [`The cluster loses quorum: no changes are possible${forcedOff > 0 ? fencing : ''}`]
   return [...effects, ...quorum].join('. ') || 'Nothing stops'
 }

@@ -79,7 +79,7 @@ export function MaintenanceDialog({ host, hasOthers, onClose, onEnter }: Props) 
             label="Copy local disks to other hosts"
             hint={
               latest &&
-              `${formatBytes(latest.local.bytes)} of ${plural(latest.local.vms, 'running VM')}. This takes longer; the disks are then deleted here.`
+              `For ${plural(latest.local.vms, 'running VM')}, with ${formatBytes(latest.local.bytes)} in use. This takes longer; the disks are then deleted here.`
             }
           />
         )}

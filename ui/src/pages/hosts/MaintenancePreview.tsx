@@ -22,6 +22,10 @@ function fateOf({ restarts, names: { length } }: Group): string {
   return restarts ? `${verb('restart')} on another host.` : `${verb('stay')} off until the maintenance ends.`
 }
 
+/** The service words a reason for one VM. */
+const reasonOf = ({ reason, names }: Group): string =>
+  names.length === 1 ? reason : `For each: ${reason.replace(/^(It|Its|Only|No|There)\b/, word => word.toLowerCase())}`
+
 /** Says before a maintenance how many virtual machines are migrated, and why the others are shut down. */
 export function MaintenancePreview({ plan }: { plan: MaintenancePlan }) {
   const { migrated, shutDown, groups, targets } = plan
@@ -39,7 +43,7 @@ export function MaintenancePreview({ plan }: { plan: MaintenancePlan }) {
           <ul aria-label="Why VMs are shut down" className="flex flex-col gap-2">
             {groups.map(group => (
               <li key={`${group.restarts} ${group.reason}`}>
-                <span className="font-medium text-ink">{fateOf(group)}</span> {group.reason}
+                <span className="font-medium text-ink">{fateOf(group)}</span> {reasonOf(group)}
                 <Names names={group.names} />
               </li>
             ))}
