@@ -15,6 +15,8 @@ import { machineDirectory } from '../machine.ts'
 
 const SUM = /\b([0-9a-f]{64})\b/
 const FILL = 'sh dd if=/dev/urandom of=/dev/vda bs=1M count=4 conv=fsync; echo filled'
+/** Less than the disk of the cluster has. */
+const QUOTA_BYTES = 3 * 2 ** 30
 const UPLOAD_MS = 600_000
 /** Longer than the manual says: on an emulated host, a cluster has more time to respond. */
 const NOTICED_MS = 180_000
@@ -89,6 +91,9 @@ export function cephClientStage(context: StageContext): void {
       const found = items.find(({ name }) => name === 'far')
       expect(found?.state).toMatchObject({ status: 'online', content: ['volumes'] })
       if (found !== undefined) pool = found
+      server.run('ceph', 'osd', 'pool', 'set-quota', 'vms', 'max_bytes', String(QUOTA_BYTES))
+      const capacity = async () => (await context.api.get<Pool>(`/api/v1/pools/${pool.id}`)).state.capacityBytes
+      await until('the quota is the capacity', async () => (await capacity()) === QUOTA_BYTES, { deadlineMs: TASK_MS })
       const { id: cdromImageId } = await context.image('guest-iso')
       const disks = [{ sizeGiB: 1, imageId: null, bus: 'virtio' as const, poolId: pool.id }]
       vm = await context.createVm({ name: 'far', memoryMiB: 128, cdromImageId, disks, start: true })

@@ -195,6 +195,16 @@ export function cephStage(context: StageContext): void {
       expect(await sum(serial)).toBe(written)
     }, 1_800_000)
 
+    it('gets a third copy while the guest runs, and then requires two for writes', async () => {
+      await healthy()
+      await done(context.api.post(`/api/v1/pools/${pool.id}/actions/increase-copies`, { copies: 3 }))
+      const ask = `CEPH_CONF=/var/lib/ceph/ceph.conf ceph osd pool get limiquantix-${pool.id.slice(-12)} min_size`
+      const isStrict = async () => (await context.run(`${ask} 2>/dev/null`, TASK_MS)) === 'min_size: 2'
+      await until('two copies are required', isStrict, { deadlineMs: LONG_MS, everyMs: 20_000 })
+      using serial = await guestConsole(context, vm)
+      expect(await sum(serial)).toBe(written)
+    }, 1_800_000)
+
     it('is removed, and its disks are blank again', async () => {
       await context.act(vm.id, 'stop')
       await context.deleteVm(vm.id)

@@ -147,6 +147,14 @@ export function poolTypesStage(context: StageContext): void {
     })
     afterAll(async () => await server?.stop())
 
+    it('is found with CHAP, whose password does not stay on the host', async () => {
+      const path = `${await hostPath(context)}/iscsi/actions/discover`
+      const chap = { user: TARGET.user, password: TARGET.password }
+      const found = await context.api.post(path, { address: `${HERE}:${server.port}`, chap })
+      expect(found).toMatchObject({ items: [{ target: TARGET.name }] })
+      expect(await context.run(`grep -rl ${TARGET.password} /var/lib/iscsi || true`)).toBe('')
+    }, 300_000)
+
     it('is connected with the right password only', async () => {
       const refused = await taskEnd(context.api, (await connect('not-the-password')).taskId)
       expect(refused.error?.message).toContain('Check name and password')
