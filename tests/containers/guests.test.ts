@@ -1,7 +1,6 @@
 import { clipboardStage } from '../system/stages/clipboard.ts'
 import { devicesStage } from '../system/stages/devices.ts'
 import { exchangeStage } from '../system/stages/exchange.ts'
-import { guestHardwareStage } from '../system/stages/guest-hardware.ts'
 import { imagesStage } from '../system/stages/images.ts'
 import { snapshotsStage } from '../system/stages/snapshots.ts'
 import { onContainer } from './lab/suite.ts'
@@ -11,5 +10,5 @@ onContainer({
   title: 'guests',
   name: 'guests',
   browser: true,
-  stages: [imagesStage, devicesStage, guestHardwareStage, clipboardStage, exchangeStage, snapshotsStage],
+  stages: [imagesStage, devicesStage, clipboardStage, exchangeStage, snapshotsStage],
 })

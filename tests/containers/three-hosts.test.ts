@@ -9,6 +9,7 @@ import { newAddressStage } from '../system/stages/changing-members.ts'
 import { joiningWithVmsStage } from '../system/stages/joining-with-vms.ts'
 import { continueAtConsole } from '../system/stages/lost-majority.ts'
 import { BRAVO, BUSY_MS, CHARLIE, soon } from '../system/three-hosts.ts'
+import { killed, tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
 /** Nothing but the image, and what an operator types. The last tests lose hosts for good. */
@@ -35,6 +36,8 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
   newAddressStage(hosts)
 
   it('without the majority changes are refused, until the first continues without the others', async () => {
+    // Without a quorum, etcd does not end when it is asked to.
+    tolerate(killed('limiquantix-etcd'))
     const { api } = hosts
     for (const other of [BRAVO, CHARLIE]) await hosts.machineOf(other).off()
     const isReadOnly = async () => (await hosts.cluster()).readOnlyReason !== null

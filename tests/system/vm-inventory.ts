@@ -24,8 +24,8 @@ export interface Found {
 }
 
 /** All files, with the targets of links. */
-export async function listFiles({ run }: Pick<StageContext, 'run'>): Promise<Map<string, string>> {
-  const lines = (await run(LIST, TASK_MS)).split('\n').filter(Boolean)
+export async function listFiles(context: Pick<StageContext, 'run'>): Promise<Map<string, string>> {
+  const lines = (await context.run(LIST, TASK_MS)).split('\n').filter(Boolean)
   return new Map(lines.map(line => line.split(' ') as [string, string]))
 }
 

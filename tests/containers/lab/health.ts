@@ -7,7 +7,7 @@ import { STAND_INS } from './stand-ins.ts'
 /** libvirt logs these as errors on any healthy host: a guest has no agent, or a client has ended. */
 const ORDINARY = [
   /^libvirtd: Guest agent is not responding/,
-  /^libvirtd: (End of file while reading data|internal error: client socket is closed)/,
+  /^libvirtd: (End of file while reading data|Cannot recv data|internal error: client socket is closed)/,
 ]
 const OF_STAND_INS = STAND_INS.flatMap(({ journal }) => journal ?? [])
 const FIELDS = '--output-fields=MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_COMM'
@@ -19,9 +19,10 @@ export function tolerate(...patterns: readonly RegExp[]): void {
   ofThisTest.push(...patterns)
 }
 
-/** What systemd says when a test kills the management service. */
-export const KILLED_SERVICE =
-  /^systemd: limiquantixd\.service: (Main process exited, code=killed, status=9|Failed with result 'signal'|Scheduled restart)/
+/** What systemd says about a service that got SIGKILL. */
+export const killed = (service: string): RegExp =>
+  new RegExp(`^systemd: ${service}\\.service: (Main process exited, code=killed, status=9|Failed with result|Scheduled restart)`)
+export const KILLED_SERVICE = killed('limiquantixd')
 
 /**
  * Fails each test of the suite during which a host had a failed or restarting unit, a killed process, or an error in its

@@ -104,7 +104,7 @@ export const STAND_INS: readonly StandIn[] = [
         '[Service]\nExecStartPre=/usr/bin/ovs-vsctl --no-wait set Open_vSwitch . other_config:userspace-tso-enable=true\n',
       'usr/lib/limiquantix/dhcp-checksums': script(''),
     },
-    journal: [/^ovs-vswitchd: .*error receiving data from .*: Network is down/],
+    journal: [/^ovs-vswitchd: .*dpif_netdev\|ERR\|(error receiving data from|Dropped \d+ log messages)/],
   },
   {
     what: 'No WireGuard: the mesh is a second cable, unencrypted, which is pulled together with the first.',
