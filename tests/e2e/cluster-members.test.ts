@@ -176,7 +176,7 @@ it('a host that responds leaves with its VMs, and one that is lost is declared g
   await taskDone(at.api, await at.api.post('/api/v1/cluster/members', { address: new URL(charlie.url).host, code }))
   await until('its VM is back', async () => (await hostOf('named')) === 'delta', soon)
   await charlie.stop()
-  await page.getByText('Not responding').waitFor({ timeout: 60_000 })
+  await page.getByText('Not responding').first().waitFor({ timeout: 60_000 })
   await page.getByRole('button', { name: 'Remove delta' }).click()
   await page.getByText('Remove it only if it is lost permanently', { exact: false }).waitFor()
   await confirm(page, 'delta', 'Remove')

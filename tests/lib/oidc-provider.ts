@@ -47,32 +47,36 @@ export class OidcProvider {
   readonly #subjects = new Map<string, string>()
   readonly #keys = generateKeyPairSync('rsa', { modulusLength: 2048 })
   readonly #server: Server
+  readonly #host: string
   /** Its certificate. */
   readonly ca: string
 
-  private constructor(server: Server, ca: string) {
+  private constructor(server: Server, ca: string, host: string) {
+    this.#host = host
     this.#server = server
     this.ca = ca
     server.on('request', (incoming, response) => void this.#respond(incoming, response))
   }
 
-  static async start(): Promise<OidcProvider> {
-    const pem = await selfSigned({ commonName: 'localhost', dnsNames: ['localhost'], addresses: ['127.0.0.1'] })
+  /** `address` is where the service reaches this loopback interface, when that runs on another host. */
+  static async start(address?: string): Promise<OidcProvider> {
+    const addresses = ['127.0.0.1', address ?? []].flat()
+    const pem = await selfSigned({ commonName: 'localhost', dnsNames: ['localhost'], addresses })
     const [key = '', cert = ''] = pem.split(/(?=-----BEGIN CERTIFICATE)/)
     const server = createServer({ key, cert })
     server.listen(0, '127.0.0.1')
     await once(server, 'listening')
-    return new OidcProvider(server, cert)
+    return new OidcProvider(server, cert, address ?? 'localhost')
   }
 
   get issuer(): string {
     const address = this.#server.address()
-    return `https://localhost:${typeof address === 'object' ? address?.port : 0}/realms/test`
+    return `https://${this.#host}:${typeof address === 'object' ? address?.port : 0}/realms/test`
   }
 
   /** Opens a login page as a browser does. Returns the address that the browser is sent to, or what the page says. */
   async visit(url: string): Promise<{ location?: string; text: string }> {
-    const sent = request(url, { ca: this.ca })
+    const sent = request(url, { ca: this.ca, hostname: '127.0.0.1' })
     sent.end()
     const [response]: [IncomingMessage] = (await once(sent, 'response')) as [IncomingMessage]
     let text = ''

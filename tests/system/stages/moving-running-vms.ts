@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { VmMoveOptions } from '../../../mgmt/src/vms/migration/migration.schema.ts'
@@ -180,5 +181,27 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       await expectNothingOn(hosts.first)
       expect(await uptime()).toBeGreaterThan(0)
     }, 1_200_000)
+
+    it('keeps running through a maintenance of its host that copies local disks', async () => {
+      const path = `/api/v1/hosts/${idOf(BRAVO.name)}`
+      const enter = async (query: string) =>
+        await taskDone(hosts.api, await hosts.api.post(`${path}/actions/enter-maintenance?${query}`), BUSY_MS)
+      const before = await uptime()
+      expect(await hosts.api.get(`${path}/maintenance`)).toMatchObject({ shutdowns: 1 })
+      await expect(enter('moveVms=true&maxShutdowns=0')).rejects.toThrow('None was shut down')
+      const isOver = async () =>
+        (await hosts.list<Task>('tasks')).some(
+          ({ kind, status }) => kind === 'host.exit-maintenance' && status === 'succeeded',
+        )
+      await until('the maintenance is taken back', isOver, soon)
+      await expectOn(BRAVO.name)
+
+      expect(await hosts.api.get(`${path}/maintenance?copyDisks=true`)).toMatchObject({ shutdowns: 0 })
+      await enter('moveVms=true&copyDisks=true&maxShutdowns=0')
+      await expectOn(HOST_NAME)
+      await expectNothingOn(hosts.machineOf(BRAVO))
+      expect(await uptime()).toBeGreaterThan(before)
+      await taskDone(hosts.api, await hosts.api.post(`${path}/actions/exit-maintenance`), BUSY_MS)
+    }, 1_800_000)
   })
 }

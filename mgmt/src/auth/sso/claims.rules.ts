@@ -64,9 +64,10 @@ export function userFrom(
 ): ExternalUser {
   const { idToken, userInfo, userInfoFailure } = identity
   const claims: Claims = { ...userInfo, ...idToken }
-  const names = [claims.preferred_username, claims.upn, claims.unique_name].flatMap(textsIn)
+  const names = [claims.preferred_username, claims.upn].flatMap(textsIn)
   // An address that the user has merely typed is no better than the name that it would replace.
-  if (names.length === 0 || String(claims.email_verified) !== 'false') names.splice(2, 0, ...textsIn(claims.email))
+  if (names.length === 0 || String(claims.email_verified) !== 'false') names.push(...textsIn(claims.email))
+  names.push(...textsIn(claims.unique_name))
   const groups = claimNamed(idToken, groupsClaim) ?? claimNamed(userInfo, groupsClaim) ?? undefined
   // The name is permanent, and a lesser role would end the sessions of the user.
   if (userInfoFailure?.isRefusal === false && (groups === undefined || names.length === 0)) throw userInfoFailure.error
