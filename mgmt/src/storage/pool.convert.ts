@@ -78,10 +78,20 @@ async function unpackTo(from: string, to: string, options: ConvertOptions): Prom
   if (end === 'damaged') throw refused('This compressed file is damaged or was cut off.')
 }
 
+const SECTOR = 512
+
+async function pad(from: string, to: string, { room }: ConvertOptions): Promise<void> {
+  const { sizeBytes = 0, allocatedBytes = 0 } = (await files.measure(from)) ?? {}
+  if (allocatedBytes > room.writtenBytes) throw noSpace(allocatedBytes, room.writtenBytes)
+  await files.copy(from, to)
+  await files.setLength(to, Math.ceil(sizeBytes / SECTOR) * SECTOR, 'r+')
+}
+
 /** Creates the new file `to` from `from`, which is not changed. The caller deletes `to`, also after a failure. */
 export async function applyRemedy(from: string, to: string, remedy: Remedy, options: ConvertOptions): Promise<void> {
   if (remedy.how === 'convert') return await convert({ path: from, format: remedy.format }, to, options)
   if (remedy.how === 'unpack') return await unpackTo(from, to, options)
+  if (remedy.how === 'pad') return await pad(from, to, options)
   await files.copy(from, to)
   await checkSound(to, options.signal, { repair: true })
 }

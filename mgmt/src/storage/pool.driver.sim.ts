@@ -177,7 +177,7 @@ export function createSimPool(options: SimPoolOptions): SimPool {
         // Only qemu-img could read the size of the disk: the simulated one is as large as the file, and empty.
         const size = await files.measure(from)
         await files.setLength(to, Math.ceil((size?.sizeBytes ?? 0) / 512) * 512, 'wx')
-      } else if (remedy.how === 'unpack') {
+      } else if (remedy.how === 'unpack' || remedy.how === 'pad') {
         await applyRemedy(from, to, remedy, convertOptions)
       } else {
         await files.copy(from, to)

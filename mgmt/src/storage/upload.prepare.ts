@@ -10,6 +10,7 @@ import { contentOf } from './upload.verify.ts'
 const LOG_TEXT: Record<Remedy['how'], string> = {
   repair: 'It was copied while a VM used it, or after a power failure: repairing it',
   unpack: 'Unpacking it',
+  pad: 'It ends within a sector: padding it with zeros',
   convert: 'Converting it to qcow2',
 }
 

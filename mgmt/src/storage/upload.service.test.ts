@@ -130,6 +130,21 @@ describe('an upload', () => {
     expect(await t.pool.listUploadIds()).toEqual([])
   })
 
+  it('that is a partitioned disk and ends within a sector is padded, like the images of OpenWrt', async () => {
+    await using t = await testStorage()
+    const disk = Buffer.alloc(8192 + 297, 'x').fill(0, 0, 512)
+    disk.writeUInt16BE(0x55aa, 510)
+    disk[446 + 4] = 0x83
+    disk.writeUInt32LE(1, 446 + 8)
+    const signed = Buffer.concat([gzipSync(disk), Buffer.from('a signature after the compressed data')])
+    for (const [name, content] of Object.entries({ plain: disk, signed })) {
+      const { imageId } = await complete(t, await send(t, content, { name, kind: 'disk' }))
+      const image = await t.pool.readUpload({ folder: 'images', id: imageId }, 0, 65_536)
+      expect(image).toEqual(Buffer.concat([disk, Buffer.alloc(512 - 297)]))
+    }
+    expect(await t.pool.listUploadIds()).toEqual([])
+  })
+
   it('that could not be checked is kept, and can be completed again', async () => {
     let isAway = true
     await using t = await testStorage({

@@ -82,6 +82,21 @@ describe.runIf(hasQemuImg)('files created by qemu-img', () => {
     expect(await look(vhd)).toEqual({ kind: 'other', refusal: expect.stringContaining('snapshot') })
   })
 
+  it('names one part of a split VMDK', async () => {
+    await make('split.vmdk', '-f', 'vmdk', '-o', 'subformat=twoGbMaxExtentSparse')
+    expect(await look(readFileSync(join(dir, 'split-s001.vmdk')))).toMatchObject({
+      refusal: expect.stringContaining('was split'),
+    })
+  })
+
+  it('names a VHDX that has a parent as a snapshot', async () => {
+    const disk = await make('child.vhdx', '-f', 'vhdx')
+    const metadata = disk.indexOf('metadata')
+    // The file parameters are the first item that qemu-img writes.
+    disk.writeUInt32LE(2, metadata + disk.readUInt32LE(metadata + 48) + 4)
+    expect(await look(disk)).toMatchObject({ refusal: expect.stringContaining('(VHDX) is a snapshot') })
+  })
+
   it.each([
     ['qed', 'QED', []],
     ['qcow', 'version 1', []],
@@ -130,7 +145,9 @@ describe('other files', () => {
     ['an OVA whose description comes later', tar({ 'a.mf': 'x'.repeat(700), 'a.ovf': '' }), 'ova', 'OVA'],
     ['a tar archive', tar({ 'disk.raw': 'x' }), 'archive', 'tar'],
     ['a XenServer export', tar({ 'ova.xml': '', 'Ref:1/0': '' }), 'other', 'XVA'],
-    ['a Proxmox backup', begins('VMA\0\0\0\0\x01'), 'proxmox-backup', 'vma extract'],
+    ['a Proxmox backup', begins('VMA\0\0\0\0\x01'), 'proxmox-backup', 'Import VM'],
+    ['a snapshot of ESXi 6.5', begins('\xbe\xba\xfe\xca\0\0\0\0\x01\0\0\0\x02'), 'other', 'snapshot'],
+    ['the firmware settings of a VMware VM', begins('MRVN'), 'other', 'not its disk'],
     ['a ZIP archive', begins('PK\x03\x04'), 'archive', 'Unpack'],
     ['a login page', begins('\n<!DOCTYPE html><title>Log in'), 'other', 'web page'],
     ['an OVF without its disks', begins('<?xml version="1.0"?>\n<ovf:Envelope'), 'other', 'OVF'],
@@ -150,6 +167,15 @@ describe('other files', () => {
     const ext4 = Buffer.alloc(4096)
     ext4.writeUInt16LE(0xef53, 1080)
     expect(await look(ext4)).toMatchObject({ isKnown: true })
+  })
+
+  it('accepts a partitioned disk that ends within a sector, unless a whole partition is missing', async () => {
+    const mbr = Buffer.alloc(512)
+    mbr.writeUInt16BE(0x55aa, 510)
+    mbr[446 + 4] = 0x83
+    mbr.writeUInt32LE(2048, 446 + 8)
+    expect(await look(mbr, 2 ** 21 + 297)).toEqual({ kind: 'disk', format: 'raw', isKnown: true, needsPadding: true })
+    expect(await look(mbr, 2 ** 19 + 297)).toMatchObject({ refusal: expect.stringContaining('cut off') })
   })
 
   it('does not follow an endless archive', async () => {

@@ -12,8 +12,9 @@ export type FileContent =
   | ({ kind: 'disk'; format: 'qcow2' } & Qcow2)
   /**
    * Whole sectors without a known signature; `isKnown` when there is a boot sector, a partition table or a file system.
+   * A partitioned disk may end within a sector, and has to be padded then.
    */
-  | { kind: 'disk'; format: 'raw'; isKnown: boolean }
+  | { kind: 'disk'; format: 'raw'; isKnown: boolean; needsPadding?: true }
   | ForeignDisk
   /** It contains another file, which is unpacked after the upload. */
   | { kind: 'compressed'; tool: string }
@@ -27,6 +28,9 @@ const COMPRESSED = [
   { mark: '\x04\x22\x4d\x18', tool: 'lz4' },
   { mark: 'LZIP', tool: 'lzip' },
 ] as const
+
+/** The tool that compressed a file with these first bytes, if any. */
+export const compressionOf = (head: Bytes): string | undefined => COMPRESSED.find(({ mark }) => head.has(0, mark))?.tool
 
 const SECTOR = 512
 const HEAD_BYTES = 4096
@@ -65,8 +69,8 @@ export function* inspectFile(sizeBytes: number): Inspection<FileContent> {
   const tail = yield* read(Math.max(0, sizeBytes - SECTOR), SECTOR)
   const known = refusedBy(head, tail) ?? (yield* inspectForeignDisk(head, tail, sizeBytes))
   if (known !== undefined) return known
-  const compressed = COMPRESSED.find(({ mark }) => head.has(0, mark))
-  if (compressed !== undefined) return { kind: 'compressed', tool: compressed.tool }
+  const tool = compressionOf(head)
+  if (tool !== undefined) return { kind: 'compressed', tool }
   if (isTar(head)) {
     const names = (yield* inspectTar()).map(({ name }) => name.toLowerCase())
     if (names.includes('ova.xml')) return XVA
@@ -77,6 +81,11 @@ export function* inspectFile(sizeBytes: number): Inspection<FileContent> {
     return { kind: 'iso', label: cd.label, bootFirmware: cd.bootFirmware }
   }
   if (sizeBytes % SECTOR !== 0) {
+    // OpenWrt appends metadata to its images, or ends them with the data of the last partition.
+    const partitions = (yield* inspectPartitions(head))?.partitions ?? []
+    if (partitions.length > 0 && partitions.every(({ position }) => position < sizeBytes)) {
+      return { kind: 'disk', format: 'raw', isKnown: true, needsPadding: true }
+    }
     return unusable('This is neither an ISO nor a disk image, or it was cut off: it does not consist of whole sectors.')
   }
   const isKnown = hasBootSignature(head) || FILE_SYSTEMS.some(({ at, mark }) => head.has(at, mark))

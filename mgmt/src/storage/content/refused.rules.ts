@@ -27,9 +27,12 @@ export const XVA = unusable(
 
 const PROXMOX: Refused = {
   kind: 'proxmox-backup',
-  refusal:
-    'This is a backup of Proxmox VE (VMA). Extract it there with "vma extract FILE DIRECTORY" and upload the disk (.raw) from it.',
+  refusal: 'This is a backup of Proxmox VE (VMA). Import it on the page of virtual machines, with "Import VM".',
 }
+
+/** The first bytes of .nvram, and of .vmsn and .vmss in their four versions. */
+const VMWARE_STATE = ['MRVN', '\xd0\xbe\xd2\xbe', '\xd1\xba\xd1\xba', '\xd2\xbe\xd2\xbe', '\xd3\xbe\xd3\xbe']
+const NO_DISK = unusable('This file holds firmware settings or memory of a VMware VM, not its disk. Upload the VMDK.')
 
 /** Signatures at a position in the first bytes; one character stands for each byte. */
 const MARKS: readonly { at: number; mark: string; is: Refused }[] = [
@@ -40,6 +43,7 @@ const MARKS: readonly { at: number; mark: string; is: Refused }[] = [
       'This only describes a VMware disk (VMDK). Upload the file with its content, mostly called "-flat.vmdk".',
     ),
   },
+  ...VMWARE_STATE.map(mark => ({ at: 0, mark, is: NO_DISK })),
   { at: 0, mark: 'QED\0', is: unknownDisk('QED disk') },
   { at: 0, mark: 'WithoutFreeSpace', is: unknownDisk('Parallels disk') },
   { at: 0, mark: 'WithouFreSpacExt', is: unknownDisk('Parallels disk') },
