@@ -1,9 +1,11 @@
 import { ApiError } from '../core/api/errors.ts'
 import * as qemuImg from '../system/disks/qemu-img.ts'
 import * as files from '../system/files/files.ts'
-import { unpack } from '../system/files/unpack.ts'
+import { writeSparse } from '../system/files/sparse.ts'
+import { DamagedData, unpack } from '../system/files/unpack.ts'
+import { asOneFile, counted } from './archive/streams.ts'
 import type { Remedy } from './content/remedy.rules.ts'
-import type { ConvertOptions, DiskImage } from './storage.driver.ts'
+import type { ConvertOptions, DiskImage, Piece, Room } from './storage.driver.ts'
 import { noSpace } from './storage.rules.ts'
 
 /** Converts files from other products and downloads into usable ones. */
@@ -63,19 +65,36 @@ async function convert(source: qemuImg.DiskSource, to: string, options: ConvertO
   }
 }
 
-async function unpackTo(from: string, to: string, options: ConvertOptions): Promise<void> {
-  const { room, signal } = options
-  const total = (await files.measure(from))?.sizeBytes ?? 0
-  const end = await unpack(from, to, {
-    ...{ mostBytes: room.sizeBytes, mostWritten: room.writtenBytes, signal },
-    progress: done => options.progress(done, total),
-  }).catch((cause: unknown) => {
+/** The content of a compressed stream. */
+export async function* decompressed(packed: AsyncIterable<Buffer>, signal: AbortSignal): AsyncGenerator<Buffer> {
+  try {
+    yield* unpack(packed, signal)
+  } catch (cause) {
     signal.throwIfAborted()
-    throw files.isNoSpace(cause) ? cause : notDone('unpacked', cause)
+    if (cause instanceof DamagedData) throw refused('This compressed file is damaged or was cut off.', cause)
+    throw cause instanceof ApiError ? cause : notDone('unpacked', cause)
+  }
+}
+
+/** Creates sparse files within `room`. */
+export async function writeFiles(
+  paths: readonly string[],
+  pieces: AsyncIterable<Piece>,
+  room: Room,
+  signal: AbortSignal,
+): Promise<void> {
+  const end = await writeSparse(paths, pieces, room, signal).catch((cause: unknown) => {
+    if (files.isNoSpace(cause)) return 'no-room'
+    throw cause
   })
   if (end === 'no-room') throw noSpace(room.writtenBytes + 1, room.writtenBytes)
   if (end === 'too-large') throw refused('Unpacked, this file is larger than the whole pool.')
-  if (end === 'damaged') throw refused('This compressed file is damaged or was cut off.')
+}
+
+async function unpackTo(from: string, to: string, { room, progress, signal }: ConvertOptions): Promise<void> {
+  const total = (await files.measure(from))?.sizeBytes ?? 0
+  const packed = counted(files.stream(from), done => progress(done, total))
+  await writeFiles([to], asOneFile(decompressed(packed, signal)), room, signal)
 }
 
 const SECTOR = 512

@@ -231,6 +231,11 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       await fill(to, options.signal, signal => applyRemedy(from, to, remedy, { ...options, signal }))
     },
 
+    async writeUploads(fileIds, pieces, room, cancelled) {
+      await online()
+      await aboveReserve(space, cancelled, signal => pool.writeUploads(fileIds, pieces, room, signal))
+    },
+
     async promoteUpload(uploadId, imageId) {
       await online()
       await pool.promoteUpload(uploadId, imageId)

@@ -6,6 +6,7 @@ import * as files from '../system/files/files.ts'
 import { inspectBootFirmware } from './content/boot.rules.ts'
 import { type FileContent, inspectFile } from './content/content.rules.ts'
 import { runInspection } from './content/inspection.ts'
+import { decompressed, writeFiles } from './pool.convert.ts'
 import type { ImageInfo, PoolDriver, UploadedFile } from './storage.driver.ts'
 import type { BootFirmware } from './storage.schema.ts'
 import { filesToDelete } from './volume.files.ts'
@@ -177,6 +178,15 @@ export function createFilePool(options: FilePoolOptions): FilePool {
 
     hashUpload: async ({ folder, id, part }, progress, signal, algorithm = 'sha256') =>
       files.digestOf(path(folder, id), algorithm, progress, signal, part),
+    async rawDisk(id) {
+      const file = path('uploads', id)
+      return { path: file, format: 'raw', virtualSizeBytes: Math.ceil((await sizeOf(file)).sizeBytes / 512) * 512 }
+    },
+    decompress: async (packed, signal) => decompressed(packed, signal),
+    async writeUploads(ids, pieces, room, signal) {
+      const paths = ids.map(id => path('uploads', id))
+      await writeFiles(paths, pieces, room, signal)
+    },
     streamUpload: ({ folder, id }, first, last) => files.stream(path(folder, id), first, last),
     async readUpload({ folder, id, part }, position, length) {
       if (part === undefined) return await files.readAt(path(folder, id), position, length)

@@ -50,12 +50,19 @@ export interface UploadedFile {
   folder: 'uploads' | 'images'
   id: string
   /** Only this part, which is a file in an archive. */
-  part?: FilePart
+  part?: FilePart | undefined
 }
 
 export interface FilePart {
   position: number
   sizeBytes: number
+}
+
+/** Bytes for the file with the index `file`. Without any, it only makes the file at least `position` long. */
+export interface Piece {
+  file: number
+  position: number
+  bytes: Buffer
 }
 
 /** Limits for a file that is created from an upload. */
@@ -159,6 +166,12 @@ export interface PoolDriver extends VolumeDriver {
    * to other files; `no_space` when the copy would need more than the limits allow.
    */
   foreignDisk(file: UploadedFile, options: ConvertOptions): Promise<DiskImage>
+  /** An upload as a raw disk to copy from, whatever it begins with. */
+  rawDisk(fileId: string): Promise<DiskImage>
+  /** The content of a compressed stream. Reading it throws `verification_failed` when the data is damaged. */
+  decompress(packed: AsyncIterable<Buffer>, signal: AbortSignal): Promise<AsyncIterable<Buffer>>
+  /** Creates sparse uploads, which the caller deletes, also after a failure. Throws `no_space` beyond `room`. */
+  writeUploads(fileIds: string[], pieces: AsyncIterable<Piece>, room: Room, signal: AbortSignal): Promise<void>
   /**
    * Copies an unused disk into the new upload `fileId`, as one file. Throws `no_space` when it would need more than the
    * limits allow.

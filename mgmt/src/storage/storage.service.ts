@@ -2,6 +2,7 @@ import type { NeededPort } from '../core/api/peers.ts'
 import type { CopiesPort, Core, ImportPort, PeerPort, Service, StoragePort, UsagePort } from '../core/api/ports.ts'
 import type { WithoutHost } from '../core/api/silent-host.ts'
 import { withDeadline } from '../core/lib/deadline.ts'
+import { createArchives } from './archive/archives.ts'
 import type { DownloadClient } from './download/download.client.ts'
 import { createDownloadService, type DownloadService } from './download/download.service.ts'
 import { createEncryptionService, type EncryptionService } from './encryption/encryption.service.ts'
@@ -22,8 +23,6 @@ import { recoverStorage } from './storage.recovery.ts'
 import { type StoredPool, storageRecords } from './storage.store.ts'
 import { storageOfUnreachableHost } from './storage.unreachable-host.ts'
 import { PoolSource } from './types/source.schema.ts'
-import { createArchives } from './upload.archive.ts'
-import { createUploadEnd } from './upload.end.ts'
 import { createUploadService, type UploadService } from './upload.service.ts'
 import { createVolumeClones, type VolumeClones } from './volume.clone.ts'
 import { noteCurrentFile } from './volume.current.ts'
@@ -167,8 +166,8 @@ export function createStorageService(
     copies: poolClusters.copies,
     expectAbsence: poolClusters.expectAbsence,
     archives: {
-      ...createArchives(context, createUploadEnd(context, images)),
-      ovfAt: downloads.ovfAt,
+      ...createArchives(context, images),
+      describeUrl: downloads.describeUrl,
       download: downloads.archive,
     },
     createVolume: volumes.createVolume,

@@ -58,3 +58,75 @@ export const VIRTUALBOX_OVF = `<?xml version="1.0"?>
   </VirtualSystem>
 </Envelope>
 `
+
+/** An item of virtual hardware; `attributes` are added as they are. */
+export const item = (
+  type: number,
+  id: number | string,
+  values: Record<string, string | number> = {},
+  attributes = '',
+) =>
+  `<Item ${attributes}>${Object.entries({ InstanceID: id, ResourceType: type, ...values })
+    .map(([name, value]) => `<rasd:${name}>${value}</rasd:${name}>`)
+    .join('')}</Item>`
+
+export const drive = (diskId: string, id: number, values: Record<string, string | number> = {}, attributes = '') =>
+  item(17, id, { HostResource: `ovf:/disk/${diskId}`, ...values }, attributes)
+
+export const disk = (id: string, attributes = '', mib: number | string = 1) =>
+  `<Disk ovf:diskId="${id}" ovf:capacity="${mib}" ovf:capacityAllocationUnits="byte * 2^20" ${attributes}/>`
+
+export const file = (id: string, name: string, attributes = '') =>
+  `<File ovf:id="${id}" ovf:href="${name}" ${attributes}/>`
+
+export const setting = (key: string, value: string) =>
+  `<vmw:Config ovf:required="false" vmw:key="${key}" vmw:value="${value}"/>`
+
+export interface OvfParts {
+  name?: string
+  /** Attributes of the OperatingSystemSection. */
+  os?: string
+  /** VMware's hardware version. */
+  version?: number
+  files?: string[]
+  disks?: string[]
+  /** CPUs and memory. */
+  size?: string[]
+  items?: string[]
+  /** More content of the envelope, and of the VM. */
+  sections?: string
+  system?: string
+}
+
+/** An OVF of a Debian VM with 2 CPUs, 512 MiB and the disk `disk.vmdk`, unless `parts` say otherwise. */
+export function ovf(parts: OvfParts = {}): string {
+  const {
+    name = 'vm',
+    os = 'ovf:id="96" vmw:osType="debian12_64Guest"',
+    version = 19,
+    sections = '',
+    system = '',
+  } = parts
+  const {
+    files = [file('f1', 'disk.vmdk')],
+    disks = [disk('d1', 'ovf:fileRef="f1"')],
+    items = [drive('d1', 10)],
+  } = parts
+  const { size = [item(3, 1, { VirtualQuantity: 2 }), item(4, 2, { VirtualQuantity: 512 })] } = parts
+  return `<?xml version="1.0" encoding="UTF-8"?>
+<Envelope ${NAMESPACES}>
+  <References>${files.join('')}</References>
+  <DiskSection>${disks.join('')}</DiskSection>
+  ${sections}
+  <VirtualSystem ovf:id="vm">
+    <Name>${name}</Name>
+    <OperatingSystemSection ${os}/>
+    ${system}
+    <VirtualHardwareSection>
+      <System><VirtualSystemType>vmx-${version}</VirtualSystemType></System>
+      ${[...size, ...items].join('\n')}
+    </VirtualHardwareSection>
+  </VirtualSystem>
+</Envelope>
+`
+}

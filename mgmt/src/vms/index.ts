@@ -1,8 +1,8 @@
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { viewerRoutes } from './console/viewer/viewer.routes.ts'
 import { createViewers } from './console/viewer/viewers.ts'
+import { importRoutes } from './import/import.routes.ts'
 import { metricsMoveRoutes } from './metrics/moves.routes.ts'
-import { ovfRoutes } from './ovf/ovf.routes.ts'
 import { createLibvirtDriver } from './vm.driver.libvirt.ts'
 import { vmRoutes } from './vm.routes.ts'
 import { createVmService, type VmService } from './vm.service.ts'
@@ -21,7 +21,7 @@ export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature
   const viewers = createViewers(openScreen, core.log, sim && 0, () => ports.certificate.trustedContext())
   return {
     service,
-    routes: [ovfRoutes(service), vmRoutes(service), viewerRoutes(service, viewers), metricsMoveRoutes(service)],
+    routes: [importRoutes(service), vmRoutes(service), viewerRoutes(service, viewers), metricsMoveRoutes(service)],
     background: { vms: service, viewers: { start: async () => {}, close: async () => viewers.close() } },
     withoutHost: { vms: service.ofUnreachableHost },
     checks: { hypervisor: () => driver.ping() },

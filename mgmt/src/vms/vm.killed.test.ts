@@ -8,7 +8,7 @@ import { deathAt, READS_OF_VMS } from '../testing/death.ts'
 import { tar } from '../testing/files.ts'
 import { VMWARE_OVF } from '../testing/ovf.ts'
 import { BY, type TestVmsOptions, testVms, wanted } from '../testing/vms.ts'
-import { VmImport } from './ovf/ovf.schema.ts'
+import { VmImport } from './import/import.schema.ts'
 import { VmClone } from './vm.schema.ts'
 import type { VmService } from './vm.service.ts'
 

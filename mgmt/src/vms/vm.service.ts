@@ -14,14 +14,14 @@ import { createGuestAddresses } from './guest/addresses.ts'
 import { createAgents } from './guest/agent.ts'
 import { createGuestService, type GuestService } from './guest/guest.service.ts'
 import { createSeenAgents } from './guest/seen-agents.ts'
+import { type ImportPreview, type ImportPreviewRequest, VmImport } from './import/import.schema.ts'
+import { previewImport } from './import/preview.ts'
+import { importVm } from './import/vm.import.ts'
 import { createLayouts } from './layout/layouts.ts'
 import { createMetricsMoves, type MovedMetrics } from './metrics/moves.ts'
 import { createSampler } from './metrics/sampler.ts'
 import { createMigrationService, type MigrationService } from './migration/index.ts'
-import { parseOvf } from './ovf/ovf.rules.ts'
-import { type OvfMachine, VmImport } from './ovf/ovf.schema.ts'
 import { exportVm } from './ovf/vm.export.ts'
-import { importVm } from './ovf/vm.import.ts'
 import { createScheduleService, type ScheduleService } from './schedule/schedule.service.ts'
 import { createScreenshots } from './screenshots.ts'
 import { refuseFrozen } from './snapshots/snapshot.frozen.ts'
@@ -68,14 +68,13 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   get(id: string): VmWithRevision
   create(wanted: VmCreate, by: Requestor): Promise<{ task: Task; vmId: string }>
   import(wanted: VmImport, by: Requestor): Promise<{ task: Task; vmId: string }>
-  /** Downloads the OVA first. */
+  /** Downloads the archive first. */
   importFrom(
     source: { url: string; checksum?: string | undefined },
     wanted: Omit<VmImport, 'uploadId'>,
     by: Requestor,
   ): Promise<Task>
-  /** The VM that an OVF, or the OVA at a URL, describes. */
-  readOvf(source: { ovf?: string | undefined; url?: string | undefined }): Promise<OvfMachine>
+  previewImport(request: ImportPreviewRequest): Promise<ImportPreview>
   /** Creates an OVA for download. */
   export(id: string, by: Requestor): Promise<{ task: Task; exportId: string }>
   /** With a `task` when an image for a CD drive has to be copied from another host first: it is inserted after that. */
@@ -288,11 +287,11 @@ export function createVmService(
     create: (wanted, by) => createVm(context, wanted, by),
     import: (wanted, by) => importVm(context, wanted, by),
     async importFrom({ url, checksum }, wanted, by) {
-      const { name = parseOvf(await storage.archives.ovfAt(url)).name, poolId } = wanted
+      const { name = (await previewImport(context, { ...wanted, url })).name, poolId } = wanted
       const source = { name: `${name.slice(0, 59)}.ova`, url, checksum, poolId }
       return await storage.archives.download(source, { ...wanted, name }, by)
     },
-    readOvf: async ({ ovf, url }) => parseOvf(ovf ?? (await storage.archives.ovfAt(url ?? ''))),
+    previewImport: request => previewImport(context, request),
     async importArchive(uploadId, wanted, by) {
       // Downloads continue before VMs are known.
       await repaired.promise

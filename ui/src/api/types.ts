@@ -78,8 +78,16 @@ export type { PoolSource } from '../../../mgmt/src/storage/types/source.schema.t
 export type { CloudInit, CloudInitInput } from '../../../mgmt/src/vms/cloud-init/cloud-init.schema.ts'
 export type { Folder } from '../../../mgmt/src/vms/folders/folder.schema.ts'
 export type { Guest, GuestOutput } from '../../../mgmt/src/vms/guest/guest.schema.ts'
+export type {
+  Descriptor,
+  ImportChoices,
+  ImportPreview,
+  ImportPreviewRequest,
+  ImportReport,
+  VmImport,
+  VmImportRequest,
+} from '../../../mgmt/src/vms/import/import.schema.ts'
 export type { VmMigrate, VmMoveOptions } from '../../../mgmt/src/vms/migration/migration.schema.ts'
-export type { OvfMachine, VmImport, VmImportRequest } from '../../../mgmt/src/vms/ovf/ovf.schema.ts'
 export type { SnapshotSchedule, SnapshotScheduleView } from '../../../mgmt/src/vms/schedule/schedule.schema.ts'
 export type {
   Snapshot,

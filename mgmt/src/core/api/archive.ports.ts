@@ -1,3 +1,4 @@
+import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
 import type { Task } from '../tasks/task.schema.ts'
 import type { TaskContext } from '../tasks/task-engine.ts'
 import type { ResourceRef } from './common.schema.ts'
@@ -5,16 +6,28 @@ import type { Requestor } from './ports.ts'
 
 /** A file in an uploaded archive. */
 export interface ArchivedFile {
-  uploadId: string
   name: string
-  position: number
-  sizeBytes: number
+  poolId: string
+  /** The upload, or a file that was extracted from it. */
+  fileId: string
+  /** Where its content is in that file: several parts when it is stored in chunks. */
+  parts: { position: number; sizeBytes: number }[]
+  /** The sectors of a disk, whatever they begin with. */
+  isRawDisk?: boolean
+  /** The size that the descriptor declares for the disk in it, and the unit that this may be rounded to. */
+  capacity?: { bytes: number; unitBytes: number }
 }
 
-/** Uploaded archives (tar) that are not disk images, for example exported VMs. */
+/** Uploads that hold an exported VM: an OVA or a Proxmox backup, compressed or not. */
 export interface ArchivePort {
-  /** Throws `illegal_state` until the upload is complete, `verification_failed` when it is not an archive. */
-  open(uploadId: string): Promise<{ ref: ResourceRef; files: ArchivedFile[] }>
+  /** Throws `illegal_state` until the upload is complete, `verification_failed` when it is no such archive. */
+  open(uploadId: string): Promise<{ ref: ResourceRef; descriptor: VmDescriptor }>
+  /** The descriptor in the first bytes of an archive. */
+  describeHead(head: Buffer): Promise<VmDescriptor>
+  /** The descriptor in an archive on a web server. */
+  describeUrl(url: string): Promise<VmDescriptor>
+  /** Extracts what cannot be read in place. The files exist until `use` has ended. */
+  withFiles<T>(uploadId: string, task: TaskContext, use: (files: ArchivedFile[]) => Promise<T>): Promise<T>
   text(file: ArchivedFile): Promise<string>
   /** Returns hexadecimal digits. */
   digest(file: ArchivedFile, algorithm: 'sha1' | 'sha256' | 'sha512', task: TaskContext): Promise<string>
@@ -27,10 +40,16 @@ export interface ArchivePort {
     volume: { name: string; owner: ResourceRef; poolId?: string | undefined },
     task: TaskContext,
   ): Promise<{ id: string }>
+  /** Creates an image from an ISO in the archive, under a free name; undefined when the file is no ISO. */
+  toImage(
+    file: ArchivedFile,
+    image: { name: string; description: string },
+    task: TaskContext,
+  ): Promise<{ id: string } | undefined>
+  /** Undoes `toImage`. */
+  removeImage(id: string): Promise<void>
   /** Deletes the upload; does nothing when it does not exist. */
   remove(uploadId: string): Promise<void>
-  /** The description of an exported VM on a web server. */
-  ovfAt(url: string): Promise<string>
   /** Downloads an archive, then creates the VM that `vm` requests, also after a restart of the service. */
   download(
     source: { name: string; url: string; checksum?: string | undefined; poolId?: string | undefined },

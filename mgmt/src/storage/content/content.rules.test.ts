@@ -185,7 +185,7 @@ describe('other files', () => {
       asked += 1
       return header
     })
-    expect(asked).toBeLessThan(1000)
+    expect(asked).toBeLessThan(5000)
   })
 })
 

@@ -72,10 +72,10 @@ const MARKS: readonly { at: number; mark: string; is: Refused }[] = [
 /** A DMG has its header in the last 512 bytes. */
 const DMG = 'koly'
 
-const WEB_PAGE = unusable(
+export const WEB_PAGE = unusable(
   'This is a web page, not an image: the download led to a login or an error. Download it again.',
 )
-const OVF = unusable(
+export const OVF = unusable(
   'This only describes an exported VM (OVF). Import it together with its disks on the page of virtual machines, with "Import VM".',
 )
 

@@ -1,8 +1,8 @@
 import { type Bytes, type Inspection, read } from './bytes.rules.ts'
 
 const BLOCK = 512
-/** More than any exported VM has; the limit also ends an endless file. */
-const MAX_MEMBERS = 200
+/** Enough for 8 TB of disks in chunks of 2 GB; the limit also ends an endless file. */
+const MAX_MEMBERS = 4096
 
 export interface TarMember {
   name: string
@@ -35,7 +35,7 @@ const MAX_EXTRA_BYTES = 64 * 1024
 const isOfMacOs = (name: string) => /(^|\/)\._/.test(name)
 
 /** The files in a tar archive, without reading their content. Links and folders are skipped. */
-export function* inspectTar(): Inspection<TarMember[]> {
+export function* inspectTar(isLast?: (member: TarMember) => boolean): Inspection<TarMember[]> {
   const members: TarMember[] = []
   /** Information about the next file in the headers before it: long names, and sizes above 8 GiB. */
   let said: { path?: string; size?: string } = {}
@@ -55,9 +55,11 @@ export function* inspectTar(): Inspection<TarMember[]> {
     }
     const prefix = header.has(257, 'ustar\0') ? upToZero(header.text(345, 155)) : ''
     const name = said.path ?? utf8(`${prefix}${prefix && '/'}${upToZero(header.text(0, 100))}`)
-    if ((type === '0' || type === '\0') && !isOfMacOs(name))
-      members.push({ name: name.replace(/^\.\//, ''), position, sizeBytes })
     said = {}
+    if ((type !== '0' && type !== '\0') || isOfMacOs(name)) continue
+    const member = { name: name.replace(/^\.\//, ''), position, sizeBytes }
+    members.push(member)
+    if (isLast?.(member)) break
   }
   return members
 }

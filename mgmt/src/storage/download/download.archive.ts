@@ -1,36 +1,31 @@
-import { ApiError } from '../../core/api/errors.ts'
-import { decodeText } from '../../core/lib/decode-text.ts'
-import { runInspection } from '../content/inspection.ts'
-import { inspectTar } from '../content/tar.rules.ts'
+import type { Readable } from 'node:stream'
+import { DESCRIBE_MS, descriptorInStream, outOfReach } from '../archive/descriptor.ts'
+import { streamReader } from '../archive/streams.ts'
+import type { VmDescriptor } from '../content/exported-vm.rules.ts'
+import type { PoolDriver } from '../storage.driver.ts'
 import type { DownloadClient, DownloadOptions } from './download.client.ts'
 
-/** The description of an exported VM is its first file (DMTF, DSP0243), and not larger than this. */
-const MAX_BYTES = 4 * 1024 * 1024
-
-/** Reads the OVF at the beginning of an OVA on a web server; the rest is not downloaded. */
-export async function readOvfAt(client: DownloadClient, url: string, options: DownloadOptions): Promise<string> {
-  const { body } = await client.open(url, { ...options, from: 0, version: undefined, onBytes: () => {} })
-  const chunks: Buffer[] = []
-  let length = 0
-  try {
-    for await (const chunk of body) {
-      chunks.push(chunk as Buffer)
-      length += (chunk as Buffer).length
-      const text = await ovfIn(Buffer.concat(chunks))
-      if (text !== undefined) return text
-      if (length > MAX_BYTES) break
-    }
-  } finally {
-    body.destroy()
+/** Reads the descriptor of an exported VM on a web server. Disks before it are skipped where the server allows it. */
+export async function descriptorAt(
+  client: DownloadClient,
+  url: string,
+  options: Omit<DownloadOptions, 'signal'>,
+  driver: Pick<PoolDriver, 'decompress'>,
+): Promise<VmDescriptor> {
+  const signal = AbortSignal.timeout(DESCRIBE_MS)
+  const bodies: Readable[] = []
+  const open = async (from: number) => {
+    const request = { ...options, signal, from, version: undefined, onBytes: () => {} }
+    const { body, position } = await client.open(url, request)
+    bodies.push(body)
+    return { chunks: body, position }
   }
-  throw new ApiError('verification_failed', 'This file is not an exported VM (OVA): it does not begin with an OVF.')
-}
-
-async function ovfIn(head: Buffer): Promise<string | undefined> {
-  const members = await runInspection(inspectTar(), async (position, length) =>
-    head.subarray(position, position + length),
-  )
-  const ovf = members.find(({ name }) => name.toLowerCase().endsWith('.ovf'))
-  if (ovf === undefined || ovf.position + ovf.sizeBytes > head.length) return undefined
-  return decodeText(head.subarray(ovf.position, ovf.position + ovf.sizeBytes))
+  const { read } = streamReader((await open(0)).chunks, open)
+  try {
+    return await descriptorInStream(read, driver, signal)
+  } catch (error) {
+    throw signal.aborted ? outOfReach('Download the file, and import it from your computer.') : error
+  } finally {
+    for (const body of bodies) body.destroy()
+  }
 }

@@ -10,14 +10,14 @@ import { createUploadEnd } from '../upload.end.ts'
 import type { UploadService } from '../upload.service.ts'
 import { hashUpload } from '../upload.verify.ts'
 import { parseChecksum } from './checksum.rules.ts'
-import { readOvfAt } from './download.archive.ts'
+import { descriptorAt } from './download.archive.ts'
 import type { DownloadClient } from './download.client.ts'
 import { createReceiver } from './download.receive.ts'
 import { type DownloadSettings, type ImageImport, redactedUrl } from './download.schema.ts'
 import { downloadStore } from './download.store.ts'
 
 export interface DownloadService {
-  ovfAt: ArchivePort['ovfAt']
+  describeUrl: ArchivePort['describeUrl']
   archive: ArchivePort['download']
   /** Continues the downloads that were running when the service ended. */
   start(): Promise<void>
@@ -28,9 +28,6 @@ export interface DownloadService {
   /** Throws `etag_mismatch`. */
   change(settings: DownloadSettings, revision: number): Promise<void>
 }
-
-/** Timeout for the beginning of an archive. */
-const MAX_OVF_MS = 30_000
 
 /** Images that the host downloads: uploads that the service itself sends. */
 export function createDownloadService(
@@ -130,8 +127,8 @@ export function createDownloadService(
     },
 
     begin: (input, requestor) => begin(input, requestor),
-    ovfAt: async url =>
-      await readOvfAt(client, url, { allowPrivate: await allowPrivate(), signal: AbortSignal.timeout(MAX_OVF_MS) }),
+    describeUrl: async url =>
+      await descriptorAt(client, url, { allowPrivate: await allowPrivate() }, pools.filesOf(pools.localId())),
     archive: async (source, vm, requestor) => (await begin({ ...source, description: '' }, requestor, vm)).task,
 
     async resume(uploadId, requestor) {

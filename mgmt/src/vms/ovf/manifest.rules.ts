@@ -4,13 +4,33 @@ export interface ManifestEntry {
   digest: string
 }
 
-const ALGORITHMS = { SHA1: 'sha1', SHA256: 'sha256', SHA512: 'sha512' } as const
+/** The length of a digest tells its algorithm; tools spell the names differently (`SHA256`, `SHA2-256`). */
+const ALGORITHMS: Readonly<Record<number, ManifestEntry['algorithm']>> = { 40: 'sha1', 64: 'sha256', 128: 'sha512' }
+const MAX_LINE = 1024
 
-/** The lines of an OVF manifest: `SHA256(disk1.vmdk)= DIGEST`. */
-export function parseManifest(text: string): ManifestEntry[] {
-  const lines = text.matchAll(/^\uFEFF?\s*(SHA1|SHA256|SHA512) ?\((.+)\) ?= ?([0-9a-f]+)\s*$/gim)
-  return [...lines].map(([, name = '', file = '', digest = '']) => ({
-    ...{ file, digest: digest.toLowerCase() },
-    algorithm: ALGORITHMS[name.toUpperCase() as keyof typeof ALGORITHMS],
-  }))
+function entryOf(line: string): ManifestEntry | undefined {
+  if (line.length > MAX_LINE) return undefined
+  const { file, digest = '' } =
+    /^SHA[\d-]{1,6}\s*\((?<file>.+)\)\s*=\s*(?<digest>[0-9a-f]+)$/i.exec(line)?.groups ??
+    /^(?<digest>[0-9a-f]+)\s+\*?(?<file>\S.*)$/i.exec(line)?.groups ??
+    {}
+  const algorithm = ALGORITHMS[digest.length]
+  if (file === undefined || algorithm === undefined) return undefined
+  return { file: file.trim().replace(/^\.\//, ''), algorithm, digest: digest.toLowerCase() }
+}
+
+/**
+ * The lines of an OVF manifest, `SHA256(disk1.vmdk)= DIGEST`, or those of sha256sum. `badLine` is the number of the
+ * first line that is neither: the file that it names would go unchecked.
+ */
+export function parseManifest(text: string): { entries: ManifestEntry[]; badLine: number | undefined } {
+  const entries: ManifestEntry[] = []
+  for (const [index, raw] of text.split(/\r\n|\r|\n/).entries()) {
+    const line = raw.replaceAll('\0', '').trim()
+    if (line === '' || line.startsWith('#')) continue
+    const entry = entryOf(line)
+    if (entry === undefined) return { entries, badLine: index + 1 }
+    entries.push(entry)
+  }
+  return { entries, badLine: undefined }
 }

@@ -1,147 +1,181 @@
-import { ApiError } from '../../core/api/errors.ts'
-import { attribute, type El, elements, find, parseXml, text } from '../domain-xml/el.ts'
+import { NicModel } from '../devices/devices.schema.ts'
+import { attribute, type El, elements, find } from '../domain-xml/el.ts'
+import {
+  macFrom,
+  type Notes,
+  refused,
+  type SourceModel,
+  type SourceNic,
+  type SourceVm,
+} from '../import/source.rules.ts'
 import { LIMITS } from '../limits.rules.ts'
-import type { OvfMachine } from './ovf.schema.ts'
+import { storageOf } from './disks.rules.ts'
+import { descendants, isTrue, readEnvelope, textAt } from './envelope.rules.ts'
+import { guestOf } from './guest.rules.ts'
+import { identityOf } from './identity.rules.ts'
+import { appliesTo, deploymentOptionsOf, type Item, itemsOf, propertiesOf, TYPES, unitBytes } from './items.rules.ts'
+import { isTpm, noteOmitted } from './omitted.rules.ts'
 
-/** Reads the description of an exported VM: OVF 1 and 2 (DMTF DSP0243), as VMware, VirtualBox and others write it. */
-
-const refused = (reason: string) => new ApiError('verification_failed', reason)
-
-/** Prefixes are arbitrary: the name after the prefix counts. */
-const local = (name: string) => name.slice(name.indexOf(':') + 1)
-const plain = ({ name, attributes, children }: El): El => ({
-  name: local(name),
-  attributes: Object.fromEntries(Object.entries(attributes).map(([key, value]) => [local(key), value])),
-  children: children.map(child => (typeof child === 'string' ? child : plain(child))),
-})
-
-const [KIB, MIB, GIB] = [2 ** 10, 2 ** 20, 2 ** 30]
-const WORDS: Record<string, number> = { kilobytes: KIB, kb: KIB, megabytes: MIB, mb: MIB, gigabytes: GIB, gb: GIB }
-
-/** `byte * 2^20`, or the names of old versions. */
-function unitBytes(unit: string | undefined, otherwise: number): number {
-  if (unit === undefined || unit.trim() === '') return otherwise
-  const [, base, exponent] = /^byte\s*(?:\*\s*(\d{1,4})\s*\^\s*(\d{1,2}))?$/i.exec(unit.trim()) ?? []
-  if (base !== undefined) return Number(base) ** Number(exponent)
-  return WORDS[unit.trim().toLowerCase()] ?? 1
-}
-
-/** Types of hardware (CIM_ResourceAllocationSettingData). */
-const TYPES = { cpu: 3, memory: 4, nic: 10, disk: 17 }
-const MAX_DISK_BYTES = 2 ** 46
-
-interface Item {
-  type: number
-  value(name: string): string | undefined
-}
-
-const itemsOf = (system: El): Item[] =>
-  elements(find(system, 'VirtualHardwareSection'))
-    .filter(({ name }) => /^(Item|StorageItem|EthernetPortItem)$/.test(name))
-    .map(item => ({
-      type: Number(text(find(item, 'ResourceType'))),
-      value: name => text(find(item, name))?.trim() || undefined,
-    }))
+/** Reads OVF 0.9, 1 and 2 (DMTF DSP0243), as VMware, VirtualBox, oVirt, XenCenter and others write it. */
 
 function systemIn(envelope: El): El {
-  const systems = [envelope, ...elements(envelope, 'VirtualSystemCollection')].flatMap(each =>
-    elements(each, 'VirtualSystem'),
-  )
-  const [system, ...others] = systems
+  const [system, ...others] = descendants(envelope, 'VirtualSystem')
   if (system === undefined) throw refused('This OVF describes no VM.')
-  if (others.length > 0) throw refused(`This OVF holds ${systems.length} VMs. Export each one separately.`)
+  if (others.length > 0) throw refused(`This OVF holds ${others.length + 1} VMs. Export each one separately.`)
   return system
 }
 
-function disksIn(envelope: El, items: readonly Item[]): OvfMachine['disks'] {
-  const files = new Map(elements(find(envelope, 'References'), 'File').map(file => [attribute(file, 'id'), file]))
-  const known = new Map(elements(find(envelope, 'DiskSection'), 'Disk').map(disk => [attribute(disk, 'diskId'), disk]))
-  const fileOf = (id: string) => {
-    const file = files.get(id)
-    const name = attribute(file, 'href')?.replace(/^\.\//, '') ?? ''
-    if (name === '' || /[/\\:]/.test(name)) throw refused('A disk of this OVF is not among its files.')
-    if (attribute(file, 'compression') !== undefined || attribute(file, 'chunkSize') !== undefined) {
-      throw refused(`${name} is compressed or split inside the OVF. Export the VM without that.`)
+/** The keys and values of VMware and XenCenter. It remembers which were read, so that the others can be named. */
+function settingsOf(hardware: El | undefined, option: string | null) {
+  const all = new Map<string, { key: string; value: string }>()
+  const add = (key = '', value = '') => key !== '' && all.set(key.toLowerCase(), { key, value })
+  for (const each of elements(hardware).filter(element => appliesTo(option, element))) {
+    if (/^(Extra)?Config$/.test(each.name)) add(attribute(each, 'key'), attribute(each, 'value'))
+    if (each.name !== 'VirtualSystemOtherConfigurationData') continue
+    const [name = '', value = ''] = [attribute(each, 'Name'), textAt(each, 'Value')]
+    if (!/^(platform|HVM_boot_params)$/i.test(name)) add(name, value)
+    else for (const pair of value.split(';')) add(...(pair.trim().split('=', 2) as [string, string?]))
+  }
+  const used = new Set<string>()
+  return {
+    get(key: string): string | undefined {
+      used.add(key)
+      return all.get(key)?.value
+    },
+    /** What is switched off is not lost. */
+    unused: () => [...all].flatMap(([id, { key, value }]) => (used.has(id) || /^(false|0|)$/i.test(value) ? [] : key)),
+  }
+}
+type Setting = ReturnType<typeof settingsOf>['get']
+
+function firmwareOf(system: El, items: readonly Item[], setting: Setting) {
+  const virtualBox = find(system, 'Machine', 'Hardware')
+  // oVirt: 0 and 1 are BIOS, 2 is UEFI, 3 is UEFI with Secure Boot.
+  const oVirt = Number(textAt(system, 'BiosType'))
+  const named = setting('firmware') ?? attribute(find(virtualBox, 'Firmware'), 'type') ?? ''
+  const isUefi = /^u?efi/i.test(named) || oVirt >= 2
+  const secure = ['bootoptions.efisecurebootenabled', 'uefi.secureboot.enabled', 'secureboot'].map(setting)
+  const virtualBoxTpm = /^v|host|swtpm/i.test(attribute(find(virtualBox, 'TrustedPlatformModule'), 'type') ?? '')
+  return {
+    firmware: isUefi ? 'uefi' : 'bios',
+    secureBoot: isUefi && (secure.some(isTrue) || oVirt >= 3),
+    tpm: [setting('vtpm.present'), setting('vtpm')].some(isTrue) || items.some(isTpm) || virtualBoxTpm,
+  } as const
+}
+
+function processorsOf(cpu: Item | undefined, setting: Setting): Pick<SourceVm, 'cpus' | 'sockets' | 'threads'> {
+  const number = (name: string) => Number(cpu?.values.get(name)) || undefined
+  const threads = number('threads_per_cpu') ?? (Number(cpu?.attributes.threads) || 1)
+  const stated = Number(setting('cpuid.corespersocket') ?? setting('cores-per-socket')) || undefined
+  const cores = number('cpu_per_socket')
+  const perSocket = number('corespersocket') ?? stated ?? (cores && cores * threads)
+  const cpus = number('virtualquantity') ?? (number('num_of_sockets') ?? 1) * (perSocket ?? 1)
+  return { cpus, sockets: perSocket === undefined ? 1 : cpus / perSocket, threads }
+}
+
+function memoryOf(memory: Item | undefined): number {
+  const quantity = Number(memory?.values.get('virtualquantity') ?? memory?.values.get('reservation'))
+  return (quantity * unitBytes(memory?.values.get('allocationunits'), 2 ** 20)) / 2 ** 20
+}
+
+const MODELS: readonly [RegExp, SourceModel][] = [
+  [/virtio/i, 'virtio'],
+  [/vmxnet3/i, 'vmxnet3'],
+  [/e1000e/i, 'e1000e'],
+  [/e1000|^825/i, 'e1000'],
+  // oVirt writes numbers.
+  [/^3$/, 'virtio'],
+  [/^2$/, 'e1000'],
+  [/^11$/, 'e1000e'],
+  [/./, 'other'],
+]
+
+function nicsOf(system: El, items: readonly Item[], setting: Setting): SourceNic[] {
+  const nics = items.filter(({ type }) => type === TYPES.nic)
+  if (nics.length > LIMITS.nics.max) throw refused(`This VM has more than ${LIMITS.nics.max} network adapters.`)
+  const virtualBox = elements(find(system, 'Machine', 'Hardware', 'Network'), 'Adapter').filter(adapter =>
+    isTrue(attribute(adapter, 'enabled')),
+  )
+  return nics.map(({ values, attributes }, index) => {
+    const subtype = attribute(virtualBox[index], 'type') ?? values.get('resourcesubtype') ?? ''
+    const macs = [
+      attributes.mac,
+      values.get('address'),
+      values.get('macaddress'),
+      attribute(virtualBox[index], 'MACAddress'),
+      setting(`ethernet${index}.address`),
+      setting(`ethernet${index}.generatedaddress`),
+    ]
+    return {
+      network: (values.get('connection') ?? '').slice(0, 200),
+      model: NicModel.safeParse(attributes.model).data ?? MODELS.find(([name]) => name.test(subtype))?.[1] ?? 'unknown',
+      mac: macs.map(macFrom).find(Boolean),
+      connected: !/^(false|0)$/i.test(values.get('automaticallocation') ?? values.get('linked') ?? ''),
     }
-    return name
-  }
-  return items
-    .filter(({ type }) => type === TYPES.disk)
-    .map(({ value }) => {
-      const [, kind, id = ''] = /^(?:ovf:)?\/(disk|file)\/(.+)$/.exec(value('HostResource') ?? '') ?? []
-      if (kind === 'file') return { file: fileOf(id), sizeBytes: 0 }
-      const disk = known.get(id)
-      if (disk === undefined) throw refused('A disk of this OVF is not described.')
-      if (attribute(disk, 'parentRef') !== undefined) throw refused('A disk of this OVF is a snapshot. Merge it first.')
-      const sizeBytes = Number(attribute(disk, 'capacity')) * unitBytes(attribute(disk, 'capacityAllocationUnits'), 1)
-      if (!(sizeBytes >= 0 && sizeBytes <= MAX_DISK_BYTES)) throw refused('A disk of this OVF has an impossible size.')
-      const fileRef = attribute(disk, 'fileRef')
-      return { file: fileRef === undefined ? null : fileOf(fileRef), sizeBytes }
-    })
+  })
 }
 
-/** The guest operating system according to the description. */
-function guestTypeOf(system: El): OvfMachine['guestType'] {
-  const section = find(system, 'OperatingSystemSection')
-  const words = [attribute(section, 'osType'), text(find(section, 'Description')), text(find(section, 'OSType'))]
-  const said = words.join(' ').toLowerCase()
-  if (/windows|win(\d|net|xp|vista|longhorn)/.test(said)) return 'windows'
-  const known = /linux|debian|ubuntu|centos|red ?hat|rhel|rocky|alma|fedora|suse|sles|oracle|photon|arch|gentoo|alpine/
-  return known.test(said) ? 'linux' : 'other'
+const BOOT_DEVICES = new Map([
+  ['disk', 'disk'],
+  ['cdrom', 'cdrom'],
+  ['net', 'network'],
+  ['ethernet', 'network'],
+] as const)
+
+function bootOrderOf(system: El): SourceVm['bootOrder'] {
+  const named = elements(system, 'BootOrderSection').flatMap(
+    section => [...BOOT_DEVICES].find(([type]) => type === attribute(section, 'type'))?.[1] ?? [],
+  )
+  return [...new Set([...named, 'disk', 'cdrom'] as const)]
 }
 
-const usesUefi = (system: El): boolean => {
-  const hardware = find(system, 'VirtualHardwareSection')
-  const configs = [...elements(hardware, 'Config'), ...elements(hardware, 'ExtraConfig')]
-  const isEfi = (config: El) => attribute(config, 'key') === 'firmware' && attribute(config, 'value') === 'efi'
-  const virtualBox = find(system, 'Machine', 'Hardware', 'Firmware')
-  return configs.some(isEfi) || /^efi/i.test(attribute(virtualBox, 'type') ?? '')
-}
-
-const within = (value: number, { min, max }: { min: number; max: number }) =>
-  Math.min(max, Math.max(min, Math.ceil(Number.isFinite(value) ? value : min)))
-
-const nameFrom = (said: string) =>
-  said
-    .normalize('NFKD')
-    .replace(/[^A-Za-z0-9._-]+/g, '-')
-    .replace(/^[^A-Za-z0-9]+|-+$/g, '')
-    .slice(0, 63) || 'imported'
-
-function read(xml: string): El {
-  try {
-    return plain(parseXml(xml.replace(/^\uFEFF/, '')))
-  } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause)
-    throw new ApiError('verification_failed', `This OVF cannot be read: ${reason}.`, { cause })
-  }
+/** The first releases exported every Linux with LSI Logic and e1000, although it ran on VirtIO. */
+function asFirstReleasesRan(vm: SourceVm, system: El): SourceVm {
+  const isTheirs = textAt(system, 'OperatingSystemSection', 'Info') === 'The kind of guest'
+  if (!isTheirs || vm.guest.type !== 'linux') return vm
+  const disks = vm.disks.map(disk => ({ ...disk, bus: 'virtio' as const }))
+  return { ...vm, disks, nics: vm.nics.map(nic => ({ ...nic, model: 'virtio' })) }
 }
 
 /**
- * Throws `verification_failed` with the reason when it is not an OVF, or describes something that cannot be imported.
+ * Throws `verification_failed` with the reason when it is not an OVF, or describes something that cannot be imported;
+ * `invalid_request` when it has no such deployment option.
  */
-export function parseOvf(xml: string): OvfMachine {
-  const envelope = read(xml)
-  if (envelope.name !== 'Envelope') throw refused('This is not an OVF: it does not begin with an Envelope.')
+export function parseOvf(xml: string, deploymentOption?: string): SourceVm {
+  const envelope = readEnvelope(xml)
   const system = systemIn(envelope)
-  const items = itemsOf(system)
-  const first = (type: number) => items.find(item => item.type === type)
-  const memory = first(TYPES.memory)
-  const memoryBytes =
-    Number(memory?.value('VirtualQuantity')) * unitBytes(memory?.value('AllocationUnits') ?? undefined, 2 ** 20)
-  const disks = disksIn(envelope, items)
-  const nics = items.filter(({ type }) => type === TYPES.nic)
-  if (disks.length > LIMITS.disks.max || nics.length > LIMITS.nics.max) {
-    throw refused(`This VM has more than ${LIMITS.disks.max} disks or ${LIMITS.nics.max} network adapters.`)
+  const hardware = find(system, 'VirtualHardwareSection')
+  if (hardware === undefined) throw refused('This OVF describes no hardware for its VM.')
+  const { options, selected } = deploymentOptionsOf(envelope, hardware, deploymentOption)
+  const items = itemsOf(hardware, selected)
+  const settings = settingsOf(hardware, selected)
+  const notes: Notes = { omitted: [], changed: [], actions: [] }
+  const first = (type: number) => {
+    const all = items.filter(item => item.type === type)
+    return all.find(item => item.attributes.configuration) ?? all[0]
   }
-  return {
-    name: nameFrom(text(find(system, 'Name')) ?? attribute(system, 'id') ?? ''),
-    description: (text(find(system, 'AnnotationSection', 'Annotation')) ?? '').trim().slice(0, 2000),
-    guestType: guestTypeOf(system),
-    cpus: within(Number(first(TYPES.cpu)?.value('VirtualQuantity')), LIMITS.cpus),
-    memoryMiB: within(memoryBytes / 2 ** 20, LIMITS.memoryMiB),
-    firmware: usesUefi(system) ? 'uefi' : 'bios',
-    disks,
-    nics: nics.map(({ value }) => ({ network: (value('Connection') ?? '').slice(0, 200) })),
+  const guest = guestOf(system, notes)
+  const vm: SourceVm = {
+    name: textAt(system, 'Name') ?? attribute(system, 'id') ?? '',
+    description: textAt(system, 'AnnotationSection', 'Annotation') ?? textAt(system, 'Description') ?? '',
+    guest,
+    isOwnExport: attribute(system, 'exportedBy') === 'LimiQuantix',
+    ...processorsOf(first(TYPES.cpu), settings.get),
+    memoryMiB: memoryOf(first(TYPES.memory)),
+    ...firmwareOf(system, items, settings.get),
+    bootOrder: bootOrderOf(system),
+    ...storageOf(envelope, system, items, propertiesOf(envelope, selected), notes),
+    nics: nicsOf(system, items, settings.get),
+    identity: identityOf(system, settings.get, guest),
+    tags: [],
+    deploymentOptions: options,
+    deploymentOption: selected,
+    notes,
   }
+  if (settings.get('pv_bootloader')) {
+    notes.actions.push('This is a paravirtualised Xen guest. Install a boot loader on its disk before you export it.')
+  }
+  const scopes = [envelope, ...descendants(envelope, 'VirtualSystemCollection'), system]
+  noteOmitted(scopes, items, settings.unused(), notes)
+  return asFirstReleasesRan(vm, system)
 }

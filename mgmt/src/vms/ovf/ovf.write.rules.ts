@@ -1,5 +1,13 @@
+import { busOf, modelOf } from '../devices/devices.rules.ts'
+import type { DiskBus, NicModel } from '../devices/devices.schema.ts'
 import { type El, el, writeXml } from '../domain-xml/el.ts'
 import type { VmConfig } from '../vm.schema.ts'
+import { TYPES } from './items.rules.ts'
+
+/**
+ * Writes OVF 1.1 with the nearest devices that VMware and VirtualBox have. The exact ones, the MAC addresses and the
+ * BIOS UUID are attributes in a namespace of ours, which other products ignore.
+ */
 
 export interface OvfDisk {
   fileName: string
@@ -7,79 +15,125 @@ export interface OvfDisk {
   virtualSizeBytes: number
 }
 
-/** Names that VMware and VirtualBox know, and guests have drivers for. */
+/** Names that VMware and VirtualBox know, and a SCSI controller that such guests have a driver for. */
 const GUESTS = {
   linux: { id: 101, osType: 'otherLinux64Guest', controller: 'lsilogic' },
   windows: { id: 1, osType: 'windows9_64Guest', controller: 'lsilogicsas' },
   other: { id: 102, osType: 'otherGuest64', controller: 'lsilogic' },
 } as const
 
+const CONTROLLERS: Partial<Record<DiskBus, string>> = {
+  pvscsi: 'VirtualSCSI',
+  'lsi-sas': 'lsilogicsas',
+  sata: 'vmware.sata.ahci',
+  nvme: 'vmware.nvme.controller',
+}
+const MODELS: Record<NicModel, string> = { virtio: 'E1000', e1000: 'E1000', e1000e: 'E1000E', vmxnet3: 'VmxNet3' }
+const DISKS_PER_CONTROLLER = 15
+/** The address of a SCSI controller on its own bus. */
+const SCSI_INITIATOR = 7
+
 const OVF = 'http://schemas.dmtf.org/ovf/envelope/1'
 const CIM = 'http://schemas.dmtf.org/wbem/wscim/1/cim-schema/2'
 const VMDK = 'http://www.vmware.com/interfaces/specifications/vmdk.html#streamOptimized'
+const OPTIONAL = { 'ovf:required': 'false' }
 
 /** The order of the elements is part of the format. */
-const item = (values: Record<string, string | number>): El =>
+const item = (values: Record<string, string | number>, attributes = {}, ...more: (El | null)[]): El =>
   el(
     'Item',
-    {},
+    attributes,
     ...Object.entries(values)
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, value]) => el(`rasd:${name}`, {}, String(value))),
+    ...more,
   )
 
-function hardware(
-  { cpus, memoryMiB, nics, firmware, guestType }: VmConfig,
-  networks: readonly string[],
-  disks: number,
-) {
-  const CONTROLLER = 3
-  const adapters = nics.map((_, index) =>
+const setting = (key: string, value: string) => el('vmw:Config', { ...OPTIONAL, 'vmw:key': key, 'vmw:value': value })
+
+function storage({ disks, guestType }: VmConfig): El[] {
+  const controllers: { subtype: string; type: number; id: number; disks: number }[] = []
+  const drives = disks.map((disk, index) => {
+    const bus = busOf(disk)
+    const subtype = CONTROLLERS[bus] ?? GUESTS[guestType].controller
+    const type = bus === 'sata' || bus === 'nvme' ? TYPES.otherController : TYPES.scsi
+    const present = controllers.find(each => each.subtype === subtype && each.disks < DISKS_PER_CONTROLLER)
+    const controller = present ?? { subtype, type, id: 50 + controllers.length, disks: 0 }
+    if (present === undefined) controllers.push(controller)
+    const slot = controller.disks++
+    const values = {
+      AddressOnParent: type === TYPES.scsi && slot >= SCSI_INITIATOR ? slot + 1 : slot,
+      ElementName: `Disk ${index + 1}`,
+      HostResource: `ovf:/disk/disk${index + 1}`,
+      InstanceID: 10 + index,
+      Parent: controller.id,
+      ResourceType: TYPES.disk,
+    }
+    return item(values, { 'lqx:bus': bus })
+  })
+  const kindOf = ({ type, subtype }: (typeof controllers)[number]) => (type === TYPES.scsi ? 'SCSI' : subtype)
+  const items = controllers.map((controller, index) =>
     item({
-      ...{
-        AutomaticAllocation: 'true',
-        Connection: networks[index] ?? 'VM Network',
-        ElementName: `Adapter ${index + 1}`,
-      },
-      ...{ InstanceID: 100 + index, ResourceSubType: 'E1000', ResourceType: 10 },
+      Address: controllers.slice(0, index).filter(other => kindOf(other) === kindOf(controller)).length,
+      ElementName: `Controller ${index + 1}`,
+      InstanceID: controller.id,
+      ResourceSubType: controller.subtype,
+      ResourceType: controller.type,
     }),
   )
-  const drives = Array.from({ length: disks }, (_, index) =>
-    item({
-      ...{ AddressOnParent: index, ElementName: `Disk ${index + 1}`, HostResource: `ovf:/disk/disk${index + 1}` },
-      ...{ InstanceID: 10 + index, Parent: CONTROLLER, ResourceType: 17 },
-    }),
-  )
+  return [...items, ...drives]
+}
+
+function hardware(config: VmConfig, networks: readonly string[]): El {
+  const { cpus, sockets = 1, threads = 1, memoryMiB, nics, firmware } = config
+  const adapters = nics.map((nic, index) => {
+    const values = {
+      AutomaticAllocation: String(nic.connected !== false),
+      Connection: networks[index] ?? 'VM Network',
+      ElementName: `Adapter ${index + 1}`,
+      InstanceID: 100 + index,
+      ResourceSubType: MODELS[modelOf(nic)],
+      ResourceType: TYPES.nic,
+    }
+    return item(values, { 'lqx:model': modelOf(nic), 'lqx:mac': nic.mac })
+  })
   const system = el(
     'System',
     {},
     el('vssd:ElementName', {}, 'Virtual Hardware Family'),
     el('vssd:InstanceID', {}, '0'),
-    el('vssd:VirtualSystemType', {}, 'vmx-13'),
+    // VMware has a virtual TPM from version 14 on.
+    el('vssd:VirtualSystemType', {}, config.tpm ? 'vmx-14' : 'vmx-13'),
   )
-  const controller = { ElementName: 'SCSI', InstanceID: CONTROLLER, ResourceSubType: GUESTS[guestType].controller }
-  const efi = el('vmw:Config', { 'ovf:required': 'false', 'vmw:key': 'firmware', 'vmw:value': 'efi' })
+  const tpm = { ElementName: 'Virtual TPM', InstanceID: 3, ResourceSubType: 'vmware.vtpm', ResourceType: 1 }
   return el(
     'VirtualHardwareSection',
     {},
     el('Info', {}, 'Virtual hardware'),
     system,
-    item({ ElementName: 'Processors', InstanceID: 1, ResourceType: 3, VirtualQuantity: cpus }),
+    item(
+      { ElementName: 'Processors', InstanceID: 1, ResourceType: TYPES.cpu, VirtualQuantity: cpus },
+      { 'lqx:threads': threads },
+      cpus % sockets === 0 ? el('vmw:CoresPerSocket', OPTIONAL, String(cpus / sockets)) : null,
+    ),
     item({
-      ...{ AllocationUnits: 'byte * 2^20', ElementName: 'Memory' },
-      ...{ InstanceID: 2, ResourceType: 4, VirtualQuantity: memoryMiB },
+      AllocationUnits: 'byte * 2^20',
+      ElementName: 'Memory',
+      InstanceID: 2,
+      ResourceType: TYPES.memory,
+      VirtualQuantity: memoryMiB,
     }),
-    item({ ...controller, ResourceType: 6 }),
-    ...drives,
+    ...storage(config),
     ...adapters,
-    firmware === 'uefi' ? efi : null,
+    config.tpm ? item(tpm, OPTIONAL) : null,
+    firmware === 'uefi' ? setting('firmware', 'efi') : null,
+    firmware === 'uefi' && config.secureBoot ? setting('bootOptions.efiSecureBootEnabled', 'true') : null,
   )
 }
 
-/** Describes a VM for other products (OVF 1.1); `networks` are the names for each of its adapters. */
+/** `networks` are the names for each of its adapters, and `disks` the files for each of its disks. */
 export function writeOvf(
-  name: string,
-  config: VmConfig,
+  { id: vmId, name, config }: { id: string; name: string; config: VmConfig },
   networks: readonly string[],
   disks: readonly OvfDisk[],
 ): string {
@@ -89,7 +143,9 @@ export function writeOvf(
   )
   const drives = disks.map(({ virtualSizeBytes }, index) =>
     el('Disk', {
-      ...{ 'ovf:capacity': virtualSizeBytes, 'ovf:diskId': `disk${index + 1}`, 'ovf:fileRef': `file${index + 1}` },
+      'ovf:capacity': virtualSizeBytes,
+      'ovf:diskId': `disk${index + 1}`,
+      'ovf:fileRef': `file${index + 1}`,
       'ovf:format': VMDK,
     }),
   )
@@ -99,22 +155,28 @@ export function writeOvf(
   const envelope = el(
     'Envelope',
     {
-      ...{ xmlns: OVF, 'xmlns:ovf': OVF, 'xmlns:vmw': 'http://www.vmware.com/schema/ovf' },
-      ...{
-        'xmlns:rasd': `${CIM}/CIM_ResourceAllocationSettingData`,
-        'xmlns:vssd': `${CIM}/CIM_VirtualSystemSettingData`,
-      },
+      xmlns: OVF,
+      'xmlns:ovf': OVF,
+      'xmlns:vmw': 'http://www.vmware.com/schema/ovf',
+      'xmlns:lqx': 'urn:limiquantix:ovf',
+      'xmlns:rasd': `${CIM}/CIM_ResourceAllocationSettingData`,
+      'xmlns:vssd': `${CIM}/CIM_VirtualSystemSettingData`,
     },
     el('References', {}, ...files),
     el('DiskSection', {}, el('Info', {}, 'Virtual disks'), ...drives),
     el('NetworkSection', {}, el('Info', {}, 'Networks'), ...named),
     el(
       'VirtualSystem',
-      { 'ovf:id': name },
+      {
+        'ovf:id': name,
+        'lqx:exportedBy': 'LimiQuantix',
+        'lqx:biosUuid': config.biosUuid ?? vmId,
+        'lqx:serialNumber': config.serialNumber ?? null,
+      },
       el('Info', {}, 'A virtual machine'),
       el('Name', {}, name),
-      el('OperatingSystemSection', { 'ovf:id': id, 'vmw:osType': osType }, el('Info', {}, 'The kind of guest')),
-      hardware(config, networks, disks.length),
+      el('OperatingSystemSection', { 'ovf:id': id, 'vmw:osType': osType }, el('Info', {}, 'Guest operating system')),
+      hardware(config, networks),
       config.description === ''
         ? null
         : el('AnnotationSection', {}, el('Info', {}, 'Notes'), el('Annotation', {}, config.description)),

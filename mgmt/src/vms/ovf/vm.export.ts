@@ -41,7 +41,7 @@ export async function exportVm(
       }
       const networks = await Promise.all(config.nics.map(nic => networkName(nic.networkId)))
       const described = disks.map(disk => ({ fileName: disk.name, ...disk.content }))
-      const ovf = Buffer.from(writeOvf(name, config, networks, described))
+      const ovf = Buffer.from(writeOvf(record, networks, described))
       const entries = [{ name: `${name}.ovf`, digest: createHash('sha256').update(ovf).digest('hex') }, ...disks]
       const manifest = Buffer.from(entries.map(entry => `SHA256(${entry.name})= ${entry.digest}\n`).join(''))
       const files = [{ name: `${name}.ovf`, content: ovf }, { name: `${name}.mf`, content: manifest }, ...disks]

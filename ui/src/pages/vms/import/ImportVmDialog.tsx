@@ -13,44 +13,47 @@ import { Modal } from '../../../ui/Modal.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
 import { formatBytes } from '../../../util/units.ts'
-import { rememberedFiles } from '../../images/uploads/remembered.ts'
-import { unfinishedFor } from '../../images/uploads/upload-items.ts'
-import { startUploads } from '../../images/uploads/uploader.ts'
 import { freeName, nameProblem, takenNames } from '../../names.ts'
 import { PoolField } from '../../volumes/PoolField.tsx'
 import { wholeNumber } from '../create/draft.ts'
-import type { ExportedVm } from './exported-vm.ts'
-
-const FIRMWARES = [
-  { value: 'uefi', label: 'UEFI' },
-  { value: 'bios', label: 'BIOS' },
-] as const
+import { type ExportedVm, packed } from './exported-vm.ts'
+import { ImportHardwareFields, ImportIdentityFields } from './ImportHardwareFields.tsx'
+import { ImportReportView } from './ImportReportView.tsx'
+import { startImport } from './start-import.ts'
+import { useImportDraft } from './useImportDraft.ts'
 
 type Props = { exported: ExportedVm; onClose: () => void }
 
-/** The settings of an imported VM: the original ones unless changed, in the networks of this host. */
+/** The settings of an imported VM, beside the report of what they keep and change. */
 export function ImportVmDialog({ exported, onClose }: Props) {
-  const { machine } = exported
+  const draft = useImportDraft(exported)
+  const { preview, choices, choose } = draft
   const takenVms = takenNames(useQuery(queries.vms()).data)
   const uploads = useQuery(queries.uploads()).data ?? []
-  const networks = useQuery(queries.networks()).data ?? []
-  const [name, setName] = useState(() => freeName(machine.name, takenVms))
-  const [cpus, setCpus] = useState(String(machine.cpus))
-  const [memory, setMemory] = useState(String(machine.memoryMiB))
-  const [firmware, setFirmware] = useState(machine.firmware)
+  const [name, setName] = useState(() => freeName(preview.name, takenVms))
+  const [typed, setTyped] = useState<{ cpus?: string; memory?: string }>({})
   const [poolId, setPoolId] = useState<string | null>(null)
+  const [verifyManifest, setVerifyManifest] = useState(true)
   const [start, setStart] = useState(false)
-  const [chosen, setChosen] = useState<Record<string, string>>({})
   const formId = useId()
+  const { cpus = String(preview.cpus), memory = String(preview.memoryMiB) } = typed
   const size = { cpus: wholeNumber(cpus), memoryMiB: wholeNumber(memory) }
   const issues = {
     name: nameProblem(name, takenVms, 'VM'),
     cpus: isWithin(size.cpus, LIMITS.cpus) ? undefined : `Use ${LIMITS.cpus.min} to ${LIMITS.cpus.max}.`,
     memory: isWithin(size.memoryMiB, LIMITS.memoryMiB) ? undefined : `Use at least ${LIMITS.memoryMiB.min} MiB.`,
   }
-  const problem = Object.values(issues).find(Boolean) ?? null
-  const sources = [...new Set(machine.nics.map(nic => nic.network))]
-  const targetOf = (source: string) => chosen[source] ?? networks[0]?.id ?? ''
+  const problem = [...Object.values(issues), draft.error?.message, ...preview.report.problems].find(Boolean) ?? null
+  const typedSize = {
+    ...(typed.cpus !== undefined && !issues.cpus && { cpus: size.cpus }),
+    ...(typed.memory !== undefined && !issues.memory && { memoryMiB: size.memoryMiB }),
+  }
+  const file =
+    'url' in exported
+      ? exported
+      : 'archive' in exported
+        ? exported.archive
+        : packed(exported.ovf, exported.files, preview.neededFiles)
   const download = useAction({
     title: `Import ${name}`,
     run: (body: VmImportRequest) =>
@@ -62,85 +65,109 @@ export function ImportVmDialog({ exported, onClose }: Props) {
   })
   const submit = (event: FormEvent) => {
     event.preventDefault()
-    if (problem !== null || size.cpus === undefined || size.memoryMiB === undefined) return
-    const targets = sources.map(source => [source, targetOf(source)]).filter(([, target]) => target !== '')
-    const { cpus, memoryMiB } = size
-    const vm = { name, cpus, memoryMiB, firmware, start, networks: Object.fromEntries(targets) }
-    if ('url' in exported) {
-      const { url, checksum } = exported
-      return download.mutate({ ...vm, url, ...(checksum && { checksum }), ...(poolId && { poolId }) })
+    // Another deployment option may need other files.
+    if (problem !== null || (choices.deploymentOption ?? preview.deploymentOption) !== preview.deploymentOption) return
+    const vm = {
+      ...choices,
+      ...typedSize,
+      name,
+      start,
+      ...(!verifyManifest && { verifyManifest }),
+      ...(poolId && { poolId }),
     }
-    const { file } = exported
-    const continues = unfinishedFor(file, `${name}.ova`, uploads, rememberedFiles())
-    const uploadName = freeName(`${name.slice(0, 59)}.ova`, takenNames(uploads))
-    startUploads([
-      { ...{ file, kind: 'disk', poolId, continues }, name: uploadName, vm: { ...vm, ...(poolId && { poolId }) } },
-    ])
+    if ('url' in file) return download.mutate({ ...vm, url: file.url, checksum: file.checksum })
+    startImport(file, vm, uploads)
     onClose()
   }
+  const option = choices.deploymentOption ?? preview.deploymentOption
+  const hasManifest =
+    exported.descriptor.files?.some(each => /\.mf$/i.test(each)) ?? exported.descriptor.ovf !== undefined
   return (
     <Modal
       open
       onClose={onClose}
+      size="lg"
       title="Import VM"
       description={
-        'url' in exported
-          ? `From ${new URL(exported.url).host}`
-          : `${exported.file.name}, ${formatBytes(exported.file.size)}. Keep this window open until it has been sent.`
+        'url' in file
+          ? `From ${new URL(file.url).host}`
+          : `${file.name}, ${formatBytes(file.size)}. Keep this window open until it has been sent.`
       }
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={download.isPending} disabledReason={problem}>
+          <Button
+            type="submit"
+            form={formId}
+            variant="primary"
+            busy={download.isPending || (option !== preview.deploymentOption && draft.error === null)}
+            disabledReason={problem}
+          >
             Import
           </Button>
         </>
       }
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field label="Name" error={issues.name}>
-          <Input value={name} onChange={event => setName(event.target.value)} />
-        </Field>
-        <div className="grid gap-4 sm:grid-cols-3">
-          <Field label="CPUs" error={issues.cpus}>
-            <Input inputMode="numeric" value={cpus} onChange={event => setCpus(event.target.value)} />
+      <div className="grid gap-6 sm:grid-cols-2">
+        <form id={formId} onSubmit={submit} className="flex min-w-0 flex-col gap-4">
+          <Field label="Name" error={issues.name}>
+            <Input value={name} onChange={event => setName(event.target.value)} />
           </Field>
-          <Field label="Memory" error={issues.memory}>
-            <Input inputMode="numeric" suffix="MiB" value={memory} onChange={event => setMemory(event.target.value)} />
-          </Field>
-          <Field label="Firmware">
-            <Select options={FIRMWARES} value={firmware} onChange={setFirmware} />
-          </Field>
-        </div>
-        <div>
-          <h3 className="text-sm font-medium">Disks</h3>
-          <ul className="mt-1 text-ink-2">
-            {machine.disks.length === 0 && <li>None</li>}
-            {machine.disks.map((disk, index) => (
-              // biome-ignore lint/suspicious/noArrayIndexKey: the list never changes, and an empty disk has no name
-              <li key={index}>
-                {disk.file ?? 'Empty disk'}
-                {disk.sizeBytes > 0 && `, ${formatBytes(disk.sizeBytes)}`}
-              </li>
-            ))}
-          </ul>
-        </div>
-        {sources.map(source => (
-          <Field key={source} label={`Network for "${source || 'unnamed'}"`}>
-            <Select
-              options={[
-                ...networks.map(network => ({ value: network.id, label: network.name })),
-                { value: 'none', label: 'None: remove the adapter' },
-              ]}
-              value={targetOf(source) || 'none'}
-              onChange={id => setChosen(current => ({ ...current, [source]: id === 'none' ? '' : id }))}
-            />
-          </Field>
-        ))}
-        <PoolField content="images" value={poolId} onChange={setPoolId} />
-        <Switch label="Start it when it is imported" checked={start} onChange={setStart} />
-        <FormError error={download.error} />
-      </form>
+          {option !== null && preview.deploymentOptions.length > 1 && (
+            <Field
+              label="Deployment size"
+              hint={preview.deploymentOptions.find(({ id }) => id === option)?.description}
+            >
+              <Select
+                options={preview.deploymentOptions.map(({ id, label }) => ({ value: id, label }))}
+                value={option}
+                onChange={deploymentOption => {
+                  setTyped({})
+                  choose({ deploymentOption, cpus: undefined, memoryMiB: undefined })
+                }}
+              />
+            </Field>
+          )}
+          <div className="grid grid-cols-2 gap-4">
+            <Field label="CPUs" error={issues.cpus}>
+              <Input
+                inputMode="numeric"
+                value={cpus}
+                onChange={event => setTyped({ ...typed, cpus: event.target.value })}
+                onBlur={() => choose(typedSize)}
+              />
+            </Field>
+            <Field label="Memory" error={issues.memory}>
+              <Input
+                inputMode="numeric"
+                suffix="MiB"
+                value={memory}
+                onChange={event => setTyped({ ...typed, memory: event.target.value })}
+                onBlur={() => choose(typedSize)}
+              />
+            </Field>
+          </div>
+          <ImportHardwareFields preview={preview} choices={choices} onChange={choose} />
+          {draft.mapping.map(({ source, networkId }) => (
+            <Field key={source} label={`Network for "${source || 'unnamed'}"`}>
+              <Select
+                options={[
+                  ...draft.networks.map(network => ({ value: network.id, label: network.name })),
+                  { value: 'none', label: 'None: remove the adapter' },
+                ]}
+                value={networkId ?? 'none'}
+                onChange={id => draft.connect(source, id === 'none' ? null : id)}
+              />
+            </Field>
+          ))}
+          <PoolField content="images" value={poolId} onChange={setPoolId} />
+          <ImportIdentityFields preview={preview} choices={choices} onChange={choose} />
+          {hasManifest && <Switch label="Verify the manifest" checked={verifyManifest} onChange={setVerifyManifest} />}
+          <Switch label="Start it when it is imported" checked={start} onChange={setStart} />
+          <FormError error={download.error ?? draft.error} />
+        </form>
+        <ImportReportView report={preview.report} isStale={draft.isStale} />
+      </div>
     </Modal>
   )
 }

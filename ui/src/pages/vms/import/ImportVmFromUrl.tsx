@@ -1,14 +1,12 @@
 import { type FormEvent, useId, useState } from 'react'
-import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
-import type { OvfMachine } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Modal } from '../../../ui/Modal.tsx'
-import type { ExportedVm } from './exported-vm.ts'
+import { type ExportedVm, previewImport } from './exported-vm.ts'
 
 /** Asks for the URL of an exported VM, and reads its description. */
 export function ImportVmFromUrl({ onFound, onClose }: { onFound: (found: ExportedVm) => void; onClose: () => void }) {
@@ -18,8 +16,14 @@ export function ImportVmFromUrl({ onFound, onClose }: { onFound: (found: Exporte
   const url = text.trim()
   const read = useAction({
     title: 'Read the VM',
-    run: () => api<OvfMachine>('POST', '/vms/actions/read-ovf', { body: { url } }),
-    onSuccess: machine => onFound({ url, machine, ...(checksum.trim() && { checksum: checksum.trim() }) }),
+    run: () => previewImport({ url }),
+    onSuccess: preview =>
+      onFound({
+        url,
+        preview,
+        descriptor: preview.descriptor ?? {},
+        ...(checksum.trim() && { checksum: checksum.trim() }),
+      }),
     quiet: true,
   })
   const reason = /^https?:\/\/./i.test(url) ? null : 'Enter an address that begins with https:// or http://'
@@ -32,7 +36,7 @@ export function ImportVmFromUrl({ onFound, onClose }: { onFound: (found: Exporte
       open
       onClose={onClose}
       title="Import VM from URL"
-      description="The host downloads the OVA. You can close this window as soon as it has begun."
+      description="The host downloads the file. You can close this window as soon as it has begun."
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
@@ -43,7 +47,7 @@ export function ImportVmFromUrl({ onFound, onClose }: { onFound: (found: Exporte
       }
     >
       <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field label="URL of the OVA" error={fieldErrors(read.error).url}>
+        <Field label="URL of the OVA or Proxmox backup" error={fieldErrors(read.error).url}>
           <Input
             inputMode="url"
             placeholder="https://"

@@ -2,26 +2,30 @@ import { accepted } from '../../core/api/accepted.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import type { VmService } from '../vm.service.ts'
-import { OvfMachine, OvfSource, VmImportRequest } from './ovf.schema.ts'
+import { ImportPreview, ImportPreviewRequest, VmImportRequest } from './import.schema.ts'
 
 const tags = ['vms']
+/** A descriptor of 4 MiB, escaped as JSON. */
+const PREVIEW_BYTES = 6 * 1024 * 1024
 
-/** VMs exported from other products. */
-export function ovfRoutes(service: Pick<VmService, 'readOvf' | 'import' | 'importFrom' | 'export'>): Routes {
+/** Import of VMs from other products, and export for them. */
+export function importRoutes(service: Pick<VmService, 'previewImport' | 'import' | 'importFrom' | 'export'>): Routes {
   return api => {
-    api.post(
-      '/vms/actions/read-ovf',
-      {
-        schema: {
-          tags,
-          summary: 'Read which VM an OVF describes',
-          body: OvfSource,
-          response: { 200: OvfMachine },
+    const previews = [
+      { action: 'preview-import', summary: 'Report what the import of a VM keeps and changes', deprecated: false },
+      { action: 'read-ovf', summary: 'Former name of `preview-import`', deprecated: true },
+    ]
+    for (const { action, ...described } of previews) {
+      api.post(
+        `/vms/actions/${action}`,
+        {
+          schema: { tags, ...described, body: ImportPreviewRequest, response: { 200: ImportPreview } },
+          bodyLimit: PREVIEW_BYTES,
+          config: { permission: 'vms:write', audit: `vm.${action}` },
         },
-        config: { permission: 'vms:write', audit: 'vm.read-ovf' },
-      },
-      async request => await service.readOvf(request.body),
-    )
+        async request => await service.previewImport(request.body),
+      )
+    }
 
     api.post(
       '/vms/:id/actions/export',
@@ -46,9 +50,9 @@ export function ovfRoutes(service: Pick<VmService, 'readOvf' | 'import' | 'impor
       {
         schema: {
           tags,
-          summary: 'Create a VM from an OVA',
+          summary: 'Create a VM from an OVA or a Proxmox backup',
           description:
-            'Upload the OVA as an image is uploaded, but do not complete the upload: this takes it. An OVF with its disks is first packed with `tar`. With a `url` the host downloads it; the response then names no VM, and the task ends when there is one.',
+            'Upload the archive as an image is uploaded, but do not complete the upload: this takes it. An OVF with its disks is first packed with `tar`. With a `url` the host downloads it; the response then names no VM, and the task ends when there is one.',
           body: VmImportRequest,
           response: { 202: TaskAccepted },
         },

@@ -1,0 +1,56 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { Bytes } from '../content/bytes.rules.ts'
+import { compressionOf } from '../content/content.rules.ts'
+import { inspectExportedVm, type VmDescriptor } from '../content/exported-vm.rules.ts'
+import { runInspection } from '../content/inspection.ts'
+import type { PoolDriver } from '../storage.driver.ts'
+import { chunksOf, type ReadForward, streamReader } from './streams.ts'
+
+/** A request waits this long for a descriptor that follows the disks in a stream. */
+export const DESCRIBE_MS = 30_000
+
+export const isCompressed = async (read: ReadForward): Promise<boolean> =>
+  compressionOf(new Bytes(await read(0, 8))) !== undefined
+
+/** Not `verification_failed`: the archive is usable, and is kept. */
+export const outOfReach = (advice: string) =>
+  new ApiError('invalid_request', `The OVF is not at the beginning of this archive. ${advice}`)
+
+export const UNPACK_IT = 'Decompress the file, and import the OVA inside.'
+
+/** The descriptor in an uncompressed archive; `sizeBytes` only when `read` can go back. */
+export async function descriptorIn(read: ReadForward, sizeBytes?: number): Promise<VmDescriptor> {
+  const found = await runInspection(inspectExportedVm(sizeBytes), read)
+  if ('refusal' in found) throw new ApiError('verification_failed', found.refusal)
+  return found
+}
+
+/** The descriptor in a stream, which may be compressed. It is read no further than that. */
+export async function descriptorInStream(
+  read: ReadForward,
+  driver: Pick<PoolDriver, 'decompress'>,
+  signal: AbortSignal,
+): Promise<VmDescriptor> {
+  if (!(await isCompressed(read))) return await descriptorIn(read)
+  await using content = streamReader(await driver.decompress(chunksOf(read), signal))
+  return await descriptorIn(content.read)
+}
+
+/** The same from the first bytes of a file, which a browser sends before it uploads the rest. */
+export async function descriptorInHead(head: Buffer, driver: Pick<PoolDriver, 'decompress'>): Promise<VmDescriptor> {
+  const signal = AbortSignal.timeout(DESCRIBE_MS)
+  const read: ReadForward = async (position, length) => head.subarray(position, position + length)
+  if (!(await isCompressed(read))) return await descriptorIn(read)
+  const chunks = await driver.decompress(chunksOf(read), signal)
+  async function* untilItEnds() {
+    try {
+      yield* chunks
+    } catch (error) {
+      const isCutOff = error instanceof ApiError && error.code === 'verification_failed'
+      if (!isCutOff && !signal.aborted) throw error
+      throw new ApiError('invalid_request', `The beginning of this file is damaged, or holds no OVF. ${UNPACK_IT}`)
+    }
+  }
+  await using content = streamReader(untilItEnds())
+  return await descriptorIn(content.read)
+}

@@ -1,0 +1,200 @@
+import { formatSize } from '../../core/lib/size.ts'
+import { NIC_MODELS, whyNotTheseBuses } from '../devices/devices.rules.ts'
+import { busLabel } from './devices.rules.ts'
+import type { ImportPlan } from './import.plan.ts'
+import type { ImportReport } from './import.schema.ts'
+import { listed, short } from './source.rules.ts'
+
+/** What an import keeps and changes, what the user has to do, and what prevents it. */
+
+/** The names of the VMs that have a MAC address or a BIOS UUID already. */
+export interface Owners {
+  ofMac(mac: string): string | undefined
+  ofUuid(uuid: string): string | undefined
+}
+
+const count = (number: number, word: string) => `${number} ${word}${number === 1 ? '' : 's'}`
+const FIRMWARES = { uefi: 'UEFI', bios: 'BIOS' }
+
+function machine(plan: ImportPlan, { kept, changed, actions }: ImportReport): void {
+  const { source, cpus, sockets, threads, memoryMiB, firmware } = plan
+  const topology = `${count(cpus, 'CPU')} (${count(sockets, 'socket')} with ${count(cpus / sockets / threads, 'core')})`
+  if (cpus === source.cpus && sockets === source.sockets && threads === source.threads) kept.push(topology)
+  else
+    changed.push(
+      `${topology} instead of ${count(source.cpus || 0, 'CPU')} in ${count(Math.ceil(source.sockets) || 1, 'socket')}.`,
+    )
+  const memory = `${formatSize(memoryMiB * 2 ** 20)} of memory`
+  if (memoryMiB === Math.ceil(source.memoryMiB)) kept.push(memory)
+  else
+    changed.push(
+      source.memoryMiB > 0
+        ? `${memory} instead of ${formatSize(source.memoryMiB * 2 ** 20)}.`
+        : `${memory}: the source states no size.`,
+    )
+
+  if (firmware === source.firmware)
+    kept.push(`${FIRMWARES[firmware]} firmware${plan.secureBoot ? ' with Secure Boot' : ''}`)
+  else {
+    const lost = source.secureBoot ? ' with Secure Boot' : ''
+    changed.push(
+      `${FIRMWARES[firmware]} firmware instead of ${FIRMWARES[source.firmware]}${lost}. The guest needs a boot loader for it.`,
+    )
+  }
+  if (firmware === 'uefi' && source.firmware === 'uefi') {
+    changed.push(
+      'UEFI boot entries and enrolled keys are reset: the VM boots from the default path, \\EFI\\BOOT\\BOOTX64.EFI.',
+    )
+  }
+  if (source.tpm) {
+    changed.push('The VM gets a new, empty TPM.')
+    actions.push(
+      'Suspend BitLocker or other encryption bound to the TPM before you export, or have the recovery key at hand.',
+    )
+  }
+  if (plan.description.length < source.description.trim().length)
+    changed.push('The description is shortened to 2000 characters.')
+  if (plan.tags.length > 0) kept.push(`Tags: ${listed(plan.tags)}`)
+  const tags = source.tags.filter(tag => !plan.tags.includes(tag))
+  if (tags.length > 0) changed.push(`These tags exceed the limits, and are left out: ${listed(tags)}.`)
+}
+
+function storage({ source, disks, cds, files, guest, firmware }: ImportPlan, report: ImportReport): void {
+  const { kept, changed, actions, problems } = report
+  for (const [index, { source: disk, bus }] of disks.entries()) {
+    const size = [disk.sizeBytes > 0 && formatSize(disk.sizeBytes), disk.file === null && 'empty']
+      .filter(Boolean)
+      .join(', ')
+    const name = `Disk ${index + 1}${size && ` (${size})`}`
+    if (bus === disk.bus) kept.push(`${name} on ${busLabel(bus)}`)
+    else changed.push(`${name} moves from ${busLabel(disk.bus)} to ${busLabel(bus)}.`)
+  }
+  const [boot] = disks
+  if (boot === undefined) changed.push('The VM has no disks.')
+  else if (boot.bus !== boot.source.bus) actions.push(...driverAdvice(guest, boot.bus))
+  if (
+    guest.type === 'linux' &&
+    disks.some(
+      ({ source: disk, bus }) =>
+        bus !== disk.bus && [bus, disk.bus].some(each => each === 'virtio' || each === 'nvme' || each === 'unknown'),
+    )
+  ) {
+    actions.push(
+      'Disks get other device names, such as /dev/vda. Refer to file systems by UUID or label in /etc/fstab.',
+    )
+  }
+  if (guest.type === 'windows' && disks.length > 1)
+    actions.push('Windows may leave data disks offline. Bring them online in Disk Management.')
+  if (disks.some(({ bus }) => bus === 'nvme'))
+    changed.push('With NVMe disks, the VM cannot be live migrated, and snapshots cannot include its memory.')
+
+  for (const { name } of cds) {
+    if (files.missingCds.includes(name))
+      changed.push(`The CD ${short(name)} is not among the files, so its drive stays empty.`)
+    else kept.push(`The CD ${short(name)}, which is added to the images`)
+  }
+  const more = source.cds.slice(cds.length).map(({ name }) => name)
+  if (more.length > 0) changed.push(`A VM has two CD drives. These CDs are left out: ${listed(more)}.`)
+  if (files.missingDisks.length > 0) problems.push(missingDisks(files.missingDisks))
+  const unfit = whyNotTheseBuses(
+    { firmware, bootOrder: source.bootOrder },
+    disks.map(({ bus }) => bus),
+  )
+  if (unfit !== undefined) problems.push(unfit)
+}
+
+export const missingDisks = (names: readonly string[]): string => `Disks are missing in this archive: ${listed(names)}.`
+
+function driverAdvice({ type, hasAllDrivers }: ImportPlan['guest'], bus: ImportPlan['disks'][number]['bus']): string[] {
+  const label = busLabel(bus)
+  if (hasAllDrivers) return []
+  if (type === 'linux') {
+    return [
+      `The initramfs needs the driver for ${label}. On RHEL, SUSE and their relatives, run "dracut -f --no-hostonly" before you export.`,
+    ]
+  }
+  if (type === 'windows' && bus === 'sata') {
+    return [
+      'Enable the SATA driver for booting before you export: "sc.exe config storahci start= boot" (msahci before Windows 8). If Windows stops with INACCESSIBLE_BOOT_DEVICE, start it once in Safe Mode.',
+    ]
+  }
+  return [`The guest needs a driver for ${label} to boot. Install it before you export.`]
+}
+
+function network(
+  { nics, guest }: ImportPlan,
+  owners: Owners,
+  { kept, changed, actions, problems }: ImportReport,
+): void {
+  for (const [index, { source, model, networkId, mac }] of nics.entries()) {
+    const name = `Network adapter ${index + 1}`
+    if (networkId === undefined) {
+      changed.push(`${name} is left out: no network was chosen for "${short(source.network)}".`)
+      continue
+    }
+    const { label } = NIC_MODELS[model]
+    const same = [
+      model === source.model && label,
+      mac && `MAC address ${mac}`,
+      !source.connected && 'disconnected',
+    ].filter(Boolean)
+    const former =
+      source.model === 'other' || source.model === 'unknown' ? '' : ` instead of ${NIC_MODELS[source.model].label}`
+    const other = [
+      model !== source.model && `is ${label}${former}`,
+      mac === undefined && 'gets a new MAC address',
+    ].filter(Boolean)
+    if (same.length > 0) kept.push(`${name}: ${same.join(', ')}`)
+    if (other.length > 0) changed.push(`${name} ${other.join(', and ')}.`)
+    const owner = mac && owners.ofMac(mac)
+    if (owner)
+      problems.push(`The MAC address ${mac} belongs to ${owner}. Import with new MAC addresses, or delete that VM.`)
+  }
+  const present = nics.filter(({ networkId }) => networkId !== undefined)
+  if (present.length === 0) return
+  const how =
+    guest.type === 'windows'
+      ? 'Windows treats the adapters as new'
+      : 'Interface names may change, such as ens192 to enp1s0'
+  actions.push(`${how}. Note static IP addresses, and set them again at the console.`)
+  if (present.some(({ mac }) => mac !== undefined))
+    actions.push('Keep the original VM off: it has the same MAC addresses.')
+}
+
+function identity(
+  { source, identity: { biosUuid, serialNumber }, guest }: ImportPlan,
+  owners: Owners,
+  report: ImportReport,
+): void {
+  if (biosUuid !== undefined) report.kept.push(`BIOS UUID ${biosUuid}`)
+  else report.changed.push(`The VM gets a new BIOS UUID${source.identity.biosUuid ? '' : ': the source states none'}.`)
+  if (serialNumber !== undefined) report.kept.push(`Serial number ${serialNumber}`)
+  else if (source.identity.serialNumber !== undefined) report.changed.push('The serial number is not kept.')
+  const owner = biosUuid && owners.ofUuid(biosUuid)
+  if (owner) report.actions.push(`${owner} has the same BIOS UUID. Inventory and licence tools will confuse the two.`)
+  if (guest.type === 'windows') report.actions.push('Windows may have to be activated again.')
+}
+
+export function reportOf(plan: ImportPlan, owners: Owners): ImportReport {
+  const { notes, isOwnExport, disks } = plan.source
+  const report: ImportReport = { kept: [], changed: [], actions: [], problems: [] }
+  machine(plan, report)
+  storage(plan, report)
+  network(plan, owners, report)
+  identity(plan, owners, report)
+  const omitted = [
+    ...new Set(notes.omitted),
+    ...(plan.files.surplus.length > 0 ? [`other files (${listed(plan.files.surplus)})`] : []),
+  ]
+  if (omitted.length > 0) report.changed.push(`Not imported: ${listed(omitted, 2000)}.`)
+  const ranOnKvm = isOwnExport || disks.some(({ bus }) => bus === 'virtio' || bus === 'scsi')
+  if (!ranOnKvm)
+    report.actions.push(
+      'Uninstall the guest tools of the former hypervisor before you export, and install the QEMU guest agent.',
+    )
+  return {
+    ...report,
+    changed: [...report.changed, ...notes.changed],
+    actions: [...new Set([...notes.actions, ...report.actions])],
+  }
+}

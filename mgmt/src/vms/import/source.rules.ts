@@ -1,0 +1,112 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
+import type { GuestType, VmConfig } from '../vm.schema.ts'
+import type { DeploymentOption } from './import.schema.ts'
+
+/** A VM as another product describes it, before anything is decided about it. */
+
+/** Includes controllers and models that QEMU's Q35 machine cannot provide. */
+export type SourceBus = DiskBus | 'lsi-logic' | 'buslogic' | 'megaraid' | 'ide' | 'unknown'
+export type SourceModel = NicModel | 'other' | 'unknown'
+
+export interface SourceFile {
+  name: string
+  /** It is stored as `name.000000000`, `name.000000001` …; 0 when the descriptor does not tell how many. */
+  chunks?: number
+}
+
+export interface SourceDisk {
+  /** Null for an empty disk. */
+  file: SourceFile | null
+  /** 0 when only the file tells. */
+  sizeBytes: number
+  /** What `sizeBytes` may be rounded to. */
+  unitBytes: number
+  bus: SourceBus
+}
+
+export interface SourceNic {
+  network: string
+  model: SourceModel
+  mac: string | undefined
+  connected: boolean
+}
+
+export interface Guest {
+  type: GuestType
+  /** Debian and Ubuntu put all storage drivers into their initramfs; others only those in use. */
+  hasAllDrivers: boolean
+}
+
+export interface SourceVm {
+  name: string
+  description: string
+  guest: Guest
+  /** An export of this product: its guest ran on exactly this hardware. */
+  isOwnExport: boolean
+  cpus: number
+  sockets: number
+  threads: number
+  memoryMiB: number
+  firmware: VmConfig['firmware']
+  secureBoot: boolean
+  tpm: boolean
+  bootOrder: VmConfig['bootOrder']
+  /** The boot disk comes first. */
+  disks: SourceDisk[]
+  cds: SourceFile[]
+  nics: SourceNic[]
+  identity: Identity
+  tags: string[]
+  deploymentOptions: DeploymentOption[]
+  deploymentOption: string | null
+  /** Files that are neither disks nor CDs of this VM, and are accounted for. */
+  otherFiles: string[]
+  notes: Notes
+}
+
+/** What a reader has to tell the user. */
+export interface Notes {
+  /** Names of devices and settings that are not imported. */
+  omitted: string[]
+  changed: string[]
+  actions: string[]
+}
+
+export const refused = (reason: string) => new ApiError('verification_failed', reason)
+
+/** Text from a descriptor, short enough for a message. */
+export const short = (text: string, length = 80): string =>
+  text.length > length ? `${text.slice(0, length - 1)}…` : text
+
+const MAX_LISTED = 20
+
+/** Names without repetitions, and no more than can be read. */
+export function listed(names: readonly string[], length?: number): string {
+  const all = [...new Set(names)]
+  const shown = all.slice(0, MAX_LISTED).map(name => short(name, length))
+  return `${shown.join(', ')}${all.length > MAX_LISTED ? ` and ${all.length - MAX_LISTED} more` : ''}`
+}
+
+/** A unicast MAC address with colons, dashes or no separators; undefined for anything else. */
+export function macFrom(text: string | undefined): string | undefined {
+  const digits = (text ?? '').toLowerCase().replace(/[:.-]/g, '')
+  const isUsable = /^[0-9a-f][02468ace][0-9a-f]{10}$/.test(digits) && !/^0+$/.test(digits)
+  return isUsable ? digits.match(/../g)?.join(':') : undefined
+}
+
+/** Moves the disk that the VM boots from to the front, where the firmware looks for it. */
+export function bootDiskFirst<T>(disks: readonly T[], index: number, notes: Notes): T[] {
+  if (index <= 0) return [...disks]
+  notes.changed.push(`Disk ${index + 1} becomes the first disk, because the VM boots from it.`)
+  return [...disks.slice(index, index + 1), ...disks.toSpliced(index, 1)]
+}
+
+export const percentDecoded = (text: string): string => {
+  try {
+    return decodeURIComponent(text)
+  } catch {
+    // A literal "%".
+    return text
+  }
+}

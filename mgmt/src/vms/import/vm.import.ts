@@ -1,0 +1,173 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { ArchivedFile, Requestor } from '../../core/api/ports.ts'
+import { newId } from '../../core/lib/id.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { presetCpuModel } from '../cpu-level.rules.ts'
+import { storedModel } from '../devices/devices.rules.ts'
+import { newIdentity } from '../devices/identity.ts'
+import { presetGrowth, presetPlatform } from '../presets.rules.ts'
+import { newMac } from '../vm.checks.ts'
+import type { VmContext } from '../vm.context.ts'
+import { undoCreate } from '../vm.create.ts'
+import { DRIVES } from '../vm.media.ts'
+import { type Step, volumeName } from '../vm.plan.ts'
+import type { VmConfig } from '../vm.schema.ts'
+import { runSteps } from '../vm.steps.ts'
+import { type ImportPlan, planImport } from './import.plan.ts'
+import type { VmImport } from './import.schema.ts'
+import { archivedFinder, verifyManifest } from './manifest.ts'
+import { ownersIn } from './preview.ts'
+import { missingDisks, reportOf } from './report.rules.ts'
+import { refused, short } from './source.rules.ts'
+
+/** The config without disks and CDs. Throws when this host cannot create such a VM. */
+async function configFor(context: VmContext, plan: ImportPlan): Promise<VmConfig> {
+  const { core, checks } = context
+  const { source, description, cpus, sockets, threads, memoryMiB, firmware, tags } = plan
+  const guestType = plan.guest.type
+  const platform = presetPlatform({ firmware }, { guestType, virtualisation: context.virtualisation(core.hostId) })
+  checks.host(core.hostId)
+  checks.platform({ ...platform, guestType }, core.hostId)
+  checks.disks(
+    { firmware, bootOrder: source.bootOrder },
+    plan.disks.map(({ bus }) => bus),
+  )
+  const nics: VmConfig['nics'] = []
+  for (const { networkId, mac = newMac(), model, source: nic } of plan.nics) {
+    if (networkId === undefined) continue
+    await checks.network(networkId)
+    checks.mac(
+      mac,
+      nics.map(each => each.mac),
+    )
+    nics.push({ id: newId(), networkId, mac, ...storedModel(model), ...(!nic.connected && { connected: false }) })
+  }
+  return {
+    description,
+    guestType,
+    cpus,
+    memoryMiB,
+    ...presetGrowth({ guestType, cpus, memoryMiB }),
+    // Room for more CPUs would add cores to each socket, and the guest would find its CPUs in fewer sockets.
+    ...(sockets * threads > 1 && { sockets, threads, maxCpus: cpus }),
+    ...presetCpuModel(context.commonCpuLevel(), platform),
+    ...platform,
+    ...(plan.secureBoot && { secureBoot: true }),
+    ...(source.tpm && { tpm: true }),
+    ...newIdentity(plan.identity),
+    autostart: false,
+    bootOrder: source.bootOrder,
+    cdromImageId: null,
+    disks: [],
+    nics,
+    tags,
+  }
+}
+
+function volumeSteps({ name, disks }: ImportPlan, files: readonly ArchivedFile[], poolId: string | undefined): Step[] {
+  const find = archivedFinder(files)
+  return disks.map(({ source: { file, sizeBytes, unitBytes }, bus }, index) => {
+    const found = file && find(file)?.file
+    if (found === undefined) throw refused(missingDisks([file?.name ?? '']))
+    const content = found === null ? undefined : { ...found, capacity: { bytes: sizeBytes, unitBytes } }
+    const volume = { name: volumeName(name, index + 1), sizeBytes, imageId: null, poolId, content }
+    return { kind: 'createVolume', diskId: newId(), bus, ...volume }
+  })
+}
+
+/** Adds the CDs to the images and inserts them. `imageIds` receives each image as soon as it exists. */
+async function insertCds(
+  { records, tools }: VmContext,
+  vmId: string,
+  { name, cds }: ImportPlan,
+  { files, imageIds }: { files: readonly ArchivedFile[]; imageIds: string[] },
+  task: TaskContext,
+): Promise<void> {
+  const find = archivedFinder(files)
+  for (const cd of cds) {
+    const [file, drive = 'cdromImageId'] = [find(cd)?.file, DRIVES[imageIds.length]]
+    const wanted = {
+      name: `${name.slice(0, 54)}-cd-${imageIds.length + 1}`,
+      description: `${cd.name}, imported with ${name}`,
+    }
+    const image = file && (await tools.storage.archives.toImage(file, wanted, task))
+    if (image === undefined) {
+      task.log(`${short(cd.name)} is ${file ? 'not an ISO' : 'missing'}: its drive stays empty`)
+      continue
+    }
+    imageIds.push(image.id)
+    await records.update(vmId, ({ config }) => ({ config: { ...config, [drive]: image.id } }))
+  }
+}
+
+/** No other choice, and no second attempt, makes a damaged archive usable. */
+const isDamaged = (error: unknown) =>
+  error instanceof ApiError && error.code === 'verification_failed' && error.details?.field === undefined
+
+/**
+ * Creates a VM from an uploaded OVA or Proxmox backup. The upload is deleted when the VM exists, or when the archive is
+ * damaged; after any other failure it is kept for another attempt.
+ */
+export async function importVm(
+  context: VmContext,
+  wanted: VmImport,
+  by: Requestor,
+): Promise<{ task: Task; vmId: string }> {
+  const { core, records, checks, tools } = context
+  const { archives } = tools.storage
+  const { uploadId, poolId } = wanted
+  const { ref, descriptor } = await archives.open(uploadId)
+  const plan = planImport(descriptor, wanted)
+  if (plan.files.missingDisks.length > 0) throw refused(missingDisks(plan.files.missingDisks))
+  await checks.pool(poolId)
+  const config = await configFor(context, plan)
+  const record = await records.create({ name: plan.name, config, phase: 'creating', hostId: core.hostId })
+  core.events.resource('vms', record.id, 'created')
+  const imageIds: string[] = []
+
+  const copy = async (files: ArchivedFile[], task: TaskContext) => {
+    // The files of a compressed OVA are only known now.
+    const whole = descriptor.files
+      ? plan
+      : planImport({ ...descriptor, files: files.flatMap(({ name }) => (/\.ovf$/i.test(name) ? [] : name)) }, wanted)
+    const { changed, actions, problems } = reportOf(whole, ownersIn(context, record.id))
+    for (const line of [...changed, ...actions]) task.log(line)
+    const steps = volumeSteps(whole, files, poolId)
+    // Another import may have taken a MAC address at the same moment.
+    if (problems[0] !== undefined) throw new ApiError('in_use', problems[0])
+    if (wanted.verifyManifest !== false) await verifyManifest(archives, files, whole.files.needed, task)
+    await runSteps(tools, record.id, steps, task)
+    await insertCds(context, record.id, whole, { files, imageIds }, task)
+  }
+
+  const run = async (task: TaskContext) => {
+    const finish: Step[] = [
+      { kind: 'define' },
+      { kind: 'setReady' },
+      ...(wanted.start ? [{ kind: 'start' } as const] : []),
+    ]
+    try {
+      await archives.withFiles(uploadId, task, files => copy(files, task))
+      await runSteps(tools, record.id, finish, task)
+    } catch (error) {
+      await undoCreate(context, record.id, task)
+      // A VM that failed only to start exists.
+      const exists = records.find(record.id) !== undefined
+      if (!exists) for (const id of imageIds) await archives.removeImage(id)
+      if (exists || isDamaged(error)) await archives.remove(uploadId)
+      throw error
+    } finally {
+      await context.observer.refresh(record.id).catch(() => {})
+    }
+    await archives.remove(uploadId)
+  }
+  try {
+    const title = `Import virtual machine ${plan.name}`
+    return { task: await context.task('vm.import', title, record, by, run, { more: [ref] }), vmId: record.id }
+  } catch (error) {
+    await records.delete(record.id)
+    context.forget(record.id)
+    throw error
+  }
+}

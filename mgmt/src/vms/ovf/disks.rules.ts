@@ -1,0 +1,188 @@
+import { DiskBus } from '../devices/devices.schema.ts'
+import { attribute, type El, elements, find } from '../domain-xml/el.ts'
+import {
+  bootDiskFirst,
+  listed,
+  type Notes,
+  refused,
+  type SourceBus,
+  type SourceDisk,
+  type SourceFile,
+  short,
+} from '../import/source.rules.ts'
+import { LIMITS } from '../limits.rules.ts'
+import { isTrue } from './envelope.rules.ts'
+import { type Item, isItem, itemFrom, TYPES, unitBytes } from './items.rules.ts'
+
+/** The disks and CDs of an OVF, with their files and controllers. */
+
+const MAX_DISK_BYTES = LIMITS.diskGiB.max * 2 ** 30
+
+/** In the order in which they are tried: `lsilogicsas` also contains `lsilogic`. */
+const CONTROLLERS: readonly [RegExp, SourceBus][] = [
+  [/virtio[-_]?scsi/i, 'scsi'],
+  [/virtualscsi|pvscsi|paravirtual/i, 'pvscsi'],
+  [/lsilogicsas|lsisas/i, 'lsi-sas'],
+  [/lsilogic/i, 'lsi-logic'],
+  [/buslogic/i, 'buslogic'],
+  [/nvme/i, 'nvme'],
+  [/ahci|sata/i, 'sata'],
+  [/virtio/i, 'virtio'],
+  [/^ide$/i, 'ide'],
+]
+
+export const isController = ({ type }: Item): boolean =>
+  type === TYPES.ide || type === TYPES.scsi || type === TYPES.otherController
+export const isCdDrive = ({ type }: Item): boolean => type === TYPES.cd || type === TYPES.dvd
+/** XenCenter writes storage extents, and OVF 2 logical disks. */
+export const isDiskDrive = ({ type }: Item): boolean =>
+  type === TYPES.disk || type === TYPES.storageExtent || type === TYPES.logicalDisk
+
+/** `ovf:/disk/ID` or `ovf:/file/ID`, with or without scheme and slashes. Early XenCenter uses the id of the item. */
+function referenceOf({ values }: Item): { isFile: boolean; id: string; isGuess: boolean } {
+  const resource = values.get('hostresource')
+  if (resource === undefined) return { isFile: false, id: values.get('instanceid') ?? '', isGuess: true }
+  const [, kind, id = resource] = /^(?:ovf:)?\/{0,2}(disk|file)\/(.+)$/s.exec(resource) ?? []
+  return { isFile: kind === 'file', id, isGuess: false }
+}
+
+function fileFrom(file: El | undefined): SourceFile {
+  const name = attribute(file, 'href')?.trim().replace(/^\.\//, '') ?? ''
+  if (name === '' || name.length > 255 || /^\/|[\\:]|(^|\/)\.\.\//.test(name)) {
+    throw refused(`A disk of this OVF is not among its files${name && `: "${short(name)}" lies outside the package`}.`)
+  }
+  const chunkBytes = Number(attribute(file, 'chunkSize'))
+  return chunkBytes > 0 ? { name, chunks: Math.ceil(Number(attribute(file, 'size')) / chunkBytes) || 0 } : { name }
+}
+
+function capacityOf(disk: El, properties: ReadonlyMap<string, string>): Pick<SourceDisk, 'sizeBytes' | 'unitBytes'> {
+  let capacity = attribute(disk, 'capacity')?.trim() ?? '0'
+  // A property of a VM may refer to one of its vApp.
+  for (let hops = 0; hops < 3 && capacity.startsWith('${'); hops++) {
+    const key = capacity.slice(2, -1)
+    capacity = properties.get(key)?.trim() ?? ''
+    if (capacity === '')
+      throw refused(`The size of a disk is the property "${short(key)}", which has no default in this OVF.`)
+  }
+  const unit = unitBytes(attribute(disk, 'capacityAllocationUnits'), 1)
+  return { sizeBytes: checked(Number(capacity) * unit), unitBytes: unit }
+}
+
+function checked(sizeBytes: number): number {
+  if (!(sizeBytes >= 0 && sizeBytes <= MAX_DISK_BYTES)) throw refused('A disk of this OVF has an impossible size.')
+  return Math.ceil(sizeBytes / 512) * 512
+}
+
+function busOf(item: Item, disk: El | undefined, controller: Item | undefined): SourceBus {
+  const own = DiskBus.safeParse(item.attributes.bus).data
+  if (own !== undefined) return own
+  const name = attribute(disk, 'disk-interface') ?? controller?.values.get('resourcesubtype') ?? ''
+  return (
+    CONTROLLERS.find(([pattern]) => pattern.test(name))?.[1] ?? (controller?.type === TYPES.ide ? 'ide' : 'unknown')
+  )
+}
+
+/** As the guest finds them: by controller, then by their address on it. */
+function inOrder(drives: readonly Item[], controllerOf: (item: Item) => Item | undefined): Item[] {
+  // Our own exports list them in their order, whatever their buses.
+  if (drives.every(drive => drive.attributes.bus !== undefined)) return [...drives]
+  const kinds = drives.map(drive => controllerOf(drive)?.type)
+  const parents = drives.map(controllerOf)
+  const keyOf = (drive: Item) => {
+    const controller = controllerOf(drive)
+    const xenDevice = /device=(\d+)/.exec(drive.values.get('connection') ?? '')?.[1]
+    const address = Number(drive.values.get('addressonparent') ?? xenDevice) || 0
+    return [
+      kinds.indexOf(controller?.type),
+      Number(controller?.values.get('address')) || 0,
+      parents.indexOf(controller),
+      address,
+    ]
+  }
+  return drives
+    .map(drive => ({ drive, key: keyOf(drive) }))
+    .sort((a, b) => a.key.map((value, index) => value - (b.key[index] ?? 0)).find(difference => difference !== 0) ?? 0)
+    .map(({ drive }) => drive)
+}
+
+export function storageOf(
+  envelope: El,
+  system: El,
+  items: readonly Item[],
+  properties: ReadonlyMap<string, string>,
+  notes: Notes,
+): { disks: SourceDisk[]; cds: SourceFile[]; otherFiles: string[] } {
+  const files = new Map(elements(find(envelope, 'References'), 'File').map(file => [attribute(file, 'id'), file]))
+  const described = elements(find(envelope, 'DiskSection'), 'Disk')
+  const known = new Map(described.map(disk => [attribute(disk, 'diskId'), disk]))
+  if (known.size < described.length) throw refused('Two disks of this OVF have the same id.')
+  const controllers = new Map(items.filter(isController).map(item => [item.values.get('instanceid') ?? '', item]))
+  const controllerOf = ({ values }: Item) => controllers.get(values.get('parent') ?? '-')
+  const diskOf = (item: Item) => {
+    const { isFile, id } = referenceOf(item)
+    // oVirt puts the id of the image before that of the disk.
+    return isFile ? undefined : (known.get(id) ?? known.get(id.slice(id.lastIndexOf('/') + 1)))
+  }
+  const fileOf = (item: Item) => {
+    const { isFile, id } = referenceOf(item)
+    const fileId = isFile ? id : attribute(diskOf(item), 'fileRef')?.trim()
+    return fileId ? fileFrom(files.get(fileId)) : null
+  }
+
+  const drives = items.filter(isDiskDrive)
+  if (drives.length > LIMITS.disks.max) throw refused(`This VM has more than ${LIMITS.disks.max} disks.`)
+  const found = inOrder(drives, controllerOf).flatMap(item => {
+    const [disk, { isFile, isGuess }] = [diskOf(item), referenceOf(item)]
+    if (disk === undefined && !isFile && !isGuess) throw refused('A disk of this OVF is not described.')
+    if (attribute(disk, 'parentRef')?.trim()) throw refused('A disk of this OVF is a snapshot. Merge it first.')
+    const reserved = Number(item.values.get('reservation')) * unitBytes(item.values.get('allocationunits'), 1) || 0
+    const size = disk ? capacityOf(disk, properties) : { sizeBytes: checked(reserved), unitBytes: 1 }
+    const source = { file: fileOf(item), ...size, bus: busOf(item, disk, controllerOf(item)) }
+    if (source.file !== null || source.sizeBytes > 0) return { source, item, disk }
+    notes.omitted.push('a disk without a file or a size')
+    return []
+  })
+
+  // Other deployment options have disks of their own.
+  const allItems = elements(system, 'VirtualHardwareSection').flatMap(each =>
+    elements(each).filter(isItem).map(itemFrom),
+  )
+  const used = new Set(
+    allItems
+      .filter(item => Number.isNaN(item.type) || isDiskDrive(item) || isCdDrive(item) || item.type === TYPES.floppy)
+      .map(diskOf),
+  )
+  const idOf = (disk: El) => attribute(disk, 'diskId') ?? ''
+  const unused = described.filter(disk => !used.has(disk))
+  const withData = unused.filter(disk => attribute(disk, 'fileRef')?.trim())
+  if (withData.length > 0) {
+    throw refused(
+      `This OVF describes disks that its VM does not use, whose data would be lost: ${listed(withData.map(idOf))}. Attach or remove them, and export the VM again.`,
+    )
+  }
+  if (unused.length > 0) notes.omitted.push(`empty disks that the VM does not use (${listed(unused.map(idOf))})`)
+
+  const bootId = attribute(
+    elements(system, 'BootOrderSection').find(each => attribute(each, 'type') === 'disk'),
+    'instanceId',
+  )
+  const bootIndex = found.findIndex(({ item, disk }) =>
+    bootId === undefined
+      ? isTrue(attribute(disk, 'boot') ?? attribute(disk, 'isBootable'))
+      : item.values.get('instanceid') === bootId,
+  )
+  const disks = bootDiskFirst(
+    found.map(({ source }) => source),
+    bootIndex,
+    notes,
+  )
+  const cds = items.filter(isCdDrive).flatMap(item => fileOf(item) ?? [])
+
+  const diskFiles = new Set(described.map(disk => attribute(disk, 'fileRef')))
+  const nameOf = (file: El) => attribute(file, 'href')?.trim().replace(/^\.\//, '') ?? ''
+  const taken = new Set([...disks.map(disk => disk.file), ...cds].map(file => file?.name))
+  const others = [...files].filter(([, file]) => !taken.has(nameOf(file)))
+  const extras = others.filter(([id]) => !diskFiles.has(id)).map(([, file]) => nameOf(file))
+  if (extras.length > 0) notes.omitted.push(`files (${listed(extras)})`)
+  return { disks, cds, otherFiles: others.map(([, file]) => nameOf(file)) }
+}

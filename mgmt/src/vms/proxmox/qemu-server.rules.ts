@@ -1,0 +1,222 @@
+import { BiosUuid, type Identity, NicModel, SerialNumber } from '../devices/devices.schema.ts'
+import {
+  bootDiskFirst,
+  type Guest,
+  listed,
+  macFrom,
+  type Notes,
+  percentDecoded,
+  refused,
+  type SourceBus,
+  type SourceDisk,
+  type SourceNic,
+  type SourceVm,
+  short,
+} from '../import/source.rules.ts'
+import { LIMITS } from '../limits.rules.ts'
+
+/** Reads `qemu-server.conf`, the configuration of a VM in a backup of Proxmox VE (qm.conf(5)). */
+
+/** Proxmox limits the file to 64 KiB in a backup. */
+const MAX_LENGTH = 128 * 1024
+
+function parse(text: string) {
+  if (text.length > MAX_LENGTH) throw refused('This is too long for the configuration of a Proxmox VM.')
+  const values = new Map<string, string>()
+  const comments: string[] = []
+  const backedUp = new Set<string>()
+  let hasSections = false
+  for (const line of text.split('\n').map(each => each.trim())) {
+    const colon = line.indexOf(':')
+    hasSections ||= line.startsWith('[')
+    if (line.startsWith('#qmdump#map:')) backedUp.add(line.split(':')[1] ?? '')
+    else if (hasSections || line.startsWith('#qmdump#')) continue
+    else if (line.startsWith('#')) comments.push(percentDecoded(line.slice(1)))
+    else if (/^[a-z][\w-]*$/.test(line.slice(0, Math.max(0, colon))))
+      values.set(line.slice(0, colon), line.slice(colon + 1).trim())
+  }
+  if (values.size === 0) throw refused('This is not the configuration of a Proxmox VM.')
+  const unread = new Set(values.keys())
+  return {
+    description: comments.join('\n'),
+    backedUp,
+    hasSections,
+    unread: () => [...unread].filter(key => values.get(key) !== '0'),
+    get(key: string): string | undefined {
+      unread.delete(key)
+      return values.get(key)
+    },
+    /** Keys such as `scsi0`, by their number. */
+    numbered: (prefix: string): string[] =>
+      [...values.keys()]
+        .filter(key => key.startsWith(prefix) && /^\d+$/.test(key.slice(prefix.length)))
+        .sort((a, b) => Number(a.slice(prefix.length)) - Number(b.slice(prefix.length))),
+  }
+}
+type Config = ReturnType<typeof parse>
+
+/** `local:vm-100-disk-0,size=10G`; the value without a key is under `''`. */
+const optionsOf = (value = ''): Map<string, string> =>
+  new Map(
+    value.split(',').map(part => {
+      const equals = part.indexOf('=')
+      return [part.slice(0, Math.max(0, equals)).trim(), part.slice(equals + 1).trim()]
+    }),
+  )
+
+const isOn = (value: string | undefined) => /^(1|on|yes|true)$/i.test(value ?? '')
+const isOff = (value: string | undefined) => /^(0|off|no|false)$/i.test(value ?? '')
+
+const SCSI_CONTROLLERS = new Map<string, SourceBus>([
+  ['virtio-scsi-pci', 'scsi'],
+  ['virtio-scsi-single', 'scsi'],
+  ['pvscsi', 'pvscsi'],
+  ['lsi', 'lsi-parallel'],
+  ['lsi53c810', 'lsi-parallel'],
+  ['megasas', 'megaraid'],
+])
+
+function bytesOf(size = ''): number {
+  const [, number = '0', unit = ''] = /^(\d{1,16}(?:\.\d{1,16})?)([KMGT]?)/i.exec(size) ?? []
+  return Math.round(Number(number) * 1024 ** (unit === '' ? 0 : 'KMGT'.indexOf(unit.toUpperCase()) + 1))
+}
+
+function disksOf(config: Config, boots: readonly string[], notes: Notes): SourceDisk[] {
+  const scsi = SCSI_CONTROLLERS.get(config.get('scsihw') ?? 'lsi') ?? 'unknown'
+  // The order in which Proxmox looks for a boot disk.
+  const buses = [
+    ['ide', 'ide'],
+    ['scsi', scsi],
+    ['virtio', 'virtio'],
+    ['sata', 'sata'],
+  ] as const
+  const drives = buses.flatMap(([prefix, bus]) => config.numbered(prefix).map(key => ({ key, bus })))
+  const disks = drives.flatMap(({ key, bus }) => {
+    const options = optionsOf(config.get(key))
+    const volume = options.get('') ?? options.get('file') ?? ''
+    if (/cloudinit/.test(volume)) {
+      notes.actions.push(
+        'The cloud-init drive is not imported. If it set a static address, disable cloud-init in the guest first.',
+      )
+    } else if (options.get('media') === 'cdrom') {
+      if (volume !== 'none') notes.omitted.push(`the CD ${short(volume)}, which backups do not contain`)
+    } else if (isOff(options.get('backup')) || (config.backedUp.size > 0 && !config.backedUp.has(key))) {
+      notes.changed.push(`The disk ${key} (${short(volume)}) was excluded from the backup, and is missing in the VM.`)
+    } else {
+      const lost = [...options.keys()].filter(name => /^(iops|mbps|bps|serial$|wwn$|ro$)/.test(name))
+      if (lost.length > 0) notes.omitted.push(`options of ${key} (${listed(lost)})`)
+      // The header of the backup has the exact size, which no rounding can exceed.
+      return { key, file: { name: `drive-${key}` }, sizeBytes: bytesOf(options.get('size')), unitBytes: Infinity, bus }
+    }
+    return []
+  })
+  if (disks.length > LIMITS.disks.max) throw refused(`This VM has more than ${LIMITS.disks.max} disks.`)
+  const keys = disks.map(({ key }) => key)
+  const bootIndex = keys.indexOf(boots.find(key => keys.includes(key)) ?? '')
+  return bootDiskFirst(
+    disks.map(({ key: _, ...disk }) => disk),
+    bootIndex,
+    notes,
+  )
+}
+
+function nicsOf(config: Config, notes: Notes): SourceNic[] {
+  const keys = config.numbered('net')
+  if (keys.length > LIMITS.nics.max) throw refused(`This VM has more than ${LIMITS.nics.max} network adapters.`)
+  return keys.map(key => {
+    const options = optionsOf(config.get(key))
+    // `virtio=MAC` is short for `model=virtio,macaddr=MAC`.
+    const [shorthand, address] = [...options].find(([name, value]) => name !== 'macaddr' && macFrom(value)) ?? []
+    const model = (options.get('model') ?? shorthand ?? options.get('') ?? '').replace(/-825.*/, '')
+    const lost = ['firewall', 'rate', 'trunks', 'mtu'].filter(name => options.has(name) && !isOff(options.get(name)))
+    if (lost.length > 0) notes.omitted.push(`options of ${key} (${listed(lost)})`)
+    const tag = options.get('tag')
+    return {
+      network: `${options.get('bridge') ?? 'NAT'}${tag === undefined ? '' : `.${tag}`}`.slice(0, 200),
+      model: NicModel.safeParse(model).data ?? 'other',
+      mac: macFrom(options.get('macaddr') ?? address),
+      connected: !isOn(options.get('link_down')),
+    }
+  })
+}
+
+function identityOf(config: Config, notes: Notes): Identity {
+  const options = optionsOf(config.get('smbios1'))
+  const stated = options.get('serial')
+  const isEncoded =
+    isOn(options.get('base64')) &&
+    /^([\w+/]{4})*([\w+/]{2}==|[\w+/]{3}=)?$/.test(stated ?? '-') &&
+    !stated?.includes('_')
+  const biosUuid = BiosUuid.safeParse(options.get('uuid')).data
+  const serialNumber = SerialNumber.safeParse(isEncoded ? atob(stated ?? '') : stated).data
+  const taken = ['', 'uuid', 'base64', ...(serialNumber ? ['serial'] : [])]
+  const lost = [...options.keys()].filter(name => !taken.includes(name))
+  if (lost.length > 0) notes.omitted.push(`SMBIOS fields (${listed(lost)})`)
+  return { ...(biosUuid && { biosUuid }), ...(serialNumber && { serialNumber }) }
+}
+
+const guestOf = (ostype = ''): Guest => ({
+  type: /^l2/.test(ostype) ? 'linux' : /^w/.test(ostype) ? 'windows' : 'other',
+  hasAllDrivers: false,
+})
+
+/** `order=scsi0;ide2;net0`, or in old configurations letters such as `cdn` and a `bootdisk`. */
+function bootOf(config: Config): { keys: string[]; order: SourceVm['bootOrder'] } {
+  const options = optionsOf(config.get('boot'))
+  const keys = options.get('order')?.split(';').slice(0, 64) ?? []
+  const letters = { c: 'disk', d: 'cdrom', n: 'network' } as const
+  const kindOf = (key: string) =>
+    key.startsWith('net')
+      ? 'n'
+      : /^(usb|hostpci)/.test(key)
+        ? ''
+        : /media=cdrom/.test(config.get(key) ?? '')
+          ? 'd'
+          : 'c'
+  const kinds = keys.length > 0 ? keys.map(kindOf) : [...(options.get('legacy') ?? options.get('') ?? '')]
+  const order = kinds.flatMap(kind => (kind === 'c' || kind === 'd' || kind === 'n' ? letters[kind] : []))
+  return { keys: [...keys, config.get('bootdisk') ?? ''], order: [...new Set([...order, 'disk', 'cdrom'] as const)] }
+}
+
+/** Bookkeeping of Proxmox, without meaning elsewhere. */
+const INTERNAL = ['meta', 'digest', 'lock', 'parent', 'vmgenid']
+
+export function parseQemuServer(text: string): SourceVm {
+  const config = parse(text)
+  const notes: Notes = { omitted: [], changed: [], actions: [] }
+  if ((config.get('arch') ?? 'x86_64') !== 'x86_64') throw refused('This VM is not for x86-64 processors.')
+  const sockets = Number(config.get('sockets') ?? 1)
+  const all = sockets * Number(config.get('cores') ?? 1)
+  const memory = optionsOf(config.get('memory') ?? '512')
+  const isUefi = config.get('bios') === 'ovmf'
+  const hasKeys = isOn(optionsOf(config.get('efidisk0')).get('pre-enrolled-keys'))
+  const boot = bootOf(config)
+  const vm: SourceVm = {
+    name: config.get('name') ?? '',
+    description: percentDecoded(config.get('description') ?? '') || config.description,
+    guest: guestOf(config.get('ostype')),
+    isOwnExport: false,
+    cpus: Number(config.get('vcpus')) || all,
+    sockets,
+    threads: 1,
+    memoryMiB: Number(memory.get('current') ?? memory.get('')),
+    firmware: isUefi ? 'uefi' : 'bios',
+    secureBoot: isUefi && hasKeys,
+    tpm: config.get('tpmstate0') !== undefined,
+    bootOrder: boot.order,
+    disks: disksOf(config, boot.keys, notes),
+    cds: [],
+    nics: nicsOf(config, notes),
+    identity: identityOf(config, notes),
+    tags: config.get('tags')?.split(/[;, ]/).filter(Boolean) ?? [],
+    deploymentOptions: [],
+    deploymentOption: null,
+    // The report names the loss of UEFI variables and of the TPM's content for every source.
+    otherFiles: ['drive-efidisk0', 'drive-tpmstate0', 'drive-tpmstate0-backup'],
+    notes,
+  }
+  if (config.hasSections) notes.omitted.push('snapshots and pending changes')
+  const unread = config.unread().filter(key => !INTERNAL.includes(key))
+  if (unread.length > 0) notes.changed.push(`Settings of the former hypervisor are not applied: ${listed(unread)}.`)
+  return vm
+}

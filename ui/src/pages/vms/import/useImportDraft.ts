@@ -1,0 +1,46 @@
+import { keepPreviousData, useQuery } from '@tanstack/react-query'
+import { useId, useState } from 'react'
+import { queries } from '../../../api/queries.ts'
+import type { ImportChoices } from '../../../api/types.ts'
+import { type ExportedVm, previewImport } from './exported-vm.ts'
+
+/** The choices of an import, and the service's preview for them. */
+export function useImportDraft({ descriptor, preview: first }: ExportedVm) {
+  const networks = useQuery(queries.networks()).data ?? []
+  const [preview, setPreview] = useState(first)
+  const [chosen, setChosen] = useState<Partial<ImportChoices>>({
+    keepMacAddresses: first.identity.macAddresses === 'free',
+    keepBiosUuid: first.identity.biosUuid === 'free',
+  })
+  /** Null leaves the adapters of a network out. */
+  const [targets, setTargets] = useState<ReadonlyMap<string, string | null>>(new Map())
+  const mapping = [...new Set(preview.nics.map(nic => nic.network))].map(source => {
+    const preset = networks.find(({ name }) => name.toLowerCase() === source.toLowerCase()) ?? networks[0]
+    return { source, networkId: (targets.has(source) ? targets.get(source) : preset?.id) ?? null }
+  })
+  const connected = mapping.flatMap(({ source, networkId }) =>
+    networkId === null ? [] : [[source, networkId] as const],
+  )
+  const choices = { ...chosen, networks: Object.fromEntries(connected) }
+  const query = useQuery({
+    queryKey: ['import-preview', useId(), choices],
+    queryFn: () => previewImport({ ...descriptor, ...choices }),
+    placeholderData: keepPreviousData,
+    refetchOnWindowFocus: false,
+    gcTime: 0,
+    retry: false,
+  })
+  // Another deployment option may have other networks, which the next preview needs.
+  if (query.data !== undefined && query.data !== preview) setPreview(query.data)
+  return {
+    preview,
+    choices,
+    networks,
+    mapping,
+    error: query.error,
+    /** The preview is not yet the one for these choices. */
+    isStale: query.isPending || query.isPlaceholderData,
+    choose: (change: Partial<ImportChoices>) => setChosen(current => ({ ...current, ...change })),
+    connect: (source: string, networkId: string | null) => setTargets(new Map(targets).set(source, networkId)),
+  }
+}
