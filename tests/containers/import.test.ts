@@ -31,7 +31,12 @@ async function guestAs(...format: string[]): Promise<Buffer> {
 
 /** What each exported VM had, and the drivers that its guest uses here. */
 const EXPORTS = [
-  { os: 'rhel7_64Guest', controller: 'VirtualSCSI', driver: 'vmw_pvscsi', nics: { VmxNet3: 'vmxnet3', E1000: 'e1000' } },
+  {
+    os: 'rhel7_64Guest',
+    controller: 'VirtualSCSI',
+    driver: 'vmw_pvscsi',
+    nics: { VmxNet3: 'vmxnet3', E1000: 'e1000' },
+  },
   { os: 'sles15_64Guest', controller: 'lsilogicsas', driver: 'mptsas', nics: { E1000E: 'e1000e' } },
   { os: 'rhel9_64Guest', controller: 'vmware.nvme.controller', driver: 'nvme', nics: { VmxNet3: 'vmxnet3' } },
   { os: 'rhel9_64Guest', controller: 'VirtualSCSI', firmware: 'efi', driver: 'ahci', nics: { E1000E: 'e1000e' } },
@@ -66,7 +71,11 @@ function importStage(context: StageContext): void {
   const run = async (name: string, source: { uploadId: string } | { url: string }) => {
     const { id } = await context.network('nat')
     const choices = { networks: { LAN: id, vmbr0: id }, keepMacAddresses: true, keepBiosUuid: true, start: true }
-    const accepted = await context.api.post<{ taskId: string }>('/api/v1/vms/actions/import', { name, ...source, ...choices })
+    const accepted = await context.api.post<{ taskId: string }>('/api/v1/vms/actions/import', {
+      name,
+      ...source,
+      ...choices,
+    })
     await taskDone(context.api, accepted, TASK_MS)
   }
 
@@ -79,7 +88,9 @@ function importStage(context: StageContext): void {
     await context.act(vm.id, 'stop')
     return {
       disks: [...text.matchAll(/disk=\S+ driver=(\S+)/g)].map(([, driver]) => driver),
-      nics: Object.fromEntries([...text.matchAll(/nic=\S+ driver=(\S+) .*mac=(\S+)/g)].map(([, driver, mac]) => [mac, driver])),
+      nics: Object.fromEntries(
+        [...text.matchAll(/nic=\S+ driver=(\S+) .*mac=(\S+)/g)].map(([, driver, mac]) => [mac, driver]),
+      ),
       uuid: /uuid=(\S+)/.exec(text)?.[1],
       serial: /serial=(.*)/.exec(text)?.[1]?.trim(),
     }
@@ -90,21 +101,28 @@ function importStage(context: StageContext): void {
     for (const [index, exported] of EXPORTS.entries()) {
       const ova = ovaOf(exported, index, vmdk)
       const bytes = index === 0 ? gzipSync(ova, { level: 1 }) : ova
-      const { id } = await context.api.post<Upload>('/api/v1/uploads', { name: `${index}.ova`, sizeBytes: bytes.length })
+      const { id } = await context.api.post<Upload>('/api/v1/uploads', {
+        name: `${index}.ova`,
+        sizeBytes: bytes.length,
+      })
       await sendBytes(context.api, id, bytes)
       await run(exported.driver, { uploadId: id })
     }
   }, 900_000)
 
-  it.for(EXPORTS)('a guest from $controller boots with $driver, and has its identity', { timeout: 600_000 }, async exported => {
-    const index = EXPORTS.indexOf(exported)
-    expect(await hardwareOf(exported.driver)).toEqual({
-      disks: [exported.driver],
-      nics: Object.fromEntries(Object.values(exported.nics).map((driver, nic) => [macOf(index, nic), driver])),
-      uuid: `5c241f42-a87f-fa60-6af6-a46351ced00${index}`,
-      serial: `VMware-42 1f 24 5c 7f a8 60 fa-6a f6 a4 63 51 ce d0 0${index}`,
-    })
-  })
+  it.for(EXPORTS)(
+    'a guest from $controller boots with $driver, and has its identity',
+    { timeout: 600_000 },
+    async exported => {
+      const index = EXPORTS.indexOf(exported)
+      expect(await hardwareOf(exported.driver)).toEqual({
+        disks: [exported.driver],
+        nics: Object.fromEntries(Object.values(exported.nics).map((driver, nic) => [macOf(index, nic), driver])),
+        uuid: `5c241f42-a87f-fa60-6af6-a46351ced00${index}`,
+        serial: `VMware-42 1f 24 5c 7f a8 60 fa-6a f6 a4 63 51 ce d0 0${index}`,
+      })
+    },
+  )
 
   it('a guest boots from a Proxmox backup that the host downloads', async () => {
     const uuid = '6e51303b-e166-46c9-a269-63ed8b57f801'

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { zstdCompressSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
-import { disk, drive, file, item, ovf, setting } from '../../mgmt/src/testing/ovf.ts'
 import { manifestOf } from '../../mgmt/src/testing/imports.ts'
+import { disk, drive, file, item, ovf, setting } from '../../mgmt/src/testing/ovf.ts'
 import { vma } from '../../mgmt/src/testing/vma.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { fixture } from './fixture.ts'
@@ -36,7 +36,11 @@ describe('Import VM', () => {
     const chooser = page.waitForEvent('filechooser')
     await page.getByRole('button', { name: 'Import VM' }).first().click()
     await (await chooser).setFiles(
-      Object.entries(chosen).map(([name, content]) => ({ name, mimeType: 'application/octet-stream', buffer: Buffer.from(content) })),
+      Object.entries(chosen).map(([name, content]) => ({
+        name,
+        mimeType: 'application/octet-stream',
+        buffer: Buffer.from(content),
+      })),
     )
     return page.getByRole('dialog')
   }
@@ -75,7 +79,8 @@ describe('Import VM', () => {
   })
 
   it('takes a compressed Proxmox backup', async () => {
-    const config = 'name: mail\nostype: l26\nvirtio0: local:vm-100-disk-0,size=3M\nide2: local:iso/setup.iso,media=cdrom\n'
+    const config =
+      'name: mail\nostype: l26\nvirtio0: local:vm-100-disk-0,size=3M\nide2: local:iso/setup.iso,media=cdrom\n'
     const backup = zstdCompressSync(vma(config, { 'drive-virtio0': randomBytes(3 * 2 ** 20) }))
     const dialog = await choose({ 'vzdump-qemu-100.vma.zst': backup })
     await dialog.getByText(/Not imported.*setup\.iso/).waitFor()

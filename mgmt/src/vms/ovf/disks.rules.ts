@@ -34,9 +34,10 @@ const CONTROLLERS: readonly [RegExp, SourceBus][] = [
 export const isController = ({ type }: Item): boolean =>
   type === TYPES.ide || type === TYPES.scsi || type === TYPES.otherController
 export const isCdDrive = ({ type }: Item): boolean => type === TYPES.cd || type === TYPES.dvd
-/** XenCenter writes storage extents, and OVF 2 logical disks. */
-export const isDiskDrive = ({ type }: Item): boolean =>
-  type === TYPES.disk || type === TYPES.storageExtent || type === TYPES.logicalDisk
+/** XenCenter writes storage extents, OVF 2 logical disks, and Hyper-V numbers its disk images like serial ports. */
+export const isDiskDrive = ({ type, values }: Item): boolean =>
+  [TYPES.disk, TYPES.storageExtent, TYPES.logicalDisk].some(each => each === type) ||
+  (type === TYPES.serialPort && /\bdisk\//.test(values.get('hostresource') ?? ''))
 
 /** `ovf:/disk/ID` or `ovf:/file/ID`, with or without scheme and slashes. Early XenCenter uses the id of the item. */
 function referenceOf({ values }: Item): { isFile: boolean; id: string; isGuess: boolean } {

@@ -19,6 +19,7 @@ export const TYPES = {
   disk: 17,
   storageExtent: 19,
   otherController: 20,
+  serialPort: 21,
   logicalDisk: 31,
 } as const
 

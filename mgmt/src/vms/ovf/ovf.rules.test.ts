@@ -41,7 +41,7 @@ describe('exporters', () => {
 
   it('XenCenter', () => {
     const items = [
-      item(19, 'a', { HostResource: 'ovf:/disk/d2', Connection: 'd2,device=1' }),
+      item(21, 'a', { HostResource: 'ovf:/disk/d2', Connection: 'd2,device=1' }),
       item(19, 'd1', { Connection: 'd1,device=0' }),
       '<VirtualSystemOtherConfigurationData Name="HVM_boot_params"><Value>order=dc;firmware=uefi;</Value></VirtualSystemOtherConfigurationData>',
     ]
