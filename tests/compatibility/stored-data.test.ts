@@ -9,7 +9,7 @@ import { PASSWORD, SimService } from '../lib/service.ts'
 import { until } from '../lib/wait.ts'
 import { type Inventory, inventoryOf, losses } from './inventory.ts'
 import { createWithNewValues } from './new-values.ts'
-import { finished, idOf, listOf, populate, type Secrets, USER_PASSWORD } from './populate.ts'
+import { finished, idOf, listOf, type Named, populate, type Secrets, USER_PASSWORD } from './populate.ts'
 
 /** The data is written by the code of the releases, through their API, on simulated drivers. */
 
@@ -31,9 +31,11 @@ async function expectAccess(api: ApiClient, { token, user }: Secrets): Promise<v
 
 /** Each VM of `populate` starts, so its definition, disks and networks are usable too. */
 async function expectVmsToStart(api: ApiClient, prefix: string): Promise<void> {
-  const vms = (await listOf<Vm>(api, '/vms')).filter(({ name }) => name.startsWith(`${prefix}-`))
+  const vms = (await listOf(api, '/vms')).filter(({ name }) => name.startsWith(`${prefix}-`))
   expect(vms).not.toEqual([])
-  const cycle = async ({ id, state }: Vm) => {
+  const cycle = async ({ id }: Named) => {
+    // From its own host: another one's list may still show it as it was before a restart.
+    const { state } = await api.get<Vm>(`/api/v1/vms/${id}`)
     // The simulator forgets which VMs ran, and switches some on when it starts.
     for (const action of state.power === 'running' ? ['stop', 'start', 'stop'] : ['start', 'stop'])
       await finished(api, api.post(`/api/v1/vms/${id}/actions/${action}`))

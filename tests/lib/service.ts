@@ -129,15 +129,19 @@ export class SimService {
         ...(options.host && { hosts: [options.host] }),
       },
     }
-    const { validateResponses, cluster: _, sim, ...common } = settings
-    const firstSettings = { ...common, checkAnswers: validateResponses, sim: { seed: sim.seed } }
+    const settingsOf = (release: Release | undefined) => {
+      if (release === undefined) return settings
+      // As on an appliance: with validation, a release would refuse to forward fields that a newer member has added.
+      const { validateResponses: _, cluster, sim, ...common } = settings
+      return release === FIRST_RELEASE ? { ...common, sim: { seed: sim.seed } } : { ...common, cluster, sim }
+    }
     const args = ['serve', '--config', config, '--setup-code-file', join(stateDir, 'code-for-tests')]
     const node = inRepo('node_modules/.bin/node')
     // Each start would compile the same sources again.
     const env = { ...process.env, NODE_COMPILE_CACHE: inRepo('build/cache/node') }
     const inside = options.namespace === undefined ? [] : ['ip', 'netns', 'exec', options.namespace]
     const launch: Launch = async release => {
-      writeFileSync(config, JSON.stringify(release === FIRST_RELEASE ? firstSettings : settings))
+      writeFileSync(config, JSON.stringify(settingsOf(release)))
       const script = await (release === undefined ? currentService() : releasedService(release))
       const [program = node, ...all] = [...inside, node, script, ...args]
       return spawn(program, all, { env, stdio: ['ignore', 'pipe', 'pipe'] })
