@@ -2,7 +2,7 @@
 export function copiesWarning(copies: number): string | undefined {
   if (copies === 1) return 'All volumes in the pool are lost when one disk fails.'
   if (copies > 2) return undefined
-  return 'While a disk or its host restarts, writes are stored only once, and are lost if that disk fails. Use three copies for data that matters.'
+  return 'While a disk or its host restarts, writes are stored only once, and are lost if the remaining disk fails. Use three copies for data that matters.'
 }
 
 /** The same for a pool with disks in this number of hosts. */
