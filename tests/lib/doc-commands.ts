@@ -47,7 +47,8 @@ export function documentedRequests(markdown: string): DocumentedRequest[] {
           .replace(/^\S*?(?=\/api\/v1\/)/, '')
           .replace(/\?.*/, '')
           .replace(/\$\w+/g, '{}'),
-        body: json === undefined ? undefined : JSON.parse(json),
+        // The fields of a body that the shell fills in from a variable are not known here.
+        body: json === undefined || json.startsWith('{$') ? undefined : JSON.parse(json),
         command,
       }
     })

@@ -12,6 +12,7 @@ export interface Schema {
   items?: Schema
   minimum?: number
   maximum?: number
+  pattern?: string
   minLength?: number
   maxLength?: number
   minItems?: number

@@ -20,10 +20,11 @@ function typesFit(inner: Schema, outer: Schema): boolean {
 function narrowed(then: Schema, now: Schema, at: string): string[] {
   const [valuesThen, valuesNow] = [valuesOf(then), valuesOf(now)]
   const gone = valuesNow === undefined ? [] : (valuesThen ?? ['any']).filter(value => !valuesNow.includes(value))
+  // A pattern may have implied the lengths that are stated now.
   const limits = [
     ...UPPER_LIMITS.filter(key => (now[key] ?? Infinity) < (then[key] ?? Infinity)),
     ...LOWER_LIMITS.filter(key => (now[key] ?? -Infinity) > (then[key] ?? -Infinity)),
-  ]
+  ].filter(key => then[key] !== undefined || then.pattern === undefined)
   return [
     ...gone.map(value => `${at}: value ${String(value)} is gone`),
     ...limits.map(key => `${at}: ${key} was ${then[key] ?? 'not set'} and is ${now[key]}`),

@@ -48,6 +48,7 @@ describe('the comparison of two APIs', () => {
     expect(apiBreaks(accepts(required), accepts(optional))).toEqual([])
     expect(apiBreaks(accepts(text), accepts(nullable))).toEqual([])
     expect(apiBreaks(accepts(text), accepts({ $ref: '#/components/schemas/Text' }))).toEqual([])
+    expect(apiBreaks(accepts({ ...text, pattern: '^.{1,8}$' }), accepts({ ...text, maxLength: 99 }))).toEqual([])
     expect(apiBreaks(returns(optional), returns(required))).toEqual([])
     expect(apiBreaks(returns(nullable), returns(text))).toEqual([])
     expect(apiBreaks(returns({ enum: ['a'] }), returns({ enum: ['a', 'b'] }))).toEqual([])

@@ -68,8 +68,10 @@ describe('programs are started in one place', () => {
   })
 
   it('never through a shell', () => {
-    // The login shell of a guest's user is a setting for cloud-init.
-    expect(linesThatMatch(sources, /\bshell\s*:(?! '\/bin\/bash')|['"](ba|da)?sh['"]\s*,\s*\[\s*['"]-c/)).toEqual([])
+    // In cloud-init, `shell` is the login shell of a guest's user.
+    const others = sources.filter(path => !isIn('vms/cloud-init')(path))
+    expect(linesThatMatch(others, /\bshell\s*:/)).toEqual([])
+    expect(linesThatMatch(sources, /['"](ba|da)?sh['"]\s*,\s*\[\s*['"]-c/)).toEqual([])
   })
 })
 
