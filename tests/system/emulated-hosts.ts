@@ -107,7 +107,8 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
 
   /** Connects the hosts to the segment again when they restart by themselves, the first one last. */
   async followRestarts(): Promise<void> {
-    const followed = [BRAVO, CHARLIE].map(async ({ name, mac }) => {
+    const booted = [BRAVO, CHARLIE].filter(({ name }) => this.others.has(name))
+    const followed = booted.map(async ({ name, mac }) => {
       const afterConsole = (await this.machineOf({ name } as Other).console()).length
       await ignoreOwnFrames(`three-${name}`, mac, { afterConsole, deadlineMs: 4 * BUSY_MS })
     })

@@ -125,11 +125,13 @@ export const STAND_INS: readonly StandIn[] = [
   {
     what: "No watchdog: when the guard asks the kernel for a reset, the test's process ends the container and boots it.",
     coveredBy: ['high-availability'],
-    files: { 'etc/systemd/system.conf.d/lab.conf': '[Manager]\nRuntimeWatchdogSec=0\nRebootWatchdogSec=0\n' },
+    files: {
+      'etc/systemd/system.conf.d/lab.conf': '[Manager]\nRuntimeWatchdogSec=0\nRebootWatchdogSec=0\n',
+      [`${UNITS}/limiquantix-guard.service.d/lab.conf`]: '[Service]\nExecStart=\nExecStart=/bin/sh /run/lab-guard\n',
+    },
     atBoot: `
       ln -s null /dev/watchdog0
-      sed 's,/proc/sysrq-trigger,/lab/host/sysrq,' /usr/lib/limiquantix/guard | install /dev/stdin /run/lab-guard
-      mount --bind /run/lab-guard /usr/lib/limiquantix/guard`,
+      sed 's,/proc/sysrq-trigger,/lab/host/sysrq,' /usr/lib/limiquantix/guard >/run/lab-guard`,
   },
   {
     what: 'No NFS client: an export is a directory that all hosts share, which keeps working when a cable is pulled.',
@@ -138,7 +140,8 @@ export const STAND_INS: readonly StandIn[] = [
       'etc/libvirt/qemu.conf': 'shared_filesystems = ["/run/limiquantix-pools"]\n',
       'usr/sbin/mount.nfs': script(`
         port=$(echo "$*" | sed -n 's/.*[ ,]port=\\([0-9]*\\).*/\\1/p')
-        exec mount --bind "/lab/shared/exports/$port" "$2"`),
+        # Without the option, systemd would order it like a local file system.
+        exec mount --bind -o _netdev "/lab/shared/exports/$port" "$2"`),
     },
   },
 ]

@@ -1,126 +1,201 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { FailoverState } from '../../../mgmt/src/cluster/failover/failover.schema.ts'
-import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
-import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
+import { TIMES } from '../../../mgmt/src/cluster/failover/failover.rules.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
-import { GUESTS } from '../../lib/paths.ts'
-import { NfsServer } from '../../lib/storage-servers.ts'
-import { taskDone } from '../../lib/tasks.ts'
-import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
-import { HOST_NAME, StageContext } from '../context.ts'
-import { guestConsole } from '../guest-console.ts'
+import { HOST_NAME } from '../context.ts'
 import type { Machine } from '../machine.ts'
-import { freePorts, machineDirectory } from '../machine.ts'
-import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'
+import { ProtectedVms, processOf } from '../protected-vms.ts'
+import { BRAVO, BUSY_MS, type Other, soon, type ThreeHosts } from '../three-hosts.ts'
 
-/** The computer that the tests run on, as a machine sees it in QEMU's own network. */
-const HERE = '10.0.2.2'
-const NOTE = 'written before the failure'
-const PATH = '/api/v1/cluster/high-availability'
-/** The other host waits for more than two minutes, and starts the VM then. */
-const TAKEN_OVER = { deadlineMs: 2 * BUSY_MS, everyMs: 1_000 }
+const SERVICE = 'limiquantixd.service'
+/** The other hosts wait for more than two minutes, and start the VM then. */
+const TAKEN_OVER = { deadlineMs: 2 * BUSY_MS, everyMs: 2_000 }
+/** On the console at the beginning of each boot. */
+const FIRMWARE = 'BdsDxe: starting'
+const TEST_MS = 3_600_000
 
-/** A guest with its disk on an NFS server starts on another host when its own is cut off, or loses its power. */
-export function highAvailabilityStage(hosts: ThreeHosts): void {
-  describe('high availability', () => {
-    const context = new StageContext()
-    let nfs: NfsServer
-    let vm: Vm
-    const now = async () => await hosts.api.get<Vm>(`/api/v1/vms/${vm.id}`)
-    /** By the processes, because libvirt may not respond. */
-    const runsOn = async (machine: Machine) => (await machine.sh(`pgrep -f '^[^ ]*qemu.*${vm.id}'`)).code === 0
-    const isProtected = async () => {
-      const { hosts: all } = await hosts.api.get<FailoverState>(PATH)
-      return all.find(({ name }) => name === BRAVO.name)?.vms === 1
-    }
-    const expectNote = async () => {
-      context.machine = hosts.first
-      using serial = await guestConsole(context, vm)
-      expect((await serial.command('read', /note=(.*)/, BUSY_MS))[1]).toContain(NOTE)
-    }
-    const expectOnlyOnFirst = async () => {
-      await hosts.allOnline()
-      await until(
-        'the host takes part again',
-        async () => (await hosts.api.get<FailoverState>(PATH)).hosts.every(({ problem }) => problem === null),
-        soon,
-      )
-      const isForgotten = async () => (await hosts.machineOf(BRAVO).sh(`virsh -q domstate ${vm.id}`)).code !== 0
-      await until('the returned host has removed what it had of the VM', isForgotten, soon)
-      expect([await runsOn(hosts.first), await runsOn(hosts.machineOf(BRAVO))]).toEqual([true, false])
-      expect((await now()).state).toMatchObject({ hostName: HOST_NAME, power: 'running', problem: null })
-    }
+const bootOf = async (machine: Machine) => (await machine.sh('cat /proc/sys/kernel/random/boot_id', 20_000)).output
+const serviceOf = async (machine: Machine) =>
+  Number((await machine.sh(`systemctl show --property=MainPID --value ${SERVICE}`)).output)
 
-    beforeAll(async () => {
-      const [port] = await freePorts()
-      nfs = await NfsServer.start(await machineDirectory('high-availability'), port)
-      const source = { type: 'nfs', server: `${HERE}:${port}`, path: '/vms' }
-      await taskDone(hosts.api, await hosts.api.post('/api/v1/pools', { name: 'nas', source }), BUSY_MS)
-      const pool = async () => (await hosts.list<Pool>('pools')).find(({ name }) => name === 'nas')
-      const isThere = async () => (await pool())?.state.hosts?.filter(({ status }) => status === 'online').length === 2
-      await until('both hosts use the pool', isThere, soon)
-      const bravo = (await hosts.list<Host>('hosts')).find(({ name }) => name === BRAVO.name)
-      context.machine = hosts.machineOf(BRAVO)
-      context.api = hosts.api
-      context.taskMs = BUSY_MS
-      const { id: imageId } = await uploadImage(hosts.api, { name: 'survivor', kind: 'disk', path: GUESTS.disk })
-      const disks = [{ sizeGiB: 1, imageId, bus: 'virtio' as const, poolId: (await pool())?.id }]
-      vm = await context.createVm({ name: 'survivor', hostId: bravo?.id, memoryMiB: 128, disks, start: true })
-      using serial = await guestConsole(context, vm)
-      await serial.command(`write ${NOTE}`, /stored/, BUSY_MS)
-    }, 2_400_000)
-    afterAll(async () => await nfs?.stop())
+/** The deadline of the guard, and the seconds since the renewal that set it. */
+async function leaseOf(machine: Machine): Promise<{ deadline: number; age: number }> {
+  const { output } = await machine.sh("cut -d' ' -f1 /run/limiquantix/guard /proc/uptime")
+  const [deadline = 0, uptime = 0] = output.split(/\s+/).map(Number)
+  return { deadline, age: uptime - deadline + TIMES.resetMs / 1000 }
+}
+const untilLeaseAge = (machine: Machine, seconds: number) =>
+  until(`the lease is ${seconds} s old`, async () => (await leaseOf(machine)).age >= seconds, soon)
 
-    it('protects the VM as soon as it is switched on', async () => {
-      await hosts.api.change('PATCH', PATH, { enabled: true })
-      await until('the other host knows of the VM', isProtected, soon)
-      expect((await now()).state.highAvailability).toEqual({ protected: true, reason: null })
-      const guard = async (machine: Machine) =>
-        (await machine.sh('systemctl is-active limiquantix-guard.service')).output
-      expect([await guard(hosts.first), await guard(hosts.machineOf(BRAVO))]).toEqual(['active\n', 'active\n'])
-      const { output } = await hosts.machineOf(BRAVO).sh('cat /run/limiquantix/guard /proc/uptime')
-      const [resetAt = 0, uptime = 0] = output.split(/\s+/).map(Number)
-      expect(resetAt).toBeGreaterThan(uptime)
-    }, 1_200_000)
+/** What can go wrong on a host that runs a protected and a local VM. Each leaves the protected one running there. */
+function faults(hosts: ThreeHosts, vms: ProtectedVms, host: Other, all: readonly Other[]) {
+  const machine = () => hosts.machineOf(host)
+  const others = [HOST_NAME, ...all.map(({ name }) => name)].filter(name => name !== host.name)
+  let vm: Vm
+  let local: Vm
 
-    it('a restart of the service ends nothing', async () => {
-      const bravo = hosts.machineOf(BRAVO)
-      const pid = async () => (await bravo.sh(`pgrep -f '^[^ ]*qemu.*${vm.id}'`)).output
-      const before = await pid()
-      await bravo.sh('systemctl restart limiquantixd.service', BUSY_MS)
-      await hosts.allOnline()
-      await until('its VM is protected again', isProtected, soon)
-      expect([await pid(), await runsOn(hosts.first)]).toEqual([before, false])
-    }, 1_200_000)
+  const runsElsewhere = async () => {
+    const found = await Promise.all(others.map(name => processOf(vms.machineOf(name), vm).catch(() => '')))
+    return others.filter((_, index) => found[index] !== '')
+  }
+  const untilTakenOver = async () => {
+    await until('it runs on another host', async () => (await runsElsewhere()).length > 0, TAKEN_OVER)
+    await until('its new host reports it', async () => (await vms.stateOf(vm)).power === 'running', soon)
+    await vms.expectData(vm)
+  }
+  const expectReturn = async () => {
+    await hosts.allOnline()
+    const isForgotten = async () => !(await machine().sh('virsh -q list --all --uuid')).output.includes(vm.id)
+    await until('the returned host has removed what it had of the VM', isForgotten, soon)
+    const state = await vms.stateOf(vm)
+    expect(state).toMatchObject({ power: 'running', problem: null })
+    expect([await runsElsewhere(), await processOf(machine(), vm)]).toEqual([[state.hostName], ''])
+    await vms.moveTo(vm, host.name)
+  }
+  /** Resolves with a check that the host was not reset, and its local VM has kept running. */
+  const watchLocalVm = async () => {
+    const look = async () => [await bootOf(machine()), await processOf(machine(), local)]
+    const before = await look()
+    expect(before).not.toContain('')
+    return async () => expect(await look()).toEqual(before)
+  }
+  const untilReplaced = (pid: number) =>
+    until('another service runs', async () => ![0, pid].includes(await serviceOf(machine())), soon)
 
-    it('the VM of a host that is cut off ends there, and then starts on the other one with its data', async () => {
-      const bravo = hosts.machineOf(BRAVO)
-      const plug = (up: boolean) => bravo.setLink(up)
-      await plug(false)
-      try {
-        await until('it has ended where it was', async () => !(await runsOn(bravo)), { ...soon, everyMs: 200 })
-        expect(await runsOn(hosts.first), 'it did not run twice').toBe(false)
-        await until('it runs on the other host', async () => await runsOn(hosts.first), TAKEN_OVER)
-        await expectNote()
-      } finally {
-        await plug(true)
+  return {
+    async prepare() {
+      vm = await vms.create(`survivor-${host.name}`, host.name)
+      local = await vms.createLocal(`local-${host.name}`, host.name)
+      expect((await vms.stateOf(vm)).highAvailability).toEqual({ protected: true, reason: null })
+      expect((await machine().sh('systemctl is-active limiquantix-guard.service')).output).toBe('active\n')
+    },
+
+    async serviceFails() {
+      const before = await processOf(machine(), vm)
+      const expectUntouched = await watchLocalVm()
+      const expectRenewal = async () => {
+        const { deadline } = await leaseOf(machine())
+        await until('it renews the lease', async () => (await leaseOf(machine())).deadline > deadline, soon)
+        await until('it is ready', async () => (await machine().sh(`systemctl is-active ${SERVICE}`)).code === 0, soon)
       }
-      await expectOnlyOnFirst()
-    }, 3_600_000)
+      await machine().sh(`systemctl restart ${SERVICE}`, BUSY_MS)
+      await expectRenewal()
+      // A back-off would have grown to a minute by now. An emulated host needs too long for each start.
+      for (let crashes = machine().accelerator === 'TCG' ? 1 : 7; crashes > 0; crashes--) {
+        const pid = await serviceOf(machine())
+        await machine().sh(`kill -KILL ${pid}`)
+        await untilReplaced(pid)
+      }
+      await expectRenewal()
+      const hung = await serviceOf(machine())
+      await machine().sh(`kill -STOP ${hung}`)
+      await untilReplaced(hung)
+      await expectRenewal()
+      expect([await processOf(machine(), vm), await runsElsewhere()]).toEqual([before, []])
+      await expectUntouched()
+    },
 
-    it('the VM of a host without power starts on the other one, and stays there when the host is back', async () => {
-      const bravo = (await hosts.list<Host>('hosts')).find(({ name }) => name === BRAVO.name)
-      const move = { hostId: bravo?.id, live: true, shutDown: true }
-      // An emulated host may not respond for a moment.
-      const migrate = () => hosts.api.post<{ taskId: string }>(`/api/v1/vms/${vm.id}/actions/migrate`, move)
-      await taskDone(hosts.api, await until('it may move there', migrate, soon), BUSY_MS)
-      await until('it is protected there', isProtected, soon)
-      await hosts.machineOf(BRAVO).off()
-      await until('it runs on the other host', async () => await runsOn(hosts.first), TAKEN_OVER)
-      await expectNote()
-      await hosts.boot(BRAVO)
-      await expectOnlyOnFirst()
-    }, 3_600_000)
+    async serviceStaysDown() {
+      const expectUntouched = await watchLocalVm()
+      await machine().sh(`systemctl stop ${SERVICE}`, BUSY_MS)
+      await until('the guard has killed it', async () => (await processOf(machine(), vm)) === '', soon)
+      expect((await leaseOf(machine())).age).toBeLessThan(TIMES.takeOverMs / 1000)
+      expect(await runsElsewhere(), 'it did not run twice').toEqual([])
+      await untilTakenOver()
+      await expectUntouched()
+      await machine().sh(`systemctl start ${SERVICE}`, BUSY_MS)
+      await expectReturn()
+    },
+
+    async isCutOff() {
+      const expectUntouched = await watchLocalVm()
+      await machine().setLink(false)
+      try {
+        await untilLeaseAge(machine(), 15)
+        const { deadline } = await leaseOf(machine())
+        await machine().sh(`systemctl restart ${SERVICE}`, BUSY_MS)
+        await until('it is off where it was', async () => (await processOf(machine(), vm)) === '', soon)
+        expect(await runsElsewhere(), 'it did not run twice').toEqual([])
+        await untilTakenOver()
+        expect([(await leaseOf(machine())).deadline, await processOf(machine(), vm)]).toEqual([deadline, ''])
+        await expectUntouched()
+      } finally {
+        await machine().setLink(true)
+      }
+      await expectReturn()
+    },
+
+    async losesPower() {
+      await machine().off()
+      await untilTakenOver()
+      await hosts.boot(host)
+      await expectReturn()
+    },
+
+    /** The host is not connected to the others afterwards. */
+    async cannotKill() {
+      const [before, shown] = [await bootOf(machine()), (await machine().console()).length]
+      await machine().sh(`systemctl stop ${SERVICE}`, BUSY_MS)
+      // A process that its parent does not collect stays, as one does that waits for its storage.
+      const stuck = `sh -c 'sleep 600 & echo $! >/run/libvirt/qemu/stuck.pid; exec sleep 600'`
+      const { code, output } = await machine().sh(
+        [
+          `setsid -f ${stuck} >/dev/null 2>&1`,
+          `echo '<uuid>stuck</uuid>' >/run/libvirt/qemu/stuck.xml`,
+          'echo "$(($(cut -d. -f1 /proc/uptime) + 5)) stuck" >/run/limiquantix/guard.new',
+          'mv /run/limiquantix/guard.new /run/limiquantix/guard',
+        ].join(' && '),
+      )
+      expect(code, output).toBe(0)
+      const hasReset = async () => {
+        // The boot loader of an emulated host would take a command for keys.
+        if (machine().accelerator !== 'container') return (await machine().console()).includes(FIRMWARE, shown)
+        const now = await bootOf(machine())
+        return /^[0-9a-f-]{36}\n$/.test(now) && now !== before
+      }
+      await until('the host is reset', hasReset, soon)
+    },
+  }
+}
+
+const FAULTS = {
+  serviceFails: 'a service that restarts, crashes or hangs costs no VM',
+  isCutOff: 'a host that is cut off fences itself although its service restarts, and its VM starts on another one',
+  serviceStaysDown: 'the guard kills the protected VM of a host without its service, and spares the local one',
+  losesPower: 'the VM of a host without power starts on another one, and stays there when the host is back',
+} as const
+
+/**
+ * Guests with their disks on an NFS server outlast the failures of their hosts. With a `third` host, the faults of the
+ * service happen there at the same time: they do not affect its vote, and most of each test is waiting.
+ */
+export function highAvailabilityStage(hosts: ThreeHosts, third?: Other): void {
+  describe('high availability', () => {
+    const vms = new ProtectedVms(hosts)
+    const all = third === undefined ? [BRAVO] : [BRAVO, third]
+    const bravo = faults(hosts, vms, BRAVO, all)
+    const beside = third && faults(hosts, vms, third, all)
+
+    beforeAll(async () => await vms.start('high-availability'), 2_400_000)
+    afterAll(async () => await vms.stop())
+
+    it(
+      'protects VMs in a shared pool',
+      async () => void (await Promise.all([bravo.prepare(), beside?.prepare()])),
+      TEST_MS,
+    )
+
+    for (const [ofService, ofHost] of [
+      ['serviceFails', 'isCutOff'],
+      ['serviceStaysDown', 'losesPower'],
+    ] as const) {
+      if (beside === undefined) for (const fault of [ofService, ofHost]) it(FAULTS[fault], bravo[fault], TEST_MS)
+      else {
+        const both = async () => void (await Promise.all([beside[ofService](), bravo[ofHost]()]))
+        it(`${FAULTS[ofService]}; ${FAULTS[ofHost]}`, both, TEST_MS)
+      }
+    }
+
+    it('the guard resets a host on which a protected VM cannot be killed', bravo.cannotKill, TEST_MS)
   })
 }
