@@ -6,6 +6,7 @@ import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import { ApiEvent } from '../../core/events/event.schema.ts'
 import type { PeerClient } from './client.ts'
+import { afterWaiting } from './patience.ts'
 
 /** Lists that are kept in memory. */
 export const FOLLOWED = ['vms', 'volumes', 'images', 'pools', 'networks', 'hosts', 'tasks'] as const
@@ -25,6 +26,8 @@ const RETRY_MS = 1_000
 const SOON_MS = 50
 /** Members send data at least every three seconds. */
 const SILENCE_MS = 10_000
+/** The end of that time only counts while this process runs: the pause may have been its own. */
+const CONFIRM_MS = 1_000
 /** Changes of the load cause no events: it is read again on request, but at most this often. */
 const REFRESH_MS = 4_000
 
@@ -134,16 +137,19 @@ export function followHost(
       path: '/api/v1/events',
       signal: AbortSignal.any([signal, silence.signal]),
     })
-    let timer: NodeJS.Timeout | undefined
+    let cancel = () => {}
     try {
       if (response.statusCode !== 200) throw new Error(`its events cannot be read (${response.statusCode})`)
       isConnected = true
       const heard = () => {
-        clearTimeout(timer)
-        timer = setTimeout(() => {
-          peers.contacts.lost(hostId)
-          silence.abort()
-        }, SILENCE_MS).unref()
+        cancel()
+        const timer = setTimeout(() => {
+          cancel = afterWaiting(CONFIRM_MS, () => {
+            peers.contacts.lost(hostId)
+            silence.abort()
+          })
+        }, SILENCE_MS - CONFIRM_MS).unref()
+        cancel = () => clearTimeout(timer)
       }
       heard()
       // Events wait until it is complete.
@@ -163,7 +169,7 @@ export function followHost(
       await reading
     } finally {
       isLate = true
-      clearTimeout(timer)
+      cancel()
       response.destroy()
     }
   }
