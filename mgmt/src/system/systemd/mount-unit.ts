@@ -50,10 +50,13 @@ export async function mountAt(path: string, what: string, { type, options, ...us
     'Before=libvirt-guests.service',
     'After=openvswitch-switch.service',
   ]
+  // Otherwise systemd orders a local file system before the network. To break that cycle, it would take the network down
+  // before the guests.
+  const all = type === 'nfs' ? options : [...options, 'nofail']
   await exec(
     'systemd-mount',
     [
-      ...['--quiet', '--collect', '--fsck=no', `--type=${type}`, `--options=${options.join(',')}`],
+      ...['--quiet', '--collect', '--fsck=no', `--type=${type}`, `--options=${all.join(',')}`],
       ...properties.map(each => `--property=${each}`),
       ...['--', what, path],
     ],
