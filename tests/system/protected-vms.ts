@@ -76,7 +76,13 @@ export class ProtectedVms {
   /** Starts a VM without a guest in the local pool, which high availability cannot protect. */
   async createLocal(name: string, hostName: string): Promise<Vm> {
     const hostId = await this.hostId(hostName)
-    return await this.context.createVm({ name, hostId, memoryMiB: 64, disks: [{ sizeGiB: 1, imageId: null, bus: 'virtio' }], start: true })
+    return await this.context.createVm({
+      name,
+      hostId,
+      memoryMiB: 64,
+      disks: [{ sizeGiB: 1, imageId: null, bus: 'virtio' }],
+      start: true,
+    })
   }
 
   async stateOf({ id }: Vm): Promise<Vm['state']> {
