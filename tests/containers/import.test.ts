@@ -10,7 +10,7 @@ import { isoWith, tar } from '../../mgmt/src/testing/files.ts'
 import { disk, drive, file, item, ovf, setting } from '../../mgmt/src/testing/ovf.ts'
 import { vma } from '../../mgmt/src/testing/vma.ts'
 import { ConsoleClient } from '../lib/console.ts'
-import { inRepo } from '../lib/paths.ts'
+import { GUESTS } from '../lib/paths.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { sendBytes } from '../lib/upload.ts'
 import { GUEST_MS, type StageContext, TASK_MS } from '../system/context.ts'
@@ -21,7 +21,7 @@ async function guestAs(...format: string[]): Promise<Buffer> {
   const directory = await mkdtemp(join(tmpdir(), 'lqx-import-'))
   try {
     const path = join(directory, 'disk')
-    const convert = ['convert', '-f', 'qcow2', '-O', ...format, inRepo('build/guests/any-hardware.qcow2'), path]
+    const convert = ['convert', '-f', 'qcow2', '-O', ...format, GUESTS.anyHardware, path]
     await exec('qemu-img', convert, { timeoutMs: TASK_MS })
     return await readFile(path)
   } finally {

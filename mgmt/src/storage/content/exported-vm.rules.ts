@@ -11,6 +11,9 @@ export const MAX_DESCRIPTOR_BYTES = 4 * 1024 * 1024
 /** The part of a compressed file that holds the descriptor, if that comes first: more than any block of bzip2. */
 export const COMPRESSED_HEAD_BYTES = 2 * 1024 * 1024
 
+/** Longer names of files are cut: no descriptor can refer to them. */
+export const MAX_NAME = 1024
+
 export interface VmDescriptor {
   format: 'ovf' | 'proxmox'
   text: string
@@ -100,6 +103,6 @@ export function* inspectExportedVm(sizeBytes?: number): Inspection<VmDescriptor 
   if (refusal !== undefined || ovf === undefined) return refusal ?? whyNoArchive(head)
   const text = yield* textOf(ovf)
   if (typeof text !== 'string') return text
-  const files = besideOvf(members).flatMap(file => (isOvf(file) ? [] : file.name))
+  const files = besideOvf(members).flatMap(file => (isOvf(file) ? [] : file.name.slice(0, MAX_NAME)))
   return { format: 'ovf', text, ...(sizeBytes !== undefined && { files }) }
 }

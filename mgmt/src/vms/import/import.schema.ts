@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Description, Id, Name } from '../../core/api/common.schema.ts'
-import { COMPRESSED_HEAD_BYTES, MAX_DESCRIPTOR_BYTES } from '../../storage/content/exported-vm.rules.ts'
+import { COMPRESSED_HEAD_BYTES, MAX_DESCRIPTOR_BYTES, MAX_NAME } from '../../storage/content/exported-vm.rules.ts'
 import { Checksum, WebAddress } from '../../storage/download/download.schema.ts'
 import { DiskBus, NicModel } from '../devices/devices.schema.ts'
 import { Cpus, MemoryMiB } from '../hardware.schema.ts'
@@ -56,7 +56,7 @@ export const Descriptor = z.strictObject({
   ovf: DescriptorText.optional().meta({ description: 'content of the .ovf file' }),
   proxmoxConfig: DescriptorText.optional().meta({ description: 'content of qemu-server.conf' }),
   files: z
-    .array(z.string().max(1024))
+    .array(z.string().max(MAX_NAME))
     .max(4096)
     .optional()
     .meta({ description: 'names of the files beside it, so that the report can name missing ones' }),
