@@ -14,10 +14,15 @@ const whole = (present: CloudInit | undefined, draft: AccessDraft) => ({
   ...draft,
 })
 
+/** Keys of the original are passed on as they are, also those that would be refused today. */
+const hasSameKeys = (present: CloudInit | undefined, draft: AccessDraft) =>
+  draft.sshKeys.trim() === (present?.sshKeys.join('\n') ?? '')
+
 /** Errors of the users for clones, by field. */
 export function accessIssues(present: CloudInit | undefined, draft: AccessDraft): CloudInitIssues {
   // Users of the original can log in to its clones.
-  if (present) return cloudInitIssues(whole(present, draft), true)
+  if (present)
+    return cloudInitIssues(whole(present, hasSameKeys(present, draft) ? { ...draft, sshKeys: '' } : draft), true)
   if (draft.user !== '') return cloudInitIssues(whole(present, draft))
   const isEmpty = draft.password === '' && draft.sshKeys.trim() === ''
   return isEmpty ? {} : { user: 'Enter the user that the password and the SSH keys are for.' }
@@ -26,9 +31,9 @@ export function accessIssues(present: CloudInit | undefined, draft: AccessDraft)
 /** Only differences from the original; undefined when there are none. */
 export function accessOf(present: CloudInit | undefined, draft: AccessDraft): VmClone['access'] {
   const { user, password, sshKeys } = cloudInitRequest(whole(present, draft))
-  const before = present ?? { user: '', sshKeys: [] }
-  const isSame = user === before.user && sshKeys.join() === before.sshKeys.join() && password === undefined
-  return isSame ? undefined : { user, sshKeys, ...(password !== undefined && { password }) }
+  const keepsKeys = hasSameKeys(present, draft)
+  if (user === (present?.user ?? '') && keepsKeys && password === undefined) return undefined
+  return { user, ...(!keepsKeys && { sshKeys }), ...(password !== undefined && { password }) }
 }
 
 type Props = {
