@@ -19,6 +19,7 @@ const AboutResource = z.looseObject({ resource: z.looseObject({ kind: z.string()
 export const SETTINGS: Readonly<Record<string, Belonging>> = {
   administrator: 'installation',
   downloads: 'installation',
+  proxy: 'installation',
   'single-sign-on': 'installation',
   'user-': 'installation',
   // A host that leaves stays connected.
