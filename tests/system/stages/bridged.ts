@@ -27,6 +27,7 @@ export function bridgedStage(context: StageContext): void {
       const { state } = await context.network('uplink')
       const [card] = (await context.virsh(`domiflist ${vm.id}`)).split(/\s+/)
       expect((await context.run(`ovs-vsctl list-ports ${state.bridge}`)).split(/\s+/)).toContain(card)
+      expect(await context.run(`ovs-vsctl get Port ${card} tag`), 'only untagged traffic').toBe('0')
     }, 300_000)
 
     it("has an address in the appliance's own segment, and connects to the router and the appliance, which connects to it", async () => {

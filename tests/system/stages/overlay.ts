@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
 import type { Network } from '../../../mgmt/src/network/network.schema.ts'
-import { MESH } from '../../../mgmt/src/network/overlay/overlay.rules.ts'
+import { GUEST_MTU, MESH } from '../../../mgmt/src/network/overlay/overlay.rules.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { taskDone } from '../../lib/tasks.ts'
@@ -16,6 +16,8 @@ const GATEWAY = '10.88.0.1'
 const ROUTER = '10.0.2.2'
 const PINGS = 20
 const PING_BYTES = 1_200
+/** IPv4 and ICMP. */
+const PING_HEADERS = 28
 
 /** A guest on each of two hosts, in one overlay network. */
 export function overlayStage(hosts: ThreeHosts): void {
@@ -33,7 +35,20 @@ export function overlayStage(hosts: ThreeHosts): void {
       return await until(`${line} in ${vm.name}`, () => serial.command(line, output, 15_000), soon)
     }
     const addressOf = async (vm: Vm) => (await inGuest(vm, 'addr', /addr=(10\.88\.0\.\d+)\s/))[1] ?? ''
-    const encryptedBytes = async () => Number((await context.run(`wg show ${MESH} transfer`)).split(/\s+/)[2])
+    /** Containers have a cable in place of WireGuard. */
+    const meshBytes = async () =>
+      context.machine.accelerator === 'container'
+        ? Number(await context.run('cat /sys/class/net/mesh0/statistics/tx_bytes'))
+        : Number((await context.run(`wg show ${MESH} transfer`)).split(/\s+/)[2])
+    const stateWhen = (status: Network['state']['status']) =>
+      until(
+        `the network is ${status}`,
+        async () => {
+          const { state } = await context.network('shop')
+          return state.status === status && state
+        },
+        soon,
+      )
 
     beforeAll(async () => {
       context.machine = hosts.first
@@ -49,7 +64,11 @@ export function overlayStage(hosts: ThreeHosts): void {
       const { id: cdromImageId } = await uploadImage(hosts.api, { name: 'guest', kind: 'iso', path: GUESTS.iso })
       const create = (name: string, host: string) =>
         context.createVm({
-          ...{ name, hostId: hostIds.get(host) ?? '', memoryMiB: 128, cdromImageId, start: true },
+          name,
+          hostId: hostIds.get(host) ?? '',
+          memoryMiB: 128,
+          cdromImageId,
+          start: true,
           nics: [{ networkId: network.id, model: 'virtio' }],
         })
       web = await create('web', HOST_NAME)
@@ -61,15 +80,28 @@ export function overlayStage(hosts: ThreeHosts): void {
 
     it('connects them through the encrypted tunnel, also by name', async () => {
       await inGuest(web, `ping ${dbAddress}`, /ping=ok/)
-      const before = await encryptedBytes()
+      const before = await meshBytes()
       await inGuest(web, `sh ping -q -A -c ${PINGS} -s ${PING_BYTES} ${dbAddress}`, /, 0% packet loss/)
-      expect((await encryptedBytes()) - before).toBeGreaterThan(PINGS * PING_BYTES)
+      expect((await meshBytes()) - before).toBeGreaterThan(PINGS * PING_BYTES)
+      await inGuest(web, `sh ping -q -c 1 -s ${GUEST_MTU - PING_HEADERS} ${dbAddress}`, /, 0% packet loss/)
       await inGuest(web, `sh nslookup -type=a db.internal ${GATEWAY}`, new RegExp(`Address: ${dbAddress}\\s`))
     }, 900_000)
 
-    it('lets them reach other networks', async () => {
+    it('lets them reach other networks, but not the other host', async () => {
       for (const vm of [web, db]) await inGuest(vm, `ping ${ROUTER}`, /ping=ok/)
+      await context.run(`ping -c 1 -W 10 ${BRAVO.address}`)
+      const [, result] = await inGuest(web, `ping ${BRAVO.address}`, /ping=(ok|failed)/)
+      expect(result).toBe('failed')
     }, 900_000)
+
+    it('is degraded while its tunnel is down', async () => {
+      await stateWhen('active')
+      const drop = `add chain inet cut input { type filter hook input priority 0; }; add rule inet cut input iifname ${MESH} drop`
+      await context.run(`nft 'add table inet cut; ${drop}'`)
+      const { problem } = await stateWhen('degraded').finally(() => context.run('nft delete table inet cut'))
+      expect(problem).toMatch(/The tunnel from \S+ to \S+ is down/)
+      await stateWhen('active')
+    }, 1_200_000)
 
     it('keeps the address of a VM that moves while it runs', async () => {
       const move = { hostId: hostIds.get(HOST_NAME), live: true }
