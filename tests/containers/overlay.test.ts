@@ -1,10 +1,17 @@
-import { it } from 'vitest'
+import { expect, it } from 'vitest'
 import { overlayStage } from '../system/stages/overlay.ts'
 import { BRAVO } from '../system/three-hosts.ts'
 import { onContainers } from './lab/suite.ts'
 
-onContainers('two hosts', { name: 'overlay' }, hosts => {
+const DEAD_OVN = /overlay networks cannot be set up.*is masked/s
+
+onContainers('two hosts', { name: 'overlay', tolerated: [DEAD_OVN] }, hosts => {
   it('form a cluster', async () => await hosts.bootAndJoin(BRAVO))
 
   overlayStage(hosts)
+
+  it('had the flows of each VM in time when it started or arrived', () => {
+    for (const host of hosts.all)
+      expect(host.journal('--unit=limiquantixd')).not.toContain('is not connected to its overlay')
+  })
 })

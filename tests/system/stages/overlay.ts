@@ -14,6 +14,7 @@ import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'
 const GATEWAY = '10.88.0.1'
 /** In QEMU's own network, beyond the hosts. */
 const ROUTER = '10.0.2.2'
+const CONTROLLER = 'limiquantix-ovn-controller.service'
 const PINGS = 20
 const PING_BYTES = 1_200
 /** IPv4 and ICMP. */
@@ -100,6 +101,16 @@ export function overlayStage(hosts: ThreeHosts): void {
       await context.run(`nft 'add table inet cut; ${drop}'`)
       const { problem } = await stateWhen('degraded').finally(() => context.run('nft delete table inet cut'))
       expect(problem).toMatch(/The tunnel from \S+ to \S+ is down/)
+      await stateWhen('active')
+    }, 1_200_000)
+
+    it('is degraded on the first host while OVN is dead on the other one', async () => {
+      const bravo = hosts.machineOf(BRAVO)
+      await bravo.sh(`systemctl mask --runtime --now ${CONTROLLER}`)
+      const { problem } = await stateWhen('degraded').finally(() =>
+        bravo.sh(`systemctl unmask --runtime ${CONTROLLER}`),
+      )
+      expect(problem).toContain(`On ${BRAVO.name}, ${CONTROLLER} does not run`)
       await stateWhen('active')
     }, 1_200_000)
 
