@@ -1,14 +1,13 @@
 import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simulated-hosts.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
 import { memberStore } from '../member.store.ts'
-import { hasQuorumWithout, SIM_TIMES } from './failover.rules.ts'
+import { hasQuorumWithout } from './failover.rules.ts'
 import type { FailoverState } from './failover.schema.ts'
 import { failoverStore } from './failover.store.ts'
 
@@ -130,14 +129,15 @@ test('a host that shuts down in order loses no VM', async () => {
 
 const leaseOf = async ({ id }: SimulatedHost) => await failoverStore(bravo.deps.core.store).lease(id)
 
-test('the voting host of two shuts down, and the protected VM of the other keeps running', async () => {
+test('the voting host of two shuts down, and the other suspends self-fencing until it is back', async () => {
   const { id } = await find('stays', bravo)
   // A simulated host starts with its VMs running.
   await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: true, vmIds: [id] })
   await alpha.close()
-  await delay(SIM_TIMES.endMs + 2 * SIM_TIMES.renewMs)
+  await expect.poll(async () => (await bravo.cluster()).readOnlyReason, SOON).not.toBeNull()
   expect(await runningOn(bravo)).toContain('stays')
-  expect((await leaseOf(bravo))?.problem).toContain('planned downtime of alpha')
+  const problem = expect.stringContaining('planned downtime of alpha')
+  expect(await leaseOf(bravo)).toMatchObject({ yields: false, problem })
   alpha = await start('alpha', alpha.deps.config.listen.port)
   await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: true, vmIds: [id], problem: null })
 }, 120_000)
