@@ -1,6 +1,6 @@
 import { ApiError } from '../core/api/errors.ts'
 import { admitsWithoutGroups, type ExternalUser, type GroupRoles, noRole, roleOfGroups } from './external.rules.ts'
-import { asUserName, substituteNames } from './external-name.rules.ts'
+import { asUserName, substituteNames } from './external-name.ts'
 import { isReserved, MAX_USERS } from './user.rules.ts'
 import { newAccessId, type StoredUser, type UserStore } from './user.store.ts'
 
