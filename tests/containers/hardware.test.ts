@@ -1,0 +1,5 @@
+import { deviceChangesStage } from '../system/stages/device-changes.ts'
+import { machineStage } from '../system/stages/virtual-machine.ts'
+import { onContainer } from './lab/suite.ts'
+
+onContainer({ title: 'virtual hardware', name: 'hardware', stages: [machineStage, deviceChangesStage] })
