@@ -27,6 +27,7 @@ const ORDER = [
   'console',
   'troubleshooting',
   'hardware',
+  'tested',
   'answers',
   'network-boot',
   'mirror',
