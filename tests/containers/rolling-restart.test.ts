@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { it } from 'vitest'
 import { TIMES } from '../../mgmt/src/cluster/failover/failover.rules.ts'
 import { until } from '../lib/wait.ts'
@@ -7,26 +6,34 @@ import { BRAVO, soon } from '../system/three-hosts.ts'
 import { tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
-/** The other host would have fenced itself by then. */
-const AWAY_MS = TIMES.endMs + 5_000
+const secondsAgo = (ms: number) => `@${Math.floor((Date.now() - ms) / 1000)}`
 
 onContainers('hosts restart one after another', { name: 'rolling-restart' }, hosts => {
   it('two form a cluster', async () => await hosts.bootAndJoin(BRAVO))
+
+  /** Until the other host has failed to renew its lease for so long that it would have fenced itself. */
+  const untilLeaseWouldExpire = async (since: string) => {
+    const journal = () =>
+      hosts.machineOf(BRAVO).journal('--output=cat', `--since=${since}`, `--until=${secondsAgo(TIMES.endMs)}`)
+    await until('its renewals have failed', () => journal().includes('the lease of this host is not renewed'), soon)
+  }
 
   rollingRestartStage(hosts, {
     async slowBoot() {
       tolerate(/the pool is not usable/)
       const { boots } = hosts.first
       await until('the first host reboots', () => hosts.first.boots > boots, soon)
+      const since = secondsAgo(TIMES.renewMs)
       const hasUplink = async () => (await hosts.first.sh('ip link show br-uplink')).code === 0
       await until('it has booted', hasUplink, { ...soon, everyMs: 200 })
       await hosts.first.setLink(false)
-      await delay(AWAY_MS)
+      await untilLeaseWouldExpire(since)
       await hosts.first.setLink(true)
     },
     async powerOnLater() {
+      const since = secondsAgo(0)
       await until('the first host is off', async () => !(await hosts.first.isRunning()), soon)
-      await delay(AWAY_MS)
+      await untilLeaseWouldExpire(since)
       await hosts.first.boot()
       await hosts.logIn()
     },
