@@ -1,4 +1,4 @@
-import { availableParallelism } from 'node:os'
+import { availableParallelism, totalmem } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { labPool } from './tests/containers/lab/pool.ts'
 import { BESIDE_SOURCES, integrationFiles, NOT_HERE } from './tests/lib/integration-files.ts'
@@ -68,7 +68,8 @@ export default defineConfig({
           pool: labPool,
           testTimeout: 600_000,
           hookTimeout: 600_000,
-          ...twoAtATime,
+          // Much of their time is waiting for the product's timers. Three hosts with guests take up to 4 GiB.
+          maxWorkers: Math.max(1, Math.min(2 * availableParallelism(), Math.floor(totalmem() / 2 ** 32))),
         },
       },
       {

@@ -8,6 +8,11 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
  */
 const FIRST = [
   'appliance.test.ts',
+  'high-availability.test.ts',
+  'rolling-restart.test.ts',
+  'new-host.test.ts',
+  'cloud-init.test.ts',
+  'three-hosts.test.ts',
   '03-look.test.ts',
   '02-vms.test.ts',
   'stored-data.test.ts',
