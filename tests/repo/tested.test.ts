@@ -18,6 +18,7 @@ it('the container tests that the manual names exist', () => {
 
 it('the emulated tests that the manual names have a run without a failure', () => {
   const runs = textOf('tests/system/runs.txt')
-  const hasRun = (name?: string) => name === 'appliance' || new RegExp(`^${name} \\S+ \\S+ (passed|incomplete) `, 'm').test(runs)
+  const hasRun = (name?: string) =>
+    name === 'appliance' || new RegExp(`^${name} \\S+ \\S+ (passed|incomplete) `, 'm').test(runs)
   expect(namedIn(1).filter(name => !hasRun(name))).toEqual([])
 })

@@ -21,7 +21,9 @@ export function tolerate(...patterns: readonly RegExp[]): void {
 
 /** What systemd says about a service that got SIGKILL. */
 export const killed = (service: string): RegExp =>
-  new RegExp(`^systemd: ${service}\\.service: (Main process exited, code=killed, status=9|Failed with result|Scheduled restart)`)
+  new RegExp(
+    `^systemd: ${service}\\.service: (Main process exited, code=killed, status=9|Failed with result|Scheduled restart)`,
+  )
 export const KILLED_SERVICE = killed('limiquantixd')
 
 /**
