@@ -5,9 +5,16 @@ import type { StageContext } from './context.ts'
 /** Debian needs two minutes for its first boot under emulation. */
 const FIRST_START_MS = 600_000
 
+/** An SSH login takes an emulated guest longer than the default. */
+const COMMAND_SECONDS = 120
+
 /** Runs a command in a guest through its agent, and returns its output. */
-export const runInGuest = async ({ api }: StageContext, vmId: string, command: string): Promise<string> =>
-  (await api.post<GuestOutput>(`/api/v1/vms/${vmId}/guest/actions/run`, { command })).stdout.trim()
+export async function runInGuest({ api }: StageContext, vmId: string, command: string): Promise<string> {
+  const request = { body: { command, timeoutSeconds: COMMAND_SECONDS }, timeoutMs: 2_000 * COMMAND_SECONDS }
+  const { status, body } = await api.call<GuestOutput>('POST', `/api/v1/vms/${vmId}/guest/actions/run`, request)
+  if (status !== 200) throw new Error(`in the guest: ${command}: ${JSON.stringify(body)}`)
+  return body.stdout.trim()
+}
 
 /** Waits for the agent of a guest, and returns what it reports. */
 export const agentResponds = async ({ api }: StageContext, vmId: string): Promise<Guest> =>

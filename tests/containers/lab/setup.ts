@@ -1,6 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { buildGuest } from '../../system/guest-images.ts'
 import { setup as buildGuests } from '../../system/setup.ts'
 import { prepareRoot } from './root.ts'
 
@@ -22,5 +23,6 @@ export async function setup(): Promise<() => void> {
   if (process.getuid?.() !== 0) throw new Error('hosts in containers need root')
   await prepareRoot()
   buildGuests()
+  await buildGuest('cloud')
   return removeEndedGroups
 }

@@ -1,6 +1,6 @@
-import { createHash, randomBytes } from 'node:crypto'
+import { createHash, generateKeyPairSync, randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { sshKeyOf } from '../../../mgmt/src/testing/ssh-keys.ts'
+import { keyData, sshKeyOf } from '../../../mgmt/src/testing/ssh-keys.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { taskDone } from '../../lib/tasks.ts'
@@ -10,8 +10,28 @@ import { GUEST_MS, type StageContext, TASK_MS } from '../context.ts'
 import { agentResponds, identityOf, runInGuest } from '../guest-agent.ts'
 import { buildGuest } from '../guest-images.ts'
 
-const SECRET = 'correct horse'
-const KEY = sshKeyOf('ada')
+/** The agent responds long before cloud-init has ended. */
+const SETUP_MS = 600_000
+const SECRET = 'open-sesame-7'
+const FORM_PASSWORD = 'correct horse'
+const FORM_KEY = `from="192.0.2.0/24",no-agent-forwarding ${sshKeyOf('ada')}`
+
+/** ECDSA, because every version of OpenSSH reads its private key in PEM format. */
+const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+const POINT = publicKey.export({ type: 'spki', format: 'der' }).subarray(-65)
+
+/** As in most guides: a password and a key at the top level, for a user that they do not name. */
+const USER_DATA = `## template: jinja
+#cloud-config
+password: ${SECRET}
+chpasswd:
+  expire: false
+ssh_pwauth: true
+ssh_authorized_keys:
+  - ecdsa-sha2-nistp256 ${keyData('ecdsa-sha2-nistp256', 'nistp256', POINT)}
+runcmd:
+  - echo {{ v1.local_hostname }} >/root/own
+`
 
 /** A cloud image is set up with the user's settings, and its agent reports and runs commands. */
 export function cloudStage(context: StageContext): void {
@@ -22,6 +42,12 @@ export function cloudStage(context: StageContext): void {
     // The first test awaits it, and reports a failure.
     built.catch(() => {})
     const run = (command: string, { id } = vm) => runInGuest(context, id, command)
+    const isSetUp = async (guest: Vm) => {
+      await agentResponds(context, guest.id)
+      const result = async () => (await run('cat /run/cloud-init/result.json', guest)) || undefined
+      const text = await until('cloud-init has ended', result, { deadlineMs: SETUP_MS, everyMs: 5_000 })
+      expect(JSON.parse(text)).toMatchObject({ v1: { errors: [] } })
+    }
 
     it('boots with the requested user, keys and host name', async () => {
       await built
@@ -32,26 +58,31 @@ export function cloudStage(context: StageContext): void {
         disks: [{ sizeGiB: 2, imageId: image.id, bus: 'virtio' }],
         nics: [{ networkId, model: 'virtio' }],
         cloudInit: {
-          ...{ user: 'ada', password: SECRET, sshKeys: [KEY], network: null, packages: [], guestAgent: true },
-          userData: '#cloud-config\nruncmd:\n  - echo own >/root/own\n',
+          user: 'ada',
+          sshKeys: [FORM_KEY],
+          network: null,
+          packages: [],
+          guestAgent: true,
+          userData: USER_DATA,
         },
       })
+      await isSetUp(vm)
       const guest = await agentResponds(context, vm.id)
       expect(guest).toMatchObject({ system: expect.stringContaining('Debian'), hostName: 'cloud-1' })
-      const result = async () => (await run('cat /run/cloud-init/result.json')) || undefined
-      const text = await until('cloud-init has ended', result, { deadlineMs: GUEST_MS })
-      expect(JSON.parse(text)).toMatchObject({ v1: { errors: [] } })
-      expect(await run('cat ~ada/.ssh/authorized_keys')).toContain(KEY)
-      expect(await run('cat /root/own')).toBe('own')
+      expect(await run('cat ~ada/.ssh/authorized_keys')).toContain(FORM_KEY)
+      expect(await run('cat /root/own')).toBe('cloud-1')
       const [nic] = vm.config.nics
       expect(guest.interfaces).toMatchObject([{ name: 'eth0', mac: nic?.mac }])
     }, 900_000)
 
-    it('lets the user log in with the password, which the host keeps as a hash', async () => {
-      // From another account, because root may become any user without one.
-      const login = `echo '${SECRET}' | runuser -u nobody -- su ada -c 'id -un && sudo id -un'`
-      expect(await run(login)).toBe('ada\nroot')
-      expect(await context.run(`grep -c '${SECRET}' -r /var/lib/limiquantix | grep -vc ':0$' || true`)).toBe('0')
+    it('lets that user log in by SSH with the password, and with the key, of the user data', async () => {
+      const ssh = (options: string) =>
+        `ssh -o StrictHostKeyChecking=no ${options} ada@localhost 'id -un && sudo id -un'`
+      const asker = `printf '#!/bin/sh\\necho ${SECRET}\\n' >/root/ask && chmod +x /root/ask`
+      const byPassword = `SSH_ASKPASS=/root/ask SSH_ASKPASS_REQUIRE=force ${ssh('-o PubkeyAuthentication=no')}`
+      expect(await run(`${asker} && ${byPassword}`)).toBe('ada\nroot')
+      const keyFile = `umask 077 && echo '${privateKey.export({ type: 'sec1', format: 'pem' })}' >/root/key`
+      expect(await run(`${keyFile} && ${ssh('-o BatchMode=yes -i /root/key')}`)).toBe('ada\nroot')
     }, 600_000)
 
     it('accepts a file, and returns it unchanged', async () => {
@@ -65,16 +96,15 @@ export function cloudStage(context: StageContext): void {
       expect((await context.api.call('GET', path, { timeoutMs: GUEST_MS })).bytes.equals(content)).toBe(true)
     }, 300_000)
 
-    it('gets CPUs, memory, a larger disk and a network adapter while it runs', async () => {
+    it('gets memory, a larger disk and a network adapter while it runs', async () => {
       const uptime = Number(await run('cut -d. -f1 /proc/uptime'))
-      const change = { body: { cpus: 2, memoryMiB: 1024, cpuModel: 'x86-64-v2' }, headers: { 'if-match': '*' } }
+      // An emulated guest gets more CPUs only at its next start.
+      const change = { body: { memoryMiB: 1024, cpuModel: 'x86-64-v2' }, headers: { 'if-match': '*' } }
       const changed = await context.api.call<Vm>('PATCH', `/api/v1/vms/${vm.id}`, { ...change, timeoutMs: GUEST_MS })
       expect(changed.status).toBe(200)
       const soon = { deadlineMs: GUEST_MS, everyMs: 2_000 }
-      await until('the guest uses two CPUs', async () => (await run('nproc')) === '2', soon)
       const memory = "awk '/^MemTotal/ { print $2 }' /proc/meminfo"
       await until('the guest has its memory', async () => Number(await run(memory)) > 800 * 1024, soon)
-      expect(await context.virsh(`vcpucount ${vm.id} --live --active`)).toContain('2')
 
       const volume = `/api/v1/volumes/${vm.config.disks[0]?.volumeId}`
       const grown = { body: { sizeBytes: 3 * 2 ** 30 }, headers: { 'if-match': '*' }, timeoutMs: GUEST_MS }
@@ -102,25 +132,28 @@ export function cloudStage(context: StageContext): void {
     }, 900_000)
 
     it.runIf(process.env.FULL === '1')(
-      'is cloned with an identity of its own, and the files of the original',
+      'is cloned with an identity and a user of its own, and the files of the original',
       async () => {
         const original = await identityOf(context, vm.id)
         const copied = await run('sync; sha256sum /root/file')
         await context.act(vm.id, 'stop')
-        const wanted = { name: 'cloud-clone', linked: true, start: true }
+        const change = { body: { cloudInit: { user: 'ada', userData: '' } }, headers: { 'if-match': '*' } }
+        expect((await context.api.call('PATCH', `/api/v1/vms/${vm.id}`, change)).status).toBe(200)
+        const access = { user: 'eve', password: FORM_PASSWORD }
+        const wanted = { name: 'cloud-clone', linked: true, start: true, access }
         const accepted = await context.api.post<{ taskId: string }>(`/api/v1/vms/${vm.id}/actions/clone`, wanted)
         await taskDone(context.api, accepted, TASK_MS)
         const clone = await context.vm(wanted.name)
-        await agentResponds(context, clone.id)
-        const done = async () => (await run('cat /run/cloud-init/result.json', clone)) || undefined
-        expect(JSON.parse(await until('cloud-init has ended', done, { deadlineMs: GUEST_MS }))).toMatchObject({
-          v1: { errors: [] },
-        })
+        await isSetUp(clone)
         const own = await identityOf(context, clone.id)
         expect(own[0]).toBe('cloud-clone')
         expect(own[1]).toMatch(/^[0-9a-f]{32}$/)
         for (const [index, value] of own.entries()) expect(value).not.toBe(original[index])
         expect(await run('sha256sum /root/file', clone)).toBe(copied)
+        // From another account, because root may become any user without a password.
+        const login = `echo '${FORM_PASSWORD}' | runuser -u nobody -- su eve -c 'id -un && sudo id -un'`
+        expect(await run(login, clone)).toBe('eve\nroot')
+        expect(await context.run(`grep -rl '${FORM_PASSWORD}' /var/lib/limiquantix || true`)).toBe('')
         await context.act(clone.id, 'stop')
         await context.deleteVm(clone.id)
       },

@@ -14,22 +14,18 @@ const CUSTOMISED_MS = 1_200_000
 export function customisedStage(context: StageContext): void {
   describe.runIf(process.env.FULL === '1')('a clone of a Linux VM without cloud-init', () => {
     const name = 'plain'
-    let before: string[]
 
     it('is not connected before it has its own identity', async () => {
       const image = await guestImage(context, { name: 'debian-cloud', kind: 'disk', path: GUESTS.cloud })
       const { id: networkId } = await context.network('nat')
       const original = await context.createVm({
-        ...{ name, memoryMiB: 512, start: true },
+        name,
+        memoryMiB: 512,
         disks: [{ sizeGiB: 2, imageId: image.id, bus: 'virtio' }],
         nics: [{ networkId, model: 'virtio' }],
       })
-      await agentResponds(context, original.id)
-      before = await identityOf(context, original.id)
-      await runInGuest(context, original.id, 'sync')
-      await context.act(original.id, 'stop')
       const access = { user: 'eve', password: 'correct horse' }
-      const wanted = { name: 'plain-clone', linked: true, start: true, access }
+      const wanted = { name: 'plain-clone', linked: true, start: true, customise: true, access }
       const accepted = await context.api.post<{ taskId: string }>(`/api/v1/vms/${original.id}/actions/clone`, wanted)
       await taskDone(context.api, accepted, TASK_MS)
       const { id, config } = await context.vm(wanted.name)
@@ -50,7 +46,10 @@ export function customisedStage(context: StageContext): void {
       await agentResponds(context, id)
       const own = await identityOf(context, id)
       expect(own[0]).toBe('plain-clone')
-      for (const [index, value] of own.entries()) expect(value).not.toBe(before[index])
+      const original = await runInGuest(context, id, 'cat /root/original-identity')
+      expect(original).toContain('ssh-ed25519')
+      expect(own).toEqual([own[0], expect.stringMatching(/^[0-9a-f]{32}$/), expect.stringMatching(/^ssh-ed25519 /)])
+      for (const value of own) expect(original).not.toContain(value)
       const login = "echo 'correct horse' | runuser -u nobody -- su eve -c 'id -un && sudo id -un'"
       expect(await runInGuest(context, id, login)).toBe('eve\nroot')
       const addresses = async () => (await context.api.get<Vm>(`/api/v1/vms/${id}`)).state.addresses
