@@ -245,7 +245,7 @@ describe('a CA', () => {
 
   it('is not used when it is not trusted', { timeout: 60_000 }, async () => {
     await at.service.set({ ...at.settings, ca: null }, anyRevision)
-    expect((await at.order()).error?.message).toContain('was not issued by the given CA')
+    expect((await at.order()).error?.message).toContain('was not issued by a CA that is trusted')
   })
 
   it('may turn out not to be an ACME server', { timeout: 60_000 }, async () => {

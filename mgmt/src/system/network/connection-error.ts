@@ -18,7 +18,9 @@ export const isCertificateError = (error: unknown): boolean => isUntrusted(error
 export function explainConnection(error: unknown, { server, port }: { server: string; port: number }): Error {
   const at = `${server} port ${port}`
   if (isUntrusted(error))
-    return new Error(`The certificate of ${server} was not issued by the given CA.`, { cause: error })
+    return new Error(`The certificate of ${server} was not issued by a CA that is trusted for this connection.`, {
+      cause: error,
+    })
   const texts: Record<string, string> = {
     ECONNREFUSED: `No service is listening on ${at}.`,
     ENOTFOUND: `The name ${server} cannot be resolved.`,
