@@ -11,7 +11,7 @@ import { snapshotsStage } from './stages/snapshots.ts'
 import { uefiStage } from './stages/uefi.ts'
 import { onSavedHost } from './suite.ts'
 
-/** Operations of and on guests, beyond the first ones of a new user (appliance.test.ts). */
+/** Operations of and on guests, under KVM and AppArmor. */
 onSavedHost({
   title: 'guests',
   name: 'guests',
@@ -28,7 +28,7 @@ onSavedHost({
       uefiStage,
     ],
     // Last: their image may still be under construction at the beginning.
-    cloudStage,
+    context => cloudStage(context, { withClone: process.env.FULL === '1' }),
     customisedStage,
   ],
 })

@@ -34,7 +34,7 @@ runcmd:
 `
 
 /** A cloud image is set up with the user's settings, and its agent reports and runs commands. */
-export function cloudStage(context: StageContext): void {
+export function cloudStage(context: StageContext, { withClone = false } = {}): void {
   describe('Linux from a cloud image', () => {
     let vm: Vm
     // While the appliance boots.
@@ -131,9 +131,9 @@ export function cloudStage(context: StageContext): void {
       expect(Number(await run('cut -d. -f1 /proc/uptime'))).toBeGreaterThan(uptime)
     }, 900_000)
 
-    it.runIf(process.env.FULL === '1')(
-      'is cloned with an identity and a user of its own, and the files of the original',
-      async () => {
+    // Another boot of Debian, which takes minutes without KVM.
+    if (withClone)
+      it('is cloned with an identity and a user of its own, and the files of the original', async () => {
         const original = await identityOf(context, vm.id)
         const copied = await run('sync; sha256sum /root/file')
         await context.act(vm.id, 'stop')
@@ -156,9 +156,7 @@ export function cloudStage(context: StageContext): void {
         expect(await context.run(`grep -rl '${FORM_PASSWORD}' /var/lib/limiquantix || true`)).toBe('')
         await context.act(clone.id, 'stop')
         await context.deleteVm(clone.id)
-      },
-      1_200_000,
-    )
+      }, 1_200_000)
 
     it('is deleted with its CD', async () => {
       const seed = `/var/lib/limiquantix/seeds/${vm.id}.iso`
