@@ -7,7 +7,7 @@ const rows = textOf('mgmt/docs/tested.md')
   .map(line => line.split('|').slice(2))
 const namedIn = (column: number) =>
   someOf(
-    rows.flatMap(cells => [...(cells[column] ?? '').matchAll(/`([^`]+)`/g)].map(([, name]) => name)),
+    rows.flatMap(cells => [...(cells[column] ?? '').matchAll(/`([^`]+)`/g)].map(([, name = '']) => name)),
     'tests',
   )
 
@@ -18,7 +18,7 @@ it('the container tests that the manual names exist', () => {
 
 it('the emulated tests that the manual names have a run without a failure', () => {
   const runs = textOf('tests/system/runs.txt')
-  const hasRun = (name?: string) =>
+  const hasRun = (name: string) =>
     name === 'appliance' || new RegExp(`^${name} \\S+ \\S+ (passed|incomplete) `, 'm').test(runs)
   expect(namedIn(1).filter(name => !hasRun(name))).toEqual([])
 })

@@ -28,6 +28,7 @@ const DATA = [
   'tasks',
   'high-availability',
   'alerts',
+  'proxy',
 ]
 const FILES = bundlePlan(Object.fromEntries(DATA.map(name => [name, () => undefined]))).map(({ file }) => file)
 

@@ -59,7 +59,8 @@ it('each host stores its schedules itself, and keeps them when it joins or leave
   await t.service.schedules.set(id, hourly(), 0)
   const keys = (await core.hostStore.list(kindPrefix('settings'))).entries.map(({ key }) => key)
   expect(keys).toEqual([expect.stringContaining(id)])
-  expect((await core.store.list(kindPrefix('settings'))).entries).toEqual([])
+  const shared = (await core.store.list(kindPrefix('settings'))).entries.map(({ key }) => key)
+  expect(shared).toEqual([expect.stringContaining('layout-of-vm-')])
 })
 
 it('a schedule that was missed while the host was off is made up for once', async () => {
