@@ -60,7 +60,12 @@ export function overlayStage(hosts: ThreeHosts): void {
 
     it('gives guests on both hosts their addresses', async () => {
       const config = { type: 'overlay', description: '', subnet: '10.88.0.0/24', dnsServers: [] }
-      await hosts.api.post('/api/v1/networks', { name: 'shop', config })
+      // The first one starts OVN.
+      const created = await hosts.api.call('POST', '/api/v1/networks', {
+        body: { name: 'shop', config },
+        timeoutMs: BUSY_MS,
+      })
+      expect(created.status, created.bytes.toString()).toBe(201)
       network = await context.network('shop')
       const { id: cdromImageId } = await uploadImage(hosts.api, { name: 'guest', kind: 'iso', path: GUESTS.iso })
       const create = (name: string, host: string) =>

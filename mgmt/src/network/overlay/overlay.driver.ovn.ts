@@ -31,6 +31,8 @@ const CONTROLLER = 'limiquantix-ovn-controller.service'
 const UNITS = [DATABASES, NORTHD, CONTROLLER]
 /** A restarted ovn-controller leaves the old flows in place for so long, while it computes the new ones. */
 const KEEP_FLOWS_MS = 2_000
+/** A second on a server; more than 30 s on a busy emulated host, as that of `make run` can be. */
+const START_MS = 120_000
 const SETTLE_MS = 20_000
 const TUNNEL_MS = 3_000
 const Keys = z.object({ privateKey: z.string(), publicKey: z.string() })
@@ -164,10 +166,10 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
         state.networks.map(({ id }) => id),
         isFull,
       )
-      if (isFull) for (const unit of [DATABASES, NORTHD]) await systemctl.startUnit(unit)
+      if (isFull) for (const unit of [DATABASES, NORTHD]) await systemctl.startUnit(unit, START_MS)
       await writeDatabases(databases, state)
       // After the databases are filled: with empty ones it would remove the flows of running VMs.
-      if (isFull) await systemctl.startUnit(CONTROLLER)
+      if (isFull) await systemctl.startUnit(CONTROLLER, START_MS)
       // Last, so that the VMs of this host reach each other without it.
       await connect(state.hostId, state.peers, isFull)
       isComplete = true
