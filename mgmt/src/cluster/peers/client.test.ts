@@ -1,5 +1,10 @@
+import { once } from 'node:events'
+import { createServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
 import { createSecureContext } from 'node:tls'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
+import { selfSigned } from '../../system/openssl.ts'
 import type { Members } from '../members.ts'
 import { createPeerClient } from './client.ts'
 
@@ -19,4 +24,33 @@ it('reports that a member does not respond while this host has no network', asyn
   // An error of the connection that nobody listens to would fail this test.
   await expect(client.request('bravo', { path: '/' })).rejects.toThrow('The host bravo does not respond')
   ending.abort()
+})
+
+it('finds a member again whose idle connections lead nowhere, as after it got another address', async () => {
+  const pem = await selfSigned({ commonName: 'bravo', dnsNames: ['bravo'], addresses: [] })
+  const [open, dead] = [new Set<unknown>(), new Set<unknown>()]
+  const server = createServer({ key: pem, cert: pem }, ({ socket }, response) => {
+    open.add(socket)
+    if (!dead.has(socket)) response.end()
+  })
+  server.keepAliveTimeout = 60_000
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const ending = new AbortController()
+  onTestFinished(() => {
+    ending.abort()
+    server.close().closeAllConnections()
+  })
+  const bravo = { name: 'bravo', addresses: ['127.0.0.1'], ports: { api: (server.address() as AddressInfo).port } }
+  const client = createPeerClient({
+    hostId: 'alpha',
+    members: { get: () => bravo } as unknown as Members,
+    secureContext: createSecureContext({ ca: pem }),
+    signal: ending.signal,
+  })
+  await Promise.all([1, 2, 3].map(async () => await text(await client.request('bravo', { path: '/' }))))
+  for (const socket of open) dead.add(socket)
+  expect(dead.size).toBe(3)
+
+  client.contacts.lost('bravo')
+  await expect.poll(() => client.contacts.of('bravo').responds).toBe(true)
 })

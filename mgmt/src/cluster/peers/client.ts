@@ -22,6 +22,7 @@ import { openWebSocket } from './web-socket.ts'
 const CONNECT_MS = 3_000
 /** From then on until TLS is set up: a busy host accepts connections, and responds late. */
 const HANDSHAKE_MS = 10_000
+const PROBE_MS = CONNECT_MS + 2 * HANDSHAKE_MS
 
 export interface PeerRequest {
   method?: string
@@ -173,12 +174,17 @@ export function createPeerClient(options: {
 
   const contacts = createContacts(async hostId => {
     // A member that has left does not have to respond.
-    if (members.get(hostId) === undefined) return contacts.heard(hostId)
-    ;(await attempt(hostId, { path: PING })).resume()
+    if (members.get(hostId) === undefined)
+      return contacts.heard(hostId)
+      // The next probe waits for this one.
+    ;(await attempt(hostId, { path: PING, signal: AbortSignal.timeout(PROBE_MS) })).resume()
   }, signal)
   contacts.onChange((hostId, { responds }) => {
     if (responds) return
     quick.drop(hostId)
+    // They may lead to an address that it no longer has, and a request on one would wait for minutes.
+    for (const [name, idle] of Object.entries(agent.freeSockets))
+      if (name.startsWith(`${hostId}:`)) for (const socket of [...(idle ?? [])]) socket.destroy()
     underWay.endStuck(hostId, () => !contacts.of(hostId).responds).catch(() => {})
   })
 
