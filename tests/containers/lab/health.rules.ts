@@ -27,7 +27,7 @@ export function faultsIn(entries: readonly JournalEntry[]): string[] {
     const program = SYSLOG_IDENTIFIER ?? _COMM
     const message = Array.isArray(MESSAGE) ? Buffer.from(MESSAGE).toString() : (MESSAGE ?? '')
     const isFault = Number(PRIORITY) <= ERROR_PRIORITY || (program === 'systemd' && OF_A_UNIT.test(message))
-    const fault = isFault ? message : errorOfService(message)
+    const fault = errorOfService(message) ?? (isFault ? message : undefined)
     return fault === undefined ? [] : [`${program}: ${fault}`]
   })
 }

@@ -4,10 +4,16 @@ import type { Container } from './container.ts'
 import { faultsIn, type JournalEntry } from './health.rules.ts'
 import { STAND_INS } from './stand-ins.ts'
 
-/** libvirt logs these as errors on any healthy host: a guest has no agent, or a client has ended. */
+/** Logged as errors on any healthy host. */
 const ORDINARY = [
+  // A guest has no agent.
   /^libvirtd: Guest agent is not responding/,
-  /^libvirtd: (End of file while reading data|Cannot recv data|internal error: client socket is closed)/,
+  // A client has ended.
+  /^libvirtd: (End of file while reading data|Cannot (recv|write) data|internal error: client socket is closed)/,
+  // A VM ends while its statistics or its screen are read.
+  /^libvirtd: .*(Interface not found|domain is not running|Domain not found|Unable to (read from|write to) monitor)/,
+  // A regular check meets the shutdown of the host, during which systemd starts nothing.
+  /^limiquantixd: .*Transaction for \S+ is destructive/s,
 ]
 const OF_STAND_INS = STAND_INS.flatMap(({ journal }) => journal ?? [])
 const FIELDS = '--output-fields=MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_COMM'
