@@ -116,9 +116,11 @@ async function expectWhole(t: Test, service: VmService, id: string, power: 'on' 
 test.each(OPERATIONS)(
   '%s of a VM that is %s: killed at every moment, a restart completes or undoes it',
   { timeout: 120_000 },
-  async (_, power, operate, allowed) => {
+  async (what, power, operate, allowed) => {
     let moments = 0
-    for (let moment = 1; ; moment += STRIDE) {
+    // A revert has few steps, and switches the VM off between two of them.
+    const stride = what.startsWith('going back') ? 1 : STRIDE
+    for (let moment = 1; ; moment += stride) {
       const death = killableService()
       await using t = await testVms(death.options)
       const { id, ids } = await history(t, power === 'on')

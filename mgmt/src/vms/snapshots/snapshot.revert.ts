@@ -94,6 +94,8 @@ export async function revertTo(
         await startVm(vms, vm.id).catch(cause => task.log(`The VM stays off: ${cause}`))
     }
     throw error
+  } finally {
+    await rebootNote(vms, vm.id).remove()
   }
 }
 
@@ -144,6 +146,8 @@ async function finishRevert(context: SnapshotContext, snapshot: StoredSnapshot, 
     for (const { volumeId, file, next } of revert.moves) await storage.layers.add(volumeId, file, next)
     if (isOn(await vms.driver.get(vmId))) {
       task.log('Switching the VM off')
+      // Wherever the service ends from here on, the next one starts the VM again.
+      await startNote.write()
       await vms.driver.act(vmId, 'stop')
     }
     task.log('Restoring the disks of the snapshot')
@@ -169,7 +173,7 @@ async function finishRevert(context: SnapshotContext, snapshot: StoredSnapshot, 
   }
   if (!revert.start) return
   task.log(memory ? 'Loading the memory' : 'Starting the VM')
-  if (memory) await vms.driver.restore(vmId, context.memoryPath(snapshot))
+  if (memory) await vms.driver.restore(vmId, context.memoryPath(snapshot)).finally(startNote.remove)
   else await startVm(vms, vmId).finally(startNote.remove)
 }
 
