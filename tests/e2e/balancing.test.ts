@@ -35,8 +35,13 @@ it('a placement rule says how it is violated', async () => {
   const dialog = page.getByRole('dialog')
   await dialog.getByLabel('Name').fill('Web servers')
   for (const name of ['web-1', 'web-2']) {
-    await dialog.getByRole('combobox', { name: 'Virtual machines' }).fill(name)
-    await page.getByRole('option', { name }).click()
+    // What is typed while the field resets itself after the previous choice is lost.
+    const choose = async () => {
+      await dialog.getByRole('combobox', { name: 'Virtual machines' }).fill(name)
+      await page.getByRole('option', { name }).click({ timeout: 3_000 })
+      return true
+    }
+    await until(`${name} is chosen`, choose, soon)
   }
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('a new placement rule')

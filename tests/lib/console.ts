@@ -104,12 +104,13 @@ export class ConsoleClient implements Disposable {
    * libvirt was busy with the start, is reopened, as the browser does.
    */
   async prompt(deadlineMs: number): Promise<void> {
+    // The same for all attempts, so that the late response of a slow guest counts.
+    const word = randomUUID()
     const attempt = async () => {
       if (this.closed !== undefined) {
         this.socket = this.attach()
         await this.opened('serial')
       }
-      const word = randomUUID()
       return await this.type(`echo ${word}`, new RegExp(`\\n${word}\\s+${PROMPT}`), 3000)
     }
     await until('the guest is at its prompt', attempt, { deadlineMs })

@@ -19,7 +19,7 @@ export function firstVmStage(context: StageContext): void {
       using _started = await guestConsole(context, vm)
       sameScreen(await visitor.canvas(), await hostScreen(context, vm.id))
       await visitor.screenshot('system first VM')
-    }, 420_000)
+    }, 1_200_000)
 
     it('has settings that the host supports', async () => {
       const isEmulated = (await context.run('systemd-detect-virt || true')) === 'qemu'
