@@ -114,6 +114,9 @@ export class ConsoleClient implements Disposable {
       return await this.type(`echo ${word}`, new RegExp(`\\n${word}\\s+${PROMPT}`), 3000)
     }
     await until('the guest is at its prompt', attempt, { deadlineMs })
+    // Responses to the other attempts must not be taken for those to the next command.
+    const last = randomUUID()
+    await this.type(`echo ${last}`, new RegExp(`\\n${last}\\s+${PROMPT}`), deadlineMs)
   }
 
   close(): void {
