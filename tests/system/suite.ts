@@ -2,7 +2,7 @@ import type { Browser } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect } from 'vitest'
 import { ApiClient } from '../lib/api.ts'
 import { openBrowser, Visitor } from '../lib/browser.ts'
-import { PASSWORD, StageContext } from './context.ts'
+import { PASSWORD, StageContext, TASK_MS } from './context.ts'
 import { EmulatedMachine } from './emulated-machine.ts'
 import { resumeHost } from './saved-host.ts'
 
@@ -31,7 +31,7 @@ export function onAppliance({ title, name, start, stages }: Suite): void {
       context.machine = (KEEP ? await EmulatedMachine.attach(name) : undefined) ?? (await start())
       browser = await openBrowser()
       context.visitor = await Visitor.open(browser, context.machine.url)
-      context.visitor.context.setDefaultTimeout(60_000)
+      context.visitor.context.setDefaultTimeout(TASK_MS)
       if (context.machine.setupCode !== '') return
       context.api = await ApiClient.connect(context.machine.url, context.machine.fingerprint)
       await context.api.login(PASSWORD)

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { ErrorBody } from '../../../mgmt/src/core/api/errors.ts'
 import { until } from '../../lib/wait.ts'
-import { HOST_NAME, PASSWORD, type StageContext } from '../context.ts'
+import { HOST_NAME, PASSWORD, type StageContext, TASK_MS } from '../context.ts'
 
 /** Needs no login except the code that a host shows, or a proof of knowing it. */
 const BY_CODE = [
@@ -58,13 +58,13 @@ export function setupStage(context: StageContext): void {
       const { page } = context.visitor
       const { machine } = context
       expect(await machine.console()).toContain(machine.setupCode)
-      await page.goto('/', { timeout: 60_000 })
+      await page.goto('/', { timeout: TASK_MS })
       await page.getByLabel('Setup code').fill(machine.setupCode)
       await page.getByLabel("Administrator's password").fill(PASSWORD)
       await page.getByLabel('Repeat the password').fill(PASSWORD)
       await page.getByLabel('Host name').fill(HOST_NAME)
       await page.getByRole('button', { name: 'Set up this host' }).click()
-      await page.getByRole('heading', { name: 'Dashboard' }).waitFor({ timeout: 60_000 })
+      await page.getByRole('heading', { name: 'Dashboard' }).waitFor({ timeout: TASK_MS })
       expect(await context.run('hostname')).toBe(HOST_NAME)
     })
 
