@@ -1,4 +1,4 @@
-import type { LocalMember } from './cluster/local-member.ts'
+import type { LocalMember } from './cluster/membership/local-member.ts'
 import type { Config } from './config.ts'
 import type { Routes } from './core/api/http.ts'
 import type { MonitoringPort } from './core/api/monitoring.ports.ts'

@@ -25,9 +25,9 @@ import {
   seedSimStorage,
   simPoolTypes,
 } from './storage/index.ts'
-import type { PoolTypes } from './storage/pool.types.ts'
 import type { OpenPool } from './storage/storage.driver.ts'
 import type { VolumeGroupDriver } from './storage/types/lvm-thin/volume-group.driver.ts'
+import type { PoolTypes } from './storage/types/pool.types.ts'
 import { createSimVmDriver, seedSimVms } from './vms/index.ts'
 import type { VmDriver } from './vms/vm.driver.ts'
 import { VmConfig } from './vms/vm.schema.ts'

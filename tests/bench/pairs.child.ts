@@ -1,10 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { createDirPool } from '../../mgmt/src/storage/pool.driver.dir.ts'
+import { createDirPool } from '../../mgmt/src/storage/driver/pool.driver.dir.ts'
 import { exec } from '../../mgmt/src/system/exec.ts'
 import { testCore } from '../../mgmt/src/testing/core.ts'
 import { BY, testVms, wanted } from '../../mgmt/src/testing/vms.ts'
-import { createLibvirtDriver } from '../../mgmt/src/vms/vm.driver.libvirt.ts'
+import { createLibvirtDriver } from '../../mgmt/src/vms/libvirt/vm.driver.libvirt.ts'
 import { until } from '../lib/wait.ts'
 import type { Pair } from './pairs.ts'
 

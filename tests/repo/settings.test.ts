@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { SETTINGS } from '../../mgmt/src/cluster/settings.rules.ts'
+import { SETTINGS } from '../../mgmt/src/cluster/records/settings.rules.ts'
 import { isTest, linesThatMatch, repoFiles, someOf } from './files.ts'
 
 /** Either form of a key: `recordKey('settings', 'name')` and `${kindPrefix('settings')}name-`. */
@@ -13,5 +13,5 @@ it('each record below "settings/" says where it goes when a host joins or leaves
   const unnamed = keys.filter(line => !NAME.test(line) && !CHECK.test(line))
   expect(unnamed, 'write the name beside the key, so that this test finds it').toEqual([])
   const names = keys.flatMap(line => NAME.exec(line)?.[1] ?? [])
-  expect([...new Set(names)].sort(), 'see cluster/settings.rules.ts').toEqual(Object.keys(SETTINGS).sort())
+  expect([...new Set(names)].sort(), 'see cluster/records/settings.rules.ts').toEqual(Object.keys(SETTINGS).sort())
 })

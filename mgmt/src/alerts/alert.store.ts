@@ -1,7 +1,7 @@
 import type { Core } from '../core/api/ports.ts'
 import { parseStored } from '../core/lib/parse-stored.ts'
 import { kindPrefix } from '../core/store/keys.ts'
-import { patientRecords } from './patient-records.ts'
+import { patientRecords } from './buffered-records.ts'
 import { StoredAlert } from './stored-alert.schema.ts'
 
 const ALERTS = `${kindPrefix('settings')}alert-`

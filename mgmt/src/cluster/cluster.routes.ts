@@ -4,7 +4,7 @@ import { IdParams, TaskAccepted } from '../core/api/common.schema.ts'
 import type { Routes } from '../core/api/http.ts'
 import { Cluster, ClusterUpdate, ConfirmName, FoundHost } from './cluster.schema.ts'
 import type { ClusterService } from './cluster.service.ts'
-import type { FoundService } from './found/found.service.ts'
+import type { FoundService } from './discovery/found.service.ts'
 
 const tags = ['cluster']
 const by = ({ principal }: { principal?: { name: string } }) => ({ name: principal?.name ?? '' })

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino'
 import { CLUSTER_PORTS } from './cluster.ports.ts'
-import type { Member } from './member.store.ts'
+import type { Member } from './membership/member.store.ts'
 import { renderPortLimit } from './port-limit.rules.ts'
 
 /** Prevents other senders than members from using up all connections of the cluster's ports. */

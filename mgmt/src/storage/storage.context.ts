@@ -1,7 +1,7 @@
 import type { ResourceKind, ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core, ImportPort, UsagePort } from '../core/api/ports.ts'
-import type { PoolService } from './pool.service.ts'
+import type { PoolService } from './pools/pool.service.ts'
 import type { StorageRecords, StoredVolume } from './storage.store.ts'
 
 /** Shared by the parts of the storage service. */

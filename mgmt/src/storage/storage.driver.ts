@@ -2,10 +2,10 @@ import type { Readable } from 'node:stream'
 import type { DiskFile } from '../core/api/ports.ts'
 import type { ForeignDisk } from './content/foreign-disk.rules.ts'
 import type { Remedy } from './content/remedy.rules.ts'
-import type { LayerDriver, StateDriver } from './layer.driver.ts'
-import type { Provisioning } from './provisioning.schema.ts'
+import type { LayerDriver, StateDriver } from './driver/layer.driver.ts'
 import type { BootFirmware } from './storage.schema.ts'
 import type { StoredPool } from './storage.store.ts'
+import type { Provisioning } from './volumes/provisioning.schema.ts'
 
 export interface Space {
   capacityBytes: number

@@ -2,8 +2,8 @@ import { z } from 'zod'
 import { Description, Id, ListQuery, listOf, Name, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
 import { Firmware } from '../vms/vm.schema.ts'
 import { NewPassphrase, Passphrase } from './encryption/encryption.schema.ts'
-import { Provisioning } from './provisioning.schema.ts'
 import { POOL_TYPES, PoolSource, PoolSourceInput } from './types/source.schema.ts'
+import { Provisioning } from './volumes/provisioning.schema.ts'
 
 const PoolStatus = z.enum(['online', 'offline'])
 const PoolAlert = z.enum(['none', 'warning', 'critical'])

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { Core } from '../core/api/ports.ts'
 import { newId } from '../core/lib/id.ts'
-import type { SimPool } from './pool.driver.sim.ts'
+import type { SimPool } from './driver/pool.driver.sim.ts'
 import { storageRecords } from './storage.store.ts'
 
 const MIB = 1024 * 1024

@@ -3,11 +3,11 @@ import { Description, Id } from '../core/api/common.schema.ts'
 import type { Core } from '../core/api/ports.ts'
 import { type CachedRecords, cachedRecords } from '../core/store/cached-records.ts'
 import { type RecordKeeper, type RecordStore, recordStore, type StoredRecord } from '../core/store/records.ts'
-import { DiskLimits } from '../vms/hardware.schema.ts'
+import { DiskLimits } from '../vms/hardware/hardware.schema.ts'
 import { DownloadSource } from './download/download.schema.ts'
-import { Provisioning } from './provisioning.schema.ts'
 import { BootFirmware, ImageKind } from './storage.schema.ts'
 import { StoredSource } from './types/source.schema.ts'
+import { Provisioning } from './volumes/provisioning.schema.ts'
 
 /** The stored part of each kind; detected values (hash, format) never change afterwards. */
 

@@ -1,7 +1,7 @@
 import type { WithoutHost } from '../core/api/silent-host.ts'
 import { isEncrypted } from './encryption/source.rules.ts'
-import type { ImageService } from './image.service.ts'
-import { poolConfig } from './pool.view.ts'
+import type { ImageService } from './images/image.service.ts'
+import { poolConfig } from './pools/pool.view.ts'
 import type { StorageContext } from './storage.context.ts'
 import type { Pool, Volume } from './storage.schema.ts'
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { newId } from '../core/lib/id.ts'
 import type { DownloadClient } from '../storage/download/download.client.ts'
-import { body } from '../storage/pool.contract.ts'
+import { body } from '../storage/driver/pool.contract.ts'
 import { VmImport } from '../vms/import/import.schema.ts'
 import { BY, type testVms } from './vms.ts'
 

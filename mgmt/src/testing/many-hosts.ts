@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream'
-import type { Members } from '../cluster/members.ts'
+import type { Members } from '../cluster/membership/members.ts'
 import type { PeerClient } from '../cluster/peers/client.ts'
 import { newId } from '../core/lib/id.ts'
 import type { Vm } from '../vms/vm.schema.ts'

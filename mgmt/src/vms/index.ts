@@ -2,13 +2,13 @@ import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { viewerRoutes } from './console/viewer/viewer.routes.ts'
 import { createViewers } from './console/viewer/viewers.ts'
 import { importRoutes } from './import/import.routes.ts'
+import { createLibvirtDriver } from './libvirt/vm.driver.libvirt.ts'
 import { metricsMoveRoutes } from './metrics/moves.routes.ts'
-import { createLibvirtDriver } from './vm.driver.libvirt.ts'
 import { vmRoutes } from './vm.routes.ts'
 import { createVmService, type VmService } from './vm.service.ts'
 
-export { createSimVmDriver } from './vm.driver.sim.ts'
-export { seedSimVms } from './vm.sim-seed.ts'
+export { createSimVmDriver } from './sim/vm.driver.sim.ts'
+export { seedSimVms } from './sim/vm.sim-seed.ts'
 
 export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature<VmService> {
   const driver = sim?.vms ?? createLibvirtDriver()

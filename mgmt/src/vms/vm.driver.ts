@@ -3,7 +3,7 @@ import type { DiskFile, UsedFile } from '../core/api/ports.ts'
 import type { PortVlan } from '../network/vlan.rules.ts'
 import type { DiskBus, NicModel } from './devices/devices.schema.ts'
 import type { Hardware } from './domain-xml/spec.ts'
-import type { DiskLimits } from './hardware.schema.ts'
+import type { DiskLimits } from './hardware/hardware.schema.ts'
 import type { Layout } from './layout/layout.schema.ts'
 import type { PowerState, VmAction, VmConfig } from './vm.schema.ts'
 

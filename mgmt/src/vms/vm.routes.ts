@@ -9,12 +9,12 @@ import { paginateAll } from '../core/api/page.ts'
 import { UserData } from './cloud-init/cloud-init.schema.ts'
 import { consoleRoutes } from './console/console.routes.ts'
 import { virtioRoutes } from './devices/virtio.routes.ts'
+import { diskRoutes } from './devices/vm.disks.routes.ts'
 import { folderRoutes } from './folders/folder.routes.ts'
 import { guestRoutes } from './guest/guest.routes.ts'
 import { VmMigrate, VmMoveOptions } from './migration/migration.schema.ts'
 import { scheduleRoutes } from './schedule/schedule.routes.ts'
 import { snapshotRoutes } from './snapshots/snapshot.routes.ts'
-import { diskRoutes } from './vm.disks.routes.ts'
 import {
   NewNic,
   Vm,

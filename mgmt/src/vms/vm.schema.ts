@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { UnicastMac } from '../core/api/address.schema.ts'
 import { Description, Id, ListQuery, listOf, Name, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
-import { Provisioning } from '../storage/provisioning.schema.ts'
+import { Provisioning } from '../storage/volumes/provisioning.schema.ts'
 import {
   AddressWithPrefix,
   CloudInit,
@@ -11,8 +11,8 @@ import {
 } from './cloud-init/cloud-init.schema.ts'
 import { Customisation, StoredCustomisation } from './customisation/customisation.schema.ts'
 import { DiskBus, Identity, NicModel, StoredBus, StoredModel } from './devices/devices.schema.ts'
-import { Cpus, DiskLimits, HardwareOptions, MemoryMiB } from './hardware.schema.ts'
-import { LIMITS } from './limits.rules.ts'
+import { Cpus, DiskLimits, HardwareOptions, MemoryMiB } from './hardware/hardware.schema.ts'
+import { LIMITS } from './hardware/limits.rules.ts'
 
 export const Firmware = z.enum(['uefi', 'bios'])
 export const GuestType = z.enum(['linux', 'windows', 'other'])

@@ -1,5 +1,5 @@
 import { infiniteQueryOptions, keepPreviousData, queryOptions } from '@tanstack/react-query'
-import { LIMITS } from '../../../mgmt/src/vms/limits.rules.ts'
+import { LIMITS } from '../../../mgmt/src/vms/hardware/limits.rules.ts'
 import { api, getTagged, listAll, listSome, setCsrfToken } from './client.ts'
 import { firstPage, list } from './list-queries.ts'
 import { isOpenChange } from './pending-change.ts'

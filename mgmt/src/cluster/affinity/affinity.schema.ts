@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
-import { LIMITS } from '../../vms/limits.rules.ts'
+import { LIMITS } from '../../vms/hardware/limits.rules.ts'
 import { TagsInput } from '../../vms/vm.schema.ts'
 
 export const RULE_LIMITS = { rules: 200, vms: 200, hosts: 64 } as const

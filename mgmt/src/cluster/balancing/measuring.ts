@@ -1,6 +1,6 @@
 import type { Host } from '../../host/overview/host.schema.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
-import { roomsOf } from '../peers/placement.ts'
+import { roomsOf } from '../placement/placement.ts'
 import type { LoadedHost, LoadedVm } from './balance.plan.ts'
 
 const MIB = 1024 ** 2

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino'
 import type { Rule } from '../affinity/affinity.rules.ts'
-import type { AllHosts } from '../peers/placement.ts'
+import type { AllHosts } from '../placement/placement.ts'
 import { moveKey, type PlannedMove, planMoves } from './balance.plan.ts'
 import type { BalancingThreshold, Recommendation } from './balancing.schema.ts'
 import type { BalancingPlan } from './balancing.store.ts'

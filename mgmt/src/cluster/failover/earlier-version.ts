@@ -4,7 +4,7 @@ import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { Store } from '../../core/store/store.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
-import { memberStore } from '../member.store.ts'
+import { memberStore } from '../membership/member.store.ts'
 import { type FailoverStore, SETTINGS_KEY } from './failover.store.ts'
 
 /**

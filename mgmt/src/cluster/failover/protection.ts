@@ -1,6 +1,6 @@
 import type { OwnVm } from '../../core/api/ports.ts'
 import type { Store } from '../../core/store/store.ts'
-import { onOneHost, type Reference } from '../peers/placement.ts'
+import { onOneHost, type Reference } from '../placement/placement.ts'
 
 /** Something else than the VM itself may have changed: a pool, an image, a snapshot. */
 const KEEP_MS = 60_000

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { isSameVlans } from '../../network/vlan.rules.ts'
-import { resourceOf } from '../settings.rules.ts'
+import { resourceOf } from '../records/settings.rules.ts'
 import type { Inventory } from './join.schema.ts'
 
 /** A record of the joining host, as it is stored. */

@@ -3,7 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core, GuestPort, HostNamePort, HostPort, Requestor, SetupPort } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { HostAccess, JoinCode, JoinPlan } from '../cluster.schema.ts'
-import type { LocalActions } from '../local-actions.ts'
+import type { LocalActions } from '../membership/local-actions.ts'
 import type { JoinCodes } from './codes.ts'
 import { type HostRecord, type RecordPlan, recordPlan, whyNotTogether } from './join.plan.ts'
 import {

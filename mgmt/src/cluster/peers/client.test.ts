@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers'
 import { createSecureContext } from 'node:tls'
 import { expect, it, onTestFinished } from 'vitest'
 import { selfSigned } from '../../system/openssl.ts'
-import type { Members } from '../members.ts'
+import type { Members } from '../membership/members.ts'
 import { createPeerClient } from './client.ts'
 
 /** Linux refuses connections to a broadcast address as it does all others without a network: at once. */

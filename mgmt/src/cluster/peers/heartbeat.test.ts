@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream'
 import { afterEach, expect, it, vi } from 'vitest'
-import type { Members } from '../members.ts'
+import type { Members } from '../membership/members.ts'
 import type { PeerClient } from './client.ts'
 import { watchMembers } from './heartbeat.ts'
 

@@ -1,4 +1,4 @@
-import type { Members } from '../members.ts'
+import type { Members } from '../membership/members.ts'
 import type { PeerClient } from './client.ts'
 import { afterWaiting } from './patience.ts'
 

@@ -1,6 +1,6 @@
 import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import type { PassedOn } from '../../core/http/passed-on.ts'
+import type { PassedOn } from '../../core/http/forwarded.ts'
 import type { Read } from './reads.ts'
 
 /** The name of the protocol in the upgrade of a connection: one line for each request, and one for each response. */

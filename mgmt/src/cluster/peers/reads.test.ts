@@ -1,7 +1,7 @@
 import Fastify from 'fastify'
 import { expect, test } from 'vitest'
 import type { Role } from '../../core/api/permissions.ts'
-import type { PassedOn } from '../../core/http/passed-on.ts'
+import type { PassedOn } from '../../core/http/forwarded.ts'
 import { collectReads } from './reads.ts'
 
 const by = (role: Role): PassedOn => ({

@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify'
 import { may, type Permission } from '../../core/api/permissions.ts'
-import { notePassedOn, type PassedOn } from '../../core/http/passed-on.ts'
+import { notePassedOn, type PassedOn } from '../../core/http/forwarded.ts'
 
 /** The parts of a response to a GET of one resource. */
 export interface ReadResource {

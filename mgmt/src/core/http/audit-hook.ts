@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyRequest, onSendHookHandler, preHandlerHookHandler } from 'fastify'
 import type { AuditStore } from '../../auth/audit.ts'
-import { passedOn } from './passed-on.ts'
+import { passedOn } from './forwarded.ts'
 
 const MAX_TARGET = 200
 /** Chunks of an upload are not recorded, only its start and its completion. */

@@ -2,7 +2,7 @@ import type { Server } from 'node:http'
 import type { Http2ServerRequest } from 'node:http2'
 import type { Socket } from 'node:net'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { passedOn } from './passed-on.ts'
+import { passedOn } from './forwarded.ts'
 
 declare module 'fastify' {
   interface FastifyRequest {

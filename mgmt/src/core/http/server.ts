@@ -6,8 +6,8 @@ import type { Logger } from 'pino'
 import type { KeyPair } from '../../host/certificate/certificate.ts'
 import { ApiError } from '../api/errors.ts'
 import { errorBody, sendError } from './errors.ts'
+import { passedOn } from './forwarded.ts'
 import { BODY_LIMIT, limitConnections, limitRequests, MAX_HEADER_SIZE } from './limits.ts'
-import { passedOn } from './passed-on.ts'
 import { withoutTrailingSlash } from './trailing-slash.ts'
 
 /** Timeout of a TLS handshake, in milliseconds. */

@@ -1,5 +1,5 @@
-import type { PoolType, PoolTypes } from '../pool.types.ts'
 import type { StoredPool } from '../storage.store.ts'
+import type { PoolType, PoolTypes } from '../types/pool.types.ts'
 import { PoolSource } from '../types/source.schema.ts'
 import type { PoolKeys } from './encrypted-disks.ts'
 

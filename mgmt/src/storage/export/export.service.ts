@@ -6,7 +6,7 @@ import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import { notReady, roomIn } from '../storage.rules.ts'
-import { scratchFiles } from '../upload.scratch.ts'
+import { scratchFiles } from '../uploads/upload.scratch.ts'
 import type { Export } from './export.schema.ts'
 import type { Range } from './range.rules.ts'
 

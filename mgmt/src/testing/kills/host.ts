@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { ALL_RECORDS } from '../../core/store/keys.ts'
-import { createDirPool } from '../../storage/pool.driver.dir.ts'
+import { createDirPool } from '../../storage/driver/pool.driver.dir.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { makeDirectory } from '../../system/files/files.ts'
 import { testCore } from '../core.ts'

@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { remove, replaceFile } from '../../system/files/files.ts'
-import { createSimVmDriver } from '../../vms/vm.driver.sim.ts'
+import { createSimVmDriver } from '../../vms/sim/vm.driver.sim.ts'
 import type { VmDriver, VmSpec } from '../../vms/vm.driver.ts'
 
 const SUFFIX = '.json'

@@ -3,10 +3,10 @@ import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmContext } from '../vm.context.ts'
-import { addDisk, addNic, removeDisk, removeNic, updateDisk, updateNic } from '../vm.devices.ts'
 import type { NewNic, Vm, VmDiskAdd, VmDiskUpdate, VmNicUpdate } from '../vm.schema.ts'
 import type { VirtioPrepare, VirtioUndo } from './virtio.schema.ts'
 import { prepareVirtio, switchToVirtio, undoVirtio } from './virtio.ts'
+import { addDisk, addNic, removeDisk, removeNic, updateDisk, updateNic } from './vm.devices.ts'
 
 /** A VM with the revision of its config, the source of its ETag. */
 export interface VmWithRevision {

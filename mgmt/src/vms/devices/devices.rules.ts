@@ -1,4 +1,4 @@
-import { LIMITS } from '../limits.rules.ts'
+import { LIMITS } from '../hardware/limits.rules.ts'
 import type { DiskBus, NicModel, StoredBus, StoredModel } from './devices.schema.ts'
 
 /** Disk buses and adapter models. Pure, and shared with the UI. */

@@ -1,4 +1,4 @@
-import { withPresets } from '../hardware.rules.ts'
+import { withPresets } from '../hardware/hardware.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
 import { setAddressBits } from './address-bits.ts'
 import { connectDisks } from './controllers.ts'

@@ -1,4 +1,4 @@
-import type { DiskLimits } from '../hardware.schema.ts'
+import type { DiskLimits } from '../hardware/hardware.schema.ts'
 import { type El, el, find, text } from './el.ts'
 
 const MIB = 2 ** 20

@@ -1,5 +1,5 @@
-import { GUESTS } from '../guest.rules.ts'
-import { withPresets } from '../hardware.rules.ts'
+import { GUESTS } from '../hardware/guest-os.rules.ts'
+import { withPresets } from '../hardware/hardware.rules.ts'
 import { type El, el } from './el.ts'
 import { cpuModelElement } from './options.ts'
 import { files, type Hardware, METADATA_NAMESPACE } from './spec.ts'

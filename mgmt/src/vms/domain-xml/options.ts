@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import { OPTION_PRESETS, OPTIONS, type Options } from '../hardware.rules.ts'
-import { CpuModel, CpuPriority, Resolution, Watchdog } from '../hardware.schema.ts'
+import { OPTION_PRESETS, OPTIONS, type Options } from '../hardware/hardware.rules.ts'
+import { CpuModel, CpuPriority, Resolution, Watchdog } from '../hardware/hardware.schema.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import { attribute, type El, el, elements, find, put, remove, text } from './el.ts'
 import { isOwnPci, pciElement, pciOf } from './pci.ts'

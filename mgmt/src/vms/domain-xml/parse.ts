@@ -1,5 +1,5 @@
 import { NicModel } from '../devices/devices.schema.ts'
-import { chosenOptions } from '../hardware.rules.ts'
+import { chosenOptions } from '../hardware/hardware.rules.ts'
 import type { Layout } from '../layout/layout.schema.ts'
 import { GuestType } from '../vm.schema.ts'
 import { busIn } from './controllers.ts'

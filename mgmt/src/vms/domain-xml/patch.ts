@@ -1,6 +1,6 @@
 import { INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
-import { GUESTS } from '../guest.rules.ts'
-import { withPresets } from '../hardware.rules.ts'
+import { GUESTS } from '../hardware/guest-os.rules.ts'
+import { withPresets } from '../hardware/hardware.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
 import { busIn, connectDisks } from './controllers.ts'
 import {

@@ -1,4 +1,4 @@
-import { chosenOptions, type Options, withPresets } from '../hardware.rules.ts'
+import { chosenOptions, type Options, withPresets } from '../hardware/hardware.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
 import type { BootDevice, VmConfig } from '../vm.schema.ts'
 import { attribute, type El, find } from './el.ts'

@@ -6,11 +6,11 @@ import { ARRIVALS, type Arrival, arrivalStore, Owned } from '../migration/arriva
 import { toMove } from '../migration/departure.ts'
 import { createHandOver } from '../migration/hand-over.ts'
 import { whyBoundToHost, whyShared } from '../migration/migration.rules.ts'
+import { inStartOrder, startAgain } from '../power/vm.autostart.ts'
+import { isOff } from '../power/vm.power.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
-import { inStartOrder, startAgain } from '../vm.autostart.ts'
 import type { VmContext } from '../vm.context.ts'
-import { isOff } from '../vm.power.ts'
 import { createKeptStates } from './kept-states.ts'
 
 const unavailable = () => new ApiError('unavailable', 'The virtualisation service of the host does not respond.')

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { startVm } from '../power/vm.power.ts'
 import type { VmContext } from '../vm.context.ts'
-import { startVm } from '../vm.power.ts'
 
 /** A server forgets the locks of a failed host within this time. */
 const PATIENCE_MS = 5 * 60_000

@@ -1,6 +1,6 @@
 import { BUSES } from '../devices/devices.rules.ts'
 import type { DiskBus, NicModel } from '../devices/devices.schema.ts'
-import { LIMITS } from '../limits.rules.ts'
+import { LIMITS } from '../hardware/limits.rules.ts'
 import type { Guest, SourceBus, SourceModel, SourceVm } from './source.rules.ts'
 
 /** The disk buses and adapter models for the first start: those that the guest has drivers for. */

@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
 import type { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
-import { LIMITS } from '../limits.rules.ts'
+import { LIMITS } from '../hardware/limits.rules.ts'
 import { parseOvf } from '../ovf/ovf.rules.ts'
 import { parseQemuServer } from '../proxmox/qemu-server.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'

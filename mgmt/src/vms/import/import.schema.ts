@@ -3,7 +3,7 @@ import { Description, Id, Name } from '../../core/api/common.schema.ts'
 import { COMPRESSED_HEAD_BYTES, MAX_DESCRIPTOR_BYTES, MAX_NAME } from '../../storage/content/exported-vm.rules.ts'
 import { Checksum, WebAddress } from '../../storage/download/download.schema.ts'
 import { DiskBus, NicModel } from '../devices/devices.schema.ts'
-import { Cpus, MemoryMiB } from '../hardware.schema.ts'
+import { Cpus, MemoryMiB } from '../hardware/hardware.schema.ts'
 import { Firmware, GuestType } from '../vm.schema.ts'
 
 /** What is omitted follows from the source. The options have no defaults: earlier versions read stored downloads. */

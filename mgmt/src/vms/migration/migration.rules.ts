@@ -1,5 +1,5 @@
 import type { Hardware } from '../domain-xml/spec.ts'
-import { whyNoMemory, withPresets } from '../hardware.rules.ts'
+import { whyNoMemory, withPresets } from '../hardware/hardware.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
 
 type Devices = Pick<VmConfig, 'pciDevices' | 'usbDevices'>

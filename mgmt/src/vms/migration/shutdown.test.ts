@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
-import { createSimPool } from '../../storage/pool.driver.sim.ts'
+import { createSimPool } from '../../storage/driver/pool.driver.sim.ts'
 import type { PoolDriver } from '../../storage/storage.driver.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { testCore } from '../../testing/core.ts'

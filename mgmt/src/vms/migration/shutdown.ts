@@ -1,9 +1,9 @@
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { actOnVm, isOff, SHUTDOWN_MS, shutDown } from '../power/vm.power.ts'
+import { rebootNote } from '../power/vm.reboot.ts'
 import type { VmContext } from '../vm.context.ts'
-import { actOnVm, isOff, SHUTDOWN_MS, shutDown } from '../vm.power.ts'
-import { rebootNote } from '../vm.reboot.ts'
 
 /**
  * Shuts a VM down so that it can move. It is recorded first that the VM has to run: until another host has it, it is

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { expect, test } from 'vitest'
 import { recordKey } from '../../core/store/keys.ts'
-import { readSimDisk, writeSimDisk } from '../../storage/layer.sim.ts'
+import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { deathAt } from '../../testing/death.ts'
 import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'

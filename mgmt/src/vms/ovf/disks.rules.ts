@@ -1,5 +1,6 @@
 import { DiskBus } from '../devices/devices.schema.ts'
 import { attribute, type El, elements, find } from '../domain-xml/el.ts'
+import { LIMITS } from '../hardware/limits.rules.ts'
 import {
   bootDiskFirst,
   listed,
@@ -10,7 +11,6 @@ import {
   type SourceFile,
   short,
 } from '../import/source.rules.ts'
-import { LIMITS } from '../limits.rules.ts'
 import { isTrue } from './envelope.rules.ts'
 import { type Item, isItem, itemFrom, TYPES, unitBytes } from './items.rules.ts'
 

@@ -1,5 +1,6 @@
 import { NicModel } from '../devices/devices.schema.ts'
 import { attribute, type El, elements, find } from '../domain-xml/el.ts'
+import { LIMITS } from '../hardware/limits.rules.ts'
 import {
   macFrom,
   type Notes,
@@ -8,7 +9,6 @@ import {
   type SourceNic,
   type SourceVm,
 } from '../import/source.rules.ts'
-import { LIMITS } from '../limits.rules.ts'
 import { storageOf } from './disks.rules.ts'
 import { descendants, isTrue, readEnvelope, textAt } from './envelope.rules.ts'
 import { guestOf } from './guest.rules.ts'

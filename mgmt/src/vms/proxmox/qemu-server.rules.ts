@@ -1,4 +1,5 @@
 import { BiosUuid, type Identity, NicModel, SerialNumber } from '../devices/devices.schema.ts'
+import { LIMITS } from '../hardware/limits.rules.ts'
 import {
   bootDiskFirst,
   type Guest,
@@ -13,7 +14,6 @@ import {
   type SourceVm,
   short,
 } from '../import/source.rules.ts'
-import { LIMITS } from '../limits.rules.ts'
 
 /** Reads `qemu-server.conf`, the configuration of a VM in a backup of Proxmox VE (qm.conf(5)). */
 

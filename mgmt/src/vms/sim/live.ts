@@ -1,6 +1,6 @@
 import type { Hardware } from '../domain-xml/spec.ts'
-import { chosenOptions, withPresets } from '../hardware.rules.ts'
-import { type LiveChange, planLive } from '../live.rules.ts'
+import { chosenOptions, withPresets } from '../hardware/hardware.rules.ts'
+import { type LiveChange, planLive } from '../hardware/live.rules.ts'
 
 function changed(live: Hardware, change: LiveChange): Hardware {
   const options = withPresets(live.options)

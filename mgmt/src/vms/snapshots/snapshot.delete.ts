@@ -1,5 +1,5 @@
 import type { DiskFile } from '../../core/api/ports.ts'
-import { emptyIfNotFound } from '../vm.original.ts'
+import { emptyIfNotFound } from '../clones/vm.original.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
 import type { Move, StoredSnapshot } from './snapshot.store.ts'
 

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { createDirPool } from '../../storage/pool.driver.dir.ts'
+import { createDirPool } from '../../storage/driver/pool.driver.dir.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { createOverlay } from '../../system/disks/qemu-img.layers.ts'
 import { readQcow2 } from '../../system/disks/qemu-img.ts'

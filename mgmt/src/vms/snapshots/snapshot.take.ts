@@ -1,4 +1,4 @@
-import { remainingDisks } from '../vm.spec.ts'
+import { remainingDisks } from '../lifecycle/vm.spec.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, type Work } from './snapshot.context.ts'
 import type { SnapshotCreate } from './snapshot.schema.ts'

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { explainCpuLevel } from '../../../../mgmt/src/vms/cpu-level.rules.ts'
+import { explainCpuLevel } from '../../../../mgmt/src/vms/hardware/cpu-level.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { highAvailability } from '../../api/failover-queries.ts'

@@ -1,4 +1,4 @@
-import { consecutiveAddresses } from '../../../../mgmt/src/vms/clone.rules.ts'
+import { consecutiveAddresses } from '../../../../mgmt/src/vms/clones/clone.rules.ts'
 import { networksOf } from '../../../../mgmt/src/vms/cloud-init/networks.rules.ts'
 import type { CloudInit, VmClone } from '../../api/types.ts'
 import { Field } from '../../ui/Field.tsx'

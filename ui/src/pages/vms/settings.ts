@@ -1,4 +1,4 @@
-import { isWithin, LIMITS } from '../../../../mgmt/src/vms/limits.rules.ts'
+import { isWithin, LIMITS } from '../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import type { Vm, VmUpdate } from '../../api/types.ts'
 import { nameProblem } from '../names.ts'
 import type { VmDraft } from './create/draft.ts'

@@ -1,4 +1,4 @@
-import { OPTION_NAMES } from '../../../../mgmt/src/vms/hardware.rules.ts'
+import { OPTION_NAMES } from '../../../../mgmt/src/vms/hardware/hardware.rules.ts'
 import type { PowerState, Vm } from '../../api/types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 

@@ -2,8 +2,8 @@ import { hostname } from 'node:os'
 import { ApiError } from '../../../core/api/errors.ts'
 import * as rados from '../../../system/ceph/rados.ts'
 import * as rbd from '../../../system/ceph/rbd.ts'
-import type { PoolRef } from '../../pool.types.ts'
 import { type GroupOwner, hostTag, hostTagIn, ownersIn, partOf } from '../lvm-thin/lvm-thin.rules.ts'
+import type { PoolRef } from '../pool.types.ts'
 
 /** An object in each Ceph pool, whose tags name the hosts that use it for a LimiQuantix pool. */
 const OWNER = 'limiquantix.owner'

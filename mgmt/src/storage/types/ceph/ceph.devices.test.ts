@@ -1,5 +1,5 @@
 import { beforeEach, expect, it, vi } from 'vitest'
-import { layerHeader } from '../../layer.sim.ts'
+import { layerHeader } from '../../driver/layer.sim.ts'
 import { createReleases } from './ceph.devices.ts'
 
 const [OWN, MOVED, BASE] = [1, 2, 3].map(digit => `0198c0de-0000-7000-8000-00000000000${digit}`)

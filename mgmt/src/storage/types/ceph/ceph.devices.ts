@@ -1,6 +1,6 @@
 import { readHeads } from '../../../system/ceph/heads.ts'
 import * as rbd from '../../../system/ceph/rbd.ts'
-import { backingOf } from '../../volume.files.ts'
+import { backingOf } from '../../driver/volume.files.ts'
 import { partOf } from '../lvm-thin/lvm-thin.rules.ts'
 
 /**

@@ -6,7 +6,7 @@ import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import { newKey } from '../../../system/ceph/new-key.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
-import type { PoolRef, PoolTask } from '../../pool.types.ts'
+import type { PoolRef, PoolTask } from '../pool.types.ts'
 import { poll } from './ceph.poll.ts'
 import { keyring } from './config.rules.ts'
 

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it, vi } from 'vitest'
-import { layerHeader } from '../../layer.sim.ts'
+import { layerHeader } from '../../driver/layer.sim.ts'
 import { createDevicePool } from '../lvm-thin/lvm-thin.pool.ts'
 import { imagesIn } from './ceph.images.ts'
 

@@ -1,7 +1,7 @@
 import { ApiError, notFound } from '../../../core/api/errors.ts'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
-import type { PoolRef, PoolTask } from '../../pool.types.ts'
+import type { PoolRef, PoolTask } from '../pool.types.ts'
 import { disksHere, forgetNumber, removeDisk } from './ceph.disks.ts'
 import { poll } from './ceph.poll.ts'
 import { fits } from './placement.rules.ts'

@@ -1,7 +1,7 @@
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
-import type { PoolRef } from '../../pool.types.ts'
+import type { PoolRef } from '../pool.types.ts'
 import { disksHere, knownDisks, tagsOf } from './ceph.disks.ts'
 import { nameOfHost } from './ceph.rules.ts'
 

@@ -3,7 +3,7 @@ import { newId } from '../../../core/lib/id.ts'
 import { recordKey } from '../../../core/store/keys.ts'
 import type { Entry, Store } from '../../../core/store/store.ts'
 import type { HostDisk } from '../../../host/disks/disk.schema.ts'
-import type { PoolPeers } from '../../pool.peers.ts'
+import type { PoolPeers } from '../../pools/pool.peers.ts'
 import { cephType } from './pool.type.ceph.ts'
 import type { CephSource } from './source.schema.ts'
 

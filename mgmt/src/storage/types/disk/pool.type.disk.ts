@@ -8,11 +8,11 @@ import { wipe } from '../../../system/disks/wipefs.ts'
 import { labelMounted, labelUnmounted, readXfsLabel } from '../../../system/disks/xfs-label.ts'
 import * as files from '../../../system/files/files.ts'
 import { isMounted, mountAt, unmountAt } from '../../../system/systemd/mount-unit.ts'
-import { createDirPool } from '../../pool.driver.dir.ts'
-import type { PoolRef, PoolType } from '../../pool.types.ts'
+import { createDirPool } from '../../driver/pool.driver.dir.ts'
 import { diskSizes } from '../larger-disks.ts'
 import { refuseUnreachable } from '../last-reply.ts'
 import { mountPointOf } from '../mount-point.ts'
+import type { PoolRef, PoolType } from '../pool.types.ts'
 import type { DiskSource } from './source.schema.ts'
 
 const OPTIONS = ['noatime', 'nosuid', 'nodev', 'noexec']

@@ -2,7 +2,7 @@ import { hostname } from 'node:os'
 import { ApiError } from '../../../core/api/errors.ts'
 import { type Disk, isSeenByOthers } from '../../../host/disks/disk.rules.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
-import type { PoolRef } from '../../pool.types.ts'
+import type { PoolRef } from '../pool.types.ts'
 import { hostTag, hostTagIn, ownersIn, tagsOfOtherHosts } from './lvm-thin.rules.ts'
 
 function claimed(group: string, tag: string): ApiError {

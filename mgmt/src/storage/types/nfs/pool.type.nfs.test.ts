@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { newId } from '../../../core/lib/id.ts'
 import type { Entry, Store } from '../../../core/store/store.ts'
-import type { PoolPeers } from '../../pool.peers.ts'
+import type { PoolPeers } from '../../pools/pool.peers.ts'
 import { nfsPoolType } from './pool.type.nfs.ts'
 
 /** A directory instead of a mounted export. */

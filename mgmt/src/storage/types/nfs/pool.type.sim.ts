@@ -1,7 +1,7 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import { newId } from '../../../core/lib/id.ts'
-import { createSimType, type SimTypeOptions } from '../../pool.type.sim.ts'
-import type { PoolType } from '../../pool.types.ts'
+import { createSimType, type SimTypeOptions } from '../pool.type.sim.ts'
+import type { PoolType } from '../pool.types.ts'
 import { exportName, type NfsSource } from './source.schema.ts'
 
 const GIB = 1024 ** 3

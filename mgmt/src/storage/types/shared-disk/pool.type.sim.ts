@@ -1,10 +1,10 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import { diskWithId, requireBlank } from '../../../host/disks/disk.rules.ts'
-import { createSimType, type SimTypeOptions } from '../../pool.type.sim.ts'
-import type { PoolType } from '../../pool.types.ts'
 import { hasFiles } from '../../storage.driver.ts'
 import type { SimulatedDisks } from '../disk/pool.type.sim.ts'
 import { withoutFiles } from '../lvm-thin/pool.type.sim.ts'
+import { createSimType, type SimTypeOptions } from '../pool.type.sim.ts'
+import type { PoolType } from '../pool.types.ts'
 import { refuseLocal } from './shared-disk.rules.ts'
 import type { SharedDiskSource } from './source.schema.ts'
 

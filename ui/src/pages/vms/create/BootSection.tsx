@@ -1,6 +1,6 @@
 import { Disc3, HardDrive, SquareDashed } from 'lucide-react'
 import { useEffect, useRef } from 'react'
-import { GUEST_TYPES } from '../../../../../mgmt/src/vms/guest.rules.ts'
+import { GUEST_TYPES } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
 import { useSearchParam } from '../../../components/page.ts'
 import { useStore } from '../../../stores/create-store.ts'
 import { Card } from '../../../ui/Card.tsx'

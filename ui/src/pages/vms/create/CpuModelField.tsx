@@ -1,5 +1,5 @@
-import { explainCpuLevel } from '../../../../../mgmt/src/vms/cpu-level.rules.ts'
-import { CPU_MODELS } from '../../../../../mgmt/src/vms/hardware.rules.ts'
+import { explainCpuLevel } from '../../../../../mgmt/src/vms/hardware/cpu-level.rules.ts'
+import { CPU_MODELS } from '../../../../../mgmt/src/vms/hardware/hardware.rules.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import type { VmCreateForm } from './useVmCreate.ts'

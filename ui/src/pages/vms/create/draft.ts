@@ -1,5 +1,5 @@
-import { GUESTS } from '../../../../../mgmt/src/vms/guest.rules.ts'
-import type { Platform } from '../../../../../mgmt/src/vms/presets.rules.ts'
+import { GUESTS } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
+import type { Platform } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
 import type { GuestType } from '../../../../../mgmt/src/vms/vm.schema.ts'
 import type { VmCreate } from '../../../api/types.ts'
 import type { Provisioning } from '../../volumes/ProvisioningField.tsx'

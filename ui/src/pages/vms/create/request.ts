@@ -1,4 +1,4 @@
-import type { Platform } from '../../../../../mgmt/src/vms/presets.rules.ts'
+import type { Platform } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
 import type { VmCreate } from '../../../api/types.ts'
 import { cloudInitRequest } from '../cloud-init/draft.ts'
 import { type DraftField, memoryMiB, type VmDraft, wholeNumber } from './draft.ts'

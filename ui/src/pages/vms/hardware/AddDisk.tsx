@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { type FormEvent, useId, useState } from 'react'
 import { whyNoHotPlug } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
-import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/limits.rules.ts'
+import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Vm } from '../../../api/types.ts'

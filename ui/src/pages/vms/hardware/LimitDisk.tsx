@@ -1,6 +1,6 @@
 import { useState } from 'react'
-import { burstProblem } from '../../../../../mgmt/src/vms/hardware.rules.ts'
-import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/limits.rules.ts'
+import { burstProblem } from '../../../../../mgmt/src/vms/hardware/hardware.rules.ts'
+import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import type { Vm } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'

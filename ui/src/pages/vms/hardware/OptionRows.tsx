@@ -4,8 +4,8 @@ import {
   RESOLUTIONS,
   WATCHDOG_ACTIONS,
   withPresets,
-} from '../../../../../mgmt/src/vms/hardware.rules.ts'
-import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/limits.rules.ts'
+} from '../../../../../mgmt/src/vms/hardware/hardware.rules.ts'
+import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import type { Tagged } from '../../../api/client.ts'
 import type { Vm } from '../../../api/types.ts'
 import { Field } from '../../../ui/Field.tsx'

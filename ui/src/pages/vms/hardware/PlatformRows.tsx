@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
-import { GUEST_TYPES, GUESTS } from '../../../../../mgmt/src/vms/guest.rules.ts'
-import { type Platform, whyHostCannotRun } from '../../../../../mgmt/src/vms/presets.rules.ts'
+import { GUEST_TYPES, GUESTS } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
+import { type Platform, whyHostCannotRun } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
 import type { Tagged } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Vm } from '../../../api/types.ts'

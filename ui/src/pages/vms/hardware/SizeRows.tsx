@@ -1,4 +1,4 @@
-import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/limits.rules.ts'
+import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import type { Tagged } from '../../../api/client.ts'
 import type { Vm } from '../../../api/types.ts'
 import { Field } from '../../../ui/Field.tsx'

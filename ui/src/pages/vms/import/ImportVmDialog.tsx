@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { type FormEvent, useId, useState } from 'react'
-import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/limits.rules.ts'
+import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import type { TaskAccepted, VmImportRequest } from '../../../api/types.ts'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { Camera, Copy, History, Pencil, Trash2 } from 'lucide-react'
 import { useState } from 'react'
-import { LIMITS } from '../../../../../mgmt/src/vms/limits.rules.ts'
+import { LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import { queries } from '../../../api/queries.ts'

@@ -1,0 +1,116 @@
+import { randomInt } from 'node:crypto'
+import { setTimeout as delay } from 'node:timers/promises'
+import { newId } from '../../core/lib/id.ts'
+import { ALL_RECORDS } from '../../core/store/keys.ts'
+import { fillCluster } from '../../core/store/replicated/fill.ts'
+import { firstRevision } from '../../core/store/revisions.ts'
+import type { Entry } from '../../core/store/store.ts'
+import { type Endpoint, etcdClient } from '../../system/etcd/client.ts'
+import { memberStatus } from '../../system/etcd/members.ts'
+import { GOSSIP_KEY } from '../gossip/gossip.store.ts'
+import { readShared } from '../records/shared-records.ts'
+import { writeCertificates } from './authority.ts'
+import type { LocalMember } from './local-member.ts'
+import { addressesFor, endpointsOf, peerOfMember } from './member.addresses.ts'
+import { MEMBERS, type MemberRecord, memberKey } from './member.store.ts'
+import { type Membership, removeCopy, writeMembership } from './membership.ts'
+
+const START_MS = 30_000
+const SYNC_MS = 60_000
+const POLL_MS = 100
+
+/** A host's information about itself. */
+export type Self = Omit<MemberRecord, 'format' | 'state' | 'voter' | 'joinedAt'>
+
+/** Resolves when this member of etcd, the only one so far, accepts changes. */
+async function untilLeader(endpoint: Endpoint, { ca, cert, key }: LocalMember['files']): Promise<void> {
+  const client = etcdClient({ ca, cert, key })
+  const end = performance.now() + START_MS
+  try {
+    for (;;) {
+      const status = await memberStatus(client, endpoint).catch((error: Error) => error)
+      if (!(status instanceof Error) && status.hasLeader) return
+      if (performance.now() > end) throw new Error('etcd does not start', { cause: status })
+      await delay(POLL_MS)
+    }
+  } finally {
+    client.close()
+  }
+}
+
+/**
+ * Creates a cluster whose only voter is this host, with the content of its store. Until the membership is written,
+ * nothing has changed; a crash before leaves files that the next attempt removes.
+ */
+async function begin(local: LocalMember, self: Self, clusterId: string, generation: number): Promise<void> {
+  const { hostId, files, store, voter } = local
+  const { present } = local
+  const joinedAt = new Date().toISOString()
+  const own = { id: hostId, ...self, voter: true }
+  // Distinguishes the members of a cluster that was continued.
+  const token = `${clusterId}-${generation}-${newId()}`
+  await voter.start({ hostId, token, peers: [peerOfMember(own)], joins: false }, addressesFor([own], hostId))
+  const endpoints = endpointsOf([own], hostId)
+  const [endpoint] = endpoints
+  if (endpoint === undefined) throw new Error('this host has no endpoint')
+  await untilLeader(endpoint, files)
+
+  const membership: Membership = { format: 1, clusterId, generation, endpoints }
+  await store.exchange(async lone => {
+    // Everything in the store of a cluster is shared.
+    const { entries, revision } = present === undefined ? await readShared(lone) : await lone.list(ALL_RECORDS)
+    const before = entries.find(({ key }) => key === memberKey(hostId))
+    const record: MemberRecord = { format: 1, ...self, state: 'active', voter: true, joinedAt }
+    const value = before === undefined ? record : { ...record, joinedAt: (before.value as MemberRecord).joinedAt }
+    const member: Entry = { key: memberKey(hostId), value, revision: 0, createRevision: 0 }
+    const others = entries.flatMap(entry => {
+      if (entry.key === member.key || entry.key === GOSSIP_KEY) return []
+      return entry.key.startsWith(MEMBERS)
+        ? [{ ...entry, value: { ...(entry.value as object), voter: false } }]
+        : [entry]
+    })
+    const source = { entries: [...others, member], revision: firstRevision(revision), generation }
+    await fillCluster(endpoint, files, source)
+    const copy = local.openCopy(membership)
+    try {
+      await copy.synced(AbortSignal.timeout(SYNC_MS))
+      await writeMembership(files, membership)
+    } catch (error) {
+      await copy.close()
+      throw error
+    }
+    local.use(membership, copy)
+    return copy
+  })
+  if (present === undefined) return
+  await present.store.close()
+  await removeCopy(files, present.membership.generation)
+}
+
+/** Turns this single host into a cluster. */
+export async function formCluster(local: LocalMember, self: Self): Promise<void> {
+  const { hostId, files, addresses } = local
+  await local.discard()
+  const clusterId = newId()
+  await writeCertificates(files, { hostId, clusterId, addresses })
+  try {
+    await begin(local, self, clusterId, 1)
+  } catch (error) {
+    await local.discard()
+    throw error
+  }
+}
+
+/**
+ * Continues a cluster that has lost the majority of its voters, with this host's copy. The others remain members, and
+ * follow when they respond.
+ */
+export async function continueAlone(local: LocalMember, self: Self): Promise<void> {
+  const { present, voter } = local
+  if (present === undefined) throw new Error('this host belongs to no cluster')
+  await voter.stop()
+  await voter.erase()
+  const { clusterId, generation } = present.membership
+  // Hosts that were continued separately follow the last one. The numbers are unique, even if clocks are wrong.
+  await begin(local, self, clusterId, Math.max(generation, Date.now()) + randomInt(1, 1_000))
+}

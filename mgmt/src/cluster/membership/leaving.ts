@@ -1,0 +1,33 @@
+import { firstRevision } from '../../core/store/revisions.ts'
+import { keepOwnRecords } from '../records/own-store.ts'
+import type { LocalMember } from './local-member.ts'
+import { MEMBERS } from './member.store.ts'
+import { endMembership, removeMembershipFiles } from './membership.ts'
+import { removeRecordsOf } from './removing.ts'
+
+/**
+ * Makes this host continue alone with its VMs. Its own store gets everything first; then the membership ends, which is
+ * the decisive step. Its remaining records in the cluster are deleted last, or when it is removed there, so that they
+ * never disappear on this host.
+ */
+export async function leaveCluster(local: LocalMember): Promise<void> {
+  const { present, store, hostStore, hostId, files, voter, log } = local
+  if (present === undefined) return
+  let isMember = false
+  await store.exchange(async cluster => {
+    isMember = (await keepOwnRecords(local, present.store)) && !present.store.isRemoved()
+    // Readers compare revisions, so those of the next store must be higher.
+    hostStore.advance(firstRevision((await cluster.list(MEMBERS, { limit: 1 })).revision))
+    await endMembership(files)
+    local.forget()
+    return hostStore
+  })
+  if (isMember)
+    await removeRecordsOf(present.store, hostId).catch(error =>
+      log.warn({ err: error }, 'the cluster does not respond; declare this host gone on another one'),
+    )
+  await present.store.close()
+  await voter.stop()
+  await voter.erase()
+  await removeMembershipFiles(files)
+}

@@ -1,0 +1,224 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { z } from 'zod'
+import { etcdClient } from '../../system/etcd/client.ts'
+import { memberStatus } from '../../system/etcd/members.ts'
+import type { HostRecord, RecordPlan } from '../join/join.plan.ts'
+import type { Admission, Inventory } from '../join/join.schema.ts'
+import { keepOwnRecords, watchForOwnStore } from '../records/own-store.ts'
+import { inventoryOf, readShared, recordsIn } from '../records/shared-records.ts'
+import { idleRounds } from '../voters/idle-rounds.ts'
+import { voterSilence } from '../voters/voter.silence.ts'
+import { type Surroundings, settleVoters } from '../voters/voters.ts'
+import { readAuthority } from './authority.ts'
+import { activate, enterCluster } from './entering.ts'
+import { continueAlone, formCluster, type Self } from './forming.ts'
+import { leaveCluster } from './leaving.ts'
+import type { LocalMember } from './local-member.ts'
+import { addressesFor, endpointsOf, ownEndpoint, peerOfMember } from './member.addresses.ts'
+import { type Member, memberStore } from './member.store.ts'
+import { finishRemovals, removeGoneHost } from './removing.ts'
+import { followSuccessor, successorSearch } from './returning.ts'
+
+const Named = z.looseObject({ name: z.string() })
+
+/**
+ * Changes of this host's membership, for other services. They run one after another, because each depends on the result
+ * of the previous one.
+ */
+export interface LocalActions {
+  isMember(): boolean
+  self(): Self
+  /** Does nothing when this host is a member. */
+  form(): Promise<void>
+  /** The data for a joining host. */
+  admission(): Promise<Admission>
+  inventory(joiningId: string): Promise<Inventory>
+  /** This host's own records, while it is on its own. */
+  records(): Promise<HostRecord[]>
+  enter(admission: Admission, plan: (inventory: Inventory, own: HostRecord[]) => RecordPlan): Promise<RecordPlan>
+  leave(): Promise<void>
+  continueAlone(): Promise<void>
+  /**
+   * Removes a lost host with its records. This host gets its volumes and images in shared pools. Returns their names,
+   * and those of the lost VMs.
+   */
+  removeHost(hostId: string): Promise<{ lostVms: string[]; kept: string[] }>
+  clusterId(): string | undefined
+  /** Whether this host continues alone because its membership file could not be read. */
+  isCutOff(): boolean
+  /** True when changes are possible, otherwise the reason. */
+  writable(): true | string
+  /** Whether this host's member of etcd votes, if it should. */
+  votes(members: readonly Member[]): Promise<boolean>
+  /** Resumes the membership after a start of the service. */
+  resume(members: readonly Member[]): Promise<void>
+  /** Whether other hosts have removed this one: `keepOwnRecords` then makes it leave. */
+  isRemoved(): boolean
+  /** Keeps this host able to continue alone at any time. It does so when others have removed it. */
+  keepOwnRecords(): Promise<void>
+  /** One step towards the right voters. Resolves with whether there may be another one. */
+  settle(members: readonly Member[], surroundings: Omit<Surroundings, 'silence'>): Promise<boolean>
+  close(): Promise<void>
+}
+
+/** Time for the only voter of a cluster to become ready after a start. */
+const READY_MS = 10_000
+const POLL_MS = 50
+
+/** `changed` is called when this host has become a member, or is no longer one. */
+export function localActions(local: LocalMember, self: () => Self, changed: () => Promise<void>): LocalActions {
+  const { store, files, hostId, voter, log } = local
+  const client = etcdClient({ ca: files.ca, cert: files.cert, key: files.key })
+  const closing = new AbortController()
+  const findSuccessor = successorSearch(local, client)
+  const silence = voterSilence(client, hostId)
+  const rounds = idleRounds()
+  /** Whether a host may have been declared gone, and not everything of it removed. */
+  let mayBeUnfinished = true
+  const finishUnfinished = async () => {
+    if (!mayBeUnfinished) return
+    mayBeUnfinished = false
+    await finishRemovals(store, hostId).catch(error => {
+      mayBeUnfinished = true
+      throw error
+    })
+  }
+  const home = watchForOwnStore(store, hostId, closing.signal)
+  let last: Promise<unknown> = Promise.resolve()
+  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
+    const turn = last.then(work, work)
+    last = turn.catch(() => {})
+    return turn
+  }
+  const entries = async () => (await readShared(store)).entries
+  const keepOwn = () =>
+    inTurn(async () => {
+      const { present } = local
+      if (present === undefined) return
+      const isRemoved = present.store.isRemoved()
+      if (!isRemoved && !home.take()) return
+      const isKept = isRemoved ? Promise.resolve(false) : keepOwnRecords(local, present.store)
+      if (
+        await isKept.catch(error => {
+          home.again()
+          throw error
+        })
+      )
+        return
+      log.warn('this host was declared gone, and continues alone')
+      await leaveCluster(local)
+      await changed()
+    })
+  return {
+    isMember: () => local.present !== undefined,
+    self,
+    form: () =>
+      inTurn(async () => {
+        if (local.present !== undefined) return
+        await formCluster(local, self())
+        await changed()
+      }),
+    async admission() {
+      const { present } = local
+      if (present === undefined) throw new Error('this host belongs to no cluster')
+      const { clusterId, generation } = present.membership
+      const members = await memberStore(store).list()
+      // As other hosts reach them: `hostId` is not one of them.
+      const endpoints = endpointsOf(members, '')
+      return { clusterId, generation, endpoints, authority: await readAuthority(files) }
+    },
+    inventory: async joiningId => inventoryOf(await entries(), joiningId),
+    records: async () => recordsIn(await entries()),
+    enter: (admission, plan) =>
+      inTurn(async () => {
+        const done = await enterCluster(local, admission, self(), plan)
+        await changed()
+        return done
+      }),
+    leave: () =>
+      inTurn(async () => {
+        await leaveCluster(local)
+        await changed()
+      }),
+    async continueAlone() {
+      // A host that was removed leaves instead.
+      home.again()
+      await keepOwn()
+      await inTurn(async () => {
+        // The request may have been repeated: changes since the first one would be lost.
+        if (local.present === undefined || local.writable() === true) return
+        await continueAlone(local, self())
+        await changed()
+      })
+    },
+    async removeHost(id) {
+      const { removed, passedOn } = await removeGoneHost(store, id, hostId).finally(() => {
+        // This one may be interrupted, or one of the host that is gone.
+        mayBeUnfinished = true
+      })
+      const nameOf = ({ value }: HostRecord) => Named.parse(value).name
+      return { lostVms: removed.filter(({ kind }) => kind === 'vms').map(nameOf), kept: passedOn.map(nameOf) }
+    },
+    isCutOff: local.isCutOff,
+    clusterId: () => local.present?.membership.clusterId,
+    writable: local.writable,
+    async votes(members) {
+      const own = members.find(({ id }) => id === hostId)
+      if (own?.voter !== true) return true
+      const status = await memberStatus(client, ownEndpoint(own)).catch(() => undefined)
+      return status?.hasLeader === true && !status.isLearner
+    },
+    async resume(members) {
+      // It may have been removed while it was off.
+      await keepOwn().catch(error => log.warn({ err: error }, 'the records of this host cannot be kept at home'))
+      const { present } = local
+      if (present === undefined) return
+      // A recreated copy contains no members. A member of etcd without data ends on its own.
+      const known = members.length > 0 ? members : [{ id: hostId, ...self(), voter: true }]
+      const own = known.find(({ id }) => id === hostId)
+      // It may have become a voter just before it was switched off. Without it there is no majority, so no record would
+      // contain that.
+      if (own !== undefined && (own.voter || voter.hasData())) {
+        const peers = known.filter(each => each.voter || each === own).map(peerOfMember)
+        const token = present.membership.clusterId
+        await voter.start({ hostId, token, peers, joins: true }, addressesFor(known, hostId))
+        // The services that start next may write. Without a majority they have to start without.
+        const end = performance.now() + READY_MS
+        while (local.writable() !== true && performance.now() < end) await delay(POLL_MS)
+      }
+      await changed()
+    },
+    isRemoved: () => local.present?.store.isRemoved() === true,
+    keepOwnRecords: keepOwn,
+    settle: (members, surroundings) =>
+      inTurn(async () => {
+        const { contactOf, unknownEndpoints } = surroundings
+        const known = { members, contacts: members.map(({ id }) => contactOf(id)), unknownEndpoints }
+        const votes = members.some(({ id, voter }) => voter && id === hostId)
+        // One that begins or ends to vote has something to do, and one without a majority looks for the others.
+        const isWell = () => votes === local.votes && local.writable() === true && !mayBeUnfinished
+        if (isWell() && rounds.canSkip(known)) return false
+        const hasMore = await settleVoters(local, client, members, { ...surroundings, silence })
+        const successor = await findSuccessor(members, contactOf)
+        if (successor === undefined) {
+          // The service may have been interrupted before that, and must also start while no other host responds.
+          if (local.writable() === true) {
+            await activate(local)
+            await finishUnfinished()
+          }
+          // Each round asks another host whether some have continued without this one.
+          rounds.record(known, { isQuiet: isWell() && !hasMore, enough: members.length + 2 })
+          return hasMore
+        }
+        await followSuccessor(local, self().name, successor)
+        await changed()
+        return true
+      }),
+    close: async () => {
+      closing.abort()
+      await last
+      client.close()
+      await local.end()
+    },
+  }
+}

@@ -1,0 +1,125 @@
+import { existsSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
+import type { Logger } from 'pino'
+import type { ExchangeableStore } from '../../core/store/exchangeable.ts'
+import { repairCopy } from '../../core/store/replicated/repair.ts'
+import type { ReplicatedStore } from '../../core/store/replicated/replicated.ts'
+import type { SqliteStore } from '../../core/store/sqlite.ts'
+import type { MemberRunner } from '../../system/etcd/member.config.ts'
+import { openClusterStore } from '../records/cluster.copy.ts'
+import { keepOwnRecords } from '../records/own-store.ts'
+import { readShared } from '../records/shared-records.ts'
+import { memberKey } from './member.store.ts'
+import {
+  DamagedMembershipError,
+  type Membership,
+  type MembershipFiles,
+  readMembership,
+  setMembershipAside,
+} from './membership.ts'
+
+export interface LocalMemberOptions {
+  files: MembershipFiles
+  hostId: string
+  /** Names in its certificate besides its id: where hosts share a machine, they identify each other by address. */
+  addresses: readonly string[]
+  store: ExchangeableStore
+  hostStore: SqliteStore
+  /** The member of etcd on this host. */
+  voter: MemberRunner
+  /** It is a separate unit, and continues while this service restarts. */
+  votesAlone: boolean
+  log: Logger
+}
+
+/** This host's membership of a cluster, if it has one. */
+export interface LocalMember extends LocalMemberOptions {
+  readonly present: { readonly membership: Membership; readonly store: ReplicatedStore } | undefined
+  /** Whether this host runs a member of etcd; undefined until that was checked. */
+  votes: boolean | undefined
+  /** False once it has prepared the other hosts for its shutdown: it then leaves the voters and their records alone. */
+  mayLead: boolean
+  /** Opens this host's copy of the cluster, which becomes the current one with `use`. */
+  openCopy(membership: Membership): ReplicatedStore
+  use(membership: Membership, store: ReplicatedStore): void
+  /** After it has left. */
+  forget(): void
+  /** Removes the files of an attempt that was interrupted before it made this host a member. */
+  discard(): Promise<void>
+  /** True when changes are possible, otherwise the reason. */
+  writable(): true | string
+  /** Ends a member of etcd that is a process of this service; a unit continues. */
+  end(): Promise<void>
+  /** Called when `writable()` may have changed. */
+  onWritable(listener: () => void): void
+  /** Whether this host continues alone because its membership file could not be read. */
+  isCutOff(): boolean
+}
+
+/** Opens the store of the cluster when this host is a member. Needs neither the network nor a majority. */
+export async function openLocalMember(options: LocalMemberOptions): Promise<LocalMember> {
+  const { files, hostId, store, voter, log } = options
+  const listeners = new Set<() => void>()
+  let present: LocalMember['present']
+  const tell = () => {
+    for (const listener of listeners) listener()
+  }
+  const openCopy = (membership: Membership) => {
+    // Joining removes the files of an earlier attempt itself.
+    const isOwn = (key: string) => present?.store === copy && key === memberKey(hostId)
+    const copy: ReplicatedStore = openClusterStore(files, membership, { hostId, log, onWritable: tell, isOwn })
+    return copy
+  }
+
+  const readOwn = async () => {
+    try {
+      return await readMembership(files)
+    } catch (error) {
+      // Memory or file handles may be exhausted for a moment: the next start of the service reads it again.
+      if (!(error instanceof DamagedMembershipError)) throw error
+      log.error({ err: error }, 'the file of the membership is damaged: this host continues alone')
+      await setMembershipAside(files)
+      await voter.stop()
+      return undefined
+    }
+  }
+  const membership = await readOwn()
+  if (membership !== undefined) {
+    if (await repairCopy(files.copy(membership.generation), () => readShared(options.hostStore)))
+      log.error('the copy of the cluster was damaged or missing, and is recreated')
+    const copy = openCopy(membership)
+    // Before any information arrives from the others, which may have removed this host.
+    await keepOwnRecords(options, copy).catch(error => log.warn({ err: error }, 'own records cannot be kept at home'))
+    await store.exchange(async () => copy)
+    present = { membership, store: copy }
+  }
+  return {
+    ...options,
+    votes: undefined,
+    mayLead: true,
+    get present() {
+      return present
+    },
+    openCopy,
+    use(next, copy) {
+      present = { membership: next, store: copy }
+      tell()
+    },
+    forget() {
+      present = undefined
+      tell()
+    },
+    async discard() {
+      if (present !== undefined) throw new Error('this host is a member')
+      await voter.stop()
+      await voter.erase()
+      for (const directory of [files.directory, files.damaged]) await rm(directory, { recursive: true, force: true })
+    },
+    end: async () => {
+      if (!options.votesAlone) await voter.stop()
+    },
+    writable: () => present?.store.writable() ?? true,
+    onWritable: listener => void listeners.add(listener),
+    isCutOff: () => present === undefined && existsSync(files.damaged),
+  }
+}

@@ -1,0 +1,84 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { ALL_RECORDS } from '../../core/store/keys.ts'
+import type { Store } from '../../core/store/store.ts'
+import type { HostRecord } from '../join/join.plan.ts'
+import { commitInBatches } from '../records/batches.ts'
+import {
+  deletesOf,
+  inheritedFrom,
+  pathOf,
+  putsOf,
+  readShared,
+  recordsIn,
+  recordsOfHost,
+} from '../records/shared-records.ts'
+import { leftInSharedPools } from '../records/shared-volumes.ts'
+import { memberKey } from './member.store.ts'
+
+/** How often others may change what is removed. */
+const ATTEMPTS = 5
+/** Hosts that were declared gone and whose records are not all removed yet, by their ids. */
+const REMOVALS = `${ALL_RECORDS}removals/`
+
+export interface Removed {
+  removed: HostRecord[]
+  passedOn: HostRecord[]
+}
+
+/** `volumeOwnerId` gets the volumes and images of a lost host in shared pools; a leaving host keeps them. */
+async function remove(store: Store, hostId: string, volumeOwnerId?: string): Promise<Removed> {
+  const removed = new Map<string, HostRecord>()
+  const passedOn = new Map<string, HostRecord>()
+  const member = memberKey(hostId)
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const { entries } = await readShared(store)
+    const all = recordsIn(entries)
+    // It has joined again, with all that it has.
+    const isBack = volumeOwnerId !== undefined && entries.some(({ key }) => key === member)
+    const passing = volumeOwnerId === undefined ? [] : leftInSharedPools(all, hostId, volumeOwnerId)
+    const passed = new Set(passing.map(pathOf))
+    const removing = recordsOfHost(all, hostId).filter(record => !passed.has(pathOf(record)))
+    const newOwner = all.find(({ kind, id }) => kind === 'members' && id !== hostId)
+    const inherited = newOwner === undefined ? [] : inheritedFrom(all, hostId, newOwner.id)
+    const changes = [...putsOf([...inherited, ...passing]), ...deletesOf(removing)]
+    if (!isBack) {
+      for (const record of passing) passedOn.set(pathOf(record), record)
+      for (const record of removing) removed.set(pathOf(record), record)
+    }
+    if (isBack || (await commitInBatches(store, [...changes, { op: 'delete', key: member }], entries, [member])))
+      return { removed: [...removed.values()], passedOn: [...passedOn.values()] }
+  }
+  throw new ApiError('unavailable', 'The cluster is changing too fast. Try again.')
+}
+
+/**
+ * Removes the records of an earlier attempt, or all records of a leaving host. Another host gets the bridged networks
+ * and shared pools that belonged to it, because all hosts use them. It remains a member until all records are removed,
+ * so that another host can remove it after an interruption.
+ */
+export const removeRecordsOf = async (store: Store, hostId: string): Promise<void> => void (await remove(store, hostId))
+
+const finish = async (store: Store, hostId: string, newOwnerId: string): Promise<Removed> => {
+  const done = await remove(store, hostId, newOwnerId)
+  await store.commit([{ op: 'delete', key: `${REMOVALS}${hostId}` }])
+  return done
+}
+
+/**
+ * Removes a host that no longer exists; `newOwnerId` gets its volumes and images in shared pools. Its membership is
+ * deleted before its records: if the host returns, it sees that it was removed, and does not delete its own copies of
+ * them. After an interruption it is not listed any more, so `finishRemovals` does the rest.
+ */
+export async function removeGoneHost(store: Store, hostId: string, newOwnerId: string): Promise<Removed> {
+  await store.commit([
+    { op: 'put', key: `${REMOVALS}${hostId}`, value: {} },
+    { op: 'delete', key: memberKey(hostId) },
+  ])
+  return await finish(store, hostId, newOwnerId)
+}
+
+/** Without it, names would stay taken, and the volumes in shared pools could not be used. */
+export async function finishRemovals(store: Store, newOwnerId: string): Promise<void> {
+  const { entries } = await store.list(REMOVALS)
+  for (const { key } of entries) await finish(store, key.slice(REMOVALS.length), newOwnerId)
+}

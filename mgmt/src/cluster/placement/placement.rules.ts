@@ -1,0 +1,106 @@
+import { whyCpuUnsuitable } from '../../vms/hardware/cpu-level.rules.ts'
+
+/** The requirements of a new VM. */
+export interface Needs {
+  readonly cpus: number
+  /** The x86-64 level of its processor; 0 for any. */
+  readonly cpuLevel: number
+  readonly memoryMiB: number
+  readonly diskGiB: number
+  /** A requirement that only one host meets, for example an image, as text. */
+  readonly only: readonly { readonly hostId: string; readonly what: string }[]
+}
+
+/** A host with its free resources. Those of a VM count as used while the VM is on. */
+export interface Room {
+  readonly id: string
+  readonly name: string
+  /** Why it accepts no VMs now, if so. */
+  readonly problem: string | null
+  readonly threads: number
+  /** The x86-64 level of its processor, if known. */
+  readonly cpuLevel?: number | undefined
+  readonly givenCpus: number
+  readonly memoryMiB: number
+  readonly givenMemoryMiB: number
+  readonly poolGiB: number
+  readonly freePoolGiB: number
+  /** All VMs, including those that are off. */
+  readonly vms: number
+  /** Images that it would have to copy from another host. */
+  readonly copies?: number
+  /** Grows with the placement rules that the VM would violate there. */
+  readonly broken?: number
+}
+
+/** `spread` uses all hosts evenly, `pack` as few as possible. */
+export type Strategy = 'spread' | 'pack'
+
+export type Placement =
+  | { readonly hostId: string; readonly because: string }
+  | { readonly hostId: undefined; readonly refusals: readonly string[] }
+
+/** The host itself needs some memory. */
+const HOST_MEMORY_MIB = 1_024
+/** A host that has the images is preferred to one that is less full by up to this share. */
+const COPYING = 0.1
+/** Virtual CPUs per thread before guests become noticeably slower. */
+const CPUS_PER_THREAD = 4
+
+const gib = (mib: number): string => `${Math.max(0, Math.floor(mib / 102.4) / 10)} GiB`
+const freeMiB = ({ memoryMiB, givenMemoryMiB }: Room): number => memoryMiB - HOST_MEMORY_MIB - givenMemoryMiB
+
+/** Why this host is not suitable, as text that follows its name. */
+export function whyNotOn(room: Room, { cpus, cpuLevel, memoryMiB, diskGiB, only }: Needs): string | undefined {
+  if (room.problem !== null) return room.problem
+  const elsewhere = only.find(({ hostId }) => hostId !== room.id)
+  if (elsewhere !== undefined) return `does not have ${elsewhere.what}`
+  const unsuitable = whyCpuUnsuitable(cpuLevel, room.cpuLevel)
+  if (unsuitable !== undefined) return unsuitable
+  if (cpus > room.threads * CPUS_PER_THREAD) return `has ${room.threads} CPUs, too few for ${cpus}`
+  if (memoryMiB > freeMiB(room)) return `has ${gib(freeMiB(room))} of memory left, ${gib(memoryMiB)} are needed`
+  if (diskGiB > room.freePoolGiB)
+    return `has ${Math.floor(room.freePoolGiB)} GiB of storage left, ${diskGiB} are needed`
+  return undefined
+}
+
+/** How full the host would be with the VM, between 0 and 1, according to its scarcest resource. */
+function fullness(room: Room, { cpus, memoryMiB, diskGiB }: Needs): number {
+  const memory = (room.givenMemoryMiB + memoryMiB) / Math.max(1, room.memoryMiB - HOST_MEMORY_MIB)
+  const cpu = (room.givenCpus + cpus) / Math.max(1, room.threads * CPUS_PER_THREAD)
+  const storage = diskGiB === 0 ? 0 : 1 - (room.freePoolGiB - diskGiB) / Math.max(1, room.poolGiB)
+  return Math.max(memory, cpu, storage)
+}
+
+/** The host for a new VM and the reason, or why none is suitable. Deterministic. */
+export function placeVm(needs: Needs, rooms: readonly Room[], strategy: Strategy): Placement {
+  const judged = rooms.map(room => ({ room, refusal: whyNotOn(room, needs), full: fullness(room, needs) }))
+  const fitting = judged.filter(({ refusal }) => refusal === undefined)
+  const sign = strategy === 'spread' ? 1 : -1
+  const bestOf = (costOf: (room: Room) => number) =>
+    fitting.toSorted(
+      (a, b) =>
+        (a.room.broken ?? 0) - (b.room.broken ?? 0) ||
+        sign * (a.full - b.full) + costOf(a.room) - costOf(b.room) ||
+        sign * (a.room.vms - b.room.vms) ||
+        (a.room.name < b.room.name ? -1 : 1),
+    )[0]
+  const best = bestOf(({ copies = 0 }) => (copies > 0 ? COPYING : 0))
+  if (best === undefined)
+    return { hostId: undefined, refusals: judged.map(({ room, refusal }) => `${room.name} ${refusal}`) }
+  const { id, name } = best.room
+  const [bound] = needs.only
+  if (bound !== undefined) return { hostId: id, because: `Placed on ${name}, which has ${bound.what}.` }
+  const left = `${gib(freeMiB(best.room))} of memory and ${Math.floor(best.room.freePoolGiB)} GiB of storage were left`
+  const why =
+    fitting.length === 1
+      ? 'the only suitable host'
+      : fitting.some(({ room }) => room.broken !== best.room.broken)
+        ? 'which suits the placement rules best'
+        : best !== bestOf(() => 0)
+          ? 'which has the images already'
+          : strategy === 'spread'
+            ? `the least used of ${fitting.length} suitable hosts`
+            : `the fullest of ${fitting.length} suitable hosts`
+  return { hostId: id, because: `Placed on ${name}, ${why}: ${left}.` }
+}

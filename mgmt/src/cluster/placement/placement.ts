@@ -1,0 +1,210 @@
+import { z } from 'zod'
+import type { ResourceKind } from '../../core/api/common.schema.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import { nameKey, recordKey } from '../../core/store/keys.ts'
+import type { Store } from '../../core/store/store.ts'
+import type { Host } from '../../host/overview/host.schema.ts'
+import type { Pool } from '../../storage/storage.schema.ts'
+import { neededCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
+import { CpuModel } from '../../vms/hardware/hardware.schema.ts'
+import type { Vm } from '../../vms/vm.schema.ts'
+import type { Choice } from '../peers/chosen.ts'
+import type { Others } from '../peers/others.ts'
+import { withRules } from './placement.affinity.ts'
+import { imagesMissingOn, neededImages } from './placement.images.ts'
+import { type Needs, placeVm, type Room } from './placement.rules.ts'
+
+/** A host that responds is not passed over because its data takes longer than a page would wait. */
+const DATA_MS = 15_000
+
+const GIB = 1024 ** 3
+const MIB = 1024 ** 2
+
+/** The part of `VmCreate` that placement needs. The host that creates the VM validates everything. */
+const Wanted = z.object({
+  name: z.string(),
+  cpus: z.number().default(2),
+  memoryMiB: z.number().default(2048),
+  cpuModel: CpuModel.optional(),
+  hardwareVirtualisation: z.boolean().optional(),
+  disks: z
+    .array(z.object({ sizeGiB: z.number(), poolId: z.string().optional(), imageId: z.string().nullish() }))
+    .default([]),
+  nics: z.array(z.object({ networkId: z.string() })).default([]),
+  cdromImageId: z.string().nullish(),
+  driversImageId: z.string().nullish(),
+  placement: z.enum(['spread', 'pack']).default('spread'),
+  tags: z.array(z.string()).default([]),
+})
+
+const Placed = z.object({
+  name: z.string(),
+  hostId: z.string(),
+  config: z.object({
+    shared: z.boolean().optional(),
+    poolId: z.string().optional(),
+    network: z.object({ type: z.string() }).optional(),
+    source: z.object({ type: z.string() }).optional(),
+  }),
+})
+
+/** The data of all hosts, including this one. */
+export interface AllHosts {
+  hosts(): Promise<Host[]>
+  vms(): Promise<Vm[]>
+  pools(): Promise<Pool[]>
+}
+
+/** The same for one host. */
+export interface OwnLists {
+  hosts(): Host[]
+  vms(): Vm[]
+  pools(): Promise<Pool[]>
+}
+
+/** Adds the items of the other hosts to the lists of this one. */
+export function allHosts(own: OwnLists, others: () => Pick<Others, 'list'> | undefined): AllHosts {
+  const withOthers = async <T>(kind: string, mine: T[] | Promise<T[]>) =>
+    [...(await mine), ...((await others()?.list(kind, DATA_MS)) ?? [])] as T[]
+  return {
+    hosts: () => withOthers('hosts', own.hosts()),
+    vms: () => withOthers('vms', own.vms()),
+    pools: () => withOthers('pools', own.pools()),
+  }
+}
+
+export const placed = async (store: Store, kind: ResourceKind, id: string) =>
+  Placed.safeParse((await store.get(recordKey(kind, id)))?.value).data
+
+/** Something that a VM refers to, with a name for the user. */
+export type Reference = [kind: ResourceKind, noun: string, id: string | null | undefined]
+
+/** The reference that only one host has. */
+export async function onOneHost(store: Store, references: readonly Reference[]): Promise<Needs['only']> {
+  const found = references.map(async ([kind, noun, id]) => {
+    const record = typeof id === 'string' ? await placed(store, kind, id) : undefined
+    if (record === undefined) return []
+    const { name, hostId, config } = record
+    // A copy has a name of its own, which users do not see.
+    const [image] = kind === 'images' ? await neededImages(store, [id ?? '']) : []
+    const pool = config.poolId === undefined ? undefined : await placed(store, 'pools', config.poolId)
+    const isEverywhere = image?.isShared || config.shared || pool?.config.shared || config.network?.type === 'bridged'
+    return isEverywhere ? [] : [{ hostId, what: `the ${noun} "${image?.name ?? name}"` }]
+  })
+  return (await Promise.all(found)).flat()
+}
+
+/** The name of a referenced pool that a host does not reach, by the id of the host. */
+export async function poolsOutOfReach(
+  store: Store,
+  references: readonly Reference[],
+  pools: readonly Pool[],
+): Promise<Map<string, string>> {
+  const found = references.map(async ([kind, , id]) =>
+    kind === 'pools' ? id : id && (await placed(store, kind, id))?.config.poolId,
+  )
+  const needed = new Set(await Promise.all(found))
+  const views = pools.filter(({ id }) => needed.has(id))
+  return new Map(
+    views.flatMap(({ name, state: { hosts = [] } }) =>
+      hosts.filter(({ status }) => status === 'offline').map(({ hostId }) => [hostId, name] as const),
+    ),
+  )
+}
+
+/**
+ * Why a host has no space for disks in pools that the request names, as text that follows its name. `sizes` are in GiB,
+ * by pool; `diskGiB` is for the host's own pool, and may come on top.
+ */
+function whyNoSpace(
+  hostId: string,
+  { sizes, diskGiB }: { sizes: ReadonlyMap<string, number>; diskGiB: number },
+  pools: readonly Pool[],
+): string | undefined {
+  for (const { id, name, config, state } of pools) {
+    const named = sizes.get(id)
+    const isHere = config.shared ? state.hosts?.some(host => host.hostId === hostId) : config.hostId === hostId
+    if (named === undefined || !isHere) continue
+    const needed = named + (state.default && !config.shared ? diskGiB : 0)
+    const free = state.availableBytes / GIB
+    if (needed > free) return `has ${Math.floor(free)} GiB left in the pool "${name}", ${needed} are needed`
+  }
+  return undefined
+}
+
+export function roomsOf(hosts: readonly Host[], vms: readonly Vm[], pools: readonly Pool[]): Room[] {
+  return hosts.map(({ id, name, state }) => {
+    const own = vms.filter(vm => vm.state.hostId === id)
+    const on = own.filter(vm => vm.state.phase === 'creating' || !['off', 'crashed'].includes(vm.state.power))
+    // Each host reports its own pool as the default one.
+    const pool = pools.find(({ config, state }) => config.hostId === id && !config.shared && state.default)?.state
+    const problems = { online: null, offline: 'does not respond', 'shutting-down': 'is shutting down' }
+    const isInMaintenance = state.maintenance === 'on' || state.maintenance === 'entering'
+    const problem = problems[state.status] ?? (isInMaintenance ? 'is in maintenance mode' : null)
+    return {
+      ...{ id, name, problem, threads: state.cpu.threads, cpuLevel: state.cpu.level, vms: own.length },
+      givenCpus: on.reduce((sum, vm) => sum + vm.config.cpus, 0),
+      memoryMiB: state.memoryBytes / MIB,
+      givenMemoryMiB: on.reduce((sum, vm) => sum + vm.config.memoryMiB, 0),
+      ...{ poolGiB: (pool?.capacityBytes ?? 0) / GIB, freePoolGiB: (pool?.availableBytes ?? 0) / GIB },
+    }
+  })
+}
+
+/**
+ * Selects a host for a new VM whose request names none. Undefined for an invalid body, which this host then refuses.
+ * Throws `illegal_state` when no host is suitable.
+ */
+export async function chooseForVm(body: unknown, store: Store, all: AllHosts): Promise<Choice | undefined> {
+  const wanted = Wanted.safeParse(body).data
+  if (wanted === undefined) return undefined
+
+  // Its host detects whether this is a repeated request, or the name is in use.
+  const namesake = z.string().safeParse((await store.get(nameKey('vms', wanted.name)))?.value).data
+  const present = namesake === undefined ? undefined : await placed(store, 'vms', namesake)
+  if (present !== undefined) return { hostId: present.hostId }
+
+  const imageIds = [...wanted.disks.map(({ imageId }) => imageId), wanted.cdromImageId, wanted.driversImageId]
+  const images = await neededImages(
+    store,
+    imageIds.flatMap(id => id ?? []),
+  )
+  const references: Reference[] = [
+    ...wanted.disks.map(({ poolId }): Reference => ['pools', 'pool', poolId]),
+    ...wanted.nics.map(({ networkId }): Reference => ['networks', 'network', networkId]),
+  ]
+  const only = await onOneHost(store, references)
+
+  const sizes = new Map<string, number>()
+  let diskGiB = 0
+  for (const { poolId, sizeGiB } of wanted.disks) {
+    if (poolId === undefined) diskGiB += sizeGiB
+    else sizes.set(poolId, (sizes.get(poolId) ?? 0) + sizeGiB)
+  }
+  const { cpus, memoryMiB } = wanted
+  const needs: Needs = { cpus, cpuLevel: neededCpuLevel(wanted), memoryMiB, diskGiB, only }
+  const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
+  const stored = imageIds.map((id): Reference => ['images', 'image', id])
+  const away = await poolsOutOfReach(store, [...references, ...stored], pools)
+  const rooms = roomsOf(hosts, vms, pools).map(room => {
+    const host = hosts.find(({ id }) => id === room.id)
+    const { copies, stuck } = imagesMissingOn(host, images, hosts)
+    const pool = away.get(room.id)
+    const reason =
+      (pool && `does not reach the pool "${pool}"`) ??
+      (stuck && `does not have the image "${stuck.name}", and cannot copy it`)
+    return {
+      ...room,
+      copies,
+      problem: room.problem ?? reason ?? whyNoSpace(room.id, { sizes, diskGiB }, pools) ?? null,
+    }
+  })
+  const judged = await withRules(store, { tags: wanted.tags }, { rooms, vms })
+  const placement = placeVm(needs, judged, wanted.placement)
+  if (placement.hostId !== undefined) return placement
+  throw new ApiError(
+    'illegal_state',
+    `No host is suitable for "${wanted.name}": ${placement.refusals.join('; ')}. To create it anyway, choose a host.`,
+    { details: { refusals: placement.refusals } },
+  )
+}

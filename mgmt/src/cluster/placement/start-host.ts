@@ -1,0 +1,30 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { MovingVm } from '../../core/api/placement.ts'
+import type { Store } from '../../core/store/store.ts'
+import { chooseOtherHost } from '../peers/other-host.ts'
+import { candidate, verdictsFor } from './placement.affinity.ts'
+import type { AllHosts } from './placement.ts'
+
+/**
+ * The host to which a VM that is off has to move before it starts, because a placement rule keeps it from running where
+ * it is. Undefined when it can start there. Throws `illegal_state` when a rule forbids that, and no other host can take it.
+ */
+export async function hostToStartOn(
+  vm: MovingVm,
+  cluster: { store: Store; all: AllHosts },
+): Promise<string | undefined> {
+  const judge = await verdictsFor(cluster.store, candidate(vm), cluster.all.vms)
+  const here = judge?.(vm.hostId)
+  if (judge === undefined || here === undefined || here.broken === 0) return undefined
+  try {
+    const { id } = await chooseOtherHost(vm, {}, [], cluster)
+    if (judge(id).broken < here.broken) return id
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.code !== 'illegal_state') throw error
+    if (here.refusal === undefined) return undefined
+    const advice = 'Change the rule on the page of the cluster, or solve this first.'
+    throw new ApiError('illegal_state', `Its host ${here.refusal}. ${error.message} ${advice}`)
+  }
+  if (here.refusal === undefined) return undefined
+  throw new ApiError('illegal_state', `Its host ${here.refusal}. Change the rule on the page of the cluster first.`)
+}

@@ -1,0 +1,116 @@
+import { mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { newId } from '../../core/lib/id.ts'
+import { recordKey } from '../../core/store/keys.ts'
+import { storageRecords } from '../../storage/storage.store.ts'
+import { cephStore } from '../../storage/types/ceph/ceph.store.ts'
+import { clusterTools, freePorts } from '../../testing/etcd.ts'
+import { type LocalHost, startHost } from '../../testing/local-hosts.ts'
+import { arrivalKey, putArrival, stateKey } from '../../vms/migration/arrival.store.ts'
+import { continueAlone } from '../membership/forming.ts'
+import { ownEndpoint } from '../membership/member.addresses.ts'
+import { followSuccessor } from '../membership/returning.ts'
+
+/** Two hosts, each of which uses a Ceph pool before they form a cluster. */
+
+let directory: string
+let alpha: LocalHost
+let bravo: LocalHost
+const pools = { ofAlpha: '', ofBravo: '', ofBoth: '' }
+
+async function host(name: string): Promise<LocalHost> {
+  const [api = 0, store = 0, storePeers = 0, gossip = 0] = await freePorts(4)
+  const own = join(directory, name)
+  await mkdir(own)
+  const program = join(await clusterTools(), 'etcd')
+  return await startHost({ id: newId(), name, directory: own, program, ports: { api, store, storePeers, gossip } })
+}
+async function addPool({ local }: LocalHost, name: string): Promise<string> {
+  const { store, hostStore, hostId, log } = local
+  const place = { monitors: ['192.0.2.7'], user: 'vms', pool: name }
+  const config = { type: 'directory' as const, shared: true, source: { type: 'ceph' as const, ...place } }
+  const records = storageRecords({ store, hostStore, log, owns: record => record.hostId === hostId })
+  const { id } = await records.pools.create({ name, config, phase: 'ready', hostId })
+  await cephStore(store).put(id, { ...place, key: `key of ${name}` })
+  return id
+}
+/** The keys that a host has for these pools. */
+const keysOn = async ({ local }: LocalHost) =>
+  await Promise.all(Object.values(pools).map(async id => (await cephStore(local.store).get(id))?.key))
+const synced = async ({ local }: LocalHost) => await local.present?.store.synced(AbortSignal.timeout(60_000))
+const has = async ({ local }: LocalHost, key: string) => (await local.store.get(key)) !== undefined
+
+/** Hands a VM over to a host, which has not defined it yet: only this record has its firmware files. */
+async function handOver(to: LocalHost, name: string): Promise<string> {
+  const { id } = await to.createVm(name)
+  const snapshotId = newId()
+  const snapshot = { format: 1, name: 'before', hostId: to.local.hostId, config: { vmId: id } }
+  const left = { variables: 'AAAA', snapshots: [snapshotId] }
+  await to.local.store.commit([
+    { op: 'put', key: recordKey('snapshots', snapshotId), value: snapshot },
+    { op: 'put', key: stateKey(snapshotId), value: { vmId: id, variables: 'BBBB' } },
+    putArrival(id, { hostId: to.local.hostId, from: 'charlie', start: true, left }),
+  ])
+  return id
+}
+const statesOn = async ({ local }: LocalHost) =>
+  (await local.store.list(stateKey(''))).entries.map(({ value }) => (value as { vmId: string }).vmId)
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'lqx-settings-'))
+  alpha = await host('alpha')
+  bravo = await host('bravo')
+  pools.ofAlpha = await addPool(alpha, 'first')
+  pools.ofBravo = await addPool(bravo, 'second')
+}, 300_000)
+afterAll(async () => {
+  await Promise.all([alpha.close(), bravo.close()])
+  await rm(directory, { recursive: true })
+}, 300_000)
+
+test('the keys of pools and the firmware of arriving VMs go where these go', async () => {
+  await alpha.form()
+  expect(await keysOn(alpha)).toEqual(['key of first', undefined, undefined])
+  await bravo.enter(await alpha.admission())
+  expect(await keysOn(bravo)).toEqual(['key of first', 'key of second', undefined])
+
+  pools.ofBoth = await addPool(alpha, 'third')
+  const [onAlpha, onBravo] = [await handOver(alpha, 'web'), await handOver(bravo, 'mail')]
+  const all = ['key of first', 'key of second', 'key of third']
+  for (const each of [alpha, bravo]) {
+    await synced(each)
+    expect(await keysOn(each)).toEqual(all)
+  }
+
+  // The only voter fails.
+  await alpha.local.voter.stop()
+  await continueAlone(bravo.local, bravo.self)
+  expect(await keysOn(bravo)).toEqual(all)
+  expect((await statesOn(bravo)).sort()).toEqual([onAlpha, onBravo].sort())
+
+  // As if bravo had not heard of the last changes: alpha brings what belongs to its own VM.
+  const { store, present } = bravo.local
+  await store.commit([recordKey('vms', onAlpha), arrivalKey(onAlpha)].map(key => ({ op: 'delete', key })))
+  const { generation = 0 } = present?.membership ?? {}
+  const endpoint = ownEndpoint({ id: bravo.local.hostId, ...bravo.self })
+  await followSuccessor(alpha.local, 'alpha', { generation, endpoint })
+  await synced(bravo)
+  for (const each of [alpha, bravo]) {
+    expect(await keysOn(each)).toEqual(all)
+    for (const vmId of [onAlpha, onBravo]) expect(await has(each, arrivalKey(vmId))).toBe(true)
+  }
+
+  // Both use the pools, and each has its own VM.
+  await alpha.leave()
+  await synced(bravo)
+  for (const [each, own, other] of [
+    [alpha, onAlpha, onBravo],
+    [bravo, onBravo, onAlpha],
+  ] as const) {
+    expect(await keysOn(each)).toEqual(all)
+    expect([await has(each, arrivalKey(own)), await has(each, arrivalKey(other))]).toEqual([true, false])
+    expect(await statesOn(each)).toEqual([own])
+  }
+}, 400_000)

@@ -1,0 +1,63 @@
+import type { DiskFile, VolumeLayer } from '../../core/api/ports.ts'
+import type { VolumeRef } from '../storage.driver.ts'
+
+export const STATES = ['memory', 'firmware', 'tpm'] as const
+
+type Progress = (done: number, total: number) => void
+
+/**
+ * The files that volumes consist of. A VM writes to the current one; its backing files never change, except by a merge.
+ * `volumePath` is a link to the current file, because versions that do not know layers open, grow and delete that path:
+ * so they continue with the latest data, and files that others need survive. All data is on disk when a promise
+ * resolves, and all methods are idempotent.
+ */
+export interface LayerDriver {
+  /**
+   * Gives the current file of an unused volume a name that it keeps when `volumePath` refers to another one. With
+   * `isNew`, nothing else can refer to its file yet.
+   */
+  settle(volume: VolumeRef, options?: { isNew?: boolean }): Promise<DiskFile>
+  /** The target of a link such as `volumePath`; any other file itself. */
+  behind(file: DiskFile): Promise<DiskFile>
+  /** Makes `volumePath` a link to `file`; a volume that is still a single file under that name is not changed. */
+  lead(volumeId: string, file: DiskFile): Promise<void>
+  /** An unused path for a new file of the volume. */
+  nextFile(volumeId: string): Promise<DiskFile>
+  /** Creates `file` on top of `base`, with the same content. */
+  add(base: DiskFile, file: DiskFile, sizeBytes?: number): Promise<void>
+  /**
+   * Enlarges `lower` so that it can hold everything in `upper`; files grow automatically. To be called before a running
+   * VM merges them.
+   */
+  fit(upper: DiskFile, lower: DiskFile): Promise<void>
+  /**
+   * Enlarges the device of a file that has reached its end, also while a paused VM has it open. Without this method,
+   * files grow automatically.
+   */
+  extendIfFull?(file: DiskFile): Promise<void>
+  /** Merges `upper` into its backing file `lower`. No running VM may use either. */
+  merge(upper: DiskFile, lower: DiskFile, progress: Progress, signal: AbortSignal): Promise<void>
+  /** Changes the backing file of `file` to `base`, or to none, and copies the data that it would lack. */
+  rebase(file: DiskFile, base: DiskFile | undefined, progress: Progress, signal: AbortSignal): Promise<void>
+  /** Records that the backing file of `file` is named `base` now. */
+  renameBase(file: DiskFile, base: DiskFile): Promise<void>
+  /**
+   * Corrects the names of the backing files of a volume without a record, when its pool was mounted elsewhere before.
+   * Without this method, names never change.
+   */
+  relocate?(file: DiskFile): Promise<void>
+  remove(file: DiskFile): Promise<void>
+  /** Deletes what a killed service was about to rename into files and links of these volumes. */
+  removeUnfinished?(volumeIds: ReadonlySet<string>): Promise<void>
+  /** All files of all volumes. */
+  list(): Promise<VolumeLayer[]>
+}
+
+/** The files of snapshots that are no disks, in pools that store files. */
+export interface StateDriver {
+  /** A file that belongs to a snapshot and is no disk: the memory of a VM, the state of its firmware. */
+  statePath(snapshotId: string, what: (typeof STATES)[number]): string
+  /** Space that they use. */
+  stateBytes(snapshotId: string): Promise<number>
+  removeState(snapshotId: string): Promise<void>
+}

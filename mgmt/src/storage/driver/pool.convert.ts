@@ -1,0 +1,116 @@
+import { ApiError } from '../../core/api/errors.ts'
+import * as qemuImg from '../../system/disks/qemu-img.ts'
+import * as files from '../../system/files/files.ts'
+import { writeSparse } from '../../system/files/sparse.ts'
+import { DamagedData, unpack } from '../../system/files/unpack.ts'
+import { asOneFile, counted } from '../archive/streams.ts'
+import type { Remedy } from '../content/remedy.rules.ts'
+import type { ConvertOptions, DiskImage, Piece, Room } from '../storage.driver.ts'
+import { noSpace } from '../storage.rules.ts'
+
+/** Converts files from other products and downloads into usable ones. */
+
+const refused = (reason: string, cause?: unknown) => new ApiError('verification_failed', reason, { cause })
+
+/** The error for a tool that failed for a reason unrelated to the file: the file is kept for another attempt. */
+const notDone = (what: string, cause: unknown) =>
+  new ApiError('unavailable', `The file could not be ${what}, and is kept: try again. See the log of the host.`, {
+    cause,
+  })
+
+/** Throws when a qcow2 file is damaged. When the check itself fails, the error says nothing about the file. */
+export async function checkSound(path: string, signal: AbortSignal, options: { repair?: boolean } = {}): Promise<void> {
+  const isSound = await qemuImg.isSound(path, signal, options).catch((cause: unknown) => {
+    signal.throwIfAborted()
+    if (qemuImg.ranOutOfSpace(cause)) throw cause
+    throw notDone('checked', cause)
+  })
+  if (!isSound) throw refused('This qcow2 file is damaged or was cut off.')
+}
+
+/** Why a disk of another product could not be read or converted, for the user who uploaded it. */
+function explained(cause: unknown, signal: AbortSignal): unknown {
+  signal.throwIfAborted()
+  if (cause instanceof ApiError || qemuImg.ranOutOfSpace(cause)) return cause
+  if (qemuImg.isCutOff(cause)) return refused('This disk was cut off: a part of it is missing. Copy it again.', cause)
+  if (!qemuImg.isUnfinished(cause)) return notDone('converted', cause)
+  return refused('This disk was copied while its VM ran. Shut the VM down and copy it again.', cause)
+}
+
+/** A disk to copy, if there is space for the copy. */
+export async function measured(source: qemuImg.DiskSource, options: ConvertOptions): Promise<DiskImage> {
+  const { virtualSizeBytes, neededBytes } = await qemuImg.measure(source, options.signal)
+  if (neededBytes > options.room.writtenBytes) throw noSpace(neededBytes, options.room.writtenBytes)
+  return { ...source, virtualSizeBytes }
+}
+
+/** The same for a disk in an uploaded file whose header was checked. */
+export async function measuredForeign(source: qemuImg.DiskSource, options: ConvertOptions): Promise<DiskImage> {
+  try {
+    await qemuImg.checkWhole(source, options.signal)
+    return await measured(source, options)
+  } catch (cause) {
+    throw explained(cause, options.signal)
+  }
+}
+
+async function convert(source: qemuImg.DiskSource, to: string, options: ConvertOptions): Promise<void> {
+  const { progress, signal } = options
+  const { virtualSizeBytes: total } = await measuredForeign(source, options)
+  const percent = (done: number) => progress(Math.round((total * done) / 100), total)
+  try {
+    await qemuImg.convertToQcow2(source, to, percent, signal)
+  } catch (cause) {
+    throw explained(cause, signal)
+  }
+}
+
+/** The content of a compressed stream. */
+export async function* decompressed(packed: AsyncIterable<Buffer>, signal: AbortSignal): AsyncGenerator<Buffer> {
+  try {
+    yield* unpack(packed, signal)
+  } catch (cause) {
+    signal.throwIfAborted()
+    if (cause instanceof DamagedData) throw refused('This compressed file is damaged or was cut off.', cause)
+    throw cause instanceof ApiError ? cause : notDone('unpacked', cause)
+  }
+}
+
+/** Creates sparse files within `room`. */
+export async function writeFiles(
+  paths: readonly string[],
+  pieces: AsyncIterable<Piece>,
+  room: Room,
+  signal: AbortSignal,
+): Promise<void> {
+  const end = await writeSparse(paths, pieces, room, signal).catch((cause: unknown) => {
+    if (files.isNoSpace(cause)) return 'no-room'
+    throw cause
+  })
+  if (end === 'no-room') throw noSpace(room.writtenBytes + 1, room.writtenBytes)
+  if (end === 'too-large') throw refused('Unpacked, this file is larger than the whole pool.')
+}
+
+async function unpackTo(from: string, to: string, { room, progress, signal }: ConvertOptions): Promise<void> {
+  const total = (await files.measure(from))?.sizeBytes ?? 0
+  const packed = counted(files.stream(from), done => progress(done, total))
+  await writeFiles([to], asOneFile(decompressed(packed, signal)), room, signal)
+}
+
+const SECTOR = 512
+
+async function pad(from: string, to: string, { room }: ConvertOptions): Promise<void> {
+  const { sizeBytes = 0, allocatedBytes = 0 } = (await files.measure(from)) ?? {}
+  if (allocatedBytes > room.writtenBytes) throw noSpace(allocatedBytes, room.writtenBytes)
+  await files.copy(from, to)
+  await files.setLength(to, Math.ceil(sizeBytes / SECTOR) * SECTOR, 'r+')
+}
+
+/** Creates the new file `to` from `from`, which is not changed. The caller deletes `to`, also after a failure. */
+export async function applyRemedy(from: string, to: string, remedy: Remedy, options: ConvertOptions): Promise<void> {
+  if (remedy.how === 'convert') return await convert({ path: from, format: remedy.format }, to, options)
+  if (remedy.how === 'unpack') return await unpackTo(from, to, options)
+  if (remedy.how === 'pad') return await pad(from, to, options)
+  await files.copy(from, to)
+  await checkSound(to, options.signal, { repair: true })
+}

@@ -1,0 +1,244 @@
+import { dirname } from 'node:path'
+import { ApiError } from '../../core/api/errors.ts'
+import * as qemuLayers from '../../system/disks/qemu-img.layers.ts'
+import * as qemuImg from '../../system/disks/qemu-img.ts'
+import * as files from '../../system/files/files.ts'
+import { inspectFile } from '../content/content.rules.ts'
+import { runInspection } from '../content/inspection.ts'
+import { aboveReserve } from '../pools/pool.reserve.ts'
+import type { DiskFile, PoolDriver } from '../storage.driver.ts'
+import { roomIn, spareIn } from '../storage.rules.ts'
+import { createLayerFiles } from './layer.files.ts'
+import { likeTheFirst, overlayMaker } from './layer.overlay.ts'
+import { applyRemedy, checkSound, measured, measuredForeign } from './pool.convert.ts'
+import { createFilePool } from './pool.files.ts'
+import { chainOf } from './volume.files.ts'
+
+export interface DirPoolOptions {
+  root: string
+  /** The pool has its own file system. When that is not mounted, nothing may be written to the directory below. */
+  requireMount: boolean
+  /** Milliseconds of silence after which an upload's connection is closed. */
+  uploadIdleMs?: number
+}
+
+/**
+ * File systems that a pool must not share when it has its own: the root file system, the state, and the one of mount
+ * points.
+ */
+const NOT_A_POOL = ['/', '/var', '/run']
+
+const noSpace = (cause: unknown) =>
+  new ApiError('no_space', 'The pool is full. Delete something that is not needed or choose a smaller size.', { cause })
+
+const refused = (reason: string) => new ApiError('verification_failed', reason)
+
+/**
+ * Runs `make` for a new file; when that fails in any way, the file is deleted and a full disk is reported as
+ * `no_space`.
+ */
+async function removeOnFailure(path: string, make: () => Promise<void>, { isMovedNext = false } = {}): Promise<void> {
+  try {
+    await make()
+    await files.sync(path)
+    // Moving it, or `layers.settle`, syncs the directory.
+    if (!isMovedNext) await files.sync(dirname(path))
+  } catch (error) {
+    await files.remove(path)
+    if (qemuImg.ranOutOfSpace(error) || files.isNoSpace(error)) throw noSpace(error)
+    throw error
+  }
+}
+
+/** A pool of qcow2 files in a directory: `<root>/{volumes,images,uploads}/<id>.<suffix>`. */
+export function createDirPool(options: DirPoolOptions): PoolDriver {
+  const space = () => files.spaceOf(options.root)
+  const pool = createFilePool({ ...options, isFull: async () => spareIn(await space()) === 0 })
+  let prepared = false
+
+  /** Refuses all operations while the pool's file system is missing; creates the directories at first use. */
+  const online = async () => {
+    if (options.requireMount) {
+      for (const other of NOT_A_POOL) {
+        if (await files.onSameFileSystem(options.root, other)) {
+          prepared = false
+          throw new ApiError('unavailable', 'The disk of this pool is not mounted. See "Troubleshooting" in the help.')
+        }
+      }
+    }
+    if (!prepared) await pool.prepare()
+    prepared = true
+  }
+
+  /** Creates a large file, without using the reserve for running VMs. */
+  const fill = async (path: string, signal: AbortSignal, make: (signal: AbortSignal) => Promise<void>) => {
+    await online()
+    await removeOnFailure(path, () => aboveReserve(space, signal, make))
+  }
+
+  /** Runs a tool that copies between layers and reports its progress in percent. */
+  const copying = async (
+    copy: (percent: (done: number) => void) => Promise<void>,
+    progress: (done: number, total: number) => void,
+  ) => {
+    await online()
+    try {
+      await copy(percent => progress(Math.round(percent), 100))
+    } catch (error) {
+      if (qemuImg.ranOutOfSpace(error)) throw noSpace(error)
+      if (!qemuLayers.isInUse(error)) throw error
+      throw new ApiError('illegal_state', 'A running VM uses these files. Shut it down first.', { cause: error })
+    }
+  }
+  const makeOverlay = overlayMaker()
+  const makeEmpty = likeTheFirst()
+  const layers = createLayerFiles(
+    { ...options, ...pool },
+    {
+      async create(path, base, sizeBytes) {
+        await online()
+        await removeOnFailure(path, () => makeOverlay(path, base, sizeBytes), { isMovedNext: true })
+      },
+      merge: (upper, lower, progress, signal) =>
+        copying(percent => qemuLayers.commit(upper.path, lower.path, percent, signal), progress),
+      rebase: (file, base, progress, signal) =>
+        copying(percent => qemuLayers.rebase(file.path, base, percent, signal), progress),
+      renameBase: (file, base) => qemuLayers.renameBase(file.path, base),
+      async sizeOf({ path, format }: DiskFile) {
+        return (await qemuImg.info(path, format)).virtualSizeBytes
+      },
+    },
+  )
+
+  return {
+    ...pool,
+    layers,
+
+    async space() {
+      await online()
+      return await space()
+    },
+
+    async createVolume(volumeId, sizeBytes, signal, provisioning) {
+      const isThick = provisioning === 'thick'
+      const path = pool.volumePath(volumeId)
+      const make = (until: AbortSignal) => qemuImg.createQcow2(path, sizeBytes, until, { isThick })
+      // All of it has to be written, and others may need the space in the meantime.
+      if (isThick) return await fill(path, signal, make)
+      await online()
+      signal.throwIfAborted()
+      // An interrupted attempt may have left one, which qemu-img overwrites.
+      const isThere = (await files.measure(path)) !== undefined
+      const create = () => (isThere ? make(signal) : makeEmpty(path, String(sizeBytes), () => make(signal)))
+      await removeOnFailure(path, create, { isMovedNext: true })
+    },
+
+    async diskImage(imageId) {
+      const path = pool.imagePath(imageId)
+      const { format, virtualSizeBytes, refersToOtherFiles } = await pool.diskIn(path)
+      if (refersToOtherFiles) throw refused('The image refers to other files.')
+      return { path, format, virtualSizeBytes }
+    },
+
+    async copyToVolume(source, volumeId, sizeBytes, progress, cancelled, provisioning) {
+      const { virtualSizeBytes } = source
+      const how = { isThick: provisioning === 'thick' }
+      const path = pool.volumePath(volumeId)
+      await fill(path, cancelled, async signal => {
+        // Reading the tables of a huge disk may take too long: then the copy is aborted at the reserve.
+        await measured(source, { room: roomIn(await space()), progress, signal }).catch(error => {
+          if (error instanceof ApiError) throw error
+          signal.throwIfAborted()
+        })
+        const percent = (done: number) => progress(Math.round((virtualSizeBytes * done) / 100), virtualSizeBytes)
+        await qemuImg.convertToQcow2(source, path, percent, signal, how)
+        if (sizeBytes > virtualSizeBytes) await qemuImg.resize(path, 'qcow2', sizeBytes, undefined, how)
+      })
+    },
+
+    async growVolume(volume, sizeBytes) {
+      await online()
+      const { path, format } = pool.currentFile(volume)
+      try {
+        await qemuImg.resize(path, format, sizeBytes, undefined, { isThick: volume.config?.provisioning === 'thick' })
+        await files.sync(path)
+      } catch (error) {
+        if (qemuImg.isLocked(error)) {
+          throw new ApiError('illegal_state', 'A running VM uses this volume. Shut the VM down to grow it.', {
+            cause: error,
+          })
+        }
+        if (qemuImg.ranOutOfSpace(error)) throw noSpace(error)
+        throw error
+      }
+    },
+
+    async volumeInfo(volume) {
+      const current = pool.currentFile(volume)
+      const { path, format } = current
+      const { paths, missing, allocatedBytes } = await chainOf(current)
+      if (missing === path) return undefined
+      const { seen, sizeBytes } = await pool.recognise(path)
+      // A raw disk may begin with any bytes: its guest wrote it.
+      if (format === 'raw') return { virtualSizeBytes: sizeBytes, allocatedBytes, files: paths, missing }
+      if (!('format' in seen) || seen.format !== 'qcow2') throw refused('This is not the file of a volume.')
+      return { virtualSizeBytes: seen.virtualSizeBytes, allocatedBytes, files: paths, missing }
+    },
+
+    async appendUpload(uploadId, offset, maxBytes, body) {
+      await online()
+      return await pool.appendUpload(uploadId, offset, maxBytes, body)
+    },
+
+    async diskInfo(file, signal) {
+      const path = pool.uploadedPath(file)
+      const own = await pool.diskIn(path)
+      if (own.format === 'raw' || own.refersToOtherFiles) return own
+      // Its header names no other file, so the tool that will copy it may read it, and has to agree.
+      await checkSound(path, signal)
+      const told = await qemuImg.info(path, 'qcow2')
+      if (told.corrupt || told.virtualSizeBytes !== own.virtualSizeBytes) throw refused('This qcow2 file is damaged.')
+      return { ...own, refersToOtherFiles: told.refersToOtherFiles }
+    },
+
+    async foreignDisk(file, options) {
+      const path = pool.uploadedPath(file)
+      const sizeBytes = await pool.sizeOfUpload(file)
+      const seen = await runInspection(inspectFile(sizeBytes), (position, length) =>
+        pool.readUpload(file, position, length),
+      )
+      if ('refusal' in seen) throw refused(seen.refusal)
+      if (seen.kind !== 'disk') throw refused('This is not a disk image.')
+      if ('refersToOtherFiles' in seen && seen.refersToOtherFiles) throw refused('This disk refers to other files.')
+      return await measuredForeign({ path, format: seen.format, part: file.part }, options)
+    },
+
+    async packDisk(source, fileId, format, options) {
+      const path = pool.uploadPath(fileId)
+      const { virtualSizeBytes } = await measured(source, options)
+      const percent = (done: number) => options.progress(Math.round((virtualSizeBytes * done) / 100), virtualSizeBytes)
+      await fill(path, options.signal, signal => qemuImg.pack(source, path, format, percent, signal))
+      return { virtualSizeBytes }
+    },
+
+    async bootFirmwareOf(file, signal) {
+      const path = pool.uploadedPath(file)
+      return await pool.bootFirmwareIn(file, (position, length) => qemuImg.readQcow2(path, position, length, signal))
+    },
+
+    async convertUpload(uploadId, targetId, remedy, options) {
+      const [from, to] = [pool.uploadPath(uploadId), pool.uploadPath(targetId)]
+      await fill(to, options.signal, signal => applyRemedy(from, to, remedy, { ...options, signal }))
+    },
+
+    async writeUploads(fileIds, pieces, room, cancelled) {
+      await online()
+      await aboveReserve(space, cancelled, signal => pool.writeUploads(fileIds, pieces, room, signal))
+    },
+
+    async promoteUpload(uploadId, imageId) {
+      await online()
+      await pool.promoteUpload(uploadId, imageId)
+    },
+  }
+}

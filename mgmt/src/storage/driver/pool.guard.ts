@@ -1,0 +1,64 @@
+import { ApiError } from '../../core/api/errors.ts'
+
+/** These only derive paths from ids, without accessing the pool. */
+const WITHOUT_POOL: ReadonlySet<PropertyKey> = new Set(['volumePath', 'currentFile', 'imagePath', 'statePath'])
+/** Returns a stream instead of a promise. */
+const SYNCHRONOUS: ReadonlySet<PropertyKey> = new Set(['streamUpload'])
+/** Read-only calls: the caller gets the reason as soon as the pool is offline, although the call itself may hang. */
+const READS: ReadonlySet<PropertyKey> = new Set([
+  ...['volumeInfo', 'listVolumeIds', 'listImageIds', 'listUploadIds', 'findVolumes', 'uploadOffset', 'sizeOfUpload'],
+  ...['diskImage', 'list', 'behind', 'stateBytes'],
+])
+
+/** Whether a pool is online, and who waits for it. */
+export class Availability {
+  #problem: ApiError | undefined = new ApiError(
+    'unavailable',
+    'The pool is being connected. Try again in a few seconds.',
+  )
+  readonly #waiting = new Set<(reason: ApiError) => void>()
+
+  /** Why the pool is offline; undefined while it is online. */
+  get problem(): ApiError | undefined {
+    return this.#problem
+  }
+
+  /** Sets the problem. True when that is a change. */
+  note(problem: ApiError | undefined): boolean {
+    const isChange = problem?.message !== this.#problem?.message
+    this.#problem = problem
+    if (problem !== undefined) for (const reject of this.#waiting) reject(problem)
+    return isChange
+  }
+
+  /** The result of `work`, unless the pool goes offline first. */
+  async whileOnline<T>(work: Promise<T>): Promise<T> {
+    const { promise, resolve, reject } = Promise.withResolvers<T>()
+    this.#waiting.add(reject)
+    work.then(resolve, reject)
+    return await promise.finally(() => this.#waiting.delete(reject))
+  }
+}
+
+/**
+ * The same driver, without waiting for an offline pool: calls that would access it fail at once with the reason. Work
+ * that has started continues when the pool is back.
+ */
+export function guarded<T extends object>(driver: T, presence: Availability): T {
+  return new Proxy(driver, {
+    get(target, name) {
+      const value: unknown = Reflect.get(target, name)
+      if (name === 'layers' && typeof value === 'object' && value !== null) return guarded(value, presence)
+      if (typeof value !== 'function' || WITHOUT_POOL.has(name)) return value
+      return (...args: unknown[]) => {
+        const { problem } = presence
+        if (problem === undefined) {
+          const result: unknown = Reflect.apply(value, target, args)
+          return READS.has(name) ? presence.whileOnline(Promise.resolve(result)) : result
+        }
+        if (SYNCHRONOUS.has(name)) throw problem
+        return Promise.reject(problem)
+      }
+    },
+  })
+}

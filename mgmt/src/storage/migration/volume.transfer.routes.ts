@@ -1,0 +1,51 @@
+import { Readable } from 'node:stream'
+import { z } from 'zod'
+import { Id } from '../../core/api/common.schema.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Api, Routes } from '../../core/api/http.ts'
+import { BYTES, endWithResponse, streamBodies } from '../../core/api/stream-body.ts'
+import { ReceivedVolume, type VolumeTransfers } from './volume.transfer.ts'
+
+const MAX_BYTES = 2 ** 46
+/** Streamed, and only described for the API documentation. */
+const Bytes = z.unknown().meta({ type: 'string', format: 'binary' })
+
+/** Receives the disks of VMs that move from other hosts. */
+export function volumeTransferRoutes(transfers: Pick<VolumeTransfers, 'receive'>): Routes {
+  const receive = (api: Api) => {
+    streamBodies(api)
+    api.put(
+      '/pools/:id/volumes/:volumeId',
+      {
+        schema: {
+          tags: ['pools'],
+          summary: 'Receive a volume whose VM moves here',
+          description:
+            'Hosts of a cluster send this to each other. It is refused for volumes that are not being moved to this pool.',
+          params: z.strictObject({ id: Id, volumeId: Id }),
+          querystring: z.strictObject({
+            fillBytes: z.coerce.number().int().min(0).optional().meta({
+              description: 'the volume is sent empty, and the running VM writes this much to it while it moves',
+            }),
+          }),
+          consumes: [BYTES],
+          body: Bytes,
+          response: { 200: ReceivedVolume },
+        },
+        bodyLimit: MAX_BYTES,
+        config: { permission: 'storage:write', audit: 'volume.receive' },
+      },
+      async request => {
+        const { body, params, query } = request
+        const length = Number(request.headers['content-length'])
+        if (!(body instanceof Readable) || !(length > 0))
+          throw new ApiError('unsupported_media_type', `Send the bytes as ${BYTES}, with their number.`)
+        endWithResponse(body)
+        return await transfers.receive(params.id, params.volumeId, length, body, query.fillBytes)
+      },
+    )
+  }
+  return async api => {
+    await api.register(async (scope: Api) => receive(scope))
+  }
+}

@@ -1,0 +1,280 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { ResourceRef } from '../../core/api/common.schema.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import { refuseMismatch } from '../encryption/encryption.rules.ts'
+import { formerPoolOf } from '../encryption/source.rules.ts'
+import { createPoolRecovery } from '../recovery/pool.recovery.ts'
+import { refOf, refuseLocked, refuseUsed, type StorageContext } from '../storage.context.ts'
+import { hasFiles } from '../storage.driver.ts'
+import type { PoolCreate, PoolUpdate } from '../storage.schema.ts'
+import type { StoredPool } from '../storage.store.ts'
+import { refuseNamesake } from '../types/ceph/ceph.rules.ts'
+import { isInPlaceOf } from '../types/lvm-thin/lvm-thin.rules.ts'
+import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
+import { PoolSource } from '../types/source.schema.ts'
+import { changeAddress } from './pool.address.ts'
+import { createPoolGrowth } from './pool.grow.ts'
+import type { PoolPeers } from './pool.peers.ts'
+
+export interface PoolChanges {
+  /** Throws the reason before anything is written when the pool cannot be created. */
+  create(input: PoolCreate, requestor: Requestor): Promise<{ task: Task; poolId: string }>
+  update(id: string, change: PoolUpdate, revision: number): Promise<StoredPool>
+  /** Refuses a type of pool that cannot grow, and disks that are not blank. */
+  addDisks: ReturnType<typeof createPoolGrowth>
+  /** Lists volumes and images in a shared pool again that have no record. */
+  recover: ReturnType<typeof createPoolRecovery>
+  /**
+   * Refuses while anything is stored in it. `forget` removes one that is permanently offline, with the records of its
+   * content, unless VMs use that, or the pool is online on another host.
+   */
+  remove(id: string, revision: number, requestor: Requestor, options: PoolRemovalOptions): Promise<Task>
+  /** Undoes creations that were interrupted when the service ended, and completes removals. */
+  finishInterrupted(): Promise<void>
+}
+
+export interface PoolRemovalOptions {
+  forget: boolean
+  /** Another host of the cluster can access it. */
+  isOnlineElsewhere?: boolean
+}
+
+const CHECK_MS = 60_000
+/** The resources that a pool contains. */
+const CONTENTS = ['volumes', 'images', 'uploads'] as const
+/** For cleanups, which cannot be cancelled. */
+const uncancellable: PoolTask = { signal: new AbortController().signal, progress: () => {}, log: () => {} }
+
+const secretIn = ({ key, passphrase, unlockAutomatically }: PoolCreate) => ({
+  secret: passphrase ?? key,
+  unlockAutomatically,
+})
+
+const changedMeanwhile = () =>
+  new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
+
+/** Creates, changes and removes pools. */
+export function createPoolChanges(context: StorageContext, types: PoolTypes, peers?: PoolPeers): PoolChanges {
+  const { core, pools, records } = context
+  const changed = (id: string, change: 'created' | 'updated' | 'deleted') => core.events.resource('pools', id, change)
+  /** Shared pools are changed from any host. */
+  const ofAnyHost = { ofAnyHost: true }
+
+  const typeOf = (source: PoolSource): PoolType<PoolSource> => {
+    const type = types[source.type]
+    if (type === undefined) throw new ApiError('invalid_request', 'This host does not support this type of pool.')
+    return type
+  }
+
+  const contentsOf = async (poolId: string): Promise<ResourceRef[]> => {
+    const lists = CONTENTS.map(async kind => {
+      const all: { id: string; name: string; config: { poolId: string } }[] = await records[kind].list()
+      return all.filter(({ config }) => config.poolId === poolId).map(record => refOf(kind, record))
+    })
+    return (await Promise.all(lists)).flat()
+  }
+  const forgetContents = async (poolId: string) => {
+    const present = await contentsOf(poolId)
+    for (const kind of CONTENTS) {
+      for (const { id } of present.filter(ref => ref.kind === kind)) {
+        await records[kind].delete(id, undefined, ofAnyHost)
+        core.events.resource(kind, id, 'deleted')
+      }
+    }
+  }
+
+  /** Deletes the storage of a pool, unless that is to be kept, then its record. */
+  const destroy = async (pool: StoredPool, source: PoolSource, task: PoolTask) => {
+    const type = typeOf(source)
+    await pools.close(pool.id)
+    await type.detach(pool, source)
+    if (pool.config.keepsData) task.log('What is stored there stays.')
+    else await type.destroy(pool, source, task)
+    await type.forget?.(pool, source)
+    await forgetContents(pool.id)
+    await records.pools.delete(pool.id, undefined, ofAnyHost)
+    changed(pool.id, 'deleted')
+  }
+
+  const refuseTaken = async (source: PoolSource) => {
+    const former = formerPoolOf(source)
+    const all = await records.pools.list()
+    const present = all.find(
+      ({ id, hostId, config }) =>
+        // Every host may have a disk "vdb" and a volume group "pve" of its own.
+        ((hostId === core.hostId || config.shared === true) && isDeepStrictEqual(config.source, source)) ||
+        isInPlaceOf({ id }, PoolSource.safeParse(config.source).data, source) ||
+        (former !== undefined && (id === former || formerPoolOf(PoolSource.safeParse(config.source).data) === former)),
+    )
+    if (present !== undefined) throw new ApiError('in_use', `The pool "${present.name}" is made of the same storage.`)
+    const named = all.map(({ name, config }) => ({ name, source: PoolSource.safeParse(config.source).data }))
+    refuseNamesake(source, named)
+  }
+
+  /** One after another, so that two requests cannot get the same disk. */
+  let last: Promise<unknown> = Promise.resolve()
+  const announce = (input: PoolCreate): Promise<StoredPool> => {
+    const { name, description, source } = input
+    refuseMismatch(source, input.passphrase, input.unlockAutomatically)
+    const type = typeOf(source)
+    const turn = last.then(async () => {
+      await refuseTaken(source)
+      const others = (await pools.onDisks()).filter(({ isOwn }) => !isOwn)
+      await type.check(source, { signal: AbortSignal.timeout(CHECK_MS), others, ...secretIn(input) })
+      const config = {
+        ...({ type: 'directory', source } as const),
+        ...(type.shared && { shared: true }),
+        ...(description !== '' && { description }),
+      }
+      return await records.pools.create({ name, config, phase: 'creating', hostId: core.hostId })
+    })
+    last = turn.catch(() => {})
+    return turn
+  }
+
+  const make = async (pool: StoredPool, source: PoolSource, task: PoolTask) => {
+    const type = typeOf(source)
+    try {
+      await type.create(pool, source, task)
+      await type.attach(pool, source, task)
+      const made = type.madeOf?.(source) ?? source
+      await records.pools.update(pool.id, ({ config }) => ({ phase: 'ready', config: { ...config, source: made } }))
+      await pools.look(pool.id)
+      changed(pool.id, 'updated')
+    } catch (error) {
+      task.log('Rolling back')
+      try {
+        // The last commit may have taken effect although it failed: a pool that is being removed must not say `ready`.
+        await records.pools.update(pool.id, { phase: 'creating' })
+        await destroy(pool, source, uncancellable)
+      } catch (cause) {
+        core.log.error({ err: cause, pool: pool.id }, 'an unfinished pool stays until the next start')
+      }
+      throw error
+    }
+  }
+
+  /** Volumes that are being copied to the pool. */
+  const incomingVolumes = async (poolId: string): Promise<ResourceRef[]> =>
+    (await records.volumes.list())
+      .filter(({ config: { leftIn } }) => leftIn?.poolId === poolId && leftIn.file === undefined)
+      .map(volume => refOf('volumes', volume))
+
+  /** Volumes and images without records that could not be recovered: these files may be the only data left. */
+  const hasOrphans = async (poolId: string): Promise<boolean> => {
+    const driver = pools.driverOf(poolId)
+    const ids = [await driver.listVolumeIds(), hasFiles(driver) ? await driver.listImageIds() : []]
+    return ids.flat().length > 0
+  }
+
+  const refuseInUse = async ({ id, name }: StoredPool) => {
+    const users = [...(await contentsOf(id)), ...(await incomingVolumes(id))]
+    refuseUsed(name, users, 'Delete them first, or move the volumes to another pool.')
+  }
+
+  const assertCanForget = async ({ id, name }: StoredPool, { isOnlineElsewhere = false }: PoolRemovalOptions) => {
+    if (isOnlineElsewhere)
+      throw new ApiError('illegal_state', `"${name}" is online on another host. Check the network of this one.`)
+    if ((await pools.get(id)).state.status === 'online')
+      throw new ApiError('illegal_state', `"${name}" is online. Delete what is stored in it, then remove it.`)
+    const usage = context.usage()
+    const users = (await contentsOf(id)).flatMap(({ kind, id: content }) =>
+      kind === 'volumes'
+        ? [...usage.usersOfVolume(content), ...usage.snapshotsOfVolume(content)]
+        : usage.usersOfImage(content),
+    )
+    refuseUsed(name, users, 'Detach its disks from these VMs first, or delete the VMs.')
+  }
+
+  return {
+    async create(input, requestor) {
+      const pool = await announce(input)
+      changed(pool.id, 'created')
+      const title = `Create pool ${pool.name}`
+      const spec = { kind: 'pool.create', title, targets: [refOf('pools', pool)], requestor: requestor.name }
+      try {
+        const task = await core.tasks.start({ ...spec, cancellable: true }, task =>
+          make(pool, input.source, { ...task, ...secretIn(input) }),
+        )
+        // Creates records for content that is already there.
+        void core.tasks
+          .wait(task.id)
+          .then(({ status }) => (status === 'succeeded' ? pools.usable(pool.id) : undefined))
+          .catch(cause => core.log.error({ err: cause, pool: pool.id }, 'the new pool is not usable'))
+        return { task, poolId: pool.id }
+      } catch (error) {
+        await records.pools.delete(pool.id)
+        changed(pool.id, 'deleted')
+        throw error
+      }
+    },
+
+    async update(id, { name, description, maintenance, ...address }, revision) {
+      const present = await records.pools.require(id)
+      refuseLocked(context, refOf('pools', present))
+      if (present.revision !== revision) throw changedMeanwhile()
+      const source = await changeAddress(types, present, address)
+      const config = {
+        ...present.config,
+        ...(source !== undefined && { source }),
+        ...(description !== undefined && { description }),
+        ...(maintenance !== undefined && { maintenance }),
+      }
+      const record = await records.pools.update(id, { name, config }, revision, { ofAnyHost: config.shared === true })
+      changed(id, 'updated')
+      return record
+    },
+
+    async remove(id, revision, requestor, options) {
+      const present = await records.pools.require(id)
+      const source = PoolSource.safeParse(present.config.source).data
+      if (source === undefined)
+        throw new ApiError(
+          'illegal_state',
+          `"${present.name}" is the pool on the system disk of its host, and cannot be removed.`,
+        )
+      refuseLocked(context, refOf('pools', present))
+      const { forget } = options
+      await (forget ? assertCanForget(present, options) : refuseInUse(present))
+      if (present.revision !== revision) throw changedMeanwhile()
+      const title = `Remove pool ${present.name}`
+      const spec = { kind: 'pool.remove', title, targets: [refOf('pools', present)], requestor: requestor.name }
+      return await core.tasks.start(spec, async task => {
+        // Stored, because the next start may have to finish this, and the pool may be online again by then.
+        const isAway = forget || (await pools.get(id)).state.status === 'offline'
+        const keepsData = isAway || (await hasOrphans(id))
+        const begin = ({ config }: StoredPool) => ({ phase: 'deleting', config: { ...config, keepsData } }) as const
+        const removing = await records.pools.update(id, begin, undefined, ofAnyHost)
+        changed(id, 'updated')
+        try {
+          // A task may have started there between the check and the lock.
+          if (!forget) await refuseInUse(removing)
+          await destroy(removing, source, task)
+        } catch (error) {
+          const end = ({ config: { keepsData: _, ...config } }: StoredPool) => ({ phase: 'ready', config }) as const
+          await records.pools.update(id, end, undefined, ofAnyHost)
+          await pools.look(id)
+          changed(id, 'updated')
+          throw error
+        }
+      })
+    },
+
+    addDisks: createPoolGrowth(context, types),
+    recover: createPoolRecovery(context, types, peers),
+
+    async finishInterrupted() {
+      for (const pool of (await records.pools.list()).filter(core.owns)) {
+        const source = PoolSource.safeParse(pool.config.source).data
+        // A failed start is retried, while a user may be creating a pool.
+        if (pool.phase === 'ready' || source === undefined || core.tasks.holder(pool.id) !== undefined) continue
+        core.log.warn({ pool: pool.id, name: pool.name, phase: pool.phase }, 'removing an unfinished pool')
+        await destroy(pool, source, uncancellable).catch(error =>
+          core.log.error({ err: error, pool: pool.id }, 'an unfinished pool cannot be removed now'),
+        )
+      }
+    },
+  }
+}

@@ -1,0 +1,145 @@
+import { z } from 'zod'
+import { accepted } from '../../core/api/accepted.ts'
+import { Id, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
+import type { Routes } from '../../core/api/http.ts'
+import { neverStoreSecret } from '../encryption/encryption.routes.ts'
+import { PoolDisks } from '../storage.schema.ts'
+import { CephCluster, CephCopies, CephDiskRemoval, CephHostRemoval } from '../types/ceph/cluster.schema.ts'
+import type { PoolChanges } from './pool.changes.ts'
+import type { PoolClusters } from './pool.cluster.ts'
+
+const tags = ['pools']
+const PoolOfHost = z.strictObject({ id: Id, poolId: Id })
+
+/** `/pools/{id}/cluster`: the members of a Ceph pool, and its health. */
+export const poolClusterRoutes =
+  (clusters: PoolClusters, changes: Pick<PoolChanges, 'addDisks'>): Routes =>
+  api => {
+    api.get(
+      '/pools/:id/cluster',
+      {
+        schema: {
+          tags,
+          summary: 'Get the health and the disks of a Ceph pool that LimiQuantix has created',
+          params: IdParams,
+          response: { 200: CephCluster },
+        },
+        config: { permission: 'storage:read' },
+      },
+      async request => await clusters.get(request.params.id),
+    )
+
+    api.post(
+      '/hosts/:id/pools/:poolId/actions/add-disks',
+      {
+        schema: {
+          tags,
+          summary: 'Add disks of a host to a Ceph pool',
+          params: PoolOfHost,
+          body: PoolDisks,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'pool.add-disks' },
+        preValidation: neverStoreSecret,
+      },
+      async (request, reply) => {
+        const { poolId } = request.params
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        return accepted(reply, await changes.addDisks(poolId, request.body, requestor), poolId)
+      },
+    )
+
+    api.post(
+      '/hosts/:id/pools/:poolId/actions/remove-disk',
+      {
+        schema: {
+          tags,
+          summary: 'Take a disk of a host out of a Ceph pool when its data is on others',
+          params: PoolOfHost,
+          body: CephDiskRemoval,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'pool.remove-disk' },
+      },
+      async (request, reply) => {
+        const { poolId } = request.params
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        return accepted(reply, await clusters.removeDisk(poolId, request.body.disk, requestor), poolId)
+      },
+    )
+
+    api.post(
+      '/hosts/:id/pools/:poolId/actions/remove-all-disks',
+      {
+        schema: {
+          tags,
+          summary: 'Take all disks of a host out of a Ceph pool when their data is on others',
+          params: PoolOfHost,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'pool.remove-host' },
+      },
+      async (request, reply) => {
+        const { id, poolId } = request.params
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        return accepted(reply, await clusters.removeHost(poolId, id, requestor), poolId)
+      },
+    )
+
+    api.post(
+      '/pools/:id/actions/increase-copies',
+      {
+        schema: {
+          tags,
+          summary: 'Keep more copies of all data in a Ceph pool',
+          params: IdParams,
+          body: CephCopies,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'pool.increase-copies' },
+      },
+      async (request, reply) => {
+        const { id } = request.params
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        return accepted(reply, await clusters.raiseCopies(id, request.body.copies, requestor), id)
+      },
+    )
+
+    api.post(
+      '/pools/:id/actions/remove-lost-host',
+      {
+        schema: {
+          tags,
+          summary: 'Remove a host that does not respond from a Ceph pool, with its disks and its monitor',
+          params: IdParams,
+          body: CephHostRemoval,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'pool.remove-host' },
+      },
+      async (request, reply) => {
+        const { id } = request.params
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        return accepted(reply, await clusters.removeLostHost(id, request.body, requestor), id)
+      },
+    )
+
+    api.post(
+      '/pools/:id/actions/remove-disk',
+      {
+        schema: {
+          tags,
+          summary: 'Take a disk out of a Ceph pool when its data is on others',
+          params: IdParams,
+          body: CephDiskRemoval,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'pool.remove-disk' },
+      },
+      async (request, reply) => {
+        const { id } = request.params
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        return accepted(reply, await clusters.removeDisk(id, request.body.disk, requestor), id)
+      },
+    )
+  }

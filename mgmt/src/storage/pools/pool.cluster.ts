@@ -1,0 +1,170 @@
+import { isDeepStrictEqual } from 'node:util'
+import { ApiError } from '../../core/api/errors.ts'
+import type { NeededPort } from '../../core/api/peers.ts'
+import type { CopiesPort, Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
+import type { StoredPool } from '../storage.store.ts'
+import { refuseCopies, whyIncomplete, whyVmsWait } from '../types/ceph/ceph.copies.rules.ts'
+import type { CephCluster, CephHostRemoval } from '../types/ceph/cluster.schema.ts'
+import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
+import { PoolSource } from '../types/source.schema.ts'
+
+export interface PoolClusters extends CopiesPort {
+  /** Throws `illegal_state` for a pool whose cluster was not created here. */
+  get(poolId: string): Promise<CephCluster>
+  /** Throws `invalid_request` unless these are more copies, and `illegal_state` for too few disks or an unhealthy pool. */
+  raiseCopies(poolId: string, copies: number, requestor: Requestor): Promise<Task>
+  /** Removes a disk when its data is on others. When cancelled, the disk is used as before. */
+  removeDisk(poolId: string, disk: number, requestor: Requestor): Promise<Task>
+  /** The same for all disks of a host, which serves this request. */
+  removeHost(poolId: string, hostId: string, requestor: Requestor): Promise<Task>
+  /**
+   * Removes a host that does not respond. Throws `invalid_request` without its name, and `illegal_state` when it
+   * responds.
+   */
+  removeLostHost(poolId: string, request: CephHostRemoval, requestor: Requestor): Promise<Task>
+  /** Completes on this host a removal that was started on another. */
+  settle(): Promise<void>
+  whyNeeded: NeededPort['whyNeeded']
+}
+
+type ClusterType = PoolType<PoolSource> & Required<Pick<PoolType<PoolSource>, 'cluster'>>
+const isClusterType = (type: PoolType<PoolSource> | undefined): type is ClusterType => type?.cluster !== undefined
+
+interface OpenCluster {
+  name: string
+  record: StoredPool
+  source: PoolSource
+  type: ClusterType
+}
+
+/** Pools that are clusters of disks. */
+export function createPoolClusters(context: StorageContext, types: PoolTypes): PoolClusters {
+  const { core, pools, records } = context
+  const open = async (id: string): Promise<OpenCluster> => {
+    const pool = await records.pools.require(id)
+    const source = PoolSource.safeParse(pool.config.source).data
+    const type: PoolType<PoolSource> | undefined = source && types[source.type]
+    if (source === undefined || !isClusterType(type))
+      throw new ApiError('illegal_state', `"${pool.name}" is not a cluster.`)
+    if ('monitors' in source && source.monitors !== undefined)
+      throw new ApiError('illegal_state', `The cluster of "${pool.name}" is not managed here. Use its own tools.`)
+    if (pool.phase !== 'ready')
+      throw new ApiError('illegal_state', `"${pool.name}" is being created or removed. Wait until that has ended.`)
+    return { name: pool.name, record: pool, source, type }
+  }
+  /** Starts a task that changes the cluster. */
+  const change = async (
+    pool: OpenCluster,
+    title: string,
+    requestor: Requestor,
+    run: (pool: OpenCluster, task: PoolTask) => Promise<PoolSource> | undefined,
+    how = { kind: 'pool.remove-disk', cancellable: true },
+  ): Promise<Task> => {
+    const ref = refOf('pools', pool.record)
+    refuseLocked(context, ref)
+    const spec = { ...how, title, targets: [ref], requestor: requestor.name }
+    return await core.tasks.start(spec, async task => {
+      const left = await run(pool, task)
+      const anywhere = { ofAnyHost: true }
+      // Another host may have changed it in the meantime.
+      if (left !== undefined && !isDeepStrictEqual(left, pool.source))
+        await records.pools.update(
+          ref.id,
+          ({ config }) => ({ config: { ...config, source: left } }),
+          undefined,
+          anywhere,
+        )
+      await pools.look(ref.id)
+      core.events.resource('pools', ref.id, 'updated')
+    })
+  }
+  /** Pools whose clusters were created here. */
+  const managed = async () =>
+    (await records.pools.list()).flatMap(pool => {
+      const source = PoolSource.safeParse(pool.config.source).data
+      const type: PoolType<PoolSource> | undefined = source && types[source.type]
+      const isOwn = source !== undefined && !('monitors' in source && source.monitors !== undefined)
+      return isOwn && type?.cluster !== undefined && pool.phase === 'ready' ? [{ pool, source, type }] : []
+    })
+
+  const settle = async () => {
+    for (const type of Object.values(types)) await type.settle?.()
+  }
+  let settling: Promise<void> | undefined
+
+  return {
+    async get(id) {
+      const { record, source, type } = await open(id)
+      return await type.cluster(record, source)
+    },
+
+    // It waits for a change that takes minutes, and would then run as often as it was called meanwhile.
+    settle: () => {
+      settling ??= settle().finally(() => {
+        settling = undefined
+      })
+      return settling
+    },
+
+    async whyNeeded() {
+      const reasons = (await records.pools.list()).map(async pool => {
+        const source = PoolSource.safeParse(pool.config.source).data
+        const type: PoolType<PoolSource> | undefined = source && types[source.type]
+        return (source && (await type?.whyNeeded?.(pool, source))) ?? []
+      })
+      return (await Promise.all(reasons)).flat()
+    },
+
+    async copies() {
+      const found = (await managed()).map(async ({ pool, source, type }) => {
+        const problem = `The state of the pool "${pool.name}" is not known: it does not respond.`
+        const state = await type.cluster?.(pool, source).catch(() => null)
+        if (state === undefined) return { obstacle: undefined, warning: undefined }
+        if (state === null) return { obstacle: problem, warning: undefined }
+        return { obstacle: whyIncomplete(pool.name, state), warning: whyVmsWait(pool.name, state) }
+      })
+      const all = await Promise.all(found)
+      return {
+        obstacles: all.flatMap(({ obstacle }) => obstacle ?? []),
+        warnings: all.flatMap(({ warning }) => warning ?? []),
+      }
+    },
+
+    async expectAbsence(isAbsent) {
+      for (const { pool, type } of await managed()) await type.expectAbsence?.(pool, isAbsent)
+    },
+
+    async raiseCopies(id, copies, requestor) {
+      const pool = await open(id)
+      const { name, type, record, source } = pool
+      refuseCopies(name, await type.cluster(record, source), copies)
+      const raise = () => type.raiseCopies?.(record, source, copies)
+      const how = { kind: 'pool.increase-copies', cancellable: false }
+      return await change(pool, `Keep ${copies} copies in ${name}`, requestor, raise, how)
+    },
+
+    async removeDisk(id, disk, requestor) {
+      const pool = await open(id)
+      return await change(pool, `Remove a disk from ${pool.name}`, requestor, ({ type, record, source }, task) =>
+        type.removeDisk?.(record, source, disk, task),
+      )
+    },
+
+    async removeHost(id, hostId, requestor) {
+      const pool = await open(id)
+      return await change(pool, `Remove a host from ${pool.name}`, requestor, ({ type, record, source }, task) =>
+        type.removeHost?.(record, source, hostId, task),
+      )
+    },
+
+    async removeLostHost(id, request, requestor) {
+      const pool = await open(id)
+      await pool.type.checkLostHost?.(request)
+      return await change(pool, `Remove a lost host from ${pool.name}`, requestor, ({ type, record, source }, task) =>
+        type.removeLostHost?.(record, source, request, task),
+      )
+    },
+  }
+}

@@ -1,0 +1,126 @@
+import { isDeepStrictEqual } from 'node:util'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
+import { withDeadline } from '../../core/lib/deadline.ts'
+import { Availability, guarded } from '../driver/pool.guard.ts'
+import type { PoolDriver, Space, VolumeDriver } from '../storage.driver.ts'
+import type { PoolRef, PoolType } from '../types/pool.types.ts'
+import type { PoolSource } from '../types/source.schema.ts'
+
+/** An online pool that does not respond within this time is offline. */
+const RESPONSE_MS = 6_000
+/**
+ * How long connecting it may take, and so may its first response, for which nothing is cached yet. Other pools and
+ * requests do not wait for that.
+ */
+const ATTACH_MS = 40_000
+
+/** A pool that can be offline, as this host sees it. */
+export interface PoolConnection {
+  /** Never waits for the pool while that is offline; `space` returns the last known value. */
+  readonly driver: VolumeDriver | PoolDriver
+  /** Checks the pool once, and connects it when it is offline. One check at a time. True when something changed. */
+  look(): Promise<boolean>
+  /**
+   * Uses another address of the same storage, as soon as nothing on this host uses the current one. To be called
+   * regularly; waits for a pool that hangs.
+   */
+  follow(source: PoolSource, isInUse: () => Promise<boolean>): Promise<void>
+  /** Disconnects it from this host, and ends the checks. */
+  close(): Promise<void>
+}
+
+const asProblem = (error: unknown): ApiError =>
+  error instanceof ApiError
+    ? error
+    : new ApiError('unavailable', 'The pool does not respond. See the log of the host.', { cause: error })
+
+export function connectPool(
+  log: Core['log'],
+  pool: PoolRef,
+  type: PoolType<PoolSource>,
+  first: PoolSource,
+): PoolConnection {
+  let source = first
+  let followed: PoolSource | undefined
+  let isFollowing = false
+  const presence = new Availability()
+  let latest: Space = { capacityBytes: 0, availableBytes: 0 }
+  let looking: Promise<boolean> | undefined
+  let isClosed = false
+
+  const ask = async () => {
+    const deadlineMs = presence.problem === undefined ? RESPONSE_MS : ATTACH_MS
+    latest = await withDeadline(type.space(pool, source), deadlineMs, `pool ${pool.name} took too long to respond`)
+  }
+  const note = (problem: ApiError | undefined): boolean => {
+    const isOther = presence.note(problem)
+    if (isOther && problem) log.warn({ err: problem, pool: pool.name }, 'a pool is offline')
+    else if (isOther) log.info({ pool: pool.name }, 'a pool is online')
+    return isOther
+  }
+  const lookOnce = async (): Promise<boolean> => {
+    try {
+      if (presence.problem !== undefined) await type.attach(pool, source, { signal: AbortSignal.timeout(ATTACH_MS) })
+      await ask()
+      return isClosed ? false : note(undefined)
+    } catch (error) {
+      return isClosed ? false : note(asProblem(error))
+    }
+  }
+
+  /** One at a time: others get the result of the one that runs. */
+  const inTurn = (work: () => Promise<boolean>): Promise<boolean> => {
+    const turn: Promise<boolean> = work().finally(() => {
+      if (looking === turn) looking = undefined
+    })
+    looking = turn
+    return turn
+  }
+
+  const opened = type.open(pool, source)
+  const driver = new Proxy(guarded(opened, presence), {
+    get: (target, name) =>
+      name === 'space'
+        ? () => (presence.problem === undefined ? Promise.resolve(latest) : Promise.reject(presence.problem))
+        : Reflect.get(target, name),
+  })
+  return {
+    driver,
+    look: () => looking ?? inTurn(lookOnce),
+    async follow(next, isInUse) {
+      if (type.isCurrent === undefined || isFollowing || isDeepStrictEqual(next, followed)) return
+      isFollowing = true
+      try {
+        const use = () => {
+          source = next
+          followed = next
+        }
+        const untilIdle = async () => {
+          while (looking !== undefined) await looking
+        }
+        await untilIdle()
+        if (await type.isCurrent(pool, next)) return use()
+        if (await isInUse()) return
+        await untilIdle()
+        if (isClosed) return
+        await inTurn(async () => {
+          note(new ApiError('unavailable', 'The pool is being connected to its new address.'))
+          // A failure is repeated. The next look connects the pool again in any case.
+          const problem = (error: unknown) => log.warn({ err: error, pool: pool.name }, 'a pool cannot be disconnected')
+          await type.detach(pool, source).then(use, problem)
+          return true
+        })
+      } finally {
+        isFollowing = false
+      }
+    },
+    async close() {
+      isClosed = true
+      note(new ApiError('unavailable', `The pool "${pool.name}" was removed.`))
+      // A disk that hangs may never respond, so the pool is closed without waiting for it.
+      await withDeadline(looking ?? Promise.resolve(false), ATTACH_MS, 'the pool hangs').catch(() => {})
+      await type.detach(pool, source)
+    },
+  }
+}

@@ -1,0 +1,39 @@
+import { isDeepStrictEqual } from 'node:util'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import { refuseMismatch } from '../encryption/encryption.rules.ts'
+import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
+import type { PoolDisks } from '../storage.schema.ts'
+import type { PoolType, PoolTypes } from '../types/pool.types.ts'
+import { PoolSource } from '../types/source.schema.ts'
+
+/** Adds more disks of their host to pools, while they are in use. */
+export const createPoolGrowth =
+  (context: StorageContext, types: PoolTypes) =>
+  async (id: string, { disks, passphrase }: PoolDisks, requestor: Requestor): Promise<Task> => {
+    const { core, pools, records } = context
+    const pool = await records.pools.require(id)
+    const source = PoolSource.safeParse(pool.config.source).data
+    const type: PoolType<PoolSource> | undefined = source && types[source.type]
+    if (source === undefined || type?.addDisks === undefined)
+      throw new ApiError('illegal_state', `"${pool.name}" is a pool of a type that does not support adding disks.`)
+    refuseLocked(context, refOf('pools', pool))
+    refuseMismatch(source, passphrase)
+    if (passphrase !== undefined) {
+      await pools.usable(id)
+      // The new disks get the passphrase of the others.
+      await type.keys?.(pool, source)?.verify(passphrase)
+    }
+    const title = `Add disks to ${pool.name}`
+    const spec = { kind: 'pool.add-disks', title, targets: [refOf('pools', pool)], requestor: requestor.name }
+    return await core.tasks.start(spec, async task => {
+      const grown = await type.addDisks?.(pool, source, disks, { ...task, secret: passphrase })
+      const how = { ofAnyHost: pool.config.shared === true }
+      // Another host may have changed it in the meantime.
+      if (!isDeepStrictEqual(grown, source))
+        await records.pools.update(id, ({ config }) => ({ config: { ...config, source: grown } }), undefined, how)
+      await pools.look(id)
+      core.events.resource('pools', id, 'updated')
+    })
+  }

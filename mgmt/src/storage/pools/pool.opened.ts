@@ -1,0 +1,106 @@
+import { ApiError, notFound } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
+import { hasFiles, type OpenPool, type PoolDriver, type VolumeDriver } from '../storage.driver.ts'
+import type { StoredPool } from '../storage.store.ts'
+import type { PoolTypes } from '../types/pool.types.ts'
+import { PoolSource } from '../types/source.schema.ts'
+import { connectPool, type PoolConnection } from './pool.connection.ts'
+
+export interface Opened {
+  pool: StoredPool
+  driver: VolumeDriver | PoolDriver
+  /** For pools that can be offline: all except the host's own. */
+  connection?: PoolConnection
+  recovery?: Promise<void> | undefined
+}
+
+export interface PoolDrivers {
+  readonly openPool: OpenPool
+  readonly poolTypes: PoolTypes
+  /** Whether the host was installed with encryption. */
+  isOwnPoolEncrypted?(): Promise<boolean>
+}
+
+const unavailable = (message: string) => new ApiError('unavailable', message)
+
+/** The open pools of this host. They follow the records, which another host may have changed. */
+export function createOpenPools(core: Pick<Core, 'log' | 'events'>, { openPool, poolTypes }: PoolDrivers) {
+  const opened = new Map<string, Opened>()
+  /** Why the other pools cannot be opened. */
+  const refused = new Map<string, ApiError>()
+
+  const open = (pool: StoredPool): Opened | ApiError => {
+    if (pool.phase === 'creating') return unavailable('The pool is being created.')
+    if (pool.phase === 'deleting') return unavailable('The pool is being removed.')
+    if (pool.config.source === undefined) return { pool, driver: openPool(pool) }
+    const source = PoolSource.safeParse(pool.config.source).data
+    const type = source && poolTypes[source.type]
+    if (source === undefined || type === undefined)
+      return unavailable('This version of LimiQuantix cannot use this type of pool. Install the newer version again.')
+    const connection = connectPool(core.log, pool, type, source)
+    return { pool, driver: connection.driver, connection }
+  }
+
+  const close = async (id: string) => {
+    const { connection } = opened.get(id) ?? {}
+    opened.delete(id)
+    await connection?.close()
+  }
+
+  return {
+    ids: () => [...opened.keys()],
+
+    /** Throws `not_found` for an unknown pool, `unavailable` for one that cannot be opened. */
+    need(id: string): Opened {
+      const found = opened.get(id)
+      if (found === undefined) throw refused.get(id) ?? notFound('pool', id)
+      return found
+    },
+
+    /** The content that it supports; images only where that is certain. */
+    contentOf(id: string): ('volumes' | 'images')[] {
+      const driver = opened.get(id)?.driver
+      return driver !== undefined && hasFiles(driver) ? ['volumes', 'images'] : ['volumes']
+    },
+
+    /** Opens and closes pools so that they match the records. */
+    follow(pools: readonly StoredPool[]): void {
+      refused.clear()
+      for (const pool of pools) {
+        const present = opened.get(pool.id)
+        if (present !== undefined && pool.phase === 'ready') {
+          present.pool = pool
+          continue
+        }
+        const found = open(pool)
+        if (found instanceof ApiError) refused.set(pool.id, found)
+        else opened.set(pool.id, found)
+      }
+      const known = new Set(pools.filter(({ phase }) => phase === 'ready').map(({ id }) => id))
+      // The host's own pool stays open, also while the host receives the records of a cluster.
+      for (const [id, { connection }] of opened)
+        if (connection !== undefined && !known.has(id))
+          void close(id).catch(error => core.log.warn({ err: error, pool: id }, 'a pool cannot be disconnected'))
+    },
+
+    /** Lets connections follow addresses that were changed, without waiting for them. */
+    followAddresses(isInUse: (poolId: string) => Promise<boolean>): void {
+      for (const { pool, connection } of opened.values()) {
+        const source = PoolSource.safeParse(pool.config.source).data
+        if (source === undefined || connection === undefined) continue
+        const following = connection.follow(source, () => isInUse(pool.id))
+        following.catch(error => core.log.warn({ err: error, pool: pool.id }, 'a pool cannot be connected again'))
+      }
+    },
+
+    /** Checks the pools that can be offline, or one of them. */
+    async look(poolId?: string): Promise<void> {
+      const look = async ([id, { connection }]: [string, Opened]) => {
+        if (await connection?.look()) core.events.resource('pools', id, 'updated')
+      }
+      await Promise.all([...opened].filter(([id]) => id === (poolId ?? id)).map(look))
+    },
+
+    close,
+  }
+}

@@ -1,0 +1,68 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { z } from 'zod'
+import type { MemberPort } from '../../core/api/peers.ts'
+import { askPeer, runOnPeer } from '../../core/tasks/run-on-peer.ts'
+import { type HostDisk, HostDisks } from '../../host/disks/disk.schema.ts'
+import type { PoolTask } from '../types/pool.types.ts'
+
+/** The other hosts of the cluster, for pools on disks of several hosts. */
+export interface PoolPeers {
+  /** All hosts that may use the same pools. */
+  hostIds(): readonly string[]
+  hostName(hostId: string): string
+  /** Whether the service of a host responds now. */
+  responds(hostId: string): Promise<boolean>
+  disksOf(hostId: string): Promise<HostDisk[]>
+  /** The ids of all volumes and images that a host has, as it says itself. Throws `unavailable`. */
+  contentsOf(hostId: string): Promise<string[]>
+  /** Lets another host add its own disks. */
+  addDisks(hostId: string, poolId: string, disks: readonly string[], task: PoolTask): Promise<void>
+}
+
+const RESPONDS_MS = 5_000
+const BUSY = { ms: 90_000, pollMs: 1_000 }
+const Page = z.object({ items: z.array(z.object({ id: z.string() })), nextPage: z.string().optional() })
+
+async function responds(peers: MemberPort, hostId: string): Promise<boolean> {
+  if (!peers.hostIds().includes(hostId)) return false
+  try {
+    const response = await peers.request(hostId, { path: '/api/v1/', signal: AbortSignal.timeout(RESPONDS_MS) })
+    response.resume()
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** A busy host may not respond for a moment, which is no reason to undo the work of the others. */
+async function untilResponding(peers: MemberPort, hostId: string, signal: AbortSignal): Promise<void> {
+  const deadline = Date.now() + BUSY.ms
+  while (Date.now() < deadline && !(await responds(peers, hostId))) await delay(BUSY.pollMs, undefined, { signal })
+}
+
+export const poolPeers = (peers: () => MemberPort): PoolPeers => ({
+  hostIds: () => peers().hostIds(),
+  hostName: hostId => peers().hostName(hostId),
+  responds: hostId => responds(peers(), hostId),
+  async disksOf(hostId) {
+    return HostDisks.parse(await askPeer(peers(), hostId, { path: `/api/v1/hosts/${hostId}/disks` })).items
+  },
+  async contentsOf(hostId) {
+    const ids: string[] = []
+    for (const kind of ['volumes', 'images']) {
+      let next: string | undefined = ''
+      while (next !== undefined) {
+        const path = `/api/v1/${kind}?limit=1000${next && `&pageToken=${encodeURIComponent(next)}`}`
+        const page: z.infer<typeof Page> = Page.parse(await askPeer(peers(), hostId, { path }))
+        ids.push(...page.items.map(({ id }) => id))
+        next = page.nextPage
+      }
+    }
+    return ids
+  },
+  async addDisks(hostId, poolId, disks, task) {
+    const path = `/api/v1/hosts/${hostId}/pools/${poolId}/actions/add-disks`
+    await untilResponding(peers(), hostId, task.signal)
+    await runOnPeer(peers(), hostId, { path, body: { disks } }, task)
+  },
+})

@@ -1,0 +1,39 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Space } from '../storage.driver.ts'
+import { reserveReached, spareIn } from '../storage.rules.ts'
+
+const LOOK_MS = 500
+
+/**
+ * Runs work that fills a pool, and aborts it when only the reserve for running VMs is left: others may need more than
+ * at its start. Throws `no_space` then. With `mayHang`, it is also aborted with the reason when the pool goes offline.
+ */
+export async function aboveReserve<T>(
+  space: () => Promise<Space>,
+  signal: AbortSignal,
+  work: (signal: AbortSignal) => Promise<T>,
+  { mayHang = false } = {},
+): Promise<T> {
+  const full = new AbortController()
+  let isLooking = false
+  const look = async () => {
+    if (isLooking) return
+    isLooking = true
+    const found = await space().catch(error => {
+      if (mayHang) full.abort(error)
+      // When the pool does not respond, other work fails with its own error.
+      return undefined
+    })
+    if (found !== undefined && spareIn(found) === 0) full.abort(reserveReached())
+    isLooking = false
+  }
+  const timer = setInterval(() => void look(), LOOK_MS)
+  try {
+    return await work(AbortSignal.any([signal, full.signal]))
+  } catch (error) {
+    if (full.signal.reason instanceof ApiError && !signal.aborted) throw full.signal.reason
+    throw error
+  } finally {
+    clearInterval(timer)
+  }
+}

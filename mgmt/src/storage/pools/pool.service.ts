@@ -1,0 +1,225 @@
+import { ApiError, notFound } from '../../core/api/errors.ts'
+import type { Core, StoragePort } from '../../core/api/ports.ts'
+import { withDeadline } from '../../core/lib/deadline.ts'
+import { withFreeName } from '../../core/store/own.ts'
+import { saysLocked } from '../encryption/encryption.rules.ts'
+import { keysOf } from '../encryption/pool-keys.ts'
+import { refOf } from '../storage.context.ts'
+import { hasFiles, type PoolDriver, type VolumeDriver } from '../storage.driver.ts'
+import { poolProblem, refuseThick } from '../storage.rules.ts'
+import type { Pool } from '../storage.schema.ts'
+import type { StorageRecords, StoredPool } from '../storage.store.ts'
+import type { PoolType } from '../types/pool.types.ts'
+import { PoolSource } from '../types/source.schema.ts'
+import { createOpenPools, type Opened, type PoolDrivers } from './pool.opened.ts'
+import { disksOf, poolConfig } from './pool.view.ts'
+
+export interface PoolService {
+  /** Creates the record of the host's own pool if necessary, and opens all pools. */
+  start(): Promise<void>
+  /** Id of this host's own pool, the default for requests. */
+  localId(): string
+  /** Throws `not_found` for an unknown pool. */
+  driverOf(poolId: string): VolumeDriver
+  /** For images and uploads. Throws `not_found`, and `invalid_request` for a pool that only supports volumes. */
+  filesOf(poolId: string): PoolDriver
+  /** Throws `unavailable` while the pool is offline; to be called before every change. */
+  usable(poolId: string): Promise<void>
+  /** The same, before something new is created there. Throws `illegal_state` while the pool is in maintenance mode. */
+  takesNew(poolId: string): Promise<void>
+  /** Throws when the host's own pool is offline. */
+  check(): Promise<void>
+  /** Ids of this host's pools. */
+  ids(): string[]
+  /** Updates which pools exist, and which are online. With an id, it checks that one only: another one may hang. */
+  look(poolId?: string): Promise<void>
+  /** Disconnects a pool from this host. */
+  close(poolId: string): Promise<void>
+  /** Throws `invalid_request` for a pool that cannot allocate all space of a volume in advance. */
+  refuseThinOnly(poolId: string): void
+  list(): Promise<Pool[]>
+  get(id: string): Promise<Pool>
+  /** Throws `not_found`. */
+  revisionOf(id: string): Promise<number>
+  onDisks: StoragePort['poolsOnDisks']
+}
+
+/** The state of a pool as measured now or last. */
+type Seen = Omit<Pool['state'], 'content' | 'hosts' | 'default' | 'phase' | 'taskId' | 'provisionedBytes'>
+
+/** The host waits this long for its other pools when it starts: VMs on them start after that. */
+const FIRST_LOOK_MS = 20_000
+
+/**
+ * `recover` synchronises the records with the files of a pool, once, before the pool is changed. `isOpen` tells whether
+ * a VM of this host has a volume open.
+ */
+export function createPoolService(
+  core: Core,
+  records: StorageRecords,
+  drivers: PoolDrivers,
+  recover: (pool: StoredPool) => Promise<void>,
+  isOpen: (volumeId: string) => boolean,
+): PoolService {
+  const opened = createOpenPools(core, drivers)
+  let local: string | undefined
+
+  const localId = () => {
+    if (local === undefined) throw new ApiError('unavailable', 'The service is still starting. Try again.')
+    return local
+  }
+  const need = (poolId: string): Opened => {
+    // Throws while the service is starting.
+    localId()
+    return opened.need(poolId)
+  }
+
+  const offline = { status: 'offline', capacityBytes: 0, usedBytes: 0, availableBytes: 0 } as const
+  const seen = async ({ id, phase }: StoredPool): Promise<Seen> => {
+    if (phase !== 'ready') return { ...offline, problem: null, alert: 'none' }
+    try {
+      const space = await need(id).driver.space()
+      const { capacityBytes, availableBytes } = space
+      const usedBytes = capacityBytes - availableBytes
+      return { status: 'online', capacityBytes, availableBytes, usedBytes, ...poolProblem(space) }
+    } catch (error) {
+      if (!(error instanceof ApiError)) core.log.error({ err: error }, 'pool does not answer')
+      const problem = error instanceof ApiError ? error.message : 'The pool does not respond. See the log of the host.'
+      return { ...offline, problem, alert: 'critical' }
+    }
+  }
+
+  /** Disks that the record of a pool does not name. */
+  const foundDisks = async ({ id, hostId, config }: StoredPool): Promise<string[]> => {
+    const isHere = hostId === core.hostId || config.shared === true
+    const source = isHere ? PoolSource.safeParse(config.source).data : undefined
+    const type: PoolType<PoolSource> | undefined = source && drivers.poolTypes[source.type]
+    if (source === undefined || type?.disks === undefined) return []
+    return await type.disks(source, { id }).catch(error => {
+      core.log.warn({ err: error }, 'the disks of a pool are not known')
+      return []
+    })
+  }
+
+  /** Sizes of the volumes of each pool. */
+  const provisioned = async () => {
+    const sizes = new Map<string, number>()
+    for (const { config } of await records.volumes.list())
+      sizes.set(config.poolId, (sizes.get(config.poolId) ?? 0) + config.sizeBytes)
+    return sizes
+  }
+
+  const encryptionOf = async (record: StoredPool, { problem }: Seen): Promise<Partial<Pool['state']>> => {
+    if (record.id === local) return { encrypted: (await drivers.isOwnPoolEncrypted?.()) ?? false }
+    const keys = keysOf(drivers.poolTypes, record)
+    if (keys === undefined) return { encrypted: false }
+    return { encrypted: true, locked: saysLocked(problem), unlocksAutomatically: await keys.unlocksAutomatically() }
+  }
+
+  const view = async (record: StoredPool, sizes: ReadonlyMap<string, number>): Promise<Pool> => {
+    const { id, name, phase, createdAt, updatedAt } = record
+    const now = await seen(record)
+    const { status, problem } = now
+    const state = {
+      ...now,
+      ...(await encryptionOf(record, now)),
+      ...(record.config.shared && { hosts: [{ hostId: core.hostId, status, problem }] }),
+      provisionedBytes: sizes.get(id) ?? 0,
+      phase,
+      content: opened.contentOf(id),
+      default: id === local,
+      taskId: core.tasks.holder(id)?.id ?? null,
+    }
+    return { id, name, config: poolConfig(record), state, createdAt, updatedAt }
+  }
+  /** Pools of this host, and shared ones. */
+  const isOurs = ({ hostId, config }: StoredPool) => hostId === core.hostId || config.shared === true
+  const mine = async () => (await records.pools.list()).filter(isOurs)
+
+  /** Whether a VM or a task of this host uses a volume of the pool. */
+  const isInUse = async (poolId: string) =>
+    (await records.volumes.list()).some(
+      ({ id, config, owner }) =>
+        config.poolId === poolId && (isOpen(id) || [id, owner?.id ?? id].some(each => core.tasks.holder(each))),
+    )
+
+  const find = async (id: string) => {
+    const record = await records.pools.require(id)
+    if (!isOurs(record)) throw notFound('pool', id)
+    return record
+  }
+
+  const usable = async (poolId: string) => {
+    const found = need(poolId)
+    await found.driver.space()
+    found.recovery ??= recover(found.pool)
+    try {
+      await found.recovery
+    } catch (error) {
+      found.recovery = undefined
+      throw error
+    }
+  }
+
+  return {
+    async start() {
+      const pools = await mine()
+      const own =
+        pools.find(({ hostId, config }) => hostId === core.hostId && !config.shared && !config.source) ??
+        (await withFreeName('local', core.hostId, name =>
+          records.pools.create({ name, config: { type: 'directory' }, phase: 'ready', hostId: core.hostId }),
+        ))
+      opened.follow([...pools.filter(({ id }) => id !== own.id), own])
+      local = own.id
+      await withDeadline(opened.look(), FIRST_LOOK_MS, 'some pools are not there yet').catch(error =>
+        core.log.warn({ err: error }, 'the host starts without all pools'),
+      )
+    },
+    localId,
+    driverOf: poolId => need(poolId).driver,
+    filesOf(poolId) {
+      const { pool, driver } = need(poolId)
+      if (hasFiles(driver)) return driver
+      throw new ApiError('invalid_request', `The pool "${pool.name}" stores volumes only. Choose another one.`)
+    },
+    usable,
+    async takesNew(poolId) {
+      const { name, config } = await find(poolId)
+      if (config.maintenance)
+        throw new ApiError(
+          'illegal_state',
+          `The pool "${name}" is in maintenance mode. Choose another one, or end the maintenance.`,
+        )
+      await usable(poolId)
+    },
+    check: async () => void (await need(localId()).driver.space()),
+    ids: opened.ids,
+    async look(poolId) {
+      opened.follow(await mine())
+      opened.followAddresses(isInUse)
+      await opened.look(poolId)
+    },
+    close: opened.close,
+    refuseThinOnly(poolId) {
+      const { pool, driver } = need(poolId)
+      if (!hasFiles(driver)) refuseThick(pool.name)
+    },
+    async list() {
+      const pools = await mine()
+      // Another host may have shared one since, or this one has joined its cluster.
+      opened.follow(pools)
+      const sizes = await provisioned()
+      return await Promise.all(pools.map(pool => view(pool, sizes)))
+    },
+    get: async id => await view(await find(id), await provisioned()),
+    revisionOf: async id => (await find(id)).revision,
+    async onDisks() {
+      const all = (await records.pools.list()).map(async pool => ({
+        ref: refOf('pools', pool),
+        disks: [...disksOf(pool), ...(await foundDisks(pool))],
+        isOwn: pool.hostId === core.hostId,
+      }))
+      return (await Promise.all(all)).filter(({ disks }) => disks.length > 0)
+    },
+  }
+}

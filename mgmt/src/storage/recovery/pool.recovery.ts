@@ -1,0 +1,77 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { PoolPeers } from '../pools/pool.peers.ts'
+import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
+import { hasFiles } from '../storage.driver.ts'
+import type { PoolType, PoolTypes } from '../types/pool.types.ts'
+import { PoolSource } from '../types/source.schema.ts'
+import { recoverImages, recoverVolumes } from './storage.found.ts'
+
+const CHECK_MS = 60_000
+
+/**
+ * Recovers volumes and images in a shared pool that have no record: the pool was removed while it was offline, or the
+ * records were lost. They belong to this host then. Only on request, because their owner may be another installation.
+ * Incomplete uploads are left alone: each host knows only its own.
+ */
+export function createPoolRecovery(context: StorageContext, types: PoolTypes, peers?: PoolPeers) {
+  const { core, pools, records } = context
+
+  /**
+   * Everything that the other hosts have. One that is leaving the cluster has no records here any more, and one that was
+   * separated from it may have created volumes since.
+   */
+  const contentsElsewhere = async (): Promise<Set<string>> => {
+    const others = peers?.hostIds().filter(hostId => hostId !== core.hostId) ?? []
+    const contents = others.map(async hostId => {
+      try {
+        return (await peers?.contentsOf(hostId)) ?? []
+      } catch (cause) {
+        const message = `"${peers?.hostName(hostId)}" does not respond, and may use volumes in this pool. Try again when all hosts respond.`
+        throw new ApiError('unavailable', message, { cause })
+      }
+    })
+    return new Set((await Promise.all(contents)).flat())
+  }
+
+  return async (id: string, requestor: Requestor): Promise<Task> => {
+    const pool = await records.pools.require(id)
+    const source = PoolSource.safeParse(pool.config.source).data
+    const type: PoolType<PoolSource> | undefined = source && types[source.type]
+    if (pool.config.shared !== true || source === undefined || type === undefined)
+      throw new ApiError('illegal_state', `"${pool.name}" belongs to one host, which recovers volumes when it starts.`)
+    refuseLocked(context, refOf('pools', pool))
+    await pools.usable(id)
+    const requireOwn = async () => await type.requireOwn?.(pool, source, { signal: AbortSignal.timeout(CHECK_MS) })
+    await requireOwn()
+    const title = `Recover volumes in ${pool.name}`
+    const spec = { kind: 'pool.recover', title, targets: [refOf('pools', pool)], requestor: requestor.name }
+    return await core.tasks.start({ ...spec, cancellable: true }, async task => {
+      const driver = pools.driverOf(id)
+      // The order matters: files, then the hosts that may have created them, then the records.
+      const volumes = await driver.findVolumes()
+      const images = hasFiles(driver) ? await driver.listImageIds() : []
+      task.log(`${volumes.length} volumes and ${images.length} images are in the pool`)
+      const elsewhere = await contentsElsewhere()
+      // A host that has left the cluster since the first check was not asked.
+      await requireOwn()
+      const unknown = volumes.filter(volume => !elsewhere.has(volume.id))
+      const kept = [
+        ...(await recoverVolumes(context, pool, unknown, task)),
+        ...(await recoverImages(
+          context,
+          pool,
+          images.filter(image => !elsewhere.has(image)),
+          task,
+        )),
+      ]
+      if (kept.length === 0) return task.log('All of them are listed')
+      for (const problem of kept) task.log(problem)
+      throw new ApiError(
+        'verification_failed',
+        `${kept.length} files in the pool cannot be used, and are kept. The log of this task says why.`,
+      )
+    })
+  }
+}

@@ -1,0 +1,132 @@
+import type { ExtensionPort } from '../../core/api/ports.ts'
+import type { Store } from '../../core/store/store.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { PoolOnDisks } from '../../host/disks/disk.rules.ts'
+import { createDirPool } from '../driver/pool.driver.dir.ts'
+import type { Encryption, PoolKeys } from '../encryption/encrypted-disks.ts'
+import { withEncryption } from '../encryption/pool.type.encrypted.ts'
+import type { PoolPeers } from '../pools/pool.peers.ts'
+import type { OpenPool, PoolDriver, Space, VolumeDriver } from '../storage.driver.ts'
+import type { StoredPool } from '../storage.store.ts'
+import type { CephCluster, CephHostRemoval } from './ceph/cluster.schema.ts'
+import { cephType } from './ceph/pool.type.ceph.ts'
+import { createDiskType } from './disk/pool.type.disk.ts'
+import type { OtherVolumes } from './lvm-thin/lvm-thin.others.ts'
+import { lvmThinType } from './lvm-thin/pool.type.lvm.ts'
+import { nfsPoolType } from './nfs/pool.type.nfs.ts'
+import { sharedDiskType } from './shared-disk/pool.type.lvm.ts'
+import type { PoolSource } from './source.schema.ts'
+
+export type PoolRef = Pick<StoredPool, 'id' | 'name'> & Partial<Pick<StoredPool, 'hostId'>>
+interface PoolSecret {
+  /** The key of a Ceph user, which its type stores, or the passphrase of an encrypted pool, which is never stored. */
+  secret?: string | undefined
+  unlockAutomatically?: boolean | undefined
+}
+export type PoolTask = Pick<TaskContext, 'signal' | 'progress' | 'log'> &
+  PoolSecret & {
+    /** Of an encrypted pool: the unlocked devices, which are used in place of the disks. */
+    devices?: readonly string[]
+  }
+
+/** Creates and connects pools of one type, in `types/<type>/`. The driver that it opens handles their content. */
+export interface PoolType<Source> {
+  /** All hosts of a cluster use such a pool. */
+  readonly shared: boolean
+  /** Two hosts never have the same volume open, not even while its VM moves. */
+  readonly oneHostPerVolume?: boolean
+  /**
+   * Throws an `ApiError` with the reason, before anything is written: a disk in use, a missing export. `others` are the
+   * pools of other hosts, whose disks this one may see too.
+   */
+  check(source: Source, use: { signal: AbortSignal; others: readonly PoolOnDisks[] } & PoolSecret): Promise<void>
+  /**
+   * Throws `in_use` when another installation uses the same storage, or may do so: volumes without a record here can be
+   * its own. Every type of shared pools has this.
+   */
+  requireOwn?(pool: PoolRef, source: Source, use: { signal: AbortSignal }): Promise<void>
+  /** Creates the pool; `detach` and `destroy` undo it when it fails or is interrupted. */
+  create(pool: PoolRef, source: Source, task: PoolTask): Promise<void>
+  /** The source to store afterwards; by default, the one that it was created with. */
+  madeOf?(source: Source): Source
+  /**
+   * Accepts another address of the same storage, with a new `secret` where there is one. Throws `illegal_state` when
+   * another pool is there, before anything is stored.
+   */
+  changeAddress?(
+    pool: PoolRef,
+    change: { present: Source; wanted: Source },
+    use: { signal: AbortSignal; secret?: string | undefined },
+  ): Promise<void>
+  /** Whether this host does not use another address of the storage. Without it, connections follow automatically. */
+  isCurrent?(pool: PoolRef, source: Source): Promise<boolean>
+  /** Connects the pool to this host: mounts, activates. Called at every start and while it is offline; idempotent. */
+  attach(pool: PoolRef, source: Source, use: { signal: AbortSignal }): Promise<void>
+  /** Does nothing when it is not attached. */
+  detach(pool: PoolRef, source: Source): Promise<void>
+  /** Deletes what `create` created, as far as that got. On storage that others use too, only the pool's own data. */
+  destroy(pool: PoolRef, source: Source, task: PoolTask): Promise<void>
+  /** The last step of a removal, also when the data stays: locks its disks. */
+  forget?(pool: PoolRef, source: Source): Promise<void>
+  /** Undefined for a pool that is not encrypted. */
+  keys?(pool: PoolRef, source: Source): PoolKeys | undefined
+  /** Adds more disks of its host to a pool, by their ids; returns its new source. Idempotent. */
+  addDisks?(pool: PoolRef, source: Source, disks: readonly string[], task: PoolTask): Promise<Source>
+  /** Volumes that other tools created in its place. */
+  others?(pool: PoolRef, source: Source): OtherVolumes
+  /** The state of the cluster that was created for it. */
+  cluster?(pool: PoolRef, source: Source): Promise<CephCluster>
+  /** Why the other hosts need this one for the pool, with what to do; undefined when they do not. */
+  whyNeeded?(pool: PoolRef, source: Source): Promise<string | undefined>
+  /** Has the cluster expect the disks of this host back soon, or not any more. Does nothing when it has none in the pool. */
+  expectAbsence?(pool: PoolRef, isAbsent: boolean): Promise<void>
+  /** Completes on this host what was started on another; called regularly. */
+  settle?(): Promise<void>
+  /** Increases the number of copies, which are created in the background. Returns the new source of the pool. */
+  raiseCopies?(pool: PoolRef, source: Source, copies: number): Promise<Source>
+  /** Removes a disk by its number, when all data is safe without it. Returns the new source of the pool. */
+  removeDisk?(pool: PoolRef, source: Source, disk: number, task: PoolTask): Promise<Source>
+  /** The same for all disks of this host, whose id this is: then it is no part of the cluster any more. */
+  removeHost?(pool: PoolRef, source: Source, hostId: string, task: PoolTask): Promise<Source>
+  /** Throws when a host of the cluster was not confirmed as lost, or responds. */
+  checkLostHost?(request: CephHostRemoval): Promise<void>
+  /** Removes a host that does not respond, with its disks. Returns the new source of the pool. */
+  removeLostHost?(pool: PoolRef, source: Source, request: CephHostRemoval, task: PoolTask): Promise<Source>
+  /** The disks and partitions that it uses now, by their names in /dev, where its source does not name them. */
+  disks?(source: Source, pool: Pick<PoolRef, 'id'>): Promise<string[]>
+  /**
+   * Never takes longer than a few seconds, whatever hangs: it uses a child process. Throws `unavailable` with the
+   * reason.
+   */
+  space(pool: PoolRef, source: Source): Promise<Space>
+  /** Does not access the storage yet. */
+  open(pool: PoolRef, source: Source): VolumeDriver | PoolDriver
+}
+
+/** The types that users can create. The host's own pool on the system disk is not among them: it always exists. */
+export type PoolTypes = { [Type in PoolSource['type']]?: PoolType<Extract<PoolSource, { type: Type }>> }
+
+/** The parts of the host that types of pools use. */
+export interface PoolTypeOptions {
+  hostId: string
+  store: Store
+  extensions(): Pick<ExtensionPort, 'status' | 'activate' | 'deactivate'>
+  addresses(): readonly string[]
+  peers: PoolPeers
+  /** Increases when hosts continue the cluster without others; undefined without a cluster. */
+  generation?(): number | undefined
+}
+
+/** One line per type, as in `types/types.sim.ts`. */
+export const realPoolTypes = ({ encryption, ...options }: PoolTypeOptions & { encryption: Encryption }): PoolTypes => ({
+  ceph: cephType(options),
+  disk: withEncryption(createDiskType(options.hostId), encryption),
+  'lvm-thin': withEncryption(lvmThinType(options.hostId), encryption),
+  nfs: nfsPoolType(options),
+  'shared-disk': sharedDiskType(options),
+})
+
+/** Opens the host's own pool; `poolDir` is its file system. */
+export function openRealPool({ poolDir }: { poolDir: string }): OpenPool {
+  return () => createDirPool({ root: poolDir, requireMount: true })
+}

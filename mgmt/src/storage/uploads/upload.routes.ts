@@ -1,0 +1,141 @@
+import { Readable } from 'node:stream'
+import { z } from 'zod'
+import { accepted } from '../../core/api/accepted.ts'
+import { IdParams, ListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Api, Routes } from '../../core/api/http.ts'
+import { fromOtherHosts } from '../../core/api/other-hosts.ts'
+import { paginateAll } from '../../core/api/page.ts'
+import { BYTES, endWithResponse, streamBodies } from '../../core/api/stream-body.ts'
+import { Upload, UploadCreate, UploadList } from '../storage.schema.ts'
+import type { UploadService } from './upload.service.ts'
+
+const tags = ['uploads']
+const MAX_PIECE_BYTES = 2 ** 44
+
+const Offset = z
+  .string()
+  .regex(/^\d{1,15}$/, 'use a number of bytes')
+  .transform(Number)
+const AppendHeaders = z.looseObject({ 'upload-offset': Offset })
+/** Streamed, and only described for the API documentation. */
+const Bytes = z.unknown().meta({ type: 'string', format: 'binary' })
+
+/** Only `PATCH /uploads/{id}` accepts a binary stream as its body. */
+function appendRoute(uploads: UploadService): Routes {
+  return api => {
+    streamBodies(api)
+
+    api.patch(
+      '/uploads/:id',
+      {
+        schema: {
+          tags,
+          summary: 'Send bytes of an upload',
+          description:
+            'Appends the body at `Upload-Offset`, which has to be the offset of the upload. The response contains the new one, which is on disk.',
+          params: IdParams,
+          headers: AppendHeaders,
+          consumes: [BYTES],
+          body: Bytes,
+          response: { 204: z.null() },
+        },
+        // Streamed bodies are limited by the declared size, not by the limit for buffered ones.
+        bodyLimit: MAX_PIECE_BYTES,
+        config: { permission: 'storage:write', audit: 'upload.append' },
+      },
+      async (request, reply) => {
+        const { body } = request
+        if (!(body instanceof Readable)) {
+          throw new ApiError('unsupported_media_type', `Send the bytes as ${BYTES}.`)
+        }
+        const length = request.headers['content-length']
+        const expected = length === undefined ? undefined : Number(length)
+        endWithResponse(body)
+        const offset = await uploads.append(request.params.id, request.headers['upload-offset'], expected, body)
+        reply.header('upload-offset', String(offset))
+        return reply.code(204).send(null)
+      },
+    )
+  }
+}
+
+/** `/uploads`: create, send, resume, complete. See `Upload` for the protocol. */
+export function uploadRoutes(uploads: UploadService): Routes {
+  return async api => {
+    api.get(
+      '/uploads',
+      {
+        schema: { tags, summary: 'List unfinished uploads', querystring: ListQuery, response: { 200: UploadList } },
+        config: { permission: 'storage:read' },
+      },
+      async request => {
+        return await paginateAll(
+          await uploads.list(),
+          await fromOtherHosts<Upload>(request, 'uploads'),
+          request.query,
+          uploads.view,
+        )
+      },
+    )
+
+    api.post(
+      '/uploads',
+      {
+        schema: { tags, summary: 'Create an upload', body: UploadCreate, response: { 201: Upload } },
+        config: { permission: 'storage:write', audit: 'upload.create' },
+      },
+      async (request, reply) => {
+        const upload = await uploads.view(await uploads.announce(request.body))
+        reply.code(201).header('location', `/api/v1/uploads/${upload.id}`).header('upload-offset', '0')
+        return upload
+      },
+    )
+
+    api.get(
+      '/uploads/:id',
+      {
+        schema: { tags, summary: 'Get an unfinished upload', params: IdParams, response: { 200: Upload } },
+        config: { permission: 'storage:read' },
+      },
+      async (request, reply) => {
+        const upload = await uploads.view(await uploads.get(request.params.id))
+        reply.header('upload-offset', String(upload.offset))
+        return upload
+      },
+    )
+
+    api.post(
+      '/uploads/:id/actions/complete',
+      {
+        schema: {
+          tags,
+          summary: 'Verify an upload and make the image',
+          params: IdParams,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'upload.complete' },
+      },
+      async (request, reply) => {
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        const { task, imageId } = await uploads.complete(request.params.id, requestor)
+        return accepted(reply, task, imageId)
+      },
+    )
+
+    api.delete(
+      '/uploads/:id',
+      {
+        schema: { tags, summary: 'Cancel an upload', params: IdParams, response: { 204: z.null() } },
+        config: { permission: 'storage:write', audit: 'upload.delete' },
+      },
+      async (request, reply) => {
+        await uploads.remove(request.params.id)
+        return reply.code(204).send(null)
+      },
+    )
+
+    const append = appendRoute(uploads)
+    await api.register(async (scope: Api) => append(scope))
+  }
+}

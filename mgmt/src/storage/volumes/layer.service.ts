@@ -1,0 +1,123 @@
+import type { LayerPort, VolumeLayer } from '../../core/api/ports.ts'
+import { asHere, type StorageContext } from '../storage.context.ts'
+import { hasFiles } from '../storage.driver.ts'
+import { checkNewVolume, spareIn } from '../storage.rules.ts'
+import { undoVolume } from './volume.undo.ts'
+
+/** With less, a guest that writes would pause again at once. */
+const ENOUGH_BYTES = 256 * 1024 ** 2
+
+/** Other volumes that use files of this one as backing files. */
+export function builtOn(layers: readonly VolumeLayer[], volumeId: string): string[] {
+  const own = new Set(layers.filter(layer => layer.volumeId === volumeId).map(layer => layer.path))
+  const built = layers.filter(({ volumeId: id, base }) => id !== volumeId && base !== undefined && own.has(base.path))
+  return [...new Set(built.map(layer => layer.volumeId))]
+}
+
+/** The files that volumes consist of, by the volume that they belong to. */
+export function createLayerService(context: StorageContext): LayerPort {
+  const { core, pools, records } = context
+  const open = async (volumeId: string) => {
+    const record = asHere(context, await records.volumes.require(volumeId))
+    await pools.usable(record.config.poolId)
+    const driver = pools.driverOf(record.config.poolId)
+    return { record, driver, layers: driver.layers }
+  }
+  /** LVM and Ceph change one volume after the other. Their tools would wait for each other until they time out. */
+  let previous: Promise<unknown> = Promise.resolve()
+  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
+    const next = previous.then(work)
+    previous = next.catch(() => {})
+    return next
+  }
+  const own = () => pools.filesOf(pools.localId()).layers
+  return {
+    async settle(volumeId) {
+      const { record, driver, layers } = await open(volumeId)
+      const file = await layers.settle(record)
+      if (file.path === driver.currentFile(record).path) return false
+      await records.volumes.update(volumeId, ({ config }) => ({ config: { ...config, file } }))
+      return true
+    },
+    async connect(volumeId) {
+      const { record, driver } = await open(volumeId)
+      await driver.connect?.(driver.currentFile(record))
+    },
+    nextFile: async volumeId => await (await open(volumeId)).layers.nextFile(volumeId),
+    add: async (volumeId, base, file) => await (await open(volumeId)).layers.add(base, file),
+
+    async use(volumeId, file) {
+      const { record, driver, layers } = await open(volumeId)
+      const sizeBytes = (await driver.volumeInfo({ id: volumeId, config: { file } }))?.virtualSizeBytes
+      if (sizeBytes === undefined) throw new Error(`${file.path} is missing`)
+      if (driver.currentFile(record).path !== file.path || record.config.sizeBytes !== sizeBytes)
+        await records.volumes.update(volumeId, ({ config }) => ({ config: { ...config, file, sizeBytes } }))
+      await layers.lead(volumeId, file)
+      core.events.resource('volumes', volumeId, 'updated')
+    },
+
+    list: async volumeId => await (await open(volumeId)).layers.list(),
+    async clone({ volumeId, file }, { name, owner, linked, poolId: wantedId }, { progress, signal }) {
+      const { record: original, driver, layers } = await open(volumeId)
+      const sizeBytes = (await driver.volumeInfo({ id: volumeId, config: { file } }))?.virtualSizeBytes
+      if (sizeBytes === undefined) throw new Error(`${file.path} is missing`)
+      const { provisioning } = original.config
+      const poolId = (linked ? undefined : wantedId) ?? original.config.poolId
+      if (poolId !== original.config.poolId) await pools.takesNew(poolId)
+      const target = pools.driverOf(poolId)
+      // A linked clone allocates space as it is written to, whatever its original does.
+      const isThick = provisioning === 'thick' && !linked && hasFiles(target)
+      if (isThick) checkNewVolume(sizeBytes, undefined, await target.space(), provisioning)
+      const config = { poolId, sizeBytes, description: '', ...(isThick && { provisioning }) }
+      const record = await records.volumes.create({ name, config, phase: 'creating', hostId: core.hostId, owner })
+      try {
+        const link = async () => {
+          const first = await layers.nextFile(record.id)
+          await layers.add(file, first, sizeBytes)
+          await layers.lead(record.id, first)
+          return first
+        }
+        const copy = async () => {
+          await driver.connect?.(file)
+          const disk = { ...file, virtualSizeBytes: sizeBytes }
+          await target.copyToVolume(disk, record.id, sizeBytes, progress, signal, config.provisioning)
+          return await target.layers.settle(record)
+        }
+        const linkWhenFree = () => (hasFiles(driver) ? link() : inTurn(link))
+        const first = await (linked ? linkWhenFree() : copy())
+        await records.volumes.update(record.id, { phase: 'ready', config: { ...config, file: first } })
+        core.events.resource('volumes', record.id, 'created')
+        return record
+      } catch (error) {
+        await undoVolume(context, record)
+        throw error
+      }
+    },
+    async room(volumeId) {
+      const { record, driver } = await open(volumeId)
+      const space = await driver.space()
+      const { sizeBytes } = record.config
+      return { sizeBytes, availableBytes: space.availableBytes, spareBytes: spareIn(space) }
+    },
+    async makeRoomToWrite(volumeId) {
+      const { record, driver, layers } = await open(volumeId)
+      const { availableBytes, isThick = false } = await driver.space()
+      if (!isThick && availableBytes < ENOUGH_BYTES) return false
+      await layers.extendIfFull?.(driver.currentFile(record))
+      return true
+    },
+    clonesOf: async volumeId => builtOn(await (await open(volumeId)).layers.list(), volumeId),
+    fit: async (volumeId, upper, lower) => await (await open(volumeId)).layers.fit(upper, lower),
+    async merge(volumeId, upper, lower, { progress, signal }) {
+      await (await open(volumeId)).layers.merge(upper, lower, progress, signal)
+    },
+    async rebase(volumeId, file, base, { progress, signal }) {
+      await (await open(volumeId)).layers.rebase(file, base, progress, signal)
+    },
+    renameBase: async (volumeId, file, base) => await (await open(volumeId)).layers.renameBase(file, base),
+    remove: async (volumeId, file) => await (await open(volumeId)).layers.remove(file),
+    statePath: (snapshotId, what) => own().statePath(snapshotId, what),
+    stateBytes: async snapshotId => await own().stateBytes(snapshotId),
+    removeState: async snapshotId => await own().removeState(snapshotId),
+  }
+}

@@ -1,0 +1,75 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
+import { type DiskFile, hasFiles } from '../storage.driver.ts'
+import { checkCloneSize, checkNewVolume, notReady } from '../storage.rules.ts'
+import type { VolumeClone } from '../storage.schema.ts'
+import { undoVolume } from './volume.undo.ts'
+
+export interface VolumeClones {
+  /** Copies a volume. While its VM is on, the copy has the content of one moment, and the VM continues. */
+  clone(id: string, wanted: VolumeClone, requestor: Requestor): Promise<{ task: Task; volumeId: string }>
+}
+
+export function createVolumeClones(context: StorageContext): VolumeClones {
+  const { core, pools, records } = context
+  const { volumes } = records
+
+  return {
+    async clone(id, wanted, requestor) {
+      const original = await volumes.require(id)
+      refuseLocked(context, refOf('volumes', original))
+      if (original.phase !== 'ready') throw notReady(original.name)
+      context.usage().powerForMove(id)
+      const { config } = original
+      const { name, description, poolId = config.poolId, sizeBytes = config.sizeBytes } = wanted
+      checkCloneSize(original.name, config.sizeBytes, sizeBytes)
+      await pools.usable(config.poolId)
+      await pools.takesNew(poolId)
+      const [from, to] = [pools.driverOf(config.poolId), pools.driverOf(poolId)]
+      if (wanted.provisioning === 'thick') pools.refuseThinOnly(poolId)
+      const provisioning = wanted.provisioning ?? (hasFiles(to) ? config.provisioning : undefined)
+      checkNewVolume(sizeBytes, undefined, await to.space(), provisioning)
+
+      const made = { poolId, sizeBytes, description, ...(provisioning === 'thick' && { provisioning }) }
+      const record = await volumes.create({ name, config: made, phase: 'creating', hostId: core.hostId })
+      core.events.resource('volumes', record.id, 'created')
+
+      const copy = async (file: DiskFile, task: TaskContext) => {
+        await from.connect?.(file)
+        const virtualSizeBytes = (await from.volumeInfo({ id, config: { file } }))?.virtualSizeBytes
+        if (virtualSizeBytes === undefined) throw new ApiError('illegal_state', `The file ${file.path} is missing.`)
+        // Other tools enlarge volumes too.
+        const size = Math.max(sizeBytes, virtualSizeBytes)
+        const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
+        task.log(`Copying "${original.name}"`)
+        await to.copyToVolume({ ...file, virtualSizeBytes }, record.id, size, progress, task.signal, provisioning)
+        const current = await to.layers.settle(record)
+        await volumes.update(record.id, { phase: 'ready', config: { ...made, sizeBytes: size, file: current } })
+        core.events.resource('volumes', record.id, 'updated')
+      }
+      const run = async (task: TaskContext) => {
+        try {
+          const isOff = context.usage().powerForMove(id) === 'off'
+          if (!isOff) return await context.usage().copyFrozen(id, file => copy(file, task), task)
+          await copy(await from.layers.behind(from.currentFile(await volumes.require(id))), task)
+        } catch (error) {
+          if ((await volumes.get(record.id))?.phase === 'creating') await undoVolume(context, record)
+          throw error
+        }
+      }
+      try {
+        // No other task may change a VM that uses it in the meantime.
+        const targets = [refOf('volumes', record), refOf('volumes', original), ...context.usage().usersOfVolume(id)]
+        const title = `Clone volume ${original.name} to ${name}`
+        const spec = { kind: 'volume.clone', title, targets, requestor: requestor.name, cancellable: true }
+        return { task: await core.tasks.start(spec, run), volumeId: record.id }
+      } catch (error) {
+        await undoVolume(context, record)
+        throw error
+      }
+    },
+  }
+}

@@ -1,0 +1,147 @@
+import { accepted } from '../../core/api/accepted.ts'
+import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
+import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
+import type { Routes } from '../../core/api/http.ts'
+import { fromOtherHosts } from '../../core/api/other-hosts.ts'
+import { paginateAll } from '../../core/api/page.ts'
+import {
+  Volume,
+  VolumeClone,
+  VolumeCreate,
+  VolumeList,
+  VolumeListQuery,
+  VolumeMove,
+  VolumeUpdate,
+} from '../storage.schema.ts'
+import type { StorageService } from '../storage.service.ts'
+
+const tags = ['volumes']
+
+/** `/volumes`: the disks of VMs. */
+export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'volumes' | 'moves' | 'clones'>): Routes {
+  return api => {
+    api.get(
+      '/volumes',
+      {
+        schema: { tags, summary: 'List volumes', querystring: VolumeListQuery, response: { 200: VolumeList } },
+        config: { permission: 'storage:read' },
+      },
+      async request => {
+        const { poolId, attached } = request.query
+        const filter = { poolId, attached: attached === undefined ? undefined : attached === 'true' }
+        const others = (await fromOtherHosts<Volume>(request, 'volumes')).filter(
+          ({ config, state }) =>
+            (poolId === undefined || config.poolId === poolId) &&
+            (filter.attached === undefined || (state.attachedTo !== null) === filter.attached),
+        )
+        return await paginateAll(await volumes.list(filter), others, request.query, volumes.view)
+      },
+    )
+
+    api.post(
+      '/volumes',
+      {
+        schema: {
+          tags,
+          summary: 'Create a volume, empty or as a copy of a disk image',
+          body: VolumeCreate,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'volume.create' },
+      },
+      async (request, reply) => {
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        const { task, volumeId } = await volumes.create(request.body, requestor)
+        return accepted(reply, task, volumeId)
+      },
+    )
+
+    api.get(
+      '/volumes/:id',
+      {
+        schema: { tags, summary: 'Get a volume', params: IdParams, response: { 200: Volume } },
+        config: { permission: 'storage:read' },
+      },
+      async (request, reply) => {
+        const record = await volumes.get(request.params.id)
+        reply.header('etag', etagOf(record.revision))
+        return await volumes.view(record)
+      },
+    )
+
+    api.patch(
+      '/volumes/:id',
+      {
+        schema: {
+          tags,
+          summary: 'Rename, describe or grow a volume',
+          params: IdParams,
+          body: VolumeUpdate,
+          response: { 200: Volume },
+        },
+        config: { permission: 'storage:write', audit: 'volume.update' },
+      },
+      async (request, reply) => {
+        const { id } = request.params
+        const { revision } = await volumes.get(id)
+        requireIfMatch(request, revision)
+        const record = await volumes.update(id, request.body, revision)
+        reply.header('etag', etagOf(record.revision))
+        return await volumes.view(record)
+      },
+    )
+
+    api.post(
+      '/volumes/:id/actions/move',
+      {
+        schema: {
+          tags,
+          summary: 'Move a volume to another pool, also while its VM runs',
+          params: IdParams,
+          body: VolumeMove,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'volume.move' },
+      },
+      async (request, reply) => {
+        const { id } = request.params
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        return accepted(reply, await moves.move(id, request.body, requestor), id)
+      },
+    )
+
+    api.post(
+      '/volumes/:id/actions/clone',
+      {
+        schema: {
+          tags,
+          summary: 'Copy a volume, also while its VM runs',
+          params: IdParams,
+          body: VolumeClone,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'volume.clone' },
+      },
+      async (request, reply) => {
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        const { task, volumeId } = await clones.clone(request.params.id, request.body, requestor)
+        return accepted(reply, task, volumeId)
+      },
+    )
+
+    api.delete(
+      '/volumes/:id',
+      {
+        schema: { tags, summary: 'Delete a volume', params: IdParams, response: { 202: TaskAccepted } },
+        config: { permission: 'storage:write', audit: 'volume.delete' },
+      },
+      async (request, reply) => {
+        const { id } = request.params
+        const { revision } = await volumes.get(id)
+        requireIfMatch(request, revision)
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        return accepted(reply, await volumes.remove(id, revision, requestor), id)
+      },
+    )
+  }
+}

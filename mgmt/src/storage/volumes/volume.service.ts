@@ -1,0 +1,291 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { ResourceRef } from '../../core/api/common.schema.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor, StoragePort } from '../../core/api/ports.ts'
+import { newId } from '../../core/lib/id.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { deleteLeftovers, noteLeftovers } from '../migration/volume.leftovers.ts'
+import { asHere, refOf, refuseLocked, refuseUsed, type StorageContext, taskOn } from '../storage.context.ts'
+import type { DiskFile, VolumeInfo } from '../storage.driver.ts'
+import { checkGrow, checkNewVolume, missingFile, notReady } from '../storage.rules.ts'
+import type { Volume, VolumeCreate, VolumeUpdate } from '../storage.schema.ts'
+import type { StoredImage, StoredVolume } from '../storage.store.ts'
+import { builtOn } from './layer.service.ts'
+import type { Provisioning } from './provisioning.schema.ts'
+import { volumeCache } from './volume.seen.ts'
+import { undoVolume } from './volume.undo.ts'
+
+export interface VolumeService
+  extends Pick<StoragePort, 'createVolume' | 'volumeForVm' | 'keepLimits' | 'deleteVolume' | 'volumesOwnedBy'> {
+  list(filter: { poolId?: string | undefined; attached?: boolean | undefined }): Promise<StoredVolume[]>
+  get(id: string): Promise<StoredVolume>
+  view(record: StoredVolume): Promise<Volume>
+  create(
+    input: Omit<VolumeCreate, 'provisioning'> & Partial<VolumeCreate>,
+    requestor: Requestor,
+  ): Promise<{ task: Task; volumeId: string }>
+  update(id: string, change: VolumeUpdate, revision: number): Promise<StoredVolume>
+  remove(id: string, revision: number, requestor: Requestor): Promise<Task>
+}
+
+export function createVolumeService(context: StorageContext, bringImage: StoragePort['bringImage']): VolumeService {
+  const { core, pools } = context
+  const { volumes, images } = context.records
+  const driverOf = (record: StoredVolume) => pools.driverOf(record.config.poolId)
+  const changed = (id: string, change: 'created' | 'updated' | 'deleted') => core.events.resource('volumes', id, change)
+  const isAttached = (id: string) => context.usage().usersOfVolume(id).length > 0
+
+  /** The resource whose task changes a volume: while it is created for a VM, that is the VM. */
+  const lockedResource = (record: StoredVolume): ResourceRef =>
+    (record.phase === 'creating' ? record.owner : undefined) ?? refOf('volumes', record)
+
+  const seen = volumeCache()
+
+  const view = async (record: StoredVolume): Promise<Volume> => {
+    const { poolId, sizeBytes, description, provisioning = 'thin' } = record.config
+    let format: DiskFile['format'] = record.config.file?.format ?? 'qcow2'
+    let problem: string | null = null
+    let info: Pick<VolumeInfo, 'allocatedBytes' | 'files' | 'missing'> | undefined
+    try {
+      const driver = driverOf(record)
+      const current = driver.currentFile(record)
+      format = current.format
+      if (record.phase === 'ready') {
+        const found = await seen.look(record.id, () => driver.volumeInfo(record))
+        // Until a slow pool has responded, the record tells the current file.
+        info = found === undefined ? { allocatedBytes: 0, files: [current.path], missing: undefined } : found.info
+        problem = missingFile(info === undefined ? current.path : info.missing)
+      }
+    } catch (error) {
+      // The error of an offline pool is complete, so it is not logged here.
+      if (error instanceof ApiError) problem = error.message
+      else {
+        core.log.warn({ err: error, volume: record.id }, 'volume cannot be read')
+        problem = 'Its file cannot be read. Check the disks of the host.'
+      }
+    }
+    return {
+      id: record.id,
+      name: record.name,
+      config: { poolId, sizeBytes, description, provisioning },
+      state: {
+        phase: record.phase,
+        format,
+        allocatedBytes: info?.allocatedBytes ?? 0,
+        files: info?.files ?? [],
+        attachedTo: context.usage().usersOfVolume(record.id)[0] ?? null,
+        taskId: taskOn(context, lockedResource(record).id),
+        problem,
+      },
+      createdAt: record.createdAt,
+      updatedAt: record.updatedAt,
+    }
+  }
+
+  /** The image to copy, checked together with the size and the space of the pool. */
+  const source = async (
+    poolId: string,
+    imageId: string | null,
+    sizeBytes: number,
+    provisioning?: Provisioning,
+  ): Promise<StoredImage | undefined> => {
+    await pools.takesNew(poolId)
+    if (provisioning === 'thick') pools.refuseThinOnly(poolId)
+    const image = imageId === null ? undefined : await images.require(imageId)
+    if (image !== undefined && image.phase !== 'ready') {
+      throw notReady(image.name)
+    }
+    const space = await pools.driverOf(poolId).space()
+    const content = image === undefined ? undefined : { name: image.name, ...image.config }
+    checkNewVolume(sizeBytes, content, space, provisioning)
+    return image
+  }
+
+  /** QEMU cannot allocate space in advance for a disk that it enlarges while its VM runs. */
+  const checkThickGrowth = async ({ id, name, config }: StoredVolume, sizeBytes: number) => {
+    if (context.usage().volumeIsOpen(id))
+      throw new ApiError(
+        'illegal_state',
+        `"${name}" is thick, and grows only while its VM is off. Shut the VM down first.`,
+      )
+    checkNewVolume(sizeBytes - config.sizeBytes, undefined, await pools.driverOf(config.poolId).space(), 'thick')
+  }
+
+  const forget = async (record: StoredVolume) => {
+    await noteLeftovers(context, record)
+    await driverOf(record).deleteVolume(record)
+    await volumes.delete(record.id)
+    await deleteLeftovers(context)
+    seen.forget(record.id)
+    changed(record.id, 'deleted')
+  }
+
+  /** Creates the file of a record in the phase `creating`; when that fails, both are deleted. */
+  const make = async (record: StoredVolume, image: StoredImage | undefined, task: TaskContext) => {
+    const { sizeBytes, provisioning } = record.config
+    const driver = driverOf(record)
+    try {
+      if (image === undefined) {
+        await driver.createVolume(record.id, sizeBytes, task.signal, provisioning)
+      } else {
+        const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
+        const here = await images.require(await bringImage(image.id, task))
+        const disk = await pools.filesOf(here.config.poolId).diskImage(here.id)
+        task.log(`Copying "${image.name}" to "${record.name}"`)
+        await driver.copyToVolume(disk, record.id, sizeBytes, progress, task.signal, provisioning)
+      }
+      const file = await driver.layers.settle(record, { isNew: true })
+      const ready = await volumes.update(record.id, { phase: 'ready', config: { ...record.config, file } })
+      changed(record.id, 'updated')
+      return ready
+    } catch (error) {
+      await undoVolume(context, record)
+      throw error
+    }
+  }
+
+  const deleteNow = async (id: string) => {
+    const record = await volumes.get(id)
+    if (record === undefined) return
+    await pools.usable(record.config.poolId)
+    // The caller has checked this; but other disks would be lost with these files.
+    if (builtOn(await driverOf(record).layers.list(), id).length > 0)
+      throw new ApiError('in_use', `Linked clones are built on "${record.name}". Delete them first.`)
+    await forget(await volumes.update(id, { phase: 'deleting' }))
+  }
+
+  return {
+    view,
+    get: id => volumes.require(id),
+
+    async list({ poolId, attached }) {
+      const all = (await volumes.list()).filter(core.owns)
+      return all.filter(
+        record =>
+          (poolId === undefined || record.config.poolId === poolId) &&
+          (attached === undefined || isAttached(record.id) === attached),
+      )
+    },
+
+    async create(input, requestor) {
+      const { name, sizeBytes, description, poolId = pools.localId(), provisioning } = input
+      const image = await source(poolId, input.imageId, sizeBytes, provisioning)
+      const config = { poolId, sizeBytes, description, ...(provisioning === 'thick' && { provisioning }) }
+      const record = await volumes.create({ name, config, phase: 'creating', hostId: core.hostId })
+      changed(record.id, 'created')
+      try {
+        const target = refOf('volumes', record)
+        const task = await core.tasks.start(
+          {
+            kind: 'volume.create',
+            title: `Create volume ${name}`,
+            targets: [target],
+            requestor: requestor.name,
+            cancellable: true,
+          },
+          async task => {
+            await make(record, image, task)
+          },
+        )
+        return { task, volumeId: record.id }
+      } catch (error) {
+        await undoVolume(context, record)
+        throw error
+      }
+    },
+
+    async createVolume(input, task) {
+      const { name, owner, sizeBytes, poolId = pools.localId(), provisioning } = input
+      const image = await source(poolId, input.imageId, sizeBytes, provisioning)
+      const config = { poolId, sizeBytes, description: '', ...(provisioning === 'thick' && { provisioning }) }
+      const record = await volumes.create({ id: newId(), name, config, phase: 'creating', hostId: core.hostId, owner })
+      changed(record.id, 'created')
+      return await make(record, image, task)
+    },
+
+    async update(id, change, revision) {
+      const present = await volumes.require(id)
+      refuseLocked(context, refOf('volumes', present))
+      if (present.phase !== 'ready') throw notReady(present.name)
+      const { name, description = present.config.description, sizeBytes = present.config.sizeBytes } = change
+      const grows = checkGrow({ name: present.name, sizeBytes: present.config.sizeBytes }, sizeBytes)
+      if (grows) {
+        await pools.usable(present.config.poolId)
+        // Other tools enlarge volumes too, and QEMU would truncate everything beyond the given size.
+        const found = await driverOf(present).volumeInfo(present)
+        if (found !== undefined) checkGrow({ name: present.name, sizeBytes: found.virtualSizeBytes }, sizeBytes)
+        if (present.config.provisioning === 'thick') await checkThickGrowth(present, sizeBytes)
+      }
+      // The record goes first, so that a name that is taken or a concurrent change refuses the whole request.
+      const renamed = await volumes.update(id, { name, config: { ...present.config, description } }, revision)
+      if (!grows) {
+        changed(id, 'updated')
+        return renamed
+      }
+      const usage = context.usage()
+      const driver = driverOf(present)
+      if (usage.volumeIsOpen(id)) await usage.growOpenVolume(id, await driver.makeRoom(present, sizeBytes))
+      else await driver.growVolume(present, sizeBytes)
+      const grown = await volumes.update(id, now => ({
+        config: { ...now.config, sizeBytes: Math.max(sizeBytes, now.config.sizeBytes) },
+      }))
+      changed(id, 'updated')
+      return grown
+    },
+
+    async remove(id, revision, requestor) {
+      const present = await volumes.require(id)
+      const ref = refOf('volumes', present)
+      refuseLocked(context, lockedResource(present))
+      refuseUsed(present.name, context.usage().usersOfVolume(id), 'Detach it first.')
+      refuseUsed(present.name, context.usage().snapshotsOfVolume(id), 'Delete the snapshots that contain it first.')
+      await pools.usable(present.config.poolId)
+      const clones = builtOn(await driverOf(present).layers.list(), id)
+      const records = (await volumes.list()).filter(other => clones.includes(other.id))
+      refuseUsed(
+        present.name,
+        records.map(record => refOf('volumes', record)),
+        'These linked clones are built on it. Delete them first.',
+      )
+      if (present.revision !== revision)
+        throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
+      return await core.tasks.start(
+        { kind: 'volume.delete', title: `Delete volume ${present.name}`, targets: [ref], requestor: requestor.name },
+        async () => {
+          // It may have been attached between the check and the lock.
+          refuseUsed(present.name, context.usage().usersOfVolume(id), 'Detach it first.')
+          await deleteNow(id)
+        },
+      )
+    },
+
+    async volumeForVm(volumeId) {
+      const record = asHere(context, await volumes.require(volumeId))
+      if (record.phase !== 'ready') throw notReady(record.name)
+      const driver = driverOf(record)
+      // Earlier versions drop the file from a record that they change: then only the link names it.
+      const { limits, provisioning } = record.config
+      const { path, format } = await driver.layers.behind(driver.currentFile(record))
+      return {
+        name: record.name,
+        path,
+        format,
+        ...(provisioning === 'thick' && { isThick: true }),
+        ...(limits && { limits }),
+      }
+    },
+
+    async keepLimits(id, limits) {
+      const record = await volumes.get(id)
+      if (record === undefined || isDeepStrictEqual(record.config.limits, limits)) return
+      await volumes.update(id, ({ config: { limits: _, ...config } }) => ({ config: { ...config, limits } }))
+    },
+
+    deleteVolume: deleteNow,
+
+    async volumesOwnedBy(ownerId) {
+      return (await volumes.list()).filter(record => record.owner?.id === ownerId).map(record => record.id)
+    },
+  }
+}

@@ -1,0 +1,133 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { DiskFile, Requestor } from '../../core/api/ports.ts'
+import { newId } from '../../core/lib/id.ts'
+import { together } from '../../core/lib/together.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { withAccess } from '../cloud-init/cloud-init.ts'
+import { type AdapterNetwork, networksOf, withNetworks } from '../cloud-init/networks.rules.ts'
+import { cloneNames, hostNameOfClone } from '../customisation/clone-names.rules.ts'
+import { type Customise, customisationOfClones } from '../customisation/of-clones.ts'
+import { withOwnIdentity } from '../devices/identity.ts'
+import { newMac } from '../lifecycle/vm.checks.ts'
+import { undoCreate } from '../lifecycle/vm.create.ts'
+import { planClone } from '../lifecycle/vm.plan.ts'
+import { runAlike } from '../lifecycle/vm.steps.ts'
+import type { SnapshotService } from '../snapshots/snapshot.service.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { VmClone, VmConfig } from '../vm.schema.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { adaptersOfClones, fixedAddresses } from './clone.rules.ts'
+
+/** Linked clones that are created together. The complete ones are kept when the task is cancelled. */
+const AT_ONCE = 16
+
+/** The parts that each clone has of its own: addresses, host name, SSH host keys; disks follow. */
+function configOf(
+  source: VmConfig,
+  name: string,
+  networks: readonly AdapterNetwork[],
+  customise: Customise | undefined,
+): VmConfig {
+  const { template: _, protected: _protected, usbDevices: _usb, pciDevices: _pci, ...others } = withOwnIdentity(source)
+  const { customisation: _former, cloudInit, ...original } = others
+  const hostName = hostNameOfClone(name)
+  const nics = original.nics.map(nic => ({ ...nic, id: newId(), mac: newMac() }))
+  return {
+    ...original,
+    autostart: false,
+    disks: [],
+    nics,
+    ...(cloudInit && { cloudInit: withNetworks({ ...cloudInit, hostName, keepHostKeys: false }, networks) }),
+    ...(customise && { customisation: customise(hostName, nics) }),
+  }
+}
+
+/**
+ * Copies a VM, as many times as requested, in one task. Clones are created from a snapshot, which does not change while
+ * the VM runs. One that is taken for them is kept as long as linked clones need it. `onReady` continues the task with the
+ * complete clones, which other tasks can use by then.
+ */
+export async function cloneVm(
+  context: VmContext,
+  snapshots: SnapshotService,
+  original: StoredVm,
+  wanted: Omit<VmClone, 'hostId'>,
+  by: Requestor,
+  onReady?: (clones: readonly StoredVm[], task: TaskContext) => Promise<void>,
+): Promise<{ task: Task; vmId: string }> {
+  const { records, core, tools } = context
+  context.assertCan('snapshot', original)
+  context.checks.host(original.hostId)
+  const source =
+    wanted.snapshotId === undefined ? original.config : snapshots.stateOf(original.id, wanted.snapshotId).vm
+  if (source.disks.length === 0)
+    throw new ApiError('illegal_state', `${original.name} has no disk to clone. Create a new VM instead.`)
+  if (wanted.linked && wanted.poolId !== undefined)
+    throw new ApiError(
+      'invalid_request',
+      'Linked clones are stored with the disks that they are built on. Choose full copies for another pool.',
+      { details: { poolId: 'not for linked clones' } },
+    )
+  await context.checks.pool(wanted.poolId)
+  const { access } = wanted
+  const cloudInit = source.cloudInit && access && (await withAccess(context.driver, source.cloudInit, access))
+  const customise = await customisationOfClones(context, original, source, wanted)
+  const { name, count } = wanted
+  const names = cloneNames(name, count)
+
+  const networksIn = ({ cloudInit }: VmConfig) => (cloudInit === undefined ? [] : networksOf(cloudInit))
+  const taken = fixedAddresses([...records.all()].flatMap(({ config }) => networksIn(config)))
+  const networks = adaptersOfClones(networksIn(source), wanted, taken)
+
+  const clones: StoredVm[] = []
+  const run = async (task: TaskContext) => {
+    const present = wanted.snapshotId ?? (await snapshots.templateSnapshot(original))
+    const snapshotId = present ?? (await snapshots.takeForClones(original, `For the clone ${names[0]}`, task))
+    try {
+      const { vm, disks } = snapshots.stateOf(original.id, snapshotId)
+      const files = new Map<string, DiskFile>(disks.map(disk => [disk.volumeId, disk.file]))
+      const size = wanted.linked && !wanted.start ? AT_ONCE : 1
+      for (let done = 0; done < clones.length; done += size) {
+        const group = clones.slice(done, done + size).map(({ id, name }) => {
+          task.log(`Cloning to ${name}`)
+          return { id, steps: planClone(name, vm, files, { ...wanted, snapshotId }, newId) }
+        })
+        await runAlike(tools, group, { ...task, progress: () => {}, log: count === 1 ? task.log : () => {} })
+        task.progress(done + group.length, clones.length)
+      }
+    } finally {
+      for (const { id } of clones) {
+        await undoCreate(context, id, task)
+        // Events have reported most by now, and a VM that is off stays as it was defined.
+        const isKnown = !wanted.start && records.find(id) !== undefined && context.observer.get(id) !== undefined
+        if (!isKnown) await context.observer.refresh(id).catch(() => {})
+      }
+      const isNeeded = wanted.linked && clones.some(({ id }) => records.find(id) !== undefined)
+      if (present === undefined)
+        await (isNeeded ? snapshots.keepForClones(snapshotId) : snapshots.deleteForClones(snapshotId, task))
+    }
+    if (onReady === undefined) return
+    task.unlock()
+    await onReady(clones, task)
+  }
+  try {
+    const create = async (each: string, index: number) => {
+      const config = configOf({ ...source, ...(cloudInit && { cloudInit }) }, each, networks[index] ?? [], customise)
+      clones[index] = await records.create({ name: each, config, phase: 'creating', hostId: original.hostId })
+    }
+    await together(names.map(create))
+    const targets = [original, ...clones].map(({ id, name }) => ({ kind: 'vms', id, name }) as const)
+    const title = count === 1 ? `Clone ${original.name} to ${name}` : `Clone ${original.name} ${count} times`
+    const spec = { kind: 'vm.clone', title, targets, requestor: by.name, cancellable: true }
+    const task = await core.tasks.start(spec, run)
+    return { task, vmId: clones[0]?.id ?? '' }
+  } catch (error) {
+    // There are gaps where a name was taken.
+    for (const { id } of clones.filter(Boolean)) {
+      await records.delete(id)
+      context.forget(id)
+    }
+    throw error
+  }
+}

@@ -1,0 +1,26 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { VmConfig } from '../vm.schema.ts'
+import type { StoredVm } from '../vm.store.ts'
+
+/** For a missing volume; any other failure must not pass for "no clones". */
+export const emptyIfNotFound = (error: unknown): [] => {
+  if (error instanceof ApiError && error.code === 'not_found') return []
+  throw error
+}
+
+/** Refuses to delete disks of a VM that linked clones are based on, naming them. */
+export async function refuseOriginal(
+  { records, tools }: VmContext,
+  vm: StoredVm,
+  disks: Pick<VmConfig['disks'][number], 'volumeId'>[] = vm.config.disks,
+): Promise<void> {
+  const lists = disks.map(disk => tools.storage.layers.clonesOf(disk.volumeId).catch(emptyIfNotFound))
+  const volumeIds = new Set((await Promise.all(lists)).flat())
+  if (volumeIds.size === 0) return
+  const clones = [...records.complete()].filter(each => each.config.disks.some(disk => volumeIds.has(disk.volumeId)))
+  const names = clones.map(clone => clone.name).join(', ') || 'volumes that are not attached'
+  throw new ApiError('in_use', `Linked clones are built on the disks of ${vm.name}: ${names}. Delete them first.`, {
+    details: { usedBy: clones.map(({ id, name }) => ({ kind: 'vms', id, name })) },
+  })
+}

@@ -1,0 +1,95 @@
+import type { FastifyRequest } from 'fastify'
+import { z } from 'zod'
+import { accepted } from '../../core/api/accepted.ts'
+import { Id, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
+import { etagOf } from '../../core/api/etag.ts'
+import type { Routes } from '../../core/api/http.ts'
+import { Vm, VmDiskAdd, VmDiskUpdate, VmMoveDisks } from '../vm.schema.ts'
+import type { VmService } from '../vm.service.ts'
+
+const DiskParams = z.strictObject({ id: Id, diskId: Id })
+const DiskDeleteQuery = z.strictObject({
+  deleteVolume: z.enum(['true', 'false']).default('false').meta({ description: 'also delete the volume' }),
+})
+
+const by = (request: FastifyRequest) => ({ name: request.principal?.name ?? 'unknown' })
+
+/** `/vms/{id}/disks`: the disks of a VM. */
+export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | 'removeDisk' | 'moveDisks'>): Routes {
+  return api => {
+    api.post(
+      '/vms/:id/disks',
+      {
+        schema: {
+          tags: ['vms'],
+          summary: 'Add a disk: an existing volume or a new one',
+          params: IdParams,
+          body: VmDiskAdd,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'vms:write', audit: 'vm.add-disk' },
+      },
+      async (request, reply) => {
+        const { id } = request.params
+        return accepted(reply, await service.addDisk(id, request.body, by(request)), id)
+      },
+    )
+
+    api.patch(
+      '/vms/:id/disks/:diskId',
+      {
+        schema: {
+          tags: ['vms'],
+          summary: 'Change the bus of a disk, or limit how much it may read and write',
+          params: DiskParams,
+          body: VmDiskUpdate,
+          response: { 200: Vm },
+        },
+        config: { permission: 'vms:write', audit: 'vm.update-disk' },
+      },
+      async (request, reply) => {
+        const { id, diskId } = request.params
+        const { vm, revision } = await service.updateDisk(id, diskId, request.body)
+        reply.header('etag', etagOf(revision))
+        return vm
+      },
+    )
+
+    api.delete(
+      '/vms/:id/disks/:diskId',
+      {
+        schema: {
+          tags: ['vms'],
+          summary: 'Remove a disk',
+          params: DiskParams,
+          querystring: DiskDeleteQuery,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'vms:write', audit: 'vm.remove-disk' },
+      },
+      async (request, reply) => {
+        const { id, diskId } = request.params
+        const deleteVolume = request.query.deleteVolume === 'true'
+        return accepted(reply, await service.removeDisk(id, diskId, deleteVolume, by(request)), id)
+      },
+    )
+
+    api.post(
+      '/vms/:id/actions/move-disks',
+      {
+        schema: {
+          tags: ['vms'],
+          summary: 'Move the disks of a VM to another pool, also while it runs',
+          params: IdParams,
+          body: VmMoveDisks,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'vms:write', audit: 'vm.move-disks' },
+      },
+      async (request, reply) => {
+        const { id } = request.params
+        return accepted(reply, await service.moveDisks(id, request.body, by(request)), id)
+      },
+    )
+  }
+}

@@ -1,0 +1,62 @@
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import { redefine } from '../lifecycle/vm.edit.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { VmUpdate } from '../vm.schema.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { DRIVES, type Drive } from './vm.media.ts'
+
+/** Images for the CD drives of a VM that only other hosts have. */
+export type FarMedia = { [Key in Drive]?: string }
+
+/** A later request for a drive replaces an earlier one that still waits for its image. */
+export function noteWishes({ wishes }: VmContext, vmId: string, update: VmUpdate): void {
+  for (const drive of DRIVES) if (update[drive] !== undefined) wishes.delete(`${vmId}/${drive}`)
+}
+
+/** Copies the images to the host of the VM, then inserts them. The VM can be used and changed in the meantime. */
+export async function insertLater(context: VmContext, vm: StoredVm, media: FarMedia, by: Requestor): Promise<Task> {
+  const { core, wishes, tools } = context
+  const wish = Symbol(vm.name)
+  const wanted = DRIVES.flatMap(drive => {
+    const imageId = media[drive]
+    return imageId === undefined ? [] : [{ drive, imageId, key: `${vm.id}/${drive}` }]
+  })
+  const names = await Promise.all(wanted.map(async ({ imageId }) => (await tools.storage.describeImage(imageId)).name))
+  for (const { key } of wanted) wishes.set(key, wish)
+  const title = `Insert ${names.join(' and ')} into ${vm.name}`
+  return await context.task('vm.insert-media', title, vm, by, async task => {
+    task.unlock()
+    try {
+      const here: FarMedia = {}
+      for (const { drive, imageId } of wanted) here[drive] = await tools.storage.bringImage(imageId, task)
+      for (let holder = core.tasks.holder(vm.id); holder !== undefined; holder = core.tasks.holder(vm.id))
+        await core.tasks.wait(holder.id)
+      task.signal.throwIfAborted()
+      for (const { drive, key } of wanted) {
+        if (wishes.get(key) === wish) continue
+        delete here[drive]
+        task.log('Another medium was chosen in the meantime')
+      }
+      await insert(context, vm.id, here)
+    } finally {
+      for (const { key } of wanted) if (wishes.get(key) === wish) wishes.delete(key)
+    }
+  })
+}
+
+async function insert(context: VmContext, vmId: string, media: FarMedia): Promise<void> {
+  if (Object.keys(media).length === 0) return
+  const record = context.require(vmId)
+  if (media.cdromImageId !== undefined) context.assertCan('changeMedia', record)
+  if (media.driversImageId !== undefined) context.assertCan('editHardware', record)
+  await context.exclusively(vmId, () =>
+    redefine(
+      context,
+      record,
+      present => ({ config: { ...present.config, ...media } }),
+      undefined,
+      media.cdromImageId !== undefined,
+    ),
+  )
+}

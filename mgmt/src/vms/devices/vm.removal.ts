@@ -1,0 +1,63 @@
+import type { Core, StoragePort } from '../../core/api/ports.ts'
+import type { Hardware } from '../domain-xml/spec.ts'
+import type { SpecOf } from '../lifecycle/vm.spec.ts'
+import type { VmDriver } from '../vm.driver.ts'
+import type { VmConfig } from '../vm.schema.ts'
+import type { VmRecords } from '../vm.store.ts'
+
+export interface RemovalTools {
+  core: Pick<Core, 'events'>
+  records: VmRecords
+  driver: Pick<VmDriver, 'get' | 'define'>
+  storage: Pick<StoragePort, 'volumeForVm' | 'keepLimits' | 'deleteVolume'>
+  specOf: SpecOf
+}
+
+const removedDisks = (config: VmConfig | undefined) => (config?.disks ?? []).filter(disk => disk.removal !== undefined)
+
+/**
+ * Returns a function that completes the removal of disks once the guest has released them or is off: it removes them
+ * from definition and config, and deletes their volumes if requested. Disks that the guest still uses stay marked. It
+ * is idempotent, so it continues after a crash.
+ */
+export function removalFinisher({
+  core,
+  records,
+  driver,
+  storage,
+  specOf,
+}: RemovalTools): (id: string) => Promise<void> {
+  const isHeld = async (disk: VmConfig['disks'][number], live: Hardware) => {
+    const path = await storage.volumeForVm(disk.volumeId).then(
+      volume => volume.path,
+      () => undefined,
+    )
+    return live.disks.some(each => each.id === disk.id || each.path === path)
+  }
+  const end = async (id: string) => {
+    if (removedDisks(records.find(id)?.config).length === 0) return
+    const observed = await driver.get(id)
+    const record = records.find(id)
+    if (record === undefined) return
+    for (const disk of removedDisks(record.config)) {
+      if (observed?.live && (await isHeld(disk, observed.live))) continue
+      if (observed !== undefined && (await isHeld(disk, observed.hardware))) await driver.define(await specOf(record))
+      if (disk.removal === 'delete-volume') await storage.deleteVolume(disk.volumeId)
+      else await storage.keepLimits(disk.volumeId, disk.limits)
+      await records.update(id, ({ config }) => ({
+        config: { ...config, disks: config.disks.filter(each => each.id !== disk.id) },
+      }))
+      core.events.resource('vms', id, 'updated')
+      core.events.resource('volumes', disk.volumeId, disk.removal === 'delete-volume' ? 'deleted' : 'updated')
+    }
+  }
+  const running = new Map<string, Promise<void>>()
+  return id => {
+    // After a call in progress, which may have checked before the guest released the disk.
+    const next = (running.get(id) ?? Promise.resolve()).catch(() => {}).then(() => end(id))
+    running.set(id, next)
+    const forget = () => void (running.get(id) === next && running.delete(id))
+    next.then(forget, forget)
+    return next
+  }
+}

@@ -1,0 +1,59 @@
+import type { VmConfig } from '../vm.schema.ts'
+
+type CpuModel = NonNullable<VmConfig['cpuModel']>
+
+/** The x86-64 level that a processor needs for each model; none for the model of its host. */
+const LEVELS: Record<CpuModel, number> = { host: 0, 'x86-64-v2': 2, 'x86-64-v3': 3 }
+
+const levelName = (level: number): string => `x86-64-v${level}`
+
+/** The level that a VM needs. Emulated processors are the same on all hosts. */
+export const neededCpuLevel = ({
+  cpuModel = 'host',
+  hardwareVirtualisation = true,
+}: {
+  cpuModel?: CpuModel | undefined
+  hardwareVirtualisation?: boolean | undefined
+}): number => (hardwareVirtualisation ? LEVELS[cpuModel] : 0)
+
+/** Why a host cannot run a VM that needs this level, as text that follows its name. Unknown levels are no reason. */
+export const whyCpuUnsuitable = (needed: number, level: number | undefined): string | undefined =>
+  level !== undefined && level < needed
+    ? `has a processor with ${levelName(level)}, ${levelName(needed)} is needed`
+    : undefined
+
+/** A host of a cluster. Earlier versions do not report the level. */
+export interface HostCpu {
+  readonly name: string
+  readonly cpuLevel?: number | undefined
+}
+
+/** The level that all hosts have; undefined for a single host, and while one has not reported its own. */
+export function commonCpuLevel(hosts: readonly HostCpu[]): number | undefined {
+  if (hosts.length < 2) return undefined
+  return Math.min(...hosts.map(({ cpuLevel = 0 }) => cpuLevel)) || undefined
+}
+
+/** The processor model of a new VM: the highest that all hosts have. Without one, it is that of its host. */
+export function presetCpuModel(
+  common: number | undefined,
+  { hardwareVirtualisation }: Pick<VmConfig, 'hardwareVirtualisation'>,
+): Pick<VmConfig, 'cpuModel'> {
+  if (common === undefined || !hardwareVirtualisation) return {}
+  const cpuModel = (['x86-64-v3', 'x86-64-v2'] as const).find(model => LEVELS[model] <= common)
+  return cpuModel === undefined ? {} : { cpuModel }
+}
+
+/** The common level, the hosts that limit it, and what follows for new VMs; undefined while there is none. */
+export function explainCpuLevel(hosts: readonly HostCpu[]): string | undefined {
+  const common = commonCpuLevel(hosts)
+  if (common === undefined) return undefined
+  const weakest = hosts.filter(({ cpuLevel }) => cpuLevel === common).map(({ name }) => name)
+  const limit = weakest.length === hosts.length ? '' : `, the highest level of ${weakest.join(' and ')}`
+  const { cpuModel } = presetCpuModel(common, { hardwareVirtualisation: true })
+  const effect =
+    cpuModel === undefined
+      ? 'New VMs have the processor of their host'
+      : `New VMs are limited to ${cpuModel === levelName(common) ? 'it' : cpuModel}, so that they can run on any host`
+  return `The processors of all hosts have ${levelName(common)}${limit}. ${effect}.`
+}

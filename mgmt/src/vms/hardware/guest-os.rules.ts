@@ -1,0 +1,58 @@
+import type { GuestType, VmConfig } from '../vm.schema.ts'
+
+/** Defaults for a guest operating system. Users can change all of them except the clock. */
+export interface GuestPresets {
+  label: string
+  /** Hardware clock expected by the system: local time for Windows, UTC for all others. */
+  clock: 'utc' | 'localtime'
+  /** Enables Hyper-V enlightenments, which Windows uses. */
+  enlightenments: boolean
+  /** Devices with drivers in the system. */
+  diskBus: VmConfig['disks'][number]['bus']
+  nicModel: VmConfig['nics'][number]['model']
+  /** Minimum that its installer requires. */
+  minMemoryMiB: number
+  minDiskGiB: number
+}
+
+export const GUESTS: Record<GuestType, GuestPresets> = {
+  linux: {
+    label: 'Linux',
+    clock: 'utc',
+    enlightenments: false,
+    diskBus: 'virtio',
+    nicModel: 'virtio',
+    minMemoryMiB: 0,
+    minDiskGiB: 0,
+  },
+  windows: {
+    label: 'Windows',
+    clock: 'localtime',
+    enlightenments: true,
+    diskBus: 'sata',
+    nicModel: 'e1000e',
+    minMemoryMiB: 4096,
+    minDiskGiB: 64,
+  },
+  other: {
+    label: 'Other',
+    clock: 'utc',
+    enlightenments: false,
+    diskBus: 'sata',
+    nicModel: 'e1000e',
+    minMemoryMiB: 0,
+    minDiskGiB: 0,
+  },
+}
+
+/** Options for a select. */
+export const GUEST_TYPES = (['linux', 'windows', 'other'] as const).map(value => ({
+  value,
+  label: GUESTS[value].label,
+}))
+
+/** File names of Windows ISOs, and common names for Windows. */
+const WINDOWS = /(^|[^a-z])(windows|win[-_ ]?(\d|xp|vista|server)|server[-_ ]eval)/i
+
+/** The most likely system on an image, by its name. */
+export const guestTypeOf = (imageName: string): GuestType => (WINDOWS.test(imageName) ? 'windows' : 'linux')

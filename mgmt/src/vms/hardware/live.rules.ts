@@ -1,0 +1,59 @@
+import { Id } from '../../core/api/common.schema.ts'
+import type { Disk, Hardware, Nic } from '../domain-xml/spec.ts'
+import { type Options, withPresets } from './hardware.rules.ts'
+import type { UsbDevice } from './hardware.schema.ts'
+
+/** A change that can be made to a running VM. */
+export type LiveChange =
+  | { kind: 'cpus'; count: number }
+  | { kind: 'memory'; memoryMiB: number }
+  | { kind: 'plugNic'; nic: Nic }
+  | { kind: 'unplugNic'; nic: Nic }
+  | { kind: 'changeNic'; nic: Nic }
+  /** To another switch: libvirt cannot do that while the adapter is plugged in. */
+  | { kind: 'replugNic'; nic: Nic }
+  | { kind: 'tuneCpus'; options: Options }
+  | { kind: 'limitDisk'; disk: Disk }
+  | { kind: 'plugUsb'; usb: UsbDevice }
+  | { kind: 'unplugUsb'; usb: UsbDevice }
+
+/** True for two flat objects with the same values. */
+function isSame(a: object = {}, b: object = {}): boolean {
+  const [first, second] = [new Map(Object.entries(a)), new Map(Object.entries(b))]
+  return first.size === second.size && [...first].every(([key, value]) => second.get(key) === value)
+}
+
+/**
+ * The changes that bring the running VM `live` closer to `wanted`. Disks and media have tasks of their own; everything
+ * else waits for the next start.
+ */
+export function planLive(live: Hardware, wanted: Hardware): LiveChange[] {
+  const changes: LiveChange[] = []
+  // Linux rejects more processors in a socket unless it detects KVM.
+  const takesCpus = live.hardwareVirtualisation && wanted.cpus <= live.maxCpus
+  if (live.cpus !== wanted.cpus && takesCpus) changes.push({ kind: 'cpus', count: wanted.cpus })
+  if (live.memoryMiB !== wanted.memoryMiB && wanted.memoryMiB <= live.maxMemoryMiB)
+    changes.push({ kind: 'memory', memoryMiB: wanted.memoryMiB })
+  const sameNic = (nic: Nic) => (other: Nic) => other.mac === nic.mac
+  // Devices of other tools have no id of ours, and stay.
+  const isOurs = (nic: Nic) => Id.safeParse(nic.id).success
+  for (const nic of live.nics.filter(isOurs))
+    if (!wanted.nics.some(sameNic(nic))) changes.push({ kind: 'unplugNic', nic })
+  for (const nic of wanted.nics) {
+    const present = live.nics.find(sameNic(nic))
+    if (present === undefined) changes.push({ kind: 'plugNic', nic })
+    else if (present.model === nic.model && !isSame({ ...present, id: nic.id }, nic))
+      changes.push({ kind: present.bridge === nic.bridge ? 'changeNic' : 'replugNic', nic })
+  }
+  const [now, next] = [withPresets(live.options), withPresets(wanted.options)]
+  if (now.cpuPriority !== next.cpuPriority || now.cpuLimitPercent !== next.cpuLimitPercent)
+    changes.push({ kind: 'tuneCpus', options: next })
+  for (const disk of wanted.disks) {
+    const present = live.disks.find(each => each.path === disk.path)
+    if (present !== undefined && !isSame(present.limits, disk.limits)) changes.push({ kind: 'limitDisk', disk })
+  }
+  const among = (list: readonly UsbDevice[]) => (usb: UsbDevice) => list.some(each => isSame(each, usb))
+  for (const usb of now.usbDevices) if (!among(next.usbDevices)(usb)) changes.push({ kind: 'unplugUsb', usb })
+  for (const usb of next.usbDevices) if (!among(now.usbDevices)(usb)) changes.push({ kind: 'plugUsb', usb })
+  return changes
+}

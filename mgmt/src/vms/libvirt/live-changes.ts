@@ -1,0 +1,112 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Virsh } from '../../system/libvirt/virsh.ts'
+import { isLeaving } from '../../system/libvirt/virsh-error.ts'
+import { nicElement } from '../domain-xml/devices.ts'
+import { limitOptions } from '../domain-xml/disk-limits.ts'
+import { elements, find, parseXml, writeXml } from '../domain-xml/el.ts'
+import { memoryDeviceElement } from '../domain-xml/machine.ts'
+import { cpuTuning, usbElement } from '../domain-xml/options.ts'
+import { hardwareIn, memoryOf } from '../domain-xml/parse.ts'
+import { changedNic } from '../domain-xml/patch.ts'
+import { inFreePort } from '../domain-xml/ports.ts'
+import { hardwareOf, type Nic } from '../domain-xml/spec.ts'
+import { targetsOf } from '../domain-xml/targets.ts'
+import { type LiveChange, planLive } from '../hardware/live.rules.ts'
+import type { VmSpec } from '../vm.driver.ts'
+import { asApiError } from './messages.ts'
+import { cancelPlug, plugWhenReleased } from './replug.ts'
+
+/** A guest receives and returns memory in blocks. */
+const BLOCK_MIB = 2
+const AGENT_SECONDS = 3
+/** How long a guest may take to detect a new processor. */
+const CPU_POLLS = 40
+const POLL_MS = 500
+/** How long a guest may take to release an adapter that is then plugged in again. */
+const RELEASE_POLLS = 30
+
+/** Changes a running domain. Refused changes are returned with the reason; they wait for the next start. */
+export async function adjustLive(virsh: Virsh, spec: VmSpec): Promise<unknown[]> {
+  const { id } = spec
+  const xml = await virsh.dumpXml(id, 'live')
+  const live = parseXml(xml)
+  const targets = targetsOf(xml)
+
+  const setMemory = async (wantedMiB: number) => {
+    const { bootMiB, maxMemoryMiB } = memoryOf(live)
+    const requested = Math.max(0, Math.floor((wantedMiB - bootMiB) / BLOCK_MIB) * BLOCK_MIB)
+    if (elements(find(live, 'devices'), 'memory').length > 0) return await virsh.requestMemory(id, requested)
+    if (requested === 0) return
+    const size = Math.floor((maxMemoryMiB - bootMiB) / BLOCK_MIB) * BLOCK_MIB
+    await virsh.attachDevice(id, writeXml(memoryDeviceElement(size, requested)))
+  }
+  const isReleased = async (mac: string) => {
+    for (let poll = 0; poll < RELEASE_POLLS; poll++) {
+      if (hardwareIn(parseXml(await virsh.dumpXml(id, 'live'))).nics.every(nic => nic.mac !== mac)) return true
+      await delay(POLL_MS)
+    }
+    return false
+  }
+  const plugNic = async (nic: Nic) => {
+    // Read again: an earlier change may have taken or freed a port.
+    const devices = find(parseXml(await virsh.dumpXml(id, 'live')), 'devices')
+    await virsh.attachDevice(id, writeXml(inFreePort(devices, nicElement(nic))))
+  }
+  const apply = async (change: LiveChange): Promise<void> => {
+    switch (change.kind) {
+      case 'cpus':
+        await virsh.setCpus(id, change.count)
+        return void useCpus(virsh, id, change.count).catch(() => {})
+      case 'memory':
+        return await setMemory(change.memoryMiB)
+      case 'plugNic':
+        cancelPlug(id, change.nic.mac)
+        return await plugNic(change.nic)
+      case 'unplugNic':
+        cancelPlug(id, change.nic.mac)
+        return await virsh.detachDevice(id, writeXml(nicElement(change.nic)))
+      case 'changeNic':
+        return await virsh.updateDevice(id, writeXml(changedNic(live, change.nic)))
+      case 'replugNic': {
+        const device = writeXml(changedNic(live, change.nic))
+        const { mac, bridge } = change.nic
+        await virsh.detachDevice(id, writeXml(nicElement(change.nic))).catch(error => {
+          if (!isLeaving(error)) throw error
+        })
+        // In the same slot, so that the guest finds its settings.
+        if (await isReleased(mac)) await virsh.attachDevice(id, device)
+        else void plugWhenReleased(virsh, id, mac, { bridge, device }).catch(() => {})
+        return
+      }
+      case 'tuneCpus':
+        return await virsh.tuneCpus(id, cpuTuning(change.options))
+      case 'limitDisk':
+        return await virsh.limitDisk(id, targets.get(change.disk.path) ?? '', limitOptions(change.disk.limits))
+      case 'plugUsb':
+        return await virsh.attachDevice(id, writeXml(usbElement(change.usb)))
+      case 'unplugUsb':
+        return await virsh.detachDevice(id, writeXml(usbElement(change.usb)))
+    }
+  }
+
+  const refused: unknown[] = []
+  for (const change of planLive(hardwareIn(live), hardwareOf(spec))) {
+    await apply(change).catch(error => isLeaving(error) || refused.push(asApiError(error)))
+  }
+  return refused
+}
+
+/** Linux does not use new processors until it is told to: the guest agent does that, if there is one. */
+async function useCpus(virsh: Virsh, id: string, count: number): Promise<void> {
+  for (let poll = 0; poll < CPU_POLLS; poll++) {
+    const seen = await virsh.askAgent(id, { execute: 'guest-get-vcpus' }, AGENT_SECONDS).catch(() => undefined)
+    const cpus = Array.isArray(seen) ? seen : []
+    const unused = cpus.filter(cpu => cpu.online === false && cpu['can-offline'] !== false)
+    if (unused.length > 0) {
+      const vcpus = unused.map(cpu => ({ 'logical-id': cpu['logical-id'], online: true }))
+      const command = { execute: 'guest-set-vcpus', arguments: { vcpus } }
+      await virsh.askAgent(id, command, AGENT_SECONDS).catch(() => {})
+    } else if (cpus.length >= count) return
+    await delay(POLL_MS, undefined, { ref: false })
+  }
+}

@@ -1,0 +1,135 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { ApiError } from '../../core/api/errors.ts'
+import { joinStreams } from '../../core/lib/join-streams.ts'
+import { removeTree } from '../../system/files/files.ts'
+import { listenOn, makeForQemu } from '../../system/libvirt/unix-sockets.ts'
+import type { Virsh } from '../../system/libvirt/virsh.ts'
+import { abortMigration, migrate, migrationJob } from '../../system/libvirt/virsh-migrate.ts'
+import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
+import { connectConsole } from '../console/socket.ts'
+import { parseDomain } from '../domain-xml/parse.ts'
+import { withFiles, withMedia } from '../domain-xml/patch.ts'
+import { alias, files, otherName } from '../domain-xml/spec.ts'
+import { targetsOf } from '../domain-xml/targets.ts'
+import type { MoveChannel, RunningMoves } from '../vm.driver.ts'
+import { asApiError } from './messages.ts'
+
+const POLL_MS = 1_000
+/** An interrupted migration ends when libvirtd notices that the other host is gone. */
+const END_POLLS = 90
+
+const LIBVIRTD = '/run/libvirt/libvirt-sock'
+/** The same on both hosts: here this service listens on them, there QEMU does. */
+const memorySocket = (id: string) => `${files.moveSockets(id)}/qemu`
+const controlSocket = (id: string) => `${files.moveSockets(id)}/control`
+const disksSocket = (id: string) => `${files.moveSockets(id)}/disks`
+
+/** The part of the driver that moves running VMs between hosts. */
+export function runningMoves(virsh: Virsh): RunningMoves {
+  /** Reports the progress, and aborts a cancelled migration, which may not have begun when it is cancelled. */
+  const follow = async (
+    id: string,
+    { signal, progress }: Parameters<RunningMoves['sendVm']>[2],
+    isOver: () => boolean,
+  ) => {
+    while (!isOver()) {
+      try {
+        if (signal.aborted) await abortMigration(virsh, id)
+        const job = await migrationJob(virsh, id)
+        if (job !== undefined && job.totalBytes > 0) progress(job.totalBytes - job.remainingBytes, job.totalBytes)
+      } catch {
+        // It may have left just now.
+      }
+      await delay(POLL_MS)
+    }
+  }
+
+  /** What is different on the other host; undefined when nothing is. */
+  const differencesOf = (
+    xml: string,
+    { copies, media }: Pick<Parameters<RunningMoves['sendVm']>[1], 'copies' | 'media'>,
+  ) => {
+    const { disks, cdromPath, driversPath } = parseDomain(xml).hardware
+    const names = targetsOf(xml)
+    const moved = [...copies].map(([diskId, file]) => {
+      const [disk, target] = [disks.find(each => each.id === diskId), names.get(alias.disk(diskId))]
+      if (disk !== undefined && target !== undefined) return { disk: { ...disk, ...file }, target }
+      throw new ApiError('illegal_state', 'The running VM does not have one of its disks. Shut it down to move it.')
+    })
+    const hasOtherMedia =
+      media !== undefined &&
+      ((cdromPath !== null && cdromPath !== media.cdromPath) ||
+        (driversPath !== null && driversPath !== media.driversPath))
+    if (moved.length === 0 && !hasOtherMedia) return undefined
+    const files = moved.map(({ disk }) => disk)
+    return {
+      targets: moved.map(({ target }) => target),
+      change: (definition: string) => {
+        const changed = withFiles(definition, files)
+        return media === undefined ? changed : withMedia(changed, media)
+      },
+    }
+  }
+
+  return {
+    async sendVm(id, { connect, copies, media, name }, task) {
+      const lead = (path: string, channel: MoveChannel) =>
+        listenOn(path, socket => {
+          connect(channel).then(
+            other => joinStreams(socket, other),
+            () => socket.destroy(),
+          )
+        })
+      await removeTree(files.moveSockets(id))
+      const sockets = { control: controlSocket(id), memory: memorySocket(id), disks: disksSocket(id) }
+      const servers = [await lead(sockets.control, 'control'), await lead(sockets.memory, 'memory')]
+      if (copies.size > 0) servers.push(await lead(sockets.disks, 'disks'))
+      let isOver = false
+      try {
+        const xml = (await virsh.findXml(id, 'live')) ?? '<domain/>'
+        const differences = differencesOf(xml, { copies, media })
+        void follow(id, task, () => isOver)
+        await migrate(virsh, id, sockets, { differences, name: name === parseDomain(xml).name ? undefined : name })
+      } catch (error) {
+        task.signal.throwIfAborted()
+        throw asApiError(error)
+      } finally {
+        isOver = true
+        for (const server of servers) server.close()
+        await removeTree(files.moveSockets(id))
+      }
+    },
+
+    async endSending(id) {
+      try {
+        for (let poll = 0; poll < END_POLLS; poll++) {
+          const isHere = async () => (await virsh.findXml(id, 'inactive')) !== undefined
+          if (!(await isHere())) return false
+          // It may have left at the end of the migration.
+          if ((await migrationJob(virsh, id)) === undefined) return await isHere()
+          await abortMigration(virsh, id)
+          await delay(POLL_MS)
+        }
+      } catch (error) {
+        throw asApiError(error)
+      }
+      throw new ApiError('unavailable', 'An interrupted move of this VM has not ended yet. Try again in a moment.')
+    },
+
+    async expectVm(spec) {
+      await writeSeedOf(spec)
+      await makeForQemu(files.moveSockets(spec.id))
+      const isTaken = (await virsh.list()).some(({ id, name }) => name === spec.name && id !== spec.id)
+      return isTaken ? otherName(spec) : spec.name
+    },
+
+    async openChannel(id, channel, signal) {
+      const paths = { control: LIBVIRTD, memory: memorySocket(id), disks: disksSocket(id) }
+      return await connectConsole(paths[channel], signal)
+    },
+
+    async endExpecting(id) {
+      await removeTree(files.moveSockets(id))
+    },
+  }
+}

@@ -1,0 +1,166 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { VirshError } from '../../system/libvirt/virsh-error.ts'
+import { type DomainStats, numberOf, sumOf } from '../../system/libvirt/virsh-output.ts'
+import type { VmSample } from '../vm.driver.ts'
+import type { PowerState } from '../vm.schema.ts'
+
+/** virDomainState of libvirt's API. */
+const STATES: Record<number, PowerState> = {
+  1: 'running',
+  2: 'running',
+  3: 'paused',
+  4: 'shutting-down',
+  5: 'off',
+  6: 'crashed',
+  7: 'paused',
+}
+const SHUT_OFF = 5
+const SHUT_OFF_CRASHED = 3
+const PAUSED = 3
+const PAUSED_IO_ERROR = 5
+const PAUSED_WATCHDOG = 6
+
+/** The power state in `domstats --state`. A QEMU that died, or a guest that panicked, leaves "crashed". */
+export function powerOf(stats: DomainStats): PowerState {
+  const state = numberOf(stats, 'state.state') ?? 0
+  if (state === SHUT_OFF && numberOf(stats, 'state.reason') === SHUT_OFF_CRASHED) return 'crashed'
+  return STATES[state] ?? 'unknown'
+}
+
+export const hasIoError = (stats: DomainStats): boolean =>
+  numberOf(stats, 'state.state') === PAUSED && numberOf(stats, 'state.reason') === PAUSED_IO_ERROR
+
+/** By the output of `domblkerror`, which has a line such as `vda: no space` for each disk with an error. */
+export const ioErrorOf = (diskErrors: string): 'space' | 'storage' =>
+  /: no space/.test(diskErrors) && !/: unspecified error/.test(diskErrors) ? 'space' : 'storage'
+
+/** The problem that `domstats --state` reports. `watchdog` is what the VM's does when its guest stops responding. */
+export function problemOf(
+  stats: DomainStats,
+  watchdog?: string,
+  pausedFor: 'space' | 'storage' = 'space',
+): string | null {
+  const [state, reason] = [numberOf(stats, 'state.state'), numberOf(stats, 'state.reason')]
+  if (hasIoError(stats)) {
+    if (pausedFor === 'storage')
+      return 'Paused by an I/O error: the storage of one of its disks does not respond. No write is lost, and it resumes automatically when the storage is back.'
+    return 'Paused for lack of space: the pool of one of its disks is full. It continues automatically when there is space again.'
+  }
+  if (state === PAUSED && reason === PAUSED_WATCHDOG)
+    return 'Paused by its watchdog: the guest stopped responding. Resume the VM, and reset it if it still does not respond.'
+  // QEMU ends in the same way.
+  if (powerOf(stats) === 'crashed' && watchdog === 'poweroff')
+    return 'Its watchdog turned it off, because the guest stopped responding, or it ended unexpectedly. See the end of its serial console, and start it again.'
+  if (powerOf(stats) === 'crashed')
+    return 'It ended unexpectedly. See the end of its serial console, and start it again.'
+  return null
+}
+
+const milliseconds = (nanoseconds: number | null) => (nanoseconds === null ? null : nanoseconds / 1e6)
+
+/** Counters in `domstats` with CPU, balloon, block and interface groups. */
+export function sampleOf(id: string, stats: DomainStats): VmSample {
+  const unused = numberOf(stats, 'balloon.usable') ?? numberOf(stats, 'balloon.unused')
+  const current = numberOf(stats, 'balloon.current')
+  // KiB. A guest with a balloon driver reports its usage; for others, the memory allocated by the host is known.
+  const used = unused !== undefined && current !== undefined ? current - unused : numberOf(stats, 'balloon.rss')
+  return {
+    id,
+    cpuTimeNs: numberOf(stats, 'cpu.time') ?? null,
+    memoryUsedMiB: used === undefined ? null : Math.round(Math.min(used, current ?? used) / 1024),
+    diskReadBytes: sumOf(stats, 'block', 'rd.bytes'),
+    diskWriteBytes: sumOf(stats, 'block', 'wr.bytes'),
+    diskReadOps: sumOf(stats, 'block', 'rd.reqs'),
+    diskWriteOps: sumOf(stats, 'block', 'wr.reqs'),
+    diskReadWaitMs: milliseconds(sumOf(stats, 'block', 'rd.times')),
+    diskWriteWaitMs: milliseconds(sumOf(stats, 'block', 'wr.times')),
+    netRxBytes: sumOf(stats, 'net', 'rx.bytes'),
+    netTxBytes: sumOf(stats, 'net', 'tx.bytes'),
+  }
+}
+
+const EXPLAINED: [RegExp, ConstructorParameters<typeof ApiError>[0], string][] = [
+  [
+    /KVM is not available|domaintype=kvm|could not find capabilities.*kvm|Could not access KVM/i,
+    'illegal_state',
+    'This host has no hardware virtualisation for VMs. Switch it on in the firmware of the host, or off for this VM.',
+  ],
+  [
+    /CPU is incompatible with host CPU/i,
+    'illegal_state',
+    'The host’s processor lacks a part of the chosen processor model. Choose an older model.',
+  ],
+  [
+    /Multiple USB devices for|USB device .* is in use/i,
+    'in_use',
+    'The USB device is in use by another VM, or there are two of its kind in the host.',
+  ],
+  [
+    /group \d+ is not viable/i,
+    'in_use',
+    'The host uses another device of the same IOMMU group. Give the VM all devices of the group.',
+  ],
+  [/PCI device .* is in use/i, 'in_use', 'Another VM that is on has one of its PCI devices.'],
+  [
+    /Cannot allocate memory|cannot set up guest memory/i,
+    'illegal_state',
+    'The host has not enough free memory. Stop other VMs or give this one less.',
+  ],
+  [/No space left on device/i, 'no_space', 'The storage of the host is full. Delete something first.'],
+  [
+    /Failed to get ["']?write["']? lock|Failed to get shared/i,
+    'in_use',
+    'One of its disks is in use by another program.',
+  ],
+  [
+    /is already (running|active)|domain is not running|is not active/i,
+    'illegal_state',
+    'Not possible: its power state has just changed. Refresh.',
+  ],
+  [
+    /already exists with uuid/i,
+    'name_taken',
+    'The hypervisor has a VM of this name that LimiQuantix did not create. Choose another name, or remove that one.',
+  ],
+  [
+    /does not exist|No such device|Cannot get interface MTU/i,
+    'illegal_state',
+    'The network or a file that it needs is missing on the host.',
+  ],
+  [
+    /unable to find any.*firmware|Unable to find .*firmware/i,
+    'illegal_state',
+    'The host has no firmware of this kind. Choose the other one.',
+  ],
+  [
+    /cannot be hotplugged|is not hotpluggable|No more available PCI slots/i,
+    'illegal_state',
+    'This cannot be added while the VM runs. Shut it down first.',
+  ],
+]
+
+const REFUSED = /unable to execute QEMU agent command '[^']*': (.*)/s
+
+/** Why a guest agent did not carry out a command: its own message, or that there is none. */
+export function agentError(error: unknown): unknown {
+  if (!(error instanceof VirshError) || error.disconnected) return asApiError(error)
+  const [, refusal] = REFUSED.exec(error.reason) ?? []
+  const message =
+    refusal === undefined
+      ? 'The guest agent does not respond. Install and start qemu-guest-agent in the guest.'
+      : `The guest refused: ${refusal.replace(/[\p{Cc}\p{Cf}]/gu, ' ').slice(0, 300)}`
+  return new ApiError('illegal_state', message, { cause: error })
+}
+
+/** What the user can do about an error of libvirt, if anything: its own message is kept in the cause and at the end. */
+export function asApiError(error: unknown): unknown {
+  if (!(error instanceof VirshError)) return error
+  if (error.disconnected) {
+    return new ApiError('unavailable', 'The virtualisation service of the host does not respond. Try again.', {
+      cause: error,
+    })
+  }
+  const [, code, message] = EXPLAINED.find(([pattern]) => pattern.test(error.reason)) ?? []
+  if (code !== undefined && message !== undefined) return new ApiError(code, message, { cause: error })
+  return new ApiError('unavailable', `The hypervisor refused: ${error.reason}`, { cause: error })
+}

@@ -1,0 +1,20 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { readPciUse } from '../../system/machine/pci.ts'
+import { parseDomain } from '../domain-xml/parse.ts'
+
+/** Throws `illegal_state` before a VM takes a device that the host itself needs. */
+export async function refuseNeededDevices(xml: string): Promise<void> {
+  if (!xml.includes('<hostdev')) return
+  const { pciDevices = [] } = parseDomain(xml).hardware.options
+  if (pciDevices.length === 0) return
+  const useOf = await readPciUse()
+  for (const address of pciDevices) {
+    const { iommuGroup, usedBy } = useOf(address)
+    if (usedBy !== null)
+      throw new ApiError('illegal_state', `The host uses PCI device ${address} for ${usedBy}. Remove it from the VM.`)
+    if (iommuGroup === null) {
+      const reason = 'it is not there, or VT-d or AMD-Vi is off in the firmware of the host'
+      throw new ApiError('illegal_state', `The VM cannot have the PCI device ${address}: ${reason}.`)
+    }
+  }
+}

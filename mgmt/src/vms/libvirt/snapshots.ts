@@ -1,0 +1,139 @@
+import { dirname } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { ApiError } from '../../core/api/errors.ts'
+import { isBlockDevice } from '../../core/lib/block-device.ts'
+import { copy, makeDirectory, measure, overwrite, remove, sync } from '../../system/files/files.ts'
+import { allowMerge } from '../../system/libvirt/apparmor.ts'
+import type { Virsh } from '../../system/libvirt/virsh.ts'
+import * as disks from '../../system/libvirt/virsh-disks.ts'
+import { parseDomain } from '../domain-xml/parse.ts'
+import { withFiles, withVariables } from '../domain-xml/patch.ts'
+import { files } from '../domain-xml/spec.ts'
+import { withKeptClusters } from '../domain-xml/start.ts'
+import { type OpenDisk, openDisks } from '../domain-xml/targets.ts'
+import type { FirmwareFiles, VmDriver } from '../vm.driver.ts'
+import { followJob, POLL_MS } from './block-job.ts'
+import { asApiError } from './messages.ts'
+
+/** The part of the driver that snapshots use. */
+export type SnapshotVerbs = Pick<
+  VmDriver,
+  'switchDisks' | 'endSnapshot' | 'restore' | 'mergeDisk' | 'saveFirmware' | 'restoreFirmware'
+>
+
+/** A guest that is flushing its data for a snapshot may take that long. */
+const END_MS = 60_000
+
+const NO_AGENT = /[Gg]uest agent is not (responding|connected)|QEMU guest agent is not configured/
+
+export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
+  const open = async (id: string) => openDisks(await virsh.dumpXml(id, 'live'))
+
+  /** After a change of Secure Boot, the next start creates new UEFI variables; those of a snapshot already match. */
+  const keepVariables = async (id: string) => {
+    const settled = withVariables(await virsh.dumpXml(id, 'inactive'))
+    if (settled !== undefined) await virsh.define(settled)
+  }
+
+  return {
+    async switchDisks(id, paths, { memoryPath, quiesce = false, signal }) {
+      const present = await open(id)
+      const next = present.map(({ target, files: [from = ''] }) => {
+        const path = paths.get(from)
+        return { target, path, isBlockDevice: path !== undefined && isBlockDevice(path) }
+      })
+      if (next.filter(({ path }) => path !== undefined).length < paths.size)
+        throw new ApiError(
+          'illegal_state',
+          'The running VM has its disks in other files. Shut it down and start it again.',
+        )
+      const abort = () => void disks.abortMemory(virsh, id).catch(() => {})
+      signal.addEventListener('abort', abort)
+      try {
+        await disks.switchFiles(virsh, id, next, { memoryPath, quiesce })
+      } catch (error) {
+        signal.throwIfAborted()
+        if (!NO_AGENT.test(String(error))) throw asApiError(error)
+        throw new ApiError('illegal_state', 'The guest agent does not respond. Take the snapshot without it.', {
+          cause: error,
+        })
+      } finally {
+        signal.removeEventListener('abort', abort)
+      }
+    },
+
+    async endSnapshot(id) {
+      const deadline = Date.now() + END_MS
+      while (await disks.isSaving(virsh, id)) {
+        if (Date.now() > deadline) throw new ApiError('unavailable', 'libvirt is still taking a snapshot of this VM.')
+        await disks.abortMemory(virsh, id).catch(() => {})
+        await delay(POLL_MS)
+      }
+    },
+
+    async restore(id, memoryPath) {
+      const { hardware, name } = parseDomain(await virsh.dumpXml(id, 'inactive'))
+      try {
+        const saved = await disks.savedXml(virsh, memoryPath)
+        // libvirt only loads memory into a domain of the same name. The next start gives it the present one again.
+        const { name: former } = parseDomain(saved)
+        if (former !== name) await virsh.rename(id, former)
+        await disks.restoreMemory(virsh, memoryPath, withKeptClusters(withFiles(saved, hardware.disks)))
+        await keepVariables(id)
+      } catch (error) {
+        throw asApiError(error)
+      }
+    },
+
+    async mergeDisk(id, { upper, lower, onMoved }, task) {
+      const find = async () => {
+        const disk = (await open(id)).find(each => each.files.includes(lower))
+        if (disk === undefined) throw new Error(`the running VM does not use ${lower}`)
+        return disk
+      }
+      const isDone = ({ files }: OpenDisk) => !files.includes(upper)
+      const disk = await find()
+      const isActive = disk.files[0] === upper
+      if (!isDone(disk) && (await disks.jobOf(virsh, id, disk.target)) === undefined) {
+        await allowMerge(id, lower)
+        await disks.startMerge(virsh, id, { target: disk.target, upper, lower, isActive })
+      }
+      const abort = async ({ target }: OpenDisk) => await disks.endJob(virsh, id, target, '--abort').catch(() => {})
+      const failure =
+        'The files could not be merged. The pool may be full: free some space, and delete the snapshot again.'
+      await followJob(virsh, id, { first: disk, find, isDone, abort, failure, onMoved }, task)
+    },
+
+    async saveFirmware(id, to) {
+      for (const [from, file] of firmwareFiles(id, to)) {
+        await remove(file)
+        if ((await measure(from)) === undefined) continue
+        await copy(from, file)
+        await sync(file)
+      }
+    },
+
+    async restoreFirmware(id, from) {
+      for (const [to, file] of firmwareFiles(id, from)) {
+        if ((await measure(file)) === undefined) continue
+        if (file === from.tpm) await makeTpmDirectory(dirname(to))
+        await overwrite(file, to)
+        if (file === from.variables) await keepVariables(id)
+      }
+    },
+  }
+}
+
+/**
+ * As libvirt creates it for a VM that starts for the first time. libvirt then changes the owner of the files to the
+ * user of the TPM.
+ */
+async function makeTpmDirectory(path: string): Promise<void> {
+  await makeDirectory(dirname(path), 0o711)
+  await makeDirectory(path, 0o700)
+}
+
+const firmwareFiles = (id: string, { variables, tpm }: FirmwareFiles): [string, string][] => [
+  [files.uefiVariables(id), variables],
+  ...(tpm === undefined ? [] : [[files.tpmState(id), tpm] satisfies [string, string]]),
+]

@@ -1,0 +1,386 @@
+import type { Duplex } from 'node:stream'
+import { ApiError, notFound } from '../../core/api/errors.ts'
+import { isReadable } from '../../system/disks/dd.ts'
+import { removeUnfinishedRules } from '../../system/libvirt/apparmor.ts'
+import {
+  isMarked,
+  mark,
+  removeLog,
+  removeSeed,
+  removeVariables,
+  startedAt,
+} from '../../system/libvirt/libvirt-files.ts'
+import { Virsh } from '../../system/libvirt/virsh.ts'
+import { isLeaving, isNotRunning } from '../../system/libvirt/virsh-error.ts'
+import { virshEvents } from '../../system/libvirt/virsh-events.ts'
+import type { DomainStats } from '../../system/libvirt/virsh-output.ts'
+import { cryptPassword } from '../../system/openssl.ts'
+import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
+import { openLibvirtConsole } from '../console/libvirt-console.ts'
+import { buildDomain } from '../domain-xml/build.ts'
+import { cdromElement, diskElement, takeTarget } from '../domain-xml/devices.ts'
+import { keepingClusters } from '../domain-xml/disk-space.ts'
+import { onDiskThread } from '../domain-xml/disk-thread.ts'
+import { parseXml, writeXml } from '../domain-xml/el.ts'
+import { parseDomain } from '../domain-xml/parse.ts'
+import { domainParser } from '../domain-xml/parsed.ts'
+import { patchDomain, withoutChains, withVariables } from '../domain-xml/patch.ts'
+import { withRoom } from '../domain-xml/room.ts'
+import { alias, files, otherName } from '../domain-xml/spec.ts'
+import { upToDate, withKeptClusters } from '../domain-xml/start.ts'
+import { targetsOf } from '../domain-xml/targets.ts'
+import { pendingChanges } from '../hardware/hardware.ts'
+import type { AgentCommand, ObservedVm, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
+import type { VmAction } from '../vm.schema.ts'
+import { libvirtMoves } from './disk-migration.ts'
+import { adjustLive } from './live-changes.ts'
+import { runningMoves } from './live-migration.ts'
+import { agentError, asApiError, hasIoError, ioErrorOf, powerOf, problemOf, sampleOf } from './messages.ts'
+import { refuseNeededDevices } from './pci.ts'
+import { libvirtSnapshots, type SnapshotVerbs } from './snapshots.ts'
+
+/** How long a running guest may take to release a disk. */
+const DETACH_MS = 20_000
+
+export function createLibvirtDriver(uri = 'qemu:///system'): VmDriver {
+  return new LibvirtDriver(new Virsh(uri))
+}
+
+/** libvirt's error when it wants to enter the namespace of a QEMU that has just ended. */
+const PROCESS_IS_GONE = /does not provide mount namespace|domain is not running/
+
+const UNKNOWN_MACHINE = /does not support machine type/
+
+const isActive = (stats: DomainStats): boolean => !['off', 'crashed'].includes(powerOf(stats))
+
+class LibvirtDriver implements VmDriver {
+  readonly #virsh: Virsh
+  readonly switchDisks: SnapshotVerbs['switchDisks']
+  readonly endSnapshot: SnapshotVerbs['endSnapshot']
+  readonly restore: SnapshotVerbs['restore']
+  readonly mergeDisk: SnapshotVerbs['mergeDisk']
+  readonly moveDisk: VmDriver['moveDisk']
+  readonly usedFiles: VmDriver['usedFiles']
+  readonly isReadable = isReadable
+  readonly saveFirmware: SnapshotVerbs['saveFirmware']
+  readonly restoreFirmware: SnapshotVerbs['restoreFirmware']
+  readonly sendVm: VmDriver['sendVm']
+  readonly endSending: VmDriver['endSending']
+  readonly expectVm: VmDriver['expectVm']
+  readonly openChannel: VmDriver['openChannel']
+  readonly endExpecting: VmDriver['endExpecting']
+  /** Ids by name as last read: events and statistics of libvirt identify domains by name. */
+  readonly #ids = new Map<string, string>()
+  readonly #inactive = domainParser()
+  readonly #live = domainParser()
+  readonly #eventWatchers = new Set<() => void>()
+
+  constructor(virsh: Virsh) {
+    this.#virsh = virsh
+    const snapshots = libvirtSnapshots(virsh)
+    this.switchDisks = snapshots.switchDisks
+    this.endSnapshot = snapshots.endSnapshot
+    this.restore = snapshots.restore
+    this.mergeDisk = snapshots.mergeDisk
+    const moves = libvirtMoves(virsh)
+    this.moveDisk = moves.moveDisk
+    this.usedFiles = moves.usedFiles
+    this.saveFirmware = snapshots.saveFirmware
+    this.restoreFirmware = snapshots.restoreFirmware
+    const running = runningMoves(virsh)
+    this.sendVm = running.sendVm
+    this.endSending = running.endSending
+    this.expectVm = running.expectVm
+    this.openChannel = running.openChannel
+    this.endExpecting = running.endExpecting
+  }
+
+  async close(): Promise<void> {
+    this.#virsh.close()
+  }
+
+  async list(): Promise<ObservedVm[]> {
+    const domains = await this.#virsh.list()
+    this.#ids.clear()
+    for (const { id, name } of domains) this.#ids.set(name, id)
+    const states = new Map((await this.#virsh.states()).map(stats => [stats.name, stats]))
+    const seen = await Promise.all(
+      domains.map(({ id, name }) => {
+        const stats = states.get(name)
+        // Renamed or created between the two queries.
+        return stats === undefined ? this.get(id) : this.#observe(id, stats)
+      }),
+    )
+    return seen.filter(vm => vm !== undefined)
+  }
+
+  async ping(): Promise<void> {
+    await this.#virsh.list()
+  }
+
+  async get(id: string): Promise<ObservedVm | undefined> {
+    const found = await this.#virsh.unlessGone(id, () => this.#virsh.describe(id))
+    if (found?.stats !== undefined) return await this.#seen(id, found.stats, found)
+    for (const [name, known] of this.#ids) if (known === id) this.#ids.delete(name)
+    this.#inactive.forget(id)
+    this.#live.forget(id)
+    return undefined
+  }
+
+  async isAutostartDue(): Promise<boolean> {
+    return !(await isMarked(files.bootMark))
+  }
+
+  autostartDone(): Promise<void> {
+    return mark(files.bootMark)
+  }
+
+  async define(spec: VmSpec, { isNew = false } = {}): Promise<boolean> {
+    await writeSeedOf(spec)
+    const present = isNew ? undefined : await this.#virsh.findXml(spec.id, 'inactive')
+    const before = present === undefined ? undefined : parseDomain(present).name
+    const name = await this.#nameFor(spec, before)
+    // Registered before libvirt reports it: an unknown name in an event has to be looked up.
+    this.#ids.set(name, spec.id)
+    try {
+      if (before !== undefined && before !== name) await this.#virsh.rename(spec.id, name)
+      const named = { ...spec, name }
+      if (present === undefined) await this.#defineNew(named)
+      else await this.#virsh.define(patchDomain(present, named))
+    } catch (error) {
+      if (name !== before) this.#ids.delete(name)
+      throw asApiError(error)
+    }
+    return present === undefined
+  }
+
+  async #defineNew(spec: VmSpec): Promise<void> {
+    try {
+      await this.#virsh.define(buildDomain(spec))
+    } catch (error) {
+      if (spec.layout === undefined || !UNKNOWN_MACHINE.test(String(error))) throw error
+      // It comes from a host with a newer QEMU.
+      await this.#virsh.define(buildDomain({ ...spec, layout: { ...spec.layout, machine: 'q35' } }))
+    }
+  }
+
+  /**
+   * The name that libvirt can give the domain now. It does not rename running domains, so they keep their former names
+   * until they are started again, and those are not free for others. `before` is the present name.
+   */
+  async #nameFor({ id, name }: VmSpec, before: string | undefined): Promise<string> {
+    if (before === name) return name
+    if (before !== undefined) {
+      const [stats] = await this.#virsh.states(id)
+      if (stats !== undefined && isActive(stats)) return before
+    }
+    const holder = this.#ids.get(name)
+    if (holder === undefined || holder === id) return name
+    const xml = await this.#virsh.findXml(holder, 'inactive')
+    const other = xml === undefined ? undefined : parseDomain(xml)
+    return other?.managed && other.name === name ? (before ?? otherName({ id, name })) : name
+  }
+
+  async undefine(id: string): Promise<void> {
+    await this.#virsh.unlessGone(id, () => this.#virsh.undefine(id))
+    // libvirt leaves them when a running VM has moved to another host.
+    await removeVariables(files.uefiVariables(id))
+    await removeLog(files.serialLog(id))
+    await removeSeed(files.seed(id))
+    await removeUnfinishedRules(id)
+  }
+
+  async act(id: string, action: VmAction): Promise<void> {
+    const verbs: Record<VmAction, () => Promise<void>> = {
+      start: () => this.#start(id),
+      shutdown: () => this.#virsh.shutdown(id),
+      stop: () => this.#virsh.destroy(id),
+      reboot: () => this.#virsh.reboot(id),
+      reset: () => this.#virsh.reset(id),
+      pause: () => this.#virsh.suspend(id),
+      resume: () => this.#virsh.resume(id),
+    }
+    try {
+      await verbs[action]()
+    } catch (error) {
+      if (action === 'stop' && isNotRunning(error)) return
+      throw asApiError(error)
+    }
+  }
+
+  async #start(id: string): Promise<void> {
+    const { xml, isSaved } = await this.#virsh.nextStart(id)
+    const permanent = upToDate(withoutChains(xml) ?? xml)
+    await refuseNeededDevices(permanent)
+    if (permanent !== xml) await this.#virsh.define(permanent)
+    const [settled, running] = [withVariables(permanent), withKeptClusters(withRoom(permanent) ?? permanent)]
+    const options = { newVariables: settled !== undefined }
+    // Earlier versions could not change a definition that has the settings of the running VM.
+    if (running === permanent || isSaved) await this.#virsh.start(id, options)
+    else await this.#virsh.startOnce(running, options)
+    if (settled !== undefined) await this.#virsh.define(settled)
+  }
+
+  adjust(spec: VmSpec): Promise<unknown[]> {
+    return adjustLive(this.#virsh, spec)
+  }
+
+  async attachDisk(id: string, disk: VmSpec['disks'][number]): Promise<void> {
+    const live = await this.#virsh.dumpXml(id, 'live')
+    if (parseDomain(live).hardware.disks.some(each => each.path === disk.path)) return
+    const device = diskElement(disk, takeTarget(disk.bus, new Set(targetsOf(live).values())))
+    try {
+      await this.#virsh.attachDevice(id, writeXml(onDiskThread(parseXml(live), keepingClusters(device))))
+    } catch (error) {
+      throw asApiError(error)
+    }
+  }
+
+  async detachDisk(id: string, path: string): Promise<boolean> {
+    const live = await this.#virsh.dumpXml(id, 'live')
+    const disk = parseDomain(live).hardware.disks.find(each => each.path === path)
+    const target = targetsOf(live).get(path)
+    if (disk === undefined || target === undefined) return true
+    try {
+      await this.#virsh.detachDevice(id, writeXml(diskElement(disk, target)))
+    } catch (error) {
+      if (!isLeaving(error)) throw asApiError(error)
+    }
+    return await this.#untilGone(id, path)
+  }
+
+  async growDisk(id: string, path: string, sizeBytes: number): Promise<void> {
+    try {
+      await this.#virsh.resizeDisk(id, path, sizeBytes)
+    } catch (error) {
+      throw asApiError(error)
+    }
+  }
+
+  async changeMedia(id: string, path: string | null): Promise<void> {
+    const live = await this.#virsh.dumpXml(id, 'live')
+    const target = targetsOf(live).get(alias.cdrom)
+    if (target === undefined) throw new ApiError('illegal_state', 'This VM has no CD-ROM drive. Restart it to get one.')
+    try {
+      await this.#virsh.updateDevice(id, writeXml(cdromElement(path, target)))
+    } catch (error) {
+      throw asApiError(error)
+    }
+  }
+
+  async samples() {
+    const stats = await this.#virsh.stats()
+    if (stats.some(each => !this.#ids.has(each.name))) await this.#learnNames()
+    return stats.flatMap(each => {
+      const id = this.#ids.get(each.name)
+      return id === undefined ? [] : [sampleOf(id, each)]
+    })
+  }
+
+  async openConsole(id: string, which: 'vnc' | 'serial', signal: AbortSignal): Promise<Duplex> {
+    const xml = await this.#virsh.findXml(id, 'live')
+    if (xml === undefined) throw notFound('virtual machine', id)
+    return await openLibvirtConsole(id, parseDomain(xml), which, signal)
+  }
+
+  async screenshot(id: string): Promise<Buffer> {
+    const isOn = async () => {
+      const [stats] = await this.#virsh.states(id)
+      return stats !== undefined && ['running', 'paused'].includes(powerOf(stats))
+    }
+    const off = () => new ApiError('illegal_state', 'Not possible: it is off; start it to see its screen')
+    if (!(await isOn())) throw off()
+    try {
+      return await this.#virsh.screenshot(id)
+    } catch (error) {
+      // It went off in the meantime. libvirt looks for the process before it notices that it has ended.
+      if (PROCESS_IS_GONE.test(String(error)) || !(await isOn())) throw off()
+      throw error
+    }
+  }
+
+  async askAgent(id: string, command: AgentCommand, timeoutSeconds: number): Promise<unknown> {
+    try {
+      return await this.#virsh.askAgent(id, command, timeoutSeconds)
+    } catch (error) {
+      throw agentError(error)
+    }
+  }
+
+  hashPassword(password: string): Promise<string> {
+    return cryptPassword(password)
+  }
+
+  async *events(signal: AbortSignal): AsyncIterable<VmDriverEvent> {
+    for await (const event of virshEvents(this.#virsh.uri, signal)) {
+      for (const look of this.#eventWatchers) look()
+      if (event === 'connected' || event === 'lost') {
+        yield { type: 'all' }
+        continue
+      }
+      try {
+        if (!this.#ids.has(event.domain)) await this.#learnNames()
+      } catch {
+        yield { type: 'all' }
+        continue
+      }
+      const id = this.#ids.get(event.domain)
+      // A domain that was never read, and is gone already, changes nothing.
+      if (id !== undefined) yield { type: 'changed', id }
+    }
+  }
+
+  async #observe(id: string, stats: DomainStats): Promise<ObservedVm | undefined> {
+    const inactive = await this.#virsh.findXml(id, 'inactive')
+    if (inactive === undefined) return undefined
+    const live = isActive(stats) ? await this.#virsh.findXml(id, 'live') : undefined
+    return await this.#seen(id, stats, { inactive, live: live ?? inactive })
+  }
+
+  async #seen(id: string, stats: DomainStats, xml: { inactive: string; live: string }): Promise<ObservedVm> {
+    const domain = this.#inactive.parse(id, xml.inactive)
+    this.#ids.set(domain.name, id)
+    const on = isActive(stats)
+    const live = on ? this.#live.parse(id, xml.live).hardware : null
+    // It may have been stopped since.
+    const pausedFor = hasIoError(stats) ? ioErrorOf(await this.#virsh.diskErrors(id).catch(() => '')) : undefined
+    return {
+      id,
+      name: domain.name,
+      power: powerOf(stats),
+      startedAt: on ? await startedAt(domain.name) : null,
+      managed: domain.managed,
+      hardware: domain.hardware,
+      live,
+      restartRequired: live !== null && pendingChanges(live, domain.hardware).length > 0,
+      problem: problemOf(stats, domain.hardware.options.watchdog, pausedFor),
+      pausedFor,
+      layout: domain.layout,
+    }
+  }
+
+  async #learnNames(): Promise<void> {
+    for (const { id, name } of await this.#virsh.list()) this.#ids.set(name, id)
+  }
+
+  /** The guest releases a disk in its own time, and libvirt reports that by an event; without events it is polled. */
+  async #untilGone(id: string, path: string): Promise<boolean> {
+    const deadline = Date.now() + DETACH_MS
+    for (;;) {
+      const live = await this.#virsh.findXml(id, 'live')
+      if (live === undefined || !parseDomain(live).hardware.disks.some(each => each.path === path)) return true
+      if (Date.now() > deadline) return false
+      await this.#nextEvent(1000)
+    }
+  }
+
+  #nextEvent(atMostMs: number): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const timer = setTimeout(resolve, atMostMs)
+    this.#eventWatchers.add(resolve)
+    return promise.finally(() => {
+      clearTimeout(timer)
+      this.#eventWatchers.delete(resolve)
+    })
+  }
+}

@@ -1,0 +1,118 @@
+import { randomBytes } from 'node:crypto'
+import { ApiError } from '../../core/api/errors.ts'
+import type {
+  HostPort,
+  ImageForVm,
+  MaintenancePort,
+  NetworkPort,
+  PlatformPort,
+  StoragePort,
+} from '../../core/api/ports.ts'
+import type { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
+import { type Booting, whyNotTheseBuses } from '../devices/devices.rules.ts'
+import type { DiskBus } from '../devices/devices.schema.ts'
+import type { FolderService } from '../folders/folder.service.ts'
+import { type Platform, whyHostCannotRun } from '../hardware/presets.rules.ts'
+import type { VmConfig } from '../vm.schema.ts'
+import type { VmRecords } from '../vm.store.ts'
+
+/** A random MAC address in the range that QEMU and libvirt use for guests. */
+export function newMac(): string {
+  return ['52', '54', '00', ...(randomBytes(3).toString('hex').match(/../g) ?? [])].join(':')
+}
+
+const invalid = (message: string, field: string) => new ApiError('invalid_request', message, { details: { field } })
+
+/** An image of any host of the cluster. */
+export type Medium = Omit<ImageForVm, 'path'>
+
+export interface Checks {
+  /** All throw `invalid_request` (or `in_use`, `illegal_state`) with a hint for the user. */
+  host(hostId: string): void
+  /** The VM cannot crash the host. */
+  platform(platform: Platform & Pick<VmConfig, 'guestType'>, hostId: string): void
+  /** The VM can have disks on these buses, and boot from the first. */
+  disks(vm: Booting, buses: readonly DiskBus[]): void
+  iso(imageId: string): Promise<Medium>
+  diskImage(imageId: string, sizeGiB: number): Promise<Medium>
+  /** The host has the pool, and the pool supports such volumes; without an id it uses its own. */
+  pool(poolId: string | undefined, provisioning?: Provisioning): Promise<void>
+  network(networkId: string): Promise<void>
+  /** The MAC address is unused, also among `more` of the same request. */
+  mac(mac: string, more: readonly string[]): void
+  folder(folderId: string): Promise<void>
+  /** The volume exists, is ready, and is not used by a VM. */
+  volume(volumeId: string): Promise<void>
+}
+
+/** Validates the references in a request before anything is changed. */
+export function createChecks(
+  records: VmRecords,
+  storage: StoragePort,
+  networks: NetworkPort,
+  hosts: HostPort & PlatformPort,
+  folders: Pick<FolderService, 'get'>,
+  maintenance: MaintenancePort,
+): Checks {
+  /** A missing resource is an error in the request, not a 404. */
+  const refers = async <T>(field: string, look: Promise<T>): Promise<T> => {
+    try {
+      return await look
+    } catch (error) {
+      if (error instanceof ApiError && error.code === 'not_found') throw invalid(error.message, field)
+      throw error
+    }
+  }
+  return {
+    host(hostId) {
+      if (!hosts.hostIds().includes(hostId)) throw invalid(`There is no host with the id ${hostId}.`, 'hostId')
+      const reason = maintenance.whyNoVms(hostId)
+      if (reason !== undefined)
+        throw new ApiError('illegal_state', `${reason}. End that, or choose another host.`, {
+          details: { field: 'hostId' },
+        })
+    },
+    platform(platform, hostId) {
+      const reason = whyHostCannotRun(platform, hosts.virtualisation(hostId))
+      if (reason !== undefined) throw invalid(reason, 'firmware')
+    },
+    disks(vm, buses) {
+      const reason = whyNotTheseBuses(vm, buses)
+      if (reason !== undefined) throw invalid(reason, 'bus')
+    },
+    async iso(imageId) {
+      const image = await refers('cdromImageId', storage.describeImage(imageId))
+      if (image.kind !== 'iso')
+        throw invalid(`"${image.name}" is a disk image; choose an ISO for the CD-ROM.`, 'cdromImageId')
+      return image
+    },
+    async diskImage(imageId, sizeGiB) {
+      const image = await refers('imageId', storage.describeImage(imageId))
+      if (image.kind !== 'disk') throw invalid(`"${image.name}" is an ISO; put it into the CD-ROM drive.`, 'imageId')
+      const needed = Math.ceil(image.virtualSizeBytes / 1024 ** 3)
+      if (sizeGiB < needed) throw invalid(`A disk made from "${image.name}" needs at least ${needed} GiB.`, 'sizeGiB')
+      return image
+    },
+    async pool(poolId, provisioning) {
+      if (poolId !== undefined) await refers('poolId', (async () => storage.requirePool(poolId, provisioning))())
+    },
+    async network(networkId) {
+      await refers('networkId', networks.attachment(networkId))
+    },
+    async folder(folderId) {
+      await refers('folderId', folders.get(folderId))
+    },
+    mac(mac, more) {
+      const owner = [...records.complete()].find(vm => vm.config.nics.some(nic => nic.mac === mac))
+      if (owner !== undefined)
+        throw new ApiError('in_use', `The address ${mac} belongs to ${owner.name}. Choose another.`)
+      if (more.includes(mac)) throw invalid(`The MAC address ${mac} is used twice.`, 'mac')
+    },
+    async volume(volumeId) {
+      const { name } = await refers('volumeId', storage.volumeForVm(volumeId))
+      const user = [...records.complete()].find(vm => vm.config.disks.some(disk => disk.volumeId === volumeId))
+      if (user !== undefined)
+        throw new ApiError('in_use', `"${name}" is a disk of ${user.name}. Remove it there first.`)
+    },
+  }
+}

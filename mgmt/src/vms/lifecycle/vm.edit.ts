@@ -1,0 +1,171 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { RecordChange } from '../../core/store/records.ts'
+import { storedCloudInit } from '../cloud-init/cloud-init.ts'
+import { busOf } from '../devices/devices.rules.ts'
+import { DRIVES, type Drive, isImageHere, mediaHere } from '../devices/vm.media.ts'
+import { HardwareOptions } from '../hardware/hardware.schema.ts'
+import { presetGrowth } from '../hardware/presets.rules.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { VmVerb } from '../vm.rules.ts'
+import type { VmConfig, VmUpdate } from '../vm.schema.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { notingChange } from './vm.defining.ts'
+
+const HARDWARE = [
+  ...Object.keys(HardwareOptions.shape),
+  ...[
+    'customisation',
+    'guestType',
+    'cpus',
+    'memoryMiB',
+    'firmware',
+    'hardwareVirtualisation',
+    'bootOrder',
+    'driversImageId',
+  ],
+]
+
+interface Changes {
+  config: VmConfig
+  name: string
+  changed: Set<string>
+}
+
+/** The fields of `update` that differ from the record. */
+async function changesOf({ driver, tools }: VmContext, record: StoredVm, wantedHere: VmUpdate): Promise<Changes> {
+  const update = mediaHere(wantedHere, tools.storage)
+  const {
+    name = record.name,
+    cloudInit: wanted,
+    customisation,
+    ...given
+  } = { ...newRoom(record.config, update), ...update }
+  const present = Object.entries(given).filter(([, value]) => value !== undefined)
+  const config: VmConfig = { ...record.config, ...Object.fromEntries(present) }
+  if (customisation === null) delete config.customisation
+  if (wanted !== undefined)
+    config.cloudInit = await storedCloudInit(driver, wanted, { name, isNew: false }, record.config.cloudInit)
+  const keys = Object.keys({ ...record.config, ...config }) as (keyof VmConfig)[]
+  const changed = new Set<string>(keys.filter(key => !isDeepStrictEqual(config[key], record.config[key])))
+  if (name !== record.name) changed.add('name')
+  return { config, name, changed }
+}
+
+/** A VM that outgrows its maximum gets a new one. */
+function newRoom(config: VmConfig, update: VmUpdate): VmUpdate {
+  const { guestType, cpus = config.cpus, memoryMiB = config.memoryMiB } = { guestType: config.guestType, ...update }
+  const { maxCpus, maxMemoryMiB } = presetGrowth({ guestType: guestType ?? config.guestType, cpus, memoryMiB })
+  return {
+    ...(config.maxCpus !== undefined && cpus > config.maxCpus && { maxCpus }),
+    ...(config.maxMemoryMiB !== undefined && memoryMiB > config.maxMemoryMiB && { maxMemoryMiB }),
+  }
+}
+
+/** The actions that a set of changed fields requires; texts, tags, folder and autostart can always be changed. */
+function verbsFor(changed: ReadonlySet<string>): VmVerb[] {
+  const verbs: VmVerb[] = []
+  if (changed.has('name')) verbs.push('rename')
+  if (HARDWARE.some(key => changed.has(key))) verbs.push('editHardware')
+  if (changed.has('template')) verbs.push('convert')
+  if (changed.has('cdromImageId')) verbs.push('changeMedia')
+  return verbs
+}
+
+/** Inserts the images that this host has. Returns those that have to be copied first, and leaves their drives as they are. */
+async function insertPresent(
+  { tools }: VmContext,
+  before: VmConfig,
+  { config, changed }: Changes,
+): Promise<{ [Key in Drive]?: string }> {
+  const far: { [Key in Drive]?: string } = {}
+  for (const key of DRIVES) {
+    const imageId = changed.has(key) ? config[key] : undefined
+    if (!imageId) continue
+    if (await isImageHere(imageId, tools.storage)) {
+      config[key] = await tools.storage.bringImage(imageId)
+      continue
+    }
+    far[key] = imageId
+    changed.delete(key)
+    Object.assign(config, { [key]: before[key] })
+  }
+  return far
+}
+
+/**
+ * Changes the config of a VM that had `revision` when the client read it. Returns the images for its CD drives that only
+ * other hosts have: they are not inserted yet. Throws `etag_mismatch`, `illegal_state`.
+ */
+export async function updateVm(
+  context: VmContext,
+  record: StoredVm,
+  update: VmUpdate,
+  revision: number,
+): Promise<{ [Key in Drive]?: string }> {
+  const changes = await changesOf(context, record, update)
+  const { config, name, changed } = changes
+  for (const verb of verbsFor(changed)) context.assertCan(verb, record)
+  if (['guestType', 'firmware', 'hardwareVirtualisation'].some(key => changed.has(key)))
+    context.checks.platform(config, record.hostId)
+  if (changed.has('firmware') || changed.has('bootOrder')) context.checks.disks(config, config.disks.map(busOf))
+  if (changed.has('cdromImageId') && config.cdromImageId !== null) await context.checks.iso(config.cdromImageId)
+  if (changed.has('driversImageId') && config.driversImageId) await context.checks.iso(config.driversImageId)
+  if (changed.has('folderId') && config.folderId) await context.checks.folder(config.folderId)
+  const far = await insertPresent(context, record.config, changes)
+  await context.exclusively(record.id, async () => {
+    if (verbsFor(changed).length === 0 && !changed.has('cloudInit'))
+      return await context.records.update(record.id, { config }, revision)
+    return await redefine(context, record, { name, config }, revision, changed.has('cdromImageId'))
+  })
+  return far
+}
+
+/**
+ * Writes a change to the record and updates the definition, and the medium in the drive of a running VM. When the
+ * hypervisor refuses, the record and the medium are restored. The change is then applied to a running VM as far as
+ * possible; the rest is pending until it is restarted.
+ */
+export const redefine = (context: VmContext, record: StoredVm, ...change: Change): Promise<StoredVm> =>
+  notingChange(context.core, record.id, () => storeAndDefine(context, record, ...change))
+
+type Change = [
+  change: RecordChange<VmConfig> | ((present: StoredVm) => RecordChange<VmConfig>),
+  revision?: number,
+  isMediaChange?: boolean,
+]
+
+async function storeAndDefine(
+  context: VmContext,
+  record: StoredVm,
+  ...[change, revision, isMediaChange = false]: Change
+): Promise<StoredVm> {
+  const { core, records, driver, tools, observer } = context
+  const { power } = context.view(record).state
+  const changeMedia = async (path: string | null) => {
+    if (isMediaChange && (power === 'running' || power === 'paused')) await driver.changeMedia(record.id, path)
+  }
+  const updated = await records.update(record.id, change, revision)
+  try {
+    const spec = await tools.specOf(updated)
+    await changeMedia(spec.cdromPath)
+    await driver.define(spec)
+  } catch (error) {
+    await records.update(record.id, { name: record.name, config: record.config })
+    const restore = async () => changeMedia((await tools.specOf(record)).cdromPath)
+    await restore().catch(cause => core.log.error({ err: cause, vm: record.id }, 'rollback failed'))
+    throw error
+  }
+  if (power === 'running' || power === 'paused') await adjust(context, updated)
+  await observer.refresh(record.id).catch(() => {})
+  return updated
+}
+
+/** Applies the settings to a running VM as far as possible. */
+export async function adjust({ core, driver, tools }: VmContext, vm: StoredVm): Promise<void> {
+  try {
+    for (const reason of await driver.adjust(await tools.specOf(vm)))
+      core.log.info({ err: reason, vm: vm.name }, 'a change waits for a restart')
+  } catch (error) {
+    core.log.warn({ err: error, vm: vm.name }, 'the running VM could not be changed; that waits for a restart')
+  }
+}

@@ -1,0 +1,194 @@
+import type { z } from 'zod'
+import type { ArchivedFile, DiskFile } from '../../core/api/ports.ts'
+import type { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
+import { busOf } from '../devices/devices.rules.ts'
+import type { DiskLimits } from '../hardware/hardware.schema.ts'
+import type { DiskBus, DiskRemoval, VmClone, VmConfig, VmCreate } from '../vm.schema.ts'
+
+type Removal = z.infer<typeof DiskRemoval>
+
+/** A single step for a VM. `vm.steps.ts` implements each, and its undo. */
+export type Step =
+  | {
+      kind: 'createVolume'
+      diskId: string
+      name: string
+      sizeBytes: number
+      imageId: string | null
+      /** A disk in an uploaded archive to copy, in its own size. */
+      content?: ArchivedFile | undefined
+      poolId: string | undefined
+      provisioning?: Provisioning | undefined
+      temporary?: true
+      bus: z.infer<typeof DiskBus>
+    }
+  | {
+      kind: 'cloneVolume'
+      diskId: string
+      name: string
+      source: { volumeId: string; file: DiskFile }
+      linked: boolean
+      poolId?: string | undefined
+      bus: z.infer<typeof DiskBus>
+      limits?: DiskLimits | undefined
+    }
+  | { kind: 'attachVolume'; diskId: string; volumeId: string; bus: z.infer<typeof DiskBus> }
+  | { kind: 'plugDisk'; diskId: string; ifTakenBack: Removal }
+  | { kind: 'markRemoval'; diskId: string; removal: Removal }
+  | { kind: 'unplugDisk'; diskId: string }
+  | { kind: 'finishRemovals' }
+  | { kind: 'define' }
+  | { kind: 'copyVariables'; snapshotId: string }
+  | { kind: 'setReady' }
+  | { kind: 'start' }
+  | { kind: 'markDeleting'; keepVolumes: boolean }
+  | { kind: 'undefine' }
+  | { kind: 'deleteSnapshots' }
+  | { kind: 'deleteVolumes'; volumeIds: string[] }
+  | { kind: 'deleteOwnedVolumes' }
+  | { kind: 'deleteRecord' }
+
+const GIB = 1024 ** 3
+
+/** Name of the volume for a VM's n-th disk; names hold 63 characters at most. */
+export const volumeName = (vmName: string, number: number): string => {
+  const suffix = `-disk-${number}`
+  return vmName.slice(0, 63 - suffix.length) + suffix
+}
+
+/**
+ * Creating: the record exists already, in the phase `creating`. Volumes come first, because they are the most likely to
+ * fail. When the start fails, the VM is kept: the user wants to know the reason, not to begin again.
+ */
+export function planCreate(vmName: string, wanted: Pick<VmCreate, 'disks' | 'start'>, newId: () => string): Step[] {
+  const volumes = wanted.disks.map((disk, index): Step => {
+    const name = volumeName(vmName, index + 1)
+    return {
+      kind: 'createVolume',
+      diskId: newId(),
+      name,
+      sizeBytes: disk.sizeGiB * GIB,
+      imageId: disk.imageId,
+      poolId: disk.poolId,
+      provisioning: disk.provisioning,
+      bus: disk.bus,
+    }
+  })
+  return [...volumes, { kind: 'define' }, { kind: 'setReady' }, ...(wanted.start ? [{ kind: 'start' } as const] : [])]
+}
+
+/**
+ * A copy of a VM. `files` are the ones that contain its disks, by volume. With UEFI firmware, many systems can only be
+ * booted through the boot entries that their setup created.
+ */
+export function planClone(
+  vmName: string,
+  original: Pick<VmConfig, 'disks' | 'firmware'>,
+  files: ReadonlyMap<string, DiskFile>,
+  wanted: Pick<VmClone, 'linked' | 'start' | 'poolId'> & { snapshotId: string },
+  newId: () => string,
+): Step[] {
+  const volumes = original.disks.flatMap((disk, index): Step[] => {
+    const [{ volumeId, limits }, bus] = [disk, busOf(disk)]
+    const file = files.get(volumeId)
+    const name = volumeName(vmName, index + 1)
+    if (file === undefined) return []
+    const { linked, poolId } = wanted
+    return [{ kind: 'cloneVolume', diskId: newId(), name, source: { volumeId, file }, linked, poolId, bus, limits }]
+  })
+  const { snapshotId, start } = wanted
+  return [
+    ...volumes,
+    { kind: 'define' },
+    ...(original.firmware === 'uefi' ? [{ kind: 'copyVariables', snapshotId } as const] : []),
+    { kind: 'setReady' },
+    ...(start ? [{ kind: 'start' } as const] : []),
+  ]
+}
+
+/**
+ * Deleting: the mark comes first, so that an interrupted deletion is completed at the next start and never half undone.
+ * The same commit removes kept volumes from the config.
+ */
+export function planDelete(config: VmConfig, deleteVolumes: boolean): Step[] {
+  return [
+    { kind: 'finishRemovals' },
+    { kind: 'markDeleting', keepVolumes: !deleteVolumes },
+    ...planFinishDelete(deleteVolumes ? config : undefined),
+  ]
+}
+
+/** The rest of a deletion that was marked; all steps are idempotent. */
+export function planFinishDelete(config: Pick<VmConfig, 'disks'> | undefined): Step[] {
+  const disks = config?.disks.filter(disk => disk.removal !== 'keep-volume') ?? []
+  const volumeIds = disks.map(disk => disk.volumeId)
+  return [
+    { kind: 'undefine' },
+    { kind: 'deleteSnapshots' },
+    { kind: 'deleteVolumes', volumeIds },
+    { kind: 'deleteRecord' },
+  ]
+}
+
+/**
+ * Cleans up after an interrupted creation: everything is deleted, also volumes that were created but not recorded yet.
+ */
+export function planUndoCreate(): Step[] {
+  return [{ kind: 'undefine' }, { kind: 'deleteOwnedVolumes' }, { kind: 'deleteRecord' }]
+}
+
+/** Adds a new or an existing disk, to the running guest too. */
+export function planAddDisk(disk: Extract<Step, { kind: 'createVolume' | 'attachVolume' }>, isOn: boolean): Step[] {
+  const ifTakenBack = disk.kind === 'createVolume' ? 'delete-volume' : 'keep-volume'
+  const plug: Step[] = isOn ? [{ kind: 'plugDisk', diskId: disk.diskId, ifTakenBack }] : []
+  return [disk, ...plug, { kind: 'define' }]
+}
+
+/**
+ * The mark comes first: a guest may release a disk long after it was asked, even when this service was restarted in
+ * between. The mark says what to do then.
+ */
+export function planRemoveDisk({ id: diskId }: { id: string }, isOn: boolean, deleteVolume: boolean): Step[] {
+  const unplug: Step[] = isOn ? [{ kind: 'unplugDisk', diskId }] : []
+  const removal = deleteVolume ? 'delete-volume' : 'keep-volume'
+  return [{ kind: 'markRemoval', diskId, removal }, ...unplug, { kind: 'define' }, { kind: 'finishRemovals' }]
+}
+
+/** Description of a step in a task's log. */
+export function describeStep(step: Step): string {
+  switch (step.kind) {
+    case 'createVolume':
+      return `Creating volume ${step.name}`
+    case 'cloneVolume':
+      return `${step.linked ? 'Linking' : 'Copying'} volume ${step.name}`
+    case 'attachVolume':
+      return 'Adding the volume'
+    case 'plugDisk':
+      return 'Plugging the disk into the running guest'
+    case 'unplugDisk':
+      return 'Asking the guest to release the disk'
+    case 'markRemoval':
+      return 'Removing the disk'
+    case 'finishRemovals':
+      return 'Freeing the volumes of removed disks'
+    case 'define':
+      return 'Defining the VM'
+    case 'copyVariables':
+      return 'Copying the settings of the UEFI firmware'
+    case 'setReady':
+      return 'VM created'
+    case 'start':
+      return 'Starting it'
+    case 'markDeleting':
+      return 'Deleting it'
+    case 'undefine':
+      return 'Removing its definition'
+    case 'deleteSnapshots':
+      return 'Deleting snapshots'
+    case 'deleteVolumes':
+    case 'deleteOwnedVolumes':
+      return 'Deleting volumes'
+    case 'deleteRecord':
+      return 'VM deleted'
+  }
+}

@@ -1,0 +1,42 @@
+import type { NetworkPort, StoragePort } from '../../core/api/ports.ts'
+import { busOf, modelOf } from '../devices/devices.rules.ts'
+import type { VmSpec } from '../vm.driver.ts'
+import type { VmConfig } from '../vm.schema.ts'
+import type { StoredVm } from '../vm.store.ts'
+
+export type SpecOf = (
+  record: Pick<StoredVm, 'id' | 'name' | 'config'> & Partial<Pick<StoredVm, 'phase'>>,
+) => Promise<VmSpec>
+
+/** The disks of a VM without those that are being removed. */
+export const remainingDisks = (config: VmConfig): VmConfig['disks'] =>
+  config.disks.filter(disk => disk.removal === undefined)
+
+/**
+ * Resolves a record for the hypervisor. Throws `not_found` when a referenced resource does not exist, and
+ * `illegal_state` when a volume is not ready.
+ */
+export function specResolver(storage: StoragePort, networks: NetworkPort): SpecOf {
+  return async ({ id, name, config }) => ({
+    id,
+    name,
+    config,
+    cdromPath: config.cdromImageId === null ? null : (await storage.imageForVm(config.cdromImageId)).path,
+    driversPath: config.driversImageId ? (await storage.imageForVm(config.driversImageId)).path : null,
+    disks: await Promise.all(
+      remainingDisks(config).map(async disk => {
+        const { path, format, isThick } = await storage.volumeForVm(disk.volumeId)
+        const { limits } = disk
+        return { id: disk.id, path, format, bus: busOf(disk), ...(limits && { limits }), ...(isThick && { isThick }) }
+      }),
+    ),
+    // A clone that does not have its own identity yet would appear on the network as its original.
+    nics: await Promise.all(
+      config.nics.map(async nic => {
+        const { bridge, vlan } = await networks.attachment(nic.networkId)
+        const connected = (nic.connected ?? true) && config.customisation === undefined
+        return { id: nic.id, bridge, vlan, mac: nic.mac, model: modelOf(nic), connected }
+      }),
+    ),
+  })
+}

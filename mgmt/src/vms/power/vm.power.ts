@@ -1,0 +1,132 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { remainingDisks } from '../lifecycle/vm.spec.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { ObservedVm } from '../vm.driver.ts'
+import type { VmAction } from '../vm.schema.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { notingReboot } from './vm.reboot.ts'
+
+/** How long a guest may take to shut down before the task reports that it does not. */
+export const SHUTDOWN_MS = 120_000
+
+const TITLES: Record<VmAction, string> = {
+  start: 'Start',
+  shutdown: 'Shut down',
+  stop: 'Stop',
+  reboot: 'Reboot',
+  reset: 'Reset',
+  pause: 'Pause',
+  resume: 'Resume',
+}
+
+/** Starts the task for a power action. Throws `illegal_state` when the current state does not allow it. */
+export async function actOnVm(
+  context: VmContext,
+  record: StoredVm,
+  action: VmAction,
+  by: Requestor,
+  shutdownMs = SHUTDOWN_MS,
+): Promise<Task> {
+  context.assertCan(action, record)
+  return await context.task(`vm.${action}`, `${TITLES[action]} ${record.name}`, record, by, async task => {
+    try {
+      if (action === 'start') await startVm(context, record.id)
+      else if (action === 'shutdown') await shutDown(context, record.id, task, shutdownMs)
+      else if (action === 'reboot') await reboot(context, record.id, task, shutdownMs)
+      else {
+        // A reboot that waits for the guest does not start a VM again that is stopped here.
+        context.shuttingDown.delete(record.id)
+        if (action === 'resume') await refuseElsewhere(context, record.id)
+        await context.driver.act(record.id, action)
+      }
+    } finally {
+      // The next GET returns the current state, even before an event has arrived.
+      await context.observer.refresh(record.id).catch(() => {})
+    }
+  })
+}
+
+async function refuseElsewhere(context: VmContext, id: string): Promise<void> {
+  const elsewhere = await context.whyNotHere(id)
+  if (elsewhere !== undefined) throw new ApiError('illegal_state', `Not possible: ${elsewhere}`)
+}
+
+/** Starts a VM; first defines it when its definition is missing or does not match the config. */
+export async function startVm(context: VmContext, id: string): Promise<void> {
+  const { driver, observer, tools } = context
+  await refuseElsewhere(context, id)
+  await context.settle(id)
+  await tools.finishRemovals(id)
+  for (const { volumeId } of remainingDisks(context.require(id).config)) {
+    if (await tools.storage.layers.settle(volumeId)) tools.invalidateDefinition(id)
+  }
+  const record = context.require(id)
+  // Before the check for missing files: another tool may have merged and removed the newest one.
+  await tools.noteFiles(record)
+  const observed = observer.get(id)
+  for (const { id: diskId, volumeId } of remainingDisks(record.config)) {
+    const named = observed?.hardware.disks.find(disk => disk.id === diskId)
+    await tools.storage.refuseIncomplete(volumeId, named)
+    tools.refuseFrozen(volumeId, (await tools.storage.volumeForVm(volumeId)).path)
+  }
+  const isOther = context.needsDefinition(id)
+  // Resolved again: a disk may be in another pool by now, and its old file is deleted with everything written to it.
+  const spec = await tools.specOf(record)
+  // The seed belongs to the definition and is not compared: it is generated again at each start.
+  if (record.config.cloudInit !== undefined || isOther || context.needsDefinition(id)) await driver.define(spec)
+  // The host may have been put into maintenance since the request.
+  context.checks.host(record.hostId)
+  await driver.act(id, 'start')
+  await context.awaitNetworks(id)
+}
+
+export const isOff = (vm: ObservedVm | undefined): boolean =>
+  vm === undefined || vm.power === 'off' || vm.power === 'crashed'
+
+/** A guest that installs updates while it shuts down must not stay off because the wait timed out. */
+const REBOOT_TIMEOUT_FACTOR = 5
+
+/**
+ * A guest that reboots keeps its hardware: when changes are pending, it is shut down and started again. It may take its
+ * time, and the VM can be stopped meanwhile.
+ */
+async function reboot(context: VmContext, id: string, task: TaskContext, ms: number): Promise<void> {
+  if (context.observer.get(id)?.restartRequired) {
+    return await notingReboot(context, id, task, async () => {
+      if (!(await shutDown(context, id, task, ms * REBOOT_TIMEOUT_FACTOR))) return
+      task.log('Starting it with the changed hardware')
+      await startVm(context, id)
+    })
+  }
+  task.unlock()
+  await context.driver.act(id, 'reboot')
+}
+
+/** True when the guest shut down, false when the VM was stopped in the meantime. */
+export async function shutDown(context: VmContext, id: string, task: TaskContext, ms: number): Promise<boolean> {
+  const { driver, observer, shuttingDown, core } = context
+  shuttingDown.add(id)
+  task.unlock()
+  core.events.resource('vms', id, 'updated')
+  try {
+    task.log('Asking the guest to shut down')
+    const refused = driver.act(id, 'shutdown').then(
+      () => new Promise<never>(() => {}),
+      async error => {
+        // It may have been stopped in the meantime.
+        if (isOff(await observer.refresh(id))) return true
+        throw error
+      },
+    )
+    if (await Promise.race([observer.until(id, isOff, ms, task.signal), refused])) return shuttingDown.has(id)
+    throw new ApiError(
+      'illegal_state',
+      `The guest did not shut down within ${Math.round(ms / 1000)} seconds. It may have no system that reacts to the power button. Use Stop to force it off.`,
+    )
+  } finally {
+    shuttingDown.delete(id)
+  }
+}

@@ -1,0 +1,310 @@
+import { hash } from 'node:crypto'
+import { EventEmitter, on } from 'node:events'
+import { setTimeout as delay } from 'node:timers/promises'
+import { ApiError, notFound } from '../../core/api/errors.ts'
+import { BUSES } from '../devices/devices.rules.ts'
+import { type Hardware, hardwareOf, otherName } from '../domain-xml/spec.ts'
+import { pendingChanges } from '../hardware/hardware.ts'
+import type { ObservedVm, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
+import type { PowerState, VmAction } from '../vm.schema.ts'
+import { createSimAgent, noAgent } from './agent.ts'
+import { simFailures } from './failures.ts'
+import { simLayout } from './layout.ts'
+import { simAdjust } from './live.ts'
+import { simSample } from './load.ts'
+import { simMoves } from './moves.ts'
+import { simScreen } from './rfb.ts'
+import { simRunningMoves } from './running-moves.ts'
+import { encodePng, paintScreen } from './screen.ts'
+import { simSerial } from './serial.ts'
+import { simSnapshots } from './snapshots.ts'
+
+export interface SimOptions {
+  /** Percent of all steps that fail by chance. */
+  chaosPercent?: number
+  /** Milliseconds for a start, a shutdown and similar actions; about the time of a fast host. */
+  delayMs?: number
+  random?: () => number
+  /** Writes the content of the file `upper` of a disk into `lower`; implemented by simulated pools. */
+  mergeFiles?: (upper: string, lower: string) => Promise<void>
+  growFile?: (path: string, sizeBytes: number) => Promise<void>
+  copyFile?: (from: string, to: string) => Promise<void>
+}
+
+interface SimVm {
+  spec: VmSpec
+  power: PowerState
+  startedAt: number | null
+  /** The definition that it was started with. */
+  live: Hardware | null
+  /** Paths of disks that it was asked to release and has not. */
+  leaving: Set<string>
+  /** Ends its consoles when it goes off. */
+  consoles: AbortController
+}
+
+/** A simulated hypervisor with the states, delays, errors, counters and consoles of a real one. */
+export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simulate: SimControls } {
+  const { chaosPercent = 0, delayMs = 300, random = Math.random } = options
+  const vms = new Map<string, SimVm>()
+  const bus = new EventEmitter({ captureRejections: false }).setMaxListeners(0)
+  const closing = new AbortController()
+  const agent = createSimAgent()
+  let isAutostartDue = true
+  const fail = simFailures(chaosPercent, random)
+  const changed = (id: string) => bus.emit('event', { type: 'changed', id } satisfies VmDriverEvent)
+  const wait = (factor = 1) => delay(delayMs * factor, undefined, { signal: closing.signal })
+
+  const need = (id: string): SimVm => {
+    const vm = vms.get(id)
+    if (vm === undefined) throw notFound('virtual machine', id)
+    return vm
+  }
+  const isOn = (vm: SimVm) => vm.power !== 'off' && vm.power !== 'crashed'
+  /** As in libvirt: a running VM keeps its former name, which is not free for others. */
+  const nameFor = ({ id, name }: VmSpec, present: SimVm | undefined): string => {
+    if (present !== undefined && isOn(present)) return present.spec.name
+    const isTaken = [...vms.values()].some(vm => vm.spec.name === name && vm.spec.id !== id)
+    return isTaken ? (present?.spec.name ?? otherName({ id, name })) : name
+  }
+  const requireRunning = (id: string): SimVm => {
+    const vm = need(id)
+    if (!isOn(vm)) throw new ApiError('illegal_state', 'Not possible: its power state has just changed. Refresh.')
+    return vm
+  }
+  const setPower = (vm: SimVm, power: PowerState) => {
+    const on = power !== 'off' && power !== 'crashed'
+    vm.startedAt = on ? (vm.startedAt ?? Date.now()) : null
+    vm.live = on ? (vm.live ?? hardwareOf(vm.spec)) : null
+    vm.power = power
+    if (!on) {
+      vm.leaving.clear()
+      vm.consoles.abort()
+      vm.consoles = new AbortController()
+    }
+    changed(vm.spec.id)
+  }
+  /** A machine that is restarted releases the disks that its guest kept. */
+  const restart = (vm: SimVm) => {
+    if (vm.live !== null) vm.live.disks = vm.live.disks.filter(disk => !vm.leaving.has(disk.path))
+    vm.leaving.clear()
+    changed(vm.spec.id)
+  }
+  const observe = (vm: SimVm): ObservedVm => ({
+    id: vm.spec.id,
+    name: vm.spec.name,
+    power: vm.power,
+    startedAt: vm.startedAt,
+    managed: true,
+    hardware: hardwareOf(vm.spec),
+    live: vm.live === null ? null : structuredClone(vm.live),
+    restartRequired: vm.live !== null && pendingChanges(vm.live, hardwareOf(vm.spec)).length > 0,
+    problem: vm.power === 'crashed' ? 'It ended unexpectedly. Start it again.' : null,
+    layout: vm.spec.layout,
+  })
+
+  /** Replaces the file of a disk, in the guest and in its definition. */
+  const moveDisk = (id: string, diskId: string, path: string, format?: 'qcow2' | 'raw') => {
+    const vm = need(id)
+    const move = (disks: VmSpec['disks']) =>
+      disks.map(disk => (disk.id === diskId ? { ...disk, path, format: format ?? disk.format } : disk))
+    vm.spec.disks = move(vm.spec.disks)
+    if (vm.live !== null) vm.live = { ...vm.live, disks: move(vm.live.disks) }
+    changed(id)
+  }
+
+  const actions: Record<VmAction, (vm: SimVm) => Promise<void> | void> = {
+    async start(vm) {
+      if (isOn(vm)) throw new ApiError('illegal_state', 'Not possible: it is already running')
+      fail(vm.spec.name, 'start')
+      await wait()
+      setPower(vm, 'running')
+    },
+    shutdown(vm) {
+      fail(vm.spec.name, 'shutdown')
+      // A guest without a system ignores the power button; others obey after a while.
+      if (vm.spec.name.endsWith('ignores-shutdown')) return
+      void wait(3).then(
+        () => vms.get(vm.spec.id) === vm && isOn(vm) && setPower(vm, 'off'),
+        () => {},
+      )
+    },
+    stop: vm => setPower(vm, 'off'),
+    reboot: restart,
+    reset: restart,
+    pause: vm => setPower(vm, 'paused'),
+    resume: vm => setPower(vm, 'running'),
+  }
+
+  return {
+    list: async () => [...vms.values()].map(observe),
+    ping: async () => {},
+    isReadable: async () => true,
+    async get(id) {
+      const vm = vms.get(id)
+      return vm === undefined ? undefined : observe(vm)
+    },
+    async define(spec) {
+      fail(spec.name, 'define')
+      const present = vms.get(spec.id)
+      const layout = simLayout(spec, (present?.spec ?? spec).layout)
+      const named = { ...structuredClone(spec), name: nameFor(spec, present), layout }
+      if (present !== undefined) present.spec = named
+      else {
+        const fresh = { power: 'off', startedAt: null, live: null, leaving: new Set<string>() } as const
+        vms.set(spec.id, { spec: named, ...fresh, consoles: new AbortController() })
+      }
+      changed(spec.id)
+      return present === undefined
+    },
+    async undefine(id) {
+      const vm = vms.get(id)
+      if (vm === undefined) return
+      fail(vm.spec.name, 'undefine')
+      vm.consoles.abort()
+      vms.delete(id)
+      changed(id)
+    },
+    async act(id, action) {
+      if (action === 'start') return await actions.start(need(id))
+      const vm = need(id)
+      if (action === 'stop' && !isOn(vm)) return
+      await actions[action](requireRunning(id))
+    },
+    async adjust(spec) {
+      const vm = requireRunning(spec.id)
+      if (vm.live === null) return []
+      vm.live = simAdjust(vm.live, hardwareOf(spec))
+      changed(spec.id)
+      return []
+    },
+    async attachDisk(id, disk) {
+      const vm = requireRunning(id)
+      fail(vm.spec.name, 'attach')
+      if (!BUSES[disk.bus].hotPlug)
+        throw new ApiError('illegal_state', 'This cannot be added while the VM runs. Shut it down first.')
+      if (vm.live?.disks.every(each => each.id !== disk.id)) vm.live.disks = [...vm.live.disks, disk]
+      changed(id)
+    },
+    async detachDisk(id, path) {
+      const vm = requireRunning(id)
+      await wait()
+      if (vm.live?.disks.every(disk => disk.path !== path)) return true
+      vm.leaving.add(path)
+      // A guest without a system, or one that uses the disk, does not react.
+      if (vm.spec.name.includes('keeps-disks')) return false
+      restart(vm)
+      return true
+    },
+    async growDisk(id, path, sizeBytes) {
+      fail(requireRunning(id).spec.name, 'grow')
+      await options.growFile?.(path, sizeBytes)
+    },
+    async changeMedia(id, path) {
+      const vm = requireRunning(id)
+      if (vm.live !== null) vm.live.cdromPath = path
+      changed(id)
+    },
+    ...simSnapshots({
+      wait,
+      fail: (id, step) => fail(need(id).spec.name, step),
+      isOn: id => isOn(requireRunning(id)),
+      defined: id => need(id).spec.disks,
+      start: id => setPower(need(id), 'running'),
+      moveDisk,
+      mergeFiles: options.mergeFiles ?? (async () => {}),
+    }),
+    ...simMoves({
+      wait,
+      fail: id => fail(need(id).spec.name, 'move'),
+      disks: id => vms.get(id)?.live?.disks ?? vms.get(id)?.spec.disks ?? [],
+      isOn: id => isOn(requireRunning(id)),
+      moveDisk,
+      copyFile: options.copyFile ?? (async () => {}),
+    }),
+    ...simRunningMoves({
+      wait,
+      fail: id => fail(need(id).spec.name, 'migrate'),
+      running: id => {
+        const { spec, startedAt, live } = requireRunning(id)
+        return { spec, startedAt, live }
+      },
+      has: id => vms.has(id),
+      freeName: spec => nameFor(spec, undefined),
+      pause: id => setPower(requireRunning(id), 'paused'),
+      resume: id => setPower(requireRunning(id), 'running'),
+      remove(id) {
+        vms.get(id)?.consoles.abort()
+        vms.delete(id)
+        changed(id)
+      },
+      arrive(vm) {
+        vms.set(vm.spec.id, { ...vm, power: 'paused', leaving: new Set(), consoles: new AbortController() })
+        changed(vm.spec.id)
+      },
+      copyFile: options.copyFile ?? (async () => {}),
+    }),
+    async samples() {
+      const now = Date.now()
+      const running = [...vms.values()].filter(vm => vm.power === 'running')
+      return running.map(({ spec, startedAt }) =>
+        simSample(spec.id, spec.config.cpus, spec.config.memoryMiB, startedAt ?? now, now),
+      )
+    },
+    async openConsole(id, which, signal) {
+      const vm = requireRunning(id)
+      const either = AbortSignal.any([signal, vm.consoles.signal, closing.signal])
+      return which === 'vnc' ? simScreen(vm.spec.name, either) : simSerial(vm.spec.name, either)
+    },
+    async screenshot(id) {
+      const vm = requireRunning(id)
+      fail(vm.spec.name, 'screenshot')
+      return encodePng(paintScreen(vm.spec.name, Math.floor(Date.now() / 200)))
+    },
+    async askAgent(id, command) {
+      const vm = need(id)
+      if (vm.power !== 'running') throw noAgent()
+      return agent(vm.spec, command)
+    },
+    hashPassword: async password => `$6$simulated$${hash('sha512', password)}`,
+    async *events(signal) {
+      const either = AbortSignal.any([signal, closing.signal])
+      const stream = on(bus, 'event', { signal: either })
+      yield { type: 'all' }
+      try {
+        for await (const [event] of stream) yield event
+      } catch (error) {
+        if (!either.aborted) throw error
+      }
+    },
+    isAutostartDue: async () => isAutostartDue,
+    async autostartDone() {
+      isAutostartDue = false
+    },
+    async close() {
+      closing.abort()
+    },
+    simulate: {
+      power(id, power, startedAt) {
+        const vm = need(id)
+        setPower(vm, power)
+        if (startedAt !== undefined) vm.startedAt = startedAt
+      },
+      snapshot: moveDisk,
+      vanish(id) {
+        vms.delete(id)
+        changed(id)
+      },
+    },
+  }
+}
+
+/** Changes from outside the service. */
+export interface SimControls {
+  /** Puts a VM into a power state, as other tools would. */
+  power(id: string, power: PowerState, startedAt?: number): void
+  /** Switches a disk to the file `path` on top of its current one. */
+  snapshot(id: string, diskId: string, path: string): void
+  /** Removes its definition. */
+  vanish(id: string): void
+}
