@@ -61,7 +61,8 @@ const startedFrom = (name: string) =>
 function ownEsp(): string {
   const env = { PATH: `${dir}/bin:${process.env.PATH}`, DEV_DIR: `${dir}/dev`, SYS_DIR: `${dir}/sys` }
   const { status, stdout, stderr } = spawnSync('sh', ['-euc', '. "$0"; esp=$(own_esp); echo "$esp"', SCRIPT], {
-    ...{ env, encoding: 'utf8' },
+    env,
+    encoding: 'utf8',
   })
   expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
   return stdout.trim().replace(`${dir}/dev/`, '')

@@ -52,7 +52,8 @@ function run(verb: string) {
   }
   const env = Object.fromEntries(Object.entries(places).map(([name, path]) => [name, join(dir, path)]))
   return spawnSync('sh', [SCRIPT, verb, 'ceph'], {
-    ...{ env: { ...env, PATH: `${dir}/bin:${process.env.PATH}` }, encoding: 'utf8' },
+    env: { ...env, PATH: `${dir}/bin:${process.env.PATH}` },
+    encoding: 'utf8',
   })
 }
 const find = () => run('find').stdout.trim()

@@ -85,8 +85,12 @@ it('an additional section of a program comes after all others, and the build tim
 it('xorriso reads exactly the sectors of the hashes from the image', () => {
   const part = (start: number, size: number): Partition => ({ start, size, uuid: '' })
   const args = xorrisoArguments({
-    ...{ output: 'o.iso', image: 'i.raw', esp: 'e.fat', tree: 't' },
-    ...{ root: 'r.raw', verity: part(2000, 5) },
+    output: 'o.iso',
+    image: 'i.raw',
+    esp: 'e.fat',
+    tree: 't',
+    root: 'r.raw',
+    verity: part(2000, 5),
   })
   expect(args).toContain('r.raw')
   expect(args).toContain('--interval:local_fs:2000d-2004d::i.raw')

@@ -18,7 +18,9 @@ import { IMAGE, ROOT } from './paths.ts'
 import { program } from './qemu/program.ts'
 
 const extentOf = (path: string, { start, size }: Partition): Extent => ({
-  ...{ path, start: start * SECTOR, bytes: size * SECTOR },
+  path,
+  start: start * SECTOR,
+  bytes: size * SECTOR,
 })
 
 async function partOf(extents: readonly Extent[]): Promise<Manifest['parts'][PartName]> {

@@ -84,8 +84,12 @@ const link = (name: string, isUp: boolean) => writeFile(join(dir, 'net', name, '
 /** Runs the script as its unit does. Returns the changes in Open vSwitch, and the warnings. */
 async function uplink(...args: string[]): Promise<{ log: string; stderr: string }> {
   const env = {
-    ...{ PATH: `${join(dir, 'bin')}:${process.env.PATH}`, SYS_CLASS_NET: join(dir, 'net'), STATE: dir },
-    ...{ STATE_DIR: dir, RUN_DIR: join(dir, 'run'), LIMIQUANTIXD: join(dir, 'bin/limiquantixd') },
+    PATH: `${join(dir, 'bin')}:${process.env.PATH}`,
+    SYS_CLASS_NET: join(dir, 'net'),
+    STATE: dir,
+    STATE_DIR: dir,
+    RUN_DIR: join(dir, 'run'),
+    LIMIQUANTIXD: join(dir, 'bin/limiquantixd'),
     CMDLINE: join(dir, 'cmdline'),
   }
   await rm(join(dir, 'log'), { force: true })

@@ -37,7 +37,8 @@ it('probable mistakes are reported as notes, and the file is valid', DEADLINE, (
   const text = 'version: 1\nwebhook:\n  url: https://inventory.example.org/\n  token: secret # of the inventory\n'
   const utf16 = Buffer.from(`\ufeff${text}`, 'utf16le')
   expect(check(utf16)).toEqual({
-    ...{ status: 0, stdout: '/answers.yaml: fine\n' },
+    status: 0,
+    stdout: '/answers.yaml: fine\n',
     stderr:
       '/answers.yaml:4:10: note: webhook.token: ends before the #, which begins a comment; put the text in quotes if that is part of it\n',
   })

@@ -185,8 +185,12 @@ describe('disks in use', () => {
   it('both disks of a mirrored installation: the ESP on each, everything else in the array', () => {
     for (const disk of mirrorHalves()) {
       expect(earlierInstallation(disk)).toMatchObject({
-        ...{ data: 'whole', encrypted: false, mirrored: true },
-        ...{ esp: { path: `${disk.path}1` }, root: { path: '/dev/md127p1' }, local: { path: '/dev/md127p6' } },
+        data: 'whole',
+        encrypted: false,
+        mirrored: true,
+        esp: { path: `${disk.path}1` },
+        root: { path: '/dev/md127p1' },
+        local: { path: '/dev/md127p6' },
       })
       expect(hasOurData(disk)).toBe(true)
     }
@@ -198,24 +202,27 @@ describe('the parser', () => {
     const json = JSON.stringify({
       blockdevices: [
         {
-          ...{
-            name: 'sdc',
-            path: '/dev/sdc',
-            type: 'disk',
-            size: '100',
-            'log-sec': '4096',
-            rm: '1',
-            ro: '0',
-            rota: '1',
-          },
-          ...{ tran: 'sas', mountpoints: [null] },
+          name: 'sdc',
+          path: '/dev/sdc',
+          type: 'disk',
+          size: '100',
+          'log-sec': '4096',
+          rm: '1',
+          ro: '0',
+          rota: '1',
+          tran: 'sas',
+          mountpoints: [null],
         },
       ],
     })
     const names = new Map([['/dev/sdc', ['/dev/disk/by-id/wwn-0x5000c500a1b2c3d4']]])
     expect(parseDisks(json, names)).toMatchObject([
       {
-        ...{ sizeBytes: 100, sectorBytes: 4096, removable: true, readOnly: false, mountPoints: [] },
+        sizeBytes: 100,
+        sectorBytes: 4096,
+        removable: true,
+        readOnly: false,
+        mountPoints: [],
         links: ['/dev/disk/by-id/wwn-0x5000c500a1b2c3d4'],
       },
     ])

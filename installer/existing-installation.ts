@@ -89,7 +89,11 @@ export function earlierInstallation(disk: Disk): Installation | undefined {
   // Other systems have verified roots too, with their data beside them.
   if (parts === 0 && system.partitions.some(({ type }) => !IMAGE_TYPES.has(type))) return undefined
   return {
-    ...{ esp, root, verity, state, local },
+    esp,
+    root,
+    verity,
+    state,
+    local,
     data: parts === 2 ? 'whole' : parts === 1 ? 'partial' : 'none',
     encrypted: state?.content === 'crypto_LUKS',
     mirrored: disk.array !== null,

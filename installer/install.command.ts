@@ -41,7 +41,11 @@ async function withAnswers(text: string, from: string, speaker: Speaker): Promis
     return null
   }
   const outcome = await installUnattended(text, from, {
-    ...{ ...speaker, report, interruptible, now: () => performance.now(), pause },
+    ...speaker,
+    report,
+    interruptible,
+    now: () => performance.now(),
+    pause,
     async source() {
       const medium = await readMedium()
       return { facts: () => readFacts(medium), tools: toolsFor(medium) }

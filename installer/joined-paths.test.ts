@@ -3,8 +3,17 @@ import { parseDisks } from './disks.ts'
 import { joinPaths, namesWhenJoined } from './joined-paths.ts'
 
 const path = (name: string, children: object[] = []) => ({
-  ...{ path: `/dev/${name}`, type: 'disk', size: 10, model: 'LUN', serial: 'S1', tran: 'iscsi', rm: false, ro: false },
-  ...{ rota: true, fstype: children.length > 0 ? 'mpath_member' : null, children },
+  path: `/dev/${name}`,
+  type: 'disk',
+  size: 10,
+  model: 'LUN',
+  serial: 'S1',
+  tran: 'iscsi',
+  rm: false,
+  ro: false,
+  rota: true,
+  fstype: children.length > 0 ? 'mpath_member' : null,
+  children,
 })
 const joined = { path: '/dev/mapper/3600', type: 'mpath', size: 10, rm: false, ro: false, rota: true, fstype: 'xfs' }
 

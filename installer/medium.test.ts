@@ -13,7 +13,9 @@ const NETWORK_LINE =
 
 it('an installation is copied from the medium, and its kernel from the boot partition there', () => {
   expect(sourceOf(commandLineWords(MEDIUM_LINE))).toEqual({
-    ...{ rootHash: 'abc', root: '/dev/disk/by-partuuid/r', verity: '/dev/disk/by-partuuid/v' },
+    rootHash: 'abc',
+    root: '/dev/disk/by-partuuid/r',
+    verity: '/dev/disk/by-partuuid/v',
     kernel: { onMedium: 'EFI/limiquantix/limiquantix.efi' },
   })
 })
@@ -41,7 +43,10 @@ it('detects the network interface that the boot loader used', () => {
 
 /** As lsblk 2.41 lists a CD behind a loop device, and a disk with an installation. */
 const device = (path: string, pkname: string | null, partuuid: string | null, parttype: string | null) => ({
-  ...{ path, pkname, partuuid, parttype },
+  path,
+  pkname,
+  partuuid,
+  parttype,
 })
 const ESP = 'c12a7328-f81f-11d2-ba4b-00a0c93ec93b'
 const ROOT = '4f68bce3-e8cd-4db1-96e7-fbcaf984b709'

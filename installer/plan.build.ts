@@ -95,7 +95,13 @@ const definition = (
   [minBytes, maxBytes]: readonly [number, number | null],
   more: Partial<PartitionDefinition> = {},
 ): PartitionDefinition => ({
-  ...{ label, type, uuid: null, minBytes, maxBytes, format: null, encrypt: false },
+  label,
+  type,
+  uuid: null,
+  minBytes,
+  maxBytes,
+  format: null,
+  encrypt: false,
   ...more,
 })
 
@@ -116,7 +122,10 @@ function systemDefinitions(image: ImageFacts, key: Key): PartitionDefinition[] {
 }
 
 const partitionStep = (disk: string, definitions: PartitionDefinition[], key: Key): Step => ({
-  ...{ kind: 'partition', disk, definitions, key },
+  kind: 'partition',
+  disk,
+  definitions,
+  key,
 })
 
 /**

@@ -75,7 +75,10 @@ describe('one empty disk', () => {
 
   it('stores the settings of the answer file, and no others', () => {
     expect(only(plan, 'seed')[0]?.seed).toMatchObject({
-      ...{ hostName: 'host-1', timeZone: 'UTC', ntpServers: [], network: { method: 'dhcp' } },
+      hostName: 'host-1',
+      timeZone: 'UTC',
+      ntpServers: [],
+      network: { method: 'dhcp' },
       administrator: { password: { secret: true } },
     })
     expect(only(planOf([blank('/dev/sda')]), 'seed')[0]?.seed).toMatchObject({ hostName: null, administrator: null })

@@ -4,7 +4,11 @@ import type { Progress } from './progress.ts'
 
 const MIB = 1024 ** 2
 const at = (changes: Partial<Progress> = {}): Progress => ({
-  ...{ step: 2, steps: 8, words: 'copy', doneBytes: 134 * MIB, totalBytes: 340 * MIB },
+  step: 2,
+  steps: 8,
+  words: 'copy',
+  doneBytes: 134 * MIB,
+  totalBytes: 340 * MIB,
   ...changes,
 })
 

@@ -22,8 +22,10 @@ export function repartFiles(definitions: readonly PartitionDefinition[]): Defini
 
 /** The initial labels of partitions whose final ones differ. */
 const FIRST_LABELS: Partial<Record<PartitionLabel, string>> = {
-  ...{ 'root-B': EMPTY_SLOT, 'verity-B': EMPTY_SLOT },
-  ...{ state: provisional('state'), local: provisional('local') },
+  'root-B': EMPTY_SLOT,
+  'verity-B': EMPTY_SLOT,
+  state: provisional('state'),
+  local: provisional('local'),
 }
 
 function settings(definition: PartitionDefinition): [key: string, value: string | number][] {

@@ -3,14 +3,12 @@ import type { Seed } from './plan.steps.ts'
 import { seedFiles } from './seed.ts'
 
 const usual: Seed = {
-  ...{
-    hostName: null,
-    keyboard: null,
-    timeZone: 'UTC',
-    ntpServers: [],
-    network: { method: 'dhcp' },
-    administrator: null,
-  },
+  hostName: null,
+  keyboard: null,
+  timeZone: 'UTC',
+  ntpServers: [],
+  network: { method: 'dhcp' },
+  administrator: null,
 }
 const HASH = '$argon2id$v=19$m=19456,t=2,p=1$c29tZXNhbHQ$c29tZWhhc2g'
 

@@ -20,15 +20,35 @@ export const IMAGE: ImageFacts = {
 
 /** A blank disk of 40 GiB. */
 export const blank = (path: string, changes: Partial<Disk> = {}): Disk => ({
-  ...{ path, links: [], model: 'ACME SSD', serial: path.replace('/dev/', 'S-'), sizeBytes: 40 * GIB, sectorBytes: 512 },
-  ...{ transport: 'sata', rotational: false, removable: false, readOnly: false, partitionTable: null, content: null },
-  ...{ partitions: [], array: null, mountPoints: [], memberOf: [], partOf: [], holders: [] },
+  path,
+  links: [],
+  model: 'ACME SSD',
+  serial: path.replace('/dev/', 'S-'),
+  sizeBytes: 40 * GIB,
+  sectorBytes: 512,
+  transport: 'sata',
+  rotational: false,
+  removable: false,
+  readOnly: false,
+  partitionTable: null,
+  content: null,
+  partitions: [],
+  array: null,
+  mountPoints: [],
+  memberOf: [],
+  partOf: [],
+  holders: [],
   ...changes,
 })
 
 const partition = (path: string, label: string, type: string, content: string | null): Partition => ({
-  ...{ path, number: Number(/\d+$/.exec(path)?.[0]), label, type, content },
-  ...{ uuid: '', sizeBytes: 4 * GIB },
+  path,
+  number: Number(/\d+$/.exec(path)?.[0]),
+  label,
+  type,
+  content,
+  uuid: '',
+  sizeBytes: 4 * GIB,
 })
 
 /** Both disks of a mirrored installation, `/dev/sda` and `/dev/sdb`, as the kernel lists them while the array runs. */
@@ -43,8 +63,10 @@ export function mirrorHalves(): Disk[] {
   ]
   return ['/dev/sda', '/dev/sdb'].map(path =>
     blank(path, {
-      ...{ partitionTable: 'gpt', memberOf: ['raid'], partOf: ['linux_raid_member 0d5e'] },
-      ...{ holders: [{ path: '/dev/md127', type: 'raid1' }] },
+      partitionTable: 'gpt',
+      memberOf: ['raid'],
+      partOf: ['linux_raid_member 0d5e'],
+      holders: [{ path: '/dev/md127', type: 'raid1' }],
       partitions: [
         partition(`${path}1`, 'esp', TYPE.esp, 'vfat'),
         partition(`${path}2`, 'mirror', TYPE.raid, 'linux_raid_member'),
@@ -73,7 +95,10 @@ export function answersFrom(lines = ''): Answers {
 }
 
 export const factsOf = (disks: readonly Disk[], changes: Partial<Facts> = {}): Facts => ({
-  ...{ disks, unread: [], image: IMAGE, machine: { uefi: true, tpm2: true } },
+  disks,
+  unread: [],
+  image: IMAGE,
+  machine: { uefi: true, tpm2: true },
   ...changes,
 })
 

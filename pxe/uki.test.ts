@@ -29,7 +29,10 @@ function program(sections: Made[]): Buffer {
 }
 
 const section = (name: string, start: number, memory: number, raw = Math.ceil(memory / 512) * 512): Made => ({
-  ...{ name, memory, raw, start },
+  name,
+  memory,
+  raw,
+  start,
 })
 const OURS = [
   section('.cmdline', 1024, 300),

@@ -54,7 +54,9 @@ export function kernelParts(head: Buffer): KernelParts {
     return found
   }
   return {
-    ...{ kernel: need('.linux'), initrd: need('.initrd'), commandLine: need('.cmdline') },
+    kernel: need('.linux'),
+    initrd: need('.initrd'),
+    commandLine: need('.cmdline'),
     microcode: sections.get('.ucode'),
   }
 }

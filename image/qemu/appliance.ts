@@ -105,8 +105,11 @@ export class Appliance implements AsyncDisposable {
     const medium = options.medium && { ...options.medium, file: resolve(options.medium.file) }
     const writeLog = options.writeLog === undefined ? {} : { writeLog: resolve(options.writeLog) }
     const absolute = {
-      ...{ ...options, disk: resolve(options.disk) },
-      ...{ ...(medium && { medium }), ...writeLog, ...(state !== undefined && { state }) },
+      ...options,
+      disk: resolve(options.disk),
+      ...(medium && { medium }),
+      ...writeLog,
+      ...(state !== undefined && { state }),
     }
     const qemu = options.accel === 'kvm' ? 'qemu-system-x86_64' : EMULATOR
     const ports = { https: options.httpsPort, http: options.httpPort, log }

@@ -21,8 +21,12 @@ export async function serveBrowser(verb: string, directory: string): Promise<num
   if (request === undefined) return 2
   const medium = await readMedium()
   const outcome = await installFromBrowser(request, {
-    ...{ facts: () => readFacts(medium), tools: toolsFor(medium), claim: () => claim(), interruptible },
-    ...{ put: files.putStatus, putRecoveryKey: files.putRecoveryKey },
+    facts: () => readFacts(medium),
+    tools: toolsFor(medium),
+    claim: () => claim(),
+    interruptible,
+    put: files.putStatus,
+    putRecoveryKey: files.putRecoveryKey,
   })
   return outcome.phase === 'succeeded' ? 0 : 1
 }

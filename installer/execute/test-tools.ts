@@ -24,18 +24,22 @@ export function fakeTools(disks: readonly Disk[], fail: Partial<Record<Step['kin
       await take(step, context)
       await context.showRecoveryKey(RECOVERY_KEY)
     },
-    ...{ release: take, partition: take, createArray: take, setPartitionUuid: take, copyBlocks: take, verify: take },
-    ...{
-      finish: take,
-      enrolTpm: take,
-      dropThrowawayKey: take,
-      unlock: take,
-      seed: take,
-      formatEsp: take,
-      copyEsp: take,
-      installBootLoader: take,
-      registerBootEntry: take,
-    },
+    release: take,
+    partition: take,
+    createArray: take,
+    setPartitionUuid: take,
+    copyBlocks: take,
+    verify: take,
+
+    finish: take,
+    enrolTpm: take,
+    dropThrowawayKey: take,
+    unlock: take,
+    seed: take,
+    formatEsp: take,
+    copyEsp: take,
+    installBootLoader: take,
+    registerBootEntry: take,
   }
   return { tools, taken }
 }

@@ -34,7 +34,8 @@ async function look(commandLine: string, thereAfterMs: number) {
 
 it('uses the default file of a medium, and soon continues without one', async () => {
   expect((await look('quiet', 4_000)).found).toEqual({
-    ...{ text: 'version: 1\n', from: 'answers.yaml on the medium LQX-ANSWERS' },
+    text: 'version: 1\n',
+    from: 'answers.yaml on the medium LQX-ANSWERS',
   })
   expect(await look('quiet', 50_000)).toEqual({ found: undefined, said: [], clock: 5_000 })
 })

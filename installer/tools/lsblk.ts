@@ -19,7 +19,10 @@ export interface DiskSources {
 }
 
 const machine: DiskSources = {
-  ...{ settled, areKnown, names: diskNames, volumeGroups: readVolumeGroups },
+  settled,
+  areKnown,
+  names: diskNames,
+  volumeGroups: readVolumeGroups,
   list: async () => (await exec('lsblk', ['--json', '--bytes', '--output', LSBLK_COLUMNS])).stdout,
 }
 

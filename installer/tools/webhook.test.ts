@@ -26,7 +26,12 @@ async function listening(codes: number[], path = '/hook') {
 }
 
 const body = (event: Report['event']): Report => ({
-  ...{ event, version: '0.2.0', hostName: 'host-1', serial: 'S-1', percent: 40, message: 'words' },
+  event,
+  version: '0.2.0',
+  hostName: 'host-1',
+  serial: 'S-1',
+  percent: 40,
+  message: 'words',
 })
 const QUICK = { resultMs: 2_000, retryMs: 5 }
 

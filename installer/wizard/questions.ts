@@ -84,7 +84,8 @@ async function settings(terminal: Terminal, cards: readonly Card[], keeps: boole
   })
   const secret = await password(terminal, passwordWords(keeps))
   return {
-    ...{ network: chosenNetwork, timeZone },
+    network: chosenNetwork,
+    timeZone,
     ...(hostName === '' ? {} : { hostName }),
     ...(secret === undefined ? {} : { administrator: { password: secret } }),
   }

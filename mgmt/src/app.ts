@@ -61,8 +61,10 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
     allowedOrigins: config.allowedOrigins,
   })
   const holdings = {
-    ...{ tasks: core.tasks.get, changes: changes.get },
-    ...{ uploads: storage.uploads.get, exports: storage.exports.get },
+    tasks: core.tasks.get,
+    changes: changes.get,
+    uploads: storage.uploads.get,
+    exports: storage.exports.get,
   }
   const withoutHost = Object.assign({}, ...features.map(feature => feature.withoutHost))
   const own = { hosts: hosts.list, vms: vms.list, pools: storage.pools.list }

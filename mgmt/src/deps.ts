@@ -110,7 +110,13 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     },
   }
   const context: FeatureContext = {
-    ...{ core, config, version, sim, hostName, local, setup },
+    core,
+    config,
+    version,
+    sim,
+    hostName,
+    local,
+    setup,
     health: async () => await health.report(),
   }
   const features = await createFeatures(context, hostDriver)

@@ -12,8 +12,10 @@ interface SimOptions {
 
 /** Ports between members: several simulated hosts share this machine, each with an HTTPS port of its own. */
 const clusterPorts = (port: number) => ({
-  ...{ api: port + 1_000, store: port + 2_000 },
-  ...{ storePeers: port + 3_000, gossip: port + 4_000 },
+  api: port + 1_000,
+  store: port + 2_000,
+  storePeers: port + 3_000,
+  gossip: port + 4_000,
 })
 
 /** Settings of `serve --sim`: files below `build/dev`, only on the loopback, no redirect port. */

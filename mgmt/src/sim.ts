@@ -95,8 +95,13 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
     return await Promise.all((await hosts.hosts()).map(async host => ({ ...host, responds: await responds(host.id) })))
   }
   const poolTypes = simPoolTypes({
-    ...{ root: join(poolDir, 'pools'), stepMs: 200, nameOf },
-    ...{ disks, volumeGroups, hostName, hosts: simHosts },
+    root: join(poolDir, 'pools'),
+    stepMs: 200,
+    nameOf,
+    disks,
+    volumeGroups,
+    hostName,
+    hosts: simHosts,
   })
 
   /** Network adapters of running VMs, for the simulated DHCP. */
@@ -123,7 +128,11 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
     stepMs: 100,
   })
   const hosts = createSimHostDriver({
-    ...{ version, chaosPercent, live: sim.live, emulated: sim.emulated, downMs: sim.rebootMs },
+    version,
+    chaosPercent,
+    live: sim.live,
+    emulated: sim.emulated,
+    downMs: sim.rebootMs,
     ...(sim.hosts && { names: sim.hosts }),
     addressesOf: management.addressesNow,
     onReboot: updates.restart,

@@ -63,7 +63,10 @@ function idleFigures(idle: IdleResult): Figure[] {
   return [
     figure(
       {
-        ...{ key: 'idleMemoryMiB', what: 'memory at idle', goal: '≤ 450 MiB', unit: 'MiB' },
+        key: 'idleMemoryMiB',
+        what: 'memory at idle',
+        goal: '≤ 450 MiB',
+        unit: 'MiB',
         note: `service ${Math.round(idle.serviceRssMiB)} MiB resident`,
       },
       idle.memoryUsedMiB,
@@ -71,7 +74,10 @@ function idleFigures(idle: IdleResult): Figure[] {
     ),
     figure(
       {
-        ...{ key: 'idleCpuPercent', what: 'CPU at idle', goal: '≤ 0.5 % of one core', unit: '%' },
+        key: 'idleCpuPercent',
+        what: 'CPU at idle',
+        goal: '≤ 0.5 % of one core',
+        unit: '%',
         note: `${over}; service ${idle.serviceCpuPercent.toFixed(2)} %; under TCG instructions cost many times more`,
       },
       idle.cpuPercent,
@@ -79,7 +85,10 @@ function idleFigures(idle: IdleResult): Figure[] {
     ),
     figure(
       {
-        ...{ key: 'idleWrittenMBPerHour', what: 'written at idle', goal: '≤ 5 MB per hour', unit: 'MB/h' },
+        key: 'idleWrittenMBPerHour',
+        what: 'written at idle',
+        goal: '≤ 5 MB per hour',
+        unit: 'MB/h',
         note: `from ${over}`,
       },
       idle.writtenMBPerHour,
@@ -92,7 +101,10 @@ function securityFigure(line: string): Figure {
   const score = /(\d+\.\d+)\s+(\w+)/.exec(line)
   return figure(
     {
-      ...{ key: 'unitExposure', what: 'exposure of the service’s unit', goal: 'none stated', unit: '' },
+      key: 'unitExposure',
+      what: 'exposure of the service’s unit',
+      goal: 'none stated',
+      unit: '',
       note: `systemd-analyze security, 0 to 10, lower is better (${score?.[2] ?? line})`,
     },
     score === null ? null : Number(score[1]),

@@ -27,7 +27,11 @@ async function timed(context: StageContext, command: string, deadlineMs: number)
 
 async function template(context: StageContext, name: string, sizeGiB: number): Promise<string> {
   const accepted = await context.api.post<{ taskId: string; resourceId: string }>('/api/v1/vms', {
-    ...{ name, cpus: 1, memoryMiB: 128, firmware: 'bios', disks: [{ sizeGiB }] },
+    name,
+    cpus: 1,
+    memoryMiB: 128,
+    firmware: 'bios',
+    disks: [{ sizeGiB }],
   })
   await taskDone(context.api, accepted, DEADLINE_MS)
   const body = { template: true }

@@ -33,7 +33,9 @@ export async function benchForwarding(): Promise<Figure[]> {
     await taskDone(api, await api.post('/api/v1/cluster/members', access))
     const { secret } = await api.post<{ secret: string }>('/api/v1/tokens', { name: 'bench', role: 'viewer' })
     const target = async (hostName: string): Promise<Target> => ({
-      ...{ host: '127.0.0.1', port: Number(new URL(asked.url).port), path: await vmOf(api, hostName) },
+      host: '127.0.0.1',
+      port: Number(new URL(asked.url).port),
+      path: await vmOf(api, hostName),
       headers: { authorization: `Bearer ${secret}` },
     })
     const [direct, forwarded] = [await target('asked'), await target('owner')]

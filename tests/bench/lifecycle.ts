@@ -127,7 +127,10 @@ function figures(measured: {
     figure({ key: 'isoMB', what: 'ISO', goal: '≤ 600 MB', unit: 'MB' }, isoBytes / 1e6, { atMost: 600 }),
     figure(
       {
-        ...{ key: 'installS', what: 'unattended installation', goal: '≤ 180 s', unit: 's' },
+        key: 'installS',
+        what: 'unattended installation',
+        goal: '≤ 180 s',
+        unit: 's',
         note: `from plan to end; ${Math.round(installation.wholeSeconds)} s from power-on to power-off; ${accelerator}`,
       },
       installation.seconds,
@@ -135,12 +138,10 @@ function figures(measured: {
     ),
     figure(
       {
-        ...{
-          key: 'installWrittenRatio',
-          what: 'written by it, over what is installed',
-          goal: '≤ 1.15',
-          unit: '×',
-        },
+        key: 'installWrittenRatio',
+        what: 'written by it, over what is installed',
+        goal: '≤ 1.15',
+        unit: '×',
         note: `${Math.round(installation.written / 1e6)} MB`,
       },
       installation.written / imageBytes,
@@ -148,12 +149,10 @@ function figures(measured: {
     ),
     figure(
       {
-        ...{
-          key: 'updateOutageRatio',
-          what: 'outage of an update over that of a restart',
-          goal: 'none stated',
-          unit: '×',
-        },
+        key: 'updateOutageRatio',
+        what: 'outage of an update over that of a restart',
+        goal: 'none stated',
+        unit: '×',
         note: `${seconds(update.updateMs)} s against ${seconds(update.plainMs)} s; written before, while all runs, in ${seconds(update.installMs)} s; ${accelerator}`,
       },
       update.updateMs / update.plainMs,

@@ -19,7 +19,12 @@ export async function benchListOfAll(): Promise<Figure> {
   const ending = new AbortController()
   const others = followOthers({
     core: { owns: () => false, log: { warn: () => {} } as never },
-    ...{ members, peers, relay: () => {}, withoutHost: {}, isHeld: () => false, signal: ending.signal },
+    members,
+    peers,
+    relay: () => {},
+    withoutHost: {},
+    isHeld: () => false,
+    signal: ending.signal,
   })
   const times: number[] = []
   for (let round = 0; round < ROUNDS; ) {

@@ -20,12 +20,10 @@ function cloneFigures({ oursMs, bareMs, largeMs, smallMs }: ClonesResult, accele
   return [
     figure(
       {
-        ...{
-          key: 'clones64Ratio',
-          what: '64 linked clones, over a loop of qemu-img and virsh',
-          goal: '≤ 0.8 ×',
-          unit: '×',
-        },
+        key: 'clones64Ratio',
+        what: '64 linked clones, over a loop of qemu-img and virsh',
+        goal: '≤ 0.8 ×',
+        unit: '×',
         note: `${seconds(oursMs)} against ${seconds(bareMs)} with prepared definitions; ${accelerator}`,
       },
       oursMs / bareMs,
@@ -33,12 +31,10 @@ function cloneFigures({ oursMs, bareMs, largeMs, smallMs }: ClonesResult, accele
     ),
     figure(
       {
-        ...{
-          key: 'cloneSizeRatio',
-          what: 'linked clone of 100 GiB over one of 1 GiB',
-          goal: 'the same time',
-          unit: '×',
-        },
+        key: 'cloneSizeRatio',
+        what: 'linked clone of 100 GiB over one of 1 GiB',
+        goal: 'the same time',
+        unit: '×',
         note: `median ${seconds(largeMs)} against ${seconds(smallMs)}; within 20 % counts as the same; ${accelerator}`,
       },
       largeMs / smallMs,

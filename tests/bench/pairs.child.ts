@@ -45,7 +45,7 @@ const elapsed = async (run: () => Promise<unknown>): Promise<number> => {
 
 async function pair(name: string, hasDisk: boolean): Promise<Pair> {
   const disks = hasDisk ? [{ sizeGiB: DISK_GIB }] : []
-  const request = wanted({ ...{ name, disks, nics: [], memoryMiB: 1024, firmware: 'bios', start: true } })
+  const request = wanted({ name, disks, nics: [], memoryMiB: 1024, firmware: 'bios', start: true })
   let id = ''
   const ours = await elapsed(async () => {
     const { task, vmId } = await t.service.create(request, BY)

@@ -56,7 +56,13 @@ export async function bootStockDebian(accel: 'kvm' | 'tcg'): Promise<number> {
   const [httpsPort, sshPort] = await freePorts()
   const poweredOn = performance.now()
   await using _machine = await Appliance.start({
-    ...{ dir, disk, accel, httpsPort, memoryMiB: 4096, cpus: 2, forwards: [{ port: sshPort, to: 22 }] },
+    dir,
+    disk,
+    accel,
+    httpsPort,
+    memoryMiB: 4096,
+    cpus: 2,
+    forwards: [{ port: sshPort, to: 22 }],
   })
   await until('stock Debian answers with SSH', () => greets(sshPort), { deadlineMs: BOOT_MS, everyMs: 500 })
   return performance.now() - poweredOn

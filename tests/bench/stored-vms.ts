@@ -17,15 +17,19 @@ export const withVms = (vms: number, snapshotsEach: number) => async (stateDir: 
       const vmId = newId()
       const name = `vm-${String(index).padStart(5, '0')}`
       const config = VmConfig.parse({
-        ...{ description: `Number ${index}`, guestType: 'linux', cpus: 1 + (index % 4), memoryMiB: 1024 },
-        ...{
-          firmware: 'uefi',
-          hardwareVirtualisation: true,
-          autostart: false,
-          bootOrder: ['disk'],
-          cdromImageId: null,
-        },
-        ...{ disks: [], nics: [], tags: index % 2 === 0 ? ['production'] : [] },
+        description: `Number ${index}`,
+        guestType: 'linux',
+        cpus: 1 + (index % 4),
+        memoryMiB: 1024,
+
+        firmware: 'uefi',
+        hardwareVirtualisation: true,
+        autostart: false,
+        bootOrder: ['disk'],
+        cdromImageId: null,
+        disks: [],
+        nics: [],
+        tags: index % 2 === 0 ? ['production'] : [],
       })
       yield { kind: 'vms', id: vmId, isUnique: true, value: { ...common, name, config } }
       let parentId: string | null = null

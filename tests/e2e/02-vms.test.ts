@@ -46,8 +46,14 @@ describe('a virtual machine from beginning to end', () => {
   it('is created and started in the wizard, and its screen opens', async () => {
     const { visitor } = at
     await createInBrowser(visitor, {
-      ...{ name: 'web-1', source: 'ISO', image: 'guest-iso', memoryMiB: 512, diskGiB: 4 },
-      ...{ network: 'nat', firmware: 'BIOS', start: true },
+      name: 'web-1',
+      source: 'ISO',
+      image: 'guest-iso',
+      memoryMiB: 512,
+      diskGiB: 4,
+      network: 'nat',
+      firmware: 'BIOS',
+      start: true,
     })
     await screenInBrowser(visitor, 'web-1', { colours: 2, deadlineMs: 20_000 })
     expect(await vm()).toMatchObject({

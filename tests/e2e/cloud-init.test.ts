@@ -68,7 +68,11 @@ describe('Linux from a cloud image', () => {
     await page.getByRole('button', { name: 'Create and start' }).click()
     await page.getByRole('heading', { level: 1, name: 'web_1', exact: true }).waitFor()
     expect((await vm('web_1'))?.config.cloudInit).toMatchObject({
-      ...{ user: 'admin', sshKeys: [KEY], hostName: 'web-1', hasPassword: false, hasUserData: true },
+      user: 'admin',
+      sshKeys: [KEY],
+      hostName: 'web-1',
+      hasPassword: false,
+      hasUserData: true,
       network: { addresses: ['192.0.2.10/24'] },
       otherNetworks: [{ addresses: ['198.51.100.2/24'] }],
     })

@@ -50,7 +50,8 @@ it('edits the tags of several VMs, and names the one that has too many', async (
   await page.getByText('full: Use at most 32 tags', { exact: false }).waitFor()
   await page.getByRole('button', { name: 'Dismiss' }).last().click()
   expect(Object.fromEntries((await vms()).map(vm => [vm.name, vm.config.tags]))).toEqual({
-    ...{ 'web-1': ['web', 'shop'], 'db-1': ['shop'] },
+    'web-1': ['web', 'shop'],
+    'db-1': ['shop'],
     full: FULL,
   })
 })

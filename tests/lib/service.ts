@@ -123,7 +123,9 @@ export class SimService {
       // Hosts of other tests that run at the same time must not be found.
       cluster: options.host === undefined ? { discovery: false } : await clusterSettings(),
       sim: {
-        ...{ seed: options.seed ?? 40, chaos: options.chaosPercent ?? 0, live: options.live ?? false },
+        seed: options.seed ?? 40,
+        chaos: options.chaosPercent ?? 0,
+        live: options.live ?? false,
         // The service has to notice it, and checks every five seconds.
         rebootMs: options.rebootMs ?? 8_000,
         ...(options.host && { hosts: [options.host] }),

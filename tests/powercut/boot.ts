@@ -38,7 +38,13 @@ async function startAndKill(disk: string, afterMs: number): Promise<void> {
   const accel = await chosenAccelerator()
   const started = performance.now()
   const appliance = await Appliance.start({
-    ...{ dir: dirname(disk), disk, memoryMiB: 4096, cpus: CPUS_BESIDE, accel, httpsPort, httpPort },
+    dir: dirname(disk),
+    disk,
+    memoryMiB: 4096,
+    cpus: CPUS_BESIDE,
+    accel,
+    httpsPort,
+    httpPort,
   })
   await until('the moment at which the power goes', () => performance.now() - started >= afterMs, {
     deadlineMs: afterMs + 10_000,

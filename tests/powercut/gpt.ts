@@ -34,9 +34,11 @@ export function readGpt(read: (bytes: number, at: number) => Buffer, sector: num
     if (entry.subarray(0, 16).every(byte => byte === 0)) continue
     const [first, last] = [Number(entry.readBigUInt64LE(32)), Number(entry.readBigUInt64LE(40))]
     partitions.push({
-      ...{ type: guid(entry.subarray(0, 16)), uuid: guid(entry.subarray(16, 32)) },
-      ...{ name: entry.toString('utf16le', 56, 128).replace(/\0.*$/s, '') },
-      ...{ start: first * SECTOR, bytes: (last - first + 1) * SECTOR },
+      type: guid(entry.subarray(0, 16)),
+      uuid: guid(entry.subarray(16, 32)),
+      name: entry.toString('utf16le', 56, 128).replace(/\0.*$/s, ''),
+      start: first * SECTOR,
+      bytes: (last - first + 1) * SECTOR,
     })
   }
   return partitions

@@ -17,7 +17,10 @@ const candidate = (version: string, count = '', more: Partial<Candidate> = {}): 
   }
 }
 const seen = (more: Partial<Observed> = {}): Observed => ({
-  ...{ gpt: { first: true, second: true }, loaderWhole: true, fsck: { esp: 0, state: 0 }, stored: [] },
+  gpt: { first: true, second: true },
+  loaderWhole: true,
+  fsck: { esp: 0, state: 0 },
+  stored: [],
   hasSharedFiles: false,
   candidates: [candidate('1'), candidate('2', '+3-0')],
   ...more,

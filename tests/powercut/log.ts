@@ -49,8 +49,12 @@ export async function* logEntries(path: string): AsyncGenerator<LogEntry> {
     at = discard ? dataAt : dataAt + bytes
     if (at > size) throw new Error(`the log ends at byte ${size}, within an entry`)
     yield {
-      ...{ offset: Number(entry.readBigUInt64LE(0)) * sector, bytes, dataAt, discard },
-      ...{ flush: (flags & FLAGS.flush) !== 0n, fua: (flags & FLAGS.fua) !== 0n },
+      offset: Number(entry.readBigUInt64LE(0)) * sector,
+      bytes,
+      dataAt,
+      discard,
+      flush: (flags & FLAGS.flush) !== 0n,
+      fua: (flags & FLAGS.fua) !== 0n,
     }
   }
 }

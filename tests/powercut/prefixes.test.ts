@@ -3,7 +3,12 @@ import type { LogEntry } from './log.ts'
 import { chooseCuts, durableBefore, survivors } from './prefixes.ts'
 
 const write = (offset: number, more: Partial<LogEntry> = {}): LogEntry => ({
-  ...{ offset, bytes: 4096, flush: false, fua: false, discard: false, dataAt: 0 },
+  offset,
+  bytes: 4096,
+  flush: false,
+  fua: false,
+  discard: false,
+  dataAt: 0,
   ...more,
 })
 const flush = write(0, { bytes: 0, flush: true })

@@ -89,10 +89,14 @@ export class Recorder {
     const loaders = await Promise.all(images.map(image => loadersOf(espOf(image))))
     const kernel = await readFile(inRepo('build/image-good/limiquantix.efi'))
     const facts: RecordingFacts = {
-      ...{ inputs: await inputsHash(inRepo('.')), from: this.from, to: GOOD },
+      inputs: await inputsHash(inRepo('.')),
+      from: this.from,
+      to: GOOD,
       newKernel: createHash('sha256').update(kernel).digest('hex'),
       loaders: [...new Set(loaders.flat())],
-      ...{ marks: { upload, install, reboot, end }, hostName: HOST_NAME, vmName: VM_NAME },
+      marks: { upload, install, reboot, end },
+      hostName: HOST_NAME,
+      vmName: VM_NAME,
     }
     await writeFile(RECORDING.facts, JSON.stringify(facts, null, 2))
     await rm(this.disk)

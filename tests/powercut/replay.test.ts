@@ -16,7 +16,12 @@ afterAll(async () => {
 })
 
 const entry = (offset: number, dataAt: number, discard = false): LogEntry => ({
-  ...{ offset, bytes: 512, flush: false, fua: false, discard, dataAt },
+  offset,
+  bytes: 512,
+  flush: false,
+  fua: false,
+  discard,
+  dataAt,
 })
 const entries = [entry(0, 0), entry(1024, 512), entry(1024, 1024), entry(0, 0, true)]
 

@@ -7,7 +7,11 @@ import { Results } from './results.ts'
 
 const CAMPAIGN = { count: 200, boots: 50, seed: 1 }
 const after = (end: number): Judged => ({
-  ...{ cut: { end, loss: 'some', seed: 7 }, phase: 'install', chosen: 'a.efi', version: '1.0.0', faults: [] },
+  cut: { end, loss: 'some', seed: 7 },
+  phase: 'install',
+  chosen: 'a.efi',
+  version: '1.0.0',
+  faults: [],
   booted: { version: '1.0.0', killedAt: 4000, bootMs: 60_000, faults: [] },
 })
 

@@ -51,7 +51,10 @@ export async function openScene(facts: RecordingFacts): Promise<Scene> {
   const [esp, state] = ['esp', 'state'].map(name => partitions.find(partition => partition.name === name))
   if (esp === undefined || state === undefined) throw new Error('the recording has no boot and state partition yet')
   const files = {
-    ...{ disk, diskBytes: (await stat(disk)).size, esp: extract(disk, esp), state: extract(disk, state) },
+    disk,
+    diskBytes: (await stat(disk)).size,
+    esp: extract(disk, esp),
+    state: extract(disk, state),
     read: replay.read.bind(replay),
     stamp: replay.stamp.bind(replay),
   }

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { inRepo } from '../lib/paths.ts'
-import { isText, isWritten, linesThatMatch, repoFiles } from './files.ts'
+import { isText, isTypeScript, isWritten, linesThatMatch, repoFiles } from './files.ts'
 
 const escaped = (text: string) => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')
 /** Joined from pieces, so that this file does not contain the forbidden words. */
@@ -86,4 +86,10 @@ it('tests wait for conditions, not for time to pass', () => {
   expect(linesThatMatch(tests, /\bawait (sleep|delay)\(|await new Promise\(\w+ => setTimeout\(\w+, ?\d{2,}/)).toEqual(
     [],
   )
+})
+
+it('no object literal is spread, which would turn off the check for excess properties', () => {
+  const pattern = /\.{3}\{/
+  expect(pattern.test(word('{ ...', '{ a, b } }'))).toBe(true)
+  expect(linesThatMatch(repoFiles().filter(isTypeScript), pattern)).toEqual([])
 })

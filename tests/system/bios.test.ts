@@ -35,7 +35,8 @@ it.each<Medium['as']>(['cd', 'usb'])(
         return Buffer.from((await readFile(memory)).filter((_, index) => index % 2 === 0)).toString('latin1')
       }
       await until('it says what to do', async () => /Switch its firmware .* to UEFI\./.test(await shown()), {
-        ...{ deadlineMs: START_MS, everyMs: 500 },
+        deadlineMs: START_MS,
+        everyMs: 500,
       })
       expect(await shown()).toContain('LimiQuantix starts by UEFI, and this machine has started in BIOS mode.')
     } finally {

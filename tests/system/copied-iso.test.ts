@@ -39,8 +39,15 @@ it.runIf(process.env.FULL === '1')(
     const drive = await UsbDrive.make('copied-iso', { 'limiquantix (1).iso': await readFile(iso) }, 1024)
     const [httpsPort] = await freePorts()
     await using appliance = await Appliance.start({
-      ...{ dir, disk, httpsPort, accel: await chosenAccelerator(), memoryMiB: 2048, cpus: CPUS, debugShell: true },
-      ...{ medium: { as: 'usb', file: unpacked }, extraArgs: drive.arguments },
+      dir,
+      disk,
+      httpsPort,
+      accel: await chosenAccelerator(),
+      memoryMiB: 2048,
+      cpus: CPUS,
+      debugShell: true,
+      medium: { as: 'usb', file: unpacked },
+      extraArgs: drive.arguments,
     })
     try {
       await appliance.waitForSerial(/Rufus, and choose "Write in DD Image mode"/, BOOT_MS)

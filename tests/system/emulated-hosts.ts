@@ -154,8 +154,10 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
     const before = this.others.get(name)
     const file = before === undefined ? await this.dataDisk(name) : `${this.disks}/${name}.raw`
     const starting = (this.clock ?? EmulatedMachine).boot(`three-${name}`, {
-      ...{ httpsPort: this.ports[name], segment: { shared: this.segment, mac } },
-      ...{ memoryMiB: MEMORY_MIB, cpus: CPUS_BESIDE },
+      httpsPort: this.ports[name],
+      segment: { shared: this.segment, mac },
+      memoryMiB: MEMORY_MIB,
+      cpus: CPUS_BESIDE,
       extraArgs: [
         ...['-blockdev', `driver=raw,node-name=data,file.driver=file,file.discard=unmap,file.filename=${file}`],
         ...['-device', 'virtio-scsi-pci,id=data-bus'],

@@ -130,8 +130,16 @@ export class EmulatedMachine implements Machine {
     const [httpsPort, httpPort] = await freePorts()
     const { fingerprint, memoryMiB, cpus, directory } = saved
     const appliance = await Appliance.start({
-      ...{ dir: dirname(disk), disk, memoryMiB, cpus, accel, httpsPort, httpPort, debugShell: true },
-      ...{ saved: directory, extraArgs: [...saved.devices, ...(options.extraArgs ?? [])] },
+      dir: dirname(disk),
+      disk,
+      memoryMiB,
+      cpus,
+      accel,
+      httpsPort,
+      httpPort,
+      debugShell: true,
+      saved: directory,
+      extraArgs: [...saved.devices, ...(options.extraArgs ?? [])],
       ...(options.forwards && { forwards: options.forwards }),
       ...(options.writeLog !== undefined && { writeLog: options.writeLog }),
     })
@@ -166,7 +174,14 @@ export class EmulatedMachine implements Machine {
     const { memoryMiB = MEMORY_MIB, cpus = CPUS } = options
     const poweredOn = performance.now()
     const appliance = await Appliance.start({
-      ...{ dir: dirname(disk), disk, memoryMiB, cpus, accel, httpsPort, httpPort, debugShell: true },
+      dir: dirname(disk),
+      disk,
+      memoryMiB,
+      cpus,
+      accel,
+      httpsPort,
+      httpPort,
+      debugShell: true,
       ...(medium && { medium }),
       ...(segment && { segment }),
       ...(hardware && { hardware }),

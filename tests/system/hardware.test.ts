@@ -33,7 +33,8 @@ describe.runIf(process.env.FULL === '1')('a machine with hardware that reports i
   }
   const shows = async (pattern: RegExp) =>
     await until(`${pattern} on the screen`, async () => pattern.exec(await terminal.shown()) ?? undefined, {
-      ...{ deadlineMs: MENU_MS, everyMs: 500 },
+      deadlineMs: MENU_MS,
+      everyMs: 500,
     })
 
   beforeAll(async () => {
@@ -73,7 +74,9 @@ describe.runIf(process.env.FULL === '1')('a machine with hardware that reports i
     const told = JSON.parse(await run('smartctl --json --all /dev/nvme0n1'))
     expect(told.smart_status.passed).toBe(true)
     expect(disk).toMatchObject({
-      ...{ name: 'nvme0n1', transport: 'nvme', firmware: told.firmware_version },
+      name: 'nvme0n1',
+      transport: 'nvme',
+      firmware: told.firmware_version,
       health: { passed: true, temperatureCelsius: told.temperature.current, problem: null },
     })
     const sensor = Number(await run('cat /sys/class/nvme/nvme0/hwmon*/temp1_input')) / 1000
@@ -128,7 +131,8 @@ describe.runIf(process.env.FULL === '1')('a machine with hardware that reports i
     await shows(/Virtual machines running: 0; they are shut down first\. Type "power-off" to continue: $/)
     await terminal.type('power-off\r')
     await until('the machine is off', async () => !(await machine.appliance.isRunning()), {
-      ...{ deadlineMs: 240_000, everyMs: 1_000 },
+      deadlineMs: 240_000,
+      everyMs: 1_000,
     })
   }, 480_000)
 })

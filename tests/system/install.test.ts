@@ -266,7 +266,13 @@ describe.runIf(FULL)('an installation for a tagged network', () => {
     const heard = join(dir, 'uplink.pcap')
     const [httpsPort] = await freePorts()
     await using host = await Appliance.start({
-      ...{ dir, disk, accel: await chosenAccelerator(), httpsPort, memoryMiB: 2048, cpus: CPUS, debugShell: true },
+      dir,
+      disk,
+      accel: await chosenAccelerator(),
+      httpsPort,
+      memoryMiB: 2048,
+      cpus: CPUS,
+      debugShell: true,
       extraArgs: [...second, '-object', `filter-dump,id=heard,netdev=uplink,file=${heard}`],
     })
     await host.waitForSerial(/log in as admin/, INSTALL_MS)

@@ -117,7 +117,14 @@ describe.runIf(FULL)('rescue mode, selected in the menu', () => {
     const [httpsPort] = await freePorts()
     const accel = await chosenAccelerator()
     await using appliance = await Appliance.start({
-      ...{ dir, medium, extraArgs, accel, httpsPort, disk: disks.installed, memoryMiB: 2048, cpus: CPUS },
+      dir,
+      medium,
+      extraArgs,
+      accel,
+      httpsPort,
+      disk: disks.installed,
+      memoryMiB: 2048,
+      cpus: CPUS,
     })
     const says = async (pattern: RegExp) => await appliance.waitForSerial(pattern, BOOT_MS)
     try {

@@ -70,7 +70,14 @@ export async function installation(
   const [httpsPort] = await freePorts()
   const accel = await chosenAccelerator()
   await using appliance = await Appliance.start({
-    ...{ dir, disk, accel, httpsPort, memoryMiB: 2048, cpus: CPUS, debugShell: true, ...from },
+    dir,
+    disk,
+    accel,
+    httpsPort,
+    memoryMiB: 2048,
+    cpus: CPUS,
+    debugShell: true,
+    ...from,
   })
   try {
     await use(appliance)

@@ -191,7 +191,10 @@ describe('an encrypted host on a mirror', () => {
     const first = await pathOf('first')
     expect(await startedFrom()).toBe(`${first}1`)
     expect(await mirror()).toMatchObject({
-      ...{ state: 'healthy', missing: 0, rebuild: null, candidates: [] },
+      state: 'healthy',
+      missing: 0,
+      rebuild: null,
+      candidates: [],
       members: [
         { disk: first, serial: 'FIRST', state: 'active' },
         { disk: '/dev/vda', state: 'active' },
@@ -304,7 +307,9 @@ describe('an encrypted host on a mirror', () => {
     }
     const { state, missing, members } = await mirror()
     expect({ state, missing, members: members.map(member => member.disk) }).toEqual({
-      ...{ state: 'degraded', missing: 1, members: ['/dev/vda'] },
+      state: 'degraded',
+      missing: 1,
+      members: ['/dev/vda'],
     })
     await expectOpenedByKey(await security(), run)
     expect(await run('cat /srv/local/kept /srv/local/later')).toBe('kept\nlater')
@@ -352,7 +357,8 @@ describe('an encrypted host on a mirror', () => {
       create('second', LARGER)
       await start('third', { beside: ['second'] })
       const task = await api.post<{ taskId: string }>(`${host}/mirror/actions/replace`, {
-        ...{ disk: '/dev/sda', confirmName: 'SECOND' },
+        disk: '/dev/sda',
+        confirmName: 'SECOND',
       })
       await taskDone(api, task, REBUILD_MS)
       await stop()

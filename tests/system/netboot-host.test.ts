@@ -113,8 +113,13 @@ describe('network boot from an installed host', () => {
     otherDisk = join(dir, 'disk.qcow2')
     execFileSync('qemu-img', ['create', '-q', '-f', 'qcow2', otherDisk, '16G'])
     await using other = await Appliance.start({
-      ...{ dir, disk: otherDisk, accel: await chosenAccelerator(), httpsPort: otherPort },
-      ...{ memoryMiB: 1024, cpus: 1, extraArgs: HTTP_BOOT_ALONE },
+      dir,
+      disk: otherDisk,
+      accel: await chosenAccelerator(),
+      httpsPort: otherPort,
+      memoryMiB: 1024,
+      cpus: 1,
+      extraArgs: HTTP_BOOT_ALONE,
       segment: { connect: segmentPort, mac: OTHER, bootsFirst: true },
     })
     try {
@@ -238,7 +243,12 @@ describe('network boot from an installed host', () => {
       execFileSync('qemu-img', ['create', '-q', '-f', 'qcow2', disk, '16G'])
       const [httpsPort] = await freePorts()
       await using alone = await Appliance.start({
-        ...{ dir, disk, accel: await chosenAccelerator(), httpsPort, memoryMiB: 1024, cpus: 1 },
+        dir,
+        disk,
+        accel: await chosenAccelerator(),
+        httpsPort,
+        memoryMiB: 1024,
+        cpus: 1,
         segment: { connect: segmentPort, mac: ALONE, bootsFirst: true },
       })
       try {

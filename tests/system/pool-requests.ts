@@ -23,7 +23,10 @@ export function poolRequests(context: StageContext) {
     await taskDone(context.api, body, SLOW_MS)
   }
   return {
-    ...{ itemsOf, pool, send, done },
+    itemsOf,
+    pool,
+    send,
+    done,
     act: async (name: string, action: string, body: object) =>
       await send(`/pools/${(await pool(name)).id}/actions/${action}`, body),
     async remove(name: string, query = '') {

@@ -131,7 +131,11 @@ describe('updates', () => {
   it('begins with one version and an empty slot', async () => {
     shipped = await run('. /usr/lib/os-release && echo $IMAGE_VERSION')
     expect(await api.get(path)).toMatchObject({
-      ...{ running: shipped, next: shipped, other: null, staged: null, last: null },
+      running: shipped,
+      next: shipped,
+      other: null,
+      staged: null,
+      last: null,
     })
     expect(await run('lsblk -nro PARTLABEL /dev/vda | grep .')).toBe(
       ['esp', 'root-A', 'verity-A', '_empty', '_empty', 'state', 'local'].join('\n'),
@@ -169,7 +173,8 @@ describe('updates', () => {
         return await taskEnd(api, taskId)
       }
       expect(await fetched('absent')).toMatchObject({
-        ...{ status: 'failed', error: { message: expect.stringContaining('responded with 404') } },
+        status: 'failed',
+        error: { message: expect.stringContaining('responded with 404') },
       })
       expect(await api.get(path)).toMatchObject({ staged: null })
       expect(await fetched('older.lqxupdate')).toMatchObject({ status: 'succeeded' })
@@ -191,7 +196,10 @@ describe('updates', () => {
     await recorder.mark('install')
     await install()
     expect(await api.get(path)).toMatchObject({
-      ...{ running: shipped, next: GOOD, staged: null, other: { version: GOOD, state: 'on-trial', triesLeft: 3 } },
+      running: shipped,
+      next: GOOD,
+      staged: null,
+      other: { version: GOOD, state: 'on-trial', triesLeft: 3 },
       last: { from: shipped, to: GOOD, outcome: 'pending' },
     })
     const labels = await run('lsblk -nro PARTLABEL /dev/vda')
@@ -216,13 +224,17 @@ describe('updates', () => {
 
   it('returns to the previous version on request, and stays there with the configuration', async () => {
     expect(await chooseOther()).toMatchObject({
-      ...{ running: GOOD, next: shipped, other: { version: shipped, state: 'on-trial', triesLeft: 1 } },
+      running: GOOD,
+      next: shipped,
+      other: { version: shipped, state: 'on-trial', triesLeft: 1 },
     })
     await pendingFirewall.begin(context)
     await restart()
     // The boot loader itself would boot the newer one.
     expect(await outcome('succeeded')).toMatchObject({
-      ...{ running: shipped, next: shipped, other: { version: GOOD, state: 'ready' } },
+      running: shipped,
+      next: shipped,
+      other: { version: GOOD, state: 'ready' },
     })
     expect(await run('. /usr/lib/os-release && echo $IMAGE_VERSION')).toBe(shipped)
     expect(await run('hostname')).toBe(HOST_NAME)
@@ -261,7 +273,9 @@ describe('updates', () => {
     )
     const update = await outcome('failed')
     expect(update).toMatchObject({
-      ...{ running, next: running, other: { version: UNHEALTHY, state: 'failed', triesLeft: 0 } },
+      running,
+      next: running,
+      other: { version: UNHEALTHY, state: 'failed', triesLeft: 0 },
     })
     expect(update.last?.reason).toBe(`Version ${UNHEALTHY} did not become healthy: limiquantixd.service is masked.`)
     expect(await run('wc -l </var/lib/limiquantix/update/failures')).toBe(String(starts))
@@ -285,7 +299,8 @@ describe('updates', () => {
     async () => {
       const { running } = await api.get<HostUpdate>(path)
       expect(await upload(await readFile(await makeShippedBundle()))).toMatchObject({
-        ...{ status: 200, body: { staged: { version: shipped, isOlder: true } } },
+        status: 200,
+        body: { staged: { version: shipped, isOlder: true } },
       })
       const pid = await run(SERVICE)
       // The writer is paused until the service is back, which takes longer than the remaining writes.
@@ -301,7 +316,10 @@ describe('updates', () => {
       await run(writer('CONT'))
       await taskDone(api, { taskId: task?.id ?? '' }, INSTALL_MS)
       expect(await api.get(path)).toMatchObject({
-        ...{ running, next: shipped, staged: null, other: { version: shipped, state: 'on-trial', triesLeft: 1 } },
+        running,
+        next: shipped,
+        staged: null,
+        other: { version: shipped, state: 'on-trial', triesLeft: 1 },
         last: { from: running, to: shipped, outcome: 'pending' },
       })
       await restart()

@@ -10,10 +10,17 @@ const MINUTE = 60_000
 const DAY = 24 * 60 * MINUTE
 
 const problem = (kind: AlertKind, changes: Partial<Seen['problem']> = {}): Seen => ({
-  ...{ id: ID, hostId: HOST },
+  id: ID,
+  hostId: HOST,
   problem: {
-    ...{ kind, subject: 'x', severity: 'warning', title: 'A problem', message: 'Solve it.', page: '/pools' },
-    ...{ resource: { kind: 'hosts', id: HOST, name: 'alpha' }, ...changes },
+    kind,
+    subject: 'x',
+    severity: 'warning',
+    title: 'A problem',
+    message: 'Solve it.',
+    page: '/pools',
+    resource: { kind: 'hosts', id: HOST, name: 'alpha' },
+    ...changes,
   },
 })
 

@@ -37,7 +37,11 @@ const isOver = ({ kind, endedAt }: Pick<StoredAlert, 'kind' | 'endedAt'>, now: n
   endedAt !== null && now - ms(endedAt) >= TIMING[kind].quiet * 1000 * scale
 
 const textOf = ({ severity, title, message, resource, page }: Omit<Problem, 'kind' | 'subject'>) => ({
-  ...{ severity, title, message, resource, page },
+  severity,
+  title,
+  message,
+  resource,
+  page,
 })
 
 export const isWorse = (now: Pick<Alert, 'severity'>, before: Pick<Alert, 'severity'>): boolean =>
@@ -45,7 +49,11 @@ export const isWorse = (now: Pick<Alert, 'severity'>, before: Pick<Alert, 'sever
 
 /** An acknowledgement was given for the lesser problem, and would hide a worse one. */
 const continued = (known: StoredAlert, { problem, hostId }: Seen, now: number): StoredAlert => ({
-  ...{ ...known, ...textOf(problem), hostId, endedAt: null, changedAt: iso(now) },
+  ...known,
+  ...textOf(problem),
+  hostId,
+  endedAt: null,
+  changedAt: iso(now),
   acknowledged: isWorse(problem, known) ? null : known.acknowledged,
 })
 
@@ -83,8 +91,16 @@ export function planAlerts({ stored, seen, isObserved, since, now, scale }: Situ
     const before = known?.endedAt ? [{ raisedAt: known.raisedAt, endedAt: known.endedAt }] : []
     const earlier = [...(known?.earlier ?? []), ...before].filter(({ endedAt }) => now - ms(endedAt) < KEEP_MS)
     puts.push({
-      ...{ format: 1, id, hostId, kind: problem.kind, ...text, raisedAt: iso(now), endedAt: null, changedAt: iso(now) },
-      ...{ acknowledged: null, earlier: earlier.slice(-MAX_EARLIER) },
+      format: 1,
+      id,
+      hostId,
+      kind: problem.kind,
+      ...text,
+      raisedAt: iso(now),
+      endedAt: null,
+      changedAt: iso(now),
+      acknowledged: null,
+      earlier: earlier.slice(-MAX_EARLIER),
     })
   }
   const present = new Set(seen.map(({ id }) => id))

@@ -44,22 +44,35 @@ export function absence({ id, name }: Pick<ClusterMember, 'id' | 'name'>, stoppe
   const where = { ...ofHost({ id, name }), page: pageOf.cluster }
   if (stoppedAt !== undefined)
     return {
-      ...{ ...where, kind: 'host-off', severity: 'warning', title: `${name} is off` },
+      ...where,
+      kind: 'host-off',
+      severity: 'warning',
+      title: `${name} is off`,
       message: 'It was shut down or restarted, and has not returned. Switch it on, or see its screen.',
     }
   return {
-    ...{ ...where, kind: 'host-unreachable', severity: 'critical', title: `${name} does not respond` },
+    ...where,
+    kind: 'host-unreachable',
+    severity: 'critical',
+    title: `${name} does not respond`,
     message: 'Its virtual machines may still run. Check its power and its network, and see its screen.',
   }
 }
 
 export const cutOff = (host: Named, reason: string): Problem => ({
-  ...{ ...ofHost(host), page: pageOf.cluster, kind: 'cut-off', severity: 'critical' },
-  ...{ title: `Changes are not possible on ${host.name}`, message: reason },
+  ...ofHost(host),
+  page: pageOf.cluster,
+  kind: 'cut-off',
+  severity: 'critical',
+  title: `Changes are not possible on ${host.name}`,
+  message: reason,
 })
 
 export const failedCheck = (host: Named, check: string, reason: string): Problem => ({
-  ...{ ...ofHost(host, 'logs'), kind: 'service', severity: 'critical', subject: `${host.id} ${check}` },
+  ...ofHost(host, 'logs'),
+  kind: 'service',
+  severity: 'critical',
+  subject: `${host.id} ${check}`,
   title: `${host.name} is not healthy: ${check}`,
   message: `${reason.replace(/\.$/, '')}. See the logs of the host.`,
 })
@@ -101,7 +114,9 @@ export function diskProblems(host: Named, disks: readonly InventoryDisk[]): Prob
         : 'Have a replacement ready, and check its cooling.'
     return [
       {
-        ...{ ...ofHost(host, 'hardware'), kind: 'disk', severity: tone === 'bad' ? 'critical' : 'warning' },
+        ...ofHost(host, 'hardware'),
+        kind: 'disk',
+        severity: tone === 'bad' ? 'critical' : 'warning',
         subject: `${host.id} ${disk.serial || disk.name}`,
         title: `Disk ${disk.name} of ${host.name}: ${label.toLowerCase()}`,
         message: `${what || disk.name}. ${advice}`,
@@ -188,7 +203,10 @@ export function spaceProblems({ id, name, state }: Pool): Problem[] {
   const percent = Math.round((100 * provisionedBytes) / capacityBytes)
   return [
     {
-      ...{ ...where, kind: 'pool-overcommitted', severity: 'info', title: `Pool ${name} may not be large enough` },
+      ...where,
+      kind: 'pool-overcommitted',
+      severity: 'info',
+      title: `Pool ${name} may not be large enough`,
       message: `Its volumes may grow to ${percent} % of its size, and it is filling. Add space in time, or delete what is not needed.`,
     },
   ]
@@ -201,8 +219,12 @@ export function reachProblems(host: Named, { id, name, config, state }: Pool): P
   const title = config.shared ? `${host.name} does not reach the pool ${name}` : `Pool ${name} is not available`
   return [
     {
-      ...{ resource: refOf('pools', { id, name }), page: pageOf.pools, subject: `${id} ${host.id}` },
-      ...{ kind: 'pool-unreachable', severity: 'critical', title },
+      resource: refOf('pools', { id, name }),
+      page: pageOf.pools,
+      subject: `${id} ${host.id}`,
+      kind: 'pool-unreachable',
+      severity: 'critical',
+      title,
       message: state.problem ?? 'Virtual machines with disks in it wait.',
     },
   ]
@@ -217,8 +239,12 @@ export function copiesProblems({ id, name }: Named, { problems }: CephCluster): 
   const more = others.map(({ problem }) => problem).join(' ')
   return [
     {
-      ...{ resource: refOf('pools', { id, name }), page: pageOf.pools, subject: id, kind: 'pool-copies' },
-      ...{ severity: worst.severity, title: `Ceph pool ${name}: ${worst.problem.replace(/\.$/, '')}` },
+      resource: refOf('pools', { id, name }),
+      page: pageOf.pools,
+      subject: id,
+      kind: 'pool-copies',
+      severity: worst.severity,
+      title: `Ceph pool ${name}: ${worst.problem.replace(/\.$/, '')}`,
       message: `${worst.advice} ${more}`.trim(),
     },
   ]
@@ -233,14 +259,18 @@ export function vmProblems({ id, name, state }: Vm): Problem[] {
 }
 
 const ofTask = (task: Task, host: Named) => ({
-  ...{ resource: refOf('hosts', host), page: `/tasks?task=${task.id}`, subject: task.id },
+  resource: refOf('hosts', host),
+  page: `/tasks?task=${task.id}`,
+  subject: task.id,
 })
 
 /** VMs of a failed host that others have started. */
 export function takeOverProblem(task: Task, host: Named): Problem {
   const started = task.log.map(({ message }) => message).filter(message => message.includes(' starts on '))
   return {
-    ...{ ...ofTask(task, host), kind: 'vms-restarted', severity: 'warning' },
+    ...ofTask(task, host),
+    kind: 'vms-restarted',
+    severity: 'warning',
     title: `High availability: ${task.title.charAt(0).toLowerCase()}${task.title.slice(1)}`,
     message: started.length === 0 ? 'See the log of the task.' : `${started.join('; ')}.`,
   }
@@ -253,7 +283,10 @@ export function takeOverProblem(task: Task, host: Named): Problem {
 export function failedTaskProblems(tasks: readonly Task[], host: Named): Problem[] {
   const all = tasks.map(
     (task): Problem => ({
-      ...{ ...ofTask(task, host), kind: 'task', severity: 'warning', title: `Failed on ${host.name}: ${task.title}` },
+      ...ofTask(task, host),
+      kind: 'task',
+      severity: 'warning',
+      title: `Failed on ${host.name}: ${task.title}`,
       subject: `${host.id} ${task.kind} ${task.targets[0]?.id} ${task.createdAt.slice(0, 10)}`,
       message: task.error?.message ?? 'See the log of the task.',
     }),

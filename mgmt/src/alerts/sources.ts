@@ -28,23 +28,28 @@ export function sourcesOfHost(host: Host, port: MonitoringPort): Record<string, 
   const { id } = host
   return {
     load: {
-      ...{ kinds: ['processor', 'memory'], every: MINUTE },
+      kinds: ['processor', 'memory'],
+      every: MINUTE,
       look: () => problems.loadProblems(host, port.load(id, LOAD_SECONDS)),
     },
     mirror: {
-      ...{ kinds: ['mirror'], every: MINUTE / 2 },
+      kinds: ['mirror'],
+      every: MINUTE / 2,
       look: async () => problems.mirrorProblems(host, await port.mirror(id)),
     },
     disks: {
-      ...{ kinds: ['disk'], every: 60 * MINUTE },
+      kinds: ['disk'],
+      every: 60 * MINUTE,
       look: async () => problems.diskProblems(host, await port.diskHealth(id)),
     },
     time: {
-      ...{ kinds: ['time'], every: 5 * MINUTE },
+      kinds: ['time'],
+      every: 5 * MINUTE,
       look: async () => problems.timeProblems(host, await port.time(id)),
     },
     update: {
-      ...{ kinds: ['update'], every: 5 * MINUTE },
+      kinds: ['update'],
+      every: 5 * MINUTE,
       look: async () => problems.updateProblems(host, await port.update(id)),
     },
   }
@@ -64,7 +69,8 @@ export function ownSources(
     )
   return {
     cluster: {
-      ...{ kinds: ['cut-off'], every: 0 },
+      kinds: ['cut-off'],
+      every: 0,
       look: () => (cluster.readOnlyReason === null ? [] : [problems.cutOff(host, cluster.readOnlyReason)]),
     },
     health: { kinds: ['service'], every: MINUTE / 2, look: async () => failed((await health()).checks) },
@@ -74,15 +80,18 @@ export function ownSources(
       look: async () => problems.networkProblems(host, await port.networks()),
     },
     certificate: {
-      ...{ kinds: ['certificate'], every: 5 * MINUTE },
+      kinds: ['certificate'],
+      every: 5 * MINUTE,
       look: () => problems.certificateProblems(host, port.certificate(), Date.now()),
     },
     vms: {
-      ...{ kinds: ['vm'], every: MINUTE / 4 },
+      kinds: ['vm'],
+      every: MINUTE / 4,
       look: () => port.vmsIn('crashed', 'paused').flatMap(problems.vmProblems),
     },
     pools: {
-      ...{ kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted'], every: MINUTE / 4 },
+      kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted'],
+      every: MINUTE / 4,
       look: async () =>
         (await port.pools()).flatMap(pool => [
           ...problems.reachProblems(host, pool),
@@ -90,7 +99,8 @@ export function ownSources(
         ]),
     },
     tasks: {
-      ...{ kinds: ['task', 'vms-restarted'], every: MINUTE },
+      kinds: ['task', 'vms-restarted'],
+      every: MINUTE,
       look: () => [
         ...problems.failedTaskProblems(port.failedTasks().filter(isRecent), host),
         ...port
@@ -115,7 +125,8 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
   }
   return {
     members: {
-      ...{ kinds: ['host-unreachable', 'host-off'], every: 0 },
+      kinds: ['host-unreachable', 'host-off'],
+      every: 0,
       async look() {
         const missing = cluster.members.filter(({ status }) => status === 'unreachable')
         const since = missing.length === 0 ? undefined : await stopped.all()
@@ -123,11 +134,13 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       },
     },
     pools: {
-      ...{ kinds: ['pool-space', 'pool-overcommitted'], every: MINUTE / 4 },
+      kinds: ['pool-space', 'pool-overcommitted'],
+      every: MINUTE / 4,
       look: async () => (await port.pools()).filter(({ config }) => config.shared).flatMap(problems.spaceProblems),
     },
     ceph: {
-      ...{ kinds: ['pool-copies'], every: MINUTE },
+      kinds: ['pool-copies'],
+      every: MINUTE,
       async look() {
         const pools = (await port.pools()).filter(
           ({ config, state }) => config.type === 'ceph' && state.status === 'online',

@@ -59,8 +59,11 @@ export const userRoutes =
       {
         config: { permission: 'settings:write', audit: 'user.update' },
         schema: {
-          ...{ summary: 'Change a user; another role, and disabling, end the sessions of the user', tags },
-          ...{ params: UserParams, body: UserUpdate, response: { 200: User } },
+          summary: 'Change a user; another role, and disabling, end the sessions of the user',
+          tags,
+          params: UserParams,
+          body: UserUpdate,
+          response: { 200: User },
         },
       },
       async request => {
@@ -94,8 +97,11 @@ export const userRoutes =
       {
         config: { permission: 'settings:write', audit: 'user.reset-password', idempotent: false },
         schema: {
-          ...{ summary: 'Set a new password for a user; ends the sessions of the user', tags },
-          ...{ params: UserParams, body: PasswordReset, response: { 204: z.undefined() } },
+          summary: 'Set a new password for a user; ends the sessions of the user',
+          tags,
+          params: UserParams,
+          body: PasswordReset,
+          response: { 204: z.undefined() },
         },
       },
       async (request, reply) => {

@@ -9,7 +9,10 @@ import { newAccessId, type StoredUser, type UserStore } from './user.store.ts'
 const ADMIN: User = { name: ADMINISTRATOR, fullName: '', role: 'administrator', disabled: false, source: 'local' }
 
 const viewOf = (name: string, { fullName, role, disabled, external }: StoredUser): User => ({
-  ...{ name, fullName, role, disabled },
+  name,
+  fullName,
+  role,
+  disabled,
   source: external?.source ?? 'local',
 })
 

@@ -150,7 +150,15 @@ export function createClusterService(
         const voter = member.voter && !member.isSilent
         const certificate = peers.certificateOf(id) ?? null
         return {
-          ...{ id, name, addresses, version, voter, joinedAt, cpuLevel, since, certificate },
+          id,
+          name,
+          addresses,
+          version,
+          voter,
+          joinedAt,
+          cpuLevel,
+          since,
+          certificate,
           status: responds ? status : 'unreachable',
         }
       }),

@@ -33,7 +33,9 @@ export function clusterFeature(
   const { address, port } = config.listen
   const isSim = config.mode === 'sim'
   let known: { createdAt: string; model: string; own: Pick<Self, 'addresses' | 'cpuLevel'> } = {
-    ...{ createdAt: new Date().toISOString(), model: '', own: { addresses: isSim ? [address] : [] } },
+    createdAt: new Date().toISOString(),
+    model: '',
+    own: { addresses: isSim ? [address] : [] },
   }
   const host = () => {
     try {
@@ -54,7 +56,10 @@ export function clusterFeature(
   const local = localActions(context.local, self, () => service.reconnect())
   const peers = createPeers({ core, files: context.local.files, address })
   const gossip = createGossip(core, {
-    ...{ agent: agentOf(config), self, look: peers.look, isWritable: () => local.writable() === true },
+    agent: agentOf(config),
+    self,
+    look: peers.look,
+    isWritable: () => local.writable() === true,
     generation: () => context.local.present?.membership.generation,
   })
   const service = createClusterService(core, {
@@ -68,7 +73,9 @@ export function clusterFeature(
 
   const codes = joinCodes(setup)
   const pairing = createPairingService({
-    ...{ setup, codes, tell: tellHost },
+    setup,
+    codes,
+    tell: tellHost,
     self: () => {
       const { fingerprint256: fingerprint } = ports.certificate.describe()
       return { id: core.hostId, name: hostName(), port, fingerprint }

@@ -4,7 +4,9 @@ import { exposition } from './exposition.rules.ts'
 it('values are written with escaped labels, and unknown ones are left out', () => {
   const text = exposition([
     {
-      ...{ name: 'a_bytes', type: 'gauge', help: 'Bytes.' },
+      name: 'a_bytes',
+      type: 'gauge',
+      help: 'Bytes.',
       samples: [
         { labels: { name: 'a "b" \\ c\nd' }, value: 1.5e21 },
         { labels: { name: 'unknown' }, value: undefined },

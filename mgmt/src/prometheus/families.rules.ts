@@ -18,7 +18,9 @@ type Measure<T> = readonly [name: string, help: string, value: (of: T) => number
 
 const families = <T>(subject: string, all: readonly Measured<T>[], measures: readonly Measure<T>[]): Family[] =>
   measures.map(([name, help, value]) => ({
-    ...{ name: `${PREFIX}_${subject}_${name}`, type: name.endsWith('_total') ? 'counter' : 'gauge', help },
+    name: `${PREFIX}_${subject}_${name}`,
+    type: name.endsWith('_total') ? 'counter' : 'gauge',
+    help,
     samples: all.map(({ labels, of }) => ({ labels, value: value(of) })),
   }))
 
@@ -90,7 +92,9 @@ export const poolFamilies = (pools: readonly Pool[]): Family[] =>
 /** Active alerts of the whole cluster. There is always a value, so that rules can compare it. */
 export const alertFamilies = (alerts: readonly Alert[]): Family[] => [
   {
-    ...{ name: `${PREFIX}_alerts`, type: 'gauge', help: 'Active alerts of the cluster that are not acknowledged.' },
+    name: `${PREFIX}_alerts`,
+    type: 'gauge',
+    help: 'Active alerts of the cluster that are not acknowledged.',
     samples: (['info', 'warning', 'critical'] as const).map(severity => ({
       labels: { severity },
       value: alerts.filter(each => each.severity === severity && each.endedAt === null && each.acknowledged === null)
@@ -100,6 +104,8 @@ export const alertFamilies = (alerts: readonly Alert[]): Family[] => [
 ]
 
 export const buildFamily = (version: string): Family => ({
-  ...{ name: `${PREFIX}_build_info`, type: 'gauge', help: 'The version of LimiQuantix, as a label.' },
+  name: `${PREFIX}_build_info`,
+  type: 'gauge',
+  help: 'The version of LimiQuantix, as a label.',
   samples: [{ labels: { version }, value: 1 }],
 })

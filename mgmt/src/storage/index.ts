@@ -29,15 +29,23 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
   const poolTypes =
     sim?.poolTypes ??
     realPoolTypes({
-      ...{ hostId: core.hostId, store: core.store, extensions: () => ports.extensions, addresses, peers },
+      hostId: core.hostId,
+      store: core.store,
+      extensions: () => ports.extensions,
+      addresses,
+      peers,
       encryption,
       generation: () => local.present?.membership.generation,
     })
   const service = createStorageService(
     core,
     {
-      ...{ openPool, poolTypes, isOwnPoolEncrypted },
-      ...{ downloads: createHttpDownloads(ports.proxy), peers, imagePeers: imagePeers(() => ports.peers) },
+      openPool,
+      poolTypes,
+      isOwnPoolEncrypted,
+      downloads: createHttpDownloads(ports.proxy),
+      peers,
+      imagePeers: imagePeers(() => ports.peers),
     },
     ports,
   )

@@ -34,8 +34,13 @@ export function storageOfUnreachableHost(
           const { id, name, phase, createdAt, updatedAt } = record
           const unknown = { capacityBytes: 0, usedBytes: 0, availableBytes: 0, problem: host.problem }
           const state: Pool['state'] = {
-            ...{ status: 'offline', ...unknown, alert: 'none', phase, taskId: null },
-            ...{ content: ['volumes', 'images'], default: false },
+            status: 'offline',
+            ...unknown,
+            alert: 'none',
+            phase,
+            taskId: null,
+            content: ['volumes', 'images'],
+            default: false,
             ...(isEncrypted(poolConfig(record).source) && { encrypted: true }),
           }
           return { id, name, config: poolConfig(record), state, createdAt, updatedAt }

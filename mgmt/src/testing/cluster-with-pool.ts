@@ -46,7 +46,11 @@ export async function clusterWithPool(names: readonly [string, ...string[]]) {
   }
 
   return {
-    ...{ hosts: cluster.hosts, close: cluster.close, poolId, send, done },
+    hosts: cluster.hosts,
+    close: cluster.close,
+    poolId,
+    send,
+    done,
     /** Creates a VM with a disk in the pool. */
     vm: async (name: string, more: object = {}): Promise<string> =>
       (await done('/vms', { name, memoryMiB: 256, disks: [{ sizeGiB: 1, poolId }], ...more })).resourceId,

@@ -58,14 +58,22 @@ export async function testCluster(
   const hosts: TestHost[] = []
   for (const [index, name] of names.entries()) {
     const host = await testApp({
-      ...{ host: name, ...options },
+      host: name,
+      ...options,
       prepare: (_app, { core }) => core.store.exchange(async () => store),
     })
     const { core, config, features } = host.deps
     await authority.admit(core.hostId, config.stateDir)
     const member = {
-      ...{ format: 1 as const, name, addresses: ['127.0.0.1'], port: 443, version: host.deps.version, level: 1 },
-      ...{ ports: { ...CLUSTER_PORTS, api: ports[index] ?? 0 }, state: 'active' as const, voter: true },
+      format: 1 as const,
+      name,
+      addresses: ['127.0.0.1'],
+      port: 443,
+      version: host.deps.version,
+      level: 1,
+      ports: { ...CLUSTER_PORTS, api: ports[index] ?? 0 },
+      state: 'active' as const,
+      voter: true,
       joinedAt: new Date().toISOString(),
       cpuLevel: features.hosts.service.get(core.hostId).host.state.cpu.level,
     }

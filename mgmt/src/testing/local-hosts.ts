@@ -42,8 +42,17 @@ export interface LocalHost {
 }
 
 const VM = VmConfig.parse({
-  ...{ description: '', cpus: 1, memoryMiB: 512, firmware: 'bios', hardwareVirtualisation: true, autostart: false },
-  ...{ bootOrder: ['disk'], cdromImageId: null, disks: [], nics: [], tags: [] },
+  description: '',
+  cpus: 1,
+  memoryMiB: 512,
+  firmware: 'bios',
+  hardwareVirtualisation: true,
+  autostart: false,
+  bootOrder: ['disk'],
+  cdromImageId: null,
+  disks: [],
+  nics: [],
+  tags: [],
 })
 
 /** Starts a host with its persistent data. `change` lets a test interfere. */

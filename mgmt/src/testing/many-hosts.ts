@@ -9,14 +9,37 @@ const vm = (index: number, hostId: string): Vm => {
   const disks = [{ id: newId(), volumeId: newId(), bus: 'virtio' as const }]
   const nics = [{ id: newId(), networkId: newId(), mac: '52:54:00:12:34:56', model: 'virtio' as const }]
   return {
-    ...{ id, name: `web-${index}`, createdAt: at, updatedAt: at },
+    id,
+    name: `web-${index}`,
+    createdAt: at,
+    updatedAt: at,
     config: {
-      ...{ description: `Number ${index}`, guestType: 'linux', cpus: 2, memoryMiB: 2048, firmware: 'uefi', tags: [] },
-      ...{ hardwareVirtualisation: true, autostart: true, bootOrder: ['disk'], cdromImageId: null, disks, nics },
+      description: `Number ${index}`,
+      guestType: 'linux',
+      cpus: 2,
+      memoryMiB: 2048,
+      firmware: 'uefi',
+      tags: [],
+      hardwareVirtualisation: true,
+      autostart: true,
+      bootOrder: ['disk'],
+      cdromImageId: null,
+      disks,
+      nics,
     },
     state: {
-      ...{ power: 'running', phase: 'ready', hostId, hostName: hostId, startedAt: at, cpuPercent: 12.3, taskId: null },
-      ...{ memoryUsedMiB: 1024, addresses: ['192.0.2.7'], problem: null, restartRequired: false, pending: [] },
+      power: 'running',
+      phase: 'ready',
+      hostId,
+      hostName: hostId,
+      startedAt: at,
+      cpuPercent: 12.3,
+      taskId: null,
+      memoryUsedMiB: 1024,
+      addresses: ['192.0.2.7'],
+      problem: null,
+      restartRequired: false,
+      pending: [],
     },
   }
 }

@@ -34,7 +34,10 @@ export async function simulatedHost(
 ): Promise<SimulatedHost> {
   const [free = 0] = await freePorts(1)
   const app = await testApp({
-    ...{ seed, host: name, ...(directory && { directory }), ...(prepare && { prepare }) },
+    seed,
+    host: name,
+    ...(directory && { directory }),
+    ...(prepare && { prepare }),
     ...(rebootMs && { rebootMs }),
     listen: { port: port ?? 20_000 + (free % 10_000), tools: await clusterTools() },
   })

@@ -74,7 +74,10 @@ export async function twoHosts(
       },
     },
     otherHost: async ({ config: { disks } }) => ({
-      ...{ id: other.hostId, name: 'bravo', because: 'It is the only one.', isItsPool },
+      id: other.hostId,
+      name: 'bravo',
+      because: 'It is the only one.',
+      isItsPool,
       copied: isItsPool ? disks.map(disk => disk.volumeId) : [],
     }),
   })

@@ -12,7 +12,10 @@ export function testBundle(version: string, change: Partial<Manifest> = {}, key:
   }
   const part = (text: string) => ({ bytes: text.length, sha256: createHash('sha256').update(text).digest('hex') })
   const manifest: Manifest = {
-    ...{ product: 'limiquantix', version, architecture: 'x86-64', rootHash: 'ab'.repeat(32) },
+    product: 'limiquantix',
+    version,
+    architecture: 'x86-64',
+    rootHash: 'ab'.repeat(32),
     parts: { verity: part(contents.verity), root: part(contents.root), kernel: part(contents.kernel) },
     ...change,
   }

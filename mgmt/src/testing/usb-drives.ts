@@ -4,11 +4,21 @@ import type { HostUpdate, InspectedUpdate } from '../host/updates/update.schema.
 
 /** USB drives for tests of the menu; `done` records all actions. */
 export const USB_DRIVE: UsbDrive = {
-  ...{ device: '/dev/sdb1', fsType: 'vfat', model: 'SanDisk Ultra', label: '', sizeBytes: 8e9, readOnly: false },
+  device: '/dev/sdb1',
+  fsType: 'vfat',
+  model: 'SanDisk Ultra',
+  label: '',
+  sizeBytes: 8e9,
+  readOnly: false,
 }
 export const NEWER: InspectedUpdate = { version: '2.0.0', sizeBytes: 5e8, isOlder: false }
 const RUNNING: HostUpdate = {
-  ...{ running: '1.0.0', isOnTrial: false, next: '1.0.0', other: null, staged: null, last: null },
+  running: '1.0.0',
+  isOnTrial: false,
+  next: '1.0.0',
+  other: null,
+  staged: null,
+  last: null,
 }
 
 export function testUsbDrives(done: string[], found: FoundUpdate[] = [], changed: Partial<UsbPorts> = {}): UsbPorts {
@@ -38,8 +48,19 @@ export function testUsbDrives(done: string[], found: FoundUpdate[] = [], changed
       async install(allowOlder) {
         done.push(`install ${allowOlder}`)
         return {
-          ...{ id: 'task', kind: '', title: '', targets: [], requestor: '', status: 'running', progress: null },
-          ...{ cancellable: false, log: [], error: null, createdAt: '', startedAt: null, endedAt: null },
+          id: 'task',
+          kind: '',
+          title: '',
+          targets: [],
+          requestor: '',
+          status: 'running',
+          progress: null,
+          cancellable: false,
+          log: [],
+          error: null,
+          createdAt: '',
+          startedAt: null,
+          endedAt: null,
         }
       },
     },

@@ -129,7 +129,11 @@ export async function testVms(options: TestVmsOptions = {}) {
   const build = (wrapped: boolean, tasks = core.tasks, present = storage) => {
     const { otherHost = placement.otherHost } = options
     const ports = {
-      ...{ storage: wrapped ? wrapStorage(present) : present, networks, hosts, maintenance, protection },
+      storage: wrapped ? wrapStorage(present) : present,
+      networks,
+      hosts,
+      maintenance,
+      protection,
       placement: { ...placement, otherHost },
       peers: (wrapped ? undefined : options.laterStreams) ?? options.streams ?? noStreams,
     }

@@ -188,7 +188,9 @@ export function createVmService(
   }
   const failover = createFailover(context, { placement, schedules, snapshotsOf: snapshotStore.ofVm })
   const migration = createMigrationService(context, {
-    ...{ schedules, placement, hostName: hosts.hostName },
+    schedules,
+    placement,
+    hostName: hosts.hostName,
     peers: {
       openStream: async (...to) => await ports.peers.openStream(...to),
       serveStreams: serve => ports.peers.serveStreams(serve),

@@ -52,11 +52,18 @@ export function agentActionsStage(context: StageContext): void {
       const image = await guestImage(context, { name: 'debian-cloud', kind: 'disk', path: GUESTS.cloud })
       const { id: networkId } = await context.network('nat')
       vm = await context.createVm({
-        ...{ name: 'asked', memoryMiB: 512, start: true },
+        name: 'asked',
+        memoryMiB: 512,
+        start: true,
         disks: [{ sizeGiB: 2, imageId: image.id, bus: 'virtio' }],
         nics: [{ networkId, model: 'virtio' }],
         cloudInit: {
-          ...{ user: 'ada', password: FIRST, sshKeys: [], network: null, packages: [], guestAgent: true },
+          user: 'ada',
+          password: FIRST,
+          sshKeys: [],
+          network: null,
+          packages: [],
+          guestAgent: true,
           userData: HOOK,
         },
       })

@@ -17,8 +17,14 @@ export function bridgedStage(context: StageContext): void {
       await createInBrowser(
         context.visitor,
         {
-          ...{ name: 'wired', source: 'ISO', image: 'guest-iso', memoryMiB: 256, diskGiB: 1 },
-          ...{ network: 'uplink', firmware: 'BIOS', start: true },
+          name: 'wired',
+          source: 'ISO',
+          image: 'guest-iso',
+          memoryMiB: 256,
+          diskGiB: 1,
+          network: 'uplink',
+          firmware: 'BIOS',
+          start: true,
         },
         TASK_MS,
       )

@@ -36,7 +36,8 @@ export function cephClientStage(context: StageContext): void {
     const programs = async () =>
       (await context.api.get<HostExtensions>(`${await hostPath(context)}/extensions`)).items[0]?.state
     const request = (source: object, secret = key) => ({
-      ...{ name: 'far', key: secret },
+      name: 'far',
+      key: secret,
       source: { type: 'ceph', monitors: [server.address], user: 'limiquantix', pool: 'vms', ...source },
     })
     const isNow = async (status: string) =>
@@ -84,7 +85,8 @@ export function cephClientStage(context: StageContext): void {
 
     it('has the disk of a VM', async () => {
       const made = await context.api.call<{ taskId: string }>('POST', '/api/v1/pools', {
-        ...{ body: request({}), timeoutMs: TASK_MS },
+        body: request({}),
+        timeoutMs: TASK_MS,
       })
       await done(Promise.resolve(made.body))
       const { items } = await context.api.get<{ items: Pool[] }>('/api/v1/pools')

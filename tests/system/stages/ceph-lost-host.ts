@@ -42,7 +42,8 @@ export function lostCephHostStage(hosts: ThreeHosts, extension: () => string): v
     const removal = { confirmName: BRAVO.name }
     const remove = () =>
       hosts.api.call('POST', `${path()}/actions/remove-lost-host`, {
-        ...{ body: { ...removal, host: bravo.slice(-12) }, timeoutMs: BUSY_MS },
+        body: { ...removal, host: bravo.slice(-12) },
+        timeoutMs: BUSY_MS,
       })
 
     beforeAll(() => {
@@ -75,7 +76,12 @@ export function lostCephHostStage(hosts: ThreeHosts, extension: () => string): v
       const { id: cdromImageId } = await uploadImage(hosts.api, { name: 'guest-iso', kind: 'iso', path: GUESTS.iso })
       const disks = [{ sizeGiB: 1, imageId: null, bus: 'virtio' as const, poolId: pool?.id ?? '' }]
       vm = await context.createVm({
-        ...{ name: 'ceph', hostId: ids[0], memoryMiB: 128, cdromImageId, disks, start: true },
+        name: 'ceph',
+        hostId: ids[0],
+        memoryMiB: 128,
+        cdromImageId,
+        disks,
+        start: true,
       })
       using serial = await guestConsole(context, vm)
       await serial.command(FILL, /\nfilled/, BUSY_MS)

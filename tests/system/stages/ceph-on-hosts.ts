@@ -88,7 +88,8 @@ export function cephOnHostsStage(hosts: ThreeHosts, extension: () => string): vo
 
       const since = performance.now()
       const accepted = await hosts.api.post<{ taskId: string }>('/api/v1/pools', {
-        ...{ name: 'ceph', source: { ...wanted, otherHosts } },
+        name: 'ceph',
+        source: { ...wanted, otherHosts },
       })
       const { log } = await hosts.longTaskDone(accepted, CREATE_MS)
       const steps = log.map(({ at, message }) => `  ${at.slice(11, 19)} ${message}`)
@@ -126,7 +127,12 @@ export function cephOnHostsStage(hosts: ThreeHosts, extension: () => string): vo
       const { id: cdromImageId } = await uploadImage(hosts.api, { name: 'guest-iso', kind: 'iso', path: GUESTS.iso })
       const disks = [{ sizeGiB: 1, imageId: null, bus: 'virtio' as const, poolId: pool.id }]
       vm = await context.createVm({
-        ...{ name: 'ceph', hostId: (await hostIds())[0], memoryMiB: 128, cdromImageId, disks, start: true },
+        name: 'ceph',
+        hostId: (await hostIds())[0],
+        memoryMiB: 128,
+        cdromImageId,
+        disks,
+        start: true,
       })
       using serial = await guestConsole(context, vm)
       const before = await fill(serial)

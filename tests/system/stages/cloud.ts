@@ -54,7 +54,11 @@ export function cloudStage(context: StageContext, { withClone = false } = {}): v
       const image = await uploadImage(context.api, { name: 'debian-cloud', kind: 'disk', path: GUESTS.cloud })
       const { id: networkId } = await context.network('nat')
       vm = await context.createVm({
-        ...{ name: 'cloud_1', cpus: 1, memoryMiB: 512, maxMemoryMiB: 2048, start: true },
+        name: 'cloud_1',
+        cpus: 1,
+        memoryMiB: 512,
+        maxMemoryMiB: 2048,
+        start: true,
         disks: [{ sizeGiB: 2, imageId: image.id, bus: 'virtio' }],
         nics: [{ networkId, model: 'virtio' }],
         cloudInit: {

@@ -63,7 +63,10 @@ export function crashStage(context: StageContext): void {
       const pid = await context.run(SERVICE)
       const killed = killWhen(context, `[ "$(ls /srv/local/volumes | wc -l)" -gt ${before.files.length} ]`)
       const accepted = await context.api.post<{ taskId: string }>('/api/v1/vms', {
-        ...{ name: 'half-made', cpus: 1, memoryMiB: 256, firmware: 'bios' },
+        name: 'half-made',
+        cpus: 1,
+        memoryMiB: 256,
+        firmware: 'bios',
         disks: [{ sizeGiB: 2, imageId }],
       })
       await killed

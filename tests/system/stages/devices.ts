@@ -20,7 +20,10 @@ export function devicesStage(context: StageContext): void {
     it('is shown as pending, and is removed with its volume when the VM is reset', async () => {
       // Without a system nothing in the guest reacts.
       vm = await context.createVm({
-        ...{ name: 'holder', memoryMiB: 64, bootOrder: ['disk'], start: true },
+        name: 'holder',
+        memoryMiB: 64,
+        bootOrder: ['disk'],
+        start: true,
         disks: [1, 1].map(sizeGiB => ({ sizeGiB, imageId: null, bus: 'virtio' })),
       })
       const [first, second] = vm.config.disks
@@ -50,7 +53,8 @@ export function devicesStage(context: StageContext): void {
     it('releases a disk, and takes its time to shut down, while everything else continues', async () => {
       const image = await context.image('guest-disk')
       const vm = await context.createVm({
-        ...{ name: 'with-agent', start: true },
+        name: 'with-agent',
+        start: true,
         disks: [{ sizeGiB: 1, imageId: image.id, bus: 'virtio' }],
       })
       using serial = await guestConsole(context, vm)

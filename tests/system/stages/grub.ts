@@ -15,8 +15,14 @@ export function grubStage(context: StageContext): void {
       await createInBrowser(
         visitor,
         {
-          ...{ name: 'rescue', source: 'ISO', image: 'grub-rescue', memoryMiB: 256, diskGiB: 1 },
-          ...{ network: 'nat', firmware: 'BIOS', start: true },
+          name: 'rescue',
+          source: 'ISO',
+          image: 'grub-rescue',
+          memoryMiB: 256,
+          diskGiB: 1,
+          network: 'nat',
+          firmware: 'BIOS',
+          start: true,
         },
         TASK_MS,
       )

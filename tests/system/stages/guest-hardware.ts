@@ -41,8 +41,10 @@ export function guestHardwareStage(context: StageContext): void {
 
       await update(disk, { limits: { mibPerSecond: 1, burstMibPerSecond: 2, iops: 500, burstIops: 1000 } })
       expect(await limitsOf()).toMatchObject({
-        ...{ total_bytes_sec: MIB, total_bytes_sec_max: 2 * MIB },
-        ...{ total_iops_sec: 500, total_iops_sec_max: 1000 },
+        total_bytes_sec: MIB,
+        total_bytes_sec_max: 2 * MIB,
+        total_iops_sec: 500,
+        total_iops_sec_max: 1000,
       })
       const [, seconds] = await serial.command(WRITE, /took=(\d+)\./, GUEST_MS)
       // The burst lasts for a second.

@@ -33,8 +33,14 @@ export function guestStage(context: StageContext): void {
       await createInBrowser(
         context.visitor,
         {
-          ...{ name: 'guest', source: 'ISO', image: 'guest-iso', memoryMiB: 256, diskGiB: 1 },
-          ...{ network: 'nat', firmware: 'BIOS', start: true },
+          name: 'guest',
+          source: 'ISO',
+          image: 'guest-iso',
+          memoryMiB: 256,
+          diskGiB: 1,
+          network: 'nat',
+          firmware: 'BIOS',
+          start: true,
         },
         TASK_MS,
       )

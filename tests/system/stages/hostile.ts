@@ -21,7 +21,12 @@ interface Bad {
 const vm = (over: Record<string, unknown>) => ({ name: 'bad', cpus: 1, memoryMiB: 128, firmware: 'bios', ...over })
 const upload = (over: Record<string, unknown>) => ({ name: 'bad', kind: 'iso', sizeBytes: 1024, ...over })
 const post = (what: string, path: string, body: unknown, status = 400, code = 'invalid_request'): Bad => ({
-  ...{ what, method: 'POST', path: `/api/v1${path}`, body, status, code },
+  what,
+  method: 'POST',
+  path: `/api/v1${path}`,
+  body,
+  status,
+  code,
 })
 
 /** Names that could be interpreted as paths, or by a shell, by XML or by libvirt. */

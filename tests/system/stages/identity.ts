@@ -19,7 +19,8 @@ export function identityStage(context: StageContext): void {
   describe('the identity of the host', () => {
     it('a new name is removed when the change is reverted', async () => {
       const { id } = await context.api.change<Change>('PATCH', await hostPath(context), {
-        ...{ hostName: 'another-name', confirmWithinSeconds: 120 },
+        hostName: 'another-name',
+        confirmWithinSeconds: 120,
       })
       await becomes(context, id, 'waiting', 60_000)
       expect(await context.run('hostname')).toBe('another-name')
@@ -45,7 +46,9 @@ export function identityStage(context: StageContext): void {
         const [key = '', certificate = ''] = pem.split(/(?=-----BEGIN CERTIFICATE)/)
         const { fingerprint256 } = new X509Certificate(certificate)
         const { id } = await context.api.change<Change>('PUT', '/api/v1/certificate', {
-          ...{ certificate, key, confirmWithinSeconds: 120 },
+          certificate,
+          key,
+          confirmWithinSeconds: 120,
         })
         const served = async () => {
           const fresh = await ApiClient.connect(context.machine.url)
@@ -67,8 +70,11 @@ export function identityStage(context: StageContext): void {
       const shown = async () => (await ApiClient.connect(context.machine.url)).pinned.certificate
       try {
         await context.api.change('PUT', ACME, {
-          ...{ enabled: true, directory: pebble.directoryAt(BUILD_MACHINE), names: [OWN_NAME] },
-          ...{ termsAgreed: true, ca: pebble.ca },
+          enabled: true,
+          directory: pebble.directoryAt(BUILD_MACHINE),
+          names: [OWN_NAME],
+          termsAgreed: true,
+          ca: pebble.ca,
         })
         await context.api.post(`${ACME}/actions/order`, { confirmWithinSeconds: 30 })
         await until('it is served', async () => (await shown()).subjectaltname === `DNS:${OWN_NAME}`, {

@@ -29,8 +29,13 @@ export function installerStage(context: StageContext): void {
       const image = await guestImage(context, { name: 'debian-installer', kind: 'iso', path: GUESTS.installer })
       const { id: networkId } = await context.network('nat')
       vm = await context.createVm({
-        ...{ name: 'installing', guestType: 'linux', memoryMiB: 1024, cdromImageId: image.id, start: true },
-        ...{ disks: [{ sizeGiB: 4, imageId: null, bus: 'virtio' }], nics: [{ networkId, model: 'virtio' }] },
+        name: 'installing',
+        guestType: 'linux',
+        memoryMiB: 1024,
+        cdromImageId: image.id,
+        start: true,
+        disks: [{ sizeGiB: 4, imageId: null, bus: 'virtio' }],
+        nics: [{ networkId, model: 'virtio' }],
       })
     }, 2_400_000)
     afterAll(async () => {

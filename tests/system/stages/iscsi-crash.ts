@@ -30,7 +30,8 @@ export function iscsiCrashStage(context: StageContext): void {
 
     const connect: TaskRequest = () =>
       context.api.post(`${host}/iscsi/targets`, {
-        ...{ target: TARGET.name, portals: [`${HERE}:${server.port}`] },
+        target: TARGET.name,
+        portals: [`${HERE}:${server.port}`],
         chap: { user: TARGET.user, password: TARGET.password },
       })
     const disconnect: TaskRequest = async () =>

@@ -43,7 +43,8 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       (await machine.sh(`virsh -q domstate ${vm.id} 2>/dev/null || echo gone`)).output.trim()
     const migrate = (name: string, more: object = {}) =>
       hosts.api.post<{ taskId: string }>(`/api/v1/vms/${vm.id}/actions/migrate`, {
-        ...{ hostId: idOf(name), live: true },
+        hostId: idOf(name),
+        live: true,
         ...more,
       })
     /** The pool that only this host has. */

@@ -138,7 +138,9 @@ export function poolTypesStage(context: StageContext): void {
     let disk: HostDisk
     const connect = async (password: string) =>
       await context.api.post<{ taskId: string }>(`${await hostPath(context)}/iscsi/targets`, {
-        ...{ target: TARGET.name, portals: [`${HERE}:${server.port}`], chap: { user: TARGET.user, password } },
+        target: TARGET.name,
+        portals: [`${HERE}:${server.port}`],
+        chap: { user: TARGET.user, password },
       })
 
     beforeAll(async () => {

@@ -18,8 +18,13 @@ export function secureGuestStage(context: StageContext): void {
       await buildGuest('hardware')
       const image = await guestImage(context, { name: 'anywhere', kind: 'iso', path: GUESTS.anywhere })
       vm = await context.createVm({
-        ...{ name: 'secure', firmware: 'uefi', secureBoot: true, hardwareVirtualisation: false },
-        ...{ bootOrder: ['cdrom'], cdromImageId: image.id, start: true },
+        name: 'secure',
+        firmware: 'uefi',
+        secureBoot: true,
+        hardwareVirtualisation: false,
+        bootOrder: ['cdrom'],
+        cdromImageId: image.id,
+        start: true,
       })
     }, 2_400_000)
     afterAll(async () => {

@@ -15,7 +15,10 @@ export function uefiStage(context: StageContext): void {
       async () => {
         const image = await uploadImage(context.api, { name: 'anywhere', kind: 'iso', path: GUESTS.anywhere })
         const vm = await context.createVm({
-          ...{ name: 'uefi', firmware: 'uefi', hardwareVirtualisation: false, cdromImageId: image.id },
+          name: 'uefi',
+          firmware: 'uefi',
+          hardwareVirtualisation: false,
+          cdromImageId: image.id,
           start: true,
         })
         const xml = await context.virsh(`dumpxml ${vm.id}`)

@@ -224,7 +224,8 @@ export const queries = {
   /** Pending changes. Meanwhile the host may be unreachable and send no event, so this polls. */
   changes: () =>
     queryOptions({
-      ...{ queryKey: ['hosts', 'changes'], queryFn: ({ signal }) => listAll<Change>('/changes', { signal }) },
+      queryKey: ['hosts', 'changes'],
+      queryFn: ({ signal }) => listAll<Change>('/changes', { signal }),
       refetchInterval: query => (query.state.data?.some(isOpenChange) === true ? CHANGE_INTERVAL_MS : false),
     }),
   /** There is no event for an added disk, or for one that a task erases. */

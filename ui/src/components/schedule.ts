@@ -17,7 +17,8 @@ export const ownZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone ||
 
 /** Those that the browser knows; it omits UTC. */
 export const TIME_ZONES = [...new Set(['UTC', ownZone(), ...Intl.supportedValuesOf('timeZone')])].map(value => ({
-  ...{ value, label: value },
+  value,
+  label: value,
 }))
 
 const dayText = (weekdays: Schedule['weekdays']): string =>

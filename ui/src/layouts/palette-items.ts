@@ -104,7 +104,11 @@ export function vmItem(vm: Vm): PaletteItem {
 
 /** Each folder links to its VMs. */
 export const folderItem = ({ id, name }: Named): PaletteItem => ({
-  ...{ id, group: 'Folders', label: name, icon: Folder, run: { href: paths.vmsIn(id) } },
+  id,
+  group: 'Folders',
+  label: name,
+  icon: Folder,
+  run: { href: paths.vmsIn(id) },
 })
 
 /** Each tag links to its VMs. */
@@ -119,13 +123,22 @@ export const tagItems = (vms: readonly Vm[]): PaletteItem[] =>
 
 /** A task opens with its log. */
 export const taskItem = ({ id, title, status }: Task): PaletteItem => ({
-  ...{ id, group: 'Recent tasks', label: title, detail: TASK_TONES[status].label },
-  ...{ icon: ListChecks, run: { href: paths.task(id) } },
+  id,
+  group: 'Recent tasks',
+  label: title,
+  detail: TASK_TONES[status].label,
+  icon: ListChecks,
+  run: { href: paths.task(id) },
 })
 
 /** A snapshot opens those of its VM. */
 export const snapshotItem = ({ id, name, vmId, vmName }: SnapshotOfVm): PaletteItem => ({
-  ...{ id, group: 'Snapshots', label: name, detail: vmName, icon: Camera, run: { href: paths.vm(vmId, 'snapshots') } },
+  id,
+  group: 'Snapshots',
+  label: name,
+  detail: vmName,
+  icon: Camera,
+  run: { href: paths.vm(vmId, 'snapshots') },
 })
 
 /** The pages of the manual and their sections. */
@@ -135,7 +148,11 @@ export const helpItems = (pages: readonly Pick<HelpPage, 'name' | 'title' | 'sec
     return [
       { ...item, id: name, label: title, run: { href: paths.help(name) } },
       ...sections.map(section => ({
-        ...{ ...item, id: `${name}#${section.anchor}`, label: section.title, detail: title, words: title },
+        ...item,
+        id: `${name}#${section.anchor}`,
+        label: section.title,
+        detail: title,
+        words: title,
         run: { href: paths.help(name, section.anchor) },
       })),
     ]

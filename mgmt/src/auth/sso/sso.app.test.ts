@@ -25,8 +25,12 @@ beforeEach(async () => {
 afterEach(() => t.close())
 
 const settings = (over = {}) => ({
-  ...{ enabled: true, name: 'Keycloak', issuer: provider.issuer, ca: provider.ca },
-  ...{ clientId: provider.clientId, clientSecret: provider.clientSecret },
+  enabled: true,
+  name: 'Keycloak',
+  issuer: provider.issuer,
+  ca: provider.ca,
+  clientId: provider.clientId,
+  clientSecret: provider.clientSecret,
   groups: [
     { group: 'staff', role: 'viewer' },
     { group: 'VM-admins', role: 'operator' },
@@ -65,7 +69,11 @@ it('logs in whom the provider knows, with the role of their groups', async () =>
   expect((await t.send('GET', '/api/v1/vms', ada)).statusCode).toBe(200)
   const { items } = (await t.send('GET', '/api/v1/users', admin)).json()
   expect(items[0]).toEqual({
-    ...{ name: 'ada', fullName: 'Ada Lovelace', role: 'operator', disabled: false, source: 'single-sign-on' },
+    name: 'ada',
+    fullName: 'Ada Lovelace',
+    role: 'operator',
+    disabled: false,
+    source: 'single-sign-on',
   })
   const audit = (await t.send('GET', '/api/v1/audit', admin)).json().items[0]
   expect(audit).toMatchObject({ who: 'ada', action: 'session.create', outcome: 'ok' })

@@ -61,8 +61,16 @@ export const SsoRecord = z.strictObject({ format: z.literal(1), ...common, clien
 export type SsoConfig = Omit<z.infer<typeof SsoRecord>, 'format'>
 
 export const NO_SSO: SsoConfig = {
-  ...{ enabled: false, name: 'single sign-on', issuer: '', clientId: '', clientSecret: null, ca: null },
-  ...{ scope: 'openid profile email', groupsClaim: 'groups', groups: [], otherwise: null },
+  enabled: false,
+  name: 'single sign-on',
+  issuer: '',
+  clientId: '',
+  clientSecret: null,
+  ca: null,
+  scope: 'openid profile email',
+  groupsClaim: 'groups',
+  groups: [],
+  otherwise: null,
 }
 
 /** The page of the provider, to be opened by the browser. */

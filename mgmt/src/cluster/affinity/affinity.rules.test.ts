@@ -4,7 +4,11 @@ import type { RuleConfig } from './affinity.schema.ts'
 
 const HOSTS = new Map(['a', 'b', 'c'].map(id => [id, `host-${id}`]))
 const vm = (id: string, hostId: string, more: Partial<LocatedVm> = {}): LocatedVm => ({
-  ...{ id, name: id, tags: ['web'], hostId, isOn: true },
+  id,
+  name: id,
+  tags: ['web'],
+  hostId,
+  isOn: true,
   ...more,
 })
 const rule = (type: RuleConfig['type'], more: Partial<RuleConfig> = {}): Rule => ({
@@ -21,7 +25,8 @@ describe('a host for a VM', () => {
     const vms = [vm('web-1', 'a'), vm('db', 'b', { tags: [] }), vm('web-2', 'c', { isOn: false })]
     expect(judge([rule('apart')], 'a', vms)).toEqual({
       refusal: 'has "web-1", and the rule "Rule apart" keeps them apart',
-      ...{ broken: 1, later: 0 },
+      broken: 1,
+      later: 0,
     })
     expect(judge([rule('apart')], 'b', vms)).toEqual({ broken: 0, later: 0 })
     expect(judge([rule('apart')], 'c', vms)).toEqual({ broken: 0, later: 1 })

@@ -14,12 +14,29 @@ import {
 import { violationsOf } from './violations.rules.ts'
 
 const host = (id: string, more: Partial<LoadedHost> = {}): LoadedHost => ({
-  ...{ id, name: id, threads: 16, memoryMiB: 65_536, cpuUse: 0.2, memoryUse: 2_000, givenMemoryMiB: 0, accepts: true },
+  id,
+  name: id,
+  threads: 16,
+  memoryMiB: 65_536,
+  cpuUse: 0.2,
+  memoryUse: 2_000,
+  givenMemoryMiB: 0,
+  accepts: true,
   ...more,
 })
 const vm = (id: string, hostId: string, cpuUse: number, more: Partial<LoadedVm> = {}): LoadedVm => ({
-  ...{ id, name: id, tags: [], hostId, isOn: true, cpus: 4, memoryMiB: 4_096, cpuUse, memoryUse: 2_000 },
-  ...{ isResting: false, isBusy: false, ...more },
+  id,
+  name: id,
+  tags: [],
+  hostId,
+  isOn: true,
+  cpus: 4,
+  memoryMiB: 4_096,
+  cpuUse,
+  memoryUse: 2_000,
+  isResting: false,
+  isBusy: false,
+  ...more,
 })
 const rule = (type: RuleConfig['type'], more: Partial<RuleConfig> = {}): Rule => ({
   id: type,
@@ -28,7 +45,11 @@ const rule = (type: RuleConfig['type'], more: Partial<RuleConfig> = {}): Rule =>
 })
 /** Hosts with the load of these VMs. */
 const situation = (hosts: LoadedHost[], vms: LoadedVm[], more: Partial<Situation> = {}): Situation => ({
-  ...{ vms, rules: [], threshold: 'clear', barred: new Set<string>(), most: 10 },
+  vms,
+  rules: [],
+  threshold: 'clear',
+  barred: new Set<string>(),
+  most: 10,
   hosts: hosts.map(each => {
     const own = vms.filter(({ hostId }) => hostId === each.id)
     const sum = (of: (vm: LoadedVm) => number) => own.reduce((total, vm) => total + of(vm), 0)
@@ -128,7 +149,11 @@ function randomSituation(seed: number): Situation {
   const vms = Array.from({ length: below(40) }, (_, index) => {
     const [cpus, memoryMiB] = [1 << below(4), 1_024 << below(4)]
     return vm(`v${index}`, maybe(0.5) ? 'h0' : anyHost(), cpus * next(), {
-      ...{ cpus, memoryMiB, memoryUse: memoryMiB * next(), isResting: maybe(0.1), isBusy: maybe(0.05) },
+      cpus,
+      memoryMiB,
+      memoryUse: memoryMiB * next(),
+      isResting: maybe(0.1),
+      isBusy: maybe(0.05),
       tags: tags.filter(() => maybe(0.15)),
     })
   })

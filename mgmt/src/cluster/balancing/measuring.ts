@@ -69,10 +69,17 @@ export function createMeasuring({ most, restMs }: { most: number; restMs: number
           // Only running VMs can move without an interruption, and one that has just started is not known yet.
           const isResting = state.power !== 'running' || samples.length < most || now < restsUntil
           return {
-            ...{ id, name, tags: config.tags, hostId: state.hostId, isOn: true, isResting },
+            id,
+            name,
+            tags: config.tags,
+            hostId: state.hostId,
+            isOn: true,
+            isResting,
             isBusy: state.taskId !== null,
-            ...{ cpus: config.cpus, memoryMiB: config.memoryMiB },
-            ...{ cpuUse: mean(samples, each => each.cpu), memoryUse: mean(samples, each => each.memory) },
+            cpus: config.cpus,
+            memoryMiB: config.memoryMiB,
+            cpuUse: mean(samples, each => each.cpu),
+            memoryUse: mean(samples, each => each.memory),
           }
         }),
       }

@@ -59,7 +59,10 @@ export function createPlanner(
       for (const [key, until] of barred) if (until < now) barred.delete(key)
       const rests = (id: string) => now < Date.parse(moved[id] ?? '') + restMs
       const situation = {
-        ...{ hosts: measured.hosts, rules: await rules(), threshold, most: MOST },
+        hosts: measured.hosts,
+        rules: await rules(),
+        threshold,
+        most: MOST,
         vms: measured.vms.map(vm => (rests(vm.id) ? { ...vm, isResting: true } : vm)),
       }
       const hostIds = measured.hosts.map(({ id }) => id)
@@ -70,7 +73,8 @@ export function createPlanner(
         return moves.map(move => ({
           ...move,
           vmName: measured.vms.find(({ id }) => id === move.vmId)?.name ?? move.vmId,
-          ...{ fromName: nameOf(move.fromId), toName: nameOf(move.toId) },
+          fromName: nameOf(move.fromId),
+          toName: nameOf(move.toId),
         }))
       }
       return []

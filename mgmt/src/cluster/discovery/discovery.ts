@@ -20,7 +20,10 @@ const Text = z.object({
 
 /** Without empty values, which the format cannot distinguish from flags. */
 const textOf = ({ id, name, version, model, state, clusterName }: Announcement): Record<string, string> => ({
-  ...{ id, name, version, state },
+  id,
+  name,
+  version,
+  state,
   ...(clusterName !== null && { cluster: clusterName }),
   ...(model !== '' && { model: model.slice(0, 100) }),
 })

@@ -17,8 +17,13 @@ afterAll(() => Promise.all([alpha.close(), bravo.close()]))
 
 test('a new host is found with its information, and so are its changes', async () => {
   const host: Announcement = {
-    ...{ id: newId(), name: 'bravo', port: 9444, version: '1.0', model: 'Example Server 7' },
-    ...{ state: 'new', clusterName: null },
+    id: newId(),
+    name: 'bravo',
+    port: 9444,
+    version: '1.0',
+    model: 'Example Server 7',
+    state: 'new',
+    clusterName: null,
   }
   const seen = () => alpha.found().filter(({ id }) => id === host.id)
   const begin = performance.now()

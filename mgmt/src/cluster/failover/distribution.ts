@@ -26,8 +26,11 @@ export function createDistribution(options: {
   const distribute = async ({ lease, revision }: StoredLease, name: string): Promise<void> => {
     const { hostId, turn } = lease
     const spec = {
-      ...{ kind: 'cluster.failover', title: `Start the VMs of ${name} on other hosts`, requestor: 'system' },
-      ...{ targets: [{ kind: 'hosts' as const, id: hostId, name }], cancellable: true },
+      kind: 'cluster.failover',
+      title: `Start the VMs of ${name} on other hosts`,
+      requestor: 'system',
+      targets: [{ kind: 'hosts' as const, id: hostId, name }],
+      cancellable: true,
     }
     const { id } = await core.tasks.start(spec, async task => {
       task.log(`${name} does not respond any more, and has ended its protected VMs`)

@@ -8,7 +8,9 @@ const idOf = (number: number) => `0192d4f0-0000-7000-8000-${number.toString(16).
 const macOf = (number: number) => `52:54:00:00:00:${number.toString(16).padStart(2, '0')}`
 
 const record = (kind: string, id: string, name: string, config: object = {}): HostRecord => ({
-  ...{ kind, id, isUnique: kind !== 'snapshots' },
+  kind,
+  id,
+  isUnique: kind !== 'snapshots',
   value: { name, hostId: HOST, config },
 })
 const vm = (id: string, name: string, macs: string[] = [], networkId = idOf(0)) =>
@@ -16,7 +18,9 @@ const vm = (id: string, name: string, macs: string[] = [], networkId = idOf(0)) 
 const network = (id: string, name: string, vlan: number | null) =>
   record('networks', id, name, { network: { type: 'bridged', vlan } })
 const host = (records: HostRecord[], isOff = true): JoiningHost => ({
-  ...{ id: HOST, name: 'bravo', records },
+  id: HOST,
+  name: 'bravo',
+  records,
   isOff: () => isOff,
 })
 

@@ -42,7 +42,9 @@ export function createPairingService({ setup, codes, tell, self }: PairingOption
     { id, name, joins }: Pick<Partner, 'id' | 'name' | 'joins'>,
   ): Partner => {
     const partner: Partner = {
-      ...{ id, name, joins },
+      id,
+      name,
+      joins,
       tell: (path, response, timeoutMs) =>
         tell(address, { path, body: () => ({ token }), response, ...(timeoutMs === undefined ? {} : { timeoutMs }) }),
     }

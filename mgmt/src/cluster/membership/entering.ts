@@ -48,8 +48,12 @@ export async function enterCluster(
     await commitInBatches(cluster, takenBack)
     const joinedAt = new Date().toISOString()
     const record: MemberRecord = {
-      ...{ format: 1, ...self, name: planned.hostName },
-      ...{ state: 'joining', voter: false, joinedAt },
+      format: 1,
+      ...self,
+      name: planned.hostName,
+      state: 'joining',
+      voter: false,
+      joinedAt,
     }
     const member: Operation = { op: 'put', key: memberKey(hostId), value: record }
     return (await commitInBatches(cluster, [member, ...putsOf(planned.records)], [])) ? planned : undefined

@@ -3,7 +3,9 @@ import type { Heard } from '../gossip/gossip.rules.ts'
 import { endpointsOf, endpointsOfUnknownHosts } from './member.addresses.ts'
 
 const member = (id: string, voter: boolean) => ({
-  ...{ id, voter, addresses: [`192.0.2.${id}`] },
+  id,
+  voter,
+  addresses: [`192.0.2.${id}`],
   ports: { api: 1, store: 2379, storePeers: 2380, gossip: 4 },
 })
 

@@ -5,7 +5,9 @@ import { putsOf, readShared, recordsIn } from '../records/shared-records.ts'
 import { finishRemovals, removeGoneHost, removeRecordsOf } from './removing.ts'
 
 const record = (kind: string, id: string, hostId: string, config: object = {}) => ({
-  ...{ kind, id, isUnique: true },
+  kind,
+  id,
+  isUnique: true,
   value: { name: `name-${id}`, hostId, config },
 })
 const RECORDS = [

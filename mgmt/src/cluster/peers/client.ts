@@ -87,7 +87,11 @@ export function createPeerClient(options: {
   const agent = new Agent({ keepAlive: true, maxCachedSessions: 0 })
   signal.addEventListener('abort', () => agent.destroy(), { once: true })
   const self: Caller = {
-    ...{ id: options.hostId, name: 'system', role: 'administrator', via: 'token', address: '' },
+    id: options.hostId,
+    name: 'system',
+    role: 'administrator',
+    via: 'token',
+    address: '',
     requestId: '',
   }
   const nameOf = (hostId: string) => members.get(hostId)?.name ?? hostId
@@ -112,12 +116,15 @@ export function createPeerClient(options: {
     const { method = 'GET', path, caller, freshConnection, signal } = wanted
     const settings: RequestOptions & { secureContext: SecureContext } = {
       agent: freshConnection ? new Agent({ maxCachedSessions: 0 }) : agent,
-      ...{ host: hostId, servername: hostId, port: members.get(hostId)?.ports.api, lookup, secureContext },
-      ...{
-        method,
-        path,
-        headers: { ...framed(wanted), [CALLER_HEADER]: encodeCaller(caller ?? { ...self, requestId: newId() }) },
-      },
+      host: hostId,
+      servername: hostId,
+      port: members.get(hostId)?.ports.api,
+      lookup,
+      secureContext,
+
+      method,
+      path,
+      headers: { ...framed(wanted), [CALLER_HEADER]: encodeCaller(caller ?? { ...self, requestId: newId() }) },
       ...(signal && { signal }),
     }
     const request = send(settings)

@@ -108,8 +108,11 @@ describe('a request to any host', () => {
     const { id } = (await a().send('POST', '/api/v1/uploads', headers, body)).json()
     expect((await b().deps.features.storage.service.uploads.get(id)).name).toBe('from-afar')
     const request = requestHttps({
-      ...{ host: '127.0.0.1', port: (a().app.server.address() as AddressInfo).port, rejectUnauthorized: false },
-      ...{ method: 'PATCH', path: `/api/v1/uploads/${id}` },
+      host: '127.0.0.1',
+      port: (a().app.server.address() as AddressInfo).port,
+      rejectUnauthorized: false,
+      method: 'PATCH',
+      path: `/api/v1/uploads/${id}`,
       headers: { ...headers, 'upload-offset': '0', 'content-type': 'application/octet-stream' },
     })
     request.end(content)
@@ -121,8 +124,11 @@ describe('a request to any host', () => {
       rejectUnauthorized: false,
     })
     const stream = client.request({
-      ...{ ':method': 'PATCH', ':path': `/api/v1/uploads/${id}`, ...headers },
-      ...{ 'upload-offset': '7', 'content-type': 'application/octet-stream' },
+      ':method': 'PATCH',
+      ':path': `/api/v1/uploads/${id}`,
+      ...headers,
+      'upload-offset': '7',
+      'content-type': 'application/octet-stream',
     })
     stream.write(Buffer.alloc(MIB))
     let reason = ''
@@ -157,7 +163,8 @@ describe('a request to any host', () => {
     }
     const { port } = a().app.server.address() as AddressInfo
     const socket = new WebSocket(`wss://127.0.0.1:${port}/api/v1/vms/${vm.id}/console/vnc`, {
-      ...{ headers, rejectUnauthorized: false },
+      headers,
+      rejectUnauthorized: false,
     })
     const [data] = await once(socket, 'message')
     expect(String(data)).toBe('RFB 003.008\n')
@@ -170,8 +177,14 @@ describe('a request to any host', () => {
     const { port } = a().app.server.address() as AddressInfo
     const send = async (method: string, more: Record<string, string>, body?: string) => {
       const request = requestHttps({
-        ...{ host: '127.0.0.1', port, rejectUnauthorized: false, agent: false, signal: AbortSignal.timeout(5_000) },
-        ...{ method, path: `/api/v1/vms/${vmOf(b()).id}`, headers: { ...headers, ...more } },
+        host: '127.0.0.1',
+        port,
+        rejectUnauthorized: false,
+        agent: false,
+        signal: AbortSignal.timeout(5_000),
+        method,
+        path: `/api/v1/vms/${vmOf(b()).id}`,
+        headers: { ...headers, ...more },
       })
       request.end(body)
       const [response] = await once(request, 'response')
@@ -205,8 +218,15 @@ describe('the listener for members', () => {
       keys === undefined ? [] : [keys.cert, keys.key, keys.ca].map(path => readFile(path)),
     )
     const request = requestHttps({
-      ...{ host: '127.0.0.1', port, servername: hostId, path: '/api/v1/vms', agent: false },
-      ...{ cert, key, ca, rejectUnauthorized: false },
+      host: '127.0.0.1',
+      port,
+      servername: hostId,
+      path: '/api/v1/vms',
+      agent: false,
+      cert,
+      key,
+      ca,
+      rejectUnauthorized: false,
       headers: { [CALLER_HEADER]: encodeCaller(SYSTEM) },
     })
     request.end()

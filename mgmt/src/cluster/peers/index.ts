@@ -135,7 +135,12 @@ export function createPeers(options: {
         core.events.relay({ type: 'resource', seq: 0, at, kind: 'members', id, change: 'updated' })
       })
       const others = followOthers({
-        ...{ core, members, peers: client, withoutHost, isHeld: () => holders > 0, signal: ending.signal },
+        core,
+        members,
+        peers: client,
+        withoutHost,
+        isHeld: () => holders > 0,
+        signal: ending.signal,
         relay: core.events.relay,
       })
       const isOther = (hostId: string) => !core.owns({ hostId })

@@ -51,7 +51,10 @@ export async function listenForMembers(
       return undefined
     const { id, name, role, via, address, because } = caller
     return {
-      ...{ principal: { id, name, role, via }, address, requestId: caller.requestId, because },
+      principal: { id, name, role, via },
+      address,
+      requestId: caller.requestId,
+      because,
       connectedAtMs: connection.connectedAtMs,
       isOpen: () => !socket.destroyed,
     }

@@ -43,7 +43,9 @@ test('a VM is moved to a host that reaches the pools with its disks', async () =
       { id: bravo, name: 'bravo', problem: unreached, liveProblem: unreached, poolIds: [] },
       { id: charlie, name: 'charlie', problem: null, liveProblem: null, poolIds: [] },
     ],
-    ...{ bestId: charlie, copied: [], pools: [] },
+    bestId: charlie,
+    copied: [],
+    pools: [],
   })
   await core.close()
 })
@@ -54,8 +56,9 @@ test('a VM is not moved to a host without the features of its processor', async 
   const host = (id: string, name: string, level: number) =>
     ({ id, name, state: { status: 'online', cpu: { threads: 8, level }, memoryBytes: 2 ** 35 } }) as Host
   const all = {
-    ...{ hosts: async () => [host(alpha, 'alpha', 3), host(bravo, 'bravo', 2)] },
-    ...{ vms: async () => [], pools: async () => [] },
+    hosts: async () => [host(alpha, 'alpha', 3), host(bravo, 'bravo', 2)],
+    vms: async () => [],
+    pools: async () => [],
   }
   const vm = (change: object) => ({ name: 'web', hostId: alpha, config: { ...testSpec({}).config, ...change } })
   const cluster = { store: core.store, all }
@@ -89,7 +92,8 @@ test('a disk that only its host has goes to a pool that the other host reaches, 
   const pool = { id: nas, name: 'nas', config: { shared: true }, state: { hosts, availableBytes: 2 ** 40 } } as Pool
   const all = {
     hosts: async () => [host(alpha, 'alpha'), host(bravo, 'bravo'), host(charlie, 'charlie')],
-    ...{ vms: async () => [], pools: async () => [pool, local] },
+    vms: async () => [],
+    pools: async () => [pool, local],
   }
   const cluster = { store: core.store, all }
   const disks = [{ id: newId(), volumeId, bus: 'virtio' as const }]
@@ -106,14 +110,13 @@ test('a disk that only its host has goes to a pool that the other host reaches, 
   expect(await chooseOtherHost(vm, { poolId: nas }, coming, cluster)).toMatchObject({ id: charlie })
   expect(await judgeOtherHosts(vm, coming, cluster)).toMatchObject({
     hosts: [{ poolIds: [nas, itsPool] }, { poolIds: [nas] }],
-    ...{
-      bestId: charlie,
-      copied: [volumeId],
-      pools: [
-        { id: nas, shared: true },
-        { id: itsPool, shared: false },
-      ],
-    },
+
+    bestId: charlie,
+    copied: [volumeId],
+    pools: [
+      { id: nas, shared: true },
+      { id: itsPool, shared: false },
+    ],
   })
   await core.close()
 })

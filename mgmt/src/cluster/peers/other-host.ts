@@ -113,7 +113,10 @@ async function roomsFor(
       (vm.running && host ? (whyNotWhileRunning(vm, host, hosts, exclusive) ?? null) : null)
     const arriving = coming.filter(({ hostId }) => hostId === room.id)
     return {
-      ...{ ...room, problem, copies, vms: room.vms + arriving.length },
+      ...room,
+      problem,
+      copies,
+      vms: room.vms + arriving.length,
       givenCpus: arriving.reduce((sum, { cpus }) => sum + cpus, room.givenCpus),
       givenMemoryMiB: arriving.reduce((sum, { memoryMiB }) => sum + memoryMiB, room.givenMemoryMiB),
     }
@@ -142,7 +145,11 @@ const isOlder = (host: Host | undefined, hosts: readonly Host[], than: string): 
   compareVersions(host?.state.version ?? '', hosts.find(({ id }) => id === than)?.state.version ?? '') < 0
 
 const needsOf = ({ config }: MovingVm) => ({
-  ...{ cpus: config.cpus, cpuLevel: neededCpuLevel(config), memoryMiB: config.memoryMiB, diskGiB: 0, only: [] },
+  cpus: config.cpus,
+  cpuLevel: neededCpuLevel(config),
+  memoryMiB: config.memoryMiB,
+  diskGiB: 0,
+  only: [],
 })
 
 /**

@@ -105,7 +105,10 @@ export async function passOn(
   if (hasBody) endBodyWith(reply, request)
   const body = options.body ?? (hasBody ? raw : undefined)
   const response: IncomingMessage = await peers.request(hostId, {
-    ...{ method, path, headers: headersToPass(request.headers), signal: left.signal },
+    method,
+    path,
+    headers: headersToPass(request.headers),
+    signal: left.signal,
     ...(options.freshConnection && { freshConnection: true }),
     ...(body === undefined ? {} : { body }),
     caller: callerOf(request, options.because),

@@ -8,8 +8,11 @@ import { QUICK, serveQuickly } from './quick-server.ts'
 import type { Read } from './reads.ts'
 
 const by = (name: string, requestId: string): PassedOn => ({
-  ...{ principal: { id: name, name, role: 'viewer', via: 'token' }, address: '192.0.2.7', requestId },
-  ...{ connectedAtMs: 0, isOpen: () => true },
+  principal: { id: name, name, role: 'viewer', via: 'token' },
+  address: '192.0.2.7',
+  requestId,
+  connectedAtMs: 0,
+  isOpen: () => true,
 })
 
 /** A member with these resources, and a client for it. */

@@ -5,8 +5,11 @@ import type { PassedOn } from '../../core/http/forwarded.ts'
 import { collectReads } from './reads.ts'
 
 const by = (role: Role): PassedOn => ({
-  ...{ principal: { id: 'me', name: 'me', role, via: 'token' }, address: '', requestId: '7' },
-  ...{ connectedAtMs: 0, isOpen: () => true },
+  principal: { id: 'me', name: 'me', role, via: 'token' },
+  address: '',
+  requestId: '7',
+  connectedAtMs: 0,
+  isOpen: () => true,
 })
 
 test('reads with the handler of the route, and checks its permission', async () => {

@@ -13,7 +13,9 @@ export async function openWebSocket(
 ): Promise<Duplex> {
   signal.throwIfAborted()
   const socket = new WebSocket(url, {
-    ...{ headers, createConnection: open, handshakeTimeout: OPEN_MS },
+    headers,
+    createConnection: open,
+    handshakeTimeout: OPEN_MS,
     // Screens are compressed already.
     perMessageDeflate: false,
   })

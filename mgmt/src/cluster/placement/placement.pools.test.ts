@@ -27,7 +27,8 @@ test('a new VM is placed where its pools are online and have space', async () =>
   const local = { id: own, name: 'disk', config: { shared: false, hostId: bravo }, state } as Pool
   const all = {
     hosts: async () => [host(alpha, 'alpha'), host(bravo, 'bravo')],
-    ...{ vms: async () => [], pools: async () => [seenBy(alpha, 'offline'), seenBy(bravo, 'online'), local] },
+    vms: async () => [],
+    pools: async () => [seenBy(alpha, 'offline'), seenBy(bravo, 'online'), local],
   }
   const choose = (...disks: object[]) => chooseForVm({ name: 'web', disks }, core.store, all)
 

@@ -2,8 +2,16 @@ import { describe, expect, it } from 'vitest'
 import { type Needs, placeVm, type Room, type Strategy } from './placement.rules.ts'
 
 const room = (name: string, change: Partial<Room> = {}): Room => ({
-  ...{ id: `id-${name}`, name, problem: null, threads: 16, givenCpus: 0, memoryMiB: 65_536, givenMemoryMiB: 0 },
-  ...{ poolGiB: 1_000, freePoolGiB: 1_000, vms: 0 },
+  id: `id-${name}`,
+  name,
+  problem: null,
+  threads: 16,
+  givenCpus: 0,
+  memoryMiB: 65_536,
+  givenMemoryMiB: 0,
+  poolGiB: 1_000,
+  freePoolGiB: 1_000,
+  vms: 0,
   ...change,
 })
 const needs: Needs = { cpus: 2, cpuLevel: 0, memoryMiB: 4_096, diskGiB: 20, only: [] }

@@ -142,11 +142,17 @@ export function roomsOf(hosts: readonly Host[], vms: readonly Vm[], pools: reado
     const isInMaintenance = state.maintenance === 'on' || state.maintenance === 'entering'
     const problem = problems[state.status] ?? (isInMaintenance ? 'is in maintenance mode' : null)
     return {
-      ...{ id, name, problem, threads: state.cpu.threads, cpuLevel: state.cpu.level, vms: own.length },
+      id,
+      name,
+      problem,
+      threads: state.cpu.threads,
+      cpuLevel: state.cpu.level,
+      vms: own.length,
       givenCpus: on.reduce((sum, vm) => sum + vm.config.cpus, 0),
       memoryMiB: state.memoryBytes / MIB,
       givenMemoryMiB: on.reduce((sum, vm) => sum + vm.config.memoryMiB, 0),
-      ...{ poolGiB: (pool?.capacityBytes ?? 0) / GIB, freePoolGiB: (pool?.availableBytes ?? 0) / GIB },
+      poolGiB: (pool?.capacityBytes ?? 0) / GIB,
+      freePoolGiB: (pool?.availableBytes ?? 0) / GIB,
     }
   })
 }

@@ -5,7 +5,9 @@ import { bringRecords } from './bring-records.ts'
 import { putsOf } from './shared-records.ts'
 
 const record = (kind: string, id: string, name: string, config: object, hostId = 'alpha') => ({
-  ...{ kind, id, isUnique: true },
+  kind,
+  id,
+  isUnique: true,
   value: { name, hostId, config },
 })
 const bridged = (id: string, vlan: number, hostId?: string) =>

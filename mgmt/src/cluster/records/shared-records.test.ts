@@ -4,13 +4,18 @@ import { recordsToTake } from './own-store.ts'
 import { inheritedFrom, recordsOfHost, withoutKnown } from './shared-records.ts'
 
 const pool = (id: string, hostId: string, config: object) => ({
-  ...{ kind: 'pools', id, isUnique: true },
+  kind: 'pools',
+  id,
+  isUnique: true,
   value: { name: id, hostId, config: { type: 'directory', ...config } },
 })
 const [nas, disk] = [pool('nas', 'alpha', { shared: true }), pool('disk', 'alpha', {})]
 const setting = (id: string, value: object = {}) => ({ kind: 'settings', id, isUnique: false, value })
 const entry = (kind: 'pools' | 'folders' | 'settings', id: string) => ({
-  ...{ key: recordKey(kind, id), value: {}, revision: 1, createRevision: 1 },
+  key: recordKey(kind, id),
+  value: {},
+  revision: 1,
+  createRevision: 1,
 })
 const idsOf = (records: readonly { id: string }[]) => records.map(({ id }) => id)
 

@@ -5,7 +5,9 @@ import { putsOf, readShared, recordsIn } from './shared-records.ts'
 import { volumesToTakeBack, withoutKnownImages } from './shared-volumes.ts'
 
 const record = (kind: string, id: string, config: object, more: object = {}) => ({
-  ...{ kind, id, isUnique: true },
+  kind,
+  id,
+  isUnique: true,
   value: { name: `name-${id}`, hostId: 'alpha', config, ...more },
 })
 const RECORDS = [

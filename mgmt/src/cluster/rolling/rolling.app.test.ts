@@ -47,7 +47,9 @@ test('one upload updates all hosts, the one that has it last', async () => {
   const { service } = alpha.deps.features.updates
   await service.receive(alpha.id, Readable.from([testBundle('9.0.0')]))
   expect(await check(true)).toMatchObject({
-    ...{ version: '9.0.0', obstacles: [], hosts: [{ name: 'bravo' }, { name: 'alpha' }] },
+    version: '9.0.0',
+    obstacles: [],
+    hosts: [{ name: 'bravo' }, { name: 'alpha' }],
     warnings: [expect.stringContaining('only voting host')],
   })
   const { error, log, progress } = await alpha.run('POST', PATH, { update: true, moveVms: true })

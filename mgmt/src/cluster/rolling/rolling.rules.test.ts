@@ -8,7 +8,14 @@ import type { Plan } from './rolling.schema.ts'
 
 const AT = '2026-01-01T12:00:00.000Z'
 const member = (name: string, change: Partial<ClusterMember> = {}): ClusterMember => ({
-  ...{ id: name, name, addresses: [], version: '1', status: 'online', since: null, voter: true, joinedAt: AT },
+  id: name,
+  name,
+  addresses: [],
+  version: '1',
+  status: 'online',
+  since: null,
+  voter: true,
+  joinedAt: AT,
   certificate: null,
   ...change,
 })
@@ -44,8 +51,17 @@ describe('an update of all', () => {
 
 describe('the plan', () => {
   const plan: Plan = {
-    ...{ format: 1, version: null, moveVms: false, requestor: 'admin', startedAt: AT, status: 'running', error: null },
-    ...{ taskId: newId(), taskHostId: 'a', sourceId: 'a', hosts: ['a', 'b'].map(id => newTurn({ id, name: id })) },
+    format: 1,
+    version: null,
+    moveVms: false,
+    requestor: 'admin',
+    startedAt: AT,
+    status: 'running',
+    error: null,
+    taskId: newId(),
+    taskHostId: 'a',
+    sourceId: 'a',
+    hosts: ['a', 'b'].map(id => newTurn({ id, name: id })),
   }
 
   it('gives the turn to the next host, unless it is to stop', () => {

@@ -16,8 +16,16 @@ export function hostGoingDown(plan: Plan): string | undefined {
 }
 
 export const newTurn = ({ id, name }: Pick<Turn, 'id' | 'name'>): Turn => ({
-  ...{ id, name, step: 'waiting', since: null, waitsFor: null, isSkipped: false },
-  ...{ bootId: null, nextVersion: null, isInMaintenance: false, hasBegun: false },
+  id,
+  name,
+  step: 'waiting',
+  since: null,
+  waitsFor: null,
+  isSkipped: false,
+  bootId: null,
+  nextVersion: null,
+  isInMaintenance: false,
+  hasBegun: false,
 })
 
 export const changeHost = (plan: Plan, id: string, change: Partial<Turn>): Plan => ({
@@ -57,7 +65,9 @@ export const afterCleanup = (plan: Plan, id: string, since: string, bootId: stri
   const host = plan.hosts.find(host => host.id === id)
   const hasRestarted = plan.version === null && host?.bootId != null && host.bootId !== bootId
   return goOn(plan, id, hasRestarted ? 'returning' : 'waiting', since, {
-    ...{ isInMaintenance: false, hasBegun: false, nextVersion: null },
+    isInMaintenance: false,
+    hasBegun: false,
+    nextVersion: null,
   })
 }
 

@@ -64,16 +64,17 @@ export function createRollingService(
       const { version, hosts, obstacles } = await checks.check(update)
       requireOk(obstacles)
       const plan: Plan = {
-        ...{
-          format: 1,
-          version,
-          moveVms,
-          requestor,
-          startedAt: new Date().toISOString(),
-          status: 'running',
-          error: null,
-        },
-        ...{ taskId: newId(), sourceId: hostId, taskHostId: hostId, hosts: hosts.map(newTurn) },
+        format: 1,
+        version,
+        moveVms,
+        requestor,
+        startedAt: new Date().toISOString(),
+        status: 'running',
+        error: null,
+        taskId: newId(),
+        sourceId: hostId,
+        taskHostId: hostId,
+        hosts: hosts.map(newTurn),
       }
       return await put(plan, before?.revision ?? 0)
     },

@@ -26,8 +26,17 @@ interface Machine {
   reboots: number
 }
 const machine = (name: string): Machine => ({
-  ...{ id: newId(), name, boot: 1, version: '1', next: '1', rolledBack: undefined, maintenance: 'off' },
-  ...{ hasEntered: false, isAbsent: false, hasRebooted: false, reboots: 0 },
+  id: newId(),
+  name,
+  boot: 1,
+  version: '1',
+  next: '1',
+  rolledBack: undefined,
+  maintenance: 'off',
+  hasEntered: false,
+  isAbsent: false,
+  hasRebooted: false,
+  reboots: 0,
 })
 const log = pino({ level: 'silent' })
 const LIMITS = { waitMs: 60_000, copyMs: 60_000, looks: 1 }
@@ -54,8 +63,11 @@ async function runPlan({ version = '2', moment, refusal, isBad = false, before, 
   const hostOf = (own: Machine): OwnHost => ({
     id: own.id,
     now: async () => ({
-      ...{ bootId: `${own.name} ${own.boot}`, version: own.version, nextVersion: own.next },
-      ...{ rolledBack: own.rolledBack, maintenance: own.maintenance },
+      bootId: `${own.name} ${own.boot}`,
+      version: own.version,
+      nextVersion: own.next,
+      rolledBack: own.rolledBack,
+      maintenance: own.maintenance,
     }),
     problem: async () => undefined,
     hasStarted: async () => true,
@@ -101,8 +113,16 @@ async function runPlan({ version = '2', moment, refusal, isBad = false, before, 
   const startSafe = (own: Machine) => createTurn(hostOf(own), plans, log, LIMITS)
   const services = new Map(machines.map(own => [own, startKillable(own)]))
   const plan: Plan = {
-    ...{ format: 1, version, moveVms: false, requestor: 'admin', startedAt: new Date().toISOString() },
-    ...{ status: 'running', error: null, taskId: newId(), taskHostId: newId(), sourceId: newId() },
+    format: 1,
+    version,
+    moveVms: false,
+    requestor: 'admin',
+    startedAt: new Date().toISOString(),
+    status: 'running',
+    error: null,
+    taskId: newId(),
+    taskHostId: newId(),
+    sourceId: newId(),
     hosts: machines.map(newTurn),
   }
   await plans.put(change(plan), 0)

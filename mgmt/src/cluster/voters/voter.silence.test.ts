@@ -6,8 +6,16 @@ import { voterSilence } from './voter.silence.ts'
 
 const MINUTE = 60_000
 const member = (address: string): Member => ({
-  ...{ format: 1, id: newId(), name: address, addresses: [address], port: 443, version: '1', level: 1 },
-  ...{ ports: { api: 2381, store: 2379, storePeers: 2380, gossip: 7946 }, state: 'active', voter: true },
+  format: 1,
+  id: newId(),
+  name: address,
+  addresses: [address],
+  port: 443,
+  version: '1',
+  level: 1,
+  ports: { api: 2381, store: 2379, storePeers: 2380, gossip: 7946 },
+  state: 'active',
+  voter: true,
   joinedAt: new Date(0).toISOString(),
 })
 

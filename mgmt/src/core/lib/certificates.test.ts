@@ -99,7 +99,9 @@ describe('a chain', () => {
 
   it('reports missing certificates', () => {
     expect(order(`${root.certificate}${server.certificate}`)).toEqual({
-      ...{ chain: ['CN=host-1.example.org'], others: ['CN=Root'], complete: false },
+      chain: ['CN=host-1.example.org'],
+      others: ['CN=Root'],
+      complete: false,
     })
     expect(order(root.certificate)).toBeUndefined()
   })

@@ -2,7 +2,11 @@ import { expect, it } from 'vitest'
 import { byDisk, type DiskIdentity } from './disk-paths.ts'
 
 const disk = (changes: Partial<DiskIdentity> = {}): DiskIdentity => ({
-  ...{ wwn: '0x5000c500a1b2c3d4', serial: 'ZA1', model: 'ST4000', sizeBytes: 4e12, transport: 'sas' },
+  wwn: '0x5000c500a1b2c3d4',
+  serial: 'ZA1',
+  model: 'ST4000',
+  sizeBytes: 4e12,
+  transport: 'sas',
   ...changes,
 })
 

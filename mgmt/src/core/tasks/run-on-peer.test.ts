@@ -8,8 +8,19 @@ import type { Task } from './task.schema.ts'
 
 const at = (second: number) => `2026-01-01T00:00:0${second}.000Z`
 const task = (change: Partial<Task>): Task => ({
-  ...{ id: newId(), kind: 'pool.add-disks', title: 'Add disks', targets: [], requestor: 'system', status: 'running' },
-  ...{ progress: null, cancellable: false, log: [], error: null, createdAt: at(0), startedAt: at(0), endedAt: null },
+  id: newId(),
+  kind: 'pool.add-disks',
+  title: 'Add disks',
+  targets: [],
+  requestor: 'system',
+  status: 'running',
+  progress: null,
+  cancellable: false,
+  log: [],
+  error: null,
+  createdAt: at(0),
+  startedAt: at(0),
+  endedAt: null,
   ...change,
 })
 
@@ -17,7 +28,8 @@ const task = (change: Partial<Task>): Task => ({
 function peerWith(...responses: (readonly [status: number, body: object] | Error)[]) {
   const asked: string[] = []
   const peers: MemberPort = {
-    ...{ hostIds: () => [], hostName: id => id },
+    hostIds: () => [],
+    hostName: id => id,
     async request(_hostId, { method, path }) {
       asked.push(`${method} ${path}`)
       const next = responses.shift()

@@ -19,7 +19,8 @@ export async function askPeer(
   { method = 'GET', path, body, signal }: { method?: string; path: string; body?: object; signal?: AbortSignal },
 ): Promise<unknown> {
   const response = await peers.request(hostId, {
-    ...{ method, path },
+    method,
+    path,
     ...(body && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
     ...(signal && { signal }),
   })

@@ -74,12 +74,28 @@ async function setUp(pebbleOptions: Partial<PebbleOptions> = {}) {
     },
   )
   const settings: AcmeUpdate = {
-    ...{ enabled: true, directory: pebble.directoryAt(), contact: null, names: [NAME], termsAgreed: true },
-    ...{ ca: pebble.ca, externalAccount: null },
+    enabled: true,
+    directory: pebble.directoryAt(),
+    contact: null,
+    names: [NAME],
+    termsAgreed: true,
+    ca: pebble.ca,
+    externalAccount: null,
   }
   const order = async () => await core.tasks.wait((await service.order(120, admin)).id)
   return {
-    ...{ directory, core, store, changes, certificates, challenges, plain, pebble, clock, pauses, service, settings },
+    directory,
+    core,
+    store,
+    changes,
+    certificates,
+    challenges,
+    plain,
+    pebble,
+    clock,
+    pauses,
+    service,
+    settings,
     order,
     async state() {
       return (await service.get()).acme.state

@@ -71,7 +71,13 @@ export const AcmeUpdate = z.strictObject({
 export type AcmeUpdate = z.infer<typeof AcmeUpdate>
 
 export const NO_ACME: AcmeConfig = {
-  ...{ enabled: false, directory: '', contact: null, names: [], termsAgreed: false, ca: null, externalAccount: null },
+  enabled: false,
+  directory: '',
+  contact: null,
+  names: [],
+  termsAgreed: false,
+  ca: null,
+  externalAccount: null,
 }
 
 /** A certificate with the settings of its order. */

@@ -29,7 +29,11 @@ interface Answer {
 const ask = (session: ClientHttp2Session, method: string, path: string, headers: object = {}, body?: object) =>
   new Promise<Answer>((resolve, reject) => {
     const stream = session.request({
-      ...{ ':method': method, ':path': `/api/v1${path}`, origin: url, ...admin, ...headers },
+      ':method': method,
+      ':path': `/api/v1${path}`,
+      origin: url,
+      ...admin,
+      ...headers,
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
     })
     let text = ''
@@ -114,7 +118,8 @@ describe('the management network over the API', () => {
     const { headers } = await ask(session, 'GET', `/hosts/${hostId}`)
     const rename = { 'if-match': String(headers.etag) }
     const { body } = await ask(session, 'PATCH', `/hosts/${hostId}`, rename, {
-      ...{ hostName: 'renamed', confirmWithinSeconds: 30 },
+      hostName: 'renamed',
+      confirmWithinSeconds: 30,
     })
     await waitFor(session, body.id, 'waiting')
     await ask(session, 'POST', `/changes/${body.id}/actions/revert`)

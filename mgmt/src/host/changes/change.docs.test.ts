@@ -37,7 +37,9 @@ async function commandsOf(page: string, heading: string): Promise<string> {
 
 async function bash(script: string, variables: Record<string, string>) {
   const child = spawn('bash', ['-euo', 'pipefail', '-c', script], {
-    ...{ cwd: directory, env: { ...process.env, ...variables }, stdio: ['ignore', 'pipe', 'pipe'] },
+    cwd: directory,
+    env: { ...process.env, ...variables },
+    stdio: ['ignore', 'pipe', 'pipe'],
   })
   const output = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) child[name].on('data', chunk => (output[name] += String(chunk)))

@@ -55,8 +55,13 @@ async function service(executor: ChangeExecutor, { bootId = 'boot-1', now = () =
 }
 
 const wanting = (changes: Partial<NewChange> = {}): NewChange => ({
-  ...{ hostId: HOST, kind: 'management-network', title: 'a change', confirmWithinSeconds: 60, addresses: [] },
-  ...{ wanted: 'new', ...changes },
+  hostId: HOST,
+  kind: 'management-network',
+  title: 'a change',
+  confirmWithinSeconds: 60,
+  addresses: [],
+  wanted: 'new',
+  ...changes,
 })
 const until = (changes: ChangeService, id: string, status: ChangeStatus) =>
   vi.waitFor(() => expect(changes.get(id).status).toBe(status), { timeout: 5_000, interval: 5 })

@@ -212,8 +212,16 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
       requireNone(hostId)
       const [id, createdAt] = [newId(), new Date().toISOString()]
       const change: StoredChange = {
-        ...{ format: 1, id, hostId, ...wanted, requestor: name, bootId },
-        ...{ status: 'applying', reason: null, createdAt, endedAt: null },
+        format: 1,
+        id,
+        hostId,
+        ...wanted,
+        requestor: name,
+        bootId,
+        status: 'applying',
+        reason: null,
+        createdAt,
+        endedAt: null,
       }
       const slot: Slot = { change, revision: slots.get(hostId)?.revision ?? 0 }
       await save(slot, change)

@@ -6,9 +6,23 @@ import { labelOfHost, POOL_LABEL } from './pool-owner.rules.ts'
 const TB = 1e12
 
 const disk = (path: string, name: string, changes: Partial<Disk> = {}): Disk => ({
-  ...{ path, links: [`/dev/disk/by-id/${name}`], model: 'Simulated SSD', serial: name.split('_').at(-1) ?? '' },
-  ...{ sizeBytes: 2 * TB, sectorBytes: 512, transport: 'sata', rotational: false, removable: false, readOnly: false },
-  ...{ partitionTable: null, content: null, partitions: [], mountPoints: [], memberOf: [], partOf: [], holders: [] },
+  path,
+  links: [`/dev/disk/by-id/${name}`],
+  model: 'Simulated SSD',
+  serial: name.split('_').at(-1) ?? '',
+  sizeBytes: 2 * TB,
+  sectorBytes: 512,
+  transport: 'sata',
+  rotational: false,
+  removable: false,
+  readOnly: false,
+  partitionTable: null,
+  content: null,
+  partitions: [],
+  mountPoints: [],
+  memberOf: [],
+  partOf: [],
+  holders: [],
   array: null,
   ...changes,
 })
@@ -45,7 +59,11 @@ export function createSimDisks(): SimDisks {
   const disks = [
     disk('/dev/sda', 'ata-Simulated_SSD_SYSTEM', { partitionTable: 'gpt', mountPoints: ['/', '/srv/local'] }),
     disk('/dev/sdb', 'ata-Simulated_HDD_PHOTOS', {
-      ...{ model: 'Simulated HDD', rotational: true, sizeBytes: 4 * TB, partitionTable: 'gpt', partitions: [photos] },
+      model: 'Simulated HDD',
+      rotational: true,
+      sizeBytes: 4 * TB,
+      partitionTable: 'gpt',
+      partitions: [photos],
     }),
     ...['DATA1', 'DATA2', 'DATA3'].map((name, index) =>
       disk(`/dev/sd${'cde'[index]}`, `ata-Simulated_SSD_${name}`, { sizeBytes: (index + 1) * TB }),
@@ -53,7 +71,10 @@ export function createSimDisks(): SimDisks {
     disk('/dev/sdf', 'ata-Simulated_SSD_FAILING'),
     disk('/dev/sdg', 'ata-Simulated_SSD_FORMER', { content: 'xfs' }),
     disk('/dev/mapper/36001405000000001', 'dm-uuid-mpath-36001405000000001', {
-      ...{ model: 'Simulated LUN', serial: 'LUN1', sizeBytes: 5 * TB, transport: 'iscsi' },
+      model: 'Simulated LUN',
+      serial: 'LUN1',
+      sizeBytes: 5 * TB,
+      transport: 'iscsi',
     }),
     disk('/dev/mapper/36001405000000002', CLAIMED, {
       model: 'Simulated array',

@@ -70,7 +70,14 @@ export function createDiskService(
           const isLocked = usedBy === null && disk.content === 'crypto_LUKS'
           const formerEncryptedPool = isLocked ? poolInLabel(await driver.labelOf(disk)) : null
           return {
-            ...{ id: idOf(disk), path, model, serial, sizeBytes, transport, rotational, removable },
+            id: idOf(disk),
+            path,
+            model,
+            serial,
+            sizeBytes,
+            transport,
+            rotational,
+            removable,
             health: await driver.health(disk),
             contents: contentsOf(disk),
             partners: partnersOf(disk, disks),

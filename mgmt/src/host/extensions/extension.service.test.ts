@@ -62,7 +62,8 @@ it('reports what to do when the host has none', async () => {
   const { service } = serviceOn()
   expect(await service.status('ceph', 'charlie')).toEqual({ state: 'missing', version: null, sizeBytes: null })
   await expect(service.activate('ceph', 'charlie')).rejects.toMatchObject({
-    ...{ code: 'illegal_state', message: expect.stringContaining('charlie does not have the Ceph programs') },
+    code: 'illegal_state',
+    message: expect.stringContaining('charlie does not have the Ceph programs'),
   })
   await expect(service.status('ceph', 'delta')).rejects.toMatchObject({ code: 'not_found' })
 })

@@ -15,8 +15,11 @@ export async function extensionsFeature(
   const directory = join(config.stateDir, 'extensions')
   const driver = sim
     ? createSimExtensionDriver({
-        ...{ directory, version: version.replace('+', '.') },
-        ...{ hostIds: sim.hostIds, stepMs: 500, chaosPercent: sim.chaosPercent },
+        directory,
+        version: version.replace('+', '.'),
+        hostIds: sim.hostIds,
+        stepMs: 500,
+        chaosPercent: sim.chaosPercent,
       })
     : createLinuxExtensionDriver({ directory })
   const pem = await readText(config.updateKeyFile)

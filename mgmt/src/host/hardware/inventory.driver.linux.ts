@@ -76,7 +76,8 @@ export function createLinuxInventoryDriver(): InventoryDriver {
         memory: { ecc: memoryEcc, modules: memory },
         pci: await Promise.all(
           pci.map(async device => ({
-            ...{ ...device, ...pciUseOf(device.address) },
+            ...device,
+            ...pciUseOf(device.address),
             virtualFunctions: await readVirtualFunctions(device.address),
           })),
         ),

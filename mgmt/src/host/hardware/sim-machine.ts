@@ -34,8 +34,14 @@ const USED_BY: Record<string, string> = {
 
 /** Devices of a bus share a group. */
 const pci = (address: string, ids: string, vendor: string, device: string, kind: string, driver: string | null) => ({
-  ...{ address, ids, vendor, device, kind, driver },
-  ...{ iommuGroup: Number.parseInt(address.slice(5, 7), 16), usedBy: USED_BY[address] ?? null },
+  address,
+  ids,
+  vendor,
+  device,
+  kind,
+  driver,
+  iommuGroup: Number.parseInt(address.slice(5, 7), 16),
+  usedBy: USED_BY[address] ?? null,
   virtualFunctions: kind === 'Ethernet controller' ? { most: 64, present: 0 } : null,
 })
 
@@ -72,8 +78,12 @@ export function simulatedInventory(index: number, nowMs: number): Omit<Inventory
     bmc: quiet ? null : { interface: 'KCS', version: '2.0', firmware: '1.73' },
     processors: [
       {
-        ...{ socket: 'P0', manufacturer: 'Advanced Micro Devices, Inc.', model: 'AMD EPYC 9124 16-Core Processor' },
-        ...{ cores: 16, threads: 32, maxMhz: 3_700 },
+        socket: 'P0',
+        manufacturer: 'Advanced Micro Devices, Inc.',
+        model: 'AMD EPYC 9124 16-Core Processor',
+        cores: 16,
+        threads: 32,
+        maxMhz: 3_700,
       },
     ],
     microcode: quiet ? '' : '0xa101148',

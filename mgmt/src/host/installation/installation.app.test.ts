@@ -16,7 +16,10 @@ describe('a live system', () => {
 
   const look = async () => Installation.parse((await server.send('GET', '/api/v1/installation', admin)).json())
   const answers = (more: object = {}) => ({
-    ...{ version: 1, disks: { system: SYSTEM }, hostName: 'rack-7', administrator: { password: PASSWORD } },
+    version: 1,
+    disks: { system: SYSTEM },
+    hostName: 'rack-7',
+    administrator: { password: PASSWORD },
     ...more,
   })
   const planFor = async (more?: object) => {
@@ -136,7 +139,9 @@ describe('a live system', () => {
     const disks = { system: SYSTEM, wipe: 'wipe' }
     const { plan } = await planFor({ disks, hostName: 'error-7' })
     const started = await install({
-      ...{ answers: answers({ disks, hostName: 'error-7' }), planId: plan?.id, confirm: '/dev/sda' },
+      answers: answers({ disks, hostName: 'error-7' }),
+      planId: plan?.id,
+      confirm: '/dev/sda',
     })
     const task = await taskOf(started)
     expect(task.status).toBe('failed')

@@ -12,7 +12,8 @@ export const SECRET = 'a password that nobody logs'
 export async function requestFor(driver: InstallationDriver, encryption = 'none'): Promise<BrowserRequest> {
   const answers = JSON.stringify({
     version: 1,
-    ...{ disks: { system: { path: TARGET } }, encryption: { mode: encryption } },
+    disks: { system: { path: TARGET } },
+    encryption: { mode: encryption },
     administrator: { password: SECRET },
   })
   const [parsed, facts] = [parseAnswers(answers), await driver.facts()]

@@ -31,7 +31,11 @@ const newKey = () =>
 export function createSimInstallationDriver({ live, version, stepMs = 0 }: SimInstallationOptions): InstallationDriver {
   const disks = simDisks()
   const image: Facts['image'] = {
-    ...{ version, rootHash: '5a'.repeat(32), espBytes: 50 * MIB, rootBytes: 330 * MIB, verityBytes: 3 * MIB },
+    version,
+    rootHash: '5a'.repeat(32),
+    espBytes: 50 * MIB,
+    rootBytes: 330 * MIB,
+    verityBytes: 3 * MIB,
     sectorBytes: [512],
   }
   const facts = (): Facts => ({ disks: structuredClone(disks), unread: [], image, machine: { uefi: true, tpm2: true } })
@@ -47,16 +51,17 @@ export function createSimInstallationDriver({ live, version, stepMs = 0 }: SimIn
     }
   }
   const tools: Tools = {
-    ...{
-      release: runStep,
-      setPartitionUuid: runStep,
-      copyBlocks: runStep,
-      verify: runStep,
-      enrolTpm: runStep,
-      formatEsp: runStep,
-      copyEsp: runStep,
-    },
-    ...{ dropThrowawayKey: runStep, unlock: runStep, createArray: runStep, registerBootEntry: runStep },
+    release: runStep,
+    setPartitionUuid: runStep,
+    copyBlocks: runStep,
+    verify: runStep,
+    enrolTpm: runStep,
+    formatEsp: runStep,
+    copyEsp: runStep,
+    dropThrowawayKey: runStep,
+    unlock: runStep,
+    createArray: runStep,
+    registerBootEntry: runStep,
     disks: async () => structuredClone(disks),
     async partition(step, context) {
       const disk = disks.find(({ path }) => path === step.disk)
@@ -95,7 +100,9 @@ export function createSimInstallationDriver({ live, version, stepMs = 0 }: SimIn
       ;[isBusy, last, key] = [true, undefined, undefined]
       try {
         return await installFromBrowser(request, {
-          ...{ facts: async () => facts(), tools, interruptible: use => use(signal) },
+          facts: async () => facts(),
+          tools,
+          interruptible: use => use(signal),
           claim: async () => ({ [Symbol.asyncDispose]: async () => {} }),
           async put(status) {
             last = status

@@ -43,17 +43,20 @@ describe('through files, with the real installer in place of its unit', () => {
     }
     const nothing = async () => {}
     const tools: Tools = {
-      ...{
-        copyBlocks: take,
-        verify: nothing,
-        formatEsp: nothing,
-        copyEsp: nothing,
-        release: nothing,
-        setPartitionUuid: nothing,
-        finish: nothing,
-      },
-      ...{ enrolTpm: nothing, dropThrowawayKey: nothing, unlock: nothing, createArray: nothing, seed: nothing },
-      ...{ installBootLoader: nothing, registerBootEntry: nothing },
+      copyBlocks: take,
+      verify: nothing,
+      formatEsp: nothing,
+      copyEsp: nothing,
+      release: nothing,
+      setPartitionUuid: nothing,
+      finish: nothing,
+      enrolTpm: nothing,
+      dropThrowawayKey: nothing,
+      unlock: nothing,
+      createArray: nothing,
+      seed: nothing,
+      installBootLoader: nothing,
+      registerBootEntry: nothing,
       disks: async () => [structuredClone(disk)],
       partition: async () => void Object.assign(disk, partitionedFor('/dev/sda')),
       enrolRecoveryKey: (_step, context) => context.showRecoveryKey(KEY),
@@ -82,9 +85,12 @@ describe('through files, with the real installer in place of its unit', () => {
             return await files.putStatus({ phase: 'running', disk: '/dev/sda', ...progress })
           }
           await installFromBrowser(request, {
-            ...{ facts: async () => facts(), tools, interruptible: use => use(signal) },
+            facts: async () => facts(),
+            tools,
+            interruptible: use => use(signal),
             claim: async () => ({ [Symbol.asyncDispose]: async () => {} }),
-            ...{ put: files.putStatus, putRecoveryKey: files.putRecoveryKey },
+            put: files.putStatus,
+            putRecoveryKey: files.putRecoveryKey,
           })
         } finally {
           running = false
@@ -94,7 +100,10 @@ describe('through files, with the real installer in place of its unit', () => {
     }
     const disks = async () => ({ disks: [...facts().disks], unread: [] })
     return createLinuxInstallationDriver({
-      ...{ directory, units, disks, everyMs: 10 },
+      directory,
+      units,
+      disks,
+      everyMs: 10,
       isLive: async () => true,
       isBusy: async () => running,
     })

@@ -33,7 +33,13 @@ export function diskView(disk: Disk, facts: Facts): InstallationDisk {
   const { path, model, serial, sizeBytes, transport, rotational, removable } = disk
   const earlier = earlierInstallation(disk)
   return {
-    ...{ path, model, serial, sizeBytes, transport, rotational, removable },
+    path,
+    model,
+    serial,
+    sizeBytes,
+    transport,
+    rotational,
+    removable,
     holds: isBlank(disk) ? 'nothing' : earlier === undefined ? 'other' : 'installation',
     contents: isBlank(disk) ? 'nothing' : contentWords(disk),
     encrypted: earlier?.encrypted ?? false,

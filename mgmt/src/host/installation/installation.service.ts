@@ -144,7 +144,11 @@ export function createInstallationService(
       const { mode, system, bytes, steps } = plan
       return {
         plan: {
-          ...{ id: planId(plan), mode, disk: system.path, bytes, steps: steps.map(stepWords) },
+          id: planId(plan),
+          mode,
+          disk: system.path,
+          bytes,
+          steps: steps.map(stepWords),
           // The final action is chosen in the browser.
           text: planWords(plan).replace(/\n\nAfterwards [^\n]*\n$/, '\n'),
         },

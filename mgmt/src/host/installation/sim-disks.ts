@@ -3,14 +3,34 @@ import { type Disk, type Partition, provisional, SIZE, TYPE } from '../../../../
 const GIB = 1024 ** 3
 
 const disk = (path: string, changes: Partial<Disk>): Disk => ({
-  ...{ path, links: [], model: 'Simulated SSD', serial: '', sizeBytes: 480e9, sectorBytes: 512, transport: 'sata' },
-  ...{ rotational: false, removable: false, readOnly: false, partitionTable: null, content: null, partitions: [] },
-  ...{ mountPoints: [], memberOf: [], partOf: [], holders: [], array: null },
+  path,
+  links: [],
+  model: 'Simulated SSD',
+  serial: '',
+  sizeBytes: 480e9,
+  sectorBytes: 512,
+  transport: 'sata',
+  rotational: false,
+  removable: false,
+  readOnly: false,
+  partitionTable: null,
+  content: null,
+  partitions: [],
+  mountPoints: [],
+  memberOf: [],
+  partOf: [],
+  holders: [],
+  array: null,
   ...changes,
 })
 
 const partition = (path: string, number: number, changes: Partial<Partition>): Partition => ({
-  ...{ path: `${path}${number}`, number, label: '', type: TYPE.linux, sizeBytes: GIB, content: null },
+  path: `${path}${number}`,
+  number,
+  label: '',
+  type: TYPE.linux,
+  sizeBytes: GIB,
+  content: null,
   uuid: `0198c0de-0000-7000-8000-00000000000${number}`,
   ...changes,
 })
@@ -35,13 +55,22 @@ export const partitionedFor = (path: string): Pick<Disk, 'partitionTable' | 'con
 export const simDisks = (): Disk[] => [
   disk('/dev/sda', { serial: 'SIM-EMPTY' }),
   disk('/dev/sdb', {
-    ...{ serial: 'SIM-DATA', model: 'Simulated HDD', rotational: true, sizeBytes: 4e12, partitionTable: 'gpt' },
+    serial: 'SIM-DATA',
+    model: 'Simulated HDD',
+    rotational: true,
+    sizeBytes: 4e12,
+    partitionTable: 'gpt',
     partitions: [partition('/dev/sdb', 1, { label: 'photos', sizeBytes: 3_999e9, content: 'xfs' })],
   }),
   disk('/dev/sdc', { serial: 'SIM-SMALL', sizeBytes: 4 * GIB }),
   disk('/dev/sdd', {
-    ...{ serial: 'SIM-MEDIUM', model: 'Simulated USB drive', sizeBytes: 8e9, transport: 'usb', removable: true },
-    ...{ partitionTable: 'gpt', mountPoints: ['/'] },
+    serial: 'SIM-MEDIUM',
+    model: 'Simulated USB drive',
+    sizeBytes: 8e9,
+    transport: 'usb',
+    removable: true,
+    partitionTable: 'gpt',
+    mountPoints: ['/'],
     partitions: [partition('/dev/sdd', 1, { label: 'root', content: 'erofs' })],
   }),
 ]

@@ -50,7 +50,11 @@ function viewOf({ id, config }: StoredTarget, sessions: readonly Session[], prob
   }))
   const state = connectionState(portals)
   return {
-    ...{ id, target: config.target, state, portals, user: config.user },
+    id,
+    target: config.target,
+    state,
+    portals,
+    user: config.user,
     disks: unique(own.flatMap(({ disks }) => disks)).sort(),
     problem: state === 'connected' ? null : (problem ?? null),
   }
@@ -92,7 +96,9 @@ export function createIscsiService(
     return disk && usedText(disk)
   }
   const taskFor = (hostId: string, kind: string, title: string, requestor: Requestor) => ({
-    ...{ kind, title, requestor: requestor.name },
+    kind,
+    title,
+    requestor: requestor.name,
     targets: [{ kind: 'hosts' as const, id: hostId, name: hosts.hostName(hostId) }],
   })
 
@@ -123,7 +129,8 @@ export function createIscsiService(
       const before = (await store.list(hostId)).find(({ config }) => config.target === target)
       const id = before?.id ?? newId()
       const config: TargetConfig = {
-        ...{ target, portals: unique([...(before?.config.portals ?? []), ...portals]) },
+        target,
+        portals: unique([...(before?.config.portals ?? []), ...portals]),
         user: chap?.user ?? before?.config.user ?? null,
       }
       const title = `Connect ${hosts.hostName(hostId)} to ${target}`

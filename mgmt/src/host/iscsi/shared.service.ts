@@ -68,7 +68,10 @@ export function createSharedTargets(
     return {
       hosts: found.map(({ id, host }) => ({ id, name: nameOf(id), initiatorName: host?.initiatorName ?? null })),
       targets: targets.map(({ id, config: { target, portals, user } }) => ({
-        ...{ id, target, portals, user },
+        id,
+        target,
+        portals,
+        user,
         hosts: found.map(({ id: hostId, host }) => ({ id: hostId, ...stateOn(host, target) })),
       })),
     }
@@ -176,7 +179,9 @@ export function createSharedTargets(
       const task = await core.tasks.start({ ...spec, targets: [], cancellable: true }, async context => {
         await succeeded(core, (await own.connect(core.hostId, wanted, requestor)).task)
         const config: SharedTarget = {
-          ...{ target, portals: [...new Set([...(before?.config.portals ?? []), ...portals])], version: newId() },
+          target,
+          portals: [...new Set([...(before?.config.portals ?? []), ...portals])],
+          version: newId(),
           user: chap?.user ?? before?.config.user ?? null,
         }
         await followed.note(core.hostId, id, config)

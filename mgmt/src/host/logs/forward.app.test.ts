@@ -28,7 +28,11 @@ describe('log forwarding', () => {
   it('starts when it is enabled, reports its progress, and stops when it is disabled', async () => {
     const response = await put({ enabled: true, server: 'logs.example.org' })
     expect(response.json().config).toEqual({
-      ...{ enabled: true, server: 'logs.example.org', port: 6514, priority: 6, ca: null },
+      enabled: true,
+      server: 'logs.example.org',
+      port: 6514,
+      priority: 6,
+      ca: null,
     })
     await vi.waitFor(async () => expect((await get()).forward.state.sent).toBeGreaterThan(0), 30_000)
     expect((await get()).forward.state).toMatchObject({ status: 'connected', lastError: null })

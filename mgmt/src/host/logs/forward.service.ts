@@ -37,7 +37,12 @@ export function createForwardService(
     if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
   }
   const off = (): ForwardState => ({
-    ...{ status: 'off', since: began, sent: 0, lastSentAt: null, behindSeconds: null, lastError: null },
+    status: 'off',
+    since: began,
+    sent: 0,
+    lastSentAt: null,
+    behindSeconds: null,
+    lastError: null,
   })
   const begin = (hostId: string, config: ForwardConfig) => {
     if (!config.enabled) return

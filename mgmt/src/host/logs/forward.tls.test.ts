@@ -60,13 +60,24 @@ afterEach(async () => {
 const certificate = () => /-----BEGIN CERTIFICATE-----[\s\S]+-----END CERTIFICATE-----/.exec(pem)?.[0] ?? ''
 const configOf = (change: object = {}) => ({
   ...NOT_FORWARDED,
-  ...{ enabled: true, server: '127.0.0.1', port: receiver.port, ca: certificate(), ...change },
+  enabled: true,
+  server: '127.0.0.1',
+  port: receiver.port,
+  ca: certificate(),
+  ...change,
 })
 const logs = createSimLogDriver({ stepMs: 20, pastMs: 60_000 })
 const begin = (change: object = {}) => {
   forwarder = startForwarder({
-    ...{ hostId, hostName: () => 'alpha', config: configOf(change), logs, onChange: () => {} },
-    ...{ driver: createTlsForwardDriver({ stateDir: directory }), firstPauseMs: 20, longestPauseMs: 50, keepMs: 50 },
+    hostId,
+    hostName: () => 'alpha',
+    config: configOf(change),
+    logs,
+    onChange: () => {},
+    driver: createTlsForwardDriver({ stateDir: directory }),
+    firstPauseMs: 20,
+    longestPauseMs: 50,
+    keepMs: 50,
   })
   return forwarder
 }
@@ -126,8 +137,15 @@ it('stores no position that the receiver did not acknowledge: the entries are se
     return connections > 1 ? connection : { ...connection, send, confirmed: async () => false }
   }
   forwarder = startForwarder({
-    ...{ hostId, hostName: () => 'alpha', config: configOf(), logs, onChange: () => {} },
-    ...{ driver: { ...driver, connect }, firstPauseMs: 1, keepMs: 100, confirmMs: 1 },
+    hostId,
+    hostName: () => 'alpha',
+    config: configOf(),
+    logs,
+    onChange: () => {},
+    driver: { ...driver, connect },
+    firstPauseMs: 1,
+    keepMs: 100,
+    confirmMs: 1,
   })
   await vi.waitFor(() => expect(driver.received.length).toBeGreaterThan(vanished.length), 30_000)
   expect(vanished.length).toBeGreaterThan(0)

@@ -36,7 +36,11 @@ export function startForwarder(options: ForwarderOptions) {
   const { firstPauseMs = 1_000, longestPauseMs = 60_000, keepMs = 30_000, confirmMs = 60_000 } = options
   const closing = new AbortController()
   let state: Omit<ForwardState, 'behindSeconds'> = {
-    ...{ status: 'connecting', since: now(), sent: 0, lastSentAt: null, lastError: null },
+    status: 'connecting',
+    since: now(),
+    sent: 0,
+    lastSentAt: null,
+    lastError: null,
   }
   let lastSent: string | undefined
   let kept: string | undefined

@@ -4,8 +4,16 @@ import type { LogEntry } from './log.schema.ts'
 import { logStream } from './log.stream.ts'
 
 const entry = (number: number, message = 'text'): LogEntry => ({
-  ...{ cursor: `s=1;i=${number}`, at: '2026-01-01T00:00:00.000Z', priority: 6, message, truncated: false },
-  ...{ identifier: 'test', unit: null, pid: null, bootId: 'b', fields: {} },
+  cursor: `s=1;i=${number}`,
+  at: '2026-01-01T00:00:00.000Z',
+  priority: 6,
+  message,
+  truncated: false,
+  identifier: 'test',
+  unit: null,
+  pid: null,
+  bootId: 'b',
+  fields: {},
 })
 const usual = { stillAllowed: () => true, heartbeatMs: 60_000, maxBuffered: 10_000 }
 

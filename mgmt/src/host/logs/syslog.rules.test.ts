@@ -4,8 +4,16 @@ import type { LogEntry } from './log.schema.ts'
 import { syslogFrame, whyNotForward } from './syslog.rules.ts'
 
 const entry: LogEntry = {
-  ...{ cursor: 's=1', at: '2026-11-26T12:07:22.245Z', priority: 4, message: 'text', truncated: false },
-  ...{ identifier: 'libvirtd', unit: 'libvirtd.service', pid: 42, bootId: 'b', fields: {} },
+  cursor: 's=1',
+  at: '2026-11-26T12:07:22.245Z',
+  priority: 4,
+  message: 'text',
+  truncated: false,
+  identifier: 'libvirtd',
+  unit: 'libvirtd.service',
+  pid: 42,
+  bootId: 'b',
+  fields: {},
 }
 const text = (change: Partial<LogEntry> = {}, host = 'alpha') =>
   Buffer.from(syslogFrame({ ...entry, ...change }, host)).toString('utf8')

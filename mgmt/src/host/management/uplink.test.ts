@@ -30,8 +30,11 @@ describe('the plan of the uplink', () => {
 
   it('configures static addresses in systemd-networkd, and no others', async () => {
     const text = JSON.stringify({
-      ...{ method: 'static', addresses: ['192.0.2.10/24', '2001:db8::10/64'], gateway: '192.0.2.1' },
-      ...{ gateway6: '2001:db8::1', dns: ['192.0.2.53'] },
+      method: 'static',
+      addresses: ['192.0.2.10/24', '2001:db8::10/64'],
+      gateway: '192.0.2.1',
+      gateway6: '2001:db8::1',
+      dns: ['192.0.2.53'],
     })
     const { stdout, exitCode } = await plan(text)
     expect(exitCode).toBe(0)

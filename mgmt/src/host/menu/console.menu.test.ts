@@ -9,13 +9,26 @@ import type { ConsoleStatus } from './console.schema.ts'
 const GIB = 1024 ** 3
 const status: ConsoleStatus = { hostName: 'alpha', text: '\nLimiQuantix 1 on alpha\n', health: 'ok', runningVms: 2 }
 const machine: MachineFacts = {
-  ...{ version: '1', failedUnits: ['a.service'], load: [0.1, 0.25, 3] },
-  ...{ memoryUsedBytes: 1.5 * GIB, memoryBytes: 4 * GIB },
+  version: '1',
+  failedUnits: ['a.service'],
+  load: [0.1, 0.25, 3],
+  memoryUsedBytes: 1.5 * GIB,
+  memoryBytes: 4 * GIB,
   disks: [{ name: 'state', usedBytes: GIB, capacityBytes: 4 * GIB }],
 }
 const change = (state: Change['status']): Change => ({
-  ...{ id: 'c', hostId: 'h', kind: 'management-network', title: '', confirmWithinSeconds: 120, addresses: [] },
-  ...{ requestor: 'console', status: state, reason: null, createdAt: '', endedAt: null, remainingSeconds: 120 },
+  id: 'c',
+  hostId: 'h',
+  kind: 'management-network',
+  title: '',
+  confirmWithinSeconds: 120,
+  addresses: [],
+  requestor: 'console',
+  status: state,
+  reason: null,
+  createdAt: '',
+  endedAt: null,
+  remainingSeconds: 120,
 })
 
 const at = (words: string) => String(MENU_LABELS.indexOf(words) + 1)
@@ -73,13 +86,12 @@ async function dialogue(typed: readonly string[], changed: Partial<MenuPorts> = 
     },
     keyboard: { get: async () => 'us', set: async layout => void done.push(`keyboard ${layout}`) },
     drives: testUsbDrives(done, [{ drive: USB_DRIVE, name: 'a.lqxupdate', isGood: true, update: NEWER }]),
-    ...{
-      openFirewall: does('open firewall'),
-      continueAlone: async name => void done.push(`continue ${name}`),
-      restartService: does('restart'),
-      powerOff: does('off'),
-      reboot: does('reboot'),
-    },
+
+    openFirewall: does('open firewall'),
+    continueAlone: async name => void done.push(`continue ${name}`),
+    restartService: does('restart'),
+    powerOff: does('off'),
+    reboot: does('reboot'),
     lastLines: async () => ['a\u001b[2Jb'],
     follow: async () => {},
     hostName: () => 'alpha',

@@ -41,8 +41,14 @@ beforeEach(async () => {
     throw new Error('not used here')
   }
   const ports: ConsolePorts = {
-    ...{ hostId: core.hostId, hostName: () => 'alpha', text: unused, health: unused, runningVms: unused },
-    ...{ resetPassword: unused, revokeTokens: unused, management: { get: unused, change: unused } },
+    hostId: core.hostId,
+    hostName: () => 'alpha',
+    text: unused,
+    health: unused,
+    runningVms: unused,
+    resetPassword: unused,
+    revokeTokens: unused,
+    management: { get: unused, change: unused },
     cluster: { stuck: unused, continueAlone: unused },
     firewall: { open: unused },
     keyboard: createKeyboardService(core, createSimKeyboardDriver(), hosts),

@@ -109,7 +109,9 @@ async function handle(service: ConsoleService, request: IncomingMessage): Promis
 /** Sends an archive. */
 async function sendBundle({ content, sizeBytes, name }: BundleContent, reply: ServerResponse): Promise<void> {
   reply.writeHead(200, {
-    ...{ 'content-type': 'application/gzip', 'content-length': sizeBytes, connection: 'close' },
+    'content-type': 'application/gzip',
+    'content-length': sizeBytes,
+    connection: 'close',
     'content-disposition': `attachment; filename="${name}"`,
   })
   await pipeline(content, reply)

@@ -4,19 +4,24 @@ import { describeDrive, isBundleName, updateNames, usbDrivesOf, whyNoDrive } fro
 
 const GB = 1e9
 const node = (path: string, change: Partial<BlockNode> = {}): BlockNode => ({
-  ...{ path, type: 'part', model: '', sizeBytes: 8 * GB, transport: '', readOnly: false, removable: true },
-  ...{
-    fsType: '',
-    label: '',
-    serial: '',
-    wwn: '',
-    sectorBytes: 512,
-    partitionTable: '',
-    partitionLabel: '',
-    partitionType: '',
-    mountPoints: [],
-    children: [],
-  },
+  path,
+  type: 'part',
+  model: '',
+  sizeBytes: 8 * GB,
+  transport: '',
+  readOnly: false,
+  removable: true,
+
+  fsType: '',
+  label: '',
+  serial: '',
+  wwn: '',
+  sectorBytes: 512,
+  partitionTable: '',
+  partitionLabel: '',
+  partitionType: '',
+  mountPoints: [],
+  children: [],
   ...change,
 })
 const disk = (children: BlockNode[], change: Partial<BlockNode> = {}) =>
@@ -28,8 +33,12 @@ describe('the criteria for a USB drive', () => {
   it('a file system in a partition, or on the whole drive', () => {
     expect(usbDrivesOf([disk([vfat])])).toEqual([
       {
-        ...{ device: '/dev/sdb1', fsType: 'vfat', model: 'SanDisk Ultra', label: 'BACKUP' },
-        ...{ sizeBytes: 8 * GB, readOnly: false },
+        device: '/dev/sdb1',
+        fsType: 'vfat',
+        model: 'SanDisk Ultra',
+        label: 'BACKUP',
+        sizeBytes: 8 * GB,
+        readOnly: false,
       },
     ])
     expect(devices(disk([], { fsType: 'exfat' }))).toEqual(['/dev/sdb'])

@@ -54,8 +54,13 @@ it('finds no array on a host with one disk', async () => {
 it('reads the array that has the name of the system, and the disks that its members are on', async () => {
   await makeArray()
   expect(await driverOf().array('host')).toEqual({
-    ...{ raidDisks: 2, degraded: 1, action: 'recover', bytesPerSecond: 1_024_000, sizeBytes: 1024 ** 2 },
-    ...{ offsetBytes: 1024 ** 2, completed: { doneBytes: 256 * 1024, totalBytes: 1024 ** 2 } },
+    raidDisks: 2,
+    degraded: 1,
+    action: 'recover',
+    bytesPerSecond: 1_024_000,
+    sizeBytes: 1024 ** 2,
+    offsetBytes: 1024 ** 2,
+    completed: { doneBytes: 256 * 1024, totalBytes: 1024 ** 2 },
     members: [
       { disk: '/dev/nvme0n1', state: 'rebuilding' },
       { disk: '/dev/vda', state: 'active' },

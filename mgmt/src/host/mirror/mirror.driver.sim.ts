@@ -27,8 +27,16 @@ const ARRAY_BYTES = SIZE - 1024 ** 3
 const OFFSET_BYTES = 129 * 1024 ** 2
 
 const disk = (name: string, serial: string, changes: Partial<HostDisk> = {}): HostDisk => ({
-  ...{ disk: `/dev/${name}`, model: 'Simulated 1.92 TB SSD', serial: `SIM-${serial}`, sizeBytes: SIZE },
-  ...{ sectorBytes: 512, readOnly: false, removable: false, mountPoints: [], holders: [], holds: null },
+  disk: `/dev/${name}`,
+  model: 'Simulated 1.92 TB SSD',
+  serial: `SIM-${serial}`,
+  sizeBytes: SIZE,
+  sectorBytes: 512,
+  readOnly: false,
+  removable: false,
+  mountPoints: [],
+  holders: [],
+  holds: null,
   ...changes,
 })
 

@@ -4,7 +4,12 @@ import type { ArrayFiles } from '../../system/disks/md.ts'
 import { diskOf, parseArray, parseHostDisks } from './mirror.parse.ts'
 
 const files = (changes: Partial<ArrayFiles> = {}): ArrayFiles => ({
-  ...{ raidDisks: '2', degraded: '0', syncAction: 'idle', syncCompleted: 'none', syncSpeed: 'none', size: '2048' },
+  raidDisks: '2',
+  degraded: '0',
+  syncAction: 'idle',
+  syncCompleted: 'none',
+  syncSpeed: 'none',
+  size: '2048',
   members: [
     { partition: 'vda2', disk: 'vda', state: 'in_sync', offset: '16384' },
     { partition: 'vdb2', disk: 'vdb', state: 'in_sync,write_mostly', offset: '264192' },
@@ -14,7 +19,12 @@ const files = (changes: Partial<ArrayFiles> = {}): ArrayFiles => ({
 
 it('reads a complete array', () => {
   expect(parseArray(files())).toEqual({
-    ...{ raidDisks: 2, degraded: 0, action: 'idle', completed: null, bytesPerSecond: null, sizeBytes: 1024 ** 2 },
+    raidDisks: 2,
+    degraded: 0,
+    action: 'idle',
+    completed: null,
+    bytesPerSecond: null,
+    sizeBytes: 1024 ** 2,
     offsetBytes: 129 * 1024 ** 2,
     members: [
       { disk: '/dev/vda', state: 'active' },
@@ -83,10 +93,15 @@ it('reports the contents of each disk, and the devices that are built on it', ()
   const disks = disksOf(
     { ...device, path: '/dev/vdb', type: 'disk', serial: null, hotplug: true, pttype: null },
     {
-      ...{ ...device, path: '/dev/vda', type: 'disk', serial: ' A ', pttype: 'gpt', 'log-sec': undefined },
+      ...device,
+      path: '/dev/vda',
+      type: 'disk',
+      serial: ' A ',
+      pttype: 'gpt',
+      'log-sec': undefined,
       children: [
         { ...device, path: '/dev/vda1', type: 'part', pttype: 'gpt', fstype: 'vfat', mountpoints: ['/efi'] },
-        { ...{ ...device, path: '/dev/vda2', type: 'part', partlabel: 'mirror' }, children: [array] },
+        { ...device, path: '/dev/vda2', type: 'part', partlabel: 'mirror', children: [array] },
       ],
     },
     { ...device, path: '/dev/sr0', type: 'rom' },
@@ -95,13 +110,28 @@ it('reports the contents of each disk, and the devices that are built on it', ()
   )
   expect(disks).toEqual([
     {
-      ...{ disk: '/dev/vda', model: 'SSD', serial: 'A', sizeBytes: 1000, sectorBytes: 512, readOnly: false },
-      ...{ removable: false, mountPoints: ['/efi'], holders: ['/dev/md127'] },
+      disk: '/dev/vda',
+      model: 'SSD',
+      serial: 'A',
+      sizeBytes: 1000,
+      sectorBytes: 512,
+      readOnly: false,
+      removable: false,
+      mountPoints: ['/efi'],
+      holders: ['/dev/md127'],
       holds: 'vda1 (vfat), vda2 "mirror" (unknown)',
     },
     {
-      ...{ disk: '/dev/vdb', model: 'SSD', serial: '', sizeBytes: 1000, sectorBytes: 4096, readOnly: false },
-      ...{ removable: true, mountPoints: [], holders: [], holds: null },
+      disk: '/dev/vdb',
+      model: 'SSD',
+      serial: '',
+      sizeBytes: 1000,
+      sectorBytes: 4096,
+      readOnly: false,
+      removable: true,
+      mountPoints: [],
+      holders: [],
+      holds: null,
     },
   ])
 })

@@ -94,7 +94,13 @@ function hostDisk(node: BlockNode): HostDisk {
   const all = below(node)
   const { path, model, serial, sizeBytes, sectorBytes, readOnly, removable } = node
   return {
-    ...{ disk: path, model, serial, sizeBytes, sectorBytes, readOnly, removable },
+    disk: path,
+    model,
+    serial,
+    sizeBytes,
+    sectorBytes,
+    readOnly,
+    removable,
     mountPoints: [...new Set([node, ...all].flatMap(({ mountPoints }) => mountPoints))],
     holders: [...new Set(all.filter(({ type }) => type !== 'part').map(each => each.path))],
     holds: describeContent(node),

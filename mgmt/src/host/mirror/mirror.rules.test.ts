@@ -17,7 +17,12 @@ import type { HostMirror } from './mirror.schema.ts'
 const MIB = 1024 ** 2
 const GIB = 1024 ** 3
 const WHOLE: MirrorArray = {
-  ...{ raidDisks: 2, degraded: 0, action: 'idle', completed: null, bytesPerSecond: null, sizeBytes: 1000 * MIB },
+  raidDisks: 2,
+  degraded: 0,
+  action: 'idle',
+  completed: null,
+  bytesPerSecond: null,
+  sizeBytes: 1000 * MIB,
   offsetBytes: 7 * MIB - 32 * 1024,
   members: [
     { disk: '/dev/vda', state: 'active' },
@@ -27,14 +32,18 @@ const WHOLE: MirrorArray = {
 const ONE_LEFT: MirrorArray = { ...WHOLE, degraded: 1, members: WHOLE.members.slice(0, 1) }
 const REBUILDING: MirrorArray = {
   ...WHOLE,
-  ...{ degraded: 1, action: 'recover', completed: { doneBytes: 10, totalBytes: 100 }, bytesPerSecond: 5 },
+  degraded: 1,
+  action: 'recover',
+  completed: { doneBytes: 10, totalBytes: 100 },
+  bytesPerSecond: 5,
   members: [
     { disk: '/dev/vda', state: 'active' },
     { disk: '/dev/vdc', state: 'rebuilding' },
   ],
 }
 const FAILED: MirrorArray = {
-  ...{ ...WHOLE, degraded: 1 },
+  ...WHOLE,
+  degraded: 1,
   members: [
     { disk: '/dev/vda', state: 'active' },
     { disk: '/dev/vdb', state: 'failed' },
@@ -42,8 +51,16 @@ const FAILED: MirrorArray = {
 }
 
 const disk = (name: string, changes: Partial<HostDisk> = {}): HostDisk => ({
-  ...{ disk: `/dev/${name}`, model: 'SSD', serial: `S-${name}`, sizeBytes: 1520 * MIB, sectorBytes: 512 },
-  ...{ readOnly: false, removable: false, mountPoints: [], holders: [], holds: null },
+  disk: `/dev/${name}`,
+  model: 'SSD',
+  serial: `S-${name}`,
+  sizeBytes: 1520 * MIB,
+  sectorBytes: 512,
+  readOnly: false,
+  removable: false,
+  mountPoints: [],
+  holders: [],
+  holds: null,
   ...changes,
 })
 
@@ -66,7 +83,9 @@ it.each<[string, MirrorArray | null, HostMirror['state'], number]>([
 it('reports the progress of a rebuild, also before the kernel does', () => {
   expect(rebuildOf(REBUILDING)).toEqual({ doneBytes: 10, totalBytes: 100, bytesPerSecond: 5 })
   expect(rebuildOf({ ...REBUILDING, completed: null, bytesPerSecond: null })).toEqual({
-    ...{ doneBytes: 0, totalBytes: 1000 * MIB, bytesPerSecond: null },
+    doneBytes: 0,
+    totalBytes: 1000 * MIB,
+    bytesPerSecond: null,
   })
   expect(rebuildOf(ONE_LEFT)).toBeNull()
 })
@@ -102,8 +121,13 @@ describe('the possible replacements for a missing disk', () => {
   it('may contain data and be removable, which is reported', () => {
     const [found] = candidatesOf(ONE_LEFT, [disk('vdc', { removable: true, holds: 'xfs without partitions' })])
     expect(found).toEqual({
-      ...{ disk: '/dev/vdc', model: 'SSD', serial: 'S-vdc', sizeBytes: 1520 * MIB, removable: true },
-      ...{ holds: 'xfs without partitions', problem: null },
+      disk: '/dev/vdc',
+      model: 'SSD',
+      serial: 'S-vdc',
+      sizeBytes: 1520 * MIB,
+      removable: true,
+      holds: 'xfs without partitions',
+      problem: null,
     })
   })
 

@@ -14,8 +14,16 @@ const requestor = { name: 'admin' }
 const SIZE = 2 * 1024 ** 3
 
 const disk = (name: string, serial: string): HostDisk => ({
-  ...{ disk: `/dev/${name}`, model: `Model ${name}`, serial, sizeBytes: SIZE, sectorBytes: 512 },
-  ...{ readOnly: false, removable: false, mountPoints: [], holders: [], holds: null },
+  disk: `/dev/${name}`,
+  model: `Model ${name}`,
+  serial,
+  sizeBytes: SIZE,
+  sectorBytes: 512,
+  readOnly: false,
+  removable: false,
+  mountPoints: [],
+  holders: [],
+  holds: null,
 })
 
 let core: ReturnType<typeof testCore>
@@ -45,8 +53,13 @@ function newService(): MirrorService {
 }
 
 const whole = (): MirrorArray => ({
-  ...{ raidDisks: 2, degraded: 0, action: 'idle', completed: null, bytesPerSecond: null },
-  ...{ sizeBytes: SIZE / 2, offsetBytes: 0 },
+  raidDisks: 2,
+  degraded: 0,
+  action: 'idle',
+  completed: null,
+  bytesPerSecond: null,
+  sizeBytes: SIZE / 2,
+  offsetBytes: 0,
   members: [
     { disk: '/dev/vda', state: 'active' },
     { disk: '/dev/vdb', state: 'active' },
@@ -54,7 +67,9 @@ const whole = (): MirrorArray => ({
 })
 const oneLeft = (): MirrorArray => ({ ...whole(), degraded: 1, members: [{ disk: '/dev/vda', state: 'active' }] })
 const rebuilding = (doneBytes: number): MirrorArray => ({
-  ...{ ...oneLeft(), action: 'recover', completed: { doneBytes, totalBytes: 100 } },
+  ...oneLeft(),
+  action: 'recover',
+  completed: { doneBytes, totalBytes: 100 },
   members: [
     { disk: '/dev/vda', state: 'active' },
     { disk: '/dev/vdc', state: 'rebuilding' },
@@ -98,7 +113,9 @@ describe('a mirror that is watched', () => {
     ])
     expect(events).toMatchObject([{ type: 'resource', kind: 'hosts', id: HOST, change: 'updated' }])
     expect(await service.get(HOST)).toMatchObject({
-      ...{ state: 'degraded', missing: 1, lost: [{ disk: '/dev/vdb', model: 'Model vdb', serial: 'B' }] },
+      state: 'degraded',
+      missing: 1,
+      lost: [{ disk: '/dev/vdb', model: 'Model vdb', serial: 'B' }],
       candidates: [{ disk: '/dev/vdc', serial: 'C', problem: null }],
     })
     expect(warnings()).toHaveLength(1)
@@ -152,7 +169,10 @@ describe('replacing a disk', () => {
     begun.resolve()
     await expect.poll(() => core.tasks.get(task.id).progress).toEqual({ done: 10, total: 100, unit: 'bytes' })
     expect(await service.get(HOST)).toMatchObject({
-      ...{ state: 'rebuilding', rebuild: { doneBytes: 10, totalBytes: 100 }, candidates: [], taskId: task.id },
+      state: 'rebuilding',
+      rebuild: { doneBytes: 10, totalBytes: 100 },
+      candidates: [],
+      taskId: task.id,
     })
     array = { ...whole(), members: rebuilding(0).members.map(member => ({ ...member, state: 'active' as const })) }
     expect(await core.tasks.wait(task.id)).toMatchObject({ status: 'succeeded', progress: { done: 100, total: 100 } })

@@ -38,8 +38,15 @@ export interface MirrorServiceOptions {
 }
 
 const NONE: HostMirror = {
-  ...{ state: 'none', sizeBytes: null, neededBytes: null, members: [], missing: 0, lost: [], rebuild: null },
-  ...{ candidates: [], taskId: null },
+  state: 'none',
+  sizeBytes: null,
+  neededBytes: null,
+  members: [],
+  missing: 0,
+  lost: [],
+  rebuild: null,
+  candidates: [],
+  taskId: null,
 }
 
 const PROBLEMS: Readonly<Record<ReplaceProblem, (cause: unknown) => ApiError>> = {

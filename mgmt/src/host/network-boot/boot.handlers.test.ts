@@ -15,8 +15,12 @@ beforeEach(() => {
   core = testCore()
   machines = machineList(core.hostId, pxeStore(core.hostStore), { onChange: () => {} })
   handlers = bootHandlers({
-    ...{ base: 'http://host', system: { version: '1', commandLine: 'roothash=sim', files: new Map() }, machines },
-    ...{ unassigned: () => 'disk', isNeighbour: async address => address === ITSELF, onError: () => {} },
+    base: 'http://host',
+    system: { version: '1', commandLine: 'roothash=sim', files: new Map() },
+    machines,
+    unassigned: () => 'disk',
+    isNeighbour: async address => address === ITSELF,
+    onError: () => {},
   })
 })
 afterEach(() => core.close())

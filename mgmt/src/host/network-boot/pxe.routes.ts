@@ -17,7 +17,8 @@ export const pxeRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
-          ...{ tags, summary: 'Get the network boot service of a host' },
+          tags,
+          summary: 'Get the network boot service of a host',
           params: IdParams,
           response: { 200: NetworkBoot },
         },
@@ -34,7 +35,8 @@ export const pxeRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.set-network-boot' },
         schema: {
-          ...{ tags, summary: 'Start or stop serving network boot (DHCP, TFTP and HTTP) on the uplink of a host' },
+          tags,
+          summary: 'Start or stop serving network boot (DHCP, TFTP and HTTP) on the uplink of a host',
           params: IdParams,
           body: PxeConfig,
           response: { 200: NetworkBoot },
@@ -49,7 +51,8 @@ export const pxeRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
-          ...{ tags, summary: 'List machines that booted from this host, or have an answer file assigned' },
+          tags,
+          summary: 'List machines that booted from this host, or have an answer file assigned',
           params: IdParams,
           querystring: ListQuery,
           response: { 200: MachineList },
@@ -63,10 +66,8 @@ export const pxeRoutes =
       {
         config: { permission: 'settings:write', audit: 'network-boot.assign' },
         schema: {
-          ...{
-            tags,
-            summary: 'Assign an answer file to machines: each is installed with it when it boots from the network',
-          },
+          tags,
+          summary: 'Assign an answer file to machines: each is installed with it when it boots from the network',
           params: IdParams,
           body: Assignment,
           response: { 200: Assigned },
@@ -80,7 +81,8 @@ export const pxeRoutes =
       {
         config: { permission: 'settings:write', audit: 'network-boot.forget' },
         schema: {
-          ...{ tags, summary: 'Remove a machine, and delete its answer file' },
+          tags,
+          summary: 'Remove a machine, and delete its answer file',
           params: MachineParams,
           response: { 204: z.null() },
         },

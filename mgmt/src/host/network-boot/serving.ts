@@ -57,7 +57,10 @@ export function startServing(options: ServingOptions) {
     )
     const base = `http://${uplink.listen}:${server.port}`
     late.handlers = bootHandlers({
-      ...{ base, system, machines, onError },
+      base,
+      system,
+      machines,
+      onError,
       unassigned: () => config.unassigned,
       isNeighbour: (address, mac) => driver.isNeighbour(hostId, address, mac),
     })

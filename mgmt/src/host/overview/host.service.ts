@@ -98,7 +98,8 @@ export function createHostService(
     if (state === undefined) return undefined
     const { id, name, config, createdAt, updatedAt } = known.record
     const more = {
-      ...{ virtualisation: virtualisation(known), vms: ports.usage.vmsOnHost(id) },
+      virtualisation: virtualisation(known),
+      vms: ports.usage.vmsOnHost(id),
       maintenance: ports.maintenance.stateOf(id),
     }
     return { id, name, config, state: { ...state, ...more }, createdAt, updatedAt }

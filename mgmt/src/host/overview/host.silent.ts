@@ -3,8 +3,17 @@ import { Host } from './host.schema.ts'
 import type { HostRecord } from './host.store.ts'
 
 const NOTHING: Omit<Host['state'], 'version' | 'addresses'> = {
-  ...{ status: 'offline', kernel: '', hypervisor: '', hardwareVirtualisation: false, virtualisation: 'none' },
-  ...{ maintenance: 'off', live: false, bootedAt: null, memoryBytes: 0, disks: [], nics: [] },
+  status: 'offline',
+  kernel: '',
+  hypervisor: '',
+  hardwareVirtualisation: false,
+  virtualisation: 'none',
+  maintenance: 'off',
+  live: false,
+  bootedAt: null,
+  memoryBytes: 0,
+  disks: [],
+  nics: [],
   system: { vendor: '', product: '', serial: '', firmware: '' },
   cpu: { model: '', sockets: 0, cores: 0, threads: 0 },
   usage: { cpuPercent: 0, memoryUsedBytes: 0, loadAverage: [] },

@@ -5,7 +5,11 @@ import type { HostSecurity } from './security.schema.ts'
 type Volume = HostSecurity['volumes'][number]
 
 const volume = (changes: Partial<Volume>): Volume => ({
-  ...{ name: 'state', encrypted: true, openedBy: 'tpm', keys: ['tpm', 'recovery'], tpmPcrs: [7] },
+  name: 'state',
+  encrypted: true,
+  openedBy: 'tpm',
+  keys: ['tpm', 'recovery'],
+  tpmPcrs: [7],
   ...changes,
 })
 const PLAIN = volume({ encrypted: false, openedBy: null, keys: [], tpmPcrs: [] })

@@ -35,7 +35,9 @@ async function definitions(path: string, signal: AbortSignal): Promise<void> {
   const ids = listed.stdout.split(/\s+/).filter(id => /^[0-9a-f-]{36}$/.test(id))
   const commands = ids.slice(0, 2_000).map(id => `dumpxml ${id}`)
   await spool('virsh', [...VIRSH, commands.length === 0 ? 'version' : commands.join(';')], path, {
-    ...{ maxBytes: 32 * MIB, timeoutMs: 120_000, signal },
+    maxBytes: 32 * MIB,
+    timeoutMs: 120_000,
+    signal,
   })
 }
 

@@ -189,7 +189,9 @@ export function stagingArea(directory: string, { idleMs = IDLE_MS }: { idleMs?: 
       if (manifest === undefined) return undefined
       const stagedAt = (await modifiedAt(join(staged, MANIFEST))) ?? 0
       return {
-        ...{ manifest, sizeBytes: totalBytes(manifest, 0), stagedAt },
+        manifest,
+        sizeBytes: totalBytes(manifest, 0),
+        stagedAt,
         extensions: await extensionsIn(
           join(staged, partFile(manifest, 'root')),
           join(staged, partFile(manifest, 'verity')),

@@ -25,7 +25,11 @@ export function createSimUpdateDriver({
   const installing = new Set<string>()
   const machine = (hostId: string): SlotFacts =>
     machines.get(hostId) ?? {
-      ...{ running: version, kernels: [{ version, triesLeft: null }], chosen: [], bootId: 'first', failures: [] },
+      running: version,
+      kernels: [{ version, triesLeft: null }],
+      chosen: [],
+      bootId: 'first',
+      failures: [],
     }
   const change = (hostId: string, facts: Partial<SlotFacts>) => machines.set(hostId, { ...machine(hostId), ...facts })
   const area = (hostId: string) => stagingArea(join(directory, hostId))
@@ -71,7 +75,9 @@ export function createSimUpdateDriver({
       // Healthy versions are confirmed at once.
       const isWell = !running.includes('error')
       change(hostId, {
-        ...{ running, bootId: newId(), chosen: isWell ? [running] : [] },
+        running,
+        bootId: newId(),
+        chosen: isWell ? [running] : [],
         kernels: before.kernels.map(kernel =>
           kernel.version === running ? { ...kernel, triesLeft: isWell ? null : 0 } : kernel,
         ),

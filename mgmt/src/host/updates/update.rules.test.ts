@@ -5,7 +5,10 @@ const OLD = '0.1.0.1.old'
 const NEW = '0.2.0.1.new'
 const attempt = { to: NEW, bootId: 'first' }
 const facts = (more: Partial<SlotFacts>): SlotFacts => ({
-  ...{ running: OLD, bootId: 'second', chosen: [], failures: [] },
+  running: OLD,
+  bootId: 'second',
+  chosen: [],
+  failures: [],
   kernels: [
     { version: OLD, triesLeft: null },
     { version: NEW, triesLeft: 3 },
@@ -68,7 +71,8 @@ describe('the result of an update', () => {
     const failures = [`10:00 ${OLD} failed: why`]
     expect(outcomeOf(back, facts({ running: NEW, kernels: kernels(1) }))).toEqual({ outcome: 'pending' })
     expect(outcomeOf(back, facts({ running: NEW, kernels: kernels(0), failures }))).toMatchObject({
-      ...{ outcome: 'failed', reason: expect.stringContaining('why') },
+      outcome: 'failed',
+      reason: expect.stringContaining('why'),
     })
   })
 

@@ -54,18 +54,27 @@ afterEach(async () => {
 describe('an update', () => {
   it('is staged, installed, booted and found healthy', async () => {
     expect(await get()).toEqual({
-      ...{ running: RUNNING, isOnTrial: false, other: null, next: RUNNING, staged: null, last: null },
+      running: RUNNING,
+      isOnTrial: false,
+      other: null,
+      next: RUNNING,
+      staged: null,
+      last: null,
     })
     expect(await receive(testBundle('1.1.0'))).toMatchObject({ staged: { version: '1.1.0', isOlder: false } })
     expect(await install()).toMatchObject({ status: 'succeeded', kind: 'host.install-update', requestor: 'admin' })
     expect(await get()).toMatchObject({
-      ...{ running: RUNNING, next: '1.1.0', staged: null },
+      running: RUNNING,
+      next: '1.1.0',
+      staged: null,
       other: { version: '1.1.0', state: 'on-trial', triesLeft: 3 },
       last: { from: RUNNING, to: '1.1.0', outcome: 'pending' },
     })
     driver.restart(core.hostId)
     expect(await get()).toMatchObject({
-      ...{ running: '1.1.0', next: '1.1.0', other: { version: RUNNING, state: 'ready' } },
+      running: '1.1.0',
+      next: '1.1.0',
+      other: { version: RUNNING, state: 'ready' },
       last: { outcome: 'succeeded', reason: null },
     })
   })
@@ -93,7 +102,8 @@ describe('an update', () => {
     await receive(testBundle('1.2.0'))
     expect(await get()).toMatchObject({ running: '1.1.0.error', isOnTrial: true, staged: { version: '1.2.0' } })
     await expect(service.install(core.hostId, false, who)).rejects.toMatchObject({
-      ...{ code: 'illegal_state', message: expect.stringContaining('Wait until 1.1.0.error is healthy') },
+      code: 'illegal_state',
+      message: expect.stringContaining('Wait until 1.1.0.error is healthy'),
     })
     driver.restart(core.hostId)
     expect(await get()).toMatchObject({ running: RUNNING, isOnTrial: false })
@@ -102,11 +112,13 @@ describe('an update', () => {
 
   it('is refused for another architecture, for the running version, and with a name that the boot loader does not find', async () => {
     await expect(receive(testBundle('1.1.0', { architecture: 'arm64' }))).rejects.toMatchObject({
-      ...{ code: 'verification_failed', message: expect.stringContaining('arm64') },
+      code: 'verification_failed',
+      message: expect.stringContaining('arm64'),
     })
     await expect(receive(testBundle(RUNNING))).rejects.toMatchObject({ code: 'illegal_state' })
     await expect(receive(testBundle('1.1.0.RC1'))).rejects.toMatchObject({
-      ...{ code: 'verification_failed', message: expect.stringContaining('as version 1.1.0.rc1') },
+      code: 'verification_failed',
+      message: expect.stringContaining('as version 1.1.0.rc1'),
     })
     expect((await get()).staged).toBeNull()
   })
@@ -237,7 +249,9 @@ describe('the other version', () => {
     await install()
     driver.restart(core.hostId)
     expect(await service.startOther(core.hostId, who)).toMatchObject({
-      ...{ running: '1.1.0.error', next: RUNNING, other: { state: 'ready' } },
+      running: '1.1.0.error',
+      next: RUNNING,
+      other: { state: 'ready' },
     })
     driver.restart(core.hostId)
     expect(await get()).toMatchObject({ running: RUNNING, last: { to: RUNNING, outcome: 'succeeded' } })
@@ -252,11 +266,14 @@ describe('the other version', () => {
     expect(await get()).toMatchObject({ running: '0.9.0.error', next: RUNNING, last: { outcome: 'pending' } })
     driver.restart(core.hostId)
     expect(await get()).toMatchObject({
-      ...{ running: RUNNING, next: RUNNING, other: { ...other, state: 'failed', triesLeft: 0 } },
+      running: RUNNING,
+      next: RUNNING,
+      other: { ...other, state: 'failed', triesLeft: 0 },
       last: { to: '0.9.0.error', outcome: 'failed', reason: expect.stringContaining('it is called so') },
     })
     expect(await service.startOther(core.hostId, who)).toMatchObject({
-      ...{ next: '0.9.0.error', last: { outcome: 'pending' } },
+      next: '0.9.0.error',
+      last: { outcome: 'pending' },
     })
   })
 

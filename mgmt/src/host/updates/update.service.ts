@@ -130,7 +130,14 @@ export function createUpdateService(
   ): Promise<void> => {
     const at = new Date().toISOString()
     await records.put(hostId, {
-      ...{ format: 1, from: running, to, at, requestor: requestor.name, bootId, outcome: null, reason: null },
+      format: 1,
+      from: running,
+      to,
+      at,
+      requestor: requestor.name,
+      bootId,
+      outcome: null,
+      reason: null,
     })
   }
 
@@ -316,6 +323,10 @@ const stagedView = ({ manifest, sizeBytes, stagedAt }: Staged, running: string) 
 })
 
 const lastView = ({ from, to, at, requestor, outcome, reason }: StoredUpdate) => ({
-  ...{ from, to, at, requestor, reason },
+  from,
+  to,
+  at,
+  requestor,
+  reason,
   outcome: outcome ?? ('pending' as const),
 })

@@ -46,7 +46,11 @@ describe.runIf(possible)('packets of overlay networks', () => {
   const config: OverlayConfig = { type: 'overlay', description: '', subnet: '10.201.8.0/24', dnsServers: [] }
   const network = { id: newId(), config }
   const port = (number: number, vmName: string, host: Host): OverlayPort => ({
-    ...{ id: newId(), networkId: network.id, number, vmName, hostId: host.id },
+    id: newId(),
+    networkId: network.id,
+    number,
+    vmName,
+    hostId: host.id,
     mac: `52:54:00:00:00:0${number}`,
   })
   let [web, db] = [port(2, 'web', one), port(3, 'db', two)]

@@ -32,7 +32,13 @@ export function overlayRecords({ store, hostId }: Pick<RecordKeeper, 'store'> & 
     const id = key.slice(OVERLAY_NETWORKS.length)
     return [
       {
-        ...{ id, revision, name, phase: 'ready', hostId, createdAt, updatedAt },
+        id,
+        revision,
+        name,
+        phase: 'ready',
+        hostId,
+        createdAt,
+        updatedAt,
         config: { network: config, builtIn: false },
       },
     ]
@@ -72,7 +78,7 @@ export function overlayRecords({ store, hostId }: Pick<RecordKeeper, 'store'> & 
     /** A network is complete with its record: what is missing on hosts is repaired at any time. */
     async create({ id = newId(), name, config }: NewRecord<StoredNetwork['config']>): Promise<StoredNetwork> {
       const now = new Date().toISOString()
-      return await put({ ...{ id, name, config, phase: 'ready', hostId }, createdAt: now, updatedAt: now, revision: 0 })
+      return await put({ id, name, config, phase: 'ready', hostId, createdAt: now, updatedAt: now, revision: 0 })
     },
 
     /** Changes the name and the settings of the network that was read. Throws `name_taken`, `etag_mismatch`. */

@@ -109,7 +109,9 @@ export function planChassis(present: PresentRows, hostIds: readonly string[]): o
     .flatMap((id, index) => {
       const encap = { type: 'geneve', ip: meshAddressOf(id), chassis_name: id, options: ['map', [['csum', 'true']]] }
       const chassis = {
-        ...{ name: id, hostname: id, encaps: ['named-uuid', `encap${index}`] },
+        name: id,
+        hostname: id,
+        encaps: ['named-uuid', `encap${index}`],
         other_config: ['map', [['is-remote', 'true']]],
       }
       return [

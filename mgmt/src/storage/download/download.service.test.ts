@@ -16,7 +16,9 @@ async function stage(paths: Record<string, ServedFile | string>, options = { all
   const begin = async (path: string, fields: Partial<ImageImport> = {}) =>
     await t.storage.downloads.begin(ImageImport.parse({ name: 'image', url: `${server.url}${path}`, ...fields }), who)
   return {
-    ...{ server, t, begin },
+    server,
+    t,
+    begin,
     async get(path: string, fields: Partial<ImageImport> = {}) {
       const { task, imageId } = await begin(path, fields)
       return { imageId, ended: await t.core.tasks.wait(task.id) }

@@ -98,7 +98,11 @@ export function createDownloadService(
   ) => {
     const known = checksum === undefined ? undefined : parseChecksum(checksum)
     const source = {
-      ...{ url, checksumUrl: checksumUrl ?? null, version: null, imageId: newId(), requestor: requestor.name },
+      url,
+      checksumUrl: checksumUrl ?? null,
+      version: null,
+      imageId: newId(),
+      requestor: requestor.name,
       ...(vm && { vm }),
     }
     const record = await uploads.announce(

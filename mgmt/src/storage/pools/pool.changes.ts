@@ -124,7 +124,8 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       const others = (await pools.onDisks()).filter(({ isOwn }) => !isOwn)
       await type.check(source, { signal: AbortSignal.timeout(CHECK_MS), others, ...secretIn(input) })
       const config = {
-        ...({ type: 'directory', source } as const),
+        type: 'directory' as const,
+        source,
         ...(type.shared && { shared: true }),
         ...(description !== '' && { description }),
       }

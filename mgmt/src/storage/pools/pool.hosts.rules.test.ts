@@ -6,9 +6,18 @@ const seenBy = (hostId: string, problem: string | null, id = 'nas'): Pool => {
   const status = problem === null ? 'online' : 'offline'
   const space = { capacityBytes: 1, usedBytes: 0, availableBytes: 1 }
   return {
-    ...{ id, name: id, createdAt: '', updatedAt: '', config: { type: 'nfs', hostId: 'alpha', shared: true } },
+    id,
+    name: id,
+    createdAt: '',
+    updatedAt: '',
+    config: { type: 'nfs', hostId: 'alpha', shared: true },
     state: {
-      ...{ status, ...space, problem, alert: 'none', content: ['volumes'], default: false },
+      status,
+      ...space,
+      problem,
+      alert: 'none',
+      content: ['volumes'],
+      default: false,
       hosts: [{ hostId, status, problem }],
     },
   }

@@ -28,7 +28,10 @@ async function withPool(change: (type: PoolType<DiskSource>) => Partial<PoolType
     poolTypes,
     prepare: async ({ root }) => {
       const simulated = createSimType<DiskSource>({
-        ...{ root: `${root}/pools`, shared: false, capacityBytes: () => 100 * MIB, check: () => Promise.resolve() },
+        root: `${root}/pools`,
+        shared: false,
+        capacityBytes: () => 100 * MIB,
+        check: () => Promise.resolve(),
         async reach() {
           if (storage.hangs) await new Promise(() => {})
           if (storage.problem) throw storage.problem

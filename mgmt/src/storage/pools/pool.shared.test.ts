@@ -19,16 +19,21 @@ const never = new AbortController().signal
 /** A host with a pool on a server, which can be unreachable, or in use by another installation. */
 async function withServer(peers?: PoolPeers) {
   const server = {
-    ...{ problem: undefined as Error | undefined, owner: undefined as Error | undefined },
+    problem: undefined as Error | undefined,
+    owner: undefined as Error | undefined,
     /** The address through which the host uses it. */
     mounted: undefined as string | undefined,
   }
   const types: { nfs?: PoolType<NfsSource> } = {}
   const t = await testStorage({
-    ...{ poolTypes: types, ...(peers && { peers }) },
+    poolTypes: types,
+    ...(peers && { peers }),
     prepare: async ({ root }) => {
       const type = createSimType<NfsSource>({
-        ...{ root: join(root, 'pools'), shared: true, placeOf: () => 'export', capacityBytes: () => 100 * MIB },
+        root: join(root, 'pools'),
+        shared: true,
+        placeOf: () => 'export',
+        capacityBytes: () => 100 * MIB,
         check: () => Promise.resolve(),
         async reach() {
           if (server.problem) throw server.problem
@@ -38,7 +43,8 @@ async function withServer(peers?: PoolPeers) {
         if (server.owner) throw server.owner
       }
       types.nfs = {
-        ...{ ...type, requireOwn },
+        ...type,
+        requireOwn,
         async changeAddress(_pool, { wanted }) {
           if (wanted.path !== source.path) throw new ApiError('illegal_state', 'Another directory is there.')
         },
@@ -122,7 +128,10 @@ it('volumes of other hosts are left alone, whatever happens to them', async () =
 it('volumes that another host says it has are left alone, and while one does not respond, all are', async () => {
   const leaving = { id: newId(), responds: false }
   await using s = await withServer({
-    ...{ hostIds: () => [newId()], hostName: () => 'bravo', disksOf: async () => [], addDisks: async () => {} },
+    hostIds: () => [newId()],
+    hostName: () => 'bravo',
+    disksOf: async () => [],
+    addDisks: async () => {},
     responds: async () => true,
     async contentsOf() {
       if (leaving.responds) return [leaving.id]

@@ -16,7 +16,9 @@ export function poolConfig({ hostId, config }: StoredPool): Pool['config'] {
   const source = PoolSource.safeParse(config.source).data
   const type = config.source === undefined ? 'directory' : (source?.type ?? 'unknown')
   return {
-    ...{ type, hostId, shared: config.shared ?? false },
+    type,
+    hostId,
+    shared: config.shared ?? false,
     ...(source && { source }),
     description: config.description ?? '',
     maintenance: config.maintenance ?? false,

@@ -46,7 +46,9 @@ export async function withUsableFile(
       const from = id
       id = made
       await driver.convertUpload(from, made, remedy, {
-        ...{ room: roomIn(await driver.space()), progress, signal: task.signal },
+        room: roomIn(await driver.space()),
+        progress,
+        signal: task.signal,
       })
       if (from !== uploadId) await scratch.discard(poolId, from)
     }

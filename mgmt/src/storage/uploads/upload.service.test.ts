@@ -123,7 +123,10 @@ describe('an upload', () => {
     disk.writeUInt16BE(0x55aa, 510)
     const { imageId } = await complete(t, await send(t, gzipSync(disk), { name: 'disk.img.gz' }))
     expect(t.storage.images.view(await t.storage.images.get(imageId)).state).toMatchObject({
-      ...{ kind: 'disk', format: 'raw', sizeBytes: 4096, virtualSizeBytes: 4096 },
+      kind: 'disk',
+      format: 'raw',
+      sizeBytes: 4096,
+      virtualSizeBytes: 4096,
     })
     const vma = gzipSync(Buffer.from('VMA\0'.padEnd(4096, '\0')))
     expect((await complete(t, await send(t, vma))).ended.error?.message).toContain('Proxmox')

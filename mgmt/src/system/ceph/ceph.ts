@@ -189,7 +189,11 @@ export function osdsIn(reply: unknown): OsdUse[] {
   return nodes
     .filter(({ type }) => type === 'osd')
     .map(({ id, status: present, reweight = 0, kb, kb_used, crush_weight }) => ({
-      ...{ id, isUp: present === 'up', isIn: reweight > 0, sizeBytes: kb * 1024, usedBytes: kb_used * 1024 },
+      id,
+      isUp: present === 'up',
+      isIn: reweight > 0,
+      sizeBytes: kb * 1024,
+      usedBytes: kb_used * 1024,
       weightBytes: crush_weight * 1024 ** 4,
       host: nodes.find(node => node.type === 'host' && node.children?.includes(id))?.name,
     }))

@@ -46,7 +46,9 @@ const Usage = z.object({
 export async function listImages(at: RbdPool): Promise<RbdImage[]> {
   const { images } = Usage.parse(JSON.parse(await rbd(at, ['du', '--format', 'json'], READ_MS)))
   return images.map(image => ({
-    ...{ name: image.name, sizeBytes: image.provisioned_size, allocatedBytes: image.used_size },
+    name: image.name,
+    sizeBytes: image.provisioned_size,
+    allocatedBytes: image.used_size,
   }))
 }
 

@@ -2,8 +2,13 @@ import { expect, test } from 'vitest'
 import { parseLuksDisks } from './lsblk.luks.ts'
 
 const row = (kname: string, type: string, uuid: string | null, pkname: string | null = null) => ({
-  ...{ path: `/dev/${kname}`, kname, type, pkname, uuid },
-  ...{ fstype: uuid && 'crypto_LUKS', label: uuid && 'pool' },
+  path: `/dev/${kname}`,
+  kname,
+  type,
+  pkname,
+  uuid,
+  fstype: uuid && 'crypto_LUKS',
+  label: uuid && 'pool',
 })
 const parse = (...blockdevices: object[]) =>
   parseLuksDisks(JSON.stringify({ blockdevices })).map(({ path, isUnlocked }) => [path, isUnlocked])

@@ -31,7 +31,9 @@ export function parseLuksDisks(json: string): LuksDisk[] {
   // A multipath device comes last, and so replaces its paths.
   const byUuid = new Map([...ofType('disk'), ...ofType('mpath')].map(row => [row.uuid, row]))
   return [...byUuid.values()].map(({ path, uuid, label, kname }) => ({
-    ...{ path, uuid, label },
+    path,
+    uuid,
+    label,
     isUnlocked: rows.some(({ type, pkname }) => type === 'crypt' && pkname === kname),
   }))
 }

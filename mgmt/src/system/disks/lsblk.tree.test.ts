@@ -6,12 +6,34 @@ it('reads disks with their content, as lsblk prints them', () => {
     JSON.stringify({
       blockdevices: [
         {
-          ...{ path: '/dev/sda', type: 'disk', size: 33554432, ro: false, rm: true, hotplug: true, model: 'Ultra' },
-          ...{ vendor: 'SanDisk ', tran: 'usb', fstype: null, label: null, parttype: null, mountpoints: [null] },
+          path: '/dev/sda',
+          type: 'disk',
+          size: 33554432,
+          ro: false,
+          rm: true,
+          hotplug: true,
+          model: 'Ultra',
+          vendor: 'SanDisk ',
+          tran: 'usb',
+          fstype: null,
+          label: null,
+          parttype: null,
+          mountpoints: [null],
           children: [
             {
-              ...{ path: '/dev/sda1', type: 'part', size: 32505856, ro: true, rm: true, hotplug: true, model: null },
-              ...{ vendor: null, tran: null, fstype: 'vfat', label: 'BACKUP', parttype: '0xC', mountpoints: ['/mnt'] },
+              path: '/dev/sda1',
+              type: 'part',
+              size: 32505856,
+              ro: true,
+              rm: true,
+              hotplug: true,
+              model: null,
+              vendor: null,
+              tran: null,
+              fstype: 'vfat',
+              label: 'BACKUP',
+              parttype: '0xC',
+              mountpoints: ['/mnt'],
             },
           ],
         },
@@ -19,7 +41,11 @@ it('reads disks with their content, as lsblk prints them', () => {
     }),
   )
   expect(drive).toMatchObject({
-    ...{ path: '/dev/sda', model: 'SanDisk Ultra', transport: 'usb', removable: true, mountPoints: [] },
+    path: '/dev/sda',
+    model: 'SanDisk Ultra',
+    transport: 'usb',
+    removable: true,
+    mountPoints: [],
     children: [{ fsType: 'vfat', label: 'BACKUP', readOnly: true, partitionType: '0xc', mountPoints: ['/mnt'] }],
   })
 })

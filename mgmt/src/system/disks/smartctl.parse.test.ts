@@ -11,15 +11,27 @@ const VIRTIO =
 
 test('a SATA disk', () => {
   expect(parseSmart(SATA)).toEqual({
-    ...{ passed: true, temperatureCelsius: 31, powerOnHours: 1, wearPercent: null, badSectors: 0 },
-    ...{ firmware: '2.5+', at: 1795694852, problem: null },
+    passed: true,
+    temperatureCelsius: 31,
+    powerOnHours: 1,
+    wearPercent: null,
+    badSectors: 0,
+    firmware: '2.5+',
+    at: 1795694852,
+    problem: null,
   })
 })
 
 test('an NVMe disk', () => {
   expect(parseSmart(NVME)).toEqual({
-    ...{ passed: true, temperatureCelsius: 50, powerOnHours: 0, wearPercent: 0, badSectors: 0 },
-    ...{ firmware: '7.2.22', at: 1795694853, problem: null },
+    passed: true,
+    temperatureCelsius: 50,
+    powerOnHours: 0,
+    wearPercent: 0,
+    badSectors: 0,
+    firmware: '7.2.22',
+    at: 1795694853,
+    problem: null,
   })
 })
 

@@ -38,7 +38,10 @@ test('PCI devices by address, with the names that the database has', () => {
   expect(parsePciDevices(UDEV)).toEqual([
     { address: '0000:00:01.0', ids: '1234:1111', vendor: '', device: '', kind: 'Display controller', driver: null },
     {
-      ...{ address: '0000:00:1f.2', ids: '8086:2922', vendor: 'Intel Corporation', kind: 'SATA controller' },
+      address: '0000:00:1f.2',
+      ids: '8086:2922',
+      vendor: 'Intel Corporation',
+      kind: 'SATA controller',
       device: '82801IR/IO/IH (ICH9R/DO/DH) 6 port SATA Controller [AHCI mode] (QEMU Virtual Machine)',
       driver: 'ahci',
     },

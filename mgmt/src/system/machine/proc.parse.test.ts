@@ -43,8 +43,12 @@ test('disks: whole disks only', () => {
     '',
   ].join('\n')
   expect(parseDiskstats(text)).toEqual({
-    ...{ readBytes: 2008 * 512, reads: 11, readMs: 2 },
-    ...{ writeBytes: 416 * 512, writes: 21, writeMs: 2 },
+    readBytes: 2008 * 512,
+    reads: 11,
+    readMs: 2,
+    writeBytes: 416 * 512,
+    writes: 21,
+    writeMs: 2,
   })
 })
 

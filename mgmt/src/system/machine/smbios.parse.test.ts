@@ -39,8 +39,14 @@ describe('the tables of the firmware', () => {
     ])
     expect(found.memory).toEqual([
       {
-        ...{ slot: 'DIMM 0', bank: '', sizeBytes: 3 * 1024 ** 3, type: 'RAM', speedMts: null },
-        ...{ manufacturer: 'QEMU', partNumber: '', serial: '' },
+        slot: 'DIMM 0',
+        bank: '',
+        sizeBytes: 3 * 1024 ** 3,
+        type: 'RAM',
+        speedMts: null,
+        manufacturer: 'QEMU',
+        partNumber: '',
+        serial: '',
       },
     ])
   })

@@ -75,12 +75,37 @@ function text(of: Structure, offset: number): string {
 }
 
 const MEMORY_TYPES: Record<number, string> = {
-  ...{ 3: 'DRAM', 7: 'RAM', 18: 'DDR', 19: 'DDR2', 20: 'DDR2 FB-DIMM', 24: 'DDR3', 26: 'DDR4', 27: 'LPDDR' },
-  ...{ 28: 'LPDDR2', 29: 'LPDDR3', 30: 'LPDDR4', 31: 'NVDIMM', 32: 'HBM', 33: 'HBM2', 34: 'DDR5', 35: 'LPDDR5' },
+  3: 'DRAM',
+  7: 'RAM',
+  18: 'DDR',
+  19: 'DDR2',
+  20: 'DDR2 FB-DIMM',
+  24: 'DDR3',
+  26: 'DDR4',
+  27: 'LPDDR',
+  28: 'LPDDR2',
+  29: 'LPDDR3',
+  30: 'LPDDR4',
+  31: 'NVDIMM',
+  32: 'HBM',
+  33: 'HBM2',
+  34: 'DDR5',
+  35: 'LPDDR5',
 }
 const CHASSIS: Record<number, string> = {
-  ...{ 3: 'Desktop', 4: 'Desktop', 6: 'Mini tower', 7: 'Tower', 8: 'Portable', 9: 'Laptop', 10: 'Notebook' },
-  ...{ 17: 'Server', 23: 'Rack mount', 25: 'Multi-system', 28: 'Blade', 29: 'Blade enclosure', 35: 'Mini PC' },
+  3: 'Desktop',
+  4: 'Desktop',
+  6: 'Mini tower',
+  7: 'Tower',
+  8: 'Portable',
+  9: 'Laptop',
+  10: 'Notebook',
+  17: 'Server',
+  23: 'Rack mount',
+  25: 'Multi-system',
+  28: 'Blade',
+  29: 'Blade enclosure',
+  35: 'Mini PC',
 }
 const BMC_INTERFACES = ['unknown', 'KCS', 'SMIC', 'BT', 'SSIF']
 

@@ -29,7 +29,9 @@ it('passes options and the result on, and names the tool in errors', async () =>
   const signal = new AbortController().signal
   expect((await runOutside('vgs', ['--all'], { input: 'secret', signal })).stdout).toBe('done')
   expect(run).toHaveBeenCalledExactlyOnceWith('systemd-run', expect.arrayContaining(['vgs', '--all']), {
-    ...{ input: 'secret', signal, shownAs: 'vgs --all' },
+    input: 'secret',
+    signal,
+    shownAs: 'vgs --all',
   })
 })
 

@@ -10,7 +10,10 @@ const SILENT = `{"type":"s","data":"3.debian.pool.ntp.org"}
 
 test('no server has responded yet', () => {
   expect(parseTimesync(SILENT)).toEqual({
-    ...{ server: '3.debian.pool.ntp.org', address: '', offsetMs: null, linkServers: [] },
+    server: '3.debian.pool.ntp.org',
+    address: '',
+    offsetMs: null,
+    linkServers: [],
   })
 })
 
@@ -22,7 +25,10 @@ test('the offset is calculated from the four NTP timestamps', () => {
 {"type":"as","data":["192.0.2.123"]}
 `
   expect(parseTimesync(answered)).toEqual({
-    ...{ server: 'ntp.example.org', address: '2001:db8::1', offsetMs: 250, linkServers: ['192.0.2.123'] },
+    server: 'ntp.example.org',
+    address: '2001:db8::1',
+    offsetMs: 250,
+    linkServers: ['192.0.2.123'],
   })
 })
 

@@ -30,7 +30,9 @@ export async function openHost(directory: string, mortal: MortalProcess) {
   const store = mortal.count(opened.store)
   const core = {
     ...opened,
-    ...{ store, hostStore: store, hostId: HOST_ID },
+    store,
+    hostStore: store,
+    hostId: HOST_ID,
     owns: ({ hostId }: { hostId: string }) => hostId === HOST_ID,
   }
   const driver = await storedMachines(machines)

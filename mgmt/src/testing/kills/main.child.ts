@@ -14,16 +14,22 @@ const root = fileURLToPath(new URL('../../../../', import.meta.url))
 const directory = await mkdtemp(join(tmpdir(), 'lqx-kills-'))
 const program = join(directory, 'host.cjs')
 const env = {
-  ...{ NODE_PATH: join(root, 'node_modules'), NODE_COMPILE_CACHE: join(directory, 'compiled') },
+  NODE_PATH: join(root, 'node_modules'),
+  NODE_COMPILE_CACHE: join(directory, 'compiled'),
   LOG_LEVEL: process.env.LOG_LEVEL ?? 'warn',
 }
 
 /** One script starts in a third of the time. */
 const pack = async () =>
   await build({
-    ...{ entryPoints: [fileURLToPath(new URL('host.child.ts', import.meta.url))], outfile: program },
-    ...{ bundle: true, platform: 'node', format: 'cjs', external: ['better-sqlite3'] },
-    ...{ logLevel: 'error', logOverride: { 'empty-import-meta': 'silent' } },
+    entryPoints: [fileURLToPath(new URL('host.child.ts', import.meta.url))],
+    outfile: program,
+    bundle: true,
+    platform: 'node',
+    format: 'cjs',
+    external: ['better-sqlite3'],
+    logLevel: 'error',
+    logOverride: { 'empty-import-meta': 'silent' },
   })
 
 const run = async (seed: number) => {

@@ -44,8 +44,10 @@ interface Operation {
 
 /** The representation of a key in etcd. */
 export const shown = ({ key, value, mod, create }: Version) => ({
-  ...{ key: toBase64(key), value: toBase64(value) },
-  ...{ mod_revision: String(mod), create_revision: String(create) },
+  key: toBase64(key),
+  value: toBase64(value),
+  mod_revision: String(mod),
+  create_revision: String(create),
 })
 
 let groups = 0n

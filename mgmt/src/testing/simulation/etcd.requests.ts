@@ -15,7 +15,8 @@ const refuse = (message: string): never => {
   throw new EtcdError(message, 'refused')
 }
 const header = (member: EtcdMember) => ({
-  ...{ cluster_id: String(member.group.id), member_id: member.id },
+  cluster_id: String(member.group.id),
+  member_id: member.id,
   revision: String(member.applied),
 })
 
@@ -84,7 +85,9 @@ export async function serve(machine: Machine, path: string, body: object, signal
   const [, , verb = ''] = path.split('/')
   if (verb !== 'list') changeMembers(member, verb, request)
   const members = group.members.map(({ id, name, peerUrl, isLearner }) => ({
-    ...{ ID: id, name, peerURLs: [peerUrl] },
+    ID: id,
+    name,
+    peerURLs: [peerUrl],
     isLearner,
   }))
   return { header: header(member), members }

@@ -48,12 +48,22 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
   const hostStore = openSqliteStore(join(directory, 'state.db'))
   const store = exchangeableStore(hostStore)
   const local = await openLocalMember({
-    ...{ files: membershipFiles(directory), hostId, addresses: [], store, hostStore, log },
-    ...{ voter: simulatedMember(machine), votesAlone: true },
+    files: membershipFiles(directory),
+    hostId,
+    addresses: [],
+    store,
+    hostStore,
+    log,
+    voter: simulatedMember(machine),
+    votesAlone: true,
   })
   const tasks = new Map<string, Promise<void>>()
   const core = {
-    ...{ store, hostStore, log, hostId, owns: (record: { hostId: string }) => record.hostId === hostId },
+    store,
+    hostStore,
+    log,
+    hostId,
+    owns: (record: { hostId: string }) => record.hostId === hostId,
     events: {},
     tasks: {
       async start(_spec: unknown, run: (context: TaskContext) => Promise<void>) {
@@ -100,7 +110,10 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
   machine.service = { clusterId: actions.clusterId, group, isMember: cluster.isMember }
   await cluster.start()
   return {
-    ...{ vms, cluster, actions, group },
+    vms,
+    cluster,
+    actions,
+    group,
     knows: other => cluster.isMember(other.id) || unknownEndpoints().some(({ hostId }) => hostId === other.id),
     done: async task => await tasks.get((await task).id),
     async join(admission) {

@@ -27,9 +27,18 @@ export async function randomRun(seed: number, directory: string, trace: (text: s
   const services = new Map<Machine, SimulatedService>()
   const problems: unknown[] = []
   world.machines = Array.from({ length: 2 + random.below(3) }, (_, index) => ({
-    ...{ id: idOf(index + 1), name: `host-${index + 1}`, address: `10.0.0.${index + 1}` },
-    ...{ directory: join(directory, `host-${index + 1}`), isOn: false, side: 0, changedAt: 0, endedAt: 0 },
-    ...{ life: undefined, etcd: undefined, runsEtcd: false, service: undefined },
+    id: idOf(index + 1),
+    name: `host-${index + 1}`,
+    address: `10.0.0.${index + 1}`,
+    directory: join(directory, `host-${index + 1}`),
+    isOn: false,
+    side: 0,
+    changedAt: 0,
+    endedAt: 0,
+    life: undefined,
+    etcd: undefined,
+    runsEtcd: false,
+    service: undefined,
   }))
   const { machines } = world
   const say = (text: string) => trace(`${(elapsed() / 1000).toFixed(1)} s: ${text}`)

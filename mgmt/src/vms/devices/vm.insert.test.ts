@@ -29,7 +29,9 @@ async function setUp() {
   const id = await t.make({ start: true })
   const config = () => t.service.get(id).vm.config
   return {
-    ...{ t, id, config },
+    t,
+    id,
+    config,
     update: (change: object) => t.service.update(id, change, t.service.get(id).revision),
     async arrive(imageId: string) {
       here.add(imageId)

@@ -15,9 +15,18 @@ import { targetsOf } from './targets.ts'
 const FIXTURE = readFileSync(new URL('./fixtures/libvirt-9.0-inactive.xml', import.meta.url), 'utf8')
 
 const EVERY_OPTION: HardwareOptions = {
-  ...{ maxCpus: 6, maxMemoryMiB: 4096, sockets: 2, threads: 2, cpuModel: 'x86-64-v3' },
-  ...{ cpuPriority: 'high', cpuLimitPercent: 50, watchdog: 'poweroff', tpm: true, secureBoot: true },
-  ...{ resolution: '1920x1080', clipboard: true },
+  maxCpus: 6,
+  maxMemoryMiB: 4096,
+  sockets: 2,
+  threads: 2,
+  cpuModel: 'x86-64-v3',
+  cpuPriority: 'high',
+  cpuLimitPercent: 50,
+  watchdog: 'poweroff',
+  tpm: true,
+  secureBoot: true,
+  resolution: '1920x1080',
+  clipboard: true,
   usbDevices: [{ vendorId: '0627', productId: '0001' }],
   pciDevices: ['0000:01:00.0', '0000:01:00.1'],
 }

@@ -65,7 +65,9 @@ export function createFailover(
       if (!observer.known) throw new ApiError('unavailable', 'The virtualisation service of the host does not respond.')
       const own = [...records.all()].filter(vm => core.owns(vm) && vm.phase === 'ready' && !vm.config.template)
       return inStartOrder(own).map(vm => ({
-        ...{ id: vm.id, revision: vm.revision, isOn: !isOff(observer.get(vm.id)) },
+        id: vm.id,
+        revision: vm.revision,
+        isOn: !isOff(observer.get(vm.id)),
         staysOff: vm.config.restartElsewhere === false,
         describe() {
           const snapshots = parts.snapshotsOf(vm.id)

@@ -19,7 +19,10 @@ function guest() {
     resume: note('resume'),
   } as unknown as Virsh
   const job = {
-    ...{ first: disk, failure: 'it failed', onMoved: note('moved'), abort: note('abort') },
+    first: disk,
+    failure: 'it failed',
+    onMoved: note('moved'),
+    abort: note('abort'),
     isDone: ({ files }: { files: string[] }) => files[0] === '/new',
     find: async () => ({ ...disk, files: ['/new'] }),
   }

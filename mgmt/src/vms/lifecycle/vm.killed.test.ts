@@ -29,7 +29,8 @@ function killableService() {
   const core = testCore()
   const store = death.killable(core.store, /^(?!commit$)/)
   const options: TestVmsOptions = {
-    ...{ core: { ...core, store }, laterStore: core.store },
+    core: { ...core, store },
+    laterStore: core.store,
     wrapDriver: driver => death.killable(driver, READS_OF_VMS),
     wrapPool: pool => ({
       ...death.killable(pool, READS_OF_FILES),

@@ -53,7 +53,9 @@ export const ARRIVALS = `${kindPrefix('settings')}arriving-vm-`
 export const arrivalKey = (vmId: string) => `${ARRIVALS}${vmId}`
 
 export const putArrival = (vmId: string, arrival: Arrival): Operation => ({
-  ...{ op: 'put', key: arrivalKey(vmId), value: Arrival.parse(arrival) },
+  op: 'put',
+  key: arrivalKey(vmId),
+  value: Arrival.parse(arrival),
 })
 
 /** Deletes the states of snapshots that came with an arrival. */

@@ -70,7 +70,12 @@ async function host(store: Store = core.store) {
       void defined.set(id, await readFile(variables, 'utf8')),
   }
   const context = {
-    ...{ core: here, records, driver, assertCan() {}, forget() {}, learn: async () => {} },
+    core: here,
+    records,
+    driver,
+    assertCan() {},
+    forget() {},
+    learn: async () => {},
     observer: { refresh: async () => ({ power }) },
     powerOf: () => power,
     tools: {
@@ -98,15 +103,13 @@ async function host(store: Store = core.store) {
     { receiving: { arrived: async () => {} } } as never,
   )
   const departures = createDepartures(context, {
-    ...{
-      arrivals,
-      handOver: createHandOver(context, () => snapshots as never[]),
-      sending: { send: () => expect.fail('it is off'), sendImages: () => expect.fail('its drive is empty') },
-      schedules: { ...schedules, forget: async () => {} },
-      snapshotsOf: () => snapshots as never[],
-      states: { pack: async () => {} },
-      hostName: () => 'alpha',
-    },
+    arrivals,
+    handOver: createHandOver(context, () => snapshots as never[]),
+    sending: { send: () => expect.fail('it is off'), sendImages: () => expect.fail('its drive is empty') },
+    schedules: { ...schedules, forget: async () => {} },
+    snapshotsOf: () => snapshots as never[],
+    states: { pack: async () => {} },
+    hostName: () => 'alpha',
     placement: {
       async otherHost() {
         await meanwhile()

@@ -30,7 +30,10 @@ const idOf = ({ id }: { id: string }) => id
 
 /** What placement has to know about a VM. */
 export const toMove = (vm: StoredVm, snapshots: readonly StoredSnapshot[]): MovingVm => ({
-  ...{ id: vm.id, name: vm.name, hostId: vm.hostId, config: vm.config },
+  id: vm.id,
+  name: vm.name,
+  hostId: vm.hostId,
+  config: vm.config,
   snapshots: snapshots.map(({ config }) => ({ config: config.vm, volumeIds: config.disks.map(disk => disk.volumeId) })),
 })
 

@@ -73,11 +73,9 @@ test('a running VM with a disk that only its host has is shut down, copied, and 
   const id = await create('app', { disks: [{ sizeGiB: 1 }], start: true })
   const options = (await send('GET', `/vms/${id}/move-options`)).json()
   expect(options).toMatchObject({
-    ...{
-      problem: null,
-      bestHostId: need(bravo).id,
-      pools: expect.arrayContaining([expect.objectContaining({ id: poolId, shared: true })]),
-    },
+    problem: null,
+    bestHostId: need(bravo).id,
+    pools: expect.arrayContaining([expect.objectContaining({ id: poolId, shared: true })]),
     hosts: [{ name: 'bravo', problem: null, poolIds: expect.arrayContaining([poolId]) }],
     copies: [{ name: 'app-disk-1', sizeBytes: 1024 ** 3 }],
   })
@@ -105,7 +103,8 @@ test('a running VM with a disk that only its host has keeps running: its disk is
 test('a VM that cannot move while it runs is only shut down if that is allowed', async () => {
   const id = await create('shares', { clipboard: true, start: true })
   expect((await send('GET', `/vms/${id}/move-options`)).json()).toMatchObject({
-    ...{ problem: null, liveProblem: 'It shares its clipboard.' },
+    problem: null,
+    liveProblem: 'It shares its clipboard.',
     hosts: [{ name: 'bravo', problem: null, liveProblem: null }],
   })
   const why = '"shares" cannot move while it runs: it shares its clipboard.'

@@ -5,10 +5,18 @@ import { outlookOf, outlookOfAll } from './outlook.ts'
 
 const VM = { id: 'web', name: 'web' }
 const host = (name: string, problem: string | null, liveProblem = problem) => ({
-  ...{ id: `id-${name}`, name, problem, liveProblem, poolIds: [] },
+  id: `id-${name}`,
+  name,
+  problem,
+  liveProblem,
+  poolIds: [],
 })
 const options = {
-  ...{ problem: null, liveProblem: null, bestHostId: 'id-bravo', copies: [], pools: [] },
+  problem: null,
+  liveProblem: null,
+  bestHostId: 'id-bravo',
+  copies: [],
+  pools: [],
   hosts: [host('bravo', null)],
 }
 

@@ -30,7 +30,10 @@ async function setUp() {
     },
     openPool: ({ config: { shared } }) => (shared ? made.nas : made.own) ?? expect.fail('opened too early'),
     otherHost: async vm => ({
-      ...{ id: newId(), name: 'bravo', because: 'It is the only one.', isItsPool: false },
+      id: newId(),
+      name: 'bravo',
+      because: 'It is the only one.',
+      isItsPool: false,
       copied: vm.config.disks.map(disk => disk.volumeId),
     }),
   })

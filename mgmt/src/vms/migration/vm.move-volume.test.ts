@@ -48,7 +48,13 @@ async function setUp(options: TestVmsOptions & { space?: (pool: SimPool) => Prom
   await writeSimDisk(before, CONTENT)
   const hardware = async () => await t.driver.get(vmId)
   return {
-    ...{ t, vmId, volumeId, other, otherId, before, pathOf },
+    t,
+    vmId,
+    volumeId,
+    other,
+    otherId,
+    before,
+    pathOf,
     begin: () => t.storage.moves.move(volumeId, { poolId: otherId }, BY),
     /** The guest uses one file, its definition and the volume name that file, and nothing else is left anywhere. */
     async isWhole(where: 'there' | 'here') {

@@ -15,7 +15,9 @@ export function scheduleRoutes(schedules: ScheduleService): Routes {
       path,
       {
         schema: {
-          ...{ tags, summary: 'Get the snapshot schedule of a VM', params: IdParams },
+          tags,
+          summary: 'Get the snapshot schedule of a VM',
+          params: IdParams,
           response: { 200: SnapshotScheduleView },
         },
         config: { permission: 'vms:read' },
@@ -31,7 +33,10 @@ export function scheduleRoutes(schedules: ScheduleService): Routes {
       path,
       {
         schema: {
-          ...{ tags, summary: 'Set the snapshot schedule of a VM', params: IdParams, body: SnapshotSchedule },
+          tags,
+          summary: 'Set the snapshot schedule of a VM',
+          params: IdParams,
+          body: SnapshotSchedule,
           response: { 200: SnapshotScheduleView },
         },
         config: { permission: 'vms:write', audit: 'vm.set-snapshot-schedule' },
@@ -51,7 +56,9 @@ export function scheduleRoutes(schedules: ScheduleService): Routes {
       path,
       {
         schema: {
-          ...{ tags, summary: 'Delete the snapshot schedule; existing snapshots stay', params: IdParams },
+          tags,
+          summary: 'Delete the snapshot schedule; existing snapshots stay',
+          params: IdParams,
           response: { 204: z.null() },
         },
         config: { permission: 'vms:write', audit: 'vm.delete-snapshot-schedule' },

@@ -3,7 +3,10 @@ import type { SnapshotSchedule } from './schedule.schema.ts'
 
 /** When the snapshots of a VM are due. */
 export const timesOf = ({ every, time, weekday, timeZone }: SnapshotSchedule): Schedule => ({
-  ...{ every, time, timeZone, weekdays: [weekday] },
+  every,
+  time,
+  timeZone,
+  weekdays: [weekday],
 })
 
 interface Taken {

@@ -22,7 +22,9 @@ export function scheduleStore(store: Store) {
     async all(): Promise<{ vmId: string; stored: StoredSchedule; revision: number }[]> {
       const { entries } = await store.list(PREFIX)
       return entries.map(({ key, value, revision }) => ({
-        ...{ vmId: key.slice(PREFIX.length), stored: parseStored(Stored, value), revision },
+        vmId: key.slice(PREFIX.length),
+        stored: parseStored(Stored, value),
+        revision,
       }))
     },
     /** False when it was changed since `revision`. */

@@ -15,7 +15,10 @@ function configAfter(now: VmConfig, then: VmConfig): VmConfig {
   const { template: _, protected: _protected, startOrder: _order, folderId: _folder, ...hardware } = then
   const { description, tags, autostart, template, protected: isProtected, startOrder, folderId } = now
   return {
-    ...{ ...hardware, description, tags, autostart },
+    ...hardware,
+    description,
+    tags,
+    autostart,
     ...(template !== undefined && { template }),
     ...(isProtected !== undefined && { protected: isProtected }),
     ...(startOrder !== undefined && { startOrder }),

@@ -7,8 +7,17 @@ import { snapshotRecords } from './snapshot.store.ts'
 
 const settings = (cpus: number) =>
   VmConfig.parse({
-    ...{ description: '', cpus, memoryMiB: 1024, firmware: 'uefi', hardwareVirtualisation: true, autostart: false },
-    ...{ bootOrder: ['disk'], cdromImageId: null, disks: [], nics: [], tags: [] },
+    description: '',
+    cpus,
+    memoryMiB: 1024,
+    firmware: 'uefi',
+    hardwareVirtualisation: true,
+    autostart: false,
+    bootOrder: ['disk'],
+    cdromImageId: null,
+    disks: [],
+    nics: [],
+    tags: [],
   })
 
 it('snapshots of a VM share equal settings', async () => {

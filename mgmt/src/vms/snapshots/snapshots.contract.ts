@@ -43,7 +43,9 @@ export function snapshotContract(name: string, make: () => Promise<SnapshotSetup
       spec = testSpec(
         { hardwareVirtualisation: false, firmware: 'bios', memoryMiB: 64, cpus: 1, bootOrder: ['disk'] },
         {
-          ...{ id, name: `contract-snapshots-${id.slice(-8)}`, nics: [] },
+          id,
+          name: `contract-snapshots-${id.slice(-8)}`,
+          nics: [],
           cdromPath: await setup.makeDisk('iso'),
           disks: [await disk('one'), await disk('two')],
         },

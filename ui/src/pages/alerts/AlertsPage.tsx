@@ -31,7 +31,9 @@ export function AlertsPage() {
     { id: 'active', label: 'Active', query: useQuery(activeAlerts()), empty: NONE_ACTIVE },
     { id: 'ended', label: 'Ended', query: useQuery(endedAlerts()), empty: NONE_ENDED },
   ].map(({ id, label, query, empty }) => ({
-    ...{ id, label, count: query.data?.length },
+    id,
+    label,
+    count: query.data?.length,
     content: (
       <QueryState query={query} what="the alerts">
         {alerts => <AlertList alerts={alerts} empty={empty} onAcknowledge={setChosen} />}

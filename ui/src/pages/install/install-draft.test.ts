@@ -3,8 +3,17 @@ import type { InstallationDisk } from '../../api/types.ts'
 import { answersOf, emptyDraft, mirrorOf, stepOf, stepsFor, whyNotNext, withDisk } from './install-draft.ts'
 
 const disk = (changes: Partial<InstallationDisk> = {}): InstallationDisk => ({
-  ...{ path: '/dev/sda', model: 'SSD', serial: 'S', sizeBytes: 480e9, transport: 'sata', rotational: false },
-  ...{ removable: false, holds: 'nothing', contents: 'nothing', encrypted: false, policies: ['refuse'] },
+  path: '/dev/sda',
+  model: 'SSD',
+  serial: 'S',
+  sizeBytes: 480e9,
+  transport: 'sata',
+  rotational: false,
+  removable: false,
+  holds: 'nothing',
+  contents: 'nothing',
+  encrypted: false,
+  policies: ['refuse'],
   unsuitable: null,
   ...changes,
 })
@@ -50,11 +59,15 @@ describe('the settings of an installation in the browser', () => {
   it('omit empty values', () => {
     const draft = withDisk(emptyDraft(), disk({ removable: true }))
     expect(answersOf(draft, disk({ removable: true }), undefined)).toEqual({
-      ...{ version: 1, disks: { system: { path: '/dev/sda', removable: true }, wipe: 'refuse' } },
-      ...{ encryption: { mode: 'none' }, network: { method: 'dhcp' }, timeZone: 'UTC' },
+      version: 1,
+      disks: { system: { path: '/dev/sda', removable: true }, wipe: 'refuse' },
+      encryption: { mode: 'none' },
+      network: { method: 'dhcp' },
+      timeZone: 'UTC',
     })
     expect(answersOf({ ...draft, policy: 'repair', hostName: 'x' }, kept, undefined)).toEqual({
-      ...{ version: 1, disks: { system: { path: '/dev/sda', removable: false }, wipe: 'repair' } },
+      version: 1,
+      disks: { system: { path: '/dev/sda', removable: false }, wipe: 'repair' },
     })
     const full = { ...draft, hostName: 'rack-7', timeServers: 'a.example, b.example', password: 'long enough to use' }
     expect(answersOf(full, disk(), undefined)).toMatchObject({
@@ -71,7 +84,8 @@ describe('the settings of an installation in the browser', () => {
     expect(mirrorOf({ ...draft, policy: 'keep-data' }, [disk(), second])).toBeUndefined()
     expect(mirrorOf({ ...draft, mirror: '/dev/sdc' }, [disk(), second])).toBeUndefined()
     expect(answersOf(draft, disk(), second).disks).toEqual({
-      ...{ system: { path: '/dev/sda', removable: false }, mirror: { path: '/dev/sdb', removable: true } },
+      system: { path: '/dev/sda', removable: false },
+      mirror: { path: '/dev/sdb', removable: true },
       wipe: 'refuse',
     })
     expect(answersOf(draft, disk(), { ...second, holds: 'other' }).disks).toMatchObject({ wipe: 'wipe' })

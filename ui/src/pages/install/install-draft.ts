@@ -35,9 +35,19 @@ export const STEPS = [
 export type StepId = (typeof STEPS)[number]['id']
 
 export const emptyDraft = (): InstallDraft => ({
-  ...{ disk: '', mirror: '', policy: null, encryption: 'none', passphrase: '', passphraseRepeated: '' },
-  ...{ network: draftOf({ method: 'dhcp' }), hostName: '', keyboard: '', timeZone: 'UTC', timeServers: '' },
-  ...{ password: '', passwordRepeated: '' },
+  disk: '',
+  mirror: '',
+  policy: null,
+  encryption: 'none',
+  passphrase: '',
+  passphraseRepeated: '',
+  network: draftOf({ method: 'dhcp' }),
+  hostName: '',
+  keyboard: '',
+  timeZone: 'UTC',
+  timeServers: '',
+  password: '',
+  passwordRepeated: '',
 })
 
 /** Selects a disk; when there is only one option for its data, that is selected too. */
@@ -116,7 +126,10 @@ export function answersOf(
   const disks = { system: chosen(disk), ...(mirror === undefined ? {} : { mirror: chosen(mirror) }), wipe }
   if (policy === 'repair') return { version: 1, disks }
   return {
-    ...{ version: 1, disks, network: configOf(draft.network), timeZone },
+    version: 1,
+    disks,
+    network: configOf(draft.network),
+    timeZone,
     encryption: encryption === 'passphrase' ? { mode: encryption, passphrase } : { mode: encryption },
     ...(hostName === '' ? {} : { hostName }),
     ...(keyboard === '' ? {} : { keyboard }),

@@ -33,8 +33,11 @@ function useReturn(query: string | undefined, accept: (session: Session) => void
       return session.username
     },
     enabled: query !== undefined,
-    ...{ retry: false, staleTime: Number.POSITIVE_INFINITY },
-    ...{ refetchOnMount: false, refetchOnWindowFocus: false, refetchOnReconnect: false },
+    retry: false,
+    staleTime: Number.POSITIVE_INFINITY,
+    refetchOnMount: false,
+    refetchOnWindowFocus: false,
+    refetchOnReconnect: false,
   })
 }
 

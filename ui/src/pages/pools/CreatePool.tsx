@@ -47,7 +47,9 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
     run: (chosen: PoolSource) =>
       poolApi.create(
         {
-          ...{ name, description, source: chosen },
+          name,
+          description,
+          source: chosen,
           ...(hostId !== undefined && { hostId }),
           ...(secret !== undefined && { key: secret }),
           ...encryption.request,

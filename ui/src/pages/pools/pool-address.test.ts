@@ -14,7 +14,8 @@ it('only what was changed is sent', () => {
   const ceph = poolOn({ type: 'ceph', monitors: ['a', 'b'], user: 'u', pool: 'p' })
   expect(addressChange(ceph, addressOf(ceph))).toEqual({})
   expect(addressChange(ceph, { type: 'ceph', monitors: 'a b,c', key: 'k' })).toEqual({
-    ...{ source: { type: 'ceph', monitors: ['a', 'b', 'c'], user: 'u', pool: 'p' }, key: 'k' },
+    source: { type: 'ceph', monitors: ['a', 'b', 'c'], user: 'u', pool: 'p' },
+    key: 'k',
   })
   expect(addressOf(poolOn({ type: 'ceph', disks: ['x'] }))).toBeNull()
 })

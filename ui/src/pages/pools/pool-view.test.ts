@@ -3,11 +3,20 @@ import type { Pool } from '../../api/types.ts'
 import { canRecover, offlineHosts, poolView, removalEffect, whyNotRecover, whyNotRemove } from './pool-view.ts'
 
 const pool = (config: Partial<Pool['config']> = {}, state: Partial<Pool['state']> = {}): Pool => ({
-  ...{ id: 'p', name: 'data', createdAt: '', updatedAt: '' },
+  id: 'p',
+  name: 'data',
+  createdAt: '',
+  updatedAt: '',
   config: { type: 'disk', hostId: 'h', shared: false, ...config },
   state: {
-    ...{ status: 'online', capacityBytes: 10, usedBytes: 1, availableBytes: 9, problem: null, alert: 'none' },
-    ...{ content: ['volumes'], default: false },
+    status: 'online',
+    capacityBytes: 10,
+    usedBytes: 1,
+    availableBytes: 9,
+    problem: null,
+    alert: 'none',
+    content: ['volumes'],
+    default: false,
     ...state,
   },
 })

@@ -10,8 +10,13 @@ import { Input, TextArea } from '../../ui/Input.tsx'
 /** Form values of a config. */
 function fieldsOf({ directory, contact, names, termsAgreed, ca, externalAccount }: AcmeConfig) {
   return {
-    ...{ directory, contact: contact ?? '', names: names.join(' '), termsAgreed, ca: ca ?? '' },
-    ...{ kid: externalAccount?.kid ?? '', hmacKey: '' },
+    directory,
+    contact: contact ?? '',
+    names: names.join(' '),
+    termsAgreed,
+    ca: ca ?? '',
+    kid: externalAccount?.kid ?? '',
+    hmacKey: '',
   }
 }
 

@@ -46,7 +46,9 @@ export function CloneVm({ vm, snapshot, onClose }: Props) {
   const [addresses, setAddresses] = useState<string[]>([])
   const { cloudInit } = vm.config
   const [access, setAccess] = useState<AccessDraft>({
-    ...{ user: cloudInit?.user ?? '', password: '', sshKeys: cloudInit?.sshKeys.join('\n') ?? '' },
+    user: cloudInit?.user ?? '',
+    password: '',
+    sshKeys: cloudInit?.sshKeys.join('\n') ?? '',
   })
   const byAgent = cloudInit === undefined && vm.config.guestType === 'linux'
   const [customise, setCustomise] = useState(vm.state.guestAgent ?? vm.config.customisation !== undefined)

@@ -45,7 +45,9 @@ export function CloneVolume({ volume, onClose }: { volume: Volume; onClose: () =
       volumeApi.clone(
         volume.id,
         {
-          ...{ name, poolId, sizeBytes: gib === least ? sizeBytes : (gib ?? 0) * GIB },
+          name,
+          poolId,
+          sizeBytes: gib === least ? sizeBytes : (gib ?? 0) * GIB,
           ...(provisioning && { provisioning }),
         },
         key.current,

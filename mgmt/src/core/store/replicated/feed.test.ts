@@ -9,8 +9,10 @@ import { openReplicatedStore } from './open.ts'
 
 const log = pino({ level: 'silent' })
 const keyValue = (key: string, revision: number) => ({
-  ...{ key: toBase64(key), value: toBase64('0') },
-  ...{ mod_revision: `${revision}`, create_revision: `${revision}` },
+  key: toBase64(key),
+  value: toBase64('0'),
+  mod_revision: `${revision}`,
+  create_revision: `${revision}`,
 })
 
 test('ignores another cluster at the address of a former member', async () => {

@@ -20,11 +20,13 @@ it('Ceph is created on blank disks, reports its health, grows, and releases a di
     const ids = ['DATA1', 'DATA2', 'DATA3'].map(serial => items.find(disk => disk.serial === serial)?.id)
     const source = { type: 'ceph', disks: ids.slice(0, 2), copies: 2 }
     expect(await post('/pools', { name: 'x', source: { ...source, copies: 3 } })).toMatchObject({
-      ...{ code: 'invalid_request', message: expect.stringContaining('3 copies need 3 disks') },
+      code: 'invalid_request',
+      message: expect.stringContaining('3 copies need 3 disks'),
     })
     const poolId = await done('/pools', { name: 'safe', source })
     expect(await get(`/pools/${poolId}`)).toMatchObject({
-      ...{ config: { type: 'ceph', shared: true }, state: { status: 'online', content: ['volumes'] } },
+      config: { type: 'ceph', shared: true },
+      state: { status: 'online', content: ['volumes'] },
     })
     const refused = await post(`/pools/${poolId}/actions/remove-disk`, { disk: 0 })
     expect((await server.deps.core.tasks.wait(refused.taskId)).error?.message).toContain('Add a disk first')
@@ -61,7 +63,9 @@ it('a host leaves a pool with all of its disks, also when it is lost', async () 
     const hosts: { id: string; name: string }[] = (await get('/hosts')).items
     const { items }: { items: HostDisk[] } = await get(`/hosts/${server.deps.core.hostId}/disks`)
     const [own, bravo, charlie] = hosts.map(({ id: hostId, name }, index) => ({
-      ...{ hostId, name, disks: items.filter(({ serial }) => serial === `DATA${index + 1}`).map(({ id }) => id) },
+      hostId,
+      name,
+      disks: items.filter(({ serial }) => serial === `DATA${index + 1}`).map(({ id }) => id),
     }))
     if (own === undefined || bravo === undefined || charlie === undefined) throw new Error('there are three hosts')
     const otherHosts = [bravo, charlie].map(({ hostId, disks }) => ({ hostId, disks }))

@@ -20,7 +20,10 @@ const READY_MS = 10 * 60_000
 
 /** The access data of a new cluster. */
 export const newAccess = (address: string, { id }: Pick<PoolRef, 'id'>): OwnAccess => ({
-  ...{ monitors: [address], user: rules.USER, key: newKey(), pool: rules.poolOf(id) },
+  monitors: [address],
+  user: rules.USER,
+  key: newKey(),
+  pool: rules.poolOf(id),
   own: { fsid: randomUUID(), adminKey: newKey(), monitorKey: newKey() },
 })
 

@@ -3,11 +3,21 @@ import { whyIncomplete, whyVmsWait } from './ceph.copies.rules.ts'
 import type { CephCluster } from './cluster.schema.ts'
 
 const disk = (hostId: string, status: 'working' | 'missing' = 'working') => ({
-  ...{ number: 0, hostId, status, sizeBytes: 1, usedBytes: 0 },
+  number: 0,
+  hostId,
+  status,
+  sizeBytes: 1,
+  usedBytes: 0,
 })
 const state = (change: Partial<CephCluster> = {}): CephCluster => ({
-  ...{ health: 'good', problems: [], copies: 3, completePercent: 100, monitors: { total: 3, responding: 3 } },
-  ...{ disks: ['a', 'b', 'c'].map(id => disk(id)), hosts: [], onlyMissingPercent: 0 },
+  health: 'good',
+  problems: [],
+  copies: 3,
+  completePercent: 100,
+  monitors: { total: 3, responding: 3 },
+  disks: ['a', 'b', 'c'].map(id => disk(id)),
+  hosts: [],
+  onlyMissingPercent: 0,
   ...change,
 })
 const problem = (code: string) => ({ code, problem: 'It is so.', advice: '', severity: 'warning' as const })

@@ -23,7 +23,10 @@ vi.mock('../../../system/ceph/rbd.ts', () => ({
     if (pool.freeAfter-- > 0) throw new Error('busy')
     pool.names = pool.names.filter(each => each !== name)
   },
-  ...{ isBusy: () => true, isMissing: () => false, hasNoSpace: () => false, isSilent: () => false },
+  isBusy: () => true,
+  isMissing: () => false,
+  hasNoSpace: () => false,
+  isSilent: () => false,
 }))
 
 const driver = () =>
@@ -37,7 +40,9 @@ it('volumes are listed without opening them, so that other hosts can delete them
   const paths = [UPPER, LOWER].map(name => `/dev/rbd/vms/${name}`)
   const volumes = driver()
   expect(await volumes.volumeInfo({ id: ID, config: { file } })).toMatchObject({
-    ...{ files: paths, allocatedBytes: 20, virtualSizeBytes: 4096 },
+    files: paths,
+    allocatedBytes: 20,
+    virtualSizeBytes: 4096,
   })
   expect((await volumes.layers.list()).map(({ base }) => base?.path)).toEqual([undefined, paths[1]])
   expect(pool.connected).toEqual([])

@@ -4,7 +4,12 @@ import { continueAlone, removeLostHost } from './ceph.lost.ts'
 
 /** Three hosts with a disk each, of which c does not respond. Time passes only while something waits. */
 const cluster = vi.hoisted(() => ({
-  ...{ commands: [] as string[], groups: [] as string[][], now: 0, isUp: false, isSilent: false, responds: '' },
+  commands: [] as string[],
+  groups: [] as string[][],
+  now: 0,
+  isUp: false,
+  isSilent: false,
+  responds: '',
   quorum: ['a', 'b'],
 }))
 
@@ -40,7 +45,8 @@ vi.mock('../../../system/ceph/ceph.ts', () => {
     statusAndMonitors: async () => ({ monitors: ['a', 'b', 'c'], quorum_names: cluster.quorum }),
     placementGroups: async () =>
       (cluster.groups.length > 1 ? cluster.groups.shift() : cluster.groups[0])?.map((state, id) => ({
-        ...{ id: `1.${id}`, state },
+        id: `1.${id}`,
+        state,
       })),
   }
 })

@@ -7,11 +7,9 @@ const host = vi.hoisted(() => ({ done: [] as string[], known: ['u0'], connected:
 vi.mock('../../../system/disks/lvm.ts', () => ({
   readGroups: async () =>
     host.connected.map(id => ({
-      ...{
-        name: `ceph-u${id}`,
-        tags: ['limiquantix.pool=p', `limiquantix.osd=${id}`],
-        disks: [{ path: `/dev/${id}` }],
-      },
+      name: `ceph-u${id}`,
+      tags: ['limiquantix.pool=p', `limiquantix.osd=${id}`],
+      disks: [{ path: `/dev/${id}` }],
     })),
   deactivateGroup: async (group: string) => void host.done.push(`off ${group}`),
   ignoreDisks: async (disks: string[]) => void host.done.push(`ignored ${disks}`),

@@ -69,8 +69,13 @@ describe('a cluster', () => {
   it('keeps the location of its disks when the host is renamed, and starts with the right rule', () => {
     const access = { monitors: ['192.0.2.1'], own: { fsid: 'f', adminKey: 'a', monitorKey: 'm' } }
     const text = hostSettings({
-      ...{ hostId: '0198c0de-0000-7000-8000-00000000000a', address: '192.0.2.1', access, copies: 3 },
-      ...{ failureDomain: 'disk', memoryBytes: 1, adminKeyring: '/k' },
+      hostId: '0198c0de-0000-7000-8000-00000000000a',
+      address: '192.0.2.1',
+      access,
+      copies: 3,
+      failureDomain: 'disk',
+      memoryBytes: 1,
+      adminKeyring: '/k',
     })
     expect(text).toContain('crush location = root=default host=00000000000a')
     expect(text).toContain('osd crush chooseleaf type = 0')
@@ -114,7 +119,9 @@ it('a disk is removed only when the others have space for its data', () => {
 it('problems are described in words, the worst first, and unknown ones as Ceph reports them', () => {
   const check = (message: string) => ({ summary: { message } })
   const found = problemsIn({
-    ...{ OSD_DOWN: check('1 osds down'), POOL_NO_REDUNDANCY: check('x'), NEW_CHECK: check('something is odd') },
+    OSD_DOWN: check('1 osds down'),
+    POOL_NO_REDUNDANCY: check('x'),
+    NEW_CHECK: check('something is odd'),
     PG_AVAILABILITY: check('Reduced data availability'),
   })
   expect(found.map(({ code }) => code)).toEqual(['PG_AVAILABILITY', 'OSD_DOWN', 'NEW_CHECK'])

@@ -50,7 +50,11 @@ export async function clusterState(
     copies,
     completePercent: Math.floor(ceph.completeness(status.pgmap) * 1000) / 10,
     disks: osds.map(({ id, host, isUp, isIn, sizeBytes, usedBytes, device }) => ({
-      ...{ number: id, hostId: hostOf(host), sizeBytes, usedBytes, device },
+      number: id,
+      hostId: hostOf(host),
+      sizeBytes,
+      usedBytes,
+      device,
       status: isUp ? (isIn ? 'working' : 'leaving') : 'missing',
     })),
     hosts: await Promise.all(hosts),

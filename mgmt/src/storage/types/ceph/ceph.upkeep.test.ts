@@ -3,8 +3,14 @@ import { cephUpkeep } from './ceph.upkeep.ts'
 
 /** A host with a disk and a monitor, and what it did. */
 const host = vi.hoisted(() => ({
-  ...{ config: '', daemons: [] as string[], done: [] as string[], monitors: [] as string[], addresses: [] as string[] },
-  ...{ joining: undefined as number | undefined, groups: [] as object[], isUp: true },
+  config: '',
+  daemons: [] as string[],
+  done: [] as string[],
+  monitors: [] as string[],
+  addresses: [] as string[],
+  joining: undefined as number | undefined,
+  groups: [] as object[],
+  isUp: true,
   repairs: 0,
 }))
 
@@ -12,11 +18,14 @@ vi.mock('../../../system/files/files.ts', () => ({ readText: async () => host.co
 vi.mock('../../../system/disks/lvm.ts', () => ({ readGroups: async () => host.groups }))
 vi.mock('../../../system/ceph/daemons.ts', () => ({
   CONFIG: 'ceph.conf',
-  ...{ daemonsHere: async () => host.daemons, ownerHere: async () => 'p', areRunning: async () => true },
+  daemonsHere: async () => host.daemons,
+  ownerHere: async () => 'p',
+  areRunning: async () => true,
   async writeSecret(_path: string, text: string) {
     host.config = text
   },
-  ...{ startAll: async () => {}, restartAll: async () => void host.done.push('restarted') },
+  startAll: async () => {},
+  restartAll: async () => void host.done.push('restarted'),
   moveMonitor: async (_name: string, address: string) => void host.done.push(`moved to ${address}`),
   async removeDaemon(daemon: string) {
     host.done.push(`removed ${daemon}`)
@@ -46,7 +55,8 @@ const own = { fsid: 'f', adminKey: 'a', monitorKey: 'm' }
 const accessTo = (...monitors: string[]) => ({ monitors, user: 'u', key: 'k', pool: 'p', own })
 const upkeep = () =>
   cephUpkeep({
-    ...{ hostId: 'host-a', addresses: () => host.addresses },
+    hostId: 'host-a',
+    addresses: () => host.addresses,
     keepMonitors: async (_pool, monitors) => void kept.push(monitors),
   })
 

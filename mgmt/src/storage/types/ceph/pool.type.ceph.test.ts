@@ -9,10 +9,13 @@ import type { CephSource } from './source.schema.ts'
 
 /** A host that is part of a cluster, and a record of the calls there. */
 const host = vi.hoisted(() => ({
-  ...{ owner: undefined as string | undefined, clients: new Set<string>(), done: [] as string[] },
+  owner: undefined as string | undefined,
+  clients: new Set<string>(),
+  done: [] as string[],
   groups: [] as { name: string; tags: string[]; disks: { path: string | undefined }[] }[],
   monitors: [] as string[],
-  ...{ settings: 'mon host = 192.0.2.1\npublic addr = 192.0.2.1\n', hasDevices: false },
+  settings: 'mon host = 192.0.2.1\npublic addr = 192.0.2.1\n',
+  hasDevices: false,
   osds: [{ id: 0, host: 'h', isUp: true, isIn: true, sizeBytes: 0, usedBytes: 0 }],
 }))
 
@@ -20,8 +23,14 @@ vi.mock('../../../../../installer/execute/serving.ts', () => ({
   inspectDisks: async () => ({
     disks: [
       {
-        ...{ path: '/dev/a', links: [], partitions: [], holders: [], mountPoints: [], memberOf: [] },
-        ...{ partitionTable: null, content: null },
+        path: '/dev/a',
+        links: [],
+        partitions: [],
+        holders: [],
+        mountPoints: [],
+        memberOf: [],
+        partitionTable: null,
+        content: null,
       },
     ],
   }),
@@ -46,13 +55,12 @@ vi.mock('../../../system/ceph/ceph.ts', () => ({
     return { health, pgmap, monmap: { num_mons: 1 }, quorum_names: ['a'], monitors: ['a'] }
   },
   monitorMap: async () => ({ monitors: host.monitors, addresses: ['192.0.2.1'] }),
-  ...{
-    osds: () => Promise.reject(new Error('no manager')),
-    osdsWithDevices: () => Promise.reject(new Error('no manager')),
-    osdsByMonitors: async () => host.osds,
-    completeness: () => 1,
-    command: async () => ({ osds: [] }),
-  },
+
+  osds: () => Promise.reject(new Error('no manager')),
+  osdsWithDevices: () => Promise.reject(new Error('no manager')),
+  osdsByMonitors: async () => host.osds,
+  completeness: () => 1,
+  command: async () => ({ osds: [] }),
 }))
 vi.mock('../../../system/ceph/crush.ts', () => ({ readPools: async () => [] }))
 vi.mock('../../../system/ceph/df.ts', () => ({ isErasureCoded: async ({ pool }: { pool: string }) => pool === 'ec' }))
@@ -61,14 +69,14 @@ vi.mock('../../../system/ceph/rbd.ts', () => ({
   isMissing: () => false,
   reasonOf: () => undefined,
   createImage: () => Promise.reject(new Error('the key is wrong')),
-  ...{
-    isDenied: ({ message }: Error) => message === 'the key is wrong',
-    disconnectAll: async () => {},
-    hasDevices: async () => host.hasDevices,
-  },
+
+  isDenied: ({ message }: Error) => message === 'the key is wrong',
+  disconnectAll: async () => {},
+  hasDevices: async () => host.hasDevices,
 }))
 vi.mock('../../../system/ceph/daemons.ts', () => ({
-  ...{ CONFIG: 'ceph.conf', ADMIN_KEYRING: 'admin.keyring' },
+  CONFIG: 'ceph.conf',
+  ADMIN_KEYRING: 'admin.keyring',
   clientConfig: (id: string) => id,
   clientKeyring: (id: string) => id,
   writeClient: async (id: string) => void host.clients.add(id),
@@ -78,8 +86,11 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
   async noteOwner(id: string) {
     host.owner = id
   },
-  ...{ joiningWith: async () => undefined, noteJoining: async () => {} },
-  ...{ startWithHost: async () => {}, startAll: async () => {}, areRunning: async () => true },
+  joiningWith: async () => undefined,
+  noteJoining: async () => {},
+  startWithHost: async () => {},
+  startAll: async () => {},
+  areRunning: async () => true,
   daemonsHere: async () => ['mon.a', 'osd.0'],
   writeSecret: async (_path: string, text: string) => void host.done.push(text),
   async removeAll() {
@@ -115,8 +126,12 @@ function typeOn(values = new Map<string, unknown>(), peers: Partial<PoolPeers> =
     },
   })
   const alone: PoolPeers = {
-    ...{ hostIds: () => [HOST], hostName: id => id, disksOf: async () => [], addDisks: async () => {} },
-    ...{ contentsOf: async () => [], responds: async () => false },
+    hostIds: () => [HOST],
+    hostName: id => id,
+    disksOf: async () => [],
+    addDisks: async () => {},
+    contentsOf: async () => [],
+    responds: async () => false,
   }
   const addresses = () => ['192.0.2.1']
   return cephType({ hostId: HOST, store, extensions, addresses, peers: { ...alone, ...peers } })
@@ -166,7 +181,9 @@ const known = () => new Map<string, unknown>([[recordKey('settings', `ceph-${poo
 it('every host reports the health of the cluster, also one that is not part of it', async () => {
   expect(await typeOn(known()).cluster?.(pool, own)).toMatchObject({
     // Also while no manager responds.
-    ...{ health: 'good', monitors: { total: 1 }, disks: [{ number: 0, status: 'working' }] },
+    health: 'good',
+    monitors: { total: 1 },
+    disks: [{ number: 0, status: 'working' }],
   })
   host.owner = pool.id
   await typeOn(known()).cluster?.(pool, own)
@@ -203,7 +220,9 @@ it('only a host that does not respond is removed without its help, confirmed by 
   const bravo = newId()
   const check = (responds: boolean, confirmName: string) =>
     typeOn(known(), {
-      ...{ hostIds: () => [HOST, bravo], hostName: () => 'bravo', responds: async () => responds },
+      hostIds: () => [HOST, bravo],
+      hostName: () => 'bravo',
+      responds: async () => responds,
     }).checkLostHost?.({ host: bravo.slice(-12), confirmName })
   await expect(check(false, 'alpha')).rejects.toThrow('Type the name of the host, bravo')
   await expect(check(true, 'bravo')).rejects.toThrow('bravo responds')
@@ -223,7 +242,7 @@ it('the other hosts see that a pool was removed, and erase their part of it', as
 
 it('a pool on several hosts needs a blank disk in each, before anything is written', async () => {
   const there = newId()
-  const disk = { ...{ id: 'b', path: '/dev/b', contents: null as string | null }, usedBy: null }
+  const disk = { id: 'b', path: '/dev/b', contents: null as string | null, usedBy: null }
   const check = async (copies: number, change: object = {}) => {
     const disksOf = async () => [{ ...disk, ...change } as HostDisk]
     const source = { ...own, otherHosts: [{ hostId: there, disks: ['b'] }], copies }

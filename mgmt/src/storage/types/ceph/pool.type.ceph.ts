@@ -37,7 +37,9 @@ import { writePastCache } from './write-outside.ts'
 const Owned = z.object({ hostId: z.string() })
 
 const placeOf = ({ id }: Pick<PoolRef, 'id'>, { user = rules.USER, pool }: CephSource): rbd.RbdPool => ({
-  ...{ configFile: daemons.clientConfig(id), user, pool: pool ?? rules.poolOf(id) },
+  configFile: daemons.clientConfig(id),
+  user,
+  pool: pool ?? rules.poolOf(id),
 })
 
 const blankDisks = async (ids: readonly string[], others: readonly PoolOnDisks[] = []) => {

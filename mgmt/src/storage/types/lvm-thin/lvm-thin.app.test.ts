@@ -17,7 +17,9 @@ it('a thin pool is made on a blank disk, stores thin volumes only, and grows by 
     if (first === undefined || second === undefined) throw new Error('no disks')
     const poolId = await done('/pools', { name: 'thin', source: { type: 'lvm-thin', disks: [first.id] } })
     expect((await get(`/pools/${poolId}`)).state).toMatchObject({
-      ...{ status: 'online', content: ['volumes'], capacityBytes: first.sizeBytes },
+      status: 'online',
+      content: ['volumes'],
+      capacityBytes: first.sizeBytes,
     })
     const vm = (name: string, disk: object) => ({ name, disks: [{ sizeGiB: 1, provisioning: 'thick', ...disk }] })
     const refused = await server.send('POST', '/api/v1/vms', admin, vm('no', { poolId }))

@@ -7,8 +7,13 @@ import { createLvmGroups } from './volume-group.driver.lvm.ts'
 
 /** A volume group on a disk that several hosts see, and the tags that LVM was told to write. */
 const disk = vi.hoisted(() => ({
-  ...{ group: 'pve', transport: 'iscsi', meanwhile: '' },
-  ...{ tags: [] as string[], written: [] as string[], volumes: ['data'], content: '' },
+  group: 'pve',
+  transport: 'iscsi',
+  meanwhile: '',
+  tags: [] as string[],
+  written: [] as string[],
+  volumes: ['data'],
+  content: '',
   skipsZeroing: false,
 }))
 
@@ -16,8 +21,12 @@ vi.mock('../../../../../installer/execute/serving.ts', () => ({
   inspectDisks: async () => ({
     disks: [
       {
-        ...{ path: '/dev/sdb', transport: disk.transport, partitions: [{ path: '/dev/sdb1' }], holders: [] },
-        ...{ links: ['/dev/disk/by-id/ata-X'], content: disk.content },
+        path: '/dev/sdb',
+        transport: disk.transport,
+        partitions: [{ path: '/dev/sdb1' }],
+        holders: [],
+        links: ['/dev/disk/by-id/ata-X'],
+        content: disk.content,
       },
     ],
   }),
@@ -25,7 +34,10 @@ vi.mock('../../../../../installer/execute/serving.ts', () => ({
 vi.mock('../../../system/disks/lvm.ts', () => {
   const read = async () => [
     {
-      ...{ name: disk.group, tags: [...disk.tags], missingDisks: 0, disks: [{ path: '/dev/sdb1' }] },
+      name: disk.group,
+      tags: [...disk.tags],
+      missingDisks: 0,
+      disks: [{ path: '/dev/sdb1' }],
       volumes: disk.volumes.map(name => ({
         name,
         isThinPool: true,
@@ -61,7 +73,13 @@ const [alpha, bravo] = [lvmThinType(newId()), lvmThinType(newId())]
 
 beforeEach(() =>
   Object.assign(disk, {
-    ...{ group: 'pve', transport: 'iscsi', tags: [], written: [], meanwhile: '', volumes: ['data'], content: '' },
+    group: 'pve',
+    transport: 'iscsi',
+    tags: [],
+    written: [],
+    meanwhile: '',
+    volumes: ['data'],
+    content: '',
     skipsZeroing: false,
   }),
 )

@@ -23,7 +23,14 @@ test('names what stands against importing a volume, and leaves out our own', () 
 
 test('finds where a volume is mounted, also a partition inside it', () => {
   const node = (path: string, mountpoints: (string | null)[], children: object[] = []) => ({
-    ...{ path, type: 'lvm', size: 1, ro: false, rm: false, hotplug: false, mountpoints, children },
+    path,
+    type: 'lvm',
+    size: 1,
+    ro: false,
+    rm: false,
+    hotplug: false,
+    mountpoints,
+    children,
   })
   const path = mappedPath('vm-data', 'vm-1-disk-0')
   const inside = node('/dev/mapper/part1', ['/srv'])

@@ -76,7 +76,9 @@ test('volumes are created, measured, enlarged, listed and deleted', async () => 
   await pool.createVolume(id, 8 * MIB, never)
   expect(pool.currentFile({ id })).toEqual({ path: pool.volumePath(id), format: 'raw' })
   expect(await pool.volumeInfo({ id })).toEqual({
-    ...{ virtualSizeBytes: 8 * MIB, allocatedBytes: 4 * MIB, missing: undefined },
+    virtualSizeBytes: 8 * MIB,
+    allocatedBytes: 4 * MIB,
+    missing: undefined,
     files: [pool.volumePath(id)],
   })
   await pool.growVolume({ id }, 16 * MIB)

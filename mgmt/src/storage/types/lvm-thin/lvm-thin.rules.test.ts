@@ -32,7 +32,10 @@ test('a pool owns the group that was created for it', () => {
   const pool = { id: newId() }
   expect(placeOf(pool, { type: 'lvm-thin', disks: ['a'] })).toMatchObject({ ownsGroup: true, ownsThinPool: true })
   expect(placeOf(pool, { type: 'lvm-thin', group: 'vmdata', thinPool: 'data' })).toEqual({
-    ...{ group: 'vmdata', thinPool: 'data', ownsGroup: false, ownsThinPool: false },
+    group: 'vmdata',
+    thinPool: 'data',
+    ownsGroup: false,
+    ownsThinPool: false,
   })
 })
 

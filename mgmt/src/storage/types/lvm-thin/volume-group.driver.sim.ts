@@ -19,12 +19,23 @@ export interface SimVolumeGroups extends VolumeGroupDriver {
 export function createSimGroups(): SimVolumeGroups {
   const groups: FoundGroup[] = [
     {
-      ...{ name: 'vmdata', sizeBytes: 1000 * GB, freeBytes: 400 * GB, tags: [], missingDisks: 0, isClaimed: false },
-      ...{ disks: [{ path: '/dev/sdx' }], volumes: [thinPool('data', 600 * GB), volume('backup'), ...GUESTS] },
+      name: 'vmdata',
+      sizeBytes: 1000 * GB,
+      freeBytes: 400 * GB,
+      tags: [],
+      missingDisks: 0,
+      isClaimed: false,
+      disks: [{ path: '/dev/sdx' }],
+      volumes: [thinPool('data', 600 * GB), volume('backup'), ...GUESTS],
     },
     {
-      ...{ name: 'limiquantix-0000000000f2', sizeBytes: 2000 * GB, freeBytes: 0, missingDisks: 0, isClaimed: true },
-      ...{ disks: [{ path: '/dev/mapper/san1' }], tags: [hostTag(FORMER.hostId, FORMER.poolId, 'old-host')] },
+      name: 'limiquantix-0000000000f2',
+      sizeBytes: 2000 * GB,
+      freeBytes: 0,
+      missingDisks: 0,
+      isClaimed: true,
+      disks: [{ path: '/dev/mapper/san1' }],
+      tags: [hostTag(FORMER.hostId, FORMER.poolId, 'old-host')],
       volumes: [thinPool('pool', 2000 * GB), volume('a', 'pool'), volume('b', 'pool')],
     },
   ]

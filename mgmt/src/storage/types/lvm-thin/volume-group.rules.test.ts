@@ -7,7 +7,12 @@ import { describeGroup, isOffered } from './volume-group.rules.ts'
 const [here, there, poolId] = [newId(), newId(), newId()]
 const nobody = { hosts: [], pools: [] }
 const group: FoundGroup = {
-  ...{ name: 'pve', sizeBytes: 100, freeBytes: 10, missingDisks: 0, disks: [{ path: '/dev/sdb' }], isClaimed: true },
+  name: 'pve',
+  sizeBytes: 100,
+  freeBytes: 10,
+  missingDisks: 0,
+  disks: [{ path: '/dev/sdb' }],
+  isClaimed: true,
   tags: ['of-somebody', hostTag(there, poolId, 'alpha'), hostTag(here, poolId, 'bravo')],
   volumes: [
     { name: 'data', sizeBytes: 90, pool: undefined, isThinPool: true },

@@ -33,11 +33,17 @@ export function describeGroup(group: FoundGroup, hostId: string, { hosts, pools 
   // A running owner decides which actions are possible.
   const owner = owners.find(({ isRunning }) => isRunning) ?? owners[0] ?? null
   return {
-    ...{ name, sizeBytes, freeBytes, disks: disks.map(({ path }) => path), owner, problem: problemOf(group, owner) },
+    name,
+    sizeBytes,
+    freeBytes,
+    disks: disks.map(({ path }) => path),
+    owner,
+    problem: problemOf(group, owner),
     thinPools: volumes
       .filter(({ isThinPool }) => isThinPool)
       .map(pool => ({
-        ...{ name: pool.name, sizeBytes: pool.sizeBytes },
+        name: pool.name,
+        sizeBytes: pool.sizeBytes,
         volumes: volumes.filter(each => each.pool === pool.name).length,
       })),
     otherVolumes: volumes.filter(({ isThinPool, pool }) => !isThinPool && pool === undefined).length,

@@ -17,7 +17,8 @@ describe('a pool on an NFS server', () => {
     expect((await server.deps.core.tasks.wait(taskId)).error).toBeNull()
     const pool = (await server.send('GET', `/api/v1/pools/${resourceId}`, admin)).json()
     expect(pool.config).toMatchObject({
-      ...{ type: 'nfs', shared: true },
+      type: 'nfs',
+      shared: true,
       source: { type: 'nfs', server: 'nas.example', path: '/srv/vms' },
     })
     expect(pool.state).toMatchObject({ status: 'online', content: ['volumes', 'images'] })

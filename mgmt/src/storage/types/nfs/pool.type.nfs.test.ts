@@ -9,8 +9,11 @@ import { nfsPoolType } from './pool.type.nfs.ts'
 
 /** A directory instead of a mounted export. */
 const server = vi.hoisted(() => ({
-  ...{ root: '', mounted: false, device: '' },
-  ...{ fails: [] as string[], options: [] as readonly string[] },
+  root: '',
+  mounted: false,
+  device: '',
+  fails: [] as string[],
+  options: [] as readonly string[],
 }))
 
 vi.mock('../mount-point.ts', () => ({ mountPointOf: () => server.root }))
@@ -45,8 +48,12 @@ const task = { signal, progress: () => {}, log: () => {} }
 function typeOn(hostId: string, hostIds = [hostId], poolIds: string[] = []) {
   const get = async (key: string) => (poolIds.some(id => key.endsWith(id)) ? ({ key } as Entry) : undefined)
   const peers: PoolPeers = {
-    ...{ hostIds: () => hostIds, hostName: id => id, disksOf: async () => [], addDisks: async () => {} },
-    ...{ contentsOf: async () => [], responds: async () => true },
+    hostIds: () => hostIds,
+    hostName: id => id,
+    disksOf: async () => [],
+    addDisks: async () => {},
+    contentsOf: async () => [],
+    responds: async () => true,
   }
   return nfsPoolType({ hostId, store: { get } as Store, peers })
 }
@@ -99,7 +106,8 @@ test('a directory belongs to the hosts that use it, until their marks are delete
   await one.create(pool, source, task)
   for (const each of [one, other]) await each.attach(pool, source, use)
   await expect(type.check(source, use)).rejects.toMatchObject({
-    ...{ code: 'in_use', message: expect.stringContaining(`delete .limiquantix-${pool.id}* in this directory`) },
+    code: 'in_use',
+    message: expect.stringContaining(`delete .limiquantix-${pool.id}* in this directory`),
   })
   // The same cluster may create the pool again after it was removed while it was offline.
   await other.check(source, use)

@@ -17,7 +17,8 @@ it('a disk of a storage system becomes a pool that both hosts of a cluster use',
       ).json()
     }
     expect(await create('DATA1')).toMatchObject({
-      ...{ code: 'invalid_request', message: expect.stringContaining('a disk of this host alone') },
+      code: 'invalid_request',
+      message: expect.stringContaining('a disk of this host alone'),
     })
     const { taskId, resourceId } = await create('LUN1')
     expect((await alpha.deps.core.tasks.wait(taskId)).error).toBeNull()

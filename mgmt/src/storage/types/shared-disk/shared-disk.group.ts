@@ -44,7 +44,10 @@ export function sharedGroup(name: string, poolId: string, membership: Membership
   }
   let disks: readonly string[] = []
   const lock = groupLock({
-    ...{ store, hostId, poolId, nameOf: hostName },
+    store,
+    hostId,
+    poolId,
+    nameOf: hostName,
     isMember: async id => (await known()).members.has(id),
     isAtWork: () => lvm.isAtWork([name, ...disks]),
   })

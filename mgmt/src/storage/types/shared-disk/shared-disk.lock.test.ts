@@ -9,7 +9,11 @@ function cluster() {
   const working = new Set<string>()
   const lockOf = (hostId: string, change: Partial<LockOptions> = {}) =>
     groupLock({
-      ...{ store, hostId, poolId: 'san', nameOf: id => id, waitMs: 300 },
+      store,
+      hostId,
+      poolId: 'san',
+      nameOf: id => id,
+      waitMs: 300,
       isMember: async id => members.has(id),
       isAtWork: async () => working.has(hostId),
       ...change,

@@ -21,7 +21,10 @@ import { sharedVolumes } from './shared-disk.volumes.ts'
  * volumes; each host has its own active ones.
  */
 const disk = vi.hoisted(() => ({
-  ...{ root: '', host: '', tags: [] as string[], freeBytes: 0 },
+  root: '',
+  host: '',
+  tags: [] as string[],
+  freeBytes: 0,
   volumes: new Map<string, { sizeBytes: number; tags: string[] }>(),
   active: new Map<string, Set<string>>(),
 }))
@@ -43,14 +46,18 @@ vi.mock('../../../system/disks/lvm.ts', () => {
     async readGroups() {
       const volumes = [...disk.volumes].map(
         ([name, { sizeBytes, tags }]): LogicalVolume => ({
-          ...{ name, sizeBytes, tags: [...tags], pool: undefined, isThinPool: false, dataPercent: undefined },
-          ...{
-            metadataPercent: undefined,
-            metadataBytes: 0,
-            isOpen: false,
-            health: '',
-            isActive: activeHere().has(name),
-          },
+          name,
+          sizeBytes,
+          tags: [...tags],
+          pool: undefined,
+          isThinPool: false,
+          dataPercent: undefined,
+
+          metadataPercent: undefined,
+          metadataBytes: 0,
+          isOpen: false,
+          health: '',
+          isActive: activeHere().has(name),
         }),
       )
       const { freeBytes, tags } = disk

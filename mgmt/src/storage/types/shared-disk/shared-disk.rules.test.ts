@@ -19,7 +19,8 @@ const NAMES = new Map([
   [charlie, 'charlie'],
 ])
 const seenBy = (hostId: string, members: string[] = [], generation = 0) => ({
-  ...{ hostId, generation },
+  hostId,
+  generation,
   members: new Map(members.map(id => [id, NAMES.get(id) ?? ''])),
 })
 const tagOf = (id: string) => firstTags(poolId, id, NAMES.get(id) ?? '').at(-1) ?? ''
@@ -79,7 +80,9 @@ test('a host has devices for its own volumes and what they are built on', () => 
   ]
   const ownerOf = (id: string) => owners.get(id)
   expect(devicesToChange(volumes, alpha, ownerOf)).toEqual({
-    ...{ activate: [`${own}.1.qcow2`], deactivate: [], take: [`${moved}.1.qcow2`] },
+    activate: [`${own}.1.qcow2`],
+    deactivate: [],
+    take: [`${moved}.1.qcow2`],
   })
   expect(devicesToChange(volumes, charlie, ownerOf).deactivate).toEqual([`${theirs}.1.qcow2`, `${moved}.1.qcow2`])
 })

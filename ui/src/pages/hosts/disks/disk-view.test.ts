@@ -3,8 +3,18 @@ import type { HostDisk } from '../../../api/types.ts'
 import { eraseWarning } from './disk-view.ts'
 
 const disk: HostDisk = {
-  ...{ id: 'ata-1', path: '/dev/sdb', model: '', serial: '1', sizeBytes: 1, transport: 'sata', rotational: false },
-  ...{ removable: false, health: 'good', contents: 'LVM2_member without partitions', formerPool: null, usedBy: null },
+  id: 'ata-1',
+  path: '/dev/sdb',
+  model: '',
+  serial: '1',
+  sizeBytes: 1,
+  transport: 'sata',
+  rotational: false,
+  removable: false,
+  health: 'good',
+  contents: 'LVM2_member without partitions',
+  formerPool: null,
+  usedBy: null,
 }
 
 it('the warning before a disk is erased names others that lose their data with it', () => {

@@ -3,8 +3,16 @@ import type { LogEntry } from '../../../api/types.ts'
 import { withNewer } from './live.ts'
 
 const entry = (number: number): LogEntry => ({
-  ...{ cursor: `i=${number}`, at: '2026-01-01T00:00:00.000Z', priority: 6, message: '', truncated: false },
-  ...{ identifier: '', unit: null, pid: null, bootId: '', fields: {} },
+  cursor: `i=${number}`,
+  at: '2026-01-01T00:00:00.000Z',
+  priority: 6,
+  message: '',
+  truncated: false,
+  identifier: '',
+  unit: null,
+  pid: null,
+  bootId: '',
+  fields: {},
 })
 const numbers = (entries: readonly LogEntry[]) => entries.map(each => Number(each.cursor.slice(2)))
 

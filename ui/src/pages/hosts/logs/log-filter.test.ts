@@ -8,7 +8,10 @@ test('empty values are no filter, and are omitted', () => {
   expect(toLogFilter({ ...none, priority: 'grave', since: 'soon' })).toEqual({})
   const all = { unit: ' a.service ', priority: '3', boot: 'previous', text: ' x', since: '2026-01-02T03:04', until: '' }
   expect(toLogFilter(all)).toEqual({
-    ...{ unit: 'a.service', priority: 3, boot: 'previous', text: ' x' },
+    unit: 'a.service',
+    priority: 3,
+    boot: 'previous',
+    text: ' x',
     since: new Date('2026-01-02T03:04').toISOString(),
   })
   expect(toTimestamp('')).toBeUndefined()

@@ -5,7 +5,13 @@ import { describeLoss, describeRebuild, diskLabel, rowsOf } from './mirror-label
 const first = { disk: '/dev/sda', model: 'SSD', serial: 'A', state: 'active' as const }
 const second = { disk: '/dev/sdb', model: 'SSD', serial: 'B' }
 const mirror = (changes: Partial<HostMirror>): HostMirror => ({
-  ...{ state: 'degraded', sizeBytes: 1, neededBytes: 1, members: [first], missing: 1, lost: [], rebuild: null },
+  state: 'degraded',
+  sizeBytes: 1,
+  neededBytes: 1,
+  members: [first],
+  missing: 1,
+  lost: [],
+  rebuild: null,
   candidates: [],
   taskId: null,
   ...changes,

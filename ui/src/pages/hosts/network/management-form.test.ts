@@ -7,8 +7,11 @@ const CONFIGS: ManagementConfig[] = [
   { method: 'dhcp', card: 'enp1s0', vlan: 20 },
   { method: 'dhcp', bond: { mode: '802.3ad', cards: ['enp1s0', 'enp2s0'] } },
   {
-    ...{ method: 'static', addresses: ['192.0.2.10/24', '2001:db8::10/64'], gateway: '192.0.2.1' },
-    ...{ gateway6: '2001:db8::1', dns: ['192.0.2.53', '192.0.2.54'] },
+    method: 'static',
+    addresses: ['192.0.2.10/24', '2001:db8::10/64'],
+    gateway: '192.0.2.1',
+    gateway6: '2001:db8::1',
+    dns: ['192.0.2.53', '192.0.2.54'],
   },
 ]
 

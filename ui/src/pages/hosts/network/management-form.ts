@@ -46,7 +46,10 @@ export function configOf(draft: ManagementDraft): ManagementConfig {
   }
   if (method === 'dhcp') return { method, ...link }
   return {
-    ...{ method, ...link, addresses: splitList(addresses), dns: splitList(dns) },
+    method,
+    ...link,
+    addresses: splitList(addresses),
+    dns: splitList(dns),
     ...(gateway.trim() === '' ? {} : { gateway: gateway.trim() }),
     ...(gateway6.trim() === '' ? {} : { gateway6: gateway6.trim() }),
   }

@@ -87,7 +87,9 @@ export function FolderRow({ row, href, isCurrent, denied, onToggle, onDrop, onAs
       count={vms}
       onDrop={denied ? undefined : onDrop}
       onDragStart={data => putDragged(data, { folder: folder.id })}
-      {...{ href, isCurrent, depth }}
+      href={href}
+      isCurrent={isCurrent}
+      depth={depth}
       toggle={
         hasInner && (
           <button

@@ -2,8 +2,15 @@ import { expect, it } from 'vitest'
 import { pciGroups } from './pci-groups.ts'
 
 const device = (address: string, kind: string, iommuGroup: number | null, usedBy: string | null = null) => ({
-  ...{ address, kind, iommuGroup, usedBy },
-  ...{ ids: '10de:2684', vendor: 'NVIDIA', device: 'Card', driver: null, virtualFunctions: null },
+  address,
+  kind,
+  iommuGroup,
+  usedBy,
+  ids: '10de:2684',
+  vendor: 'NVIDIA',
+  device: 'Card',
+  driver: null,
+  virtualFunctions: null,
 })
 
 it('groups the devices that share an IOMMU group, without bridges', () => {

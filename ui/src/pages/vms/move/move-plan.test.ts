@@ -9,15 +9,21 @@ const candidate = (name: string, change: Partial<VmMoveOptions> = {}, state: obj
     state: { power: 'off', phase: 'ready', taskId: null, hostId: 'alpha', ...state } as Candidate['vm']['state'],
   },
   options: {
-    ...{ problem: null, liveProblem: null },
+    problem: null,
+    liveProblem: null,
     hosts: [
       { id: 'bravo', name: 'bravo', problem: null, liveProblem: null, poolIds: ['nas', 'ceph', 'local'] },
       {
-        ...{ id: 'charlie', name: 'charlie', poolIds: ['ceph'] },
-        ...{ problem: 'charlie is in maintenance mode.', liveProblem: 'charlie is in maintenance mode.' },
+        id: 'charlie',
+        name: 'charlie',
+        poolIds: ['ceph'],
+        problem: 'charlie is in maintenance mode.',
+        liveProblem: 'charlie is in maintenance mode.',
       },
     ],
-    ...{ bestHostId: 'bravo', copies: [], pools: [] },
+    bestHostId: 'bravo',
+    copies: [],
+    pools: [],
     ...change,
   },
 })

@@ -29,11 +29,15 @@ export function EditSchedule({
   const path = `/vms/${vm.id}/snapshot-schedule`
   const shared = { refresh: [['vms']], onSuccess: onClose, quiet: true }
   const save = useAction({
-    ...{ ...shared, title: 'Save the schedule', done: 'Schedule saved' },
+    ...shared,
+    title: 'Save the schedule',
+    done: 'Schedule saved',
     run: () => api('PUT', path, { body: { ...draft, enabled: true, keep: Number(keep) }, ifMatch: present.etag }),
   })
   const remove = useAction({
-    ...{ ...shared, title: 'Remove the schedule', done: 'Schedule removed' },
+    ...shared,
+    title: 'Remove the schedule',
+    done: 'Schedule removed',
     run: () => api('DELETE', path, { ifMatch: present.etag }),
   })
   const submit = (event: FormEvent) => {

@@ -2,7 +2,13 @@ import type { SnapshotSchedule } from '../../../api/types.ts'
 import { ownZone, scheduleText } from '../../../components/schedule.ts'
 
 export const newSchedule = (): SnapshotSchedule => ({
-  ...{ enabled: true, every: 'day', time: '02:00', weekday: 'sunday', timeZone: ownZone(), keep: 7, quiesce: false },
+  enabled: true,
+  every: 'day',
+  time: '02:00',
+  weekday: 'sunday',
+  timeZone: ownZone(),
+  keep: 7,
+  quiesce: false,
 })
 
 /** "Every day at 02:00 (Europe/Berlin), the last 7 are kept" */
