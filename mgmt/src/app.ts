@@ -9,7 +9,7 @@ import { guardRoutes } from './core/http/auth-guard.ts'
 import { connectionOf, recordConnectionTimes } from './core/http/connections.ts'
 import { acceptEmptyBodies } from './core/http/empty-bodies.ts'
 import { handleErrors } from './core/http/errors.ts'
-import { passedOn, refuseForgedCallers } from './core/http/forwarded.ts'
+import { forwardedBy, refuseForgedCallers } from './core/http/forwarded.ts'
 import { healthRoutes } from './core/http/health.routes.ts'
 import { registerIdempotency } from './core/http/idempotency.ts'
 import { collectOpenApi, openApiRoutes } from './core/http/openapi.ts'
@@ -53,7 +53,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   refuseForgedCallers(app)
   guardRoutes(app, {
     identify: ({ raw, headers }) => {
-      const member = passedOn(raw)
+      const member = forwardedBy(raw)
       if (member !== undefined) return { principal: member.principal, alive: member.isOpen }
       return authenticate({ headers, connection: connectionOf(raw) }, deps.sessions, deps.tokens)
     },

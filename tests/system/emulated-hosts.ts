@@ -28,12 +28,12 @@ async function ignoreOwnFrames(
   name: string,
   mac: string,
   {
-    passedOn = [],
+    forwardedBy = [],
     afterConsole = 0,
     deadlineMs = BUSY_MS,
-  }: { passedOn?: readonly string[]; afterConsole?: number; deadlineMs?: number } = {},
+  }: { forwardedBy?: readonly string[]; afterConsole?: number; deadlineMs?: number } = {},
 ): Promise<void> {
-  const senders = ['$(cat /sys/class/net/br-uplink/address)', ...passedOn].join(' ')
+  const senders = ['$(cat /sys/class/net/br-uplink/address)', ...forwardedBy].join(' ')
   const card = `ovs-vsctl --timeout=30 list-ports br-uplink | while read -r port; do grep -q ${mac} "/sys/class/net/$port/address" && echo "$port"; done`
   const rule = 'priority=200,in_port=$card,dl_src=$sender,actions=drop'
   const rules = `for sender in ${senders}; do ovs-ofctl add-flow br-uplink "${rule}" || exit 1; done`
@@ -102,7 +102,7 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
       `${card} && ip link set "$card" up && ovs-vsctl --timeout=30 --may-exist add-port br-uplink "$card"`,
     )
     if (code !== 0) throw new Error(output)
-    await ignoreOwnFrames('three-alpha', '52:54:00:00:00:31', { passedOn: OWN_NETWORK })
+    await ignoreOwnFrames('three-alpha', '52:54:00:00:00:31', { forwardedBy: OWN_NETWORK })
   }
 
   /** Connects the hosts to the segment again when they restart by themselves, the first one last. */

@@ -1,14 +1,14 @@
 import type { Core } from '../core/api/ports.ts'
 import { parseStored } from '../core/lib/parse-stored.ts'
 import { kindPrefix } from '../core/store/keys.ts'
-import { patientRecords } from './buffered-records.ts'
+import { bufferedRecords } from './buffered-records.ts'
 import { StoredAlert } from './stored-alert.schema.ts'
 
 const ALERTS = `${kindPrefix('settings')}alert-`
 
 /** One record for each problem, however often it occurs. */
 export function alertStore({ store, log }: Pick<Core, 'store' | 'log'>, changed: () => void) {
-  const records = patientRecords(store, ALERTS, { parse: value => parseStored(StoredAlert, value), changed, log })
+  const records = bufferedRecords(store, ALERTS, { parse: value => parseStored(StoredAlert, value), changed, log })
   const keyOf = (id: string) => `${ALERTS}${id}`
   return {
     start: records.start,

@@ -25,7 +25,7 @@ interface Known<T> {
  * Records that also change while the cluster has no majority: that is when alerts matter most. Until the store
  * accepts changes again, they count on this host only. What another host has stored in the meantime then wins.
  */
-export function patientRecords<T>(
+export function bufferedRecords<T>(
   store: Store,
   prefix: string,
   options: { parse(value: unknown): T; changed(): void; log: Pick<Logger, 'error' | 'warn'> },

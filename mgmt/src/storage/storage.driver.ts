@@ -66,7 +66,7 @@ export interface Piece {
 }
 
 /** Limits for a file that is created from an upload. */
-export interface Room {
+export interface FreeSpace {
   /** Its length, including empty blocks. */
   sizeBytes: number
   /** Space for its data. */
@@ -74,7 +74,7 @@ export interface Room {
 }
 
 export interface ConvertOptions {
-  room: Room
+  room: FreeSpace
   /** In bytes. */
   progress: (done: number, total: number) => void
   signal: AbortSignal
@@ -171,7 +171,7 @@ export interface PoolDriver extends VolumeDriver {
   /** The content of a compressed stream. Reading it throws `verification_failed` when the data is damaged. */
   decompress(packed: AsyncIterable<Buffer>, signal: AbortSignal): Promise<AsyncIterable<Buffer>>
   /** Creates sparse uploads, which the caller deletes, also after a failure. Throws `no_space` beyond `room`. */
-  writeUploads(fileIds: string[], pieces: AsyncIterable<Piece>, room: Room, signal: AbortSignal): Promise<void>
+  writeUploads(fileIds: string[], pieces: AsyncIterable<Piece>, room: FreeSpace, signal: AbortSignal): Promise<void>
   /**
    * Copies an unused disk into the new upload `fileId`, as one file. Throws `no_space` when it would need more than the
    * limits allow.

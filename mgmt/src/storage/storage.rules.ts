@@ -1,6 +1,6 @@
 import { ApiError } from '../core/api/errors.ts'
 import { formatSize } from '../core/lib/size.ts'
-import type { ImageInfo, Room, Space } from './storage.driver.ts'
+import type { FreeSpace, ImageInfo, Space } from './storage.driver.ts'
 import type { ImageKind, PoolAlert } from './storage.schema.ts'
 import type { Provisioning } from './volumes/provisioning.schema.ts'
 
@@ -125,7 +125,7 @@ export function checkDeclaredSize(sizeBytes: number, pendingBytes: readonly numb
  * Limits for files created from an upload: none may be larger than the pool, because only a file meant to fill it would
  * be.
  */
-export function roomIn(space: Space): Room {
+export function freeSpaceIn(space: Space): FreeSpace {
   return { sizeBytes: space.capacityBytes, writtenBytes: spareIn(space) }
 }
 

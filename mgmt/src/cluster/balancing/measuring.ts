@@ -1,6 +1,6 @@
 import type { Host } from '../../host/overview/host.schema.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
-import { roomsOf } from '../placement/placement.ts'
+import { capacitiesOf } from '../placement/placement.ts'
 import type { LoadedHost, LoadedVm } from './balance.plan.ts'
 
 const MIB = 1024 ** 2
@@ -57,7 +57,7 @@ export function createMeasuring({ most, restMs }: { most: number; restMs: number
       }
       const measured = hosts.filter(({ id }) => hostSamples.get(id)?.length === most)
       if (measured.length < 2) return undefined
-      const rooms = roomsOf(measured, on, [])
+      const rooms = capacitiesOf(measured, on, [])
       return {
         hosts: rooms.map(({ id, name, threads, memoryMiB, givenMemoryMiB, problem }) => {
           const samples = hostSamples.get(id) ?? []

@@ -152,12 +152,12 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       })
     },
     async removeHost(id) {
-      const { removed, passedOn } = await removeGoneHost(store, id, hostId).finally(() => {
+      const { removed, forwardedBy } = await removeGoneHost(store, id, hostId).finally(() => {
         // This one may be interrupted, or one of the host that is gone.
         mayBeUnfinished = true
       })
       const nameOf = ({ value }: HostRecord) => Named.parse(value).name
-      return { lostVms: removed.filter(({ kind }) => kind === 'vms').map(nameOf), kept: passedOn.map(nameOf) }
+      return { lostVms: removed.filter(({ kind }) => kind === 'vms').map(nameOf), kept: forwardedBy.map(nameOf) }
     },
     isCutOff: local.isCutOff,
     clusterId: () => local.present?.membership.clusterId,

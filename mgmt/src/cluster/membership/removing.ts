@@ -22,13 +22,13 @@ const REMOVALS = `${ALL_RECORDS}removals/`
 
 export interface Removed {
   removed: HostRecord[]
-  passedOn: HostRecord[]
+  forwardedBy: HostRecord[]
 }
 
 /** `volumeOwnerId` gets the volumes and images of a lost host in shared pools; a leaving host keeps them. */
 async function remove(store: Store, hostId: string, volumeOwnerId?: string): Promise<Removed> {
   const removed = new Map<string, HostRecord>()
-  const passedOn = new Map<string, HostRecord>()
+  const forwardedBy = new Map<string, HostRecord>()
   const member = memberKey(hostId)
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const { entries } = await readShared(store)
@@ -42,11 +42,11 @@ async function remove(store: Store, hostId: string, volumeOwnerId?: string): Pro
     const inherited = newOwner === undefined ? [] : inheritedFrom(all, hostId, newOwner.id)
     const changes = [...putsOf([...inherited, ...passing]), ...deletesOf(removing)]
     if (!isBack) {
-      for (const record of passing) passedOn.set(pathOf(record), record)
+      for (const record of passing) forwardedBy.set(pathOf(record), record)
       for (const record of removing) removed.set(pathOf(record), record)
     }
     if (isBack || (await commitInBatches(store, [...changes, { op: 'delete', key: member }], entries, [member])))
-      return { removed: [...removed.values()], passedOn: [...passedOn.values()] }
+      return { removed: [...removed.values()], forwardedBy: [...forwardedBy.values()] }
   }
   throw new ApiError('unavailable', 'The cluster is changing too fast. Try again.')
 }

@@ -5,7 +5,7 @@ import { notFound } from '../../core/api/errors.ts'
 import type { ListedKind } from '../../core/api/other-hosts.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { type ServedBy, servedBy } from '../../core/api/serving.rules.ts'
-import { passedOn } from '../../core/http/forwarded.ts'
+import { forwardedBy } from '../../core/http/forwarded.ts'
 import { allHosts, chooseForVm, type OwnLists } from '../placement/placement.ts'
 import { namedHost, parseBody, readBody, replay } from './chosen.ts'
 import type { PeerClient } from './client.ts'
@@ -62,10 +62,10 @@ export function forwardRequests(app: FastifyInstance, { core, owners, peers, oth
   }
 
   app.decorateRequest('listOthers', async function (this: FastifyRequest, kind: ListedKind) {
-    return passedOn(this.raw) === undefined ? ((await others()?.list(kind)) ?? []) : []
+    return forwardedBy(this.raw) === undefined ? ((await others()?.list(kind)) ?? []) : []
   })
   app.decorateRequest('askOthers', async function (this: FastifyRequest, path: string) {
-    return passedOn(this.raw) === undefined ? ((await others()?.ask(path)) ?? []) : []
+    return forwardedBy(this.raw) === undefined ? ((await others()?.ask(path)) ?? []) : []
   })
 
   app.decorateRequest('elsewhere', async function (this: FastifyRequest, kind: ResourceKind, id: string) {
@@ -107,14 +107,14 @@ export function forwardRequests(app: FastifyInstance, { core, owners, peers, oth
     return false
   }
 
-  const staysHere = (request: FastifyRequest) => peers() === undefined || passedOn(request.raw) !== undefined
+  const staysHere = (request: FastifyRequest) => peers() === undefined || forwardedBy(request.raw) !== undefined
   const namesHost = ({ query }: FastifyRequest) => typeof query === 'object' && query !== null && 'hostId' in query
 
   const all = allHosts(own, others)
 
   app.decorateRequest('placedBecause', undefined)
   app.addHook('onRequest', (request, reply, done) => {
-    request.placedBecause = passedOn(request.raw)?.because
+    request.placedBecause = forwardedBy(request.raw)?.because
     const by = byOf(request)
     if (by === undefined || by === 'any' || by === 'chosen') return done()
     if (by === 'named' ? !namesHost(request) : staysHere(request)) return done()

@@ -3,7 +3,7 @@ import { createServer } from 'node:https'
 import type { Duplex } from 'node:stream'
 import type { TLSSocket } from 'node:tls'
 import type { PeerStream } from '../../core/api/peers.ts'
-import { CALLER_HEADER, notePassedOn, type PassedOn } from '../../core/http/forwarded.ts'
+import { CALLER_HEADER, type ForwardedBy, markForwarded } from '../../core/http/forwarded.ts'
 import { limitConnections, markAuthenticated } from '../../core/http/limits.ts'
 import type { Members } from '../membership/members.ts'
 import { decodeCaller } from './caller.ts'
@@ -44,7 +44,7 @@ export async function listenForMembers(
   const connections = new Map<TLSSocket, { hostId: string; connectedAtMs: number }>()
 
   /** The user of a request; undefined when it is not from a member. */
-  const callerOn = (socket: TLSSocket, header: unknown, requestId?: string): PassedOn | undefined => {
+  const callerOn = (socket: TLSSocket, header: unknown, requestId?: string): ForwardedBy | undefined => {
     const caller = decodeCaller(header, requestId)
     const connection = connections.get(socket)
     if (caller === undefined || connection === undefined || members.get(connection.hostId) === undefined)
@@ -64,7 +64,7 @@ export async function listenForMembers(
     const socket = request.socket as TLSSocket
     const caller = callerOn(socket, request.headers[CALLER_HEADER])
     if (caller === undefined) socket.destroy()
-    else notePassedOn(request, caller)
+    else markForwarded(request, caller)
     return caller !== undefined
   }
 

@@ -9,8 +9,15 @@ import { whyHostCannotRun } from '../../vms/hardware/presets.rules.ts'
 import type { Vm, VmConfig } from '../../vms/vm.schema.ts'
 import { withRules } from '../placement/placement.affinity.ts'
 import { imagesMissingOn, neededImages } from '../placement/placement.images.ts'
-import { placeVm, type Room, whyNotOn } from '../placement/placement.rules.ts'
-import { type AllHosts, onOneHost, placed, poolsOutOfReach, type Reference, roomsOf } from '../placement/placement.ts'
+import { type HostCapacity, placeVm, whyNotOn } from '../placement/placement.rules.ts'
+import {
+  type AllHosts,
+  capacitiesOf,
+  onOneHost,
+  placed,
+  poolsOutOfReach,
+  type Reference,
+} from '../placement/placement.ts'
 
 interface Cluster {
   store: Store
@@ -89,7 +96,7 @@ async function roomsFor(
   references: readonly Reference[],
   coming: readonly ComingVm[],
   { store, lists: { hosts, vms, pools }, isSent = false }: { store: Store; lists: Lists; isSent?: boolean },
-): Promise<Room[]> {
+): Promise<HostCapacity[]> {
   const others = hosts.filter(({ id }) => id !== vm.hostId)
   const away = await poolsOutOfReach(store, [...references, ...snapshotsOf(vm)], pools)
   const exclusive = vm.running && (await exclusivePool(store, references))
@@ -98,7 +105,7 @@ async function roomsFor(
   /** Earlier versions would drop what belongs to snapshots, and take no disks from other hosts. */
   const isTooOld = (host: Host | undefined) =>
     ((vm.snapshots ?? []).length > 0 || isSent) && isOlder(host, hosts, vm.hostId)
-  const rooms = roomsOf(others, vms, pools).map(room => {
+  const rooms = capacitiesOf(others, vms, pools).map(room => {
     const pool = away.get(room.id)
     const host = others.find(({ id }) => id === room.id)
     const { copies, stuck } = imagesMissingOn(host, images, hosts)

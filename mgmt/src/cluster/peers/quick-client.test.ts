@@ -2,12 +2,12 @@ import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import type { PassedOn } from '../../core/http/forwarded.ts'
+import type { ForwardedBy } from '../../core/http/forwarded.ts'
 import { createQuickClient } from './quick-client.ts'
 import { QUICK, serveQuickly } from './quick-server.ts'
 import type { Read } from './reads.ts'
 
-const by = (name: string, requestId: string): PassedOn => ({
+const by = (name: string, requestId: string): ForwardedBy => ({
   principal: { id: name, name, role: 'viewer', via: 'token' },
   address: '192.0.2.7',
   requestId,

@@ -1,6 +1,6 @@
 import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import type { PassedOn } from '../../core/http/forwarded.ts'
+import type { ForwardedBy } from '../../core/http/forwarded.ts'
 import type { Read } from './reads.ts'
 
 /** The name of the protocol in the upgrade of a connection: one line for each request, and one for each response. */
@@ -18,7 +18,7 @@ const SILENT_MS = 30_000
 /** Serves `createQuickClient`. `admit` returns the user of a request; undefined when it is not from a member. */
 export function serveQuickly(
   socket: Duplex,
-  { admit, read }: { admit(caller: string, requestId: string): PassedOn | undefined; read: Read },
+  { admit, read }: { admit(caller: string, requestId: string): ForwardedBy | undefined; read: Read },
 ): void {
   const respond = async (line: string) => {
     const [path = '', requestId = '', caller = ''] = line.split(' ')

@@ -1,10 +1,10 @@
 import Fastify from 'fastify'
 import { expect, test } from 'vitest'
 import type { Role } from '../../core/api/permissions.ts'
-import type { PassedOn } from '../../core/http/forwarded.ts'
+import type { ForwardedBy } from '../../core/http/forwarded.ts'
 import { collectReads } from './reads.ts'
 
-const by = (role: Role): PassedOn => ({
+const by = (role: Role): ForwardedBy => ({
   principal: { id: 'me', name: 'me', role, via: 'token' },
   address: '',
   requestId: '7',

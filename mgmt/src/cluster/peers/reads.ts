@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify'
 import { may, type Permission } from '../../core/api/permissions.ts'
-import { notePassedOn, type PassedOn } from '../../core/http/forwarded.ts'
+import { type ForwardedBy, markForwarded } from '../../core/http/forwarded.ts'
 
 /** The parts of a response to a GET of one resource. */
 export interface ReadResource {
@@ -9,7 +9,7 @@ export interface ReadResource {
 }
 
 /** Resolves with undefined when a real request has to be used. */
-export type Read = (path: string, by: PassedOn) => Promise<ReadResource | undefined>
+export type Read = (path: string, by: ForwardedBy) => Promise<ReadResource | undefined>
 
 const ONE = /^\/api\/v1\/([a-z]+)\/([0-9a-f-]{36})$/
 
@@ -34,7 +34,7 @@ export function collectReads(app: FastifyInstance): Read {
     if (route === undefined || !may(by.principal.role, route.permission)) return undefined
     const headers: Record<string, string> = {}
     const raw = {}
-    notePassedOn(raw, by)
+    markForwarded(raw, by)
     const request = { raw, id: by.requestId, params: { id }, query: {}, headers: {}, principal: by.principal }
     const reply = {
       header(name: string, value: string) {

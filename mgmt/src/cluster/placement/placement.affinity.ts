@@ -3,7 +3,7 @@ import type { Store } from '../../core/store/store.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
 import { type Candidate, concerns, judgeHost, type Verdict } from '../affinity/affinity.rules.ts'
 import { locatedVms, ruleStore } from '../affinity/affinity.store.ts'
-import type { Room } from './placement.rules.ts'
+import type { HostCapacity } from './placement.rules.ts'
 
 /** What the placement rules say about each host for a VM; undefined when none applies to it. */
 export async function verdictsFor(
@@ -23,8 +23,8 @@ export const candidate = ({ id, hostId, config }: MovingVm): Candidate => ({ id,
 export async function withRules(
   store: Store,
   vm: Candidate | MovingVm,
-  { rooms, vms }: { rooms: readonly Room[]; vms: readonly Vm[] },
-): Promise<Room[]> {
+  { rooms, vms }: { rooms: readonly HostCapacity[]; vms: readonly Vm[] },
+): Promise<HostCapacity[]> {
   const judge = await verdictsFor(store, 'config' in vm ? candidate(vm) : vm, async () => vms)
   if (judge === undefined) return [...rooms]
   return rooms.map(room => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { type Needs, placeVm, type Room, type Strategy } from './placement.rules.ts'
+import { type HostCapacity, type Needs, placeVm, type Strategy } from './placement.rules.ts'
 
-const room = (name: string, change: Partial<Room> = {}): Room => ({
+const room = (name: string, change: Partial<HostCapacity> = {}): HostCapacity => ({
   id: `id-${name}`,
   name,
   problem: null,
@@ -17,7 +17,7 @@ const room = (name: string, change: Partial<Room> = {}): Room => ({
 const needs: Needs = { cpus: 2, cpuLevel: 0, memoryMiB: 4_096, diskGiB: 20, only: [] }
 
 describe('placing a VM', () => {
-  it.each<[string, Strategy, Room[], Partial<Needs>, string | undefined]>([
+  it.each<[string, Strategy, HostCapacity[], Partial<Needs>, string | undefined]>([
     ['spreads by memory', 'spread', [room('a', { givenMemoryMiB: 9_000 }), room('b')], {}, 'b'],
     ['packs', 'pack', [room('a', { givenMemoryMiB: 9_000 }), room('b')], {}, 'a'],
     ['spreads by CPUs', 'spread', [room('a', { givenCpus: 32 }), room('b')], {}, 'b'],
@@ -64,14 +64,14 @@ describe('placing a VM', () => {
     [
       ...['cannot be in two places', 'spread' as const, [room('a'), room('b')]],
       ...[{ only: ['id-a', 'id-b'].map(hostId => ({ hostId, what: 'it' })) }, undefined],
-    ] as [string, Strategy, Room[], Partial<Needs>, undefined],
+    ] as [string, Strategy, HostCapacity[], Partial<Needs>, undefined],
     ['finds nothing without hosts', 'spread', [], {}, undefined],
   ])('%s', (_what, strategy, rooms, more, expected) => {
     expect(placeVm({ ...needs, ...more }, rooms, strategy).hostId).toBe(expected && `id-${expected}`)
   })
 
   it('explains the selection', () => {
-    const text = (rooms: Room[], more: Partial<Needs> = {}, strategy: Strategy = 'spread') =>
+    const text = (rooms: HostCapacity[], more: Partial<Needs> = {}, strategy: Strategy = 'spread') =>
       placeVm({ ...needs, ...more }, rooms, strategy)
     expect(text([room('a', { givenMemoryMiB: 9_000 }), room('b')])).toMatchObject({
       because: 'Placed on b, the least used of 2 suitable hosts: 63 GiB of memory and 1000 GiB of storage were left.',

@@ -12,7 +12,7 @@ export interface Needs {
 }
 
 /** A host with its free resources. Those of a VM count as used while the VM is on. */
-export interface Room {
+export interface HostCapacity {
   readonly id: string
   readonly name: string
   /** Why it accepts no VMs now, if so. */
@@ -48,10 +48,10 @@ const COPYING = 0.1
 const CPUS_PER_THREAD = 4
 
 const gib = (mib: number): string => `${Math.max(0, Math.floor(mib / 102.4) / 10)} GiB`
-const freeMiB = ({ memoryMiB, givenMemoryMiB }: Room): number => memoryMiB - HOST_MEMORY_MIB - givenMemoryMiB
+const freeMiB = ({ memoryMiB, givenMemoryMiB }: HostCapacity): number => memoryMiB - HOST_MEMORY_MIB - givenMemoryMiB
 
 /** Why this host is not suitable, as text that follows its name. */
-export function whyNotOn(room: Room, { cpus, cpuLevel, memoryMiB, diskGiB, only }: Needs): string | undefined {
+export function whyNotOn(room: HostCapacity, { cpus, cpuLevel, memoryMiB, diskGiB, only }: Needs): string | undefined {
   if (room.problem !== null) return room.problem
   const elsewhere = only.find(({ hostId }) => hostId !== room.id)
   if (elsewhere !== undefined) return `does not have ${elsewhere.what}`
@@ -65,7 +65,7 @@ export function whyNotOn(room: Room, { cpus, cpuLevel, memoryMiB, diskGiB, only 
 }
 
 /** How full the host would be with the VM, between 0 and 1, according to its scarcest resource. */
-function fullness(room: Room, { cpus, memoryMiB, diskGiB }: Needs): number {
+function fullness(room: HostCapacity, { cpus, memoryMiB, diskGiB }: Needs): number {
   const memory = (room.givenMemoryMiB + memoryMiB) / Math.max(1, room.memoryMiB - HOST_MEMORY_MIB)
   const cpu = (room.givenCpus + cpus) / Math.max(1, room.threads * CPUS_PER_THREAD)
   const storage = diskGiB === 0 ? 0 : 1 - (room.freePoolGiB - diskGiB) / Math.max(1, room.poolGiB)
@@ -73,11 +73,11 @@ function fullness(room: Room, { cpus, memoryMiB, diskGiB }: Needs): number {
 }
 
 /** The host for a new VM and the reason, or why none is suitable. Deterministic. */
-export function placeVm(needs: Needs, rooms: readonly Room[], strategy: Strategy): Placement {
+export function placeVm(needs: Needs, rooms: readonly HostCapacity[], strategy: Strategy): Placement {
   const judged = rooms.map(room => ({ room, refusal: whyNotOn(room, needs), full: fullness(room, needs) }))
   const fitting = judged.filter(({ refusal }) => refusal === undefined)
   const sign = strategy === 'spread' ? 1 : -1
-  const bestOf = (costOf: (room: Room) => number) =>
+  const bestOf = (costOf: (room: HostCapacity) => number) =>
     fitting.toSorted(
       (a, b) =>
         (a.room.broken ?? 0) - (b.room.broken ?? 0) ||

@@ -12,7 +12,7 @@ import type { Choice } from '../peers/chosen.ts'
 import type { Others } from '../peers/others.ts'
 import { withRules } from './placement.affinity.ts'
 import { imagesMissingOn, neededImages } from './placement.images.ts'
-import { type Needs, placeVm, type Room } from './placement.rules.ts'
+import { type HostCapacity, type Needs, placeVm } from './placement.rules.ts'
 
 /** A host that responds is not passed over because its data takes longer than a page would wait. */
 const DATA_MS = 15_000
@@ -132,7 +132,7 @@ function whyNoSpace(
   return undefined
 }
 
-export function roomsOf(hosts: readonly Host[], vms: readonly Vm[], pools: readonly Pool[]): Room[] {
+export function capacitiesOf(hosts: readonly Host[], vms: readonly Vm[], pools: readonly Pool[]): HostCapacity[] {
   return hosts.map(({ id, name, state }) => {
     const own = vms.filter(vm => vm.state.hostId === id)
     const on = own.filter(vm => vm.state.phase === 'creating' || !['off', 'crashed'].includes(vm.state.power))
@@ -192,7 +192,7 @@ export async function chooseForVm(body: unknown, store: Store, all: AllHosts): P
   const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
   const stored = imageIds.map((id): Reference => ['images', 'image', id])
   const away = await poolsOutOfReach(store, [...references, ...stored], pools)
-  const rooms = roomsOf(hosts, vms, pools).map(room => {
+  const rooms = capacitiesOf(hosts, vms, pools).map(room => {
     const host = hosts.find(({ id }) => id === room.id)
     const { copies, stuck } = imagesMissingOn(host, images, hosts)
     const pool = away.get(room.id)

@@ -28,13 +28,18 @@ async function after(newOwnerId?: string) {
   const { entries } = await readShared(store)
   await store.close()
   const idsOf = (records: readonly { id: string }[]) => records.map(({ id }) => id).sort()
-  return { left: recordsIn(entries), removed: idsOf(gone?.removed ?? []), passedOn: idsOf(gone?.passedOn ?? []), idsOf }
+  return {
+    left: recordsIn(entries),
+    removed: idsOf(gone?.removed ?? []),
+    forwardedBy: idsOf(gone?.forwardedBy ?? []),
+    idsOf,
+  }
 }
 
 test('the volumes and images of a lost host in shared pools pass to another host, without VMs that use them', async () => {
-  const { left, removed, passedOn, idsOf } = await after('bravo')
+  const { left, removed, forwardedBy, idsOf } = await after('bravo')
   expect(idsOf(left)).toEqual(['bravo', 'iso', 'nas', 'on-nas'])
-  expect([removed, passedOn]).toEqual([
+  expect([removed, forwardedBy]).toEqual([
     ['local', 'on-disk', 'web'],
     ['iso', 'on-nas'],
   ])

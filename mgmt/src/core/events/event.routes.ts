@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { ApiError } from '../api/errors.ts'
 import type { Routes } from '../api/http.ts'
 import { may, type Permission } from '../api/permissions.ts'
-import { passedOn } from '../http/forwarded.ts'
+import { forwardedBy } from '../http/forwarded.ts'
 import type { ApiEvent } from './event.schema.ts'
 import { eventStream } from './event-stream.ts'
 import type { NumberedEventHub } from './hub.ts'
@@ -65,7 +65,7 @@ export const eventRoutes =
         const lastId = request.headers['last-event-id']
         const role = request.principal?.role
         // Members report changes on themselves to each other, and have to detect a lost connection soon.
-        const isMember = passedOn(request.raw) !== undefined
+        const isMember = forwardedBy(request.raw) !== undefined
         const stream = eventStream(hub, {
           after: lastId === undefined ? undefined : Number(lastId),
           mayRead: event => {

@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyRequest, onSendHookHandler, preHandlerHookHandler } from 'fastify'
 import type { AuditStore } from '../../auth/audit.ts'
-import { passedOn } from './forwarded.ts'
+import { forwardedBy } from './forwarded.ts'
 
 const MAX_TARGET = 200
 /** Chunks of an upload are not recorded, only its start and its completion. */
@@ -50,7 +50,7 @@ export function auditRequests(app: FastifyInstance, audit: AuditStore): void {
   app.addHook('onRequest', (request, _reply, done) => {
     if (request.method !== 'GET' || request.headers.upgrade !== undefined || request.routeOptions.config.audit) {
       // Dual-stack sockets show IPv4 addresses as IPv4-mapped IPv6 addresses.
-      request.callerAddress = String(passedOn(request.raw)?.address ?? request.ip ?? '').replace(/^::ffff:/, '')
+      request.callerAddress = String(forwardedBy(request.raw)?.address ?? request.ip ?? '').replace(/^::ffff:/, '')
     }
     done()
   })

@@ -2,7 +2,7 @@ import type { Server } from 'node:http'
 import type { Http2ServerRequest } from 'node:http2'
 import type { Socket } from 'node:net'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { passedOn } from './forwarded.ts'
+import { forwardedBy } from './forwarded.ts'
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -40,7 +40,7 @@ export function recordConnectionTimes(app: FastifyInstance): void {
   })
 
   app.decorateRequest('connectedAtMs', function (this: FastifyRequest) {
-    return passedOn(this.raw)?.connectedAtMs ?? opened.get(endOf(this.raw.socket))
+    return forwardedBy(this.raw)?.connectedAtMs ?? opened.get(endOf(this.raw.socket))
   })
   app.decorateRequest('endConnection', function (this: FastifyRequest, reply: FastifyReply) {
     const raw: unknown = this.raw

@@ -3,7 +3,7 @@ import { ApiError } from '../api/errors.ts'
 import type { Principal } from '../api/http.ts'
 
 /** A request that another member of the cluster forwards, with the member's information about it. */
-export interface PassedOn {
+export interface ForwardedBy {
   readonly principal: Principal
   /** Address of the client, for the audit log. */
   readonly address: string
@@ -17,24 +17,24 @@ export interface PassedOn {
   readonly isOpen: () => boolean
 }
 
-/** Carries `PassedOn` between members. */
+/** Carries `ForwardedBy` between members. */
 export const CALLER_HEADER = 'x-lqx-caller'
 
 /** Only the listener for members sets it; elsewhere the header is refused. */
-const BY = Symbol('passed on by')
-type Noted = object & { [BY]?: PassedOn }
+const BY = Symbol('forwarded by')
+type Noted = object & { [BY]?: ForwardedBy }
 
-export const notePassedOn = (raw: Noted, by: PassedOn): void => {
+export const markForwarded = (raw: Noted, by: ForwardedBy): void => {
   raw[BY] = by
 }
 
 /** Undefined for a request that a client sent to this host. */
-export const passedOn = (raw: Noted): PassedOn | undefined => raw[BY]
+export const forwardedBy = (raw: Noted): ForwardedBy | undefined => raw[BY]
 
 /** Refuses clients that claim to be a member. */
 export function refuseForgedCallers(app: FastifyInstance): void {
   app.addHook('onRequest', (request, _reply, done) => {
-    const isForged = request.headers[CALLER_HEADER] !== undefined && passedOn(request.raw) === undefined
+    const isForged = request.headers[CALLER_HEADER] !== undefined && forwardedBy(request.raw) === undefined
     done(isForged ? new ApiError('forbidden', `Only members of the cluster may send ${CALLER_HEADER}.`) : undefined)
   })
 }

@@ -6,7 +6,7 @@ import type { Logger } from 'pino'
 import type { KeyPair } from '../../host/certificate/certificate.ts'
 import { ApiError } from '../api/errors.ts'
 import { errorBody, sendError } from './errors.ts'
-import { passedOn } from './forwarded.ts'
+import { forwardedBy } from './forwarded.ts'
 import { BODY_LIMIT, limitConnections, limitRequests, MAX_HEADER_SIZE } from './limits.ts'
 import { withoutTrailingSlash } from './trailing-slash.ts'
 
@@ -40,7 +40,7 @@ const options = (log: Logger): FastifyServerOptions => ({
   loggerInstance: childless(log),
   // A line per request would be most of the log; errors and changes are recorded elsewhere.
   logController: new LogController({ disableRequestLogging: true }),
-  genReqId: raw => passedOn(raw)?.requestId ?? randomUUID(),
+  genReqId: raw => forwardedBy(raw)?.requestId ?? randomUUID(),
   requestIdHeader: false,
   bodyLimit: BODY_LIMIT,
   rewriteUrl: ({ url = '/' }) => withoutTrailingSlash(url),

@@ -6,7 +6,7 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { ImageService } from '../images/image.service.ts'
 import type { StorageContext } from '../storage.context.ts'
 import type { DiskImage, UploadedFile } from '../storage.driver.ts'
-import { roomIn } from '../storage.rules.ts'
+import { freeSpaceIn } from '../storage.rules.ts'
 import { contentOf, verifyContent } from '../uploads/upload.verify.ts'
 import { undoVolume } from '../volumes/volume.undo.ts'
 import { isCompressed } from './descriptor.ts'
@@ -45,7 +45,7 @@ export function createArchiveCopies(
     if (file.isRawDisk) return await source.rawDisk(file.fileId)
     const needsExtracting = file.parts.length > 1 || (await isPacked(file))
     const whole = needsExtracting ? await extract(file, temporary, task) : inPlace(file)
-    const room = roomIn(await pools.driverOf(poolId).space())
+    const room = freeSpaceIn(await pools.driverOf(poolId).space())
     return await source.foreignDisk(whole, { room, progress: () => {}, signal: task.signal })
   }
 

@@ -8,7 +8,7 @@ import { inspectTar } from '../content/tar.rules.ts'
 import { inspectVma, isVma } from '../content/vma.rules.ts'
 import type { StorageContext } from '../storage.context.ts'
 import type { Piece, PoolDriver } from '../storage.driver.ts'
-import { roomIn } from '../storage.rules.ts'
+import { freeSpaceIn } from '../storage.rules.ts'
 import type { StoredUpload } from '../storage.store.ts'
 import { scratchFiles } from '../uploads/upload.scratch.ts'
 import { isCompressed } from './descriptor.ts'
@@ -38,7 +38,7 @@ export function temporaryFiles(context: StorageContext, poolId: string, { signal
     async write(count: number, pieces: AsyncIterable<Piece>, sizeBytes?: number): Promise<string[]> {
       for (let index = 0; index < count; index++) all.push(await scratch.create(poolId))
       const ids = all.slice(all.length - count)
-      const room = roomIn(await driver.space())
+      const room = freeSpaceIn(await driver.space())
       await driver.writeUploads(ids, pieces, { ...room, sizeBytes: sizeBytes ?? room.sizeBytes }, signal)
       return ids
     },

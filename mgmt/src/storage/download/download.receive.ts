@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { StorageContext } from '../storage.context.ts'
-import { checkDeclaredSize, reserveReached, roomIn } from '../storage.rules.ts'
+import { checkDeclaredSize, freeSpaceIn, reserveReached } from '../storage.rules.ts'
 import type { StoredUpload } from '../storage.store.ts'
 import { findPublishedChecksum } from './checksum.find.ts'
 import type { Download, DownloadClient, DownloadOptions } from './download.client.ts'
@@ -51,7 +51,7 @@ export function createReceiver(
     const space = await pool.space()
     if (sizeBytes !== undefined) checkDeclaredSize(sizeBytes - position, [], space)
     await change(id, { sizeBytes: sizeBytes ?? 0 }, { version: opened.version ?? null })
-    const most = sizeBytes === undefined ? roomIn(space).writtenBytes : sizeBytes - position
+    const most = sizeBytes === undefined ? freeSpaceIn(space).writtenBytes : sizeBytes - position
     const { end, offset } = await pool.appendUpload(id, position, most, body)
     task.signal.throwIfAborted()
     if (end === 'no-space' || end === 'too-large') throw reserveReached()

@@ -5,7 +5,7 @@ import { writeSparse } from '../../system/files/sparse.ts'
 import { DamagedData, unpack } from '../../system/files/unpack.ts'
 import { asOneFile, counted } from '../archive/streams.ts'
 import type { Remedy } from '../content/remedy.rules.ts'
-import type { ConvertOptions, DiskImage, Piece, Room } from '../storage.driver.ts'
+import type { ConvertOptions, DiskImage, FreeSpace, Piece } from '../storage.driver.ts'
 import { noSpace } from '../storage.rules.ts'
 
 /** Converts files from other products and downloads into usable ones. */
@@ -80,7 +80,7 @@ export async function* decompressed(packed: AsyncIterable<Buffer>, signal: Abort
 export async function writeFiles(
   paths: readonly string[],
   pieces: AsyncIterable<Piece>,
-  room: Room,
+  room: FreeSpace,
   signal: AbortSignal,
 ): Promise<void> {
   const end = await writeSparse(paths, pieces, room, signal).catch((cause: unknown) => {

@@ -7,7 +7,7 @@ import { inspectFile } from '../content/content.rules.ts'
 import { runInspection } from '../content/inspection.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import type { DiskFile, PoolDriver } from '../storage.driver.ts'
-import { roomIn, spareIn } from '../storage.rules.ts'
+import { freeSpaceIn, spareIn } from '../storage.rules.ts'
 import { createLayerFiles } from './layer.files.ts'
 import { likeTheFirst, overlayMaker } from './layer.overlay.ts'
 import { applyRemedy, checkSound, measured, measuredForeign } from './pool.convert.ts'
@@ -146,7 +146,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       const path = pool.volumePath(volumeId)
       await fill(path, cancelled, async signal => {
         // Reading the tables of a huge disk may take too long: then the copy is aborted at the reserve.
-        await measured(source, { room: roomIn(await space()), progress, signal }).catch(error => {
+        await measured(source, { room: freeSpaceIn(await space()), progress, signal }).catch(error => {
           if (error instanceof ApiError) throw error
           signal.throwIfAborted()
         })

@@ -5,7 +5,7 @@ import type { ExportPart, ExportPort, PackedDisk, Requestor } from '../../core/a
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
-import { notReady, roomIn } from '../storage.rules.ts'
+import { freeSpaceIn, notReady } from '../storage.rules.ts'
 import { scratchFiles } from '../uploads/upload.scratch.ts'
 import type { Export } from './export.schema.ts'
 import type { Range } from './range.rules.ts'
@@ -70,7 +70,7 @@ export function createExportService(context: StorageContext): ExportService {
     task.log(`Copying "${record.name}"`)
     const fileId = await scratch.create(pools.localId())
     const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
-    const options = { room: roomIn(await driver().space()), progress, signal: task.signal }
+    const options = { room: freeSpaceIn(await driver().space()), progress, signal: task.signal }
     const from = pools.driverOf(record.config.poolId)
     const source = from.currentFile(record)
     await from.connect?.(source)

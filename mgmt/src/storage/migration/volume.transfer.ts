@@ -9,7 +9,7 @@ import { emptyQcow2 } from '../content/qcow2.rules.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import { refOf, refuseUsed, type StorageContext } from '../storage.context.ts'
 import { type DiskFile, hasFiles } from '../storage.driver.ts'
-import { noSpace, roomIn, spareIn } from '../storage.rules.ts'
+import { freeSpaceIn, noSpace, spareIn } from '../storage.rules.ts'
 import { scratchFiles } from '../uploads/upload.scratch.ts'
 import { builtOn } from '../volumes/layer.service.ts'
 import { Provisioning } from '../volumes/provisioning.schema.ts'
@@ -164,7 +164,7 @@ export function createVolumeTransfers(
         if (end === 'no-space') throw new ApiError('no_space', 'The pool of the other host is full.')
         if (end !== 'complete' || offset !== length)
           throw new ApiError('unavailable', 'The connection between the hosts was interrupted.')
-        const room = roomIn(await target.space())
+        const room = freeSpaceIn(await target.space())
         const { signal } = new AbortController()
         const disk = await files.foreignDisk({ folder: 'uploads', id: fileId }, { room, progress: () => {}, signal })
         const provisioning = hasFiles(target) ? config.provisioning : undefined

@@ -10,7 +10,7 @@ import { refOf, refuseLocked, refuseUsed, type StorageContext } from '../storage
 import { hasFiles } from '../storage.driver.ts'
 import type { PoolCreate, PoolUpdate } from '../storage.schema.ts'
 import type { StoredPool } from '../storage.store.ts'
-import { refuseNamesake } from '../types/ceph/ceph.rules.ts'
+import { refuseDuplicateName } from '../types/ceph/ceph.rules.ts'
 import { isInPlaceOf } from '../types/lvm-thin/lvm-thin.rules.ts'
 import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
 import { PoolSource } from '../types/source.schema.ts'
@@ -110,7 +110,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
     )
     if (present !== undefined) throw new ApiError('in_use', `The pool "${present.name}" is made of the same storage.`)
     const named = all.map(({ name, config }) => ({ name, source: PoolSource.safeParse(config.source).data }))
-    refuseNamesake(source, named)
+    refuseDuplicateName(source, named)
   }
 
   /** One after another, so that two requests cannot get the same disk. */

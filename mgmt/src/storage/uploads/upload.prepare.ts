@@ -2,7 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { type Remedy, remedyFor } from '../content/remedy.rules.ts'
 import type { StorageContext } from '../storage.context.ts'
-import { roomIn } from '../storage.rules.ts'
+import { freeSpaceIn } from '../storage.rules.ts'
 import type { StoredUpload } from '../storage.store.ts'
 import { scratchFiles } from './upload.scratch.ts'
 import { contentOf } from './upload.verify.ts'
@@ -46,7 +46,7 @@ export async function withUsableFile(
       const from = id
       id = made
       await driver.convertUpload(from, made, remedy, {
-        room: roomIn(await driver.space()),
+        room: freeSpaceIn(await driver.space()),
         progress,
         signal: task.signal,
       })

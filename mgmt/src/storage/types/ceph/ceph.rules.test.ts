@@ -13,7 +13,7 @@ import {
   memoryPerDisk,
   poolOf,
   redundancyOf,
-  refuseNamesake,
+  refuseDuplicateName,
   spaceAskedAfter,
   spaceCountsFor,
   wantsMonitor,
@@ -94,9 +94,11 @@ it('no two pools have the same names for the disks of their volumes', () => {
     { name: 'old', source: far('rbd', '192.0.2.1') },
     { name: 'own', source: own },
   ]
-  expect(() => refuseNamesake(far('rbd', '192.0.2.9'), present)).toThrow(/"old" uses a Ceph pool that is called "rbd"/)
-  expect(() => refuseNamesake(far('vms', '192.0.2.1'), present)).not.toThrow()
-  expect(() => refuseNamesake(own, present)).not.toThrow()
+  expect(() => refuseDuplicateName(far('rbd', '192.0.2.9'), present)).toThrow(
+    /"old" uses a Ceph pool that is called "rbd"/,
+  )
+  expect(() => refuseDuplicateName(far('vms', '192.0.2.1'), present)).not.toThrow()
+  expect(() => refuseDuplicateName(own, present)).not.toThrow()
   expect(poolOf('0198c0de-0000-7000-8000-00000000000a')).toBe('limiquantix-00000000000a')
 })
 

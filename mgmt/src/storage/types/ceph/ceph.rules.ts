@@ -15,7 +15,7 @@ export const USER = 'limiquantix'
 export const poolOf = (id: string): string => `limiquantix-${id.slice(-12)}`
 
 /** Throws `in_use` when a host could not tell the disks of two clusters apart. */
-export function refuseNamesake(
+export function refuseDuplicateName(
   wanted: PoolSource,
   present: readonly { name: string; source: PoolSource | undefined }[],
 ): void {

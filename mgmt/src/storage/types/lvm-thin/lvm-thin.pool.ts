@@ -5,7 +5,7 @@ import { measured } from '../../driver/pool.convert.ts'
 import { chainOf } from '../../driver/volume.files.ts'
 import { aboveReserve } from '../../pools/pool.reserve.ts'
 import type { DiskFile, VolumeDriver, VolumeInfo, VolumeRef } from '../../storage.driver.ts'
-import { refuseLarger, roomIn } from '../../storage.rules.ts'
+import { freeSpaceIn, refuseLarger } from '../../storage.rules.ts'
 import { createLvmLayers } from './lvm-thin.layers.ts'
 import { type Place, roomFor } from './lvm-thin.rules.ts'
 import { poolFull, type Volumes, volumesIn } from './lvm-thin.volumes.ts'
@@ -81,7 +81,7 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
       const { virtualSizeBytes } = source
       const percent = (done: number) => progress(Math.round((virtualSizeBytes * done) / 100), virtualSizeBytes)
       await make(volumeId, Math.max(sizeBytes, virtualSizeBytes), cancelled, async (path, signal) => {
-        if (!isThick) await measured(source, { room: roomIn(await volumes.space()), progress, signal })
+        if (!isThick) await measured(source, { room: freeSpaceIn(await volumes.space()), progress, signal })
         await qemuImg.convertToDevice(source, { path, format }, percent, signal, run)
         // qemu-img leaves that to the kernel, and does not see its errors. A move deletes the original next.
         await sync(path)
