@@ -49,8 +49,8 @@ powercut: image ## Cut the power CUTS=200 times during an update, check the disk
 dev: ## Run the service on simulated hosts, and the UI with live reload; needs Node only
 	@exec env IMAGE=no scripts/node.sh mgmt/scripts/dev.ts
 
-bench: image ## Measure, and print the goals beside the figures
-	@scripts/node.sh tests/bench/main.ts
+bench: image ## Measure, and print the goals beside the figures (PARTS=api,vms for some)
+	@scripts/node.sh tests/bench/main.ts --only="$(PARTS)"
 
 clean: ## Delete everything that was built, but not the package caches
 	@scripts/clean.sh

@@ -29,11 +29,10 @@ function shown(value: number | null, unit: string): string {
   return `${Number(value.toFixed(digits))} ${unit}`.trim()
 }
 
-/** The figures as a Markdown table, with their goals. */
-export function table(figures: readonly Figure[]): string {
-  const mark = { true: 'met', false: 'missed', null: '' }
-  const rows = figures.map(
-    each => `| ${each.what} | ${shown(each.value, each.unit)} | ${each.goal} | ${mark[`${each.met}`]} | ${each.note} |`,
-  )
-  return ['| what | measured | goal | | note |', '|---|---|---|---|---|', ...rows].join('\n')
+export const HEADER = ['| Part | Figure | Result | Goal | Met | Method | Date |', '|---|---|---|---|---|---|---|']
+
+/** A figure as a row of the Markdown table that begins with `HEADER`. */
+export function row(part: string, { what, value, unit, goal, met, note }: Figure, date: string): string {
+  const mark = { true: 'yes', false: '**no**', null: '' }[`${met}`]
+  return `| ${[part, what, shown(value, unit), goal, mark, note, date].join(' | ')} |`
 }

@@ -124,7 +124,7 @@ function figures(measured: {
   const { isoBytes, imageBytes, installation, update, accelerator } = measured
   const seconds = (ms: number) => Math.round(ms / 1000)
   return [
-    figure({ key: 'isoMB', what: 'ISO', goal: '≤ 600 MB', unit: 'MB' }, isoBytes / 1e6, { atMost: 600 }),
+    figure({ key: 'isoMB', what: 'ISO', goal: '≤ 480 MB', unit: 'MB' }, isoBytes / 1e6, { atMost: 480 }),
     figure(
       {
         key: 'installS',
@@ -139,7 +139,7 @@ function figures(measured: {
     figure(
       {
         key: 'installWrittenRatio',
-        what: 'written by it, over what is installed',
+        what: 'bytes written by an installation, over those installed',
         goal: '≤ 1.15',
         unit: '×',
         note: `${Math.round(installation.written / 1e6)} MB`,

@@ -7,19 +7,19 @@ import { benchApi } from './api.ts'
 import { benchAppliance } from './appliance.ts'
 import { benchCeph } from './ceph.ts'
 import { benchCluster } from './cluster.ts'
-import { type Figure, table } from './goals.ts'
+import { type Figure, HEADER, row } from './goals.ts'
 import { benchLifecycle } from './lifecycle.ts'
 import { benchManyVms } from './many-vms.ts'
 import { benchOperations } from './operations.ts'
 import { benchPairs } from './pairs.ts'
-import { writeBetweenMarkers } from './readme.ts'
+import { writeRows } from './readme.ts'
 import { benchStore } from './store.ts'
 import { benchUi } from './ui.ts'
 import { benchWrites } from './writes.ts'
 
 /**
- * Measures the goals of the design and prints them. `--only api,vms` runs some of the parts below; only a full run is
- * written into the README beside this file. Results: build/bench.json.
+ * Measures the goals of the design, prints them, and replaces their rows in the README beside this file. `--only api,vms`
+ * runs some of the parts below. Results: build/bench.json.
  */
 const PARTS: Record<string, () => Promise<Figure[]>> = {
   api: benchApi,
@@ -36,18 +36,22 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
 }
 
 const { values } = parseArgs({ options: { only: { type: 'string' } } })
-const chosen = values.only === undefined ? Object.keys(PARTS) : values.only.split(',')
+const chosen = values.only ? values.only.split(',') : Object.keys(PARTS)
 
 // The measured files are those that ship: the built UI, and the image in build/image.
 execFileSync(inRepo('node_modules/.bin/vite'), ['build', 'ui', '--logLevel', 'error'], { cwd: inRepo('.') })
 
+const at = new Date().toISOString().slice(0, 10)
 const figures: Figure[] = []
+const rows: string[] = []
 for (const name of chosen) {
   const part = PARTS[name]
   if (part === undefined) throw new Error(`there is no part "${name}"; parts: ${Object.keys(PARTS).join(', ')}`)
   process.stderr.write(`==> measuring: ${name}\n`)
   try {
-    figures.push(...(await part()))
+    const measured = await part()
+    figures.push(...measured)
+    rows.push(...measured.map(each => row(name, each, at)))
   } catch (error) {
     // The other parts take long: their figures are printed all the same.
     console.error(`${name} was not measured:`, error)
@@ -56,15 +60,7 @@ for (const name of chosen) {
 }
 
 const machine = `${cpus().length} CPUs (${cpus()[0]?.model.trim() ?? 'unknown'}), ${Math.round(totalmem() / 2 ** 30)} GiB`
-const mode = figures.some(each => each.note.includes('TCG')) ? 'the appliance under software emulation (TCG)' : ''
-const at = new Date().toISOString().slice(0, 10)
-const heading = `Measured on ${at}, ${machine}${mode === '' ? '' : `, ${mode}`}:`
-const text = `${heading}\n\n${table(figures)}`
-
 mkdirSync(inRepo('build'), { recursive: true })
 writeFileSync(inRepo('build/bench.json'), `${JSON.stringify({ at, machine, figures }, undefined, 2)}\n`)
-process.stdout.write(`${text}\n`)
-const isComplete = values.only === undefined && process.exitCode === undefined
-if (isComplete && !writeBetweenMarkers(inRepo('tests/bench/README.md'), text)) {
-  process.stderr.write('tests/bench/README.md has no bench markers; the table was not written into it\n')
-}
+process.stdout.write(`Measured on ${machine}:\n\n${[...HEADER, ...rows].join('\n')}\n`)
+writeRows(inRepo('tests/bench/README.md'), rows, Object.keys(PARTS))

@@ -1,18 +1,21 @@
 import { readFileSync, writeFileSync } from 'node:fs'
+import { HEADER } from './goals.ts'
 
-const BEGIN = '<!-- bench:begin -->'
-const END = '<!-- bench:end -->'
+const [TITLES = '', RULE = ''] = HEADER
+const partOf = (row: string) => row.split('|')[1]?.trim() ?? ''
 
-/** Replaces the text between the markers of a README. Returns false when it has no markers. */
-export function writeBetweenMarkers(path: string, text: string): boolean {
-  let content: string
-  try {
-    content = readFileSync(path, 'utf8')
-  } catch {
-    return false
-  }
-  const [start, end] = [content.indexOf(BEGIN), content.indexOf(END)]
-  if (start < 0 || end < start) return false
-  writeFileSync(path, `${content.slice(0, start + BEGIN.length)}\n${text}\n${content.slice(end)}`)
-  return true
+/** The page with new rows for the parts that were measured. The rows of other parts stay; all follow `order`. */
+export function withRows(page: string, measured: readonly string[], order: readonly string[]): string {
+  const lines = page.split('\n')
+  const start = lines.indexOf(TITLES) + HEADER.length
+  if (lines[start - 1] !== RULE) throw new Error(`the page has no table that begins with ${TITLES}`)
+  const after = lines.findIndex((line, index) => index >= start && !line.startsWith('|'))
+  const end = after < 0 ? lines.length : after
+  const replaced = new Set(measured.map(partOf))
+  const kept = lines.slice(start, end).filter(row => !replaced.has(partOf(row)))
+  const rows = [...kept, ...measured].sort((a, b) => order.indexOf(partOf(a)) - order.indexOf(partOf(b)))
+  return [...lines.slice(0, start), ...rows, ...lines.slice(end)].join('\n')
 }
+
+export const writeRows = (path: string, measured: readonly string[], order: readonly string[]): void =>
+  writeFileSync(path, withRows(readFileSync(path, 'utf8'), measured, order))
