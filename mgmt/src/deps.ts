@@ -29,6 +29,8 @@ import { openLocalMember, voterOf } from './cluster/index.ts'
 import type { Config } from './config.ts'
 import type { Core, SetupPort } from './core/api/ports.ts'
 import { createEventHub, type NumberedEventHub } from './core/events/index.ts'
+import { SUPPORTED_LEVEL } from './core/level/level.rules.ts'
+import { levelOf } from './core/level/level.ts'
 import { startServices } from './core/lib/start-services.ts'
 import { version } from './core/lib/version.ts'
 import { openMetricsArchive } from './core/metrics/archive.ts'
@@ -91,7 +93,11 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   if (self === undefined) throw new Error('the host driver knows no host')
   const local = await openLocalMember({ ...voterOf(config), hostId: self.id, store, hostStore, log })
   const owns = ({ hostId }: { hostId: string }) => hosts.some(host => host.id === hostId)
-  const core = { store, hostStore, tasks, events, log, metrics, hostId: self.id, owns }
+  const level = levelOf(
+    () => SUPPORTED_LEVEL,
+    () => [],
+  )
+  const core = { store, hostStore, level, tasks, events, log, metrics, hostId: self.id, owns }
   const hostName = (): string => features.hosts.service.hostName(core.hostId) || self.name || hostname()
   const throttle = createThrottle()
   const codeFile = setupCodeFile(join(config.stateDir, 'setup-code'))

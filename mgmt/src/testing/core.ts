@@ -8,6 +8,7 @@ import { openHostDatabase } from '../core/store/host-database.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import type { Store } from '../core/store/store.ts'
 import { createTaskRunner, type TaskRunner } from '../core/tasks/task-runner.ts'
+import { fixedLevel } from './level.ts'
 
 export interface TestCore extends Core {
   tasks: TaskRunner
@@ -31,6 +32,7 @@ export function testCore(shared?: Store, directory?: string): TestCore {
   return {
     store,
     hostStore: store,
+    level: fixedLevel(),
     tasks,
     events,
     log,

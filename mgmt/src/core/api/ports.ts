@@ -10,6 +10,7 @@ import type { BootFirmware } from '../../storage/storage.schema.ts'
 import type { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
 import type { DiskLimits } from '../../vms/hardware/hardware.schema.ts'
 import type { EventHub } from '../events/event-hub.ts'
+import type { Level } from '../level/level.ts'
 import type { MetricsArchive } from '../metrics/archive.ts'
 import type { Ownership } from '../store/own.ts'
 import type { Store } from '../store/store.ts'
@@ -36,6 +37,7 @@ export interface Core extends Ownership {
    * leaves the host. Without a cluster it is the same store.
    */
   readonly hostStore: Store
+  readonly level: Level
   readonly tasks: TaskEngine
   readonly events: EventHub
   readonly log: Logger

@@ -1,0 +1,27 @@
+import { ApiError } from '../api/errors.ts'
+import { type Obstacle, remedyFor } from './level.rules.ts'
+
+/**
+ * The feature level of the cluster, or of a standalone host. Every host supports it, and none can roll back below it,
+ * so data of this level is safe to store.
+ */
+export interface Level {
+  current(): number
+  /**
+   * Throws `illegal_state` while the level is lower, naming the hosts to update or the update to confirm. `what` is the
+   * subject of the message, in the singular: "A security group", "Setting a disk's serial number".
+   */
+  require(level: number, what: string): void
+}
+
+export function levelOf(current: () => number, obstacles: (level: number) => readonly Obstacle[]): Level {
+  return {
+    current,
+    require(level, what) {
+      if (current() >= level) return
+      const hosts = obstacles(level)
+      const message = `${what} requires feature level ${level}, and the current level is ${current()}. ${remedyFor(hosts)}`
+      throw new ApiError('illegal_state', message, { details: { requiredLevel: level, level: current(), hosts } })
+    },
+  }
+}
