@@ -14,7 +14,13 @@ export const alertRoutes =
       '/alerts',
       {
         config: { permission: 'hosts:read' },
-        schema: { tags, summary: 'List alerts, newest first', querystring: AlertQuery, response: { 200: AlertList } },
+        schema: {
+          operationId: 'listAlerts',
+          tags,
+          summary: 'List alerts, newest first',
+          querystring: AlertQuery,
+          response: { 200: AlertList },
+        },
       },
       request => {
         const { present } = request.query
@@ -32,6 +38,7 @@ export const alertRoutes =
       {
         config: { permission: 'tasks:write', audit: 'alert.acknowledge' },
         schema: {
+          operationId: 'acknowledgeAlert',
           tags,
           summary: 'Acknowledge an alert: others see that someone takes care of it',
           params: IdParams,

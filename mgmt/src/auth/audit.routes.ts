@@ -43,6 +43,7 @@ export const auditRoutes =
       {
         config: { permission: 'audit:read' },
         schema: {
+          operationId: 'listAuditRecords',
           summary: 'List audit records, newest first',
           tags: ['auth'],
           querystring: AuditQuery,

@@ -34,7 +34,12 @@ export const sessionRoutes =
       '/setup',
       {
         config: { permission: 'public' },
-        schema: { summary: 'Get whether this host has to be set up', tags, response: { 200: SetupStatus } },
+        schema: {
+          operationId: 'getSetupStatus',
+          summary: 'Get whether this host has to be set up',
+          tags,
+          response: { 200: SetupStatus },
+        },
       },
       () => auth.setupStatus(),
     )
@@ -44,7 +49,13 @@ export const sessionRoutes =
       {
         ...PUBLIC_BODY,
         config: { permission: 'public', audit: 'setup', idempotent: false },
-        schema: { summary: 'Set up this host and log in', tags, body: SetupRequest, response: { 200: Session } },
+        schema: {
+          operationId: 'setUpHost',
+          summary: 'Set up this host and log in',
+          tags,
+          body: SetupRequest,
+          response: { 200: Session },
+        },
       },
       async (request, reply) => {
         const { session, cookie } = await auth.setup(request.body, request.ip)
@@ -58,7 +69,7 @@ export const sessionRoutes =
       {
         ...PUBLIC_BODY,
         config: { permission: 'public', audit: 'session.create', idempotent: false },
-        schema: { summary: 'Log in', tags, body: LoginRequest, response: { 200: Session } },
+        schema: { operationId: 'logIn', summary: 'Log in', tags, body: LoginRequest, response: { 200: Session } },
       },
       async (request, reply) => {
         const { session, cookie } = await auth.login(request.body, request.ip)
@@ -72,7 +83,7 @@ export const sessionRoutes =
       '/session',
       {
         config: { permission: 'self' },
-        schema: { summary: 'Get the current session', tags, response: { 200: Session } },
+        schema: { operationId: 'getSession', summary: 'Get the current session', tags, response: { 200: Session } },
       },
       request => {
         userOf(request)
@@ -84,7 +95,7 @@ export const sessionRoutes =
       '/session',
       {
         config: { permission: 'self', audit: 'session.delete' },
-        schema: { summary: 'Log out', tags, response: { 204: z.undefined() } },
+        schema: { operationId: 'logOut', summary: 'Log out', tags, response: { 204: z.undefined() } },
       },
       (request, reply) => {
         userOf(request)
@@ -97,7 +108,12 @@ export const sessionRoutes =
       '/account/ssh-keys',
       {
         config: { permission: 'self' },
-        schema: { summary: 'Get the stored public SSH keys for new guests', tags, response: { 200: AccountSshKeys } },
+        schema: {
+          operationId: 'getSshKeys',
+          summary: 'Get the stored public SSH keys for new guests',
+          tags,
+          response: { 200: AccountSshKeys },
+        },
       },
       async request => {
         return { sshKeys: await auth.sshKeys(userOf(request)) }
@@ -109,6 +125,7 @@ export const sessionRoutes =
       {
         config: { permission: 'self', audit: 'account.set-ssh-keys' },
         schema: {
+          operationId: 'setSshKeys',
           summary: 'Store public SSH keys for new guests',
           tags,
           body: AccountSshKeysUpdate,
@@ -126,6 +143,7 @@ export const sessionRoutes =
       {
         config: { permission: 'self', audit: 'account.change-password', idempotent: false },
         schema: {
+          operationId: 'changePassword',
           summary: 'Change your password; ends all other sessions',
           tags,
           body: ChangePasswordRequest,

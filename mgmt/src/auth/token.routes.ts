@@ -15,7 +15,13 @@ export const tokenRoutes =
       '/tokens',
       {
         config: { permission: 'settings:read' },
-        schema: { summary: 'List API tokens', tags, querystring: ListQuery, response: { 200: ApiTokenList } },
+        schema: {
+          operationId: 'listTokens',
+          summary: 'List API tokens',
+          tags,
+          querystring: ListQuery,
+          response: { 200: ApiTokenList },
+        },
       },
       ({ query }) => paginate(tokens.list(), query, token => token.id),
     )
@@ -25,7 +31,13 @@ export const tokenRoutes =
       {
         // The response contains the secret, so it must not be stored for repeated requests.
         config: { permission: 'settings:write', audit: 'token.create', idempotent: false },
-        schema: { summary: 'Create an API token', tags, body: ApiTokenCreate, response: { 201: ApiTokenCreated } },
+        schema: {
+          operationId: 'createToken',
+          summary: 'Create an API token',
+          tags,
+          body: ApiTokenCreate,
+          response: { 201: ApiTokenCreated },
+        },
       },
       async (request, reply) => {
         const created = await tokens.create(request.body)
@@ -38,7 +50,13 @@ export const tokenRoutes =
       '/tokens/:id',
       {
         config: { permission: 'settings:write', audit: 'token.delete' },
-        schema: { summary: 'Delete an API token', tags, params: IdParams, response: { 204: z.undefined() } },
+        schema: {
+          operationId: 'deleteToken',
+          summary: 'Delete an API token',
+          tags,
+          params: IdParams,
+          response: { 204: z.undefined() },
+        },
       },
       async (request, reply) => {
         await tokens.delete(request.params.id)

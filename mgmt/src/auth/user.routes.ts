@@ -19,7 +19,13 @@ export const userRoutes =
       '/users',
       {
         config: { permission: 'settings:read' },
-        schema: { summary: 'List users', tags, querystring: ListQuery, response: { 200: UserList } },
+        schema: {
+          operationId: 'listUsers',
+          summary: 'List users',
+          tags,
+          querystring: ListQuery,
+          response: { 200: UserList },
+        },
       },
       ({ query }) => paginate(users.list(), query, user => user.name),
     )
@@ -29,7 +35,13 @@ export const userRoutes =
       {
         // The request contains a password, so it must not be stored for repeated requests.
         config: { permission: 'settings:write', audit: 'user.create', idempotent: false },
-        schema: { summary: 'Create a user', tags, body: UserCreate, response: { 201: User } },
+        schema: {
+          operationId: 'createUser',
+          summary: 'Create a user',
+          tags,
+          body: UserCreate,
+          response: { 201: User },
+        },
       },
       async (request, reply) => {
         const user = await users.create(request.body)
@@ -45,7 +57,7 @@ export const userRoutes =
       '/users/:name',
       {
         config: { permission: 'settings:read' },
-        schema: { summary: 'Get a user', tags, params: UserParams, response: { 200: User } },
+        schema: { operationId: 'getUser', summary: 'Get a user', tags, params: UserParams, response: { 200: User } },
       },
       async (request, reply) => {
         const { user, revision } = await users.get(request.params.name)
@@ -59,6 +71,7 @@ export const userRoutes =
       {
         config: { permission: 'settings:write', audit: 'user.update' },
         schema: {
+          operationId: 'updateUser',
           summary: 'Change a user; another role, and disabling, end the sessions of the user',
           tags,
           params: UserParams,
@@ -80,7 +93,13 @@ export const userRoutes =
       '/users/:name',
       {
         config: { permission: 'settings:write', audit: 'user.delete' },
-        schema: { summary: 'Delete a user', tags, params: UserParams, response: { 204: z.undefined() } },
+        schema: {
+          operationId: 'deleteUser',
+          summary: 'Delete a user',
+          tags,
+          params: UserParams,
+          response: { 204: z.undefined() },
+        },
       },
       async (request, reply) => {
         const { name } = request.params
@@ -97,6 +116,7 @@ export const userRoutes =
       {
         config: { permission: 'settings:write', audit: 'user.reset-password', idempotent: false },
         schema: {
+          operationId: 'resetUserPassword',
           summary: 'Set a new password for a user; ends the sessions of the user',
           tags,
           params: UserParams,

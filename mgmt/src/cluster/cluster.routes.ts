@@ -17,6 +17,7 @@ export const clusterRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'listDiscoveredHosts',
           summary: 'List hosts on the network that could be added',
           tags,
           response: { 200: z.strictObject({ items: z.array(FoundHost) }) },
@@ -29,7 +30,12 @@ export const clusterRoutes =
       '/cluster',
       {
         config: { permission: 'hosts:read' },
-        schema: { summary: 'Get the cluster that this host belongs to', tags, response: { 200: Cluster } },
+        schema: {
+          operationId: 'getCluster',
+          summary: 'Get the cluster that this host belongs to',
+          tags,
+          response: { 200: Cluster },
+        },
       },
       () => service.get(),
     )
@@ -38,7 +44,13 @@ export const clusterRoutes =
       '/cluster',
       {
         config: { permission: 'settings:write', audit: 'cluster.rename' },
-        schema: { summary: 'Rename the cluster', tags, body: ClusterUpdate, response: { 200: Cluster } },
+        schema: {
+          operationId: 'updateCluster',
+          summary: 'Rename the cluster',
+          tags,
+          body: ClusterUpdate,
+          response: { 200: Cluster },
+        },
       },
       ({ body }) => service.rename(body.name),
     )
@@ -48,6 +60,7 @@ export const clusterRoutes =
       {
         config: { permission: 'settings:write', audit: 'cluster.leave', servedBy: 'host' },
         schema: {
+          operationId: 'removeClusterMember',
           summary: 'Remove a host from the cluster; it continues on its own with its VMs',
           tags,
           params: IdParams,
@@ -62,6 +75,7 @@ export const clusterRoutes =
       {
         config: { permission: 'settings:write', audit: 'cluster.declare-gone' },
         schema: {
+          operationId: 'removeLostClusterMember',
           summary: 'Remove a host that is lost permanently, with its VMs',
           tags,
           params: IdParams,
@@ -80,6 +94,7 @@ export const clusterRoutes =
       {
         config: { permission: 'settings:write', audit: 'cluster.continue-alone' },
         schema: {
+          operationId: 'continueWithoutQuorum',
           summary: 'Continue without the majority of the hosts, with the configuration of this host',
           tags,
           body: ConfirmName,

@@ -16,7 +16,13 @@ export function networkRoutes(networks: NetworkService): Routes {
     api.get(
       '/networks',
       {
-        schema: { tags, summary: 'List networks', querystring: ListQuery, response: { 200: NetworkList } },
+        schema: {
+          operationId: 'listNetworks',
+          tags,
+          summary: 'List networks',
+          querystring: ListQuery,
+          response: { 200: NetworkList },
+        },
         config: { permission: 'networks:read' },
       },
       async request => {
@@ -30,7 +36,13 @@ export function networkRoutes(networks: NetworkService): Routes {
     api.post(
       '/networks',
       {
-        schema: { tags, summary: 'Create a network', body: NetworkCreate, response: { 201: Network } },
+        schema: {
+          operationId: 'createNetwork',
+          tags,
+          summary: 'Create a network',
+          body: NetworkCreate,
+          response: { 201: Network },
+        },
         config: { permission: 'networks:write', audit: 'network.create' },
       },
       async (request, reply) => {
@@ -43,7 +55,13 @@ export function networkRoutes(networks: NetworkService): Routes {
     api.get(
       '/networks/:id',
       {
-        schema: { tags, summary: 'Get a network', params: IdParams, response: { 200: Network } },
+        schema: {
+          operationId: 'getNetwork',
+          tags,
+          summary: 'Get a network',
+          params: IdParams,
+          response: { 200: Network },
+        },
         config: { permission: 'networks:read' },
       },
       async (request, reply) => {
@@ -59,6 +77,7 @@ export function networkRoutes(networks: NetworkService): Routes {
       '/networks/:id',
       {
         schema: {
+          operationId: 'updateNetwork',
           tags,
           summary: 'Rename or change a network',
           params: IdParams,
@@ -80,7 +99,13 @@ export function networkRoutes(networks: NetworkService): Routes {
     api.delete(
       '/networks/:id',
       {
-        schema: { tags, summary: 'Delete a network', params: IdParams, response: { 204: z.null() } },
+        schema: {
+          operationId: 'deleteNetwork',
+          tags,
+          summary: 'Delete a network',
+          params: IdParams,
+          response: { 204: z.null() },
+        },
         config: { permission: 'networks:write', audit: 'network.delete' },
       },
       async (request, reply) => {
@@ -96,6 +121,7 @@ export function networkRoutes(networks: NetworkService): Routes {
       '/networks/:id/leases',
       {
         schema: {
+          operationId: 'listNetworkLeases',
           tags,
           summary: 'List DHCP leases',
           params: IdParams,

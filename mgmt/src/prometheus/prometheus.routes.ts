@@ -11,6 +11,7 @@ export const prometheusRoutes =
       {
         config: { permission: 'hosts:read', servedBy: 'any' },
         schema: {
+          operationId: api.prefix === '' ? 'scrapeMetrics' : 'getPrometheusMetrics',
           tags: ['alerts'],
           summary: 'Get the metrics of this host and its VMs for Prometheus',
           response: { 200: z.string() },

@@ -10,7 +10,12 @@ export function proxyRoutes(proxy: ProxyService): Routes {
     api.get(
       '/settings/proxy',
       {
-        schema: { tags, summary: 'Get the HTTP proxy for downloads', response: { 200: ProxySettings } },
+        schema: {
+          operationId: 'getProxySettings',
+          tags,
+          summary: 'Get the HTTP proxy for downloads',
+          response: { 200: ProxySettings },
+        },
         config: { permission: 'settings:read' },
       },
       async (_, reply) => {
@@ -24,6 +29,7 @@ export function proxyRoutes(proxy: ProxyService): Routes {
       '/settings/proxy',
       {
         schema: {
+          operationId: 'setProxySettings',
           tags,
           summary: 'Change the HTTP proxy for downloads',
           description: 'All hosts of a cluster use it for images, OVAs, checksum lists and updates.',

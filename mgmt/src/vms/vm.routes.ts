@@ -50,7 +50,13 @@ export function vmRoutes(service: VmService): Routes {
     api.get(
       '/vms',
       {
-        schema: { tags: ['vms'], summary: 'List VMs', querystring: VmListQuery, response: { 200: VmList } },
+        schema: {
+          operationId: 'listVms',
+          tags: ['vms'],
+          summary: 'List VMs',
+          querystring: VmListQuery,
+          response: { 200: VmList },
+        },
         config: { permission: 'vms:read' },
       },
       async request => {
@@ -77,7 +83,13 @@ export function vmRoutes(service: VmService): Routes {
     api.post(
       '/vms',
       {
-        schema: { tags: ['vms'], summary: 'Create a VM', body: VmCreate, response: { 202: TaskAccepted } },
+        schema: {
+          operationId: 'createVm',
+          tags: ['vms'],
+          summary: 'Create a VM',
+          body: VmCreate,
+          response: { 202: TaskAccepted },
+        },
         config: { permission: 'vms:write', audit: 'vm.create' },
       },
       async (request, reply) => {
@@ -92,7 +104,7 @@ export function vmRoutes(service: VmService): Routes {
     api.get(
       '/vms/:id',
       {
-        schema: { tags: ['vms'], summary: 'Get a VM', params: IdParams, response: { 200: Vm } },
+        schema: { operationId: 'getVm', tags: ['vms'], summary: 'Get a VM', params: IdParams, response: { 200: Vm } },
         config: { permission: 'vms:read' },
       },
       async (request, reply) => {
@@ -106,6 +118,7 @@ export function vmRoutes(service: VmService): Routes {
       '/vms/:id',
       {
         schema: {
+          operationId: 'updateVm',
           tags: ['vms'],
           summary: 'Change a VM',
           description:
@@ -131,6 +144,7 @@ export function vmRoutes(service: VmService): Routes {
       '/vms/:id/cloud-init/user-data',
       {
         schema: {
+          operationId: 'getVmUserData',
           tags: ['vms'],
           summary: 'Get the own cloud-config of a VM, which may hold secrets',
           params: IdParams,
@@ -145,6 +159,7 @@ export function vmRoutes(service: VmService): Routes {
       '/vms/:id',
       {
         schema: {
+          operationId: 'deleteVm',
           tags: ['vms'],
           summary: 'Delete a VM',
           params: IdParams,
@@ -165,6 +180,7 @@ export function vmRoutes(service: VmService): Routes {
       '/vms/:id/move-options',
       {
         schema: {
+          operationId: 'getVmMigrationOptions',
           tags: ['vms'],
           summary: 'Get the hosts that a VM can move to, and what stands against the others',
           params: IdParams,
@@ -179,6 +195,7 @@ export function vmRoutes(service: VmService): Routes {
       '/vms/:id/actions/migrate',
       {
         schema: {
+          operationId: 'migrateVm',
           tags: ['vms'],
           summary: 'Move a VM to another host; disks in shared pools stay where they are',
           params: IdParams,
@@ -197,6 +214,7 @@ export function vmRoutes(service: VmService): Routes {
       '/vms/:id/actions/clone',
       {
         schema: {
+          operationId: 'cloneVm',
           tags: ['vms'],
           summary: 'Clone a VM, once or several times',
           params: IdParams,
@@ -215,7 +233,13 @@ export function vmRoutes(service: VmService): Routes {
       api.post(
         `/vms/:id/actions/${action}`,
         {
-          schema: { tags: ['vms'], summary: ACTION_TEXT[action], params: IdParams, response: { 202: TaskAccepted } },
+          schema: {
+            operationId: `${action}Vm`,
+            tags: ['vms'],
+            summary: ACTION_TEXT[action],
+            params: IdParams,
+            response: { 202: TaskAccepted },
+          },
           config: { permission: 'vms:power', audit: `vm.${action}` },
         },
         async (request, reply) => {
@@ -229,6 +253,7 @@ export function vmRoutes(service: VmService): Routes {
       '/vms/:id/nics',
       {
         schema: {
+          operationId: 'addVmNic',
           tags: ['vms'],
           summary: 'Add a network adapter',
           params: IdParams,
@@ -248,6 +273,7 @@ export function vmRoutes(service: VmService): Routes {
       '/vms/:id/nics/:nicId',
       {
         schema: {
+          operationId: 'updateVmNic',
           tags: ['vms'],
           summary: 'Connect a network adapter to another network, or plug its cable in or out',
           params: NicParams,
@@ -267,7 +293,13 @@ export function vmRoutes(service: VmService): Routes {
     api.delete(
       '/vms/:id/nics/:nicId',
       {
-        schema: { tags: ['vms'], summary: 'Remove a network adapter', params: NicParams, response: { 200: Vm } },
+        schema: {
+          operationId: 'removeVmNic',
+          tags: ['vms'],
+          summary: 'Remove a network adapter',
+          params: NicParams,
+          response: { 200: Vm },
+        },
         config: { permission: 'vms:write', audit: 'vm.remove-nic' },
       },
       async (request, reply) => {
@@ -281,6 +313,7 @@ export function vmRoutes(service: VmService): Routes {
       '/vms/:id/metrics',
       {
         schema: {
+          operationId: 'getVmMetrics',
           tags: ['vms'],
           summary: 'Get the metrics of a VM',
           params: IdParams,
@@ -296,6 +329,7 @@ export function vmRoutes(service: VmService): Routes {
       '/vms/:id/screenshot',
       {
         schema: {
+          operationId: 'getVmScreenshot',
           tags: ['vms'],
           summary: 'Get a screenshot of a VM as PNG',
           params: IdParams,

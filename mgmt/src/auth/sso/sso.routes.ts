@@ -27,6 +27,7 @@ export const ssoRoutes =
       {
         config: { permission: 'public' },
         schema: {
+          operationId: 'startSingleSignOn',
           summary: 'Get the login page of the single sign-on provider',
           description: 'The provider sends the browser back to `/login` on this host.',
           tags: ['auth'],
@@ -46,6 +47,7 @@ export const ssoRoutes =
         ...PUBLIC_BODY,
         config: { permission: 'public', audit: 'session.create', idempotent: false },
         schema: {
+          operationId: 'completeSingleSignOn',
           summary: 'Log in after the single sign-on provider has sent the browser back',
           tags: ['auth'],
           body: SsoReturn,
@@ -67,7 +69,12 @@ export const ssoRoutes =
       '/settings/single-sign-on',
       {
         config: { permission: 'settings:read' },
-        schema: { summary: 'Get the settings of single sign-on', tags: ['settings'], response: { 200: SsoSettings } },
+        schema: {
+          operationId: 'getSingleSignOnSettings',
+          summary: 'Get the settings of single sign-on',
+          tags: ['settings'],
+          response: { 200: SsoSettings },
+        },
       },
       async (_, reply) => {
         const { settings, revision } = await sso.settings()
@@ -81,6 +88,7 @@ export const ssoRoutes =
       {
         config: { permission: 'settings:write', audit: 'settings.single-sign-on' },
         schema: {
+          operationId: 'setSingleSignOnSettings',
           summary: 'Change the settings of single sign-on; asks the provider before it is turned on',
           tags: ['settings'],
           body: SsoUpdate,

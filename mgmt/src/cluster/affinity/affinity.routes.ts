@@ -18,6 +18,7 @@ export const affinityRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'listPlacementRules',
           tags,
           summary: 'List placement rules, and how they are violated',
           querystring: ListQuery,
@@ -30,7 +31,13 @@ export const affinityRoutes =
       path,
       {
         config: { permission: 'settings:write', audit: 'placement-rule.create' },
-        schema: { tags, summary: 'Create a placement rule', body: RuleCreate, response: { 201: PlacementRule } },
+        schema: {
+          operationId: 'createPlacementRule',
+          tags,
+          summary: 'Create a placement rule',
+          body: RuleCreate,
+          response: { 201: PlacementRule },
+        },
       },
       async (request, reply) => {
         const { rule, revision } = await service.create(request.body)
@@ -42,7 +49,13 @@ export const affinityRoutes =
       `${path}/:id`,
       {
         config: { permission: 'hosts:read' },
-        schema: { tags, summary: 'Get a placement rule', params: IdParams, response: { 200: PlacementRule } },
+        schema: {
+          operationId: 'getPlacementRule',
+          tags,
+          summary: 'Get a placement rule',
+          params: IdParams,
+          response: { 200: PlacementRule },
+        },
       },
       async (request, reply) => {
         const { rule, revision } = await service.get(request.params.id)
@@ -55,6 +68,7 @@ export const affinityRoutes =
       {
         config: { permission: 'settings:write', audit: 'placement-rule.update' },
         schema: {
+          operationId: 'updatePlacementRule',
           tags,
           summary: 'Change a placement rule',
           params: IdParams,
@@ -75,7 +89,13 @@ export const affinityRoutes =
       `${path}/:id`,
       {
         config: { permission: 'settings:write', audit: 'placement-rule.delete' },
-        schema: { tags, summary: 'Delete a placement rule', params: IdParams, response: { 204: z.null() } },
+        schema: {
+          operationId: 'deletePlacementRule',
+          tags,
+          summary: 'Delete a placement rule',
+          params: IdParams,
+          response: { 204: z.null() },
+        },
       },
       async (request, reply) => {
         const { revision } = await service.get(request.params.id)

@@ -17,6 +17,7 @@ export const balancingRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'getLoadBalancing',
           tags,
           summary: 'Get how the load is balanced, and the recommended moves',
           response: { 200: Balancing },
@@ -33,6 +34,7 @@ export const balancingRoutes =
       {
         config: { permission: 'settings:write', audit: 'cluster.balancing' },
         schema: {
+          operationId: 'updateLoadBalancing',
           tags,
           summary: 'Change whether and when VMs move to balance the load',
           body: BalancingUpdate,
@@ -51,7 +53,13 @@ export const balancingRoutes =
       `${path}/actions/apply`,
       {
         config: { permission: 'vms:write', audit: 'cluster.balancing.apply' },
-        schema: { tags, summary: 'Carry out recommended moves', body: BalancingApply, response: { 202: TaskAccepted } },
+        schema: {
+          operationId: 'applyLoadBalancing',
+          tags,
+          summary: 'Carry out recommended moves',
+          body: BalancingApply,
+          response: { 202: TaskAccepted },
+        },
       },
       async (request, reply) => {
         const requestor = { name: request.principal?.name ?? 'unknown' }

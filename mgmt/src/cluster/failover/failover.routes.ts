@@ -14,6 +14,7 @@ export const failoverRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'getHighAvailability',
           tags,
           summary: 'Get whether the VMs of failed hosts start on others',
           response: { 200: FailoverState },
@@ -26,6 +27,7 @@ export const failoverRoutes =
       {
         config: { permission: 'settings:write', audit: 'cluster.high-availability' },
         schema: {
+          operationId: 'updateHighAvailability',
           tags,
           summary: 'Switch high availability on or off',
           body: FailoverSettings,

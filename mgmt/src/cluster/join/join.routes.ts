@@ -16,6 +16,7 @@ export const joinRoutes =
       {
         config: { permission: 'settings:write' },
         schema: {
+          operationId: 'getJoinCode',
           summary: 'Get the join code of this host',
           tags,
           response: { 200: JoinCode.nullable() },
@@ -28,7 +29,12 @@ export const joinRoutes =
       '/cluster/code',
       {
         config: { permission: 'settings:write', audit: 'cluster.code', idempotent: false },
-        schema: { summary: 'Create a join code, valid for half an hour', tags, response: { 200: JoinCode } },
+        schema: {
+          operationId: 'createJoinCode',
+          summary: 'Create a join code, valid for half an hour',
+          tags,
+          response: { 200: JoinCode },
+        },
       },
       () => service.newCode(),
     )
@@ -38,6 +44,7 @@ export const joinRoutes =
       {
         config: { permission: 'settings:write', audit: 'cluster.plan', idempotent: false },
         schema: {
+          operationId: 'previewJoin',
           summary: 'Preview what changes when a host joins',
           tags,
           body: JoinPlanRequest,
@@ -52,6 +59,7 @@ export const joinRoutes =
       {
         config: { permission: 'settings:write', audit: 'cluster.add', idempotent: false },
         schema: {
+          operationId: 'addClusterMember',
           summary: 'Add a host to the cluster, which is created if there is none',
           tags,
           body: HostAccess,
@@ -69,6 +77,7 @@ export const joinRoutes =
       {
         config: { permission: 'settings:write', audit: 'cluster.join', idempotent: false },
         schema: {
+          operationId: 'joinCluster',
           summary: 'Join the cluster of another host, with its join code',
           tags,
           body: HostAccess,

@@ -22,6 +22,7 @@ export const pairingRoutes =
         ...PUBLIC_BODY,
         config: { ...config, audit: 'setup.join' },
         schema: {
+          operationId: 'setUpHostByJoining',
           summary: 'Set up this host by joining a cluster; responds when it has joined',
           tags: ['auth'],
           body: SetupByJoining,
@@ -37,6 +38,7 @@ export const pairingRoutes =
         ...PUBLIC_BODY,
         config: { ...config, audit: 'cluster.pair' },
         schema: {
+          operationId: 'startPairing',
           summary: 'Used by other hosts: prove knowledge of the code',
           tags,
           body: PairingRequest,
@@ -52,6 +54,7 @@ export const pairingRoutes =
         ...PUBLIC_BODY,
         config: { ...config, audit: 'cluster.compare' },
         schema: {
+          operationId: 'getPairingOverview',
           summary: 'Used by other hosts: get what has to be unique',
           tags,
           body: Paired,
@@ -67,6 +70,7 @@ export const pairingRoutes =
         ...PUBLIC_BODY,
         config: { ...config, audit: 'cluster.admit' },
         schema: {
+          operationId: 'getPairingAdmission',
           summary: 'Used by other hosts: get what makes a member',
           tags,
           body: Paired,
@@ -82,6 +86,7 @@ export const pairingRoutes =
         ...PUBLIC_BODY,
         config: { ...config, audit: 'cluster.plan' },
         schema: {
+          operationId: 'getPairingPlan',
           summary: 'Used by other hosts: get what this host would change',
           tags,
           body: Paired,
@@ -97,6 +102,7 @@ export const pairingRoutes =
         ...PUBLIC_BODY,
         config: { ...config, audit: 'cluster.join' },
         schema: {
+          operationId: 'joinPairedCluster',
           summary: 'Used by other hosts: have this host join',
           tags,
           body: Paired,

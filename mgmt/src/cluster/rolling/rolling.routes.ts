@@ -24,7 +24,12 @@ export const rollingRoutes =
       path,
       {
         config: { permission: 'hosts:read' },
-        schema: { tags, summary: 'Get the restart of all hosts, if there is one', response: { 200: RollingState } },
+        schema: {
+          operationId: 'getRollingRestart',
+          tags,
+          summary: 'Get the restart of all hosts, if there is one',
+          response: { 200: RollingState },
+        },
       },
       async () => await service.get(),
     )
@@ -33,6 +38,7 @@ export const rollingRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'checkRollingRestart',
           tags,
           summary: 'Check whether all hosts can be restarted one after another, and in which order',
           querystring: RollingCheckQuery,
@@ -46,6 +52,7 @@ export const rollingRoutes =
       {
         config: { permission: 'settings:write', audit: 'cluster.rolling-restart' },
         schema: {
+          operationId: 'startRollingRestart',
           tags,
           summary: 'Update or restart all hosts one after another, each in maintenance mode',
           body: RollingRequest,
@@ -58,7 +65,12 @@ export const rollingRoutes =
       `${path}/actions/stop`,
       {
         config: { permission: 'settings:write', audit: 'cluster.rolling-restart.stop' },
-        schema: { tags, summary: 'Stop when the present host is done', response: { 200: RollingState } },
+        schema: {
+          operationId: 'stopRollingRestart',
+          tags,
+          summary: 'Stop when the present host is done',
+          response: { 200: RollingState },
+        },
       },
       async () => await service.stop(),
     )
@@ -66,7 +78,12 @@ export const rollingRoutes =
       `${path}/actions/continue`,
       {
         config: { permission: 'settings:write', audit: 'cluster.rolling-restart.continue' },
-        schema: { tags, summary: 'Continue with the remaining hosts', response: { 202: TaskAccepted } },
+        schema: {
+          operationId: 'continueRollingRestart',
+          tags,
+          summary: 'Continue with the remaining hosts',
+          response: { 202: TaskAccepted },
+        },
       },
       async (request, reply) => accepted(reply, { id: await service.resume(by(request)) }),
     )
@@ -74,7 +91,12 @@ export const rollingRoutes =
       path,
       {
         config: { permission: 'settings:write', audit: 'cluster.rolling-restart.discard' },
-        schema: { tags, summary: 'Discard a restart of all hosts that has stopped', response: { 204: z.null() } },
+        schema: {
+          operationId: 'discardRollingRestart',
+          tags,
+          summary: 'Discard a restart of all hosts that has stopped',
+          response: { 204: z.null() },
+        },
       },
       async (_request, reply) => {
         await service.discard()
@@ -86,6 +108,7 @@ export const rollingRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'checkHostRestart',
           tags: ['hosts'],
           summary: 'Check whether a host can be restarted, and has room for an update',
           params: IdParams,

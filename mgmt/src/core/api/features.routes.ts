@@ -13,7 +13,12 @@ export const featureRoutes =
       '/',
       {
         config: { permission: 'public' },
-        schema: { summary: 'Get version and features', tags: ['service'], response: { 200: ApiInfo } },
+        schema: {
+          operationId: 'getApiInfo',
+          summary: 'Get version and features',
+          tags: ['service'],
+          response: { 200: ApiInfo },
+        },
       },
       () => ({ version, api: 'v1' as const, features: [...FEATURES] }),
     )

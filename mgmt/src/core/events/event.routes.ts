@@ -48,6 +48,7 @@ export const eventRoutes =
         exposeHeadRoute: false,
         config: { permission: 'events:read' },
         schema: {
+          operationId: 'followEvents',
           summary: 'Follow what changes (Server-Sent Events)',
           description:
             'The first event is `ready`, or `lost` when the events after `Last-Event-ID` are gone: then fetch everything again.',

@@ -12,6 +12,7 @@ export const healthRoutes =
       {
         config: { permission: 'public' },
         schema: {
+          operationId: 'getHealth',
           summary: 'Get the health of the service',
           tags: ['service'],
           response: { 200: Health, 503: Health },

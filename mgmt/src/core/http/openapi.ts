@@ -36,7 +36,12 @@ export const openApiRoutes =
       '/openapi.json',
       {
         config: { permission: 'public' },
-        schema: { summary: 'This description', tags: ['service'], response: { 200: z.unknown() } },
+        schema: {
+          operationId: 'getOpenApiDocument',
+          summary: 'This description',
+          tags: ['service'],
+          response: { 200: z.unknown() },
+        },
       },
       (_request, reply) => {
         text ??= Buffer.from(JSON.stringify(app.swagger()))

@@ -14,6 +14,7 @@ export const taskRoutes =
       {
         config: { permission: 'tasks:read' },
         schema: {
+          operationId: 'listTasks',
           summary: 'List tasks, newest first',
           tags: ['tasks'],
           querystring: TaskListQuery,
@@ -45,7 +46,13 @@ export const taskRoutes =
       '/tasks/:id',
       {
         config: { permission: 'tasks:read' },
-        schema: { summary: 'Get a task', tags: ['tasks'], params: IdParams, response: { 200: Task } },
+        schema: {
+          operationId: 'getTask',
+          summary: 'Get a task',
+          tags: ['tasks'],
+          params: IdParams,
+          response: { 200: Task },
+        },
       },
       ({ params }) => tasks.get(params.id),
     )
@@ -54,7 +61,13 @@ export const taskRoutes =
       '/tasks/:id/actions/cancel',
       {
         config: { permission: 'tasks:write', audit: 'task.cancel' },
-        schema: { summary: 'Cancel a task', tags: ['tasks'], params: IdParams, response: { 200: Task } },
+        schema: {
+          operationId: 'cancelTask',
+          summary: 'Cancel a task',
+          tags: ['tasks'],
+          params: IdParams,
+          response: { 200: Task },
+        },
       },
       ({ params, principal }) => {
         // Operators may manage VMs, but not cancel an update or an installation.

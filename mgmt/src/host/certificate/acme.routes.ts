@@ -16,6 +16,7 @@ export const acmeRoutes =
       {
         config: { permission: 'settings:read' },
         schema: {
+          operationId: 'getAcmeSettings',
           tags,
           summary: 'Get the ACME settings of the certificate, and the result of the last request',
           querystring: HostChoice,
@@ -34,6 +35,7 @@ export const acmeRoutes =
       {
         config: { permission: 'settings:write', audit: 'certificate.acme' },
         schema: {
+          operationId: 'setAcmeSettings',
           tags,
           summary: 'Change the ACME settings of the certificate; when disabled, the current certificate stays',
           body: AcmeUpdate,
@@ -49,6 +51,7 @@ export const acmeRoutes =
       {
         config: { permission: 'settings:write', audit: 'certificate.order' },
         schema: {
+          operationId: 'orderCertificate',
           tags,
           summary: 'Request a certificate now; the old one returns automatically unless the change is confirmed',
           body: AcmeOrder,

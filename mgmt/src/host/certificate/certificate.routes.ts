@@ -15,6 +15,7 @@ export const certificateRoutes =
       {
         config: { permission: 'settings:read' },
         schema: {
+          operationId: 'getCertificate',
           summary: 'Get the TLS certificate of this host',
           tags,
           querystring: HostChoice,
@@ -33,6 +34,7 @@ export const certificateRoutes =
       {
         config: { permission: 'settings:write', audit: 'certificate.replace' },
         schema: {
+          operationId: 'uploadCertificate',
           summary: 'Upload a TLS certificate; the old one returns automatically unless the change is confirmed',
           tags,
           body: CertificateUpload,
@@ -54,6 +56,7 @@ export const certificateRoutes =
       {
         config: { permission: 'settings:write', audit: 'certificate.renew' },
         schema: {
+          operationId: 'renewCertificate',
           summary:
             'Create a new self-signed TLS certificate; the old one returns automatically unless the change is confirmed',
           tags,

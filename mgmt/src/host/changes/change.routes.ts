@@ -15,6 +15,7 @@ export function changeRoutes(changes: ChangeService): Routes {
       '/changes',
       {
         schema: {
+          operationId: 'listPendingChanges',
           tags,
           summary: 'List the last pending change of every host',
           querystring: ListQuery,
@@ -31,7 +32,13 @@ export function changeRoutes(changes: ChangeService): Routes {
     api.get(
       '/changes/:id',
       {
-        schema: { tags, summary: 'Get a pending change', params: IdParams, response: { 200: Change } },
+        schema: {
+          operationId: 'getPendingChange',
+          tags,
+          summary: 'Get a pending change',
+          params: IdParams,
+          response: { 200: Change },
+        },
         config: { permission: 'hosts:read' },
       },
       async request => changes.get(request.params.id),
@@ -41,6 +48,7 @@ export function changeRoutes(changes: ChangeService): Routes {
       '/changes/:id/actions/confirm',
       {
         schema: {
+          operationId: 'confirmPendingChange',
           tags,
           summary: 'Confirm a change, from a connection that was opened after it took effect',
           params: IdParams,
@@ -62,7 +70,13 @@ export function changeRoutes(changes: ChangeService): Routes {
     api.post(
       '/changes/:id/actions/revert',
       {
-        schema: { tags, summary: 'Revert a change now', params: IdParams, response: { 202: Change } },
+        schema: {
+          operationId: 'revertPendingChange',
+          tags,
+          summary: 'Revert a change now',
+          params: IdParams,
+          response: { 202: Change },
+        },
         config: { permission: 'settings:write', audit: 'change.revert' },
       },
       async (request, reply) => {

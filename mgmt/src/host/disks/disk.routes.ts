@@ -15,6 +15,7 @@ export const diskRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'listHostDisks',
           tags,
           summary: 'List the disks of a host with what is on them',
           params: IdParams,
@@ -29,6 +30,7 @@ export const diskRoutes =
       {
         config: { permission: 'storage:write', audit: 'host.wipe-disk' },
         schema: {
+          operationId: 'wipeHostDisk',
           tags,
           summary: 'Erase a disk that is not in use',
           params: DiskParams,
@@ -48,6 +50,7 @@ export const diskRoutes =
       {
         config: { permission: 'storage:write', audit: 'host.release-disk' },
         schema: {
+          operationId: 'releaseHostDisk',
           tags,
           summary: 'Let a host use the pool on a disk that belonged to another one',
           params: DiskParams,

@@ -19,6 +19,7 @@ export const extensionRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'listHostExtensions',
           tags,
           summary: 'List the system extensions of a host',
           params: IdParams,
@@ -34,6 +35,7 @@ export const extensionRoutes =
         exposeHeadRoute: false,
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'downloadHostExtension',
           tags,
           summary: 'Download a system extension, to upload it to a host outside the cluster',
           produces: [BYTES],
@@ -54,6 +56,7 @@ export const extensionRoutes =
         {
           config: { permission: 'settings:write', audit: 'extension.upload', idempotent: false },
           schema: {
+            operationId: 'uploadHostExtension',
             tags,
             summary: 'Upload a system extension; it is verified while it arrives',
             params: IdParams,

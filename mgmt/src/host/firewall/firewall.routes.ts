@@ -14,6 +14,7 @@ export function firewallRoutes(service: FirewallService): Routes {
       '/hosts/:id/firewall',
       {
         schema: {
+          operationId: 'getHostFirewall',
           tags,
           summary: 'Get the management firewall of a host',
           params: IdParams,
@@ -32,6 +33,7 @@ export function firewallRoutes(service: FirewallService): Routes {
       '/hosts/:id/firewall',
       {
         schema: {
+          operationId: 'setHostFirewall',
           tags,
           summary: 'Change the management firewall of a host; it reverts automatically unless the change is confirmed',
           params: IdParams,

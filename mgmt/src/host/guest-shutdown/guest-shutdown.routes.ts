@@ -15,6 +15,7 @@ export const guestShutdownRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'getHostGuestShutdown',
           tags,
           summary: 'Get the shutdown timeout of the virtual machines of a host',
           params: IdParams,
@@ -33,6 +34,7 @@ export const guestShutdownRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.set-guest-shutdown' },
         schema: {
+          operationId: 'setHostGuestShutdown',
           tags,
           summary: 'Set the shutdown timeout of the virtual machines of a host',
           params: IdParams,

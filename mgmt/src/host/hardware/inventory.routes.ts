@@ -13,6 +13,7 @@ export const inventoryRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'getHostHardware',
           tags: ['hosts'],
           summary: 'List the hardware of a host, with firmware and health',
           params: IdParams,
@@ -27,6 +28,7 @@ export const inventoryRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.virtual-functions' },
         schema: {
+          operationId: 'setHostVirtualFunctions',
           tags: ['hosts'],
           summary: 'Set how many virtual functions (SR-IOV) a PCI device has',
           params: IdParams,

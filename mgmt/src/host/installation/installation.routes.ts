@@ -21,6 +21,7 @@ export const installationRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'getInstallation',
           tags,
           summary: 'Get the disks of this machine, and the progress of an installation',
           querystring: HostChoice,
@@ -35,6 +36,7 @@ export const installationRoutes =
       {
         config: { permission: 'settings:write', audit: 'installation.plan', idempotent: false },
         schema: {
+          operationId: 'planInstallation',
           tags,
           summary: 'Create an installation plan, or list what prevents it; writes nothing',
           body: InstallationAnswers,
@@ -50,6 +52,7 @@ export const installationRoutes =
       {
         config: { permission: 'settings:write', audit: 'installation.start', idempotent: false },
         schema: {
+          operationId: 'startInstallation',
           tags,
           summary: 'Carry out a plan; restart the host afterwards',
           body: InstallationRequest,
@@ -66,6 +69,7 @@ export const installationRoutes =
       {
         config: { permission: 'settings:write', audit: 'installation.take-recovery-key', idempotent: false },
         schema: {
+          operationId: 'takeInstallationRecoveryKey',
           tags,
           summary: 'Get the recovery key of the new installation, once',
           querystring: HostChoice,

@@ -17,7 +17,13 @@ export const iscsiRoutes =
       '/hosts/:id/iscsi',
       {
         config: { permission: 'hosts:read' },
-        schema: { tags, summary: 'Get the iSCSI targets of a host', params: IdParams, response: { 200: HostIscsi } },
+        schema: {
+          operationId: 'getHostIscsi',
+          tags,
+          summary: 'Get the iSCSI targets of a host',
+          params: IdParams,
+          response: { 200: HostIscsi },
+        },
       },
       async request => await service.get(request.params.id),
     )
@@ -27,6 +33,7 @@ export const iscsiRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.discover-iscsi', idempotent: false },
         schema: {
+          operationId: 'discoverHostIscsiTargets',
           tags,
           summary: 'List the targets that a storage system offers a host',
           params: IdParams,
@@ -42,6 +49,7 @@ export const iscsiRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.rescan-iscsi' },
         schema: {
+          operationId: 'rescanHostIscsi',
           tags,
           summary: 'Rescan the iSCSI targets of a host for new disks and sizes',
           params: IdParams,
@@ -56,6 +64,7 @@ export const iscsiRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.connect-iscsi' },
         schema: {
+          operationId: 'addHostIscsiTarget',
           tags,
           summary: 'Connect a host to an iSCSI target, or add a path to it',
           params: IdParams,
@@ -74,6 +83,7 @@ export const iscsiRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'checkHostIscsiTargetRemoval',
           tags,
           summary: 'Check whether a host can be disconnected from an iSCSI target',
           params: TargetParams,
@@ -88,6 +98,7 @@ export const iscsiRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.disconnect-iscsi' },
         schema: {
+          operationId: 'removeHostIscsiTarget',
           tags,
           summary: 'Disconnect a host from an iSCSI target whose disks are not in use',
           params: TargetParams,

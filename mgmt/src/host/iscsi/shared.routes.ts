@@ -16,6 +16,7 @@ export const sharedTargetRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'getClusterIscsi',
           tags,
           summary: 'Get the iSCSI names of all hosts, and the targets that all of them are connected to',
           response: { 200: ClusterIscsi },
@@ -29,6 +30,7 @@ export const sharedTargetRoutes =
       {
         config: { permission: 'settings:write', audit: 'cluster.connect-iscsi' },
         schema: {
+          operationId: 'addClusterIscsiTarget',
           tags,
           summary: 'Connect all hosts to an iSCSI target, also those that join the cluster later',
           body: ConnectTarget,
@@ -46,6 +48,7 @@ export const sharedTargetRoutes =
       {
         config: { permission: 'settings:write', audit: 'cluster.disconnect-iscsi' },
         schema: {
+          operationId: 'removeClusterIscsiTarget',
           tags,
           summary: 'Disconnect all hosts from an iSCSI target whose disks are not in use',
           params: IdParams,

@@ -18,6 +18,7 @@ export const keyboardRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'getHostKeyboard',
           tags,
           summary: "Get the keyboard layout of a host's console",
           params: IdParams,
@@ -36,6 +37,7 @@ export const keyboardRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.set-keyboard' },
         schema: {
+          operationId: 'setHostKeyboard',
           tags,
           summary: "Set the keyboard layout of a host's console",
           params: IdParams,

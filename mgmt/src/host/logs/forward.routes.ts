@@ -15,6 +15,7 @@ export const forwardRoutes =
       {
         config: { permission: 'logs:read' },
         schema: {
+          operationId: 'getLogForwarding',
           tags,
           summary: 'Get the log forwarding of a host',
           params: IdParams,
@@ -33,6 +34,7 @@ export const forwardRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.forward-logs' },
         schema: {
+          operationId: 'setLogForwarding',
           tags,
           summary: 'Forward the journal of a host to a server: syslog over TLS (RFC 5425)',
           params: IdParams,

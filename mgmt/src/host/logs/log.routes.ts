@@ -24,6 +24,7 @@ export const logRoutes =
       {
         config: { permission: 'logs:read' },
         schema: {
+          operationId: 'listLogEntries',
           tags,
           summary: 'Read the journal of a host, newest entries first',
           params: IdParams,
@@ -43,6 +44,7 @@ export const logRoutes =
       {
         config: { permission: 'logs:read' },
         schema: {
+          operationId: 'listLogSources',
           tags,
           summary: 'List the units and boots that the journal of a host knows',
           params: IdParams,
@@ -59,6 +61,7 @@ export const logRoutes =
         exposeHeadRoute: false,
         config: { permission: 'logs:read' },
         schema: {
+          operationId: 'followLogEntries',
           tags,
           summary: 'Follow the journal of a host (Server-Sent Events)',
           description:

@@ -31,6 +31,7 @@ export const maintenanceRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'previewHostMaintenance',
           tags: ['hosts'],
           summary: 'Get which VMs can move to other hosts before a maintenance, or are kept off by it',
           params: IdParams,
@@ -46,6 +47,7 @@ export const maintenanceRoutes =
       {
         config: { permission: 'hosts:power', audit: 'host.enter-maintenance' },
         schema: {
+          operationId: 'enterHostMaintenance',
           tags: ['hosts'],
           summary: 'Shut down all guests of a host, and keep VMs from being created or started there',
           params: IdParams,
@@ -66,6 +68,7 @@ export const maintenanceRoutes =
       {
         config: { permission: 'hosts:power', audit: 'host.exit-maintenance' },
         schema: {
+          operationId: 'exitHostMaintenance',
           tags: ['hosts'],
           summary: 'End the maintenance of a host, and start the VMs that were shut down for it',
           params: IdParams,

@@ -14,6 +14,7 @@ export function managementRoutes(service: ManagementService): Routes {
       '/hosts/:id/management-network',
       {
         schema: {
+          operationId: 'getManagementNetwork',
           tags,
           summary: 'Get the management network of a host',
           params: IdParams,
@@ -32,6 +33,7 @@ export function managementRoutes(service: ManagementService): Routes {
       '/hosts/:id/management-network',
       {
         schema: {
+          operationId: 'setManagementNetwork',
           tags,
           summary: 'Change the management network of a host; it reverts automatically unless the change is confirmed',
           params: IdParams,

@@ -15,6 +15,7 @@ export const mirrorRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'getBootMirror',
           tags,
           summary: 'Get the boot mirror of a host',
           params: IdParams,
@@ -29,6 +30,7 @@ export const mirrorRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.replace-mirror-disk' },
         schema: {
+          operationId: 'replaceBootMirrorDisk',
           tags,
           summary: 'Erase a disk and add it to the boot mirror in place of the missing one',
           params: IdParams,

@@ -17,6 +17,7 @@ export const pxeRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'getNetworkBoot',
           tags,
           summary: 'Get the network boot service of a host',
           params: IdParams,
@@ -35,6 +36,7 @@ export const pxeRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.set-network-boot' },
         schema: {
+          operationId: 'setNetworkBoot',
           tags,
           summary: 'Start or stop serving network boot (DHCP, TFTP and HTTP) on the uplink of a host',
           params: IdParams,
@@ -51,6 +53,7 @@ export const pxeRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'listNetworkBootMachines',
           tags,
           summary: 'List machines that booted from this host, or have an answer file assigned',
           params: IdParams,
@@ -66,6 +69,7 @@ export const pxeRoutes =
       {
         config: { permission: 'settings:write', audit: 'network-boot.assign' },
         schema: {
+          operationId: 'assignAnswerFile',
           tags,
           summary: 'Assign an answer file to machines: each is installed with it when it boots from the network',
           params: IdParams,
@@ -81,6 +85,7 @@ export const pxeRoutes =
       {
         config: { permission: 'settings:write', audit: 'network-boot.forget' },
         schema: {
+          operationId: 'deleteNetworkBootMachine',
           tags,
           summary: 'Remove a machine, and delete its answer file',
           params: MachineParams,

@@ -21,7 +21,13 @@ export function hostRoutes(service: HostService, ports: { readonly changes: Chan
     api.get(
       '/hosts',
       {
-        schema: { tags: ['hosts'], summary: 'List hosts', querystring: ListQuery, response: { 200: HostList } },
+        schema: {
+          operationId: 'listHosts',
+          tags: ['hosts'],
+          summary: 'List hosts',
+          querystring: ListQuery,
+          response: { 200: HostList },
+        },
         config: { permission: 'hosts:read' },
       },
       async request => {
@@ -33,7 +39,13 @@ export function hostRoutes(service: HostService, ports: { readonly changes: Chan
     api.get(
       '/hosts/:id',
       {
-        schema: { tags: ['hosts'], summary: 'Get a host', params: IdParams, response: { 200: Host } },
+        schema: {
+          operationId: 'getHost',
+          tags: ['hosts'],
+          summary: 'Get a host',
+          params: IdParams,
+          response: { 200: Host },
+        },
         config: { permission: 'hosts:read' },
       },
       async (request, reply) => {
@@ -47,6 +59,7 @@ export function hostRoutes(service: HostService, ports: { readonly changes: Chan
       '/hosts/:id',
       {
         schema: {
+          operationId: 'updateHost',
           tags: ['hosts'],
           summary: 'Rename a host; the old name returns automatically unless the change is confirmed',
           params: IdParams,
@@ -71,6 +84,7 @@ export function hostRoutes(service: HostService, ports: { readonly changes: Chan
       '/hosts/:id/metrics',
       {
         schema: {
+          operationId: 'getHostMetrics',
           tags: ['hosts'],
           summary: 'Get the metrics of a host',
           params: IdParams,
@@ -88,6 +102,7 @@ export function hostRoutes(service: HostService, ports: { readonly changes: Chan
         {
           schema: {
             tags: ['hosts'],
+            operationId: action === 'reboot' ? 'rebootHost' : 'powerOffHost',
             summary: ACTION_TEXT[action],
             params: IdParams,
             body: HostActionRequest,

@@ -21,6 +21,7 @@ export const securityRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'getHostSecurity',
           tags,
           summary: 'Get Secure Boot, TPM and encryption of a host',
           params: IdParams,
@@ -35,6 +36,7 @@ export const securityRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.bind-tpm', idempotent: false },
         schema: {
+          operationId: 'bindHostTpm',
           tags,
           summary: 'Bind the encryption of a host to its TPM',
           params: IdParams,
@@ -50,6 +52,7 @@ export const securityRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.renew-recovery-key', idempotent: false },
         schema: {
+          operationId: 'renewRecoveryKey',
           tags,
           summary: 'Create a new recovery key; the previous one stays valid until the new one is confirmed',
           params: IdParams,
@@ -68,6 +71,7 @@ export const securityRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.confirm-recovery-key', idempotent: false },
         schema: {
+          operationId: 'confirmRecoveryKey',
           tags,
           summary: 'Confirm that a recovery key was written down; removes all others',
           params: IdParams,
@@ -83,6 +87,7 @@ export const securityRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.enrol-keys', idempotent: false },
         schema: {
+          operationId: 'enrollSecureBootKeys',
           tags,
           summary: 'Enroll the keys of this system in the firmware, for Secure Boot',
           params: IdParams,

@@ -16,6 +16,7 @@ export const supportRoutes =
       {
         config: { permission: 'logs:read' },
         schema: {
+          operationId: 'listSupportBundles',
           tags,
           summary: 'List support bundles',
           params: IdParams,
@@ -30,6 +31,7 @@ export const supportRoutes =
       {
         config: { permission: 'logs:read', audit: 'support-bundle.create' },
         schema: {
+          operationId: 'createSupportBundle',
           tags,
           summary: 'Create a support bundle with versions, configuration, state and journal, without secrets',
           params: IdParams,
@@ -50,6 +52,7 @@ export const supportRoutes =
         exposeHeadRoute: false,
         config: { permission: 'logs:read', audit: 'support-bundle.fetch' },
         schema: {
+          operationId: 'downloadSupportBundle',
           tags,
           summary: 'Download a support bundle, which deletes it',
           produces: ['application/gzip'],
@@ -71,7 +74,13 @@ export const supportRoutes =
       '/hosts/:id/support-bundles/:bundleId',
       {
         config: { permission: 'logs:read', audit: 'support-bundle.delete' },
-        schema: { tags, summary: 'Delete a support bundle', params: BundleParams, response: { 204: z.null() } },
+        schema: {
+          operationId: 'deleteSupportBundle',
+          tags,
+          summary: 'Delete a support bundle',
+          params: BundleParams,
+          response: { 204: z.null() },
+        },
       },
       async (request, reply) => {
         const { id, bundleId } = request.params

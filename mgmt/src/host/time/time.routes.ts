@@ -15,6 +15,7 @@ export const timeRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'getHostTime',
           tags,
           summary: 'Get time zone, time servers and the state of the clock of a host',
           params: IdParams,
@@ -33,6 +34,7 @@ export const timeRoutes =
       {
         config: { permission: 'settings:write', audit: 'host.set-time' },
         schema: {
+          operationId: 'setHostTime',
           tags,
           summary: 'Set time zone and time servers of a host',
           params: IdParams,
@@ -47,7 +49,13 @@ export const timeRoutes =
       '/hosts/:id/time-zones',
       {
         config: { permission: 'hosts:read' },
-        schema: { tags, summary: 'List the time zones a host knows', params: IdParams, response: { 200: TimeZones } },
+        schema: {
+          operationId: 'listTimeZones',
+          tags,
+          summary: 'List the time zones a host knows',
+          params: IdParams,
+          response: { 200: TimeZones },
+        },
       },
       async request => ({ items: await service.zones(request.params.id) }),
     )

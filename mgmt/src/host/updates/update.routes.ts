@@ -23,6 +23,7 @@ function receiveRoute(service: UpdateService): Routes {
       {
         config: { permission: 'settings:write', audit: 'update.upload', idempotent: false },
         schema: {
+          operationId: 'uploadUpdateBundle',
           tags,
           summary: 'Upload an update; it is verified while it arrives and can be installed afterwards',
           params: IdParams,
@@ -52,6 +53,7 @@ export function updateRoutes(service: UpdateService): Routes {
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'getHostUpdate',
           tags,
           summary: 'Get the versions of a host, and the result of the last update',
           params: IdParams,
@@ -68,6 +70,7 @@ export function updateRoutes(service: UpdateService): Routes {
         exposeHeadRoute: false,
         config: { permission: 'settings:write' },
         schema: {
+          operationId: 'downloadUpdateBundle',
           tags,
           summary: 'Download the update that was uploaded and is not installed yet',
           produces: [BYTES],
@@ -87,6 +90,7 @@ export function updateRoutes(service: UpdateService): Routes {
       {
         config: { permission: 'settings:write', audit: 'update.discard' },
         schema: {
+          operationId: 'discardUpdateBundle',
           tags,
           summary: 'Discard an update that was not installed',
           params: IdParams,
@@ -104,6 +108,7 @@ export function updateRoutes(service: UpdateService): Routes {
       {
         config: { permission: 'settings:write', audit: 'update.fetch' },
         schema: {
+          operationId: 'fetchUpdateBundle',
           tags,
           summary: 'Have the host download an update from a URL',
           params: IdParams,
@@ -120,6 +125,7 @@ export function updateRoutes(service: UpdateService): Routes {
       {
         config: { permission: 'settings:write', audit: 'update.install' },
         schema: {
+          operationId: 'installHostUpdate',
           tags,
           summary: 'Write the update into the other slot; it takes effect at the next restart',
           params: IdParams,
@@ -136,6 +142,7 @@ export function updateRoutes(service: UpdateService): Routes {
       {
         config: { permission: 'settings:write', audit: 'update.start-other' },
         schema: {
+          operationId: 'switchHostVersion',
           tags,
           summary: 'Boot the other version at the next restart',
           params: IdParams,

@@ -17,6 +17,7 @@ export function downloadRoutes(downloads: DownloadService): Routes {
       '/images/actions/import',
       {
         schema: {
+          operationId: 'importImage',
           tags,
           summary: 'Download an image',
           description:
@@ -37,6 +38,7 @@ export function downloadRoutes(downloads: DownloadService): Routes {
       '/uploads/:id/actions/resume',
       {
         schema: {
+          operationId: 'resumeUpload',
           tags: ['uploads'],
           summary: 'Resume a download that failed',
           params: IdParams,
@@ -55,6 +57,7 @@ export function downloadRoutes(downloads: DownloadService): Routes {
       '/cloud-images',
       {
         schema: {
+          operationId: 'listCloudImages',
           tags,
           summary: 'List well-known cloud images, to be imported',
           response: { 200: z.strictObject({ items: z.array(CloudImage) }) },
@@ -67,7 +70,12 @@ export function downloadRoutes(downloads: DownloadService): Routes {
     api.get(
       '/settings/downloads',
       {
-        schema: { tags: ['settings'], summary: 'Get the settings of downloads', response: { 200: DownloadSettings } },
+        schema: {
+          operationId: 'getDownloadSettings',
+          tags: ['settings'],
+          summary: 'Get the settings of downloads',
+          response: { 200: DownloadSettings },
+        },
         config: { permission: 'settings:read' },
       },
       async (_, reply) => {
@@ -81,6 +89,7 @@ export function downloadRoutes(downloads: DownloadService): Routes {
       '/settings/downloads',
       {
         schema: {
+          operationId: 'setDownloadSettings',
           tags: ['settings'],
           summary: 'Change the download settings',
           body: DownloadSettings,

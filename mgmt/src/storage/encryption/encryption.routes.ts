@@ -24,6 +24,7 @@ export const encryptionRoutes =
       '/pools/:id/actions/unlock',
       {
         schema: {
+          operationId: 'unlockPool',
           tags,
           summary: 'Unlock an encrypted pool',
           params: IdParams,
@@ -42,6 +43,7 @@ export const encryptionRoutes =
       '/pools/:id/actions/change-passphrase',
       {
         schema: {
+          operationId: 'changePoolPassphrase',
           tags,
           summary: 'Change the passphrase of an encrypted pool',
           params: IdParams,
@@ -61,6 +63,7 @@ export const encryptionRoutes =
       '/pools/:id/actions/set-automatic-unlock',
       {
         schema: {
+          operationId: 'setPoolAutomaticUnlock',
           tags,
           summary: 'Choose whether its host unlocks an encrypted pool automatically',
           params: IdParams,

@@ -17,6 +17,7 @@ export function exportRoutes(exports: ExportService): Routes {
       '/volumes/:id/actions/export',
       {
         schema: {
+          operationId: 'exportVolume',
           tags: ['volumes'],
           summary: 'Copy a volume into a qcow2 file, to be downloaded from `/exports`',
           params: IdParams,
@@ -33,13 +34,22 @@ export function exportRoutes(exports: ExportService): Routes {
 
     api.get(
       '/exports',
-      { schema: { tags, summary: 'List exports', response: { 200: ExportList } }, config },
+      { schema: { operationId: 'listExports', tags, summary: 'List exports', response: { 200: ExportList } }, config },
       async request => ({ items: [...exports.list(), ...(await fromOtherHosts<Export>(request, 'exports'))] }),
     )
 
     api.get(
       '/exports/:id',
-      { schema: { tags, summary: 'Get an export', params: IdParams, response: { 200: Export } }, config },
+      {
+        schema: {
+          operationId: 'getExport',
+          tags,
+          summary: 'Get an export',
+          params: IdParams,
+          response: { 200: Export },
+        },
+        config,
+      },
       async request => exports.get(request.params.id),
     )
 
@@ -49,6 +59,7 @@ export function exportRoutes(exports: ExportService): Routes {
         // A HEAD request would read the file in vain.
         exposeHeadRoute: false,
         schema: {
+          operationId: 'downloadExport',
           tags,
           summary: 'Download an export; `Range` resumes it',
           produces: ['application/octet-stream'],
@@ -74,7 +85,13 @@ export function exportRoutes(exports: ExportService): Routes {
     api.delete(
       '/exports/:id',
       {
-        schema: { tags, summary: 'Delete an export', params: IdParams, response: { 204: z.null() } },
+        schema: {
+          operationId: 'deleteExport',
+          tags,
+          summary: 'Delete an export',
+          params: IdParams,
+          response: { 204: z.null() },
+        },
         config: { ...config, audit: 'export.delete' },
       },
       async (request, reply) => {

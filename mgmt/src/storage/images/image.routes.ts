@@ -18,7 +18,13 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
     api.get(
       '/images',
       {
-        schema: { tags, summary: 'List images', querystring: ListQuery, response: { 200: ImageList } },
+        schema: {
+          operationId: 'listImages',
+          tags,
+          summary: 'List images',
+          querystring: ListQuery,
+          response: { 200: ImageList },
+        },
         config: { permission: 'storage:read' },
       },
       async request => {
@@ -31,7 +37,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
     api.get(
       '/images/:id',
       {
-        schema: { tags, summary: 'Get an image', params: IdParams, response: { 200: Image } },
+        schema: { operationId: 'getImage', tags, summary: 'Get an image', params: IdParams, response: { 200: Image } },
         config: { permission: 'storage:read' },
       },
       async (request, reply) => {
@@ -45,6 +51,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
       '/images/:id',
       {
         schema: {
+          operationId: 'updateImage',
           tags,
           summary: 'Rename or describe an image',
           params: IdParams,
@@ -69,6 +76,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
         // A HEAD request would read the file in vain.
         exposeHeadRoute: false,
         schema: {
+          operationId: 'downloadImage',
           tags,
           summary: 'Download the file of an image; its SHA-256 follows in the trailer `Repr-Digest`',
           produces: [BYTES],
@@ -87,6 +95,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
       '/images/:id/actions/copy',
       {
         schema: {
+          operationId: 'copyImage',
           tags,
           summary: 'Copy an image to another pool, such as a shared one; it keeps its id',
           params: IdParams,
@@ -106,6 +115,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
       '/images/:id/actions/remove-copy',
       {
         schema: {
+          operationId: 'removeImageCopy',
           tags,
           summary: 'Delete the copy of an image in a pool',
           params: IdParams,
@@ -123,7 +133,13 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
     api.delete(
       '/images/:id',
       {
-        schema: { tags, summary: 'Delete an image', params: IdParams, response: { 204: z.null() } },
+        schema: {
+          operationId: 'deleteImage',
+          tags,
+          summary: 'Delete an image',
+          params: IdParams,
+          response: { 204: z.null() },
+        },
         config: { permission: 'storage:write', audit: 'image.delete' },
       },
       async (request, reply) => {

@@ -18,6 +18,7 @@ export function volumeTransferRoutes(transfers: Pick<VolumeTransfers, 'receive'>
       '/pools/:id/volumes/:volumeId',
       {
         schema: {
+          operationId: 'receiveVolume',
           tags: ['pools'],
           summary: 'Receive a volume whose VM moves here',
           description:

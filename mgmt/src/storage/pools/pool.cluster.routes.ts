@@ -19,6 +19,7 @@ export const poolClusterRoutes =
       '/pools/:id/cluster',
       {
         schema: {
+          operationId: 'getPoolCephCluster',
           tags,
           summary: 'Get the health and the disks of a Ceph pool that LimiQuantix has created',
           params: IdParams,
@@ -33,6 +34,7 @@ export const poolClusterRoutes =
       '/hosts/:id/pools/:poolId/actions/add-disks',
       {
         schema: {
+          operationId: 'addHostPoolDisks',
           tags,
           summary: 'Add disks of a host to a Ceph pool',
           params: PoolOfHost,
@@ -53,6 +55,7 @@ export const poolClusterRoutes =
       '/hosts/:id/pools/:poolId/actions/remove-disk',
       {
         schema: {
+          operationId: 'removeHostPoolDisk',
           tags,
           summary: 'Take a disk of a host out of a Ceph pool when its data is on others',
           params: PoolOfHost,
@@ -72,6 +75,7 @@ export const poolClusterRoutes =
       '/hosts/:id/pools/:poolId/actions/remove-all-disks',
       {
         schema: {
+          operationId: 'removeAllHostPoolDisks',
           tags,
           summary: 'Take all disks of a host out of a Ceph pool when their data is on others',
           params: PoolOfHost,
@@ -90,6 +94,7 @@ export const poolClusterRoutes =
       '/pools/:id/actions/increase-copies',
       {
         schema: {
+          operationId: 'increasePoolReplicas',
           tags,
           summary: 'Keep more copies of all data in a Ceph pool',
           params: IdParams,
@@ -109,6 +114,7 @@ export const poolClusterRoutes =
       '/pools/:id/actions/remove-lost-host',
       {
         schema: {
+          operationId: 'removeLostPoolHost',
           tags,
           summary: 'Remove a host that does not respond from a Ceph pool, with its disks and its monitor',
           params: IdParams,
@@ -128,6 +134,7 @@ export const poolClusterRoutes =
       '/pools/:id/actions/remove-disk',
       {
         schema: {
+          operationId: 'removePoolDisk',
           tags,
           summary: 'Take a disk out of a Ceph pool when its data is on others',
           params: IdParams,

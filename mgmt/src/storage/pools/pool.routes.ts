@@ -30,7 +30,13 @@ export function poolRoutes({
     api.get(
       '/pools',
       {
-        schema: { tags, summary: 'List pools', querystring: ListQuery, response: { 200: PoolList } },
+        schema: {
+          operationId: 'listPools',
+          tags,
+          summary: 'List pools',
+          querystring: ListQuery,
+          response: { 200: PoolList },
+        },
         config: { permission: 'storage:read' },
       },
       async request => {
@@ -42,7 +48,13 @@ export function poolRoutes({
     api.post(
       '/pools',
       {
-        schema: { tags, summary: 'Create a pool', body: PoolCreate, response: { 202: TaskAccepted } },
+        schema: {
+          operationId: 'createPool',
+          tags,
+          summary: 'Create a pool',
+          body: PoolCreate,
+          response: { 202: TaskAccepted },
+        },
         config: { permission: 'storage:write', audit: 'pool.create' },
         preValidation: neverStoreSecret,
       },
@@ -56,7 +68,7 @@ export function poolRoutes({
     api.get(
       '/pools/:id',
       {
-        schema: { tags, summary: 'Get a pool', params: IdParams, response: { 200: Pool } },
+        schema: { operationId: 'getPool', tags, summary: 'Get a pool', params: IdParams, response: { 200: Pool } },
         config: { permission: 'storage:read' },
       },
       async (request, reply) => {
@@ -69,6 +81,7 @@ export function poolRoutes({
       '/pools/:id',
       {
         schema: {
+          operationId: 'updatePool',
           tags,
           summary: 'Change the name, description, maintenance mode or address of a pool',
           params: IdParams,
@@ -90,6 +103,7 @@ export function poolRoutes({
       '/pools/:id/actions/add-disks',
       {
         schema: {
+          operationId: 'addPoolDisks',
           tags,
           summary: 'Add disks of its host to an LVM-thin pool',
           params: IdParams,
@@ -110,6 +124,7 @@ export function poolRoutes({
       '/pools/:id/other-volumes',
       {
         schema: {
+          operationId: 'listPoolForeignVolumes',
           tags,
           summary: 'List the logical volumes of other tools in the volume group of an LVM-thin pool',
           params: IdParams,
@@ -124,6 +139,7 @@ export function poolRoutes({
       '/pools/:id/actions/import-volumes',
       {
         schema: {
+          operationId: 'importPoolVolumes',
           tags,
           summary: 'Make logical volumes of other tools volumes of the pool, without copying them',
           params: IdParams,
@@ -143,6 +159,7 @@ export function poolRoutes({
       '/pools/:id/actions/recover',
       {
         schema: {
+          operationId: 'recoverPool',
           tags,
           summary: 'Recover volumes and images in a shared pool that are not listed',
           params: IdParams,
@@ -161,6 +178,7 @@ export function poolRoutes({
       '/pools/:id',
       {
         schema: {
+          operationId: 'deletePool',
           tags,
           summary: 'Remove an empty pool, and erase the disks that it was made of',
           params: IdParams,

@@ -30,6 +30,7 @@ function appendRoute(uploads: UploadService): Routes {
       '/uploads/:id',
       {
         schema: {
+          operationId: 'appendUpload',
           tags,
           summary: 'Send bytes of an upload',
           description:
@@ -66,7 +67,13 @@ export function uploadRoutes(uploads: UploadService): Routes {
     api.get(
       '/uploads',
       {
-        schema: { tags, summary: 'List unfinished uploads', querystring: ListQuery, response: { 200: UploadList } },
+        schema: {
+          operationId: 'listUploads',
+          tags,
+          summary: 'List unfinished uploads',
+          querystring: ListQuery,
+          response: { 200: UploadList },
+        },
         config: { permission: 'storage:read' },
       },
       async request => {
@@ -82,7 +89,13 @@ export function uploadRoutes(uploads: UploadService): Routes {
     api.post(
       '/uploads',
       {
-        schema: { tags, summary: 'Create an upload', body: UploadCreate, response: { 201: Upload } },
+        schema: {
+          operationId: 'createUpload',
+          tags,
+          summary: 'Create an upload',
+          body: UploadCreate,
+          response: { 201: Upload },
+        },
         config: { permission: 'storage:write', audit: 'upload.create' },
       },
       async (request, reply) => {
@@ -95,7 +108,13 @@ export function uploadRoutes(uploads: UploadService): Routes {
     api.get(
       '/uploads/:id',
       {
-        schema: { tags, summary: 'Get an unfinished upload', params: IdParams, response: { 200: Upload } },
+        schema: {
+          operationId: 'getUpload',
+          tags,
+          summary: 'Get an unfinished upload',
+          params: IdParams,
+          response: { 200: Upload },
+        },
         config: { permission: 'storage:read' },
       },
       async (request, reply) => {
@@ -109,6 +128,7 @@ export function uploadRoutes(uploads: UploadService): Routes {
       '/uploads/:id/actions/complete',
       {
         schema: {
+          operationId: 'completeUpload',
           tags,
           summary: 'Verify an upload and make the image',
           params: IdParams,
@@ -126,7 +146,13 @@ export function uploadRoutes(uploads: UploadService): Routes {
     api.delete(
       '/uploads/:id',
       {
-        schema: { tags, summary: 'Cancel an upload', params: IdParams, response: { 204: z.null() } },
+        schema: {
+          operationId: 'cancelUpload',
+          tags,
+          summary: 'Cancel an upload',
+          params: IdParams,
+          response: { 204: z.null() },
+        },
         config: { permission: 'storage:write', audit: 'upload.delete' },
       },
       async (request, reply) => {

@@ -23,7 +23,13 @@ export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'v
     api.get(
       '/volumes',
       {
-        schema: { tags, summary: 'List volumes', querystring: VolumeListQuery, response: { 200: VolumeList } },
+        schema: {
+          operationId: 'listVolumes',
+          tags,
+          summary: 'List volumes',
+          querystring: VolumeListQuery,
+          response: { 200: VolumeList },
+        },
         config: { permission: 'storage:read' },
       },
       async request => {
@@ -42,6 +48,7 @@ export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'v
       '/volumes',
       {
         schema: {
+          operationId: 'createVolume',
           tags,
           summary: 'Create a volume, empty or as a copy of a disk image',
           body: VolumeCreate,
@@ -59,7 +66,13 @@ export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'v
     api.get(
       '/volumes/:id',
       {
-        schema: { tags, summary: 'Get a volume', params: IdParams, response: { 200: Volume } },
+        schema: {
+          operationId: 'getVolume',
+          tags,
+          summary: 'Get a volume',
+          params: IdParams,
+          response: { 200: Volume },
+        },
         config: { permission: 'storage:read' },
       },
       async (request, reply) => {
@@ -73,6 +86,7 @@ export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'v
       '/volumes/:id',
       {
         schema: {
+          operationId: 'updateVolume',
           tags,
           summary: 'Rename, describe or grow a volume',
           params: IdParams,
@@ -95,6 +109,7 @@ export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'v
       '/volumes/:id/actions/move',
       {
         schema: {
+          operationId: 'moveVolume',
           tags,
           summary: 'Move a volume to another pool, also while its VM runs',
           params: IdParams,
@@ -114,6 +129,7 @@ export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'v
       '/volumes/:id/actions/clone',
       {
         schema: {
+          operationId: 'cloneVolume',
           tags,
           summary: 'Copy a volume, also while its VM runs',
           params: IdParams,
@@ -132,7 +148,13 @@ export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'v
     api.delete(
       '/volumes/:id',
       {
-        schema: { tags, summary: 'Delete a volume', params: IdParams, response: { 202: TaskAccepted } },
+        schema: {
+          operationId: 'deleteVolume',
+          tags,
+          summary: 'Delete a volume',
+          params: IdParams,
+          response: { 202: TaskAccepted },
+        },
         config: { permission: 'storage:write', audit: 'volume.delete' },
       },
       async (request, reply) => {

@@ -45,15 +45,19 @@ export function consoleRoutes(service: VmService): Routes {
   }
 
   return api => {
-    for (const [which, summary] of [
-      ['vnc', 'Screen of a VM: RFB over a WebSocket'],
-      ['serial', 'Serial console of a VM: raw bytes over a WebSocket, beginning with the newest that were printed'],
+    for (const [which, operationId, summary] of [
+      ['vnc', 'openVncConsole', 'Screen of a VM: RFB over a WebSocket'],
+      [
+        'serial',
+        'openSerialConsole',
+        'Serial console of a VM: raw bytes over a WebSocket, beginning with the newest that were printed',
+      ],
     ] as const) {
       api.get(
         `/vms/:id/console/${which}`,
         {
           websocket: true,
-          schema: { tags: ['vms'], summary, params: Params },
+          schema: { operationId, tags: ['vms'], summary, params: Params },
           config: { permission: 'vms:console', audit: `vm.console.${which}` },
         },
         (socket: WebSocket, request: FastifyRequest) => void connect(socket, request, which),

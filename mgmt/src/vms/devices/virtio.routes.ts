@@ -16,6 +16,7 @@ export function virtioRoutes(service: DeviceService): Routes {
       '/vms/:id/actions/prepare-virtio',
       {
         schema: {
+          operationId: 'prepareVmForVirtio',
           tags: ['vms'],
           summary: 'Insert the VirtIO drivers and add a temporary VirtIO disk, so that Windows loads its driver',
           params: IdParams,
@@ -34,6 +35,7 @@ export function virtioRoutes(service: DeviceService): Routes {
       '/vms/:id/actions/switch-to-virtio',
       {
         schema: {
+          operationId: 'switchVmToVirtio',
           tags: ['vms'],
           summary: 'Take a snapshot and change all disks and adapters to VirtIO; a running VM is restarted',
           params: IdParams,
@@ -51,6 +53,7 @@ export function virtioRoutes(service: DeviceService): Routes {
       '/vms/:id/actions/undo-virtio',
       {
         schema: {
+          operationId: 'undoVmVirtioSwitch',
           tags: ['vms'],
           summary: 'Restore the disk buses and adapter models of a snapshot, and keep the data; the VM has to be off',
           params: IdParams,

@@ -21,6 +21,7 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
       '/vms/:id/disks',
       {
         schema: {
+          operationId: 'addVmDisk',
           tags: ['vms'],
           summary: 'Add a disk: an existing volume or a new one',
           params: IdParams,
@@ -39,6 +40,7 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
       '/vms/:id/disks/:diskId',
       {
         schema: {
+          operationId: 'updateVmDisk',
           tags: ['vms'],
           summary: 'Change the bus of a disk, or limit how much it may read and write',
           params: DiskParams,
@@ -59,6 +61,7 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
       '/vms/:id/disks/:diskId',
       {
         schema: {
+          operationId: 'removeVmDisk',
           tags: ['vms'],
           summary: 'Remove a disk',
           params: DiskParams,
@@ -78,6 +81,7 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
       '/vms/:id/actions/move-disks',
       {
         schema: {
+          operationId: 'moveVmDisks',
           tags: ['vms'],
           summary: 'Move the disks of a VM to another pool, also while it runs',
           params: IdParams,

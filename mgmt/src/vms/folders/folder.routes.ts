@@ -14,7 +14,13 @@ export function folderRoutes(folders: FolderService): Routes {
     api.get(
       '/folders',
       {
-        schema: { tags, summary: 'List folders of VMs', querystring: ListQuery, response: { 200: FolderList } },
+        schema: {
+          operationId: 'listFolders',
+          tags,
+          summary: 'List folders of VMs',
+          querystring: ListQuery,
+          response: { 200: FolderList },
+        },
         config: { permission: 'vms:read' },
       },
       async request => paginate((await folders.list()).map(folders.view), request.query, folder => folder.id),
@@ -23,7 +29,13 @@ export function folderRoutes(folders: FolderService): Routes {
     api.post(
       '/folders',
       {
-        schema: { tags, summary: 'Create a folder for VMs', body: FolderCreate, response: { 201: Folder } },
+        schema: {
+          operationId: 'createFolder',
+          tags,
+          summary: 'Create a folder for VMs',
+          body: FolderCreate,
+          response: { 201: Folder },
+        },
         config: { permission: 'vms:write', audit: 'folder.create' },
       },
       async (request, reply) => {
@@ -36,7 +48,13 @@ export function folderRoutes(folders: FolderService): Routes {
     api.get(
       '/folders/:id',
       {
-        schema: { tags, summary: 'Get a folder', params: IdParams, response: { 200: Folder } },
+        schema: {
+          operationId: 'getFolder',
+          tags,
+          summary: 'Get a folder',
+          params: IdParams,
+          response: { 200: Folder },
+        },
         config: { permission: 'vms:read' },
       },
       async (request, reply) => {
@@ -50,6 +68,7 @@ export function folderRoutes(folders: FolderService): Routes {
       '/folders/:id',
       {
         schema: {
+          operationId: 'updateFolder',
           tags,
           summary: 'Rename a folder, or move it with all that is in it',
           params: IdParams,
@@ -70,7 +89,13 @@ export function folderRoutes(folders: FolderService): Routes {
     api.delete(
       '/folders/:id',
       {
-        schema: { tags, summary: 'Delete an empty folder', params: IdParams, response: { 204: z.null() } },
+        schema: {
+          operationId: 'deleteFolder',
+          tags,
+          summary: 'Delete an empty folder',
+          params: IdParams,
+          response: { 204: z.null() },
+        },
         config: { permission: 'vms:write', audit: 'folder.delete' },
       },
       async (request, reply) => {

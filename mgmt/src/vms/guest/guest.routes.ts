@@ -29,6 +29,7 @@ const uploadRoute =
       '/vms/:id/guest/file',
       {
         schema: {
+          operationId: 'writeGuestFile',
           tags,
           summary: 'Write a file in the guest, of up to 16 MiB',
           params: IdParams,
@@ -56,6 +57,7 @@ export function guestRoutes(guests: GuestService): Routes {
       '/vms/:id/guest',
       {
         schema: {
+          operationId: 'getGuest',
           tags,
           summary: 'Get what the guest agent reports about the system in a VM',
           params: IdParams,
@@ -70,6 +72,7 @@ export function guestRoutes(guests: GuestService): Routes {
       '/vms/:id/guest/actions/run',
       {
         schema: {
+          operationId: 'runGuestCommand',
           tags,
           summary: 'Run a command in the guest and get its output',
           params: IdParams,
@@ -86,6 +89,7 @@ export function guestRoutes(guests: GuestService): Routes {
       '/vms/:id/guest/actions/set-password',
       {
         schema: {
+          operationId: 'setGuestPassword',
           tags,
           summary: 'Set the password of a user in the guest',
           params: IdParams,
@@ -104,6 +108,7 @@ export function guestRoutes(guests: GuestService): Routes {
       '/vms/:id/guest/actions/add-ssh-keys',
       {
         schema: {
+          operationId: 'addGuestSshKeys',
           tags,
           summary: 'Add SSH keys of a user of the guest',
           params: IdParams,
@@ -121,7 +126,13 @@ export function guestRoutes(guests: GuestService): Routes {
     api.post(
       '/vms/:id/guest/actions/set-time',
       {
-        schema: { tags, summary: "Set the guest's clock to the time of the host", params: IdParams, response: DONE },
+        schema: {
+          operationId: 'setGuestTime',
+          tags,
+          summary: "Set the guest's clock to the time of the host",
+          params: IdParams,
+          response: DONE,
+        },
         config: { permission: 'vms:write', audit: 'vm.guest.set-time' },
       },
       async (request, reply) => {
@@ -134,6 +145,7 @@ export function guestRoutes(guests: GuestService): Routes {
       '/vms/:id/guest/actions/freeze',
       {
         schema: {
+          operationId: 'freezeGuest',
           tags,
           summary: 'Freeze all file systems for some seconds',
           params: IdParams,
@@ -151,7 +163,13 @@ export function guestRoutes(guests: GuestService): Routes {
     api.post(
       '/vms/:id/guest/actions/thaw',
       {
-        schema: { tags, summary: 'Thaw frozen file systems', params: IdParams, response: DONE },
+        schema: {
+          operationId: 'thawGuest',
+          tags,
+          summary: 'Thaw frozen file systems',
+          params: IdParams,
+          response: DONE,
+        },
         config: { permission: 'vms:write', audit: 'vm.guest.thaw' },
       },
       async (request, reply) => {
@@ -164,6 +182,7 @@ export function guestRoutes(guests: GuestService): Routes {
       '/vms/:id/guest/file',
       {
         schema: {
+          operationId: 'readGuestFile',
           tags,
           summary: 'Read a file of the guest, of up to 16 MiB',
           params: IdParams,

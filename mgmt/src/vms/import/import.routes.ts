@@ -12,8 +12,13 @@ const PREVIEW_BYTES = 6 * 1024 * 1024
 export function importRoutes(service: Pick<VmService, 'previewImport' | 'import' | 'importFrom' | 'export'>): Routes {
   return api => {
     const previews = [
-      { action: 'preview-import', summary: 'Report what the import of a VM keeps and changes', deprecated: false },
-      { action: 'read-ovf', summary: 'Former name of `preview-import`', deprecated: true },
+      {
+        action: 'preview-import',
+        operationId: 'previewVmImport',
+        summary: 'Report what the import of a VM keeps and changes',
+        deprecated: false,
+      },
+      { action: 'read-ovf', operationId: 'readOvf', summary: 'Former name of `preview-import`', deprecated: true },
     ]
     for (const { action, ...described } of previews) {
       api.post(
@@ -31,6 +36,7 @@ export function importRoutes(service: Pick<VmService, 'previewImport' | 'import'
       '/vms/:id/actions/export',
       {
         schema: {
+          operationId: 'exportVm',
           tags,
           summary: 'Export a VM that is off as OVA, to be downloaded from `/exports`',
           params: IdParams,
@@ -49,6 +55,7 @@ export function importRoutes(service: Pick<VmService, 'previewImport' | 'import'
       '/vms/actions/import',
       {
         schema: {
+          operationId: 'importVm',
           tags,
           summary: 'Create a VM from an OVA or a Proxmox backup',
           description:

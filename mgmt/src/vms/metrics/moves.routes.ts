@@ -12,6 +12,7 @@ export const metricsMoveRoutes =
       '/vms/:id/metrics',
       {
         schema: {
+          operationId: 'receiveVmMetrics',
           tags: ['vms'],
           summary: 'Add the metrics that a VM has had on another host',
           description: 'Hosts of a cluster send this to each other. Existing values are kept.',

@@ -15,6 +15,7 @@ export function scheduleRoutes(schedules: ScheduleService): Routes {
       path,
       {
         schema: {
+          operationId: 'getSnapshotSchedule',
           tags,
           summary: 'Get the snapshot schedule of a VM',
           params: IdParams,
@@ -33,6 +34,7 @@ export function scheduleRoutes(schedules: ScheduleService): Routes {
       path,
       {
         schema: {
+          operationId: 'setSnapshotSchedule',
           tags,
           summary: 'Set the snapshot schedule of a VM',
           params: IdParams,
@@ -56,6 +58,7 @@ export function scheduleRoutes(schedules: ScheduleService): Routes {
       path,
       {
         schema: {
+          operationId: 'deleteSnapshotSchedule',
           tags,
           summary: 'Delete the snapshot schedule; existing snapshots stay',
           params: IdParams,

@@ -26,6 +26,7 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
       '/snapshots',
       {
         schema: {
+          operationId: 'listSnapshots',
           tags,
           summary: 'List the snapshots of all VMs, newest first',
           querystring: SnapshotOfVmQuery,
@@ -40,6 +41,7 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
       '/vms/:id/snapshots',
       {
         schema: {
+          operationId: 'listVmSnapshots',
           tags,
           summary: 'List the snapshots of a VM',
           params: IdParams,
@@ -58,6 +60,7 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
       '/vms/:id/snapshots',
       {
         schema: {
+          operationId: 'createVmSnapshot',
           tags,
           summary: 'Take a snapshot of a VM',
           params: IdParams,
@@ -76,6 +79,7 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
       '/vms/:id/snapshots/:snapshotId',
       {
         schema: {
+          operationId: 'updateVmSnapshot',
           tags,
           summary: 'Rename or describe a snapshot',
           params: SnapshotParams,
@@ -91,6 +95,7 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
       '/vms/:id/snapshots/:snapshotId/actions/revert',
       {
         schema: {
+          operationId: 'revertToVmSnapshot',
           tags,
           summary: 'Revert to a snapshot; the current state is lost unless it is saved',
           params: SnapshotParams,
@@ -109,6 +114,7 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
       '/vms/:id/snapshots/:snapshotId',
       {
         schema: {
+          operationId: 'deleteVmSnapshot',
           tags,
           summary: 'Delete a snapshot; the VM keeps its current state',
           params: SnapshotParams,

@@ -15,6 +15,7 @@ export const volumeGroupRoutes =
       {
         config: { permission: 'hosts:read' },
         schema: {
+          operationId: 'listVolumeGroups',
           tags,
           summary: 'List the volume groups on the disks of a host that no pool was made with',
           params: IdParams,
@@ -29,6 +30,7 @@ export const volumeGroupRoutes =
       {
         config: { permission: 'storage:write', audit: 'host.release-volume-group' },
         schema: {
+          operationId: 'releaseVolumeGroup',
           tags,
           summary: 'Let a host use a volume group that belonged to another one',
           params: VolumeGroupParams,

@@ -13,6 +13,7 @@ export function viewerRoutes(service: Pick<VmService, 'get'>, viewers: Viewers):
       '/vms/:id/console/viewer',
       {
         schema: {
+          operationId: 'createVmViewerFile',
           tags: ['vms'],
           summary: 'Connection file for remote-viewer: opens the screen of a VM once, within two minutes',
           params: IdParams,
