@@ -7,13 +7,11 @@ import { ApiError } from '../../core/api/errors.ts'
 import { CALLER_HEADER } from '../../core/http/forwarded.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Members } from '../membership/members.ts'
-import { type Caller, encodeCaller, encodeSame } from './caller.ts'
+import { type Caller, encodeCaller } from './caller.ts'
 import { describeCertificate, type MemberCertificate } from './certificates.ts'
 import { type Contacts, createContacts } from './contacts.ts'
 import { PING } from './heartbeat.ts'
 import { afterWaiting } from './patience.ts'
-import { createQuickClient, type QuickResponse } from './quick-client.ts'
-import { QUICK } from './quick-server.ts'
 import { openStream } from './streams.ts'
 import { createUnderWay } from './under-way.ts'
 import { openWebSocket } from './web-socket.ts'
@@ -44,8 +42,6 @@ export interface PeerClient {
    * respond.
    */
   request(hostId: string, request: PeerRequest): Promise<IncomingMessage>
-  /** The response to a GET of one resource; undefined when `request` has to be used instead. */
-  quickly(hostId: string, path: string, caller: Caller): Promise<QuickResponse | undefined>
   /** The request itself, for upgrades. */
   open(hostId: string, request: PeerRequest): ClientRequest
   /** A WebSocket as a stream of bytes, for clients with other protocols. Rejects with `unavailable`. */
@@ -148,9 +144,6 @@ export function createPeerClient(options: {
     return request
   }
 
-  const upgrade = { connection: 'Upgrade', upgrade: QUICK }
-  const quick = createQuickClient(hostId => open(hostId, { path: PING, headers: upgrade }), signal)
-
   const attempt = (hostId: string, wanted: PeerRequest): Promise<IncomingMessage> =>
     new Promise((resolve, reject) => {
       const request = open(hostId, wanted)
@@ -188,7 +181,6 @@ export function createPeerClient(options: {
   }, signal)
   contacts.onChange((hostId, { responds }) => {
     if (responds) return
-    quick.drop(hostId)
     // They may lead to an address that it no longer has, and a request on one would wait for minutes.
     for (const [name, idle] of Object.entries(agent.freeSockets))
       if (name.startsWith(`${hostId}:`)) for (const socket of [...(idle ?? [])]) socket.destroy()
@@ -201,10 +193,6 @@ export function createPeerClient(options: {
     nameOf,
     certificateOf: hostId => certificates.get(hostId),
     knows: hostId => members.get(hostId) !== undefined,
-    async quickly(hostId, path, caller) {
-      if (!contacts.of(hostId).responds) return undefined
-      return await quick.get(hostId, path, { caller: encodeSame(caller), requestId: caller.requestId })
-    },
     async connect(hostId, { path, caller, signal }) {
       const port = members.get(hostId)?.ports.api
       const { responds, since } = contacts.of(hostId)

@@ -62,8 +62,7 @@ describe('a request to any host', () => {
         ({ id, state, config }: Item) => id === b().id || (state?.hostId ?? config?.hostId) === b().id,
       )
       const url = `/api/v1/${kind}/${(own ?? items[0]).id}`
-      // The first one opens the connection for those that follow.
-      for (let count = 0; count < 3; count++) expect([kind, await read(a(), url)]).toEqual([kind, await read(b(), url)])
+      expect([kind, await read(a(), url)]).toEqual([kind, await read(b(), url)])
     }
   })
 
@@ -100,7 +99,7 @@ describe('a request to any host', () => {
     ])
   })
 
-  it('passes an upload on to the requested pool, without storing it', async () => {
+  it('forwards an upload to the requested pool, without storing it', async () => {
     const pool = b().deps.features.storage.service.pools
     const poolId = (await pool.list()).find(({ config }) => config.hostId === b().id)?.id
     const content = Buffer.alloc(4 * MIB, 'x')

@@ -12,7 +12,7 @@ import type { PeerClient } from './client.ts'
 import { resourceElsewhere } from './elsewhere.ts'
 import type { Others } from './others.ts'
 import type { Owners } from './owners.ts'
-import { callerOf, passOn, passOnQuickly } from './pass-on.ts'
+import { callerOf, forwardRequest } from './forward-request.ts'
 import { tunnel } from './tunnel.ts'
 
 export interface Forwarding {
@@ -95,9 +95,9 @@ export function forwardRequests(app: FastifyInstance, { core, owners, peers, oth
     // A host that is not a member is unknown to the route too, which returns the error.
     if (client === undefined || hostId === undefined || !client.knows(hostId)) return true
     if (request.ws) await tunnel(client, hostId, { request, reply }, tunnels)
-    else if (!(await passOnQuickly(client, hostId, { request, reply }))) {
+    else {
       try {
-        await passOn(client, hostId, { request, reply }, { freshConnection: needsProof(request.url) })
+        await forwardRequest(client, hostId, { request, reply }, { freshConnection: needsProof(request.url) })
       } catch (error) {
         const item = client.contacts.of(hostId).responds ? undefined : await fromRecord(request, hostId)
         if (item === undefined) throw error
@@ -133,7 +133,7 @@ export function forwardRequests(app: FastifyInstance, { core, owners, peers, oth
       request.placedBecause = choice?.because
       // A host that is not a member is unknown to the route too, which returns the error.
       if (choice === undefined || core.owns(choice) || !client.knows(choice.hostId)) return done(null, replay(body))
-      await passOn(client, choice.hostId, { request, reply }, { body, because: choice.because })
+      await forwardRequest(client, choice.hostId, { request, reply }, { body, because: choice.because })
     }
     choose().catch(done)
   })

@@ -24,12 +24,11 @@ import { type Application, listenForMembers } from './listener.ts'
 import { chooseOtherHost, judgeOtherHosts } from './other-host.ts'
 import { followOthers, type Others } from './others.ts'
 import { createOwners, type Holdings } from './owners.ts'
-import { collectReads, type Read } from './reads.ts'
 
 export type { PeerRequest } from './client.ts'
 export type { Holdings } from './owners.ts'
 
-/** The way from this host to the other members, and from them to it. */
+/** Connections between this host and the other members. */
 export interface Peers
   extends Pick<PeerClient, 'request'>,
     PlacementPort,
@@ -41,7 +40,7 @@ export interface Peers
   /** The hosts, VMs and pools of the cluster. */
   all(): AllHosts
   /** The application that serves requests of members. */
-  serve(application: Omit<Application, 'read' | 'streams'>): void
+  serve(application: Omit<Application, 'streams'>): void
   /** Starts to listen for members and to connect to them, with the certificate of the membership. */
   start(members: Members): Promise<void>
   stop(): Promise<void>
@@ -79,7 +78,6 @@ export function createPeers(options: {
   let running: Running | undefined
   let holders = 0
   let own: OwnLists | undefined
-  let read: Read = async () => undefined
 
   const others = () => {
     if (running === undefined) return undefined
@@ -102,7 +100,6 @@ export function createPeers(options: {
     forward(app, features) {
       withoutHost = features.withoutHost
       own = features.own
-      read = collectReads(app)
       const closing = new AbortController()
       app.addHook('onClose', async () => closing.abort())
       const owners = createOwners(core, features.holdings, others, closing.signal)
@@ -115,7 +112,7 @@ export function createPeers(options: {
       })
     },
     serve(served) {
-      application = { ...served, read, streams: (...stream) => serveStream(...stream) }
+      application = { ...served, streams: (...stream) => serveStream(...stream) }
     },
     async start(members) {
       if (running !== undefined) return

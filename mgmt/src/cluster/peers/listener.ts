@@ -7,9 +7,9 @@ import { CALLER_HEADER, type ForwardedBy, markForwarded } from '../../core/http/
 import { limitConnections, markAuthenticated } from '../../core/http/limits.ts'
 import type { Members } from '../membership/members.ts'
 import { decodeCaller } from './caller.ts'
-import { QUICK, serveQuickly } from './quick-server.ts'
-import type { Read } from './reads.ts'
 import { acceptStream, STREAM } from './streams.ts'
+
+const PROTOCOLS = ['websocket', STREAM]
 
 /** The application that serves the requests, which is the same as for users. */
 export interface Application {
@@ -18,7 +18,6 @@ export interface Application {
   routing(request: IncomingMessage, response: ServerResponse): void
   /** Serves WebSockets. */
   upgrades: Server
-  read: Read
   /** Serves other protocols. */
   streams(stream: Duplex, from: PeerStream): void
 }
@@ -35,7 +34,7 @@ export interface MemberKeys {
  * name a host that is currently a member.
  */
 export async function listenForMembers(
-  { ready, routing, upgrades, read, streams }: Application,
+  { ready, routing, upgrades, streams }: Application,
   keys: MemberKeys,
   members: Members,
   { address, port }: { address: string; port: number },
@@ -44,8 +43,8 @@ export async function listenForMembers(
   const connections = new Map<TLSSocket, { hostId: string; connectedAtMs: number }>()
 
   /** The user of a request; undefined when it is not from a member. */
-  const callerOn = (socket: TLSSocket, header: unknown, requestId?: string): ForwardedBy | undefined => {
-    const caller = decodeCaller(header, requestId)
+  const callerOn = (socket: TLSSocket, header: unknown): ForwardedBy | undefined => {
+    const caller = decodeCaller(header)
     const connection = connections.get(socket)
     if (caller === undefined || connection === undefined || members.get(connection.hostId) === undefined)
       return undefined
@@ -78,7 +77,16 @@ export async function listenForMembers(
     })
   }
   const server = createServer(
-    { ...keys, requestCert: true, rejectUnauthorized: true, minVersion: 'TLSv1.3', handshakeTimeout: 10_000 },
+    {
+      ...keys,
+      requestCert: true,
+      rejectUnauthorized: true,
+      minVersion: 'TLSv1.3',
+      handshakeTimeout: 10_000,
+      // Hosts of level 1 offer a protocol of their own along with each forwarded read. An ordinary response declines
+      // it, and keeps the connection open.
+      shouldUpgradeCallback: ({ headers }) => PROTOCOLS.includes(headers.upgrade?.toLowerCase() ?? ''),
+    },
     (request, response) => {
       if (admit(request)) whenReady(() => routing(request, response))
     },
@@ -106,10 +114,7 @@ export async function listenForMembers(
     const hostId = connections.get(socket as TLSSocket)?.hostId
     if (request.headers.upgrade === STREAM && hostId !== undefined)
       return streams(acceptStream(socket, head), { hostId, path: request.url ?? '' })
-    whenReady(() => {
-      if (request.headers.upgrade !== QUICK) return void upgrades.emit('upgrade', request, socket, head)
-      serveQuickly(socket, { read, admit: (header, requestId) => callerOn(socket as TLSSocket, header, requestId) })
-    })
+    whenReady(() => upgrades.emit('upgrade', request, socket, head))
   })
 
   await new Promise<void>((resolve, reject) => {

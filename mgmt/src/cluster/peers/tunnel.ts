@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
 import type { PeerClient } from './client.ts'
 import { silentHost } from './client.ts'
-import { callerOf, type Exchange, headersToPass } from './pass-on.ts'
+import { callerOf, type Exchange, headersToForward } from './forward-request.ts'
 
 const CHECK_MS = 10_000
 
@@ -28,7 +28,7 @@ export async function tunnel(
   const client: Duplex = request.raw.socket
   const outgoing = peers.open(hostId, {
     path: request.url,
-    headers: { ...headersToPass(request.headers), connection: 'Upgrade', upgrade: 'websocket' },
+    headers: { ...headersToForward(request.headers), connection: 'Upgrade', upgrade: 'websocket' },
     caller: callerOf(request),
   })
   const { response, server, head } = await new Promise<{ response: IncomingMessage; server: Duplex; head: Buffer }>(

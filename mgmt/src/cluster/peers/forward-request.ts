@@ -4,7 +4,6 @@ import { pipeline } from 'node:stream/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Caller } from './caller.ts'
 import type { PeerClient, PeerRequest } from './client.ts'
-import { isOne } from './reads.ts'
 
 /** How often the session is checked during a long response. */
 const CHECK_MS = 10_000
@@ -17,20 +16,20 @@ export interface Exchange {
   readonly reply: FastifyReply
 }
 
-/** Headers of a single connection, and the credentials of the user. */
-const KEPT_BACK = new Set([
+/** Hop-by-hop headers, and the user's credentials. */
+const NOT_FORWARDED = new Set([
   ...['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding', 'upgrade', 'expect'],
   ...['host', 'authorization', 'cookie', 'x-csrf-token', 'origin'],
 ])
 
 /** The headers to forward; HTTP/2 has its own ones, which begin with a colon. */
-export function headersToPass(headers: IncomingHttpHeaders): OutgoingHttpHeaders {
-  return Object.fromEntries(Object.entries(headers).filter(([name]) => !name.startsWith(':') && !KEPT_BACK.has(name)))
+export function headersToForward(headers: IncomingHttpHeaders): OutgoingHttpHeaders {
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !name.startsWith(':') && !NOT_FORWARDED.has(name)))
 }
 
 export function callerOf(request: FastifyRequest, because?: string): Caller {
   const { principal, ip, id: requestId } = request
-  if (principal === undefined) throw new Error(`${request.url} is passed on for nobody`)
+  if (principal === undefined) throw new Error(`${request.url} cannot be forwarded without a user`)
   const { id, name, role, via } = principal
   const address = String(ip ?? '').replace(/^::ffff:/, '')
   return { id, name, role, via, address, requestId, ...(because === undefined ? {} : { because }) }
@@ -64,29 +63,10 @@ const gather = (response: IncomingMessage): Promise<string> =>
   })
 
 /**
- * Forwards a request that reads one resource. Resolves with false when `passOn` has to be used; nothing was sent then.
- */
-export async function passOnQuickly(
-  peers: Pick<PeerClient, 'quickly'>,
-  hostId: string,
-  { request, reply }: Exchange,
-): Promise<boolean> {
-  const { method, url } = request
-  const response = method === 'GET' && isOne(url) ? await peers.quickly(hostId, url, callerOf(request)) : undefined
-  if (response === undefined) return false
-  const { headers, body } = response
-  reply.hijack()
-  const about = { 'content-type': 'application/json; charset=utf-8', 'content-length': body.length }
-  const all = { ...reply.getHeaders(), ...about, ...headers } as OutgoingHttpHeaders
-  reply.raw.writeHead(200, all).end(body, 'latin1')
-  return true
-}
-
-/**
  * Forwards a request to a member, and streams its response. Errors before that are left to the caller, because nothing
  * was sent yet.
  */
-export async function passOn(
+export async function forwardRequest(
   peers: Pick<PeerClient, 'request'>,
   hostId: string,
   { request, reply }: Exchange,
@@ -107,13 +87,13 @@ export async function passOn(
   const response: IncomingMessage = await peers.request(hostId, {
     method,
     path,
-    headers: headersToPass(request.headers),
+    headers: headersToForward(request.headers),
     signal: left.signal,
     ...(options.freshConnection && { freshConnection: true }),
     ...(body === undefined ? {} : { body }),
     caller: callerOf(request, options.because),
   })
-  const head = [response.statusCode ?? 502, headersToPass(response.headers)] as const
+  const head = [response.statusCode ?? 502, headersToForward(response.headers)] as const
   if (Number(response.headers['content-length'] ?? Number.NaN) <= SMALL) {
     const whole = await gather(response)
     reply.hijack()
