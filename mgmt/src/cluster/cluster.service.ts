@@ -218,8 +218,8 @@ export function createClusterService(
           const end = performance.now() + HAND_OVER_MS
           while (require(hostId).voter) {
             if (performance.now() > end) {
-              const present = await records.get(hostId)
-              if (present !== undefined) await records.put(hostId, record, present.revision)
+              const current = await records.get(hostId)
+              if (current !== undefined) await records.put(hostId, record, current.revision)
               throw new ApiError(
                 'unavailable',
                 'Its vote could not be transferred. Check that the other hosts respond.',

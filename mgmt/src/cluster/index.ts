@@ -60,7 +60,7 @@ export function clusterFeature(
     self,
     look: peers.look,
     isWritable: () => local.writable() === true,
-    generation: () => context.local.present?.membership.generation,
+    generation: () => context.local.current?.membership.generation,
   })
   const service = createClusterService(core, {
     local,

@@ -35,7 +35,7 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
       addresses,
       peers,
       encryption,
-      generation: () => local.present?.membership.generation,
+      generation: () => local.current?.membership.generation,
     })
   const service = createStorageService(
     core,

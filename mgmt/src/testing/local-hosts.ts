@@ -73,11 +73,11 @@ export async function startHost(settings: HostSettings, change = (local: LocalMe
   )
   const self: Self = { name, addresses, port: 443, version: '1', level: 1, ports }
   const vms = recordStore({ store, log, owns: record => record.hostId === hostId }, 'vms', VmConfig)
-  if (local.present !== undefined) {
+  if (local.current !== undefined) {
     const own = { id: hostId, ...self }
-    if (local.present.membership.endpoints.some(endpoint => endpoint.hostId === hostId))
+    if (local.current.membership.endpoints.some(endpoint => endpoint.hostId === hostId))
       await voter.start({ hostId, token: '', peers: [peerOfMember(own)], joins: true }, {})
-    await local.present.store.synced(AbortSignal.timeout(20_000))
+    await local.current.store.synced(AbortSignal.timeout(20_000))
     await activate(local)
   }
   return {
@@ -88,8 +88,8 @@ export async function startHost(settings: HostSettings, change = (local: LocalMe
     createVm: vm => vms.create({ name: vm, config: VM, phase: 'ready', hostId }),
     form: () => formCluster(local, self),
     async admission() {
-      if (local.present === undefined) throw new Error(`${name} is no member`)
-      const { clusterId, generation, endpoints } = local.present.membership
+      if (local.current === undefined) throw new Error(`${name} is no member`)
+      const { clusterId, generation, endpoints } = local.current.membership
       return { clusterId, generation, endpoints, authority: await readAuthority(files) }
     },
     async enter(admission) {

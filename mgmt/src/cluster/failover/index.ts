@@ -11,7 +11,7 @@ export function failoverFeature({ core, config, sim, local }: FeatureContext, po
     guard: sim ? createSimGuard() : createGuard(config.runDir),
     times: sim ? SIM_TIMES : TIMES,
     vms: () => ports.failover,
-    generation: () => local.present?.membership.generation,
+    generation: () => local.current?.membership.generation,
     cluster: () => ports.cluster.get(),
     // A simulated host ends with its service.
     isHostStopping: sim ? async () => true : isSystemStopping,

@@ -51,9 +51,9 @@ test.each(['etcd started', 'before the membership', 'after the membership'])(
     await before.close()
     await lose(settings, 'form', point)
     const host = await startHost(settings)
-    expect(host.local.present !== undefined).toBe(point === 'after the membership')
+    expect(host.local.current !== undefined).toBe(point === 'after the membership')
     expect(await host.vmNames()).toEqual(['mail'])
-    if (host.local.present === undefined) await host.form()
+    if (host.local.current === undefined) await host.form()
     await host.createVm('db')
     expect(await host.vmNames()).toEqual(['db', 'mail'])
     await host.close()
@@ -70,21 +70,21 @@ test('joining and leaving, interrupted at any point, leave a single host or a me
     await bravo.close()
     await lose(settings, 'enter', point, admission)
     bravo = await startHost(settings)
-    const isMember = bravo.local.present !== undefined
+    const isMember = bravo.local.current !== undefined
     expect(isMember, point).toBe(point === 'after the membership')
     expect(await bravo.vmNames(), point).toEqual(isMember ? ['mail', 'web'] : ['mail'])
   }
   // Each host reads from its own copy.
-  await alpha.local.present?.store.synced(AbortSignal.timeout(60_000))
+  await alpha.local.current?.store.synced(AbortSignal.timeout(60_000))
   const states = (await memberStore(alpha.local.store).list()).map(({ state }) => state)
   expect(states).toEqual(['active', 'active'])
 
   for (const point of ['records at home', 'membership ended']) {
-    if (bravo.local.present === undefined) await bravo.enter(admission)
+    if (bravo.local.current === undefined) await bravo.enter(admission)
     await bravo.close()
     await lose(settings, 'leave', point)
     bravo = await startHost(settings)
-    const isMember = bravo.local.present !== undefined
+    const isMember = bravo.local.current !== undefined
     expect(isMember, point).toBe(point === 'records at home')
     expect(await bravo.vmNames(), point).toEqual(isMember ? ['mail', 'web'] : ['mail'])
   }

@@ -38,9 +38,9 @@ export async function enterCluster(
   const bring = async (cluster: Store, own: readonly Entry[]): Promise<RecordPlan | undefined> => {
     await removeRecordsOf(cluster, hostId)
     const atHome = recordsIn(own)
-    const present = (await readShared(cluster)).entries
-    const takenBack = deletesOf(volumesToTakeBack(atHome, recordsIn(present)))
-    const entries = present.filter(entry => !takenBack.some(({ key }) => key === entry.key))
+    const existing = (await readShared(cluster)).entries
+    const takenBack = deletesOf(volumesToTakeBack(atHome, recordsIn(existing)))
+    const entries = existing.filter(entry => !takenBack.some(({ key }) => key === entry.key))
     const brought = withoutKnownImages(withoutKnown(atHome, entries), entries)
     const planned = plan(inventoryOf(entries, hostId), brought)
     if (planned.obstacles.length > 0) throw new ApiError('illegal_state', planned.obstacles.join(' '))

@@ -44,7 +44,7 @@ async function untilLeader(endpoint: Endpoint, { ca, cert, key }: LocalMember['f
  */
 async function begin(local: LocalMember, self: Self, clusterId: string, generation: number): Promise<void> {
   const { hostId, files, store, voter } = local
-  const { present } = local
+  const { current } = local
   const joinedAt = new Date().toISOString()
   const own = { id: hostId, ...self, voter: true }
   // Distinguishes the members of a cluster that was continued.
@@ -58,7 +58,7 @@ async function begin(local: LocalMember, self: Self, clusterId: string, generati
   const membership: Membership = { format: 1, clusterId, generation, endpoints }
   await store.exchange(async lone => {
     // Everything in the store of a cluster is shared.
-    const { entries, revision } = present === undefined ? await readShared(lone) : await lone.list(ALL_RECORDS)
+    const { entries, revision } = current === undefined ? await readShared(lone) : await lone.list(ALL_RECORDS)
     const before = entries.find(({ key }) => key === memberKey(hostId))
     const record: MemberRecord = { format: 1, ...self, state: 'active', voter: true, joinedAt }
     const value = before === undefined ? record : { ...record, joinedAt: (before.value as MemberRecord).joinedAt }
@@ -82,9 +82,9 @@ async function begin(local: LocalMember, self: Self, clusterId: string, generati
     local.use(membership, copy)
     return copy
   })
-  if (present === undefined) return
-  await present.store.close()
-  await removeCopy(files, present.membership.generation)
+  if (current === undefined) return
+  await current.store.close()
+  await removeCopy(files, current.membership.generation)
 }
 
 /** Turns this single host into a cluster. */
@@ -106,11 +106,11 @@ export async function formCluster(local: LocalMember, self: Self): Promise<void>
  * follow when they respond.
  */
 export async function continueAlone(local: LocalMember, self: Self): Promise<void> {
-  const { present, voter } = local
-  if (present === undefined) throw new Error('this host belongs to no cluster')
+  const { current, voter } = local
+  if (current === undefined) throw new Error('this host belongs to no cluster')
   await voter.stop()
   await voter.erase()
-  const { clusterId, generation } = present.membership
+  const { clusterId, generation } = current.membership
   // Hosts that were continued separately follow the last one. The numbers are unique, even if clocks are wrong.
   await begin(local, self, clusterId, Math.max(generation, Date.now()) + randomInt(1, 1_000))
 }

@@ -11,11 +11,11 @@ import { removeRecordsOf } from './removing.ts'
  * never disappear on this host.
  */
 export async function leaveCluster(local: LocalMember): Promise<void> {
-  const { present, store, hostStore, hostId, files, voter, log } = local
-  if (present === undefined) return
+  const { current, store, hostStore, hostId, files, voter, log } = local
+  if (current === undefined) return
   let isMember = false
   await store.exchange(async cluster => {
-    isMember = (await keepOwnRecords(local, present.store)) && !present.store.isRemoved()
+    isMember = (await keepOwnRecords(local, current.store)) && !current.store.isRemoved()
     // Readers compare revisions, so those of the next store must be higher.
     hostStore.advance(firstRevision((await cluster.list(MEMBERS, { limit: 1 })).revision))
     await endMembership(files)
@@ -23,10 +23,10 @@ export async function leaveCluster(local: LocalMember): Promise<void> {
     return hostStore
   })
   if (isMember)
-    await removeRecordsOf(present.store, hostId).catch(error =>
+    await removeRecordsOf(current.store, hostId).catch(error =>
       log.warn({ err: error }, 'the cluster does not respond; declare this host gone on another one'),
     )
-  await present.store.close()
+  await current.store.close()
   await voter.stop()
   await voter.erase()
   await removeMembershipFiles(files)

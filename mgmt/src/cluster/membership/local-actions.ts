@@ -93,11 +93,11 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
   const entries = async () => (await readShared(store)).entries
   const keepOwn = () =>
     inTurn(async () => {
-      const { present } = local
-      if (present === undefined) return
-      const isRemoved = present.store.isRemoved()
+      const { current } = local
+      if (current === undefined) return
+      const isRemoved = current.store.isRemoved()
       if (!isRemoved && !home.take()) return
-      const isKept = isRemoved ? Promise.resolve(false) : keepOwnRecords(local, present.store)
+      const isKept = isRemoved ? Promise.resolve(false) : keepOwnRecords(local, current.store)
       if (
         await isKept.catch(error => {
           home.again()
@@ -110,18 +110,18 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       await changed()
     })
   return {
-    isMember: () => local.present !== undefined,
+    isMember: () => local.current !== undefined,
     self,
     form: () =>
       inTurn(async () => {
-        if (local.present !== undefined) return
+        if (local.current !== undefined) return
         await formCluster(local, self())
         await changed()
       }),
     async admission() {
-      const { present } = local
-      if (present === undefined) throw new Error('this host belongs to no cluster')
-      const { clusterId, generation } = present.membership
+      const { current } = local
+      if (current === undefined) throw new Error('this host belongs to no cluster')
+      const { clusterId, generation } = current.membership
       const members = await memberStore(store).list()
       // As other hosts reach them: `hostId` is not one of them.
       const endpoints = endpointsOf(members, '')
@@ -146,7 +146,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       await keepOwn()
       await inTurn(async () => {
         // The request may have been repeated: changes since the first one would be lost.
-        if (local.present === undefined || local.writable() === true) return
+        if (local.current === undefined || local.writable() === true) return
         await continueAlone(local, self())
         await changed()
       })
@@ -160,7 +160,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       return { lostVms: removed.filter(({ kind }) => kind === 'vms').map(nameOf), kept: forwardedBy.map(nameOf) }
     },
     isCutOff: local.isCutOff,
-    clusterId: () => local.present?.membership.clusterId,
+    clusterId: () => local.current?.membership.clusterId,
     writable: local.writable,
     async votes(members) {
       const own = members.find(({ id }) => id === hostId)
@@ -171,8 +171,8 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
     async resume(members) {
       // It may have been removed while it was off.
       await keepOwn().catch(error => log.warn({ err: error }, 'the records of this host cannot be kept at home'))
-      const { present } = local
-      if (present === undefined) return
+      const { current } = local
+      if (current === undefined) return
       // A recreated copy contains no members. A member of etcd without data ends on its own.
       const known = members.length > 0 ? members : [{ id: hostId, ...self(), voter: true }]
       const own = known.find(({ id }) => id === hostId)
@@ -180,7 +180,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       // contain that.
       if (own !== undefined && (own.voter || voter.hasData())) {
         const peers = known.filter(each => each.voter || each === own).map(peerOfMember)
-        const token = present.membership.clusterId
+        const token = current.membership.clusterId
         await voter.start({ hostId, token, peers, joins: true }, addressesFor(known, hostId))
         // The services that start next may write. Without a majority they have to start without.
         const end = performance.now() + READY_MS
@@ -188,7 +188,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       }
       await changed()
     },
-    isRemoved: () => local.present?.store.isRemoved() === true,
+    isRemoved: () => local.current?.store.isRemoved() === true,
     keepOwnRecords: keepOwn,
     settle: (members, surroundings) =>
       inTurn(async () => {

@@ -45,7 +45,7 @@ test('a host joins a cluster that others continued after it had admitted this on
   await alpha.createVm('web')
   await bravo.enter(admission)
   expect(await bravo.vmNames()).toEqual(['web'])
-  const generation = alpha.local.present?.membership.generation
+  const generation = alpha.local.current?.membership.generation
   expect(generation).toBeGreaterThan(admission.generation)
   expect(await readMembership(bravo.local.files)).toMatchObject({ generation })
 }, 300_000)
@@ -96,7 +96,7 @@ test('a host forms a cluster, another joins with its VMs, and leaves with them',
   await continueAlone(bravo.local, bravo.self)
   await bravo.createVm('goes-on')
   expect(await bravo.vmNames()).toContain('goes-on')
-  expect(bravo.local.present?.membership.generation).toBeGreaterThan(1)
+  expect(bravo.local.current?.membership.generation).toBeGreaterThan(1)
 }, 300_000)
 
 /** The same host, with another way of opening copies of clusters. */
@@ -129,7 +129,7 @@ test('a host that is removed while it joins stays alone, and can be added again'
   await bravo.createVm('web')
   expect(await bravo.vmNames()).toEqual(['mail', 'web'])
   await bravo.enter(admission)
-  await alpha.local.present?.store.synced(AbortSignal.timeout(60_000))
+  await alpha.local.current?.store.synced(AbortSignal.timeout(60_000))
   expect(await alpha.vmNames()).toEqual(['mail', 'web'])
 }, 300_000)
 

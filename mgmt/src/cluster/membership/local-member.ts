@@ -34,7 +34,7 @@ export interface LocalMemberOptions {
 
 /** This host's membership of a cluster, if it has one. */
 export interface LocalMember extends LocalMemberOptions {
-  readonly present: { readonly membership: Membership; readonly store: ReplicatedStore } | undefined
+  readonly current: { readonly membership: Membership; readonly store: ReplicatedStore } | undefined
   /** Whether this host runs a member of etcd; undefined until that was checked. */
   votes: boolean | undefined
   /** False once it has prepared the other hosts for its shutdown: it then leaves the voters and their records alone. */
@@ -60,13 +60,13 @@ export interface LocalMember extends LocalMemberOptions {
 export async function openLocalMember(options: LocalMemberOptions): Promise<LocalMember> {
   const { files, hostId, store, voter, log } = options
   const listeners = new Set<() => void>()
-  let present: LocalMember['present']
+  let current: LocalMember['current']
   const tell = () => {
     for (const listener of listeners) listener()
   }
   const openCopy = (membership: Membership) => {
     // Joining removes the files of an earlier attempt itself.
-    const isOwn = (key: string) => present?.store === copy && key === memberKey(hostId)
+    const isOwn = (key: string) => current?.store === copy && key === memberKey(hostId)
     const copy: ReplicatedStore = openClusterStore(files, membership, { hostId, log, onWritable: tell, isOwn })
     return copy
   }
@@ -91,26 +91,26 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
     // Before any information arrives from the others, which may have removed this host.
     await keepOwnRecords(options, copy).catch(error => log.warn({ err: error }, 'own records cannot be kept at home'))
     await store.exchange(async () => copy)
-    present = { membership, store: copy }
+    current = { membership, store: copy }
   }
   return {
     ...options,
     votes: undefined,
     mayLead: true,
-    get present() {
-      return present
+    get current() {
+      return current
     },
     openCopy,
     use(next, copy) {
-      present = { membership: next, store: copy }
+      current = { membership: next, store: copy }
       tell()
     },
     forget() {
-      present = undefined
+      current = undefined
       tell()
     },
     async discard() {
-      if (present !== undefined) throw new Error('this host is a member')
+      if (current !== undefined) throw new Error('this host is a member')
       await voter.stop()
       await voter.erase()
       for (const directory of [files.directory, files.damaged]) await rm(directory, { recursive: true, force: true })
@@ -118,8 +118,8 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
     end: async () => {
       if (!options.votesAlone) await voter.stop()
     },
-    writable: () => present?.store.writable() ?? true,
+    writable: () => current?.store.writable() ?? true,
     onWritable: listener => void listeners.add(listener),
-    isCutOff: () => present === undefined && existsSync(files.damaged),
+    isCutOff: () => current === undefined && existsSync(files.damaged),
   }
 }

@@ -27,16 +27,16 @@ export interface Successor {
 export function successorSearch(local: LocalMember, client: EtcdClient) {
   let turn = 0
   return async (members: readonly Member[], contactOf: (hostId: string) => Contact): Promise<Successor | undefined> => {
-    const { present, hostId } = local
-    const cluster = present?.store.cluster()
+    const { current, hostId } = local
+    const cluster = current?.store.cluster()
     // Their API does not respond to a host that they no longer know. Then etcd provides the information.
     const isCutOff = local.writable() !== true
     // Including its own member: this service may have been interrupted just after it had continued the cluster, and
     // others may follow that already.
     const asked = members.filter(({ id }) => isCutOff || (id !== hostId && contactOf(id).responds))
     const member = asked[turn++ % Math.max(1, asked.length)]
-    if (present === undefined || cluster === undefined || member === undefined) return undefined
-    const own = { cluster, generation: present.membership.generation }
+    if (current === undefined || cluster === undefined || member === undefined) return undefined
+    const own = { cluster, generation: current.membership.generation }
     // Whether it votes is unknown here: it may do so in that cluster.
     for (const endpoint of endpointsOf([{ ...member, voter: true }], hostId)) {
       const generation = await findSuccessor(client, endpoint, own).catch(() => undefined)
@@ -69,9 +69,9 @@ export async function followSuccessor(
   name: string,
   { generation, endpoint }: Successor,
 ): Promise<void> {
-  const { present, hostId, hostStore, files, store, voter, log } = local
-  if (present === undefined) return
-  const found: Membership = { ...present.membership, generation, endpoints: [endpoint] }
+  const { current, hostId, hostStore, files, store, voter, log } = local
+  if (current === undefined) return
+  const found: Membership = { ...current.membership, generation, endpoints: [endpoint] }
   // Before changes are held back here.
   const { copy, membership } = await openCurrentCopy(local, found, synced)
   try {
@@ -81,7 +81,7 @@ export async function followSuccessor(
     }
     await store.exchange(async () => {
       // Its own store is complete, also when the other hosts have removed this one.
-      await keepOwnRecords(local, present.store)
+      await keepOwnRecords(local, current.store)
       await bringRecords(copy, { id: hostId, name }, recordsIn((await readShared(hostStore)).entries))
       await becomeMember(local, membership, copy)
       return copy
@@ -91,8 +91,8 @@ export async function followSuccessor(
     throw error
   }
   log.warn({ generation: membership.generation }, 'the cluster was continued, and this host has followed it')
-  await present.store.close()
-  await removeCopy(files, present.membership.generation)
+  await current.store.close()
+  await removeCopy(files, current.membership.generation)
   // Its own member of etcd has started that cluster.
   if (endpoint.hostId === hostId) return
   await voter.stop()

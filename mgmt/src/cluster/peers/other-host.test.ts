@@ -138,7 +138,7 @@ test('a running VM goes to a host whose processor and version it can continue on
   const { hosts: judged, bestId } = await judgeOtherHosts({ ...vm, running: { needsSameCpu: true } }, [], cluster)
   expect(bestId).toBe(delta)
   expect(judged.map(({ name, problem, liveProblem }) => [name, problem, liveProblem])).toEqual([
-    ['bravo', null, 'bravo has another processor, and this VM uses all features of the present one.'],
+    ['bravo', null, 'bravo has another processor, and this VM uses all features of the current one.'],
     ['charlie', null, 'charlie has an older version, which cannot take a running VM: update it first.'],
     ['delta', null, null],
   ])

@@ -143,7 +143,7 @@ function whyNotWhileRunning(
   if (isOlder(host, hosts, hostId)) return 'has an older version, which cannot take a running VM: update it first'
   const cpu = hosts.find(({ id }) => id === hostId)?.state.cpu.model
   return running?.needsSameCpu && host.state.cpu.model !== cpu
-    ? 'has another processor, and this VM uses all features of the present one'
+    ? 'has another processor, and this VM uses all features of the current one'
     : undefined
 }
 

@@ -39,7 +39,7 @@ export async function openCurrentCopy(
  * leaves.
  */
 export async function becomeMember(local: LocalMember, membership: Membership, copy: ReplicatedStore): Promise<void> {
-  const { present, files, hostId } = local
+  const { current, files, hostId } = local
   // From now on the copy ends before a removal, so only an earlier one has to be checked.
   local.use(membership, copy)
   try {
@@ -47,8 +47,8 @@ export async function becomeMember(local: LocalMember, membership: Membership, c
       throw new ApiError('illegal_state', 'This host was removed from the cluster in the meantime. Add it again.')
     await writeMembership(files, membership)
   } catch (error) {
-    if (present === undefined) local.forget()
-    else local.use(present.membership, present.store)
+    if (current === undefined) local.forget()
+    else local.use(current.membership, current.store)
     throw error
   }
 }

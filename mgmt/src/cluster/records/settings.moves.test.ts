@@ -39,7 +39,7 @@ async function addPool({ local }: LocalHost, name: string): Promise<string> {
 /** The keys that a host has for these pools. */
 const keysOn = async ({ local }: LocalHost) =>
   await Promise.all(Object.values(pools).map(async id => (await cephStore(local.store).get(id))?.key))
-const synced = async ({ local }: LocalHost) => await local.present?.store.synced(AbortSignal.timeout(60_000))
+const synced = async ({ local }: LocalHost) => await local.current?.store.synced(AbortSignal.timeout(60_000))
 const has = async ({ local }: LocalHost, key: string) => (await local.store.get(key)) !== undefined
 
 /** Hands a VM over to a host, which has not defined it yet: only this record has its firmware files. */
@@ -91,9 +91,9 @@ test('the keys of pools and the firmware of arriving VMs go where these go', asy
   expect((await statesOn(bravo)).sort()).toEqual([onAlpha, onBravo].sort())
 
   // As if bravo had not heard of the last changes: alpha brings what belongs to its own VM.
-  const { store, present } = bravo.local
+  const { store, current } = bravo.local
   await store.commit([recordKey('vms', onAlpha), arrivalKey(onAlpha)].map(key => ({ op: 'delete', key })))
-  const { generation = 0 } = present?.membership ?? {}
+  const { generation = 0 } = current?.membership ?? {}
   const endpoint = ownEndpoint({ id: bravo.local.hostId, ...bravo.self })
   await followSuccessor(alpha.local, 'alpha', { generation, endpoint })
   await synced(bravo)

@@ -68,7 +68,7 @@ export const rollingRoutes =
         schema: {
           operationId: 'stopRollingRestart',
           tags,
-          summary: 'Stop when the present host is done',
+          summary: 'Stop when the current host is done',
           response: { 200: RollingState },
         },
       },

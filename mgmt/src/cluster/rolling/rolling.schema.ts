@@ -22,7 +22,7 @@ const shared = {
   requestor: z.string(),
   startedAt: Timestamp,
   status: z.enum(['running', 'stopping', 'stopped', 'succeeded']).meta({
-    description: 'stopping: it stops when the present host is done; stopped: it can be continued',
+    description: 'stopping: it stops when the current host is done; stopped: it can be continued',
   }),
   error: z.strictObject({ hostId: Id, message: z.string() }).nullable(),
   taskId: Id,

@@ -11,7 +11,7 @@ export interface RollingService extends Service, RollingChecks {
   get(): Promise<RollingState>
   /** Restarts all hosts one after another; returns the id of the task. Throws `illegal_state` with what stands against it. */
   begin(request: RollingRequest, requestor: Requestor): Promise<string>
-  /** Stops when the present host is done. Throws `illegal_state`. */
+  /** Stops when the current host is done. Throws `illegal_state`. */
   stop(): Promise<RollingState>
   /** Continues after a failure or a stop, with a new task. Throws `illegal_state`. */
   resume(requestor: Requestor): Promise<string>

@@ -9,7 +9,7 @@ const LOOK_MS = 1_000
 
 /**
  * Shows the plan as one task, on the host that has received the request. The hosts work on it themselves, also while this
- * one restarts. Cancelling the task stops the plan when the present host is done. `cancel` marks the task as cancelled.
+ * one restarts. Cancelling the task stops the plan when the current host is done. `cancel` marks the task as cancelled.
  */
 export async function followPlan(
   plans: PlanStore,

@@ -15,12 +15,12 @@ interface Search {
 }
 
 /** Stores the endpoints, so that this host finds the others after a restart, also without its copy. */
-async function remember({ present, files, log, use }: LocalMember, endpoints: Endpoint[]): Promise<void> {
-  if (present === undefined || isDeepStrictEqual(present.membership.endpoints, endpoints)) return
-  const membership = { ...present.membership, endpoints }
+async function remember({ current, files, log, use }: LocalMember, endpoints: Endpoint[]): Promise<void> {
+  if (current === undefined || isDeepStrictEqual(current.membership.endpoints, endpoints)) return
+  const membership = { ...current.membership, endpoints }
   try {
     await writeMembership(files, membership)
-    use(membership, present.store)
+    use(membership, current.store)
   } catch (error) {
     log.warn({ err: error }, 'the addresses of the cluster cannot be kept')
   }
@@ -35,15 +35,15 @@ export async function findVoters(
   local: LocalMember,
   { members, unknownEndpoints, listAt }: Search,
 ): Promise<ListedVoter[] | undefined> {
-  const { present, hostId } = local
-  if (present === undefined) return undefined
+  const { current, hostId } = local
+  if (current === undefined) return undefined
   const endpointsWhere = (votes: (member: Member) => boolean) =>
     endpointsOf(
       members.map(member => ({ ...member, voter: votes(member) })),
       hostId,
     )
   // According to the records, or to etcd's last response.
-  const isKnown = ({ id, voter }: Member) => voter || present.membership.endpoints.some(({ hostId }) => hostId === id)
+  const isKnown = ({ id, voter }: Member) => voter || current.membership.endpoints.some(({ hostId }) => hostId === id)
   const known = endpointsWhere(isKnown)
   const others = [...endpointsWhere(member => !isKnown(member)), ...unknownEndpoints]
   const ask = async (endpoint: Endpoint) => ({ endpoint, voters: await listAt(endpoint) })
@@ -53,10 +53,10 @@ export async function findVoters(
     const { voters, endpoint } = found
     const now = endpointsWhere(({ id }) => voters.some(each => each.hostId === id && !each.isLearner))
     const next = now.length > 0 ? now : [endpoint]
-    present.store.setEndpoints(next)
+    current.store.setEndpoints(next)
     await remember(local, next)
     return voters
   }
-  present.store.setEndpoints(known)
+  current.store.setEndpoints(known)
   return undefined
 }

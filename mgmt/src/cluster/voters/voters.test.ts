@@ -90,6 +90,6 @@ test('a host votes that was removed and added again before it noticed, and leads
   const known = (await memberStore(alpha.local.store).list()).filter(({ id }) => id !== hostId)
   const unknownEndpoint = { hostId, url: `https://127.0.0.1:${bravo.self.ports.store}` }
   await settleVoters(alpha.local, client, known, { ...AROUND, unknownEndpoints: [unknownEndpoint] })
-  expect(alpha.local.present?.membership.endpoints).toEqual([unknownEndpoint])
+  expect(alpha.local.current?.membership.endpoints).toEqual([unknownEndpoint])
   expect(await alpha.local.store.commit([])).toMatchObject({ ok: true })
 }, 400_000)

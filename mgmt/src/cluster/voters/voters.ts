@@ -43,11 +43,11 @@ export async function settleVoters(
   members: readonly Member[],
   surroundings: Surroundings,
 ): Promise<boolean> {
-  const { present, hostId, voter, store } = local
+  const { current, hostId, voter, store } = local
   const self = members.find(({ id }) => id === hostId)
-  if (present === undefined || self === undefined) return false
+  if (current === undefined || self === undefined) return false
   const peers = members.map(peerOfMember)
-  const changesAt = (endpoint: Endpoint) => voterChanges(client, endpoint, peers, present.store.cluster())
+  const changesAt = (endpoint: Endpoint) => voterChanges(client, endpoint, peers, current.store.cluster())
   const { unknownEndpoints } = surroundings
   const voters = await findVoters(local, { members, unknownEndpoints, listAt: endpoint => changesAt(endpoint).list() })
   if (voters === undefined) return false
@@ -62,7 +62,7 @@ export async function settleVoters(
     return false
   }
   const known = peers.filter(peer => voters.some(each => each.hostId === peer.hostId))
-  const token = present.membership.clusterId
+  const token = current.membership.clusterId
   await voter.start({ hostId, token, peers: known, joins: true, listed }, addresses)
   await voter.setAddresses(addresses)
   local.votes = true

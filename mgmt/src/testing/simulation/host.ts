@@ -85,7 +85,7 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
     if (responds || elapsed() - changedAt < NOTICED_MS) return { responds: true, since: null }
     return { responds, since: new Date(Date.now() - elapsed() + changedAt).toISOString() }
   }
-  const group = () => local.present?.store.cluster()
+  const group = () => local.current?.store.cluster()
   /**
    * As gossip finds them: through any host that knows this one, or that it knows. Continued clusters have other keys.
    */
