@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { z } from 'zod'
-import { CLUSTER_PORTS } from './cluster/cluster.ports.ts'
+import { CLUSTER_PORTS } from './cluster/tcp-ports.ts'
 
 const Port = z.number().int().min(0).max(65_535)
 const Path = z.string().startsWith('/')

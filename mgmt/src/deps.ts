@@ -25,9 +25,10 @@ import {
   type UserService,
   userStore,
 } from './auth/index.ts'
+import type { SetupPort } from './auth/setup.port.ts'
 import { openLocalMember, voterOf } from './cluster/index.ts'
 import type { Config } from './config.ts'
-import type { Core, SetupPort } from './core/api/ports.ts'
+import type { Core } from './core/api/ports.ts'
 import { createEventHub, type NumberedEventHub } from './core/events/index.ts'
 import { SUPPORTED_LEVEL } from './core/level/level.rules.ts'
 import { levelOf } from './core/level/level.ts'

@@ -1,48 +1,33 @@
+import type { SetupPort } from './auth/setup.port.ts'
+import type { ClusterPort, NeighbourPort, PeerPort, StreamPort } from './cluster/cluster.port.ts'
+import type { ProtectionPort } from './cluster/failover/protection.port.ts'
 import type { LocalMember } from './cluster/membership/local-member.ts'
+import type { PlacementPort } from './cluster/placement/placement.port.ts'
 import type { Config } from './config.ts'
 import type { Routes } from './core/api/http.ts'
-import type { MonitoringPort } from './core/api/monitoring.ports.ts'
-import type { MemberPort, NeededPort, StreamPort } from './core/api/peers.ts'
-import type { PlacementPort } from './core/api/placement.ts'
-import type {
-  CertificatePort,
-  ChangeExecutor,
-  ChangePort,
-  ClusterPort,
-  CopiesPort,
-  Core,
-  ExtensionPort,
-  FailoverPort,
-  GuestPort,
-  GuestShutdownPort,
-  HostNamePort,
-  HostPort,
-  HostPowerPort,
-  HostStatePort,
-  IdentityPort,
-  ImportPort,
-  MaintenanceModePort,
-  MaintenancePort,
-  NeighbourPort,
-  NetworkPort,
-  PeerPort,
-  PlatformPort,
-  ProtectionPort,
-  Service,
-  SetupPort,
-  StoragePort,
-  SupportData,
-  UpdatePort,
-  UsagePort,
-  VmMovePort,
-} from './core/api/ports.ts'
-import type { ProxyPort } from './core/api/proxy.ports.ts'
+import type { MemberPort } from './core/api/peers.ts'
+import type { Core, Service, SupportData } from './core/api/ports.ts'
 import type { WithoutHost } from './core/api/silent-host.ts'
 import type { NumberedEventHub } from './core/events/index.ts'
 import type { ExchangeableStore } from './core/store/exchangeable.ts'
 import type { TaskRunner } from './core/tasks/index.ts'
-import type { HealthCheck, HealthReport } from './host/health/index.ts'
+import type { ProxyPort } from './core/web/proxy.port.ts'
+import type { CertificatePort, IdentityPort } from './host/certificate/certificate.port.ts'
+import type { ChangeExecutor, ChangePort } from './host/changes/change.port.ts'
+import type { ExtensionPort } from './host/extensions/extension.port.ts'
+import type { GuestShutdownPort } from './host/guest-shutdown/guest-shutdown.port.ts'
+import type { HealthReport } from './host/health/health.port.ts'
+import type { HealthCheck } from './host/health/index.ts'
+import type { MaintenanceModePort, MaintenancePort } from './host/maintenance/maintenance.port.ts'
+import type { HostNamePort, HostPort, HostPowerPort, HostStatePort, PlatformPort } from './host/overview/host.port.ts'
+import type { UpdatePort } from './host/updates/update.port.ts'
+import type { MonitoringPort } from './monitoring.port.ts'
+import type { NetworkPort } from './network/network.port.ts'
 import type { Simulation } from './sim.ts'
+import type { CopiesPort, NeededPort, StoragePort } from './storage/storage.port.ts'
+import type { FailoverPort } from './vms/failover/failover.port.ts'
+import type { VmMovePort } from './vms/migration/migration.port.ts'
+import type { GuestPort, ImportPort, UsagePort } from './vms/vm.port.ts'
 
 /** The context of every feature. */
 export interface FeatureContext {

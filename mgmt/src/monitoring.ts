@@ -1,6 +1,6 @@
-import type { MonitoringPort } from './core/api/monitoring.ports.ts'
 import type { TaskRunner } from './core/tasks/index.ts'
 import type { Features } from './features.ts'
+import type { MonitoringPort } from './monitoring.port.ts'
 
 const FAILED = 100
 const RECENT = 200

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { isTest, isTypeScript, linesThatMatch, repoFiles, someOf, textOf } from './files.ts'
 import { type Import, importsBelow, importsOf, wayTo } from './import-graph.ts'
@@ -16,11 +17,8 @@ const featureOf = (path: string) => {
   const [, folder] = /^mgmt\/src\/(host\/[^/]+|[^/]+)\//.exec(path) ?? []
   return folder === undefined || /^(core|system|testing)$/.test(folder) ? undefined : folder
 }
-/**
- * The part of a feature that others may import: its schemas and its rules. Behaviour is available through
- * `core/api/ports.ts`.
- */
-const isPublic = (path: string) => /\.(schema|rules)\.ts$/.test(path)
+/** The part of a feature that others may import: its schemas, its rules, and the ports that describe its behaviour. */
+const isPublic = (path: string) => /\.(schema|rules|port)\.ts$/.test(path)
 
 const broken = (rule: (edge: Import) => boolean) =>
   imports.filter(rule).map(({ from, to, typeOnly }) => `${from} imports ${typeOnly ? 'type ' : ''}${to}`)
@@ -112,35 +110,34 @@ describe('layers', () => {
     expect(broken(({ from, to, typeOnly }) => /\.driver(\.|$)/.test(from) && isCore(to) && !typeOnly)).toEqual([])
   })
 
-  it('a feature imports only schemas and rules of another', () => {
-    const foreign = ({ from, to, typeOnly }: Import) => {
-      const [own, other] = [featureOf(from), featureOf(to)]
-      return own !== undefined && other !== undefined && own !== other && !isPublic(to) && !typeOnly
-    }
-    expect(broken(foreign)).toEqual([])
-  })
-
-  it('no feature imports a type of the service or driver of another: they share core/api/ports.ts', () => {
+  it('a feature imports only schemas, rules and ports of another, also as types', () => {
     const foreign = ({ from, to }: Import) => {
       const [own, other] = [featureOf(from), featureOf(to)]
-      return own !== undefined && other !== undefined && own !== other && /\.(service|driver|store)/.test(to)
+      return own !== undefined && other !== undefined && own !== other && !isPublic(to)
     }
     expect(broken(foreign)).toEqual([])
   })
 
-  it('core/ imports only types of features: schemas in its ports, accounts and certificates in HTTP', () => {
+  it('the ports of features declare only types', () => {
+    const ports = repoFiles().filter(path => path.endsWith('.port.ts') && featureOf(path) !== undefined)
+    expect(linesThatMatch(someOf(ports, 'ports'), /^(export )?(const|function|class|async)\b/)).toEqual([])
+  })
+
+  it('core/ imports no feature and nothing of the composition root, not even types', () => {
     someOf(files.filter(isIn('core')), 'files in core/')
-    const allowed = ({ from, to }: Import) =>
-      (isIn('core/api')(from) && isPublic(to)) ||
-      (isIn('core/http')(from) && (isIn('auth')(to) || isIn('host/certificate')(to)))
-    const wrong = (edge: Import) => featureOf(edge.to) !== undefined && !(edge.typeOnly && allowed(edge))
-    expect(broken(edge => isIn('core')(edge.from) && wrong(edge))).toEqual([])
+    const allowed = (to: string) => !to.startsWith(SRC) || isIn('core')(to) || isIn('system')(to)
+    expect(broken(({ from, to }) => isIn('core')(from) && !allowed(to))).toEqual([])
   })
 
   it("only the simulation imports simulated drivers, apart from the features' entry points and the composition root", () => {
     const door = /\/index\.ts$|^mgmt\/src\/sim\.ts$|\.sim\.ts$|\.sim-seed\.ts$/
     expect(broken(({ from, to }) => to.endsWith('.driver.sim.ts') && !door.test(from))).toEqual([])
   })
+})
+
+it.each(['storage', 'vms', 'cluster'])('%s/ has at most 20 files at its top: the rest is in folders by topic', name => {
+  const top = repoFiles().filter(path => dirname(path) === `${SRC}${name}`)
+  expect(someOf(top, `files in ${name}/`).length).toBeLessThanOrEqual(20)
 })
 
 describe('rules, plans and parsers are pure', () => {

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { CLUSTER_PORTS } from '../../mgmt/src/cluster/cluster.ports.ts'
 import type { Cluster, JoinCode } from '../../mgmt/src/cluster/cluster.schema.ts'
+import { CLUSTER_PORTS } from '../../mgmt/src/cluster/tcp-ports.ts'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { ApiClient } from '../lib/api.ts'

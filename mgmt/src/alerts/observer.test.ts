@@ -1,6 +1,6 @@
 import { pino } from 'pino'
 import { expect, it } from 'vitest'
-import type { MonitoringPort } from '../core/api/monitoring.ports.ts'
+import type { MonitoringPort } from '../monitoring.port.ts'
 import { createObserver } from './observer.ts'
 
 const online = (id: string) => ({ id, name: id, status: 'online', state: { status: 'online' } })

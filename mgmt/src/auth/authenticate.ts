@@ -1,16 +1,8 @@
 import type { FastifyRequest } from 'fastify'
 import type { Principal } from '../core/api/http.ts'
+import type { Identity } from '../core/http/auth-guard.ts'
 import { SESSION_COOKIE, type SessionStore } from './sessions.ts'
 import { hashOfToken, type TokenStore } from './tokens.ts'
-
-/** The caller of a request and its credentials. */
-export interface Identity {
-  principal: Principal
-  /** Expected value of `X-CSRF-Token`; only for sessions. */
-  csrfToken?: string
-  /** False once the session or token has expired or was revoked. */
-  alive: () => boolean
-}
 
 /** Reads one cookie. No decoding, because our tokens need none. */
 export function cookieOf(header: string | undefined, name: string): string | undefined {

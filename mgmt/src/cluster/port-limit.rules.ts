@@ -1,4 +1,4 @@
-import type { ClusterPorts } from './cluster.ports.ts'
+import type { ClusterPorts } from './tcp-ports.ts'
 
 /** Name of the table that only contains these rules. */
 export const TABLE = 'limiquantix_cluster'

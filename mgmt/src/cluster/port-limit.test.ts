@@ -2,8 +2,8 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Segment } from '../../../tests/lib/segment.ts'
-import { CLUSTER_PORTS } from './cluster.ports.ts'
 import { CONNECTIONS_MAX, renderPortLimit } from './port-limit.rules.ts'
+import { CLUSTER_PORTS } from './tcp-ports.ts'
 
 /** Addresses for documentation (RFC 5737), on a virtual cable between two namespaces. */
 const [HOST, OTHER] = ['203.0.113.1', '203.0.113.2']

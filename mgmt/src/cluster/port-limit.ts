@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
-import { CLUSTER_PORTS } from './cluster.ports.ts'
 import type { Member } from './membership/member.store.ts'
 import { renderPortLimit } from './port-limit.rules.ts'
+import { CLUSTER_PORTS } from './tcp-ports.ts'
 
 /** Prevents other senders than members from using up all connections of the cluster's ports. */
 export interface PortLimit {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import type { ResourceRef } from '../core/api/common.schema.ts'
-import type { UsagePort } from '../core/api/ports.ts'
 import { newId } from '../core/lib/id.ts'
 import { recordKey } from '../core/store/keys.ts'
 import type { Store } from '../core/store/store.ts'
 import { testCore } from '../testing/core.ts'
 import { clusterOf } from '../testing/networks.ts'
+import type { NetworkUsagePort } from '../vms/vm.port.ts'
 import { createSimNetworks, type SimNetworkOptions } from './network.driver.sim.ts'
 import type { NetworkConfig } from './network.schema.ts'
 import { createNetworkService } from './network.service.ts'
@@ -34,21 +34,7 @@ async function make(options: SimNetworkOptions = {}, lookEveryMs = 20, store?: S
   const driver = createSimNetworks({ nameOf: async id => (await records.get(id))?.name, ...options })
   const overlay = createSimOverlay()
   const used = new Map<string, ResourceRef[]>()
-  const usage: UsagePort = {
-    usersOfVolume: () => [],
-    snapshotsOfVolume: () => [],
-    volumeIsOpen: () => false,
-    growOpenVolume: async () => {},
-    followVolume: async () => {},
-    filesInUse: async () => [],
-    powerForMove: () => 'off',
-    mayHaveLeft: async () => false,
-    moveOpenVolume: async () => {},
-    copyFrozen: async () => {},
-    usersOfImage: () => [],
-    usersOfNetwork: id => used.get(id) ?? [],
-    vmsOnHost: () => ({ total: 0, running: 0 }),
-  }
+  const usage: NetworkUsagePort = { usersOfNetwork: id => used.get(id) ?? [] }
   const start = async () => {
     const service = createNetworkService(
       core,

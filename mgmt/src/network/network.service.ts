@@ -1,13 +1,16 @@
+import type { ClusterPort } from '../cluster/cluster.port.ts'
 import { ApiError } from '../core/api/errors.ts'
-import type { ClusterPort, Core, NetworkPort, Service, UsagePort } from '../core/api/ports.ts'
+import type { Core, Service } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
 import { newId } from '../core/lib/id.ts'
 import { follow } from '../core/store/follow.ts'
 import { withFreeName } from '../core/store/own.ts'
+import type { NetworkUsagePort } from '../vms/vm.port.ts'
 import { createGuard } from './guard/guard.ts'
 import { limitedRate } from './limited-rate.ts'
 import { natOf, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
+import type { NetworkPort } from './network.port.ts'
 import { bridgeOf, checkChange, checkConfig, freeNatConfig } from './network.rules.ts'
 import type { Lease, Network, NetworkConfig, NetworkCreate, NetworkUpdate } from './network.schema.ts'
 import { networkRecords, type StoredNetwork } from './network.store.ts'
@@ -44,7 +47,7 @@ const failed = (name: string, cause: unknown) =>
 export function createNetworkService(
   core: Core,
   { networks: driver, overlay: overlayDriver }: { networks: NetworkDriver; overlay: OverlayDriver },
-  ports: { readonly usage: UsagePort; readonly cluster: Pick<ClusterPort, 'get'> },
+  ports: { readonly usage: NetworkUsagePort; readonly cluster: Pick<ClusterPort, 'get'> },
   { lookEveryMs: checkEveryMs = CHECK_EVERY_MS } = {},
 ): NetworkService {
   const records = networkRecords(core)

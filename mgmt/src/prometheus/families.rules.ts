@@ -1,6 +1,6 @@
 import type { Alert } from '../alerts/alert.schema.ts'
-import type { HostCounters, VmCounters } from '../core/api/monitoring.ports.ts'
 import type { Host } from '../host/overview/host.schema.ts'
+import type { HostCounters, VmCounters } from '../monitoring.port.ts'
 import type { Pool } from '../storage/storage.schema.ts'
 import type { Vm } from '../vms/vm.schema.ts'
 import type { Family, Sample } from './exposition.rules.ts'

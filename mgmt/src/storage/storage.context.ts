@@ -1,6 +1,7 @@
 import type { ResourceKind, ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
-import type { Core, ImportPort, UsagePort } from '../core/api/ports.ts'
+import type { Core } from '../core/api/ports.ts'
+import type { ImportPort, StorageUsagePort } from '../vms/vm.port.ts'
 import type { PoolService } from './pools/pool.service.ts'
 import type { StorageRecords, StoredVolume } from './storage.store.ts'
 
@@ -10,7 +11,7 @@ export interface StorageContext {
   readonly pools: PoolService
   readonly records: StorageRecords
   /** Read late, because the service for VMs is created after this one. */
-  readonly usage: () => UsagePort
+  readonly usage: () => StorageUsagePort
   readonly imports: () => ImportPort
   /** Milliseconds since 1970. */
   readonly now: () => number

@@ -1,5 +1,5 @@
+import type { ClusterPort } from '../cluster/cluster.port.ts'
 import type { Cluster, ClusterMember } from '../cluster/cluster.schema.ts'
-import type { ClusterPort } from '../core/api/ports.ts'
 
 export type Member = Pick<ClusterMember, 'id' | 'name' | 'status'>
 

@@ -1,6 +1,6 @@
 import { type Duplex, duplexPair } from 'node:stream'
+import type { PeerStream, StreamPort } from '../cluster/cluster.port.ts'
 import { ApiError } from '../core/api/errors.ts'
-import type { PeerStream, StreamPort } from '../core/api/peers.ts'
 
 /** Connections between the services of several hosts in this process. */
 export function testStreams() {

@@ -1,21 +1,17 @@
+import type { StreamPort } from '../cluster/cluster.port.ts'
+import type { ProtectionPort } from '../cluster/failover/protection.port.ts'
+import type { PlacementPort } from '../cluster/placement/placement.port.ts'
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
-import type { StreamPort } from '../core/api/peers.ts'
-import type { PlacementPort } from '../core/api/placement.ts'
-import type {
-  Core,
-  HostPort,
-  MaintenancePort,
-  NetworkPort,
-  PlatformPort,
-  ProtectionPort,
-  Requestor,
-  StoragePort,
-} from '../core/api/ports.ts'
+import type { Core, Requestor } from '../core/api/ports.ts'
 import { assertOwn } from '../core/store/own.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
+import type { MaintenancePort } from '../host/maintenance/maintenance.port.ts'
+import type { HostPort, PlatformPort } from '../host/overview/host.port.ts'
 import type { Virtualisation } from '../host/overview/host.schema.ts'
+import type { NetworkPort } from '../network/network.port.ts'
+import type { StoragePort } from '../storage/storage.port.ts'
 import { shownMedia } from './devices/vm.media.ts'
 import { removalFinisher } from './devices/vm.removal.ts'
 import type { GuestAddresses } from './guest/addresses.ts'

@@ -1,10 +1,11 @@
 import type { Duplex } from 'node:stream'
-import type { DiskFile, UsedFile } from '../core/api/ports.ts'
 import type { PortVlan } from '../network/vlan.rules.ts'
+import type { DiskFile } from '../storage/storage.port.ts'
 import type { DiskBus, NicModel } from './devices/devices.schema.ts'
 import type { Hardware } from './domain-xml/spec.ts'
 import type { DiskLimits } from './hardware/hardware.schema.ts'
 import type { Layout } from './layout/layout.schema.ts'
+import type { UsedFile } from './vm.port.ts'
 import type { PowerState, VmAction, VmConfig } from './vm.schema.ts'
 
 /** A VM resolved to what the hypervisor needs: paths and bridges instead of ids. */

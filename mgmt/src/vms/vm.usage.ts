@@ -1,7 +1,7 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
-import type { UsagePort } from '../core/api/ports.ts'
 import type { SnapshotRecords } from './snapshots/snapshot.store.ts'
 import type { VmContext } from './vm.context.ts'
+import type { UsagePort } from './vm.port.ts'
 import type { PowerState } from './vm.schema.ts'
 import type { StoredVm, VmRecords } from './vm.store.ts'
 

@@ -1,10 +1,11 @@
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
-import type { Core, Requestor, VmMovePort } from '../../core/api/ports.ts'
+import type { Core, Requestor } from '../../core/api/ports.ts'
 import { recordKey } from '../../core/store/keys.ts'
 import { askPeer, runOnPeer } from '../../core/tasks/run-on-peer.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { VmMovePort } from '../../vms/migration/migration.port.ts'
 import type { Recommendation } from './balancing.schema.ts'
 
 /** A host that takes longer does not take part in this plan. */

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
-import type { Core, FailoverPort } from '../../core/api/ports.ts'
+import type { Core } from '../../core/api/ports.ts'
+import type { FailoverPort } from '../../vms/failover/failover.port.ts'
 import { distributorOf, silenceOf, type Times, type Watch } from './failover.rules.ts'
 import { type FailoverStore, leaseKey, type StoredLease } from './failover.store.ts'
 

@@ -1,5 +1,5 @@
-import type { OwnVm } from '../../core/api/ports.ts'
 import type { Store } from '../../core/store/store.ts'
+import type { OwnVm } from '../../vms/failover/failover.port.ts'
 import { onOneHost, type Reference } from '../placement/placement.ts'
 
 /** Something else than the VM itself may have changed: a pool, an image, a snapshot. */

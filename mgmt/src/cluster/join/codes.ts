@@ -1,4 +1,4 @@
-import type { SetupPort } from '../../core/api/ports.ts'
+import type { SetupPort } from '../../auth/setup.port.ts'
 import type { JoinCode } from '../cluster.schema.ts'
 
 const VALID_MS = 30 * 60_000

@@ -1,6 +1,6 @@
 import type { z } from 'zod'
+import type { SetupPort } from '../../auth/setup.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import type { SetupPort } from '../../core/api/ports.ts'
 import { parseEndpoint } from '../../core/lib/endpoint.ts'
 import { randomSecret, sameText } from '../../core/lib/secrets.ts'
 import type { HostAccess } from '../cluster.schema.ts'

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import type { MovingVm } from '../../core/api/placement.ts'
 import { newId } from '../../core/lib/id.ts'
 import { recordKey } from '../../core/store/keys.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { testCore } from '../../testing/core.ts'
 import { testSpec } from '../../testing/domain-spec.ts'
+import type { MovingVm } from '../placement/placement.port.ts'
 import { chooseOtherHost, judgeOtherHosts } from './other-host.ts'
 
 test('a VM is moved to a host that reaches the pools with its disks', async () => {

@@ -1,5 +1,4 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { ComingVm, MoveChoices, MoveTo, MovingVm, PlacementPort } from '../../core/api/placement.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import { compareVersions } from '../../host/updates/version.rules.ts'
@@ -9,6 +8,7 @@ import { whyHostCannotRun } from '../../vms/hardware/presets.rules.ts'
 import type { Vm, VmConfig } from '../../vms/vm.schema.ts'
 import { withRules } from '../placement/placement.affinity.ts'
 import { imagesMissingOn, neededImages } from '../placement/placement.images.ts'
+import type { ComingVm, MoveChoices, MoveTo, MovingVm, PlacementPort } from '../placement/placement.port.ts'
 import { type HostCapacity, placeVm, whyNotOn } from '../placement/placement.rules.ts'
 import {
   type AllHosts,

@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { text } from 'node:stream/consumers'
 import { connect } from 'node:tls'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { PeerStream } from '../../core/api/peers.ts'
 import { type TestHost, testCluster } from '../../testing/cluster.ts'
+import type { PeerStream } from '../cluster.port.ts'
 import { STREAM } from './streams.ts'
 
 let cluster: Awaited<ReturnType<typeof testCluster>>

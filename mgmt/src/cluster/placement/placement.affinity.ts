@@ -1,8 +1,8 @@
-import type { MovingVm } from '../../core/api/placement.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
 import { type Candidate, concerns, judgeHost, type Verdict } from '../affinity/affinity.rules.ts'
 import { locatedVms, ruleStore } from '../affinity/affinity.store.ts'
+import type { MovingVm } from './placement.port.ts'
 import type { HostCapacity } from './placement.rules.ts'
 
 /** What the placement rules say about each host for a VM; undefined when none applies to it. */

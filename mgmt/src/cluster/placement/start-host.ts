@@ -1,8 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { MovingVm } from '../../core/api/placement.ts'
 import type { Store } from '../../core/store/store.ts'
 import { chooseOtherHost } from '../peers/other-host.ts'
 import { candidate, verdictsFor } from './placement.affinity.ts'
+import type { MovingVm } from './placement.port.ts'
 import type { AllHosts } from './placement.ts'
 
 /**

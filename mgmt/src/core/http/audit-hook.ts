@@ -1,6 +1,21 @@
 import type { FastifyInstance, FastifyRequest, onSendHookHandler, preHandlerHookHandler } from 'fastify'
-import type { AuditStore } from '../../auth/audit.ts'
 import { forwardedBy } from './forwarded.ts'
+
+export interface AuditEntry {
+  /** Empty for a caller that is not authenticated. */
+  who: string
+  from: string
+  action: string
+  target: string
+  outcome: 'ok' | 'refused' | 'failed'
+  status: number
+  requestId: string
+}
+
+export interface AuditLog {
+  /** Returns false when the entry was dropped because there were too many unauthenticated requests. */
+  record(entry: AuditEntry): boolean
+}
 
 const MAX_TARGET = 200
 /** Chunks of an upload are not recorded, only its start and its completion. */
@@ -26,7 +41,7 @@ declare module 'fastify' {
  * Records every requested change and console session with its outcome when the response is sent, because the client may
  * disconnect before and the change takes place all the same.
  */
-export function auditRequests(app: FastifyInstance, audit: AuditStore): void {
+export function auditRequests(app: FastifyInstance, audit: AuditLog): void {
   let omitted = 0
   const leaveOut = (first: object) => {
     omitted += 1

@@ -1,10 +1,19 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import type { Identity } from '../../auth/authenticate.ts'
 import { ApiError } from '../api/errors.ts'
+import type { Principal } from '../api/http.ts'
 import { may, PERMISSIONS } from '../api/permissions.ts'
 import { sameText } from '../lib/secrets.ts'
 import { connectionOf } from './connections.ts'
 import { markAuthenticated } from './limits.ts'
+
+/** The caller of a request and its credentials. */
+export interface Identity {
+  principal: Principal
+  /** Expected value of `X-CSRF-Token`; only for sessions. */
+  csrfToken?: string
+  /** False once the session or token has expired or was revoked. */
+  alive: () => boolean
+}
 
 export interface GuardOptions {
   identify(request: FastifyRequest): Identity | undefined

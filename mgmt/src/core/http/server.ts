@@ -3,12 +3,17 @@ import type { SecureServerOptions } from 'node:http2'
 import type { Socket } from 'node:net'
 import Fastify, { type FastifyInstance, type FastifyServerOptions, LogController } from 'fastify'
 import type { Logger } from 'pino'
-import type { KeyPair } from '../../host/certificate/certificate.ts'
 import { ApiError } from '../api/errors.ts'
 import { errorBody, sendError } from './errors.ts'
 import { forwardedBy } from './forwarded.ts'
 import { BODY_LIMIT, limitConnections, limitRequests, MAX_HEADER_SIZE } from './limits.ts'
 import { withoutTrailingSlash } from './trailing-slash.ts'
+
+/** A private key and its certificate chain, in PEM. */
+export interface TlsKeyPair {
+  key: string
+  cert: string
+}
 
 /** Timeout of a TLS handshake, in milliseconds. */
 const HANDSHAKE_TIMEOUT_MS = 10_000
@@ -59,7 +64,7 @@ const options = (log: Logger): FastifyServerOptions => ({
  * The fastify instance. With a key pair: HTTPS with HTTP/2, and HTTP/1.1 for WebSockets and old clients on the same
  * port. Without one: plain HTTP/1.1, for tests and for development behind a proxy.
  */
-export function createServer(log: Logger, tls: KeyPair | undefined): FastifyInstance {
+export function createServer(log: Logger, tls: TlsKeyPair | undefined): FastifyInstance {
   if (tls === undefined) return Fastify({ ...options(log), http: { maxHeaderSize: MAX_HEADER_SIZE } })
   const secure = {
     ...options(log),

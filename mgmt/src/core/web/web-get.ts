@@ -3,7 +3,7 @@ import type { LookupFunction } from 'node:net'
 import { explainConnection } from '../../system/network/connection-error.ts'
 import { hostOf, httpGet, ProxyError, portOf } from '../../system/network/http-get.ts'
 import { ApiError } from '../api/errors.ts'
-import type { ProxyPort } from '../api/proxy.ports.ts'
+import type { ProxyPort } from './proxy.port.ts'
 
 const HEADERS_MS = 30_000
 const MAX_REDIRECTS = 10

@@ -1,5 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { CertificatePort, Core, Requestor } from '../../core/api/ports.ts'
+import type { Core, Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Challenges } from './acme.challenges.ts'
 import { millisecondsUntilValid } from './acme.dates.ts'
@@ -7,6 +7,7 @@ import type { AcmeDriver } from './acme.driver.ts'
 import { issuedAs, missingNames, namesToOrder } from './acme.rules.ts'
 import type { AcmeConfig } from './acme.schema.ts'
 import type { acmeStore } from './acme.store.ts'
+import type { CertificatePort } from './certificate.port.ts'
 
 export interface OrderContext {
   core: Pick<Core, 'tasks' | 'events' | 'log'>

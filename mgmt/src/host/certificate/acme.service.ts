@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
-import type { CertificatePort, Core, Requestor, Service } from '../../core/api/ports.ts'
+import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import { checkCaCertificates } from '../../core/lib/certificates.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Challenges } from './acme.challenges.ts'
@@ -17,6 +17,7 @@ import {
 } from './acme.rules.ts'
 import type { Acme, AcmeConfig, AcmeRecord, AcmeUpdate } from './acme.schema.ts'
 import { acmeStore } from './acme.store.ts'
+import type { CertificatePort } from './certificate.port.ts'
 
 export interface AcmeService extends Service {
   get(): Promise<{ acme: Acme; revision: number }>

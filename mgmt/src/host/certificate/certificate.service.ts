@@ -1,16 +1,11 @@
 import { z } from 'zod'
 import type { CertificateUpload } from '../../auth/auth.schema.ts'
-import type {
-  CertificateKeyPair,
-  CertificatePort,
-  ChangeExecutor,
-  ChangePort,
-  IdentityPort,
-  Requestor,
-} from '../../core/api/ports.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { ChangeExecutor, ChangePort } from '../changes/change.port.ts'
 import type { Change } from '../changes/change.schema.ts'
 import { checkedPair } from './certificate.check.ts'
 import { describeCertificate } from './certificate.describe.ts'
+import type { CertificateKeyPair, CertificatePort, IdentityPort } from './certificate.port.ts'
 import type { CertificateStore } from './certificate.ts'
 
 /** The certificate of this service, and ways to replace it. */

@@ -1,7 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { ChangeExecutor, ChangePort, Core, Requestor, Service } from '../../core/api/ports.ts'
+import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
+import type { ChangeExecutor, ChangePort } from './change.port.ts'
 import {
   afterRestart,
   type ChangeEvent,

@@ -1,6 +1,6 @@
-import type { ChangeExecutor } from '../../core/api/ports.ts'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
 import { readBootId } from '../../system/machine/machine-id.ts'
+import type { ChangeExecutor } from './change.port.ts'
 import { changeRoutes } from './change.routes.ts'
 import type { ChangeKind } from './change.schema.ts'
 import { type ChangeService, createChangeService } from './change.service.ts'

@@ -1,7 +1,10 @@
+import type { NeighbourPort } from '../../cluster/cluster.port.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { Core, HostPort, NeighbourPort, Requestor, StoragePort } from '../../core/api/ports.ts'
+import type { Core, Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { poolInLabel } from '../../storage/encryption/encryption.rules.ts'
+import type { PoolPort } from '../../storage/storage.port.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import type { DiskDriver } from './disk.driver.ts'
 import { contentsOf, type Disk, idOf, isSeenByOthers, partnersOf, requireUnused, userOf } from './disk.rules.ts'
 import type { HostDisk, ReleaseDisk, WipeDisk } from './disk.schema.ts'
@@ -22,7 +25,7 @@ export interface DiskService {
 interface DiskPorts {
   readonly hosts: HostPort
   readonly neighbours: NeighbourPort
-  readonly storage: Pick<StoragePort, 'poolsOnDisks'>
+  readonly storage: Pick<PoolPort, 'poolsOnDisks'>
 }
 
 export function createDiskService(

@@ -2,10 +2,12 @@ import type { KeyObject } from 'node:crypto'
 import type { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { Core, ExtensionPort, HostPort } from '../../core/api/ports.ts'
+import type { Core } from '../../core/api/ports.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import { compareVersions } from '../updates/version.rules.ts'
 import type { ExtensionDriver } from './extension.driver.ts'
 import type { ExtensionPeers } from './extension.peers.ts'
+import type { ExtensionPort } from './extension.port.ts'
 import { ExtensionName, type HostExtension } from './extension.schema.ts'
 
 export interface ExtensionService extends ExtensionPort {

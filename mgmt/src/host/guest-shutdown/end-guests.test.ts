@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { GuestPort } from '../../core/api/ports.ts'
+import type { GuestPort } from '../../vms/vm.port.ts'
 import { endGuests } from './end-guests.ts'
 
 const LONG = { deadlineMs: 10_000, pollMs: 5 }

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { GuestPort } from '../../core/api/ports.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { GuestPort } from '../../vms/vm.port.ts'
 
 export interface GuestShutdownTimes {
   /** Milliseconds that all guests have in total before they are forced off. */

@@ -1,7 +1,7 @@
-import type { GuestPort } from '../../core/api/ports.ts'
 import { mayRunDomains } from '../../system/libvirt/libvirt-files.ts'
 import { Virsh } from '../../system/libvirt/virsh.ts'
 import { writeToConsoles } from '../../system/machine/consoles.ts'
+import type { GuestPort } from '../../vms/vm.port.ts'
 import { endGuests } from './end-guests.ts'
 import { createLinuxGuestShutdownDriver } from './guest-shutdown.driver.linux.ts'
 

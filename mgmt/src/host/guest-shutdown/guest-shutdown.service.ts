@@ -1,7 +1,9 @@
 import { notFound } from '../../core/api/errors.ts'
-import type { Core, GuestPort, GuestShutdownPort } from '../../core/api/ports.ts'
+import type { Core } from '../../core/api/ports.ts'
+import type { GuestPort } from '../../vms/vm.port.ts'
 import { endGuests } from './end-guests.ts'
 import type { GuestShutdownDriver } from './guest-shutdown.driver.ts'
+import type { GuestShutdownPort } from './guest-shutdown.port.ts'
 import type { GuestShutdown } from './guest-shutdown.schema.ts'
 
 export interface GuestShutdownPorts {

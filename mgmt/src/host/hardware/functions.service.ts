@@ -1,7 +1,8 @@
 import { notFound } from '../../core/api/errors.ts'
-import type { Core, HostPort, Service } from '../../core/api/ports.ts'
+import type { Core, Service } from '../../core/api/ports.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { kindPrefix } from '../../core/store/keys.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import type { FunctionsDriver } from './functions.driver.ts'
 import { VirtualFunctions } from './inventory.schema.ts'
 

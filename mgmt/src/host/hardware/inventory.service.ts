@@ -1,5 +1,5 @@
 import { notFound } from '../../core/api/errors.ts'
-import type { HostPort } from '../../core/api/ports.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import type { InventoryDriver } from './inventory.driver.ts'
 import type { Inventory } from './inventory.schema.ts'
 

@@ -1,14 +1,8 @@
 import { withDeadline } from '../../core/lib/deadline.ts'
+import type { HealthReport } from './health.port.ts'
 
 /** Rejects when something is wrong; the message is for the log and for administrators. */
 export type HealthCheck = () => Promise<void>
-
-export interface HealthReport {
-  status: 'ok' | 'degraded'
-  version: string
-  /** One entry per check; null means healthy. */
-  checks: Record<string, string | null>
-}
 
 export interface Health {
   /** All checks with reasons, run at most once per `maxAgeMs`. */

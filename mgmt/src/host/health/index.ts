@@ -1,2 +1,2 @@
-export { createHealth, type Health, type HealthCheck, type HealthReport } from './health.ts'
+export { createHealth, type Health, type HealthCheck } from './health.ts'
 export { createSupervisor, type Supervisor } from './supervisor.ts'

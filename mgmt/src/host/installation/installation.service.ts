@@ -1,8 +1,9 @@
 import { planId } from '../../../../installer/execute/plan-id.ts'
 import { type Facts, planWords, revealed, stepWords } from '../../../../installer/planning.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import type { Core, HostPort, Requestor } from '../../core/api/ports.ts'
+import type { Core, Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import type { InstallationDriver } from './installation.driver.ts'
 import { decide, diskView, whole } from './installation.rules.ts'
 import type {

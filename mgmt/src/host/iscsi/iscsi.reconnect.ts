@@ -1,4 +1,5 @@
-import type { Core, HostPort, Service } from '../../core/api/ports.ts'
+import type { Core, Service } from '../../core/api/ports.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import type { IscsiDriver } from './iscsi.driver.ts'
 import { parsePortal, portalText } from './iscsi.rules.ts'
 import type { iscsiStore, StoredTarget } from './iscsi.store.ts'

@@ -1,7 +1,9 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { Core, HostPort, Requestor, Service, StoragePort } from '../../core/api/ports.ts'
+import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import type { PoolPort } from '../../storage/storage.port.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import type { IscsiDriver, Session } from './iscsi.driver.ts'
 import { keepConnected } from './iscsi.reconnect.ts'
 import { connectionState, parsePortal, poolOn, portalText, usablePortals, usedText } from './iscsi.rules.ts'
@@ -64,7 +66,7 @@ export function createIscsiService(
   core: Pick<Core, 'hostStore' | 'tasks' | 'log'>,
   driver: IscsiDriver,
   hosts: HostPort,
-  storage: () => Pick<StoragePort, 'poolsOnDisks'>,
+  storage: () => Pick<PoolPort, 'poolsOnDisks'>,
   { retryMs = 30_000 }: { retryMs?: number } = {},
 ): IscsiService {
   const store = iscsiStore(core.hostStore)

@@ -1,5 +1,6 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { Core, HostPort } from '../../core/api/ports.ts'
+import type { Core } from '../../core/api/ports.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import type { KeyboardDriver } from './keyboard.driver.ts'
 import { LAYOUTS } from './keyboard.rules.ts'
 import type { HostKeyboard } from './keyboard.schema.ts'

@@ -1,6 +1,7 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { Core, HostPort, Service } from '../../core/api/ports.ts'
+import type { Core, Service } from '../../core/api/ports.ts'
 import { checkCaCertificates } from '../../core/lib/certificates.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import type { ForwardDriver } from './forward.driver.ts'
 import type { Forward, ForwardConfig, ForwardState } from './forward.schema.ts'
 import { forwardStore } from './forward.store.ts'

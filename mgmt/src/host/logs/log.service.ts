@@ -1,6 +1,6 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import { decodePageToken, encodePageToken } from '../../core/api/page.ts'
-import type { HostPort } from '../../core/api/ports.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import type { LogDriver } from './log.driver.ts'
 import { LogCursor, type LogEntry, type LogFilter, type LogPage, type LogQuery, type LogSources } from './log.schema.ts'
 

@@ -1,15 +1,11 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type {
-  Core,
-  GuestPort,
-  GuestShutdownPort,
-  HostPort,
-  MaintenancePort,
-  Requestor,
-  Service,
-} from '../../core/api/ports.ts'
+import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { GuestPort } from '../../vms/vm.port.ts'
+import type { GuestShutdownPort } from '../guest-shutdown/guest-shutdown.port.ts'
+import type { HostPort } from '../overview/host.port.ts'
+import type { MaintenancePort } from './maintenance.port.ts'
 import type { MaintenanceOutlook } from './maintenance.schema.ts'
 import { type MaintenanceRecord, maintenanceStore } from './maintenance.store.ts'
 

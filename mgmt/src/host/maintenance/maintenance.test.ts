@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { GuestShutdownPort } from '../../core/api/ports.ts'
 import { type TestCore, testCore } from '../../testing/core.ts'
+import type { GuestShutdownPort } from '../guest-shutdown/guest-shutdown.port.ts'
 import { createMaintenanceService, type MaintenanceService } from './maintenance.service.ts'
 
 const BY = { name: 'admin' }

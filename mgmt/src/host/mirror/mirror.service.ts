@@ -1,7 +1,8 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { Core, HostPort, Requestor, Service } from '../../core/api/ports.ts'
+import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import { type MirrorDriver, ReplaceError, type ReplaceProblem } from './mirror.driver.ts'
 import { followRebuild } from './mirror.rebuild.ts'
 import {

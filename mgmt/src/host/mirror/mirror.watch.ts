@@ -1,4 +1,5 @@
-import type { Core, HostPort } from '../../core/api/ports.ts'
+import type { Core } from '../../core/api/ports.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import type { MirrorDriver } from './mirror.driver.ts'
 import type { MirrorArray } from './mirror.parse.ts'
 import { lostOf, stateOf, visibleOf } from './mirror.rules.ts'

@@ -1,6 +1,7 @@
 import { passwordIn, withPasswordHash } from '../../../../installer/answers.fill.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { Core, HostPort, Service } from '../../core/api/ports.ts'
+import type { Core, Service } from '../../core/api/ports.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import { type MachineList, machineList } from './machines.ts'
 import { checkNames, validateAnswerFile } from './pxe.answer-file.ts'
 import type { PxeDriver } from './pxe.driver.ts'

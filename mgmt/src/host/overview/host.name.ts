@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
-import type { ChangeExecutor, ChangePort, Requestor } from '../../core/api/ports.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { ChangeExecutor, ChangePort } from '../changes/change.port.ts'
 import type { Change } from '../changes/change.schema.ts'
 import type { HostUpdate } from './host.schema.ts'
 import type { HostService } from './host.service.ts'

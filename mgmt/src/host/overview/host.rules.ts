@@ -1,5 +1,5 @@
-import type { HostCounters } from '../../core/api/monitoring.ports.ts'
 import type { Point } from '../../core/metrics/history.ts'
+import type { HostCounters } from '../../monitoring.port.ts'
 import type { HostSample } from './host.driver.ts'
 import type { HOST_SERIES, Host, HostAction, Virtualisation } from './host.schema.ts'
 

@@ -1,30 +1,25 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Metrics } from '../../core/api/common.schema.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { HostCounters } from '../../core/api/monitoring.ports.ts'
-import type {
-  Core,
-  GuestShutdownPort,
-  HostPort,
-  MaintenancePort,
-  PlatformPort,
-  Requestor,
-  Service,
-  UsagePort,
-} from '../../core/api/ports.ts'
+import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import type { SilentHost } from '../../core/api/silent-host.ts'
 import { FINE_SECONDS } from '../../core/metrics/history.ts'
 import { withFreeName } from '../../core/store/own.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import type { HostCounters } from '../../monitoring.port.ts'
+import type { HostUsagePort } from '../../vms/vm.port.ts'
+import type { GuestShutdownPort } from '../guest-shutdown/guest-shutdown.port.ts'
+import type { MaintenancePort } from '../maintenance/maintenance.port.ts'
 import type { HostDriver } from './host.driver.ts'
 import { HostMonitor } from './host.monitor.ts'
+import type { HostPort, PlatformPort } from './host.port.ts'
 import { actionTitle, countersOf, virtualisationOf, visibleState, whyNotAct, whyNotConfirmed } from './host.rules.ts'
 import type { Host, HostAction } from './host.schema.ts'
 import { silentView } from './host.silent.ts'
 import { type HostRecord, hostStore, validHostName } from './host.store.ts'
 
 export interface HostPorts {
-  usage: Pick<UsagePort, 'vmsOnHost'>
+  usage: HostUsagePort
   guestShutdown: GuestShutdownPort
   maintenance: Pick<MaintenancePort, 'stateOf'>
 }

@@ -1,5 +1,5 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { HostPort } from '../../core/api/ports.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import { KeyError, type KeyProblem, type SecurityDriver, type SecurityFacts } from './security.driver.ts'
 import { systemStateOf, tpmBindingOf, whyNotBind, whyNotEnrol, whyNotRenew } from './security.rules.ts'
 import type { HostSecurity } from './security.schema.ts'

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { Core, HostPort } from '../../core/api/ports.ts'
+import type { Core } from '../../core/api/ports.ts'
+import type { HostPort } from '../overview/host.port.ts'
 import type { TimeDriver } from './time.driver.ts'
 import type { HostTime, TimeConfig } from './time.schema.ts'
 

@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
-import { NO_PROXY, type ProxyPort } from '../../core/api/proxy.ports.ts'
+import { NO_PROXY, type ProxyPort } from '../../core/web/proxy.port.ts'
 import { webGet } from '../../core/web/web-get.ts'
 
 /** A server that sends nothing for this long has stalled. */

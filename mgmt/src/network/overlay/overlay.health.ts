@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ClusterPort, Core } from '../../core/api/ports.ts'
+import type { ClusterPort } from '../../cluster/cluster.port.ts'
+import type { Core } from '../../core/api/ports.ts'
 import type { OverlayDriver } from './overlay.driver.ts'
 
 /** What is wrong with all overlay networks on this host. */

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import type { UsagePort } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import { recordKey } from '../../core/store/keys.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
 import type { Store } from '../../core/store/store.ts'
 import { testCore } from '../../testing/core.ts'
 import { clusterOf, type Member } from '../../testing/networks.ts'
+import type { UsagePort } from '../../vms/vm.port.ts'
 import { createSimNetworks } from '../network.driver.sim.ts'
 import { withOtherHosts } from '../network.rules.ts'
 import type { NetworkConfig } from '../network.schema.ts'
@@ -18,7 +18,7 @@ const config: NetworkConfig = { type: 'overlay', description: '', subnet: '10.88
 async function startHost(store: Store, lookEveryMs = 60_000) {
   const core = testCore(store)
   const [networks, overlay] = [createSimNetworks(), createSimOverlay()]
-  const usage = { usersOfNetwork: () => [] } as Partial<UsagePort> as UsagePort
+  const usage = { usersOfNetwork: () => [] }
   const members: Member[] = [{ id: core.hostId, name: 'alpha', status: 'online' }]
   const ports = { usage, cluster: clusterOf(members) }
   const service = createNetworkService(core, { networks, overlay }, ports, { lookEveryMs })

@@ -1,5 +1,6 @@
+import type { ClusterPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import type { ClusterPort, Core, Service } from '../../core/api/ports.ts'
+import type { Core, Service } from '../../core/api/ports.ts'
 import { follow } from '../../core/store/follow.ts'
 import { kindPrefix } from '../../core/store/keys.ts'
 import type { OverlayConfig } from '../nat.rules.ts'

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
-import type { ArchivePort } from '../../core/api/ports.ts'
 import { decodeDescriptor, MAX_DESCRIPTOR_BYTES, tooLarge } from '../content/exported-vm.rules.ts'
 import type { ImageService } from '../images/image.service.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import { checkComplete } from '../storage.rules.ts'
 import { createUploadEnd } from '../uploads/upload.end.ts'
+import type { ArchivePort } from './archive.port.ts'
 import { createArchiveCopies } from './copies.ts'
 import {
   DESCRIBE_MS,

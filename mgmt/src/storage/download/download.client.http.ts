@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { pipeline, Transform } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
-import { NO_PROXY, type ProxyPort } from '../../core/api/proxy.ports.ts'
+import { NO_PROXY, type ProxyPort } from '../../core/web/proxy.port.ts'
 import { TEMPORARY_STATUSES, type WebResponse, webGet } from '../../core/web/web-get.ts'
 import { publicServersOnly } from './address.guard.ts'
 import type { DownloadClient, DownloadOptions } from './download.client.ts'

@@ -1,5 +1,6 @@
-import type { DiskFile, VolumeLayer } from '../../core/api/ports.ts'
 import type { VolumeRef } from '../storage.driver.ts'
+import type { DiskFile } from '../storage.port.ts'
+import type { VolumeLayer } from '../volumes/layer.port.ts'
 
 export const STATES = ['memory', 'firmware', 'tpm'] as const
 

@@ -1,8 +1,8 @@
 import { basename, join } from 'node:path'
 import { ApiError } from '../../core/api/errors.ts'
-import type { VolumeLayer } from '../../core/api/ports.ts'
 import * as files from '../../system/files/files.ts'
 import type { DiskFile, VolumeRef } from '../storage.driver.ts'
+import type { VolumeLayer } from '../volumes/layer.port.ts'
 import { type LayerDriver, STATES, type StateDriver } from './layer.driver.ts'
 import { baseOf, movedWith, OWNER } from './volume.files.ts'
 

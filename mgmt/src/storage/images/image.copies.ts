@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { Requestor, StoragePort } from '../../core/api/ports.ts'
+import type { Requestor } from '../../core/api/ports.ts'
 import { counted } from '../../core/lib/counted.ts'
 import { newId } from '../../core/lib/id.ts'
 import { type Participant, sharedWork } from '../../core/lib/shared-work.ts'
@@ -9,6 +9,7 @@ import { withFreeName } from '../../core/store/own.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { refOf, refuseUsed, type StorageContext } from '../storage.context.ts'
+import type { ImagePort } from '../storage.port.ts'
 import { checkDeclaredSize, notReady } from '../storage.rules.ts'
 import type { StoredImage } from '../storage.store.ts'
 import { scratchFiles } from '../uploads/upload.scratch.ts'
@@ -17,7 +18,7 @@ import type { ImageContent, ImagePeers } from './image.peers.ts'
 import type { ImageService } from './image.service.ts'
 
 /** Copies images to other pools, so that each host can use those of all others. */
-export interface ImageCopies extends Pick<StoragePort, 'bringImage'> {
+export interface ImageCopies extends Pick<ImagePort, 'bringImage'> {
   /** Copies an image to a pool that this host uses. */
   copy(imageId: string, poolId: string, requestor: Requestor): Promise<Task>
   /** Deletes the copy in a pool. The original stays. */

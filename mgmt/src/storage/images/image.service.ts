@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { StoragePort } from '../../core/api/ports.ts'
 import { refOf, refuseLocked, refuseUsed, type StorageContext, taskOn } from '../storage.context.ts'
+import type { ImagePort } from '../storage.port.ts'
 import { notReady } from '../storage.rules.ts'
 import type { BootFirmware, Image, ImageKind } from '../storage.schema.ts'
 import type { StoredImage, StoredUpload } from '../storage.store.ts'
@@ -22,7 +22,7 @@ export interface Verified {
   copyOf?: string
 }
 
-export interface ImageService extends Pick<StoragePort, 'imageForVm' | 'describeImage' | 'shownImage' | 'imageHere'> {
+export interface ImageService extends Pick<ImagePort, 'imageForVm' | 'describeImage' | 'shownImage' | 'imageHere'> {
   /** Those of this host, without the copies of others. */
   list(): Promise<StoredImage[]>
   get(id: string): Promise<StoredImage>

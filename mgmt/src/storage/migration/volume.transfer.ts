@@ -1,18 +1,20 @@
 import { Readable } from 'node:stream'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
+import type { PeerPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import type { PeerPort, SentVolume, StoragePort } from '../../core/api/ports.ts'
 import { counted } from '../../core/lib/counted.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { emptyQcow2 } from '../content/qcow2.rules.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import { refOf, refuseUsed, type StorageContext } from '../storage.context.ts'
 import { type DiskFile, hasFiles } from '../storage.driver.ts'
+import type { StoragePort } from '../storage.port.ts'
 import { freeSpaceIn, noSpace, spareIn } from '../storage.rules.ts'
 import { scratchFiles } from '../uploads/upload.scratch.ts'
 import { builtOn } from '../volumes/layer.service.ts'
 import { Provisioning } from '../volumes/provisioning.schema.ts'
+import type { SentVolume } from './move.port.ts'
 
 /** The reply of a host that has received a volume. */
 export const ReceivedVolume = z.strictObject({

@@ -1,11 +1,12 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { Core, StoragePort } from '../../core/api/ports.ts'
+import type { Core } from '../../core/api/ports.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
 import { withFreeName } from '../../core/store/own.ts'
 import { saysLocked } from '../encryption/encryption.rules.ts'
 import { keysOf } from '../encryption/pool-keys.ts'
 import { refOf } from '../storage.context.ts'
 import { hasFiles, type PoolDriver, type VolumeDriver } from '../storage.driver.ts'
+import type { PoolPort } from '../storage.port.ts'
 import { poolProblem, refuseThick } from '../storage.rules.ts'
 import type { Pool } from '../storage.schema.ts'
 import type { StorageRecords, StoredPool } from '../storage.store.ts'
@@ -41,7 +42,7 @@ export interface PoolService {
   get(id: string): Promise<Pool>
   /** Throws `not_found`. */
   revisionOf(id: string): Promise<number>
-  onDisks: StoragePort['poolsOnDisks']
+  onDisks: PoolPort['poolsOnDisks']
 }
 
 /** The state of a pool as measured now or last. */

@@ -1,7 +1,7 @@
-import type { ExtensionPort } from '../../core/api/ports.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { PoolOnDisks } from '../../host/disks/disk.rules.ts'
+import type { ExtensionPort } from '../../host/extensions/extension.port.ts'
 import { createDirPool } from '../driver/pool.driver.dir.ts'
 import type { Encryption, PoolKeys } from '../encryption/encrypted-disks.ts'
 import { withEncryption } from '../encryption/pool.type.encrypted.ts'

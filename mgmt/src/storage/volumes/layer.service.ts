@@ -1,7 +1,7 @@
-import type { LayerPort, VolumeLayer } from '../../core/api/ports.ts'
 import { asHere, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
 import { checkNewVolume, spareIn } from '../storage.rules.ts'
+import type { LayerPort, VolumeLayer } from './layer.port.ts'
 import { undoVolume } from './volume.undo.ts'
 
 /** With less, a guest that writes would pause again at once. */

@@ -1,5 +1,5 @@
+import type { PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import type { PlacementPort } from '../../core/api/placement.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { MigrationService } from '../migration/index.ts'

@@ -1,7 +1,7 @@
 import { notFound } from '../../core/api/errors.ts'
-import type { UsagePort } from '../../core/api/ports.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmContext } from '../vm.context.ts'
+import type { UsagePort } from '../vm.port.ts'
 
 /**
  * Copies a volume while its VM writes to it: from a snapshot, which exists as long as the copy takes. The next start of

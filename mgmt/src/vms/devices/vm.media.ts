@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { StoragePort } from '../../core/api/ports.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { ImagePort } from '../../storage/storage.port.ts'
 import type { StepTools } from '../lifecycle/vm.steps.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -27,17 +27,17 @@ export const imagesOf = ({ cdromImageId, driversImageId }: Media): string[] =>
   [cdromImageId, driversImageId].flatMap(id => id ?? [])
 
 /** As users know them. */
-export function shownMedia<T extends { config: VmConfig }>(record: T, storage: Pick<StoragePort, 'shownImage'>): T {
+export function shownMedia<T extends { config: VmConfig }>(record: T, storage: Pick<ImagePort, 'shownImage'>): T {
   const config = changed(record.config, storage.shownImage)
   return config === record.config ? record : { ...record, config }
 }
 
 /** As this host knows them, as far as it has them. */
-export const mediaHere = <T extends Media>(wanted: T, storage: Pick<StoragePort, 'imageHere'>): T =>
+export const mediaHere = <T extends Media>(wanted: T, storage: Pick<ImagePort, 'imageHere'>): T =>
   changed(wanted, storage.imageHere)
 
 /** Whether this host has an image. */
-export const isImageHere = async (imageId: string, storage: Pick<StoragePort, 'imageForVm'>): Promise<boolean> =>
+export const isImageHere = async (imageId: string, storage: Pick<ImagePort, 'imageForVm'>): Promise<boolean> =>
   await storage.imageForVm(imageId).then(
     () => true,
     error => {

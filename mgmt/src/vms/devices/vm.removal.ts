@@ -1,4 +1,5 @@
-import type { Core, StoragePort } from '../../core/api/ports.ts'
+import type { Core } from '../../core/api/ports.ts'
+import type { VolumePort } from '../../storage/storage.port.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
 import type { SpecOf } from '../lifecycle/vm.spec.ts'
 import type { VmDriver } from '../vm.driver.ts'
@@ -9,7 +10,7 @@ export interface RemovalTools {
   core: Pick<Core, 'events'>
   records: VmRecords
   driver: Pick<VmDriver, 'get' | 'define'>
-  storage: Pick<StoragePort, 'volumeForVm' | 'keepLimits' | 'deleteVolume'>
+  storage: Pick<VolumePort, 'volumeForVm' | 'keepLimits' | 'deleteVolume'>
   specOf: SpecOf
 }
 

@@ -1,6 +1,5 @@
+import type { ComingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import type { ComingVm, PlacementPort } from '../../core/api/placement.ts'
-import type { FailoverPort } from '../../core/api/ports.ts'
 import { kindPrefix, recordKey } from '../../core/store/keys.ts'
 import { ARRIVALS, type Arrival, arrivalStore, Owned } from '../migration/arrival.store.ts'
 import { toMove } from '../migration/departure.ts'
@@ -11,6 +10,7 @@ import { isOff } from '../power/vm.power.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
+import type { FailoverPort } from './failover.port.ts'
 import { createKeptStates } from './kept-states.ts'
 
 const unavailable = () => new ApiError('unavailable', 'The virtualisation service of the host does not respond.')

@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { ArchivedFile, ArchivePort } from '../../core/api/ports.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { ArchivedFile, ArchivePort } from '../../storage/archive/archive.port.ts'
 import { isOvf } from '../../storage/content/exported-vm.rules.ts'
 import { parseManifest } from '../ovf/manifest.rules.ts'
 import { fileFinder } from './files.rules.ts'

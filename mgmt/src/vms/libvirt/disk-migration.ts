@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
-import type { DiskFile } from '../../core/api/ports.ts'
+import type { DiskFile } from '../../storage/storage.port.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import * as disks from '../../system/libvirt/virsh-disks.ts'
 import { el, writeXml } from '../domain-xml/el.ts'

@@ -1,13 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
-import type {
-  HostPort,
-  ImageForVm,
-  MaintenancePort,
-  NetworkPort,
-  PlatformPort,
-  StoragePort,
-} from '../../core/api/ports.ts'
+import type { MaintenancePort } from '../../host/maintenance/maintenance.port.ts'
+import type { HostPort, PlatformPort } from '../../host/overview/host.port.ts'
+import type { NetworkPort } from '../../network/network.port.ts'
+import type { ImageForVm, StoragePort } from '../../storage/storage.port.ts'
 import type { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
 import { type Booting, whyNotTheseBuses } from '../devices/devices.rules.ts'
 import type { DiskBus } from '../devices/devices.schema.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { StoragePort } from '../../core/api/ports.ts'
 import { recordStore } from '../../core/store/records.ts'
+import type { StoragePort } from '../../storage/storage.port.ts'
 import { testCore } from '../../testing/core.ts'
 import { BY, testVms, wanted } from '../../testing/vms.ts'
 import { VmConfig } from '../vm.schema.ts'

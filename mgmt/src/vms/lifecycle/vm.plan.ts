@@ -1,5 +1,6 @@
 import type { z } from 'zod'
-import type { ArchivedFile, DiskFile } from '../../core/api/ports.ts'
+import type { ArchivedFile } from '../../storage/archive/archive.port.ts'
+import type { DiskFile } from '../../storage/storage.port.ts'
 import type { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
 import { busOf } from '../devices/devices.rules.ts'
 import type { DiskLimits } from '../hardware/hardware.schema.ts'

@@ -1,4 +1,5 @@
-import type { NetworkPort, StoragePort } from '../../core/api/ports.ts'
+import type { NetworkPort } from '../../network/network.port.ts'
+import type { StoragePort } from '../../storage/storage.port.ts'
 import { busOf, modelOf } from '../devices/devices.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
 import type { VmConfig } from '../vm.schema.ts'

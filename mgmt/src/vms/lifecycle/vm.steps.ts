@@ -1,7 +1,7 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { StoragePort } from '../../core/api/ports.ts'
 import { together } from '../../core/lib/together.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { StoragePort } from '../../storage/storage.port.ts'
 import { storedBus } from '../devices/devices.rules.ts'
 import type { Layouts } from '../layout/layouts.ts'
 import type { VmDriver } from '../vm.driver.ts'

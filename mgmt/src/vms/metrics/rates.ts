@@ -1,4 +1,4 @@
-import type { VmCounters } from '../../core/api/monitoring.ports.ts'
+import type { VmCounters } from '../../monitoring.port.ts'
 import type { VmSample } from '../vm.driver.ts'
 import type { VmPoint } from './series.ts'
 

@@ -3,7 +3,7 @@ import { dirname } from 'node:path'
 import { promisify } from 'node:util'
 import { gunzip, gzip } from 'node:zlib'
 import { ApiError } from '../../core/api/errors.ts'
-import type { LayerPort } from '../../core/api/ports.ts'
+import type { LayerPort } from '../../storage/volumes/layer.port.ts'
 import type { FirmwareFiles, VmDriver } from '../vm.driver.ts'
 
 /** Both together: one commit takes little longer, and they have a few kilobytes. */

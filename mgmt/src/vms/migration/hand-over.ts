@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { SentVolume } from '../../core/api/ports.ts'
 import { recordKey } from '../../core/store/keys.ts'
 import type { Condition, Operation } from '../../core/store/store.ts'
+import type { SentVolume } from '../../storage/migration/move.port.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'

@@ -1,5 +1,5 @@
-import type { StreamPort } from '../../core/api/peers.ts'
-import type { ComingVm, PlacementPort } from '../../core/api/placement.ts'
+import type { StreamPort } from '../../cluster/cluster.port.ts'
+import type { ComingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream'
 import { z } from 'zod'
+import type { StreamPort } from '../../cluster/cluster.port.ts'
 import { ApiError, ErrorBody } from '../../core/api/errors.ts'
-import type { StreamPort } from '../../core/api/peers.ts'
 import { readLine } from '../../core/lib/read-line.ts'
 import type { MoveChannel } from '../vm.driver.ts'
 

@@ -1,4 +1,4 @@
-import type { PlacementPort } from '../../core/api/placement.ts'
+import type { PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { chainIn } from '../snapshots/snapshot.context.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'

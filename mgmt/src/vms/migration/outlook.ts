@@ -1,6 +1,6 @@
-import type { ComingVm } from '../../core/api/placement.ts'
-import type { VmOutlook } from '../../core/api/ports.ts'
+import type { ComingVm } from '../../cluster/placement/placement.port.ts'
 import type { StoredVm } from '../vm.store.ts'
+import type { VmOutlook } from './migration.port.ts'
 import type { VmMoveOptions } from './migration.schema.ts'
 
 /** Bytes that earlier VMs of the same maintenance copy into each pool, by its id. */

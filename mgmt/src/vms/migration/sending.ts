@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import type { StreamPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import type { StreamPort } from '../../core/api/peers.ts'
 import { recordKey } from '../../core/store/keys.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import type { VmContext } from '../vm.context.ts'

@@ -1,6 +1,6 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { UsagePort } from '../../core/api/ports.ts'
 import type { VmContext } from '../vm.context.ts'
+import type { UsagePort } from '../vm.port.ts'
 import { VM_RULES } from '../vm.rules.ts'
 import type { PowerState } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'

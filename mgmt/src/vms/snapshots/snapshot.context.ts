@@ -1,5 +1,6 @@
-import type { DiskFile, StoragePort, VolumeLayer } from '../../core/api/ports.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { DiskFile, StoragePort } from '../../storage/storage.port.ts'
+import type { VolumeLayer } from '../../storage/volumes/layer.port.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { FirmwareFiles, ObservedVm } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'

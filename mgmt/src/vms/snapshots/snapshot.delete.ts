@@ -1,4 +1,4 @@
-import type { DiskFile } from '../../core/api/ports.ts'
+import type { DiskFile } from '../../storage/storage.port.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
 import type { Move, StoredSnapshot } from './snapshot.store.ts'

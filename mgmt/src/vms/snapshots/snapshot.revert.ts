@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { DiskFile } from '../../core/api/ports.ts'
 import { recordKey } from '../../core/store/keys.ts'
+import type { DiskFile } from '../../storage/storage.port.ts'
 import { newGeneration } from '../devices/identity.ts'
 import { replacing } from '../hardware/hardware.rules.ts'
 import { startVm } from '../power/vm.power.ts'

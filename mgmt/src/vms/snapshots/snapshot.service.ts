@@ -1,6 +1,7 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import type { Requestor, StoragePort } from '../../core/api/ports.ts'
+import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import type { StoragePort } from '../../storage/storage.port.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
 import { whyNoMemory } from '../hardware/hardware.rules.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'

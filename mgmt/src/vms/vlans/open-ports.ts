@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
-import type { NetworkPort } from '../../core/api/ports.ts'
+import type { NetworkPort } from '../../network/network.port.ts'
 import type { VmContext } from '../vm.context.ts'
 import { hasOpenPort } from './open-ports.rules.ts'
 

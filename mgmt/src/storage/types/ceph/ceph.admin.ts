@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { ApiError } from '../../../core/api/errors.ts'
-import type { ExtensionPort } from '../../../core/api/ports.ts'
+import type { ExtensionPort } from '../../../host/extensions/extension.port.ts'
 import type { Administration } from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import type { PoolRef } from '../pool.types.ts'

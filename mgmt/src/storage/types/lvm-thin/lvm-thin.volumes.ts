@@ -1,11 +1,11 @@
 import { ApiError } from '../../../core/api/errors.ts'
-import type { VolumeLayer } from '../../../core/api/ports.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
 import * as files from '../../../system/files/files.ts'
 import { inspectFile } from '../../content/content.rules.ts'
 import { runInspection } from '../../content/inspection.ts'
 import type { ReadAt } from '../../driver/volume.files.ts'
 import type { DiskFile, Space } from '../../storage.driver.ts'
+import type { VolumeLayer } from '../../volumes/layer.port.ts'
 import { nameOf, type Part, partOf } from './lvm-thin.rules.ts'
 
 /** A logical volume of ours, in its current state. */

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type { Logger } from 'pino'
 import { ApiError } from '../../../core/api/errors.ts'
-import type { IdentityPort } from '../../../core/api/ports.ts'
+import type { IdentityPort } from '../../../host/certificate/certificate.port.ts'
 import { enterScreen, readLogin, sendResult } from './vencrypt.ts'
 
 /** The usual port of VNC. */

@@ -43,6 +43,12 @@ export interface MoveChoices {
   pools: { id: string; name: string; shared: boolean; availableBytes: number; encrypted?: boolean }[]
 }
 
+export interface ComingVm {
+  readonly hostId: string
+  readonly cpus: number
+  readonly memoryMiB: number
+}
+
 /** Chooses hosts, for other features. `coming` are VMs that are on their way to a host, and count as if they ran there. */
 export interface PlacementPort {
   /** Another host that can take a VM of this one. Throws `illegal_state` with what stands against it. */
@@ -69,10 +75,4 @@ export interface PlacementPort {
   hostToStartOn(vm: MovingVm): Promise<string | undefined>
   /** The x86-64 level that the processors of all hosts have; undefined on a single host, or while it is unknown. */
   commonCpuLevel(): number | undefined
-}
-
-export interface ComingVm {
-  readonly hostId: string
-  readonly cpus: number
-  readonly memoryMiB: number
 }

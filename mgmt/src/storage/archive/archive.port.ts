@@ -1,8 +1,8 @@
-import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
-import type { Task } from '../tasks/task.schema.ts'
-import type { TaskContext } from '../tasks/task-engine.ts'
-import type { ResourceRef } from './common.schema.ts'
-import type { Requestor } from './ports.ts'
+import type { ResourceRef } from '../../core/api/common.schema.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { VmDescriptor } from '../content/exported-vm.rules.ts'
 
 /** A file in an uploaded archive. */
 export interface ArchivedFile {
@@ -56,32 +56,4 @@ export interface ArchivePort {
     vm: Record<string, unknown>,
     requestor: Requestor,
   ): Promise<Task>
-}
-
-/** Creates VMs from archives, for the feature that downloads them. */
-export interface ImportPort {
-  /** `wanted` is the request that started the download. Returns the task that creates the VM. */
-  importArchive(uploadId: string, wanted: Record<string, unknown>, requestor: Requestor): Promise<Task>
-}
-
-/** The disk of a volume in a separate file. */
-export interface PackedDisk {
-  fileId: string
-  sizeBytes: number
-  virtualSizeBytes: number
-}
-
-/** The parts of a download, in this order. */
-export type ExportPart = Uint8Array | PackedDisk
-
-/** Files that are created to be downloaded, and are deleted automatically. */
-export interface ExportPort {
-  /** Copies the disk of a volume, which must not be written to in the meantime. */
-  pack(volumeId: string, format: 'qcow2' | 'vmdk', task: TaskContext): Promise<PackedDisk>
-  /** SHA-256 of a packed disk. */
-  digest(disk: PackedDisk, task: TaskContext): Promise<string>
-  /** Lets the parts be downloaded together, as the export `id`. */
-  offer(id: string, of: ResourceRef, fileName: string, parts: readonly ExportPart[]): void
-  /** Deletes disks that are not offered. */
-  discard(parts: readonly ExportPart[]): Promise<void>
 }

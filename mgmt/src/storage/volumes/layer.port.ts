@@ -1,6 +1,6 @@
-import type { TaskContext } from '../tasks/task-engine.ts'
-import type { ResourceRef } from './common.schema.ts'
-import type { DiskFile } from './ports.ts'
+import type { ResourceRef } from '../../core/api/common.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { DiskFile } from '../storage.port.ts'
 
 /** A file of a volume, and its backing file. */
 export interface VolumeLayer extends DiskFile {

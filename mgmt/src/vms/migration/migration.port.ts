@@ -1,6 +1,6 @@
-import type { VmMigrate, VmMoveOptions } from '../../vms/migration/migration.schema.ts'
-import type { Task } from '../tasks/task.schema.ts'
-import type { Requestor } from './ports.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { VmMigrate, VmMoveOptions } from './migration.schema.ts'
 
 /** What happens to a VM when its host is emptied. */
 export interface VmOutlook {

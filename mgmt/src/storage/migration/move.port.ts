@@ -1,5 +1,25 @@
-import type { TaskContext } from '../tasks/task-engine.ts'
-import type { DiskFile } from './ports.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { DiskFile } from '../storage.port.ts'
+
+/** Moves of volumes between pools. */
+export interface VolumeMovePort {
+  /** Deletes what interrupted moves of volumes left behind. Needs the current users of volumes. */
+  finishMoves(): Promise<void>
+  /** Those of these volumes that are not in the pool yet. Throws when one of them cannot be moved there. */
+  volumesToMove(volumeIds: readonly string[], poolId: string): Promise<string[]>
+  /** Moves a volume to another pool, as part of the caller's task, which holds the volume. A running VM continues. */
+  moveVolume(volumeId: string, to: { poolId: string }, task: TaskContext): Promise<void>
+  /**
+   * Removes all files of the volume from other pools of this host, before another host takes it over. Throws
+   * `illegal_state` while it is still being moved, or VMs use them.
+   */
+  endMoves(volumeId: string): Promise<void>
+  /**
+   * Why a running VM with these volumes, or with copies of them in `poolId`, cannot move: two hosts would have them open
+   * for a moment. Undefined when it can.
+   */
+  whyNotOnTwoHosts(volumeIds: readonly string[], poolId?: string): Promise<string | undefined>
+}
 
 /** What the record of a volume contains that is on another host now. */
 export interface SentVolume extends Record<string, unknown> {

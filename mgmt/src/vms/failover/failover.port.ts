@@ -1,7 +1,5 @@
-import type { Condition } from '../store/store.ts'
-import type { MovingVm } from './placement.ts'
-
-/** What high availability uses of the VMs, and they of it. */
+import type { MovingVm } from '../../cluster/placement/placement.port.ts'
+import type { Condition } from '../../core/store/store.ts'
 
 /** A VM of this host that is complete. */
 export interface OwnVm {
@@ -36,11 +34,4 @@ export interface FailoverPort {
    * with what stands against it.
    */
   takeOver(vmId: string, failed: { id: string; name: string }, fence: Condition): Promise<string | undefined>
-}
-
-export interface ProtectionPort {
-  /** Whether others start a VM of this host when it fails, and if not, why. Undefined while that is switched off. */
-  protectionOf(vmId: string): { protected: boolean; reason: string | null } | undefined
-  /** Why a VM must not start on this host now: another one may have taken it over. */
-  whyNotHere(vmId: string): Promise<string | undefined>
 }

@@ -1,0 +1,19 @@
+import type { Readable } from 'node:stream'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { HostUpdate } from './update.schema.ts'
+
+/** The versions of a host. */
+export interface UpdatePort {
+  get(hostId: string): Promise<HostUpdate>
+  /** Another one after each boot. */
+  bootId(hostId: string): Promise<string>
+  /** The staged update as one file, for another host; undefined when there is none that can be passed on. */
+  open(hostId: string): Promise<{ version: string; sizeBytes: number; file: Readable } | undefined>
+  /** Why an update of this size cannot be stored; undefined when it can. */
+  whyNoRoom(hostId: string, sizeBytes: number): Promise<string | undefined>
+  /** Receives and verifies an update from another host, as a task. */
+  copy(hostId: string, from: (signal: AbortSignal) => Promise<Readable>, requestor: Requestor): Promise<Task>
+  /** Installs the staged update into the other slot. */
+  install(hostId: string, allowOlder: boolean, requestor: Requestor): Promise<Task>
+}

@@ -1,0 +1,24 @@
+import type { ResourceRef } from '../../core/api/common.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+
+/** The disk of a volume in a separate file. */
+export interface PackedDisk {
+  fileId: string
+  sizeBytes: number
+  virtualSizeBytes: number
+}
+
+/** The parts of a download, in this order. */
+export type ExportPart = Uint8Array | PackedDisk
+
+/** Files that are created to be downloaded, and are deleted automatically. */
+export interface ExportPort {
+  /** Copies the disk of a volume, which must not be written to in the meantime. */
+  pack(volumeId: string, format: 'qcow2' | 'vmdk', task: TaskContext): Promise<PackedDisk>
+  /** SHA-256 of a packed disk. */
+  digest(disk: PackedDisk, task: TaskContext): Promise<string>
+  /** Lets the parts be downloaded together, as the export `id`. */
+  offer(id: string, of: ResourceRef, fileName: string, parts: readonly ExportPart[]): void
+  /** Deletes disks that are not offered. */
+  discard(parts: readonly ExportPart[]): Promise<void>
+}

@@ -1,0 +1,112 @@
+import type { ResourceRef } from '../core/api/common.schema.ts'
+import type { TaskContext } from '../core/tasks/task-engine.ts'
+import type { DiskLimits } from '../vms/hardware/hardware.schema.ts'
+import type { ArchivePort } from './archive/archive.port.ts'
+import type { ExportPort } from './export/export.port.ts'
+import type { TransferPort, VolumeMovePort } from './migration/move.port.ts'
+import type { BootFirmware } from './storage.schema.ts'
+import type { CopyTask, LayerPort } from './volumes/layer.port.ts'
+import type { Provisioning } from './volumes/provisioning.schema.ts'
+
+/** A file that the hypervisor opens as a disk. */
+export interface DiskFile {
+  path: string
+  format: 'qcow2' | 'raw'
+}
+
+export interface VolumeForVm extends DiskFile {
+  name: string
+  isThick?: true
+  /** Of the disk that used it last. */
+  limits?: DiskLimits
+}
+
+/** Volumes as the disks of VMs. */
+export interface VolumePort {
+  /** The volume's current file. Throws `not_found` / `illegal_state` when it does not exist or is not ready. */
+  volumeForVm(volumeId: string): Promise<VolumeForVm>
+  /** Stores the limits of a disk with its volume, so that the next disk with this volume gets them. */
+  keepLimits(volumeId: string, limits: DiskLimits | undefined): Promise<void>
+  /**
+   * Throws `illegal_state` when a file of the volume is missing, so that its VM would start with older data or none.
+   * `named` is the file that the VM used last.
+   */
+  refuseIncomplete(volumeId: string, named: DiskFile | undefined): Promise<void>
+  /** Reports the file that the hypervisor uses for a volume, which can be changed outside this service. */
+  noteCurrentFile(volumeId: string, file: { path: string; format: 'qcow2' | 'raw' }): Promise<void>
+  /**
+   * Creates a volume as part of the caller's task. The record is persisted in the phase `creating` with its `owner`
+   * (the VM) before the file exists, so that a crash leaves nothing behind. Throws `no_space` early when the pool is
+   * too small for the initial data, `name_taken` for a duplicate name. Without `poolId` the host's own pool is used.
+   */
+  createVolume(
+    input: {
+      name: string
+      sizeBytes: number
+      imageId: string | null
+      poolId?: string | undefined
+      provisioning?: Provisioning | undefined
+      owner: ResourceRef
+    },
+    task: TaskContext,
+  ): Promise<{ id: string }>
+  /** Deletes record and file; does nothing when the volume does not exist. */
+  deleteVolume(volumeId: string): Promise<void>
+  /** Volumes created for `ownerId` (a VM), to clean up after an interrupted creation. */
+  volumesOwnedBy(ownerId: string): Promise<string[]>
+}
+
+export interface ImageForVm {
+  name: string
+  path: string
+  kind: 'iso' | 'disk'
+  virtualSizeBytes: number
+  /** Firmware types that can boot it, if known. */
+  bootFirmware?: BootFirmware[] | undefined
+}
+
+/** ISO and disk images. */
+export interface ImagePort {
+  /** Path of an ISO or disk image. Throws `not_found`, also when only other hosts have it. */
+  imageForVm(imageId: string): Promise<ImageForVm>
+  /** The same for an image that any host of the cluster has. */
+  describeImage(imageId: string): Promise<Omit<ImageForVm, 'path'>>
+  /**
+   * Copies an image to this host if only others have it, as part of the caller's task or in one of its own. Gives the id
+   * that it has here: VMs refer to it by this one.
+   */
+  bringImage(imageId: string, task?: CopyTask & Pick<TaskContext, 'log'>): Promise<string>
+  /** The id that users know for an image that a VM refers to. */
+  shownImage(imageId: string): string
+  /** The id that an image has on this host; the same when it is not here. */
+  imageHere(imageId: string): string
+}
+
+/** Storage pools. */
+export interface PoolPort {
+  /** Throws `not_found` when this host has no such pool, `invalid_request` when that cannot make such volumes. */
+  requirePool(poolId: string, provisioning?: Provisioning): void
+  /** The pools of all hosts that are on disks, with the ids of the disks. */
+  poolsOnDisks(): Promise<{ ref: ResourceRef; disks: readonly string[]; isOwn: boolean }[]>
+}
+
+/** All that VMs use of storage. */
+export interface StoragePort extends VolumePort, ImagePort, PoolPort, VolumeMovePort, TransferPort {
+  readonly archives: ArchivePort
+  readonly exports: ExportPort
+  readonly layers: LayerPort
+}
+
+/** Data of which several hosts have copies on their disks. */
+export interface CopiesPort {
+  /** What stands against restarting a host with such disks, and what it means for VMs, as sentences. */
+  copies(): Promise<{ obstacles: string[]; warnings: string[] }>
+  /** While this host is expected to return soon, the others do not replace the copies on its disks. */
+  expectAbsence(isAbsent: boolean): Promise<void>
+}
+
+/** What the other hosts of the cluster need of this one. */
+export interface NeededPort {
+  /** Why it must not leave them now, as sentences that say what to do. */
+  whyNeeded(): Promise<string[]>
+}

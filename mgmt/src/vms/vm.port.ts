@@ -1,0 +1,125 @@
+import type { ResourceRef } from '../core/api/common.schema.ts'
+import type { Requestor } from '../core/api/ports.ts'
+import type { Task } from '../core/tasks/task.schema.ts'
+import type { TaskContext } from '../core/tasks/task-engine.ts'
+import type { DiskFile } from '../storage/storage.port.ts'
+import type { CopyTask } from '../storage/volumes/layer.port.ts'
+import type { VmOutlook } from './migration/migration.port.ts'
+
+/** A file that a VM uses for one of its disks. */
+export interface UsedFile {
+  path: string
+  /** The guest writes to it. The others are backing files or sources of a copy. */
+  isCurrent: boolean
+}
+
+export interface OpenMove {
+  to: DiskFile
+  /** The size of `to`, if the disk has to be enlarged to it before. */
+  growTo?: number | undefined
+  /** Resumes the VM at the end, if an interrupted move has left it paused. */
+  resume: boolean
+  /** Called while the guest is paused between both files; called again if the service was interrupted there. */
+  onMoved(): Promise<void>
+}
+
+/** Which VMs use a volume or an image, and how. */
+export interface StorageUsagePort {
+  usersOfVolume(volumeId: string): ResourceRef[]
+  /** VMs that have it in a snapshot, whether it is still one of their disks or not. */
+  snapshotsOfVolume(volumeId: string): ResourceRef[]
+  /** True when a VM that uses it is running, or its state is unknown: its file must not be changed then. */
+  volumeIsOpen(volumeId: string): boolean
+  /** Enlarges a volume in use through its VM. Throws `illegal_state` when the VM cannot do it now. */
+  growOpenVolume(volumeId: string, sizeBytes: number): Promise<void>
+  /** Makes VMs that are off use the new location of a volume. */
+  followVolume(volumeId: string): Promise<void>
+  /** Files that VMs with a volume have open for their disks, or will open. */
+  filesInUse(volumeId: string): Promise<UsedFile[]>
+  /**
+   * The current state of the volume's VM, which determines how the volume can be moved. Throws `illegal_state` while
+   * that is changing or unknown.
+   */
+  powerForMove(volumeId: string): 'off' | 'running' | 'paused'
+  /**
+   * Whether its VM may run on another host already, with a copy of the volume there: this host has not recorded yet how a
+   * move ended.
+   */
+  mayHaveLeft(volumeId: string): Promise<boolean>
+  /**
+   * Makes the running VM copy a volume to the existing file `to`, and continue in that one. When it fails or is
+   * cancelled, the VM continues in the old file. Calling it again resumes an interrupted copy.
+   */
+  moveOpenVolume(volumeId: string, move: OpenMove, task: CopyTask): Promise<void>
+  /** Calls `copy` with a file that has the content of a volume at one moment, while its VM continues to write. */
+  copyFrozen(
+    volumeId: string,
+    copy: (file: DiskFile) => Promise<void>,
+    task: CopyTask & Pick<TaskContext, 'log'>,
+  ): Promise<void>
+  usersOfImage(imageId: string): ResourceRef[]
+}
+
+/** Which VMs use a network. */
+export interface NetworkUsagePort {
+  /** One reference per network adapter. */
+  usersOfNetwork(networkId: string): ResourceRef[]
+}
+
+/** How many VMs a host has. */
+export interface HostUsagePort {
+  vmsOnHost(hostId: string): { total: number; running: number }
+}
+
+/**
+ * Which VMs use a resource, for other features. Derived from the VMs' configuration, never stored twice. All methods
+ * but `vmsOnHost` throw `unavailable` until that is loaded.
+ */
+export interface UsagePort extends StorageUsagePort, NetworkUsagePort, HostUsagePort {}
+
+/** Guests of a host, for its shutdown. */
+export interface GuestPort {
+  /**
+   * Running VMs on this host, including those of other tools. Throws `unavailable` while the hypervisor does not
+   * respond.
+   */
+  running(
+    hostId: string,
+  ): Promise<{ id: string; name: string; isPaused: boolean; startPosition?: number | undefined }[]>
+  /** `shutdown` asks the guest and may not return until it has shut down; `stop` forces it off. */
+  act(vmId: string, action: 'resume' | 'shutdown' | 'stop'): Promise<void>
+  /**
+   * Starts those of these VMs that are off or shutting down, in their order. Resolves when all starts were attempted;
+   * failures are in their tasks. Throws `unavailable` while the hypervisor does not respond.
+   */
+  startAgain(vmIds: readonly string[], signal: AbortSignal): Promise<void>
+  /** What would happen to the VMs of a host that are on, or to those in `vmIds` that it has, if they were moved now. */
+  outlook(
+    hostId: string,
+    options?: { vmIds?: readonly string[] | undefined; copyDisks?: boolean },
+  ): Promise<VmOutlook[]>
+  /**
+   * Moves the running VMs of a host to other hosts without interrupting them, as far as possible. The log contains the
+   * new host of each, or the reason why it stays.
+   */
+  moveRunning(
+    hostId: string,
+    options: { requestor: Requestor; copyDisks?: boolean },
+    task: Pick<TaskContext, 'signal' | 'log'>,
+  ): Promise<void>
+  /**
+   * Moves the VMs of a host that are off to other hosts, as far as possible, and starts those in `start` there. The log
+   * contains the new host of each VM, or the reason why it was not moved.
+   */
+  moveAway(
+    hostId: string,
+    options: { start: readonly string[]; requestor: Requestor; copyDisks?: boolean },
+    task: Pick<TaskContext, 'signal' | 'log'>,
+  ): Promise<void>
+}
+
+/** Creates VMs from archives, for the feature that downloads them. */
+export interface ImportPort {
+  /** `wanted` is the request that started the download. Returns the task that creates the VM. */
+  importArchive(uploadId: string, wanted: Record<string, unknown>, requestor: Requestor): Promise<Task>
+}
