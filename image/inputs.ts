@@ -10,6 +10,7 @@ const INPUTS = [
   '{mgmt,ui}/package.json',
   'mgmt/{src,scripts}/**',
   'mgmt/docs/*.md',
+  'mgmt/docs/images/*',
   'installer/**',
   'pxe/**',
   'ui/*',

@@ -1,4 +1,5 @@
-import { basename } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import { Marked } from 'marked'
 import type { Plugin } from 'vite'
 
@@ -28,8 +29,20 @@ function hrefOf(href: string): string | undefined {
   return `/help/${basename(path, '.md')}${anchor === undefined ? '' : `#${anchor}`}`
 }
 
-/** Renders a page as HTML. The text is our own, so it is not sanitised. Throws when it has no title. */
-export function renderDoc(markdown: string): Doc {
+/** Width and height of a PNG or SVG file. With them, a section stays in view while the pictures above it load. */
+function sizeOf(file: string): { width: number; height: number } {
+  const bytes = readFileSync(file)
+  if (file.endsWith('.png')) return { width: bytes.readUInt32BE(16), height: bytes.readUInt32BE(20) }
+  const [, width, height] = /viewBox="0 0 (\d+) (\d+)"/.exec(bytes.toString()) ?? []
+  if (width === undefined) throw new Error(`${file} is neither a PNG file nor an SVG file with a viewBox`)
+  return { width: Number(width), height: Number(height) }
+}
+
+/**
+ * Renders a page as HTML; its pictures are below `directory`. The text is our own, so it is not sanitised. Throws when
+ * it has no title.
+ */
+export function renderDoc(markdown: string, directory: string): Doc {
   let title: string | undefined
   const sections: { title: string; anchor: string }[] = []
   const seen = new Map<string, number>()
@@ -53,7 +66,11 @@ export function renderDoc(markdown: string): Doc {
         const target = hrefOf(href)
         return target === undefined ? inner : `<a href="${target}">${inner}</a>`
       },
-      image: () => '',
+      image({ href, text }) {
+        const { width, height } = sizeOf(join(directory, href))
+        const alt = text.replaceAll('"', '&quot;')
+        return `<img src="${href}" alt="${alt}" width="${width}" height="${height}" loading="lazy">`
+      },
     },
   })
   // Content that is wider than a phone scrolls on its own, also with the keyboard.
@@ -65,6 +82,17 @@ export function renderDoc(markdown: string): Doc {
   return { title, sections, html }
 }
 
+/** A page as a module. Its pictures become imports: files of their own, which load only when they are shown. */
+export function moduleOf(doc: Doc): string {
+  const imports: string[] = []
+  const value = JSON.stringify(doc).replaceAll(/(?<=<img src=\\")[^\\]+/g, path => {
+    const name = `picture${imports.length}`
+    imports.push(`import ${name} from './${path}'\n`)
+    return `" + ${name} + "`
+  })
+  return `${imports.join('')}export default ${value}`
+}
+
 /** Makes `import … from '….md'` a rendered page, so that the browser needs no parser. */
 export function docs(): Plugin {
   return {
@@ -72,7 +100,7 @@ export function docs(): Plugin {
     enforce: 'pre',
     transform(source, id) {
       if (!id.endsWith('.md')) return null
-      return { code: `export default ${JSON.stringify(renderDoc(source))}`, map: null }
+      return { code: moduleOf(renderDoc(source, dirname(id))), map: null }
     },
   }
 }

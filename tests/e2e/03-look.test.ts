@@ -19,8 +19,10 @@ const PAGES = [
   ['/settings?tab=certificate', 'Settings'],
   ['/help', 'Getting started'],
   ['/help/answers', 'The answer file'],
-  ['/help/host-network', 'Host network, firewall, name and certificate'],
-  ['/help/monitoring', 'Monitoring and diagnostics'],
+  ['/help/host-network', 'Host network and firewall'],
+  ['/help/monitoring', 'Performance and metrics'],
+  // An address of a released version.
+  ['/help/clusters#when-hosts-fail', 'Quorum and host failures'],
   ['/help/updates', 'Updates'],
   ['/help/secure-boot', 'Secure Boot'],
   ['/help/mirror', 'Boot mirror'],

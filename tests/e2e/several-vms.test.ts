@@ -120,5 +120,5 @@ it('finds sections of the manual', async () => {
   const { page } = at.visitor
   await search('advanced hardware', /Advanced hardware/)
   await page.getByRole('heading', { name: 'Advanced hardware' }).waitFor()
-  expect(new URL(page.url()).pathname).toBe('/help/virtual-machines')
+  expect(new URL(page.url()).pathname).toBe('/help/vm-hardware')
 })

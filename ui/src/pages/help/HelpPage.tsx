@@ -6,7 +6,8 @@ import { EmptyState } from '../../ui/EmptyState.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { cx } from '../../util/cx.ts'
 import { paths } from '../../util/paths.ts'
-import { helpPages, type HelpPage as Page } from './help-pages.ts'
+import { helpChapters, helpPages, type HelpPage as Page } from './help-pages.ts'
+import { movedTo } from './moved.ts'
 
 /** A help page. Links within the documentation open in the UI, and the section in the URL is scrolled to. */
 function Article({ page }: { page: Page }) {
@@ -16,7 +17,7 @@ function Article({ page }: { page: Page }) {
   useEffect(() => {
     const target = hash === '' ? undefined : body.current?.querySelector(`#${CSS.escape(hash)}`)
     if (target) target.scrollIntoView()
-    else body.current?.parentElement?.scrollTo(0, 0)
+    else body.current?.parentElement?.scrollIntoView()
   }, [hash])
   const follow = (event: MouseEvent<HTMLElement>) => {
     const href = (event.target as HTMLElement).closest('a')?.getAttribute('href')
@@ -40,23 +41,31 @@ function Article({ page }: { page: Page }) {
 
 function Contents({ current }: { current: string }) {
   return (
-    <nav aria-label="Help" className="shrink-0 px-3 py-3 md:w-56 md:border-r">
-      <ul className="flex flex-wrap gap-px md:flex-col">
-        {helpPages.map(({ name, title }) => (
-          <li key={name}>
-            <Link
-              href={paths.help(name)}
-              aria-current={name === current ? 'page' : undefined}
-              className={cx(
-                'flex min-h-7.5 items-center rounded-sm px-2 pointer-coarse:min-h-10',
-                name === current ? 'bg-active font-medium text-ink' : 'text-ink-2 hover:bg-hover hover:text-ink',
-              )}
-            >
-              {title}
-            </Link>
-          </li>
-        ))}
-      </ul>
+    <nav
+      aria-label="Help"
+      className="shrink-0 space-y-3 px-3 py-3 max-md:order-last max-md:border-t md:w-60 md:overflow-y-auto md:border-r"
+    >
+      {helpChapters.map(({ title: chapter, pages }) => (
+        <div key={chapter}>
+          <p className="px-2 pb-1 font-semibold text-ink">{chapter}</p>
+          <ul aria-label={chapter} className="flex flex-wrap gap-px md:flex-col">
+            {pages.map(({ name, title }) => (
+              <li key={name}>
+                <Link
+                  href={paths.help(name)}
+                  aria-current={name === current ? 'page' : undefined}
+                  className={cx(
+                    'flex min-h-7.5 items-center rounded-sm px-2 pointer-coarse:min-h-10',
+                    name === current ? 'bg-active font-medium text-ink' : 'text-ink-2 hover:bg-hover hover:text-ink',
+                  )}
+                >
+                  {title}
+                </Link>
+              </li>
+            ))}
+          </ul>
+        </div>
+      ))}
     </nav>
   )
 }
@@ -67,8 +76,10 @@ function Reader({ page }: { page: Page }) {
     <div className="flex min-h-0 flex-1 flex-col overflow-y-auto md:flex-row md:overflow-hidden">
       <Contents current={page.name} />
       <div className="min-w-0 flex-1 md:overflow-y-auto">
-        <PageHeader title={<span id="help-title">{page.title}</span>} />
-        <Article key={page.name} page={page} />
+        <div>
+          <PageHeader title={<span id="help-title">{page.title}</span>} />
+          <Article key={page.name} page={page} />
+        </div>
       </div>
     </div>
   )
@@ -89,6 +100,9 @@ function NoSuchPage() {
 /** Documentation for operators. */
 export function HelpPage() {
   const { name } = useParams({ strict: false }) as { name?: string }
+  const { hash } = useLocation()
+  const moved = name === undefined ? undefined : movedTo(name, hash)
+  if (moved !== undefined) return <Redirect key={moved} href={`/help/${moved}`} />
   const first = helpPages[0]
   if (name === undefined && first !== undefined) return <Redirect href={paths.help(first.name)} />
   const page = helpPages.find(each => each.name === name)

@@ -41,7 +41,7 @@ export function NfsFields({ onChange, errors }: SourceFieldsProps) {
         hint={
           <>
             The server has to let the hosts and their VMs write there:{' '}
-            <TextLink href={paths.help('network-storage')}>what to set on the server</TextLink>
+            <TextLink href={paths.help('nfs')}>what to set on the server</TextLink>
           </>
         }
       >

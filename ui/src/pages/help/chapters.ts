@@ -1,0 +1,41 @@
+/** The contents of the manual: every page of `mgmt/docs/`, by file name, in reading order. */
+export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = [
+  { title: 'First steps', pages: ['getting-started', 'coming-from-vmware', 'hardware', 'tested'] },
+  { title: 'Installation', pages: ['installation', 'answers', 'network-boot', 'mirror', 'encryption', 'secure-boot'] },
+  {
+    title: 'Virtual machines',
+    pages: [
+      'virtual-machines',
+      'cloud-init',
+      'import',
+      'vm-console',
+      'guest-agent',
+      'vm-hardware',
+      'passthrough',
+      'snapshots',
+      'clones',
+      'backup',
+    ],
+  },
+  {
+    title: 'Storage',
+    pages: [
+      'images',
+      'storage',
+      'storage-pools',
+      'local-pools',
+      'nfs',
+      'iscsi',
+      'shared-disk',
+      'ceph',
+      'encrypted-pools',
+    ],
+  },
+  { title: 'Networking', pages: ['networks', 'overlay-networks', 'host-network', 'certificates', 'reverse-proxy'] },
+  { title: 'Clusters', pages: ['clusters', 'quorum', 'high-availability', 'live-migration', 'placement'] },
+  {
+    title: 'Administration',
+    pages: ['accounts', 'single-sign-on', 'maintenance', 'updates', 'time', 'console', 'api'],
+  },
+  { title: 'Monitoring', pages: ['alerts', 'monitoring', 'logs', 'hardware-health', 'troubleshooting'] },
+]
