@@ -11,7 +11,7 @@ import { createFoundService } from './discovery/found.service.ts'
 import { agentOf } from './gossip/agent.ts'
 import { createGossip } from './gossip/gossip.ts'
 import { joinCodes } from './join/codes.ts'
-import { tellHost } from './join/host.client.ts'
+import { requestHost } from './join/host.client.ts'
 import { joinRoutes } from './join/join.routes.ts'
 import { createJoinService, type JoinService } from './join/join.service.ts'
 import { pairingRoutes } from './join/pairing.routes.ts'
@@ -75,7 +75,7 @@ export function clusterFeature(
   const pairing = createPairingService({
     setup,
     codes,
-    tell: tellHost,
+    tell: requestHost,
     self: () => {
       const { fingerprint256: fingerprint } = ports.certificate.describe()
       return { id: core.hostId, name: hostName(), port, fingerprint }

@@ -12,16 +12,16 @@ export interface PortLimit {
 /** `filter` runs a script for the kernel's packet filter. */
 export function portLimit(filter: (script: string) => Promise<void>, log: Pick<Logger, 'warn'>): PortLimit {
   // Rules do not survive a boot, and a host that never had a cluster has none to remove.
-  let present = renderPortLimit(CLUSTER_PORTS, undefined)
+  let current = renderPortLimit(CLUSTER_PORTS, undefined)
   return {
     async update(members) {
       const next = renderPortLimit(
         CLUSTER_PORTS,
         members?.flatMap(({ addresses }) => addresses),
       )
-      if (next === present) return
+      if (next === current) return
       // If the kernel refuses the rules, they are not tried again: then connections are not limited.
-      present = next
+      current = next
       await filter(next).catch(error => log.warn({ err: error }, 'connections to the cluster ports are not limited'))
     },
   }

@@ -18,7 +18,7 @@ export interface StorageContext {
 }
 
 /** A volume as this host has it: while its running VM moves here, that is the copy in its new pool. */
-export function asHere({ core, pools }: StorageContext, record: StoredVolume): StoredVolume {
+export function localVolume({ core, pools }: StorageContext, record: StoredVolume): StoredVolume {
   const { leftIn, file: _, ...config } = record.config
   const isComing = !core.owns(record) && leftIn?.next !== undefined && pools.ids().includes(leftIn.poolId)
   return isComing ? { ...record, config: { ...config, poolId: leftIn.poolId } } : record

@@ -62,7 +62,7 @@ export function vmRoutes(service: VmService): Routes {
       async request => {
         const { query } = request
         const part = query.name?.toLowerCase()
-        const folders = query.folderId === undefined ? undefined : await service.folders.withInner(query.folderId)
+        const folders = query.folderId === undefined ? undefined : await service.folders.withDescendants(query.folderId)
         const isWanted = (name: string, hostId: string, { folderId, tags }: Pick<VmConfig, 'folderId' | 'tags'>) =>
           (part === undefined || name.toLowerCase().includes(part)) &&
           (query.hostId === undefined || hostId === query.hostId) &&

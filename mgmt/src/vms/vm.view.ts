@@ -4,7 +4,7 @@ import { shownCustomisation } from './customisation/customisation.schema.ts'
 import { busOf, modelOf } from './devices/devices.rules.ts'
 import { hardwareOf } from './domain-xml/spec.ts'
 import { describeDrift, pendingChanges } from './hardware/hardware.ts'
-import { asDefinedToday } from './vlans/open-ports.rules.ts'
+import { withCurrentDefaults } from './vlans/open-ports.rules.ts'
 import type { ObservedVm, VmSpec } from './vm.driver.ts'
 import type { PowerState, Vm, VmConfig, VmShownConfig, VmState } from './vm.schema.ts'
 import type { StoredVm } from './vm.store.ts'
@@ -39,7 +39,7 @@ export interface ViewContext {
 export function driftOf(observed: ObservedVm | undefined, spec: VmSpec | undefined): string | undefined {
   if (observed === undefined || spec === undefined) return undefined
   const { hardware } = observed
-  return describeDrift(hardwareOf(spec), { ...hardware, nics: asDefinedToday(hardware.nics, spec.nics) })
+  return describeDrift(hardwareOf(spec), { ...hardware, nics: withCurrentDefaults(hardware.nics, spec.nics) })
 }
 
 /** The power state that the API shows. */

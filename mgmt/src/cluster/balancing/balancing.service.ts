@@ -5,7 +5,7 @@ import { follow } from '../../core/store/follow.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Balancing, BalancingUpdate, Recommendation } from './balancing.schema.ts'
 import { type BalancingPlan, balancingStore, CONFIG_KEY } from './balancing.store.ts'
-import type { Mover } from './carry-out.ts'
+import type { Mover } from './mover.ts'
 import type { createPlanner, PlannerLimits } from './planner.ts'
 
 export interface BalancingService extends Service {

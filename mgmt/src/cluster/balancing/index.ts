@@ -3,7 +3,7 @@ import { ruleStore } from '../affinity/affinity.store.ts'
 import type { Peers } from '../peers/index.ts'
 import { balancingRoutes } from './balancing.routes.ts'
 import { type BalancingService, createBalancingService } from './balancing.service.ts'
-import { createMover } from './carry-out.ts'
+import { createMover } from './mover.ts'
 import { createPlanner, PLANNER_LIMITS } from './planner.ts'
 
 /** Simulated clusters do not run for hours. */

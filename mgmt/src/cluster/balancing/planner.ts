@@ -4,8 +4,8 @@ import type { AllHosts } from '../placement/placement.ts'
 import { moveKey, type PlannedMove, planMoves } from './balance.plan.ts'
 import type { BalancingThreshold, Recommendation } from './balancing.schema.ts'
 import type { BalancingPlan } from './balancing.store.ts'
-import type { Mover } from './carry-out.ts'
-import { createMeasuring } from './measuring.ts'
+import { createLoadAverages } from './load-averages.ts'
+import type { Mover } from './mover.ts'
 
 /** Moves that are planned at once. */
 const MOST = 5
@@ -29,7 +29,7 @@ export function createPlanner(
   mover: Pick<Mover, 'whyNot'>,
   { samples, restMs, log }: PlannerLimits & { log: Pick<Logger, 'debug'> },
 ) {
-  const measuring = createMeasuring({ most: samples, restMs })
+  const measuring = createLoadAverages({ most: samples, restMs })
   /** Impossible moves, with the time until which they are not considered. */
   const barred = new Map<string, number>()
 

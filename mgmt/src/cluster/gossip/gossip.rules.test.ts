@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Member } from '../membership/member.store.ts'
-import { endpointsToJoin, heardHosts, hostsToCheck, locate } from './gossip.rules.ts'
+import { endpointsToJoin, gossipHosts, hostsToCheck, locate } from './gossip.rules.ts'
 
 const node = (hostId: string, isAlive: boolean, ...addresses: string[]) => ({ hostId, isAlive, addresses })
 const member = (id: string, ...addresses: string[]) =>
@@ -14,20 +14,20 @@ describe('a host that has changed its address', () => {
       [old, present],
       [present, old],
     ])
-      expect(heardHosts(nodes).get('bravo')).toEqual({ isAlive: true, addresses: ['192.0.2.9'] })
+      expect(gossipHosts(nodes).get('bravo')).toEqual({ isAlive: true, addresses: ['192.0.2.9'] })
   })
 
   it('is contacted at its current address first, and then at that of its record', () => {
     const record = member('bravo', '192.0.2.2')
-    expect(locate(record, heardHosts([old, present])).addresses).toEqual(['192.0.2.9', '192.0.2.2'])
-    expect(locate(record, heardHosts([old]))).toBe(record)
+    expect(locate(record, gossipHosts([old, present])).addresses).toEqual(['192.0.2.9', '192.0.2.2'])
+    expect(locate(record, gossipHosts([old]))).toBe(record)
     expect(locate(record, new Map())).toBe(record)
   })
 })
 
 it('a host is checked when it appears, disappears or moves, and not otherwise', () => {
-  const before = heardHosts([node('alpha', true, 'a'), node('bravo', true, 'b'), node('charlie', true, 'c')])
-  const now = heardHosts([node('alpha', true, 'a'), node('bravo', false, 'b'), node('charlie', true, 'd')])
+  const before = gossipHosts([node('alpha', true, 'a'), node('bravo', true, 'b'), node('charlie', true, 'c')])
+  const now = gossipHosts([node('alpha', true, 'a'), node('bravo', false, 'b'), node('charlie', true, 'd')])
   expect(hostsToCheck(new Map(), before)).toEqual(['alpha', 'bravo', 'charlie'])
   expect(hostsToCheck(before, now)).toEqual(['bravo', 'charlie'])
   expect(hostsToCheck(now, now)).toEqual([])
@@ -39,6 +39,6 @@ it('members that gossip does not know are joined at their IPv4 addresses', () =>
     member('bravo', '192.0.2.2'),
     member('charlie', '2001:db8::3', '192.0.2.3'),
   ]
-  const heard = heardHosts([node('bravo', true, '192.0.2.2'), node('charlie', false, '192.0.2.3')])
+  const heard = gossipHosts([node('bravo', true, '192.0.2.2'), node('charlie', false, '192.0.2.3')])
   expect(endpointsToJoin(members, 'alpha', heard)).toEqual(['192.0.2.3:7946'])
 })

@@ -1,24 +1,24 @@
 import type { Member } from '../membership/member.store.ts'
 
 /** The information of gossip about a host. */
-export interface Heard {
+export interface GossipHost {
   isAlive: boolean
   /** Its current addresses. */
   addresses: readonly string[]
   /** Port of etcd. Earlier versions do not report it. */
   storePort?: number | undefined
 }
-export type HeardHosts = ReadonlyMap<string, Heard>
+export type GossipHosts = ReadonlyMap<string, GossipHost>
 
 /** A host with a new address is listed twice: with the old and the new one. */
-export function heardHosts(nodes: readonly (Heard & { hostId: string })[]): HeardHosts {
-  const hosts = new Map<string, Heard>()
+export function gossipHosts(nodes: readonly (GossipHost & { hostId: string })[]): GossipHosts {
+  const hosts = new Map<string, GossipHost>()
   for (const { hostId, ...heard } of nodes) if (heard.isAlive || !hosts.has(hostId)) hosts.set(hostId, heard)
   return hosts
 }
 
 /** Hosts whose information has changed, and that have to be checked again. */
-export function hostsToCheck(before: HeardHosts, now: HeardHosts): string[] {
+export function hostsToCheck(before: GossipHosts, now: GossipHosts): string[] {
   return [...now].flatMap(([hostId, { isAlive, addresses }]) => {
     const known = before.get(hostId)
     const isNews = known?.isAlive !== isAlive || known.addresses.join() !== addresses.join()
@@ -30,7 +30,7 @@ export function hostsToCheck(before: HeardHosts, now: HeardHosts): string[] {
 export const endpointsToJoin = (
   members: readonly Pick<Member, 'id' | 'addresses' | 'ports'>[],
   hostId: string,
-  heard: HeardHosts,
+  heard: GossipHosts,
 ): string[] =>
   members
     .filter(({ id }) => id !== hostId && !heard.get(id)?.isAlive)
@@ -39,7 +39,7 @@ export const endpointsToJoin = (
     )
 
 /** A member with the addresses that it reports, before those of its record, which may be older. */
-export function locate(member: Member, heard: HeardHosts): Member {
+export function locate(member: Member, heard: GossipHosts): Member {
   const said = heard.get(member.id)
   if (!said?.isAlive) return member
   return { ...member, addresses: [...new Set([...said.addresses, ...member.addresses])] }

@@ -8,7 +8,7 @@ import type { Self } from '../membership/forming.ts'
 import { endpointsOfUnknownHosts } from '../membership/member.addresses.ts'
 import type { Member } from '../membership/member.store.ts'
 import type { Members } from '../membership/members.ts'
-import { endpointsToJoin, type HeardHosts, heardHosts, hostsToCheck, locate } from './gossip.rules.ts'
+import { endpointsToJoin, type GossipHosts, gossipHosts, hostsToCheck, locate } from './gossip.rules.ts'
 import { gossipKey } from './gossip.store.ts'
 
 /** How often hosts are searched that gossip does not know: at first more often, because they may be starting too. */
@@ -51,14 +51,14 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
   const { agent, self, generation, isWritable, look } = options
   const { store, hostId, log } = core
   let members: readonly Member[] = []
-  let heard: HeardHosts = new Map()
-  let present: { settings: AgentSettings; ending: AbortController; ended: Promise<void> } | undefined
+  let heard: GossipHosts = new Map()
+  let current: { settings: AgentSettings; ending: AbortController; ended: Promise<void> } | undefined
   let isStopped = false
   let updating: Promise<void> | undefined
   /** Hosts that gossip has lost, with the time until which this is not trusted. */
   const doubted = new Map<string, number>()
 
-  const note = (next: HeardHosts) => {
+  const note = (next: GossipHosts) => {
     const news = hostsToCheck(heard, next).filter(id => id !== hostId && members.some(member => member.id === id))
     heard = next
     for (const id of news) {
@@ -76,7 +76,7 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
       const round = new AbortController()
       const until = AbortSignal.any([signal, round.signal])
       const refresh = async () => {
-        note(heardHosts(await commands.list(until)))
+        note(gossipHosts(await commands.list(until)))
       }
       const findOthers = async () => {
         let refreshAt = 0
@@ -108,9 +108,9 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
   }
 
   const leave = async () => {
-    present?.ending.abort()
-    await present?.ended
-    present = undefined
+    current?.ending.abort()
+    await current?.ended
+    current = undefined
     heard = new Map()
     doubted.clear()
   }
@@ -120,7 +120,7 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
     const number = generation()
     const [first, ...others] = addresses.toSorted((a, b) => Number(isIPv4(b)) - Number(isIPv4(a)))
     // Addresses are unknown in the first seconds: the previous information still applies.
-    if (number === undefined || first === undefined || !isIPv4(first)) return present?.settings
+    if (number === undefined || first === undefined || !isIPv4(first)) return current?.settings
     const key = await gossipKey(store, isWritable())
     if (key === undefined) return undefined
     return { hostId, key, addresses: [first, ...others], ports, version, generation: number }
@@ -136,10 +136,10 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
     }
     isStopped = false
     const settings = await wanted()
-    if (settings !== undefined && !isDeepStrictEqual(settings, present?.settings)) {
+    if (settings !== undefined && !isDeepStrictEqual(settings, current?.settings)) {
       await leave()
       const ending = new AbortController()
-      present = { settings, ending, ended: run(settings, ending.signal) }
+      current = { settings, ending, ended: run(settings, ending.signal) }
     }
     for (const [id, until] of doubted) {
       if (performance.now() > until) doubted.delete(id)

@@ -22,7 +22,10 @@ export interface Message<T> {
  * Sends a POST to a host under `/api/v1`. Rejects with the error of that host, or with the reason why it cannot be
  * reached.
  */
-export async function tellHost<T>(address: HostAddress, { path, body, response, timeoutMs }: Message<T>): Promise<T> {
+export async function requestHost<T>(
+  address: HostAddress,
+  { path, body, response, timeoutMs }: Message<T>,
+): Promise<T> {
   const { host, port } = address
   const sent = { ...address, path: `/api/v1${path}`, body, ...(timeoutMs === undefined ? {} : { timeoutMs }) }
   const received = await postPinned(sent).catch(error => {
@@ -39,4 +42,4 @@ export async function tellHost<T>(address: HostAddress, { path, body, response, 
   const { code, message, details } = refused.data
   throw new ApiError(code, message, details === undefined ? {} : { details })
 }
-export type TellHost = typeof tellHost
+export type RequestHost = typeof requestHost

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { type HostRecord, type JoiningHost, recordPlan, whyNotTogether } from './join.plan.ts'
+import { type HostRecord, incompatibilities, type JoiningHost, recordPlan } from './join.plan.ts'
 import type { Inventory } from './join.schema.ts'
 
 const HOST = '0192d4f0-0000-7000-8000-0000000000aa'
@@ -138,9 +138,9 @@ test('in 5,000 random clusters, no name occurs twice afterwards, and nothing is 
 test('a copied host, old versions and wrong clocks are refused', () => {
   const cluster = { name: 'alpha', version: '2.0', level: 3, timeMs: 0 }
   const bravo = { id: HOST, name: 'bravo', version: '2.0', level: 3, timeMs: 60_000 }
-  expect(whyNotTogether(cluster, bravo, [idOf(1)])).toEqual([])
-  expect(whyNotTogether(cluster, { ...bravo, level: 2, version: '1.0' }, [])).toEqual([])
-  const all = whyNotTogether(cluster, { ...bravo, level: 1, version: '1.0', timeMs: 3 * 3_600_000 }, [HOST])
+  expect(incompatibilities(cluster, bravo, [idOf(1)])).toEqual([])
+  expect(incompatibilities(cluster, { ...bravo, level: 2, version: '1.0' }, [])).toEqual([])
+  const all = incompatibilities(cluster, { ...bravo, level: 1, version: '1.0', timeMs: 3 * 3_600_000 }, [HOST])
   expect(all).toEqual([
     "The cluster has a host with the same id as bravo: one is a copy of the other's disk. Install the copy again.",
     'Update bravo first: its version 1.0 is too old for 2.0.',

@@ -169,7 +169,7 @@ export interface Side {
 }
 
 /** Why two hosts cannot form a cluster, whatever their records are. */
-export function whyNotTogether(cluster: Side, host: Side & { id: string }, hostIds: readonly string[]): string[] {
+export function incompatibilities(cluster: Side, host: Side & { id: string }, hostIds: readonly string[]): string[] {
   const obstacles: string[] = []
   if (hostIds.includes(host.id)) {
     const text = `The cluster has a host with the same id as ${host.name}: one is a copy of the other's disk. Install the copy again.`

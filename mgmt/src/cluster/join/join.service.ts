@@ -8,7 +8,7 @@ import type { GuestPort } from '../../vms/vm.port.ts'
 import type { HostAccess, JoinCode, JoinPlan } from '../cluster.schema.ts'
 import type { LocalActions } from '../membership/local-actions.ts'
 import type { JoinCodes } from './codes.ts'
-import { type HostRecord, type RecordPlan, recordPlan, whyNotTogether } from './join.plan.ts'
+import { type HostRecord, incompatibilities, type RecordPlan, recordPlan } from './join.plan.ts'
 import {
   Admission,
   type Inventory,
@@ -78,7 +78,7 @@ export function createJoinService(
   const planner = async (there: Overview) => {
     const { name, version, level } = local.self()
     const running = new Set((await guests().running(core.hostId)).map(({ id }) => id))
-    const obstacles = whyNotTogether(
+    const obstacles = incompatibilities(
       { name: there.hostName, version: there.version, level: there.level, timeMs: Date.parse(there.time) },
       { id: core.hostId, name, version, level, timeMs: Date.now() },
       there.inventory.hostIds,
@@ -138,7 +138,7 @@ export function createJoinService(
   }
 
   return {
-    code: codes.present,
+    code: codes.current,
     newCode: codes.make,
 
     async plan(access, joins) {

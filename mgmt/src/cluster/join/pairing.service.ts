@@ -5,7 +5,7 @@ import { parseEndpoint } from '../../core/lib/endpoint.ts'
 import { randomSecret, sameText } from '../../core/lib/secrets.ts'
 import type { HostAccess } from '../cluster.schema.ts'
 import type { JoinCodes } from './codes.ts'
-import type { HostAddress, TellHost } from './host.client.ts'
+import type { HostAddress, RequestHost } from './host.client.ts'
 import { type PairingRequest, PairingResponse } from './join.schema.ts'
 import { newNonce, proofOf } from './proof.ts'
 
@@ -28,7 +28,7 @@ export interface Partner {
 export interface PairingOptions {
   setup: SetupPort
   codes: JoinCodes
-  tell: TellHost
+  tell: RequestHost
   self(): { id: string; name: string; port: number; fingerprint: string }
 }
 
@@ -83,7 +83,7 @@ export function createPairingService({ setup, codes, tell, self }: PairingOption
     async accept(request: PairingRequest, address: string): Promise<PairingResponse> {
       const { id, name, fingerprint } = self()
       const { proof, ...said } = request
-      const code = codes.present()?.code
+      const code = codes.current()?.code
       const isRight = async () => code !== undefined && sameText(proof, proofOf('sender', code, said, fingerprint))
       if (!(await setup.attempt(address, isRight)) || code === undefined) throw new ApiError('forbidden', WRONG)
       const token = randomSecret()

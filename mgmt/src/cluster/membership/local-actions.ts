@@ -8,7 +8,7 @@ import { keepOwnRecords, watchForOwnStore } from '../records/own-store.ts'
 import { inventoryOf, readShared, recordsIn } from '../records/shared-records.ts'
 import { idleRounds } from '../voters/idle-rounds.ts'
 import { voterSilence } from '../voters/voter.silence.ts'
-import { type Surroundings, settleVoters } from '../voters/voters.ts'
+import { type ClusterConditions, settleVoters } from '../voters/voters.ts'
 import { readAuthority } from './authority.ts'
 import { activate, enterCluster } from './entering.ts'
 import { continueAlone, formCluster, type Self } from './forming.ts'
@@ -57,7 +57,7 @@ export interface LocalActions {
   /** Keeps this host able to continue alone at any time. It does so when others have removed it. */
   keepOwnRecords(): Promise<void>
   /** One step towards the right voters. Resolves with whether there may be another one. */
-  settle(members: readonly Member[], surroundings: Omit<Surroundings, 'silence'>): Promise<boolean>
+  settle(members: readonly Member[], surroundings: Omit<ClusterConditions, 'silence'>): Promise<boolean>
   close(): Promise<void>
 }
 

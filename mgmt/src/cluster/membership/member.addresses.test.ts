@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Heard } from '../gossip/gossip.rules.ts'
+import type { GossipHost } from '../gossip/gossip.rules.ts'
 import { endpointsOf, endpointsOfUnknownHosts } from './member.addresses.ts'
 
 const member = (id: string, voter: boolean) => ({
@@ -21,7 +21,7 @@ it('a voter uses itself first, and hosts that do not vote start with different v
 
 it('hosts that were added while this one was off are found, and no others', () => {
   const alive = { isAlive: true, addresses: ['192.0.2.7'] }
-  const heard = new Map<string, Heard>([
+  const heard = new Map<string, GossipHost>([
     ...['own', 'known', 'early', ''].map(id => [id, alive] as const),
     ['lost', { ...alive, isAlive: false }],
     ['late', { isAlive: true, addresses: ['2001:db8::4'], storePort: 5 }],

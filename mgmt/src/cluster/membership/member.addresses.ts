@@ -1,7 +1,7 @@
 import { isIPv4, isIPv6 } from 'node:net'
 import type { Endpoint } from '../../system/etcd/client.ts'
 import { type Addresses, CLIENT_PORT, PEER_PORT, type Peer, peerOf } from '../../system/etcd/member.config.ts'
-import type { HeardHosts } from '../gossip/gossip.rules.ts'
+import type { GossipHosts } from '../gossip/gossip.rules.ts'
 import type { Member } from './member.store.ts'
 
 type Reachable = Pick<Member, 'id' | 'addresses' | 'ports'>
@@ -58,7 +58,7 @@ export const addressesFor = (members: readonly Reachable[], hostId: string): Add
 export const endpointsOfUnknownHosts = (
   members: readonly Pick<Member, 'id'>[],
   ownId: string,
-  heard: HeardHosts,
+  heard: GossipHosts,
 ): Endpoint[] =>
   [...heard].flatMap(([hostId, { isAlive, addresses, storePort = CLIENT_PORT }]) => {
     const isKnown = hostId === '' || hostId === ownId || members.some(({ id }) => id === hostId)

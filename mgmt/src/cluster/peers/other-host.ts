@@ -15,8 +15,8 @@ import {
   capacitiesOf,
   onOneHost,
   placed,
-  poolsOutOfReach,
   type Reference,
+  unreachablePools,
 } from '../placement/placement.ts'
 
 interface Cluster {
@@ -98,7 +98,7 @@ async function roomsFor(
   { store, lists: { hosts, vms, pools }, isSent = false }: { store: Store; lists: Lists; isSent?: boolean },
 ): Promise<HostCapacity[]> {
   const others = hosts.filter(({ id }) => id !== vm.hostId)
-  const away = await poolsOutOfReach(store, [...references, ...snapshotsOf(vm)], pools)
+  const away = await unreachablePools(store, [...references, ...snapshotsOf(vm)], pools)
   const exclusive = vm.running && (await exclusivePool(store, references))
   // In its CD drives. Those that are missing are copied.
   const images = await neededImages(store, imagesOf(vm.config))

@@ -95,7 +95,7 @@ export async function onOneHost(store: Store, references: readonly Reference[]):
 }
 
 /** The name of a referenced pool that a host does not reach, by the id of the host. */
-export async function poolsOutOfReach(
+export async function unreachablePools(
   store: Store,
   references: readonly Reference[],
   pools: readonly Pool[],
@@ -166,9 +166,9 @@ export async function chooseForVm(body: unknown, store: Store, all: AllHosts): P
   if (wanted === undefined) return undefined
 
   // Its host detects whether this is a repeated request, or the name is in use.
-  const namesake = z.string().safeParse((await store.get(nameKey('vms', wanted.name)))?.value).data
-  const present = namesake === undefined ? undefined : await placed(store, 'vms', namesake)
-  if (present !== undefined) return { hostId: present.hostId }
+  const duplicateId = z.string().safeParse((await store.get(nameKey('vms', wanted.name)))?.value).data
+  const existing = duplicateId === undefined ? undefined : await placed(store, 'vms', duplicateId)
+  if (existing !== undefined) return { hostId: existing.hostId }
 
   const imageIds = [...wanted.disks.map(({ imageId }) => imageId), wanted.cdromImageId, wanted.driversImageId]
   const images = await neededImages(
@@ -191,7 +191,7 @@ export async function chooseForVm(body: unknown, store: Store, all: AllHosts): P
   const needs: Needs = { cpus, cpuLevel: neededCpuLevel(wanted), memoryMiB, diskGiB, only }
   const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
   const stored = imageIds.map((id): Reference => ['images', 'image', id])
-  const away = await poolsOutOfReach(store, [...references, ...stored], pools)
+  const away = await unreachablePools(store, [...references, ...stored], pools)
   const rooms = capacitiesOf(hosts, vms, pools).map(room => {
     const host = hosts.find(({ id }) => id === room.id)
     const { copies, stuck } = imagesMissingOn(host, images, hosts)

@@ -20,7 +20,7 @@ export interface Contact {
 }
 
 /** Information about the other hosts that is not in their records. */
-export interface Surroundings {
+export interface ClusterConditions {
   contactOf(hostId: string): Contact
   /** Of the members of etcd, which `contactOf` does not include. */
   silence: VoterSilence
@@ -41,7 +41,7 @@ export async function settleVoters(
   local: LocalMember,
   client: EtcdClient,
   members: readonly Member[],
-  surroundings: Surroundings,
+  surroundings: ClusterConditions,
 ): Promise<boolean> {
   const { current, hostId, voter, store } = local
   const self = members.find(({ id }) => id === hostId)
@@ -73,7 +73,7 @@ export async function settleVoters(
   return await lead(changesAt(own), { ...surroundings, members, store })
 }
 
-interface Leadership extends Pick<Surroundings, 'contactOf' | 'silence'> {
+interface Leadership extends Pick<ClusterConditions, 'contactOf' | 'silence'> {
   members: readonly Member[]
   store: LocalMember['store']
 }
@@ -83,12 +83,12 @@ async function lead(
   changes: ReturnType<typeof voterChanges>,
   { members, contactOf, silence, store }: Leadership,
 ): Promise<boolean> {
-  const present = await changes.list()
-  const silentMs = await silence(members.filter(({ id }) => present.some(({ hostId }) => hostId === id)))
+  const listed = await changes.list()
+  const silentMs = await silence(members.filter(({ id }) => listed.some(({ hostId }) => hostId === id)))
   const isSilentFor = (id: string, ms: number) => (silentMs.get(id) ?? 0) > ms
   // A member that was just added has to start first.
   const isSilent = (id: string) =>
-    isSilentFor(id, SILENT_MS) && present.some(({ hostId, isLearner }) => hostId === id && !isLearner)
+    isSilentFor(id, SILENT_MS) && listed.some(({ hostId, isLearner }) => hostId === id && !isLearner)
   const hosts = members
     .filter(({ state }) => state !== 'joining')
     .map(({ id, state }) => {
@@ -102,7 +102,7 @@ async function lead(
   // The newest host is the first to stop voting: one that was away for long knows the others, and only through a voter
   // does it find the cluster again.
   const joinedAt = (hostId: string) => members.find(({ id }) => id === hostId)?.joinedAt ?? ''
-  const newestFirst = present.toSorted((a, b) => (joinedAt(a.hostId) < joinedAt(b.hostId) ? 1 : -1))
+  const newestFirst = listed.toSorted((a, b) => (joinedAt(a.hostId) < joinedAt(b.hostId) ? 1 : -1))
   const step = votersPlan([...hosts.slice(first), ...hosts.slice(0, first)], newestFirst)
   if (step !== undefined) {
     // etcd refuses a step that is too early: the next round tries again.
@@ -110,7 +110,7 @@ async function lead(
       if (!(error instanceof EtcdError && error.outcome === 'refused')) throw error
     })
   }
-  const voters = step === undefined ? present : await changes.list()
+  const voters = step === undefined ? listed : await changes.list()
   const records = memberStore(store)
   for (const { id, voter, isSilent: wasSilent = false } of members) {
     const votes = voters.some(({ hostId, isLearner }) => hostId === id && !isLearner)

@@ -119,8 +119,8 @@ export function openMetricsArchive(path: string, log: Logger): MetricsArchive {
 
   const merge = db.transaction((subject: string, rows: readonly StoredLoad[]) => {
     for (const { span, start, averages } of rows) {
-      const [present] = select.all(subject, span, start - 1, start + 1)
-      const known = present === undefined ? new Float32Array() : fromBytes(present.averages)
+      const [existing] = select.all(subject, span, start - 1, start + 1)
+      const known = existing === undefined ? new Float32Array() : fromBytes(existing.averages)
       upsert.run(subject, span, start, toBytes(completed(known, fromBytes(averages))))
     }
   })

@@ -7,7 +7,7 @@ export interface ExchangeableStore extends Store {
    * previous one is left open. When `prepare` throws, nothing changes. Watches end with a `CompactedError`, so that
    * their readers list again.
    */
-  exchange(prepare: (present: Store) => Promise<Store>): Promise<void>
+  exchange(prepare: (current: Store) => Promise<Store>): Promise<void>
 }
 
 /**
@@ -15,7 +15,7 @@ export interface ExchangeableStore extends Store {
  * of the next one must be higher than all earlier ones of the current store (`revisions.ts`).
  */
 export function exchangeableStore(first: Store): ExchangeableStore {
-  let present = first
+  let current = first
   let exchanged = new AbortController()
   /** Commits wait for it. */
   let exchanging: Promise<void> = Promise.resolve()
@@ -28,38 +28,38 @@ export function exchangeableStore(first: Store): ExchangeableStore {
       awaited = exchanging
       await awaited
     } while (awaited !== exchanging)
-    const run = change(present)
+    const run = change(current)
     const ended = run.catch(() => {}).finally(() => running.delete(ended))
     running.add(ended)
     return await run
   }
 
-  const exchange = async (prepare: (present: Store) => Promise<Store>): Promise<void> => {
+  const exchange = async (prepare: (current: Store) => Promise<Store>): Promise<void> => {
     await Promise.all(running)
-    present = await prepare(present)
+    current = await prepare(current)
     const watched = exchanged
     exchanged = new AbortController()
     watched.abort()
   }
 
   return {
-    get: key => present.get(key),
-    list: (prefix, options) => present.list(prefix, options),
+    get: key => current.get(key),
+    list: (prefix, options) => current.list(prefix, options),
     commit: (operations, conditions) => changing(store => store.commit(operations, conditions)),
     async *watch(prefix, fromRevision, signal) {
       const until = exchanged.signal
-      yield* present.watch(prefix, fromRevision, AbortSignal.any([signal, until]))
+      yield* current.watch(prefix, fromRevision, AbortSignal.any([signal, until]))
       if (until.aborted && !signal.aborted)
-        throw new CompactedError((await present.list(prefix, { limit: 1 })).revision)
+        throw new CompactedError((await current.list(prefix, { limit: 1 })).revision)
     },
     grantLease: ttlSeconds => changing(store => store.grantLease(ttlSeconds)),
-    keepAlive: lease => present.keepAlive(lease),
+    keepAlive: lease => current.keepAlive(lease),
     revokeLease: lease => changing(store => store.revokeLease(lease)),
     exchange(prepare) {
       const turn = exchanging.then(() => exchange(prepare))
       exchanging = turn.catch(() => {})
       return turn
     },
-    close: () => present.close(),
+    close: () => current.close(),
   }
 }

@@ -6,8 +6,8 @@ const PER_SECOND = 2 ** 20
  * them, so they must never repeat or decrease when a host joins or leaves a cluster. A value derived from the time is
  * higher than all earlier ones of either store, and stays exact in a double until the year 2242.
  */
-export function firstRevision(present: number, now = Date.now()): number {
-  return Math.max(present, Math.floor(now / 1000) * PER_SECOND)
+export function firstRevision(current: number, now = Date.now()): number {
+  return Math.max(current, Math.floor(now / 1000) * PER_SECOND)
 }
 
 /**

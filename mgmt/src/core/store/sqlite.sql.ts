@@ -61,12 +61,12 @@ export function statements(db: SqlDatabase) {
   const compacted = () => meta.get('compacted') ?? 0
 
   const apply = (operations: readonly Operation[], conditions: readonly Condition[], keep: number) => {
-    const present = revision()
+    const current = revision()
     const conflicts = conditions
       .filter(({ key, revision }) => (get.get(key)?.revision ?? 0) !== revision)
       .map(({ key }) => key)
     if (conflicts.length > 0) return { ok: false as const, conflicts }
-    const next = present + 1
+    const next = current + 1
     let ordinal = 0
     for (const operation of operations) {
       if (operation.op === 'put') {
@@ -75,7 +75,7 @@ export function statements(db: SqlDatabase) {
         record.run(next, ordinal++, operation.key, value)
       } else if (remove.run(operation.key).changes > 0) record.run(next, ordinal++, operation.key, null)
     }
-    if (ordinal === 0) return { ok: true as const, revision: present }
+    if (ordinal === 0) return { ok: true as const, revision: current }
     setMeta.run(next, 'revision')
     // In batches, so that few commits pay for the clean-up.
     if (next - compacted() >= keep * 1.25) {

@@ -25,8 +25,8 @@ export function createReceiver(
   allowPrivate: () => Promise<boolean>,
 ): Receive {
   const change = async (id: string, config: Partial<StoredUpload['config']>, source: Partial<DownloadSource> = {}) =>
-    await uploads.update(id, ({ config: present }) => ({
-      config: { ...present, ...config, ...(present.source && { source: { ...present.source, ...source } }) },
+    await uploads.update(id, ({ config: current }) => ({
+      config: { ...current, ...config, ...(current.source && { source: { ...current.source, ...source } }) },
     }))
 
   /** Stores the checksum that was published with the file. */

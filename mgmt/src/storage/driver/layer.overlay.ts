@@ -22,7 +22,7 @@ async function read(path: string): Promise<Content> {
  * Creates files that are equal, byte for byte, when `of` is: a tool creates the first, and the next ones need no
  * process.
  */
-export function likeTheFirst() {
+export function identicalFiles() {
   let last: { of: string; content: Promise<Content> } | undefined
   return async (path: string, of: string, make: () => Promise<void>): Promise<void> => {
     const known = last?.of === of ? await last.content.catch(() => undefined) : undefined
@@ -34,8 +34,8 @@ export function likeTheFirst() {
 }
 
 /** Creates empty files on top of others. Clones need many with the same backing file. */
-export function overlayMaker(make = createOverlay) {
-  const create = likeTheFirst()
+export function overlayCreator(make = createOverlay) {
+  const create = identicalFiles()
   return async (path: string, base: DiskFile, sizeBytes: number): Promise<void> =>
     await create(path, JSON.stringify([base.path, base.format, sizeBytes]), () => make(path, base, sizeBytes))
 }

@@ -19,7 +19,11 @@ const notDone = (what: string, cause: unknown) =>
   })
 
 /** Throws when a qcow2 file is damaged. When the check itself fails, the error says nothing about the file. */
-export async function checkSound(path: string, signal: AbortSignal, options: { repair?: boolean } = {}): Promise<void> {
+export async function checkIntegrity(
+  path: string,
+  signal: AbortSignal,
+  options: { repair?: boolean } = {},
+): Promise<void> {
   const isSound = await qemuImg.isSound(path, signal, options).catch((cause: unknown) => {
     signal.throwIfAborted()
     if (qemuImg.ranOutOfSpace(cause)) throw cause
@@ -112,5 +116,5 @@ export async function applyRemedy(from: string, to: string, remedy: Remedy, opti
   if (remedy.how === 'unpack') return await unpackTo(from, to, options)
   if (remedy.how === 'pad') return await pad(from, to, options)
   await files.copy(from, to)
-  await checkSound(to, options.signal, { repair: true })
+  await checkIntegrity(to, options.signal, { repair: true })
 }

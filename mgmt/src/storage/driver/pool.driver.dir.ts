@@ -9,8 +9,8 @@ import { aboveReserve } from '../pools/pool.reserve.ts'
 import type { DiskFile, PoolDriver } from '../storage.driver.ts'
 import { freeSpaceIn, spareIn } from '../storage.rules.ts'
 import { createLayerFiles } from './layer.files.ts'
-import { likeTheFirst, overlayMaker } from './layer.overlay.ts'
-import { applyRemedy, checkSound, measured, measuredForeign } from './pool.convert.ts'
+import { identicalFiles, overlayCreator } from './layer.overlay.ts'
+import { applyRemedy, checkIntegrity, measured, measuredForeign } from './pool.convert.ts'
 import { createFilePool } from './pool.files.ts'
 import { chainOf } from './volume.files.ts'
 
@@ -90,8 +90,8 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       throw new ApiError('illegal_state', 'A running VM uses these files. Shut it down first.', { cause: error })
     }
   }
-  const makeOverlay = overlayMaker()
-  const makeEmpty = likeTheFirst()
+  const makeOverlay = overlayCreator()
+  const makeEmpty = identicalFiles()
   const layers = createLayerFiles(
     { ...options, ...pool },
     {
@@ -195,7 +195,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       const own = await pool.diskIn(path)
       if (own.format === 'raw' || own.refersToOtherFiles) return own
       // Its header names no other file, so the tool that will copy it may read it, and has to agree.
-      await checkSound(path, signal)
+      await checkIntegrity(path, signal)
       const told = await qemuImg.info(path, 'qcow2')
       if (told.corrupt || told.virtualSizeBytes !== own.virtualSizeBytes) throw refused('This qcow2 file is damaged.')
       return { ...own, refersToOtherFiles: told.refersToOtherFiles }

@@ -6,7 +6,7 @@ import * as files from '../../system/files/files.ts'
 import { inspectBootFirmware } from '../content/boot.rules.ts'
 import { type FileContent, inspectFile } from '../content/content.rules.ts'
 import { runInspection } from '../content/inspection.ts'
-import { currentFiles } from '../recovery/volume.found.ts'
+import { currentFiles } from '../recovery/active-files.ts'
 import type { ImageInfo, PoolDriver, UploadedFile } from '../storage.driver.ts'
 import type { BootFirmware } from '../storage.schema.ts'
 import { decompressed, writeFiles } from './pool.convert.ts'
@@ -156,11 +156,11 @@ export function createFilePool(options: FilePoolOptions): FilePool {
 
     async appendUpload(uploadId: string, offset: number, maxBytes: number, body: Readable) {
       const file = path('uploads', uploadId)
-      const present = await uploadOffset(uploadId)
+      const current = await uploadOffset(uploadId)
       if (receiving.has(uploadId)) throw new ApiError('locked', 'Another request is sending bytes of this upload.')
-      if (present !== offset) {
-        throw new ApiError('offset_mismatch', `Continue this upload at byte ${present}.`, {
-          details: { offset: present },
+      if (current !== offset) {
+        throw new ApiError('offset_mismatch', `Continue this upload at byte ${current}.`, {
+          details: { offset: current },
         })
       }
       receiving.set(uploadId, offset)

@@ -35,7 +35,7 @@ export function encryptedDisks(
   /** Those of the last successful connection. */
   let connected: LuksDisk[] = []
   const all = async () => (await driver.list()).filter(disk => disk.label === label)
-  const present = async () => {
+  const current = async () => {
     const disks = await all()
     if (disks.length === 0) throw missing()
     return disks
@@ -61,7 +61,7 @@ export function encryptedDisks(
 
   const unlockWith = (secret: string, slot?: number) =>
     inTurn(async () => {
-      for (const disk of (await present()).filter(({ isUnlocked }) => !isUnlocked)) {
+      for (const disk of (await current()).filter(({ isUnlocked }) => !isUnlocked)) {
         if (await driver.isStale(disk)) await removeStale(disk)
         if (!(await driver.unlock(disk, secret, slot))) return false
       }
@@ -73,14 +73,14 @@ export function encryptedDisks(
   }
 
   const poolKeys: PoolKeys = {
-    verify: passphrase => inTurn(async () => await verify(driver, await present(), typed(passphrase))),
+    verify: passphrase => inTurn(async () => await verify(driver, await current(), typed(passphrase))),
     async unlock(passphrase) {
       // A user who checks a passphrase must not take a wrong one for the right one.
-      if ((await present()).every(({ isUnlocked }) => isUnlocked)) return await poolKeys.verify(passphrase)
+      if ((await current()).every(({ isUnlocked }) => isUnlocked)) return await poolKeys.verify(passphrase)
       if (!(await unlockWith(typed(passphrase)))) throw wrongPassphrase()
     },
     changePassphrase: (passphrase, next) =>
-      inTurn(async () => await replacePassphrase(driver, await present(), typed(passphrase), typed(next))),
+      inTurn(async () => await replacePassphrase(driver, await current(), typed(passphrase), typed(next))),
     unlocksAutomatically: async () => (await keys.read(id)) !== undefined,
     unlockAutomatically: (passphrase, isEnabled) =>
       inTurn(async () => {
@@ -88,7 +88,7 @@ export function encryptedDisks(
         const key = isEnabled ? randomBytes(32).toString('hex') : undefined
         // The file exists only while all disks have its key.
         await keys.remove(id)
-        await replaceHostKey(driver, await present(), typed(passphrase), key)
+        await replaceHostKey(driver, await current(), typed(passphrase), key)
         if (key !== undefined) await keys.write(id, key)
       }),
   }
@@ -118,7 +118,7 @@ export function encryptedDisks(
 
     /** Unlocks them with the key of the host, if there is one. Throws `unavailable` while they are locked. */
     async connect(): Promise<void> {
-      const disks = await present()
+      const disks = await current()
       if (disks.some(({ isUnlocked }) => !isUnlocked)) {
         const key = await keys.read(id)
         if (key === undefined || !(await unlockWith(key, HOST_SLOT))) throw poolLocked()

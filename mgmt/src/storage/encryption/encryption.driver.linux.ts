@@ -7,7 +7,7 @@ import { readLuks } from '../../system/disks/luks.ts'
 import { settled } from '../../system/disks/udevadm.ts'
 import { wipe } from '../../system/disks/wipefs.ts'
 import { isSame, linkTarget } from '../../system/files/files.ts'
-import { diskSizes } from '../types/larger-disks.ts'
+import { diskSizes } from '../types/disk-growth.ts'
 import type { EncryptionDriver, LuksDisk } from './encryption.driver.ts'
 
 /** The header takes 16 MiB: a disk that exceeds its device by less than this has no new space. */

@@ -148,8 +148,8 @@ export function createImageCopies(
 
   const bringImage: ImageCopies['bringImage'] = async (imageId, task) => {
     const places = await placesNow(imageId)
-    const present = places.find(isHere)
-    if (present !== undefined) return present.id
+    const existing = places.find(isHere)
+    if (existing !== undefined) return existing.id
     const [image] = places
     if (task !== undefined) return await copyTo(image, pools.localId(), task)
     const running = core.tasks.holder(image.id)

@@ -13,7 +13,7 @@ export async function noteBootFirmware(context: StorageContext, signal: AbortSig
       const driver = pools.filesOf(image.config.poolId)
       const bootFirmware = await driver.bootFirmwareOf({ folder: 'images', id: image.id }, signal)
       if (bootFirmware === undefined) continue
-      await records.images.update(image.id, present => ({ config: { ...present.config, bootFirmware } }))
+      await records.images.update(image.id, current => ({ config: { ...current.config, bootFirmware } }))
       core.events.resource('images', image.id, 'updated')
     } catch (error) {
       if (!signal.aborted) core.log.warn({ err: error, image: image.id }, 'cannot tell what firmware starts an image')

@@ -146,18 +146,18 @@ export function createImageService(context: StorageContext): ImageService {
     }),
 
     async update(id, { name, description }, revision) {
-      const present = await images.require(id)
-      const config = description === undefined ? undefined : { ...present.config, description }
+      const current = await images.require(id)
+      const config = description === undefined ? undefined : { ...current.config, description }
       const next = await images.update(id, { name, config }, revision)
       changed(id, 'updated')
       return next
     },
 
     async remove(id, revision) {
-      const present = await images.require(id)
-      refuseLocked(context, refOf('images', present))
-      refuseUsed(present.name, usersOf(id), 'Eject it from the CD drive first.')
-      await pools.usable(present.config.poolId)
+      const current = await images.require(id)
+      refuseLocked(context, refOf('images', current))
+      refuseUsed(current.name, usersOf(id), 'Eject it from the CD drive first.')
+      await pools.usable(current.config.poolId)
       await forget(await images.update(id, { phase: 'deleting' }, revision))
       await finishDeleted()
     },

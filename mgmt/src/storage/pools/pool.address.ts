@@ -16,12 +16,12 @@ export async function changeAddress(
   { source, key }: Pick<PoolUpdate, 'source' | 'key'>,
 ): Promise<PoolSource | undefined> {
   if (source === undefined && key === undefined) return undefined
-  const present = PoolSource.safeParse(pool.config.source).data
-  const type: PoolType<PoolSource> | undefined = present && types[present.type]
-  const wanted = source ?? present
-  if (present === undefined || wanted?.type !== present.type || type?.changeAddress === undefined)
+  const current = PoolSource.safeParse(pool.config.source).data
+  const type: PoolType<PoolSource> | undefined = current && types[current.type]
+  const wanted = source ?? current
+  if (current === undefined || wanted?.type !== current.type || type?.changeAddress === undefined)
     throw new ApiError('invalid_request', `"${pool.name}" has no address that can be changed.`)
   const use = { signal: AbortSignal.timeout(CHECK_MS), secret: key }
-  await type.changeAddress(pool, { present, wanted }, use)
+  await type.changeAddress(pool, { current, wanted }, use)
   return wanted
 }

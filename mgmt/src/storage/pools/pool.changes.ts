@@ -76,9 +76,9 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
     return (await Promise.all(lists)).flat()
   }
   const forgetContents = async (poolId: string) => {
-    const present = await contentsOf(poolId)
+    const existing = await contentsOf(poolId)
     for (const kind of CONTENTS) {
-      for (const { id } of present.filter(ref => ref.kind === kind)) {
+      for (const { id } of existing.filter(ref => ref.kind === kind)) {
         await records[kind].delete(id, undefined, ofAnyHost)
         core.events.resource(kind, id, 'deleted')
       }
@@ -101,14 +101,14 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
   const refuseTaken = async (source: PoolSource) => {
     const former = formerPoolOf(source)
     const all = await records.pools.list()
-    const present = all.find(
+    const existing = all.find(
       ({ id, hostId, config }) =>
         // Every host may have a disk "vdb" and a volume group "pve" of its own.
         ((hostId === core.hostId || config.shared === true) && isDeepStrictEqual(config.source, source)) ||
         isInPlaceOf({ id }, PoolSource.safeParse(config.source).data, source) ||
         (former !== undefined && (id === former || formerPoolOf(PoolSource.safeParse(config.source).data) === former)),
     )
-    if (present !== undefined) throw new ApiError('in_use', `The pool "${present.name}" is made of the same storage.`)
+    if (existing !== undefined) throw new ApiError('in_use', `The pool "${existing.name}" is made of the same storage.`)
     const named = all.map(({ name, config }) => ({ name, source: PoolSource.safeParse(config.source).data }))
     refuseDuplicateName(source, named)
   }
@@ -140,7 +140,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
     try {
       await type.create(pool, source, task)
       await type.attach(pool, source, task)
-      const made = type.madeOf?.(source) ?? source
+      const made = type.sourceAfterCreation?.(source) ?? source
       await records.pools.update(pool.id, ({ config }) => ({ phase: 'ready', config: { ...config, source: made } }))
       await pools.look(pool.id)
       changed(pool.id, 'updated')
@@ -213,12 +213,12 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
     },
 
     async update(id, { name, description, maintenance, ...address }, revision) {
-      const present = await records.pools.require(id)
-      refuseLocked(context, refOf('pools', present))
-      if (present.revision !== revision) throw changedMeanwhile()
-      const source = await changeAddress(types, present, address)
+      const existing = await records.pools.require(id)
+      refuseLocked(context, refOf('pools', existing))
+      if (existing.revision !== revision) throw changedMeanwhile()
+      const source = await changeAddress(types, existing, address)
       const config = {
-        ...present.config,
+        ...existing.config,
         ...(source !== undefined && { source }),
         ...(description !== undefined && { description }),
         ...(maintenance !== undefined && { maintenance }),
@@ -229,19 +229,19 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
     },
 
     async remove(id, revision, requestor, options) {
-      const present = await records.pools.require(id)
-      const source = PoolSource.safeParse(present.config.source).data
+      const existing = await records.pools.require(id)
+      const source = PoolSource.safeParse(existing.config.source).data
       if (source === undefined)
         throw new ApiError(
           'illegal_state',
-          `"${present.name}" is the pool on the system disk of its host, and cannot be removed.`,
+          `"${existing.name}" is the pool on the system disk of its host, and cannot be removed.`,
         )
-      refuseLocked(context, refOf('pools', present))
+      refuseLocked(context, refOf('pools', existing))
       const { forget } = options
-      await (forget ? assertCanForget(present, options) : refuseInUse(present))
-      if (present.revision !== revision) throw changedMeanwhile()
-      const title = `Remove pool ${present.name}`
-      const spec = { kind: 'pool.remove', title, targets: [refOf('pools', present)], requestor: requestor.name }
+      await (forget ? assertCanForget(existing, options) : refuseInUse(existing))
+      if (existing.revision !== revision) throw changedMeanwhile()
+      const title = `Remove pool ${existing.name}`
+      const spec = { kind: 'pool.remove', title, targets: [refOf('pools', existing)], requestor: requestor.name }
       return await core.tasks.start(spec, async task => {
         // Stored, because the next start may have to finish this, and the pool may be online again by then.
         const isAway = forget || (await pools.get(id)).state.status === 'offline'

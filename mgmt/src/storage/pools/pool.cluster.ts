@@ -5,7 +5,7 @@ import type { Task } from '../../core/tasks/task.schema.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import type { CopiesPort, NeededPort } from '../storage.port.ts'
 import type { StoredPool } from '../storage.store.ts'
-import { refuseCopies, whyIncomplete, whyVmsWait } from '../types/ceph/ceph.copies.rules.ts'
+import { outageWarning, refuseCopies, whyIncomplete } from '../types/ceph/ceph.copies.rules.ts'
 import type { CephCluster, CephHostRemoval } from '../types/ceph/cluster.schema.ts'
 import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
 import { PoolSource } from '../types/source.schema.ts'
@@ -123,7 +123,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
         const state = await type.cluster?.(pool, source).catch(() => null)
         if (state === undefined) return { obstacle: undefined, warning: undefined }
         if (state === null) return { obstacle: problem, warning: undefined }
-        return { obstacle: whyIncomplete(pool.name, state), warning: whyVmsWait(pool.name, state) }
+        return { obstacle: whyIncomplete(pool.name, state), warning: outageWarning(pool.name, state) }
       })
       const all = await Promise.all(found)
       return {

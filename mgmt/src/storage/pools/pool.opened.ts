@@ -67,9 +67,9 @@ export function createOpenPools(core: Pick<Core, 'log' | 'events'>, { openPool, 
     follow(pools: readonly StoredPool[]): void {
       refused.clear()
       for (const pool of pools) {
-        const present = opened.get(pool.id)
-        if (present !== undefined && pool.phase === 'ready') {
-          present.pool = pool
+        const existing = opened.get(pool.id)
+        if (existing !== undefined && pool.phase === 'ready') {
+          existing.pool = pool
           continue
         }
         const found = open(pool)

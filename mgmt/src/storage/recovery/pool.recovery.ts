@@ -6,7 +6,7 @@ import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
 import type { PoolType, PoolTypes } from '../types/pool.types.ts'
 import { PoolSource } from '../types/source.schema.ts'
-import { recoverImages, recoverVolumes } from './storage.found.ts'
+import { recoverImages, recoverVolumes } from './record.recovery.ts'
 
 const CHECK_MS = 60_000
 

@@ -4,7 +4,7 @@ import type { StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
 import type { StoredImage, StoredPool, StoredVolume } from '../storage.store.ts'
 import { scratchFiles } from '../uploads/upload.scratch.ts'
-import { continueIn, recreateImageRecords, recreateUploadRecords, recreateVolumeRecords } from './storage.found.ts'
+import { recreateImageRecords, recreateUploadRecords, recreateVolumeRecords, setActiveFile } from './record.recovery.ts'
 
 /**
  * Makes files and records agree after the service ended at any moment. Runs before anything else is done to the pool.
@@ -42,7 +42,7 @@ export async function recoverStorage(context: StorageContext, images: ImageServi
     // Any file other than the one in the record is older: the VM would continue without its latest data.
     const file = record.config.file ?? found.find(({ id }) => id === record.id)?.config?.file
     if (file !== undefined && (info === undefined || !volumeIds.includes(record.id)))
-      return await continueIn(context, record, file)
+      return await setActiveFile(context, record, file)
     if (info === undefined || info.virtualSizeBytes <= record.config.sizeBytes) return
     // It was enlarged, and the service ended before the record was updated.
     await records.volumes.update(record.id, { config: { ...record.config, sizeBytes: info.virtualSizeBytes } })

@@ -24,8 +24,8 @@ export function createSimType<Source>(options: SimTypeOptions<Source>): PoolType
   const rootOf = ({ id }: PoolRef, source: Source) => join(root, placeOf?.(source) ?? id)
   const made = new Map<string, SimPool>()
   const open = (pool: PoolRef, source: Source): SimPool => {
-    const present = made.get(pool.id)
-    if (present !== undefined) return present
+    const existing = made.get(pool.id)
+    if (existing !== undefined) return existing
     const driver = createSimPool({ ...common, root: rootOf(pool, source), capacityBytes: capacityBytes(source) })
     made.set(pool.id, driver)
     return driver

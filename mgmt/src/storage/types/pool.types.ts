@@ -48,14 +48,14 @@ export interface PoolType<Source> {
   /** Creates the pool; `detach` and `destroy` undo it when it fails or is interrupted. */
   create(pool: PoolRef, source: Source, task: PoolTask): Promise<void>
   /** The source to store afterwards; by default, the one that it was created with. */
-  madeOf?(source: Source): Source
+  sourceAfterCreation?(source: Source): Source
   /**
    * Accepts another address of the same storage, with a new `secret` where there is one. Throws `illegal_state` when
    * another pool is there, before anything is stored.
    */
   changeAddress?(
     pool: PoolRef,
-    change: { present: Source; wanted: Source },
+    change: { current: Source; wanted: Source },
     use: { signal: AbortSignal; secret?: string | undefined },
   ): Promise<void>
   /** Whether this host does not use another address of the storage. Without it, connections follow automatically. */

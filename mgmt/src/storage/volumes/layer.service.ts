@@ -1,4 +1,4 @@
-import { asHere, type StorageContext } from '../storage.context.ts'
+import { localVolume, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
 import { checkNewVolume, spareIn } from '../storage.rules.ts'
 import type { LayerPort, VolumeLayer } from './layer.port.ts'
@@ -18,7 +18,7 @@ export function builtOn(layers: readonly VolumeLayer[], volumeId: string): strin
 export function createLayerService(context: StorageContext): LayerPort {
   const { core, pools, records } = context
   const open = async (volumeId: string) => {
-    const record = asHere(context, await records.volumes.require(volumeId))
+    const record = localVolume(context, await records.volumes.require(volumeId))
     await pools.usable(record.config.poolId)
     const driver = pools.driverOf(record.config.poolId)
     return { record, driver, layers: driver.layers }

@@ -58,9 +58,9 @@ export function createVolumeImports(context: StorageContext, types: PoolTypes): 
       const { pool, others } = await find(poolId)
       refuseLocked(context, refOf('pools', pool))
       await pools.takesNew(poolId)
-      const present = await others.list()
+      const current = await others.list()
       const wanted = [...new Set(names)].map(name => {
-        const volume = present.find(each => each.name === name)
+        const volume = current.find(each => each.name === name)
         if (volume === undefined) throw notFound('logical volume', name)
         if (volume.problem !== null) throw new ApiError('in_use', `"${name}" cannot be imported. ${volume.problem}`)
         return volume

@@ -6,7 +6,7 @@ import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { deleteLeftovers, noteLeftovers } from '../migration/volume.leftovers.ts'
-import { asHere, refOf, refuseLocked, refuseUsed, type StorageContext, taskOn } from '../storage.context.ts'
+import { localVolume, refOf, refuseLocked, refuseUsed, type StorageContext, taskOn } from '../storage.context.ts'
 import type { DiskFile, VolumeInfo } from '../storage.driver.ts'
 import type { StoragePort } from '../storage.port.ts'
 import { checkGrow, checkNewVolume, missingFile, notReady } from '../storage.rules.ts'
@@ -14,7 +14,7 @@ import type { Volume, VolumeCreate, VolumeUpdate } from '../storage.schema.ts'
 import type { StoredImage, StoredVolume } from '../storage.store.ts'
 import { builtOn } from './layer.service.ts'
 import type { Provisioning } from './provisioning.schema.ts'
-import { volumeCache } from './volume.seen.ts'
+import { volumeCache } from './volume.cache.ts'
 import { undoVolume } from './volume.undo.ts'
 
 export interface VolumeService
@@ -206,28 +206,28 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     },
 
     async update(id, change, revision) {
-      const present = await volumes.require(id)
-      refuseLocked(context, refOf('volumes', present))
-      if (present.phase !== 'ready') throw notReady(present.name)
-      const { name, description = present.config.description, sizeBytes = present.config.sizeBytes } = change
-      const grows = checkGrow({ name: present.name, sizeBytes: present.config.sizeBytes }, sizeBytes)
+      const existing = await volumes.require(id)
+      refuseLocked(context, refOf('volumes', existing))
+      if (existing.phase !== 'ready') throw notReady(existing.name)
+      const { name, description = existing.config.description, sizeBytes = existing.config.sizeBytes } = change
+      const grows = checkGrow({ name: existing.name, sizeBytes: existing.config.sizeBytes }, sizeBytes)
       if (grows) {
-        await pools.usable(present.config.poolId)
+        await pools.usable(existing.config.poolId)
         // Other tools enlarge volumes too, and QEMU would truncate everything beyond the given size.
-        const found = await driverOf(present).volumeInfo(present)
-        if (found !== undefined) checkGrow({ name: present.name, sizeBytes: found.virtualSizeBytes }, sizeBytes)
-        if (present.config.provisioning === 'thick') await checkThickGrowth(present, sizeBytes)
+        const found = await driverOf(existing).volumeInfo(existing)
+        if (found !== undefined) checkGrow({ name: existing.name, sizeBytes: found.virtualSizeBytes }, sizeBytes)
+        if (existing.config.provisioning === 'thick') await checkThickGrowth(existing, sizeBytes)
       }
       // The record goes first, so that a name that is taken or a concurrent change refuses the whole request.
-      const renamed = await volumes.update(id, { name, config: { ...present.config, description } }, revision)
+      const renamed = await volumes.update(id, { name, config: { ...existing.config, description } }, revision)
       if (!grows) {
         changed(id, 'updated')
         return renamed
       }
       const usage = context.usage()
-      const driver = driverOf(present)
-      if (usage.volumeIsOpen(id)) await usage.growOpenVolume(id, await driver.makeRoom(present, sizeBytes))
-      else await driver.growVolume(present, sizeBytes)
+      const driver = driverOf(existing)
+      if (usage.volumeIsOpen(id)) await usage.growOpenVolume(id, await driver.makeRoom(existing, sizeBytes))
+      else await driver.growVolume(existing, sizeBytes)
       const grown = await volumes.update(id, now => ({
         config: { ...now.config, sizeBytes: Math.max(sizeBytes, now.config.sizeBytes) },
       }))
@@ -236,33 +236,33 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     },
 
     async remove(id, revision, requestor) {
-      const present = await volumes.require(id)
-      const ref = refOf('volumes', present)
-      refuseLocked(context, lockedResource(present))
-      refuseUsed(present.name, context.usage().usersOfVolume(id), 'Detach it first.')
-      refuseUsed(present.name, context.usage().snapshotsOfVolume(id), 'Delete the snapshots that contain it first.')
-      await pools.usable(present.config.poolId)
-      const clones = builtOn(await driverOf(present).layers.list(), id)
+      const existing = await volumes.require(id)
+      const ref = refOf('volumes', existing)
+      refuseLocked(context, lockedResource(existing))
+      refuseUsed(existing.name, context.usage().usersOfVolume(id), 'Detach it first.')
+      refuseUsed(existing.name, context.usage().snapshotsOfVolume(id), 'Delete the snapshots that contain it first.')
+      await pools.usable(existing.config.poolId)
+      const clones = builtOn(await driverOf(existing).layers.list(), id)
       const records = (await volumes.list()).filter(other => clones.includes(other.id))
       refuseUsed(
-        present.name,
+        existing.name,
         records.map(record => refOf('volumes', record)),
         'These linked clones are built on it. Delete them first.',
       )
-      if (present.revision !== revision)
+      if (existing.revision !== revision)
         throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
       return await core.tasks.start(
-        { kind: 'volume.delete', title: `Delete volume ${present.name}`, targets: [ref], requestor: requestor.name },
+        { kind: 'volume.delete', title: `Delete volume ${existing.name}`, targets: [ref], requestor: requestor.name },
         async () => {
           // It may have been attached between the check and the lock.
-          refuseUsed(present.name, context.usage().usersOfVolume(id), 'Detach it first.')
+          refuseUsed(existing.name, context.usage().usersOfVolume(id), 'Detach it first.')
           await deleteNow(id)
         },
       )
     },
 
     async volumeForVm(volumeId) {
-      const record = asHere(context, await volumes.require(volumeId))
+      const record = localVolume(context, await volumes.require(volumeId))
       if (record.phase !== 'ready') throw notReady(record.name)
       const driver = driverOf(record)
       // Earlier versions drop the file from a record that they change: then only the link names it.

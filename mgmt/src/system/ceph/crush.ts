@@ -17,7 +17,7 @@ export interface PoolPlacement {
   name: string
   copies: number
   /** Writes continue while this many copies are available. */
-  leastCopies: number
+  minCopies: number
   rule: string | undefined
 }
 
@@ -27,7 +27,7 @@ export async function readPools(at: Administration): Promise<PoolPlacement[]> {
   return OsdMap.parse(map).pools.map(pool => ({
     name: pool.pool_name,
     copies: pool.size,
-    leastCopies: pool.min_size,
+    minCopies: pool.min_size,
     rule: rules.find(({ rule_id }) => rule_id === pool.crush_rule)?.rule_name,
   }))
 }

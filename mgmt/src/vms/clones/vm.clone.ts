@@ -83,8 +83,8 @@ export async function cloneVm(
 
   const clones: StoredVm[] = []
   const run = async (task: TaskContext) => {
-    const present = wanted.snapshotId ?? (await snapshots.templateSnapshot(original))
-    const snapshotId = present ?? (await snapshots.takeForClones(original, `For the clone ${names[0]}`, task))
+    const existing = wanted.snapshotId ?? (await snapshots.templateSnapshot(original))
+    const snapshotId = existing ?? (await snapshots.takeForClones(original, `For the clone ${names[0]}`, task))
     try {
       const { vm, disks } = snapshots.stateOf(original.id, snapshotId)
       const files = new Map<string, DiskFile>(disks.map(disk => [disk.volumeId, disk.file]))
@@ -105,7 +105,7 @@ export async function cloneVm(
         if (!isKnown) await context.observer.refresh(id).catch(() => {})
       }
       const isNeeded = wanted.linked && clones.some(({ id }) => records.find(id) !== undefined)
-      if (present === undefined)
+      if (existing === undefined)
         await (isNeeded ? snapshots.keepForClones(snapshotId) : snapshots.deleteForClones(snapshotId, task))
     }
     if (onReady === undefined) return

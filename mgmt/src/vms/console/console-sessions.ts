@@ -61,8 +61,8 @@ export function createConsoleSessions(
   }
 
   const sharedPort = (id: string): Promise<Shared> => {
-    const present = ports.get(id)
-    if (present !== undefined) return present
+    const existing = ports.get(id)
+    if (existing !== undefined) return existing
     const opening = openPort(id)
     ports.set(id, opening)
     opening.catch(() => ports.delete(id))

@@ -8,8 +8,8 @@ const MAX_AT_ONCE = 8
 export function createScreenshots(driver: Pick<VmDriver, 'screenshot'>): (id: string) => Promise<Buffer> {
   const taking = new Map<string, Promise<Buffer>>()
   return async id => {
-    const present = taking.get(id)
-    if (present !== undefined) return await present
+    const existing = taking.get(id)
+    if (existing !== undefined) return await existing
     if (taking.size >= MAX_AT_ONCE) {
       throw new ApiError('unavailable', 'Too many screenshots are being taken. Try again in a moment.')
     }

@@ -16,8 +16,8 @@ export function setAddressBits(root: El): void {
   const cpu = find(root, 'cpu')
   const neededGiB = memoryOf(root).maxMemoryMiB / 1024 + OTHER_GIB
   if (cpu === undefined || attribute(cpu, 'mode') === 'host-passthrough' || neededGiB <= RESERVED_FROM_GIB) return
-  const present = find(cpu, 'maxphysaddr')
+  const current = find(cpu, 'maxphysaddr')
   const bits = 30 + Math.ceil(Math.log2(neededGiB + 1024))
-  if (attribute(present, 'mode') !== 'passthrough' && Number(attribute(present, 'bits') ?? DEFAULT_BITS) < bits)
+  if (attribute(current, 'mode') !== 'passthrough' && Number(attribute(current, 'bits') ?? DEFAULT_BITS) < bits)
     put(cpu, el('maxphysaddr', { mode: 'emulate', bits }))
 }

@@ -25,6 +25,7 @@ import {
   metadataElement,
   osElement,
 } from './machine.ts'
+import { recordMaxMemory } from './memory-hotplug.ts'
 import {
   clipboardElement,
   cpuTuneElements,
@@ -35,7 +36,6 @@ import {
 } from './options.ts'
 import { pciElement } from './pci.ts'
 import { addPorts, plugIntoPorts } from './ports.ts'
-import { noteRoom } from './room.ts'
 import { alias, type Hardware, hardwareOf } from './spec.ts'
 
 /** A libvirt domain for a new VM. Pure; the reasons for the choices are in docs/adr/0005. */
@@ -70,7 +70,7 @@ export function buildDomain(spec: VmSpec): string {
   addPorts(devices, hardware)
   plugIntoPorts(devices)
   setIdentity(root, spec.config)
-  noteRoom(root, hardware)
+  recordMaxMemory(root, hardware)
   setAddressBits(root)
   return writeXml(root)
 }

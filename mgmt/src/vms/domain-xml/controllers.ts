@@ -59,10 +59,10 @@ export function connectDisks(root: El, devices: El, disks: readonly Disk[]): voi
 }
 
 function nvmeAddress(devices: El): El {
-  const present = elements(devices, 'disk').filter(
+  const current = elements(devices, 'disk').filter(
     disk => isScsi(disk) && numberIn(disk, 'controller') === 0 && numberIn(disk, 'target') === NVME_TARGET,
   )
-  return driveAddress(0, NVME_TARGET, firstFree(present.map(disk => numberIn(disk, 'unit'))))
+  return driveAddress(0, NVME_TARGET, firstFree(current.map(disk => numberIn(disk, 'unit'))))
 }
 
 function addressOn(devices: El, kind: Kind): El {
@@ -78,9 +78,9 @@ function addressOn(devices: El, kind: Kind): El {
 }
 
 function addController(devices: El, kind: Kind): El {
-  const present = controllersIn(devices)
-  const index = firstFree([0, ...present.map(each => Number(attribute(each, 'index')))])
-  const numbers = present.map(each => Number(aliasOf(each).replace(alias.controller(kind, ''), '') || Number.NaN))
+  const current = controllersIn(devices)
+  const index = firstFree([0, ...current.map(each => Number(attribute(each, 'index')))])
+  const numbers = current.map(each => Number(aliasOf(each).replace(alias.controller(kind, ''), '') || Number.NaN))
   const name = alias.controller(kind, String(firstFree(numbers)))
   const controller = el('controller', { type: 'scsi', index, model: MODELS[kind] }, el('alias', { name }))
   devices.children.push(controller)

@@ -15,11 +15,11 @@ export const THICK = { discard: 'ignore', detect_zeroes: 'off' }
 export const spaceOf = ({ isThick }: Pick<Disk, 'isThick'>): Attributes => (isThick ? THICK : THIN)
 
 /** The same for a disk that is already defined: settings that other tools chose for a thin one are kept. */
-export function spaceIn(present: Attributes, disk: Pick<Disk, 'isThick'>): Attributes {
+export function spaceIn(current: Attributes, disk: Pick<Disk, 'isThick'>): Attributes {
   if (disk.isThick) return THICK
-  const wasThick = present.discard === THICK.discard && present.detect_zeroes === THICK.detect_zeroes
+  const wasThick = current.discard === THICK.discard && current.detect_zeroes === THICK.detect_zeroes
   if (wasThick) return THIN
-  return present.discard === THIN.discard ? { ...THIN, ...present } : {}
+  return current.discard === THIN.discard ? { ...THIN, ...current } : {}
 }
 
 /** Whether a disk is in qcow2 format on a block device. */

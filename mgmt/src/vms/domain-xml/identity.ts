@@ -24,12 +24,12 @@ function setSerialNumber(root: El, serialNumber: string): void {
 
 /** libvirt 11.3 rejects an SMBIOS UUID that differs from the domain's. QEMU uses the last one on its command line. */
 function setBiosUuid(root: El, uuid: string): void {
-  const present = qemuElements(root, 'qemu:commandline')
-  const ours = present.find(arg => attribute(arg, 'value')?.startsWith(UUID_OPTION))
+  const current = qemuElements(root, 'qemu:commandline')
+  const ours = current.find(arg => attribute(arg, 'value')?.startsWith(UUID_OPTION))
   if (ours !== undefined) {
     ours.attributes.value = UUID_OPTION + uuid
     return
   }
   const added = ['-smbios', UUID_OPTION + uuid].map(value => el('qemu:arg', { value }))
-  putQemuElement(root, 'qemu:commandline', [...added, ...present])
+  putQemuElement(root, 'qemu:commandline', [...added, ...current])
 }

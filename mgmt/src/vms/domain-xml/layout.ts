@@ -72,14 +72,14 @@ export function applyLayout(devices: El, layout: Layout): void {
     const isSame = device.name !== 'disk' || place?.name === attribute(find(device, 'target'), 'dev')
     if (place !== undefined && isSame) setAddress(device, place)
   }
-  const present = (type: string, index: number) =>
+  const current = (type: string, index: number) =>
     elements(devices, 'controller').find(({ attributes: each }) => each.type === type && Number(each.index) === index)
   for (const { type, index, model = null, alias, ...place } of layout.controllers) {
     const controller =
-      present(type, index) ?? el('controller', { type, index, model }, alias ? el('alias', { name: alias }) : null)
+      current(type, index) ?? el('controller', { type, index, model }, alias ? el('alias', { name: alias }) : null)
     if (!devices.children.includes(controller)) devices.children.push(controller)
     setAddress(controller, place)
   }
   for (let index = 1; index <= layout.lastPort; index++)
-    if (present('pci', index) === undefined) devices.children.push(portElement(index))
+    if (current('pci', index) === undefined) devices.children.push(portElement(index))
 }

@@ -131,9 +131,9 @@ const usbOf = (device: El): Options['usbDevices'][number] => {
  * Changes the options that were chosen for the VM and differ. `patchDomain` changes the elements for CPU and firmware.
  */
 export function patchOptions(root: El, devices: El, config: VmConfig, wanted: Options): void {
-  const present = optionsIn(root)
+  const current = optionsIn(root)
   const changed = new Set(
-    OPTIONS.filter(key => config[key] !== undefined && !isDeepStrictEqual(present[key], wanted[key])),
+    OPTIONS.filter(key => config[key] !== undefined && !isDeepStrictEqual(current[key], wanted[key])),
   )
   if (changed.has('cpuPriority') || changed.has('cpuLimitPercent')) {
     const tune = find(root, 'cputune') ?? el('cputune')

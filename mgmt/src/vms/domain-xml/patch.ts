@@ -28,10 +28,10 @@ import {
   osElement,
   topologyElement,
 } from './machine.ts'
+import { recordMaxMemory } from './memory-hotplug.ts'
 import { patchOptions } from './options.ts'
 import { hardwareIn, ownMetadata } from './parse.ts'
 import { addPorts, plugIntoPorts } from './ports.ts'
-import { noteRoom } from './room.ts'
 import { pathOf, setSource } from './source.ts'
 import { alias, aliasOf, type Disk, type Hardware, hardwareOf, type Nic } from './spec.ts'
 
@@ -44,7 +44,7 @@ export function patchDomain(xml: string, spec: VmSpec): string {
   const root = parseXml(xml)
   const hardware = hardwareOf(spec)
   patchMachine(root, spec, hardware)
-  noteRoom(root, hardware)
+  recordMaxMemory(root, hardware)
   const devices = find(root, 'devices') ?? el('devices')
   if (find(root, 'devices') === undefined) root.children.push(devices)
   patchDisks(root, devices, spec, hardware)
@@ -113,12 +113,12 @@ function patchGuestType(root: El, hardware: Hardware, typeChanges: boolean): voi
 }
 
 /** Replaces what `wanted` differs in, keeps everything else of `present`. */
-function refresh(present: El, wanted: El, names: readonly string[]): void {
+function refresh(existing: El, wanted: El, names: readonly string[]): void {
   for (const name of names) {
     const next = find(wanted, name)
-    const now = find(present, name)
-    if (next === undefined) remove(present, child => child.name === name)
-    else if (now === undefined) put(present, next)
+    const now = find(existing, name)
+    if (next === undefined) remove(existing, child => child.name === name)
+    else if (now === undefined) put(existing, next)
     else Object.assign(now.attributes, next.attributes)
   }
 }
@@ -135,28 +135,28 @@ function patchDisks(root: El, devices: El, spec: VmSpec, hardware: Hardware): vo
   const wanted = new Set(hardware.disks.map(disk => alias.disk(disk.id)))
   const isStale = (device: El) => aliasOf(device).startsWith(alias.disk('')) && !wanted.has(aliasOf(device))
   remove(devices, device => device.name === 'disk' && isStale(device))
-  const present = elements(devices, 'disk')
-  const taken = new Set(present.flatMap(disk => attribute(find(disk, 'target'), 'dev') ?? []))
+  const existing = elements(devices, 'disk')
+  const taken = new Set(existing.flatMap(disk => attribute(find(disk, 'target'), 'dev') ?? []))
 
-  const cdrom = present.find(device => aliasOf(device) === alias.cdrom)
+  const cdrom = existing.find(device => aliasOf(device) === alias.cdrom)
   if (cdrom === undefined) devices.children.push(cdromElement(hardware.cdromPath, takeTarget('sata', taken)))
   else replaceSource(cdrom, hardware.cdromPath)
 
-  const drivers = present.find(device => aliasOf(device) === alias.drivers)
+  const drivers = existing.find(device => aliasOf(device) === alias.drivers)
   if (hardware.driversPath === null) remove(devices, device => device === drivers)
   else if (drivers !== undefined) replaceSource(drivers, hardware.driversPath)
   else devices.children.push(driversElement(hardware.driversPath, takeTarget('sata', taken)))
 
   // An existing one is kept: without it, cloud-init would take the guest for a new one.
-  const hasSeed = present.some(device => aliasOf(device) === alias.seed)
+  const hasSeed = existing.some(device => aliasOf(device) === alias.seed)
   if (hardware.hasSeed && !hasSeed) devices.children.push(seedElement(spec.id, takeTarget('scsi', taken)))
 
   const limited = new Set(spec.disks.flatMap(({ id, limits }) => (limits === undefined ? [] : [id])))
   for (const disk of hardware.disks) {
     // A disk that another tool attached by its file alone is the same disk: the file must not be opened twice.
     const found =
-      present.find(device => aliasOf(device) === alias.disk(disk.id)) ??
-      present.find(device => pathOf(device) === disk.path)
+      existing.find(device => aliasOf(device) === alias.disk(disk.id)) ??
+      existing.find(device => pathOf(device) === disk.path)
     if (found !== undefined && busIn(root, found) === disk.bus) {
       replaceSource(found, disk.path)
       setDriver(found, disk)
@@ -176,8 +176,8 @@ function replaceSource(device: El, path: string | null): void {
 }
 
 function setDriver(device: El, disk: Pick<Disk, 'format' | 'isThick'>): void {
-  const present = find(device, 'driver')?.attributes ?? {}
-  const driver = el('driver', { ...present, ...spaceIn(present, disk), type: disk.format })
+  const existing = find(device, 'driver')?.attributes ?? {}
+  const driver = el('driver', { ...existing, ...spaceIn(existing, disk), type: disk.format })
   refresh(device, el('disk', {}, driver), ['driver'])
   if (!isQcow2OnDevice(device)) Reflect.deleteProperty(find(device, 'driver')?.attributes ?? {}, 'discard_no_unref')
 }
@@ -250,9 +250,9 @@ function patchNic(device: El, nic: Nic): void {
  */
 export function changedNic(root: El, nic: Nic): El {
   const isIt = (device: El) => attribute(find(device, 'mac'), 'address')?.toLowerCase() === nic.mac
-  const present = elements(find(root, 'devices'), 'interface').find(isIt)
-  if (present === undefined) return nicElement(nic)
-  const device = structuredClone(present)
+  const existing = elements(find(root, 'devices'), 'interface').find(isIt)
+  if (existing === undefined) return nicElement(nic)
+  const device = structuredClone(existing)
   // Plugged in again, it is another interface of the host.
   remove(device, child => child.name === 'target')
   patchNic(device, nic)

@@ -58,7 +58,7 @@ export function hardwareOf(spec: VmSpec): Hardware {
 }
 
 /** The name of a domain while another one has its own. */
-export const otherName = ({ id, name }: Pick<VmSpec, 'id' | 'name'>): string => `${name}-${id.slice(-8)}`
+export const uniqueName = ({ id, name }: Pick<VmSpec, 'id' | 'name'>): string => `${name}-${id.slice(-8)}`
 
 /** Namespace of our element in a domain's metadata; a domain that has it was defined by us. */
 export const METADATA_NAMESPACE = 'https://limiquantix.org/xmlns/vm/1'

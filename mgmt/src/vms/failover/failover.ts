@@ -11,7 +11,7 @@ import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { FailoverPort } from './failover.port.ts'
-import { createKeptStates } from './kept-states.ts'
+import { createFirmwareStates } from './firmware-states.ts'
 
 const unavailable = () => new ApiError('unavailable', 'The virtualisation service of the host does not respond.')
 /** The new host of a VM does not count it yet. */
@@ -29,7 +29,7 @@ export function createFailover(
   const { core, records, driver, observer } = context
   const arrivals = arrivalStore(core.store)
   const handOver = createHandOver(context, parts.snapshotsOf)
-  const states = createKeptStates(context, parts.schedules)
+  const states = createFirmwareStates(context, parts.schedules)
   const coming = new Set<ComingVm>()
   const ownerOf = async (vmId: string) => {
     const entry = await core.store.get(recordKey('vms', vmId))
@@ -39,10 +39,10 @@ export function createFailover(
     (await core.hostStore.get(`${kindPrefix('settings')}receiving-vm-${vmId}`)) !== undefined
 
   const removeTraces = async (vmId: string) => {
-    const present = await driver.get(vmId)
+    const existing = await driver.get(vmId)
     // It may be on its way back already.
-    if (present === undefined || (await isArriving(vmId))) return
-    if (!isOff(present)) await driver.act(vmId, 'stop')
+    if (existing === undefined || (await isArriving(vmId))) return
+    if (!isOff(existing)) await driver.act(vmId, 'stop')
     await driver.undefine(vmId)
     context.tools.invalidateDefinition(vmId)
     await observer.refresh(vmId)

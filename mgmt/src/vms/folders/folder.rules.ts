@@ -26,7 +26,7 @@ export const folderPath = (folders: readonly FolderNode[], id: string | null | u
     .join(' / ')
 
 /** The ids of a folder and of all folders in it, at any depth. */
-export function withInner(folders: readonly FolderNode[], id: string): Set<string> {
+export function withDescendants(folders: readonly FolderNode[], id: string): Set<string> {
   const children = Map.groupBy(folders, ({ parentId }) => parentId)
   const found = new Set([id])
   // Iterating a set includes the entries that are added on the way.

@@ -2,7 +2,7 @@ import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import { nameTaken } from '../../core/store/records.ts'
-import { withInner, withParents } from './folder.rules.ts'
+import { withDescendants, withParents } from './folder.rules.ts'
 import type { Folder, FolderCreate, FolderUpdate } from './folder.schema.ts'
 import { folderStore, type StoredFolder } from './folder.store.ts'
 
@@ -15,7 +15,7 @@ export interface FolderService {
   /** Throws `not_found`. */
   get(id: string): Promise<StoredFolder>
   /** The ids of a folder and of all folders in it. */
-  withInner(id: string): Promise<ReadonlySet<string>>
+  withDescendants(id: string): Promise<ReadonlySet<string>>
   create(wanted: FolderCreate): Promise<StoredFolder>
   /** `before` is the folder as the client saw it. */
   update(before: StoredFolder, change: FolderUpdate): Promise<StoredFolder>
@@ -53,7 +53,7 @@ export function createFolderService(
     list: store.list,
     view: ({ revision: _, ...folder }) => folder,
     get,
-    withInner: async id => withInner(await store.list(), id),
+    withDescendants: async id => withDescendants(await store.list(), id),
 
     async create(wanted) {
       const all = await store.list()

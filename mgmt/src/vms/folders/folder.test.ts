@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import { BY, testVms, wanted } from '../../testing/vms.ts'
-import { folderPath, withInner, withParents } from './folder.rules.ts'
+import { folderPath, withDescendants, withParents } from './folder.rules.ts'
 
 const node = (id: string, parentId: string | null = null) => ({ id, parentId, name: id.toUpperCase() })
 
@@ -13,8 +13,8 @@ test('a folder has a path, also when its parents were deleted', () => {
     '',
   ])
   expect(withParents(folders, 'x').map(({ id }) => id)).toEqual(['x', 'y'])
-  expect([...withInner(folders, 'a')]).toEqual(['a', 'b', 'c'])
-  expect([...withInner(folders, 'x')]).toEqual(['x', 'y'])
+  expect([...withDescendants(folders, 'a')]).toEqual(['a', 'b', 'c'])
+  expect([...withDescendants(folders, 'x')]).toEqual(['x', 'y'])
 })
 
 test('folders are created, renamed, moved and deleted, and stay a tree', async () => {

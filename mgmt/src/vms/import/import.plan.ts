@@ -78,19 +78,19 @@ function topologyOf(source: SourceVm, cpus: number): Pick<ImportPlan, 'sockets' 
 function filesOf(
   source: SourceVm,
   cds: readonly SourceFile[],
-  present: readonly string[] | undefined,
+  available: readonly string[] | undefined,
 ): ImportPlan['files'] {
   const disks = source.disks.flatMap(({ file }) => file ?? [])
   const nameOf = ({ name }: SourceFile) => name
-  if (present === undefined)
+  if (available === undefined)
     return { needed: [...disks, ...cds].map(nameOf), missingDisks: [], missingCds: [], surplus: [] }
-  const find = fileFinder(present)
+  const find = fileFinder(available)
   const needed = [...new Set([...disks, ...cds].flatMap(file => find(file) ?? []))]
   const others = new Set(source.otherFiles)
   const isOther = (name: string) => others.has(name) || others.has(name.replace(/\.\d{9}$/, '')) || /\.mf$/i.test(name)
   const taken = new Set(needed)
   const missing = (files: readonly SourceFile[]) => files.filter(file => find(file) === undefined).map(nameOf)
-  const surplus = present.filter(name => !taken.has(name) && !isOther(name))
+  const surplus = available.filter(name => !taken.has(name) && !isOther(name))
   return { needed, missingDisks: missing(disks), missingCds: missing(cds), surplus }
 }
 

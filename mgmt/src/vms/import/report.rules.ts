@@ -150,14 +150,14 @@ function network(
     if (owner)
       problems.push(`The MAC address ${mac} belongs to ${owner}. Import with new MAC addresses, or delete that VM.`)
   }
-  const present = nics.filter(({ networkId }) => networkId !== undefined)
-  if (present.length === 0) return
+  const available = nics.filter(({ networkId }) => networkId !== undefined)
+  if (available.length === 0) return
   const how =
     guest.type === 'windows'
       ? 'Windows treats the adapters as new'
       : 'Interface names may change, such as ens192 to enp1s0'
   actions.push(`${how}. Note static IP addresses, and set them again at the console.`)
-  if (present.some(({ mac }) => mac !== undefined))
+  if (available.some(({ mac }) => mac !== undefined))
     actions.push('Keep the original VM off: it has the same MAC addresses.')
 }
 

@@ -9,7 +9,7 @@ import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
 import { connectConsole } from '../console/socket.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
 import { withFiles, withMedia } from '../domain-xml/patch.ts'
-import { alias, files, otherName } from '../domain-xml/spec.ts'
+import { alias, files, uniqueName } from '../domain-xml/spec.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
 import type { MoveChannel, RunningMoves } from '../vm.driver.ts'
 import { asApiError } from './messages.ts'
@@ -120,7 +120,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
       await writeSeedOf(spec)
       await makeForQemu(files.moveSockets(spec.id))
       const isTaken = (await virsh.list()).some(({ id, name }) => name === spec.name && id !== spec.id)
-      return isTaken ? otherName(spec) : spec.name
+      return isTaken ? uniqueName(spec) : spec.name
     },
 
     async openChannel(id, channel, signal) {

@@ -34,11 +34,11 @@ export async function plugWhenReleased(
   try {
     for (let poll = 0; poll < polls; poll++) {
       await delay(pollMs, undefined, { ref: false })
-      const present = hardwareIn(parseXml(await virsh.dumpXml(id, 'live'))).nics.find(nic => nic.mac === mac)
+      const existing = hardwareIn(parseXml(await virsh.dumpXml(id, 'live'))).nics.find(nic => nic.mac === mac)
       const wanted = waiting.get(key)
       // It is no longer needed, or the VM was restarted with it.
-      if (wanted === undefined || present?.bridge === wanted.bridge) return
-      if (present === undefined) return await virsh.attachDevice(id, wanted.device)
+      if (wanted === undefined || existing?.bridge === wanted.bridge) return
+      if (existing === undefined) return await virsh.attachDevice(id, wanted.device)
     }
   } finally {
     waiting.delete(key)

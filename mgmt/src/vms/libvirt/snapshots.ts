@@ -37,8 +37,8 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
 
   return {
     async switchDisks(id, paths, { memoryPath, quiesce = false, signal }) {
-      const present = await open(id)
-      const next = present.map(({ target, files: [from = ''] }) => {
+      const current = await open(id)
+      const next = current.map(({ target, files: [from = ''] }) => {
         const path = paths.get(from)
         return { target, path, isBlockDevice: path !== undefined && isBlockDevice(path) }
       })

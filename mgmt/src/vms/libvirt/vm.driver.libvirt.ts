@@ -22,11 +22,11 @@ import { cdromElement, diskElement, takeTarget } from '../domain-xml/devices.ts'
 import { keepingClusters } from '../domain-xml/disk-space.ts'
 import { onDiskThread } from '../domain-xml/disk-thread.ts'
 import { parseXml, writeXml } from '../domain-xml/el.ts'
+import { withMemoryHotplug } from '../domain-xml/memory-hotplug.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
 import { domainParser } from '../domain-xml/parsed.ts'
 import { patchDomain, withoutChains, withVariables } from '../domain-xml/patch.ts'
-import { withRoom } from '../domain-xml/room.ts'
-import { alias, files, otherName } from '../domain-xml/spec.ts'
+import { alias, files, uniqueName } from '../domain-xml/spec.ts'
 import { upToDate, withKeptClusters } from '../domain-xml/start.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
 import { pendingChanges } from '../hardware/hardware.ts'
@@ -137,21 +137,21 @@ class LibvirtDriver implements VmDriver {
 
   async define(spec: VmSpec, { isNew = false } = {}): Promise<boolean> {
     await writeSeedOf(spec)
-    const present = isNew ? undefined : await this.#virsh.findXml(spec.id, 'inactive')
-    const before = present === undefined ? undefined : parseDomain(present).name
+    const existing = isNew ? undefined : await this.#virsh.findXml(spec.id, 'inactive')
+    const before = existing === undefined ? undefined : parseDomain(existing).name
     const name = await this.#nameFor(spec, before)
     // Registered before libvirt reports it: an unknown name in an event has to be looked up.
     this.#ids.set(name, spec.id)
     try {
       if (before !== undefined && before !== name) await this.#virsh.rename(spec.id, name)
       const named = { ...spec, name }
-      if (present === undefined) await this.#defineNew(named)
-      else await this.#virsh.define(patchDomain(present, named))
+      if (existing === undefined) await this.#defineNew(named)
+      else await this.#virsh.define(patchDomain(existing, named))
     } catch (error) {
       if (name !== before) this.#ids.delete(name)
       throw asApiError(error)
     }
-    return present === undefined
+    return existing === undefined
   }
 
   async #defineNew(spec: VmSpec): Promise<void> {
@@ -178,7 +178,7 @@ class LibvirtDriver implements VmDriver {
     if (holder === undefined || holder === id) return name
     const xml = await this.#virsh.findXml(holder, 'inactive')
     const other = xml === undefined ? undefined : parseDomain(xml)
-    return other?.managed && other.name === name ? (before ?? otherName({ id, name })) : name
+    return other?.managed && other.name === name ? (before ?? uniqueName({ id, name })) : name
   }
 
   async undefine(id: string): Promise<void> {
@@ -213,7 +213,7 @@ class LibvirtDriver implements VmDriver {
     const permanent = upToDate(withoutChains(xml) ?? xml)
     await refuseNeededDevices(permanent)
     if (permanent !== xml) await this.#virsh.define(permanent)
-    const [settled, running] = [withVariables(permanent), withKeptClusters(withRoom(permanent) ?? permanent)]
+    const [settled, running] = [withVariables(permanent), withKeptClusters(withMemoryHotplug(permanent) ?? permanent)]
     const options = { newVariables: settled !== undefined }
     // Earlier versions could not change a definition that has the settings of the running VM.
     if (running === permanent || isSaved) await this.#virsh.start(id, options)

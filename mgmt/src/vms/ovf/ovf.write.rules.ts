@@ -57,9 +57,9 @@ function storage({ disks, guestType }: VmConfig): El[] {
     const bus = busOf(disk)
     const subtype = CONTROLLERS[bus] ?? GUESTS[guestType].controller
     const type = bus === 'sata' || bus === 'nvme' ? TYPES.otherController : TYPES.scsi
-    const present = controllers.find(each => each.subtype === subtype && each.disks < DISKS_PER_CONTROLLER)
-    const controller = present ?? { subtype, type, id: 50 + controllers.length, disks: 0 }
-    if (present === undefined) controllers.push(controller)
+    const existing = controllers.find(each => each.subtype === subtype && each.disks < DISKS_PER_CONTROLLER)
+    const controller = existing ?? { subtype, type, id: 50 + controllers.length, disks: 0 }
+    if (existing === undefined) controllers.push(controller)
     const slot = controller.disks++
     const values = {
       AddressOnParent: type === TYPES.scsi && slot >= SCSI_INITIATOR ? slot + 1 : slot,

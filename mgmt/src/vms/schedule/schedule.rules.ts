@@ -18,7 +18,7 @@ interface Taken {
  * The scheduled snapshots of a VM to delete when the newest `keep` are kept. One with a time in the future was taken
  * while the clock was ahead, and counts as the oldest.
  */
-export function beyond<T extends Taken>(snapshots: readonly T[], keep: number, now: number): T[] {
+export function expiredSnapshots<T extends Taken>(snapshots: readonly T[], keep: number, now: number): T[] {
   const takenAt = ({ createdAt }: T) => (Date.parse(createdAt) > now ? 0 : Date.parse(createdAt))
   const scheduled = snapshots.filter(({ config }) => config.scheduled).sort((a, b) => takenAt(a) - takenAt(b))
   return scheduled.slice(0, Math.max(0, scheduled.length - keep))

@@ -5,7 +5,7 @@ import { type Hardware, hardwareOf } from '../domain-xml/spec.ts'
 import type { MoveChannel, RunningMoves, VmSpec } from '../vm.driver.ts'
 
 /** What arrives with the memory of a simulated VM. */
-export interface Travelling {
+export interface MigratedState {
   spec: VmSpec
   live: Hardware | null
   startedAt: number | null
@@ -17,7 +17,7 @@ interface Machines {
   /** Throws when the VM's name requests it. */
   fail(id: string): void
   /** Throws when the VM is off. */
-  running(id: string): Travelling
+  running(id: string): MigratedState
   has(id: string): boolean
   /** Its own name, or another one if that is taken. */
   freeName(spec: VmSpec): string
@@ -25,7 +25,7 @@ interface Machines {
   resume(id: string): void
   remove(id: string): void
   /** Creates a paused VM. */
-  arrive(vm: Travelling): void
+  arrive(vm: MigratedState): void
   copyFile(from: string, to: string): Promise<void>
 }
 
@@ -50,7 +50,7 @@ export function simRunningMoves(machines: Machines): RunningMoves {
   const expected = new Map<string, VmSpec>()
 
   const receive = async (id: string, stream: Duplex) => {
-    const { live, startedAt, spec: sent }: Travelling = JSON.parse(await readLine(stream))
+    const { live, startedAt, spec: sent }: MigratedState = JSON.parse(await readLine(stream))
     const spec = expected.get(id)
     if (spec === undefined || machines.has(id)) throw new Error(`the simulated VM ${id} is not expected`)
     const { name } = sent
@@ -113,7 +113,7 @@ export function simRunningMoves(machines: Machines): RunningMoves {
           throw broken(cause)
         })
       }
-      const travelling: Travelling = { ...vm, spec: { ...vm.spec, name: name ?? vm.spec.name } }
+      const travelling: MigratedState = { ...vm, spec: { ...vm.spec, name: name ?? vm.spec.name } }
       stream.write(`${JSON.stringify(travelling)}\n`)
       const reply = await readLine(stream, signal).catch(cause => {
         throw broken(cause)
@@ -137,9 +137,9 @@ export function simRunningMoves(machines: Machines): RunningMoves {
       await over.finally(() => sending.delete(id))
     },
     async endSending(id) {
-      const present = sending.get(id)
-      present?.end.abort(broken())
-      await present?.over.catch(() => {})
+      const current = sending.get(id)
+      current?.end.abort(broken())
+      await current?.over.catch(() => {})
       return machines.has(id)
     },
     async expectVm(spec) {

@@ -3,7 +3,7 @@ import { EventEmitter, on } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import { BUSES } from '../devices/devices.rules.ts'
-import { type Hardware, hardwareOf, otherName } from '../domain-xml/spec.ts'
+import { type Hardware, hardwareOf, uniqueName } from '../domain-xml/spec.ts'
 import { pendingChanges } from '../hardware/hardware.ts'
 import type { ObservedVm, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
 import type { PowerState, VmAction } from '../vm.schema.ts'
@@ -62,10 +62,10 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
   }
   const isOn = (vm: SimVm) => vm.power !== 'off' && vm.power !== 'crashed'
   /** As in libvirt: a running VM keeps its former name, which is not free for others. */
-  const nameFor = ({ id, name }: VmSpec, present: SimVm | undefined): string => {
-    if (present !== undefined && isOn(present)) return present.spec.name
+  const nameFor = ({ id, name }: VmSpec, existing: SimVm | undefined): string => {
+    if (existing !== undefined && isOn(existing)) return existing.spec.name
     const isTaken = [...vms.values()].some(vm => vm.spec.name === name && vm.spec.id !== id)
-    return isTaken ? (present?.spec.name ?? otherName({ id, name })) : name
+    return isTaken ? (existing?.spec.name ?? uniqueName({ id, name })) : name
   }
   const requireRunning = (id: string): SimVm => {
     const vm = need(id)
@@ -146,16 +146,16 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
     },
     async define(spec) {
       fail(spec.name, 'define')
-      const present = vms.get(spec.id)
-      const layout = simLayout(spec, (present?.spec ?? spec).layout)
-      const named = { ...structuredClone(spec), name: nameFor(spec, present), layout }
-      if (present !== undefined) present.spec = named
+      const existing = vms.get(spec.id)
+      const layout = simLayout(spec, (existing?.spec ?? spec).layout)
+      const named = { ...structuredClone(spec), name: nameFor(spec, existing), layout }
+      if (existing !== undefined) existing.spec = named
       else {
         const fresh = { power: 'off', startedAt: null, live: null, leaving: new Set<string>() } as const
         vms.set(spec.id, { spec: named, ...fresh, consoles: new AbortController() })
       }
       changed(spec.id)
-      return present === undefined
+      return existing === undefined
     },
     async undefine(id) {
       const vm = vms.get(id)

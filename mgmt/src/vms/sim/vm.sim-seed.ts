@@ -109,7 +109,7 @@ async function giveDisks(core: Core, { storage }: VmPorts, records: ReturnType<t
         const sizeBytes = (pick([10, 20, 40, 80], name) ?? 10) * GIB
         const volume = await storage.createVolume({ name: volumeName(name, 1), sizeBytes, imageId: null, owner }, task)
         const disks: VmConfig['disks'] = [{ id: newId(), volumeId: volume.id, bus: 'virtio' }]
-        await records.update(id, present => ({ config: { ...present.config, disks } }))
+        await records.update(id, current => ({ config: { ...current.config, disks } }))
       }),
     )
   })

@@ -51,8 +51,8 @@ export async function checkRevert(context: SnapshotContext, vm: StoredVm, snapsh
   if (snapshot.phase !== 'ready') throw new ApiError('illegal_state', 'This snapshot is not complete. Choose another.')
   const { memory, vmName = vm.name } = snapshot.config
   // libvirt would refuse to load it, which would be too late.
-  const namesake = [...vms.observer.all()].find(({ id, name }) => id !== vm.id && name === vmName)
-  if (memory && namesake !== undefined)
+  const duplicate = [...vms.observer.all()].find(({ id, name }) => id !== vm.id && name === vmName)
+  if (memory && duplicate !== undefined)
     throw new ApiError(
       'illegal_state',
       `The memory in this snapshot can only be loaded under the name "${vmName}", which another VM on this host has now. Rename that one, and restart it if it runs.`,
@@ -113,7 +113,7 @@ async function takeBack(
   vms.moving.add(vm.id)
   try {
     for (const { volumeId, file } of before) await storage.layers.use(volumeId, file)
-    await vms.records.update(vm.id, present => ({ config: replacing(present.config, vm.config) }))
+    await vms.records.update(vm.id, current => ({ config: replacing(current.config, vm.config) }))
     await dropRevert(context, snapshot)
     if (!isOn(await vms.driver.get(vm.id))) await redefineVm(context, vms.require(vm.id))
   } finally {

@@ -5,14 +5,14 @@ import type { StoragePort } from '../../storage/storage.port.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
 import { whyNoMemory } from '../hardware/hardware.rules.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
-import { beyond } from '../schedule/schedule.rules.ts'
+import { expiredSnapshots } from '../schedule/schedule.rules.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { chainIn, createSnapshotContext, type Work } from './snapshot.context.ts'
 import { deleteSnapshot } from './snapshot.delete.ts'
 import { checkRevert, recoverRevert, removeUnused, revertTo } from './snapshot.revert.ts'
-import { refuseWithoutRoom } from './snapshot.room.ts'
 import type { Snapshot, SnapshotCreate, SnapshotOfVm, SnapshotRevert, SnapshotUpdate } from './snapshot.schema.ts'
+import { requireSpaceForMerge } from './snapshot.space.ts'
 import type { SnapshotConfig, SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 import { currentSnapshot, recoverTake, takeSnapshot } from './snapshot.take.ts'
 
@@ -265,7 +265,7 @@ export function createSnapshotService(
       const [vm, snapshot] = [vms.require(vmId), find(vmId, id)]
       vms.assertCan('snapshot', vm)
       await refuseBase(snapshot)
-      await refuseWithoutRoom(context, snapshot)
+      await requireSpaceForMerge(context, snapshot)
       const title = `Delete the snapshot "${snapshot.config.title}" of ${vm.name}`
       return await vms.task('vm.delete-snapshot', title, vm, by, task => deleteSnapshot(context, id, task))
     },
@@ -307,7 +307,7 @@ export function createSnapshotService(
       const isRunning = vms.view(vm).state.power === 'running'
       const name = `Scheduled ${new Date().toISOString().slice(0, 16).replace('T', ' ')} UTC`
       await take(vm, { name, description: '', memory: false, quiesce: quiesce && isRunning, scheduled: true }, task)
-      for (const snapshot of beyond(snapshots.ofVm(vm.id), keep, Date.now())) {
+      for (const snapshot of expiredSnapshots(snapshots.ofVm(vm.id), keep, Date.now())) {
         try {
           await refuseBase(snapshot)
         } catch (error) {
@@ -317,7 +317,7 @@ export function createSnapshotService(
           continue
         }
         task.log(`Deleting "${snapshot.config.title}"`)
-        await refuseWithoutRoom(context, snapshot)
+        await requireSpaceForMerge(context, snapshot)
         await deleteSnapshot(context, snapshot.id, task)
       }
     },

@@ -15,5 +15,5 @@ export const hasOpenPort = (found: readonly Nic[], wanted: readonly Nic[]): bool
   found.some(nic => nic.vlan === null && (wantedFor(nic, wanted)?.vlan ?? null) !== null)
 
 /** The adapters as this version would have defined them: the difference is not the work of another tool. */
-export const asDefinedToday = <T extends Nic>(found: readonly T[], wanted: readonly Nic[]): T[] =>
+export const withCurrentDefaults = <T extends Nic>(found: readonly T[], wanted: readonly Nic[]): T[] =>
   found.map(nic => (nic.vlan === null && wantedFor(nic, wanted)?.vlan === 0 ? { ...nic, vlan: 0 } : nic))

@@ -1,4 +1,4 @@
-import { withInner } from '../../../../mgmt/src/vms/folders/folder.rules.ts'
+import { withDescendants } from '../../../../mgmt/src/vms/folders/folder.rules.ts'
 import type { Folder, Vm, Volume } from '../../api/types.ts'
 import { NO_FOLDER, outside } from './folders/folder-tree.ts'
 
@@ -8,7 +8,7 @@ export type VmFilter = { power: string; host: string; pool: string; tags: readon
 function inFolder(vms: readonly Vm[], folder: string, folders: readonly Folder[]): readonly Vm[] {
   if (!folder) return vms
   if (folder === NO_FOLDER) return outside(vms, folders)
-  const ids = withInner(folders, folder)
+  const ids = withDescendants(folders, folder)
   return vms.filter(vm => ids.has(vm.config.folderId ?? ''))
 }
 

@@ -4,7 +4,7 @@ import { type Endpoint, EtcdError, etcdClient } from '../../../system/etcd/clien
 import { LIMIT_BYTES } from '../../../system/etcd/member.config.ts'
 import { memberStatus } from '../../../system/etcd/members.ts'
 import type { ReplicatedStoreOptions } from './replicated.ts'
-import { keepSmall } from './upkeep.ts'
+import { maintainDatabase } from './upkeep.ts'
 
 const LOOK_EVERY_MS = 2_000
 /** So long, a missing majority may only be the election of another leader: commits wait for that. */
@@ -102,7 +102,7 @@ export function connection(
   const upkeep = setInterval(() => {
     const own = endpoints.find(({ hostId }) => hostId === options.hostId)
     // Retried later; `writable` reports a member that does not respond.
-    if (own !== undefined) void keepSmall(client, own, LIMIT_BYTES).catch(() => {})
+    if (own !== undefined) void maintainDatabase(client, own, LIMIT_BYTES).catch(() => {})
   }, UPKEEP_EVERY_MS).unref()
 
   const endpoint = (): Endpoint => {

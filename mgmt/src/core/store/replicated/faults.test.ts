@@ -8,7 +8,7 @@ import { CopyBehindError } from '../store.ts'
 import { fillCluster } from './fill.ts'
 import { openReplicatedStore } from './open.ts'
 import type { ReplicatedStore } from './replicated.ts'
-import { keepSmall } from './upkeep.ts'
+import { maintainDatabase } from './upkeep.ts'
 
 const log = pino({ level: process.env.LOG ?? 'silent' })
 const put = (key: string, value: unknown) => ({ op: 'put' as const, key, value })
@@ -149,7 +149,7 @@ it('accepts changes again after a full database was cleaned up', { timeout: 60_0
   await expect.poll(store.writable, soon).toMatch(/full/)
   // etcd frees the space of old history a moment later.
   const clean = async () => {
-    await keepSmall(cluster.client, endpoint, limit)
+    await maintainDatabase(cluster.client, endpoint, limit)
     return store.writable()
   }
   await expect.poll(clean, soon).toBe(true)

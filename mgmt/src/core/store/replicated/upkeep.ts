@@ -6,7 +6,7 @@ import { upkeepPlan } from './upkeep.plan.ts'
 const STEPS = 6
 
 /** Keeps the file of a member small, and frees a full one. `limit` is the size at which etcd stops. */
-export async function keepSmall(client: EtcdClient, endpoint: Endpoint, limit: number): Promise<void> {
+export async function maintainDatabase(client: EtcdClient, endpoint: Endpoint, limit: number): Promise<void> {
   let isCompacted = false
   for (let count = 0; count < STEPS; count++) {
     const status = await memberStatus(client, endpoint)

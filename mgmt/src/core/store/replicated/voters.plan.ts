@@ -41,7 +41,7 @@ export function votersPlan(
   members: readonly Voter[],
   atMost?: 3 | 5,
 ): VoterStep | undefined {
-  const present = new Map(hosts.flatMap(host => (host.isLeaving ? [] : [[host.hostId, host]])))
+  const current = new Map(hosts.flatMap(host => (host.isLeaving ? [] : [[host.hostId, host]])))
   const alive = new Set(hosts.flatMap(host => (host.isAlive ? [host.hostId] : [])))
   const working = new Set(hosts.flatMap(host => (host.isAlive && !host.isSilent ? [host.hostId] : [])))
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ hostId }) => hostId)
@@ -49,9 +49,9 @@ export function votersPlan(
   // Without a majority etcd changes nothing.
   if (responding < majorityOf(voters.length)) return undefined
 
-  const isSound = (id: string) => present.has(id) && present.get(id)?.isLost !== true
+  const isSound = (id: string) => current.has(id) && current.get(id)?.isLost !== true
   const sound = voters.filter(isSound)
-  const wanted = votersWanted(present.size, atMost)
+  const wanted = votersWanted(current.size, atMost)
   const learner = members.find(({ isLearner }) => isLearner)?.hostId
   const isMember = (id: string) => members.some(({ hostId }) => hostId === id)
   const spare = hosts.find(({ hostId }) => isSound(hostId) && alive.has(hostId) && !isMember(hostId))
@@ -72,8 +72,8 @@ export function votersPlan(
     if (dead !== undefined) return { do: 'remove', hostId: dead }
     if (spare !== undefined) return { do: 'add', hostId: spare.hostId }
   }
-  const leaving = voters.filter(id => !present.has(id))
-  const lost = sound.length < wanted ? [] : voters.filter(id => present.has(id) && !isSound(id))
+  const leaving = voters.filter(id => !current.has(id))
+  const lost = sound.length < wanted ? [] : voters.filter(id => current.has(id) && !isSound(id))
   // If there are too many, those that do not respond are removed: they only make the majority harder to reach.
   const surplus = sound.length > wanted ? sound.toSorted((a, b) => Number(working.has(a)) - Number(working.has(b))) : []
   const next = [...leaving, ...lost, ...surplus].find(canGo)

@@ -6,7 +6,7 @@ import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import { newKey } from '../../../system/ceph/new-key.ts'
 import type { PoolRef, PoolTask } from '../pool.types.ts'
-import { disksHere, eraseDisk, prepareDisks, useDisks } from './ceph.disks.ts'
+import { eraseDisk, localDisks, prepareDisks, useDisks } from './ceph.disks.ts'
 import { poll } from './ceph.poll.ts'
 import * as rules from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
@@ -88,7 +88,7 @@ async function startFirstDaemons(pool: PoolRef, cluster: NewCluster): Promise<vo
 
 const STEPS = 4
 
-export async function makeCluster(
+export async function createCluster(
   pool: PoolRef,
   cluster: NewCluster,
   task: PoolTask,
@@ -118,5 +118,5 @@ export async function makeCluster(
  */
 export async function removeCluster(pool: Pick<PoolRef, 'id'>): Promise<void> {
   if ((await daemons.ownerHere()) === pool.id) await daemons.removeAll()
-  for (const disk of await disksHere(pool)) await eraseDisk(disk)
+  for (const disk of await localDisks(pool)) await eraseDisk(disk)
 }

@@ -33,7 +33,7 @@ export function refuseCopies(name: string, cluster: CephCluster, wanted: number)
 }
 
 /** The effect on VMs when a single host is off: each copy is on another host only if there are three. */
-export function whyVmsWait(name: string, { disks }: CephCluster): string | undefined {
+export function outageWarning(name: string, { disks }: CephCluster): string | undefined {
   const hosts = new Set(disks.map(({ hostId }) => hostId)).size
   if (disks.length === 0 || hosts > 2) return undefined
   const where = hosts === 1 ? 'one host' : 'two hosts'

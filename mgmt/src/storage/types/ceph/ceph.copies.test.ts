@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { whyIncomplete, whyVmsWait } from './ceph.copies.rules.ts'
+import { outageWarning, whyIncomplete } from './ceph.copies.rules.ts'
 import type { CephCluster } from './cluster.schema.ts'
 
 const disk = (hostId: string, status: 'working' | 'missing' = 'working') => ({
@@ -34,7 +34,7 @@ it('what does not endanger data is no reason', () => {
 })
 
 it('on fewer than three hosts, VMs may wait', () => {
-  expect(whyVmsWait('ceph', state())).toBeUndefined()
-  expect(whyVmsWait('ceph', state({ disks: [disk('a'), disk('b')] }))).toMatch(/two hosts only/)
-  expect(whyVmsWait('ceph', state({ disks: [disk('a'), disk('a')] }))).toMatch(/one host only/)
+  expect(outageWarning('ceph', state())).toBeUndefined()
+  expect(outageWarning('ceph', state({ disks: [disk('a'), disk('b')] }))).toMatch(/two hosts only/)
+  expect(outageWarning('ceph', state({ disks: [disk('a'), disk('a')] }))).toMatch(/one host only/)
 })

@@ -31,7 +31,7 @@ export interface CephDisk {
 
 const administration = { configFile: daemons.CONFIG }
 
-export async function disksHere(pool: Pick<PoolRef, 'id'>): Promise<CephDisk[]> {
+export async function localDisks(pool: Pick<PoolRef, 'id'>): Promise<CephDisk[]> {
   return (await lvm.readGroups({ maxAgeMs: 0 })).flatMap(group => {
     if (!group.tags.includes(tagOf(pool))) return []
     const osd = group.tags.find(tag => tag.startsWith(OSD))?.slice(OSD.length)
@@ -41,7 +41,7 @@ export async function disksHere(pool: Pick<PoolRef, 'id'>): Promise<CephDisk[]> 
 
 /** Waits until the cluster uses all disks of this host. */
 export async function untilUsed(pool: PoolRef, { signal }: Pick<PoolTask, 'signal'>): Promise<void> {
-  const own = (await disksHere(pool)).flatMap(({ osd }) => osd ?? [])
+  const own = (await localDisks(pool)).flatMap(({ osd }) => osd ?? [])
   const areUp = async () => {
     const up = (await ceph.osdsByMonitors(administration)).filter(({ isUp }) => isUp).map(({ id }) => id)
     return own.every(id => up.includes(id))
@@ -100,7 +100,7 @@ export const tagsOf = (pool: Pick<PoolRef, 'id'>, { osd }: CephDisk): string[] =
 ]
 
 /** Removes the entry of an unused disk from the cluster. */
-export async function forgetNumber(id: number): Promise<void> {
+export async function purgeOsd(id: number): Promise<void> {
   await daemons.removeDaemon(`osd.${id}`)
   // Without `-actual`, a manager would first check whether that is safe: the caller has done so, or the disk has no
   // data.
@@ -109,7 +109,7 @@ export async function forgetNumber(id: number): Promise<void> {
 
 async function forget({ uuid }: CephDisk): Promise<void> {
   const id = (await knownDisks()).find(osd => osd.uuid === uuid)?.osd
-  if (id !== undefined) await forgetNumber(id)
+  if (id !== undefined) await purgeOsd(id)
 }
 
 /** Makes a disk blank again. */
@@ -121,7 +121,7 @@ export const eraseDisk = async ({ group }: CephDisk): Promise<void> =>
 
 /** Removes disks whose addition was interrupted. Nothing was stored there. */
 export async function removeUnfinished(pool: Pick<PoolRef, 'id'>): Promise<void> {
-  for (const disk of (await disksHere(pool)).filter(({ osd }) => osd === undefined)) {
+  for (const disk of (await localDisks(pool)).filter(({ osd }) => osd === undefined)) {
     await forget(disk)
     await eraseDisk(disk)
   }

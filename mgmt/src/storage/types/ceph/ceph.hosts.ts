@@ -23,7 +23,7 @@ export async function joinHost(pool: PoolRef, cluster: NewCluster): Promise<void
 }
 
 /** The address by which the others know the monitor of this host. */
-export const addressHere = async (): Promise<string | undefined> => addressIn((await readText(daemons.CONFIG)) ?? '')
+export const localAddress = async (): Promise<string | undefined> => addressIn((await readText(daemons.CONFIG)) ?? '')
 
 /**
  * Stores the monitors, so that the daemons of this host also start while the first host is off. When all of them have

@@ -12,7 +12,7 @@ import type { CephSource } from './source.schema.ts'
 /** A pool on disks of several hosts: each adds its own, requested by the first. */
 
 /** Throws `not_found`, `in_use`. */
-export function requireBlankThere(disks: readonly HostDisk[], id: string, host: string): void {
+export function requireBlankDisk(disks: readonly HostDisk[], id: string, host: string): void {
   const disk = disks.find(each => each.id === id)
   if (disk === undefined)
     throw new ApiError('not_found', `There is no disk "${id}" on ${host}. Check that it is connected.`)
@@ -35,7 +35,7 @@ export async function checkOtherHosts(
       throw new ApiError('invalid_request', `No host of this cluster has the id ${hostId}.`)
     const host = peers.hostName(hostId)
     const disks = await peers.disksOf(hostId)
-    for (const id of wanted) requireBlankThere(disks, id, host)
+    for (const id of wanted) requireBlankDisk(disks, id, host)
     for (const { usedBy } of disks) {
       const isCeph = usedBy?.pool != null && (await keys.get(usedBy.pool.id))?.own !== undefined
       if (isCeph) throw new ApiError('in_use', `${host} has disks in another Ceph pool, and can be part of one only.`)

@@ -2,7 +2,7 @@ import { ApiError, notFound } from '../../../core/api/errors.ts'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import type { PoolRef, PoolTask } from '../pool.types.ts'
-import { disksHere, forgetNumber, removeDisk } from './ceph.disks.ts'
+import { localDisks, purgeOsd, removeDisk } from './ceph.disks.ts'
 import { poll } from './ceph.poll.ts'
 import { fits } from './placement.rules.ts'
 import { settleCopies } from './placement.ts'
@@ -29,11 +29,11 @@ export function refuseRemoval(osds: readonly ceph.OsdUse[], ids: readonly number
 }
 
 /** The numbers of all disks that this host has in the cluster, also of those that were disconnected. */
-export async function numbersHere(pool: Pick<PoolRef, 'id'>): Promise<number[]> {
+export async function localOsdIds(pool: Pick<PoolRef, 'id'>): Promise<number[]> {
   const ofDaemons = (await daemons.daemonsHere()).flatMap(name =>
     name.startsWith('osd.') ? Number(name.slice(4)) : [],
   )
-  return [...new Set([...(await disksHere(pool)).flatMap(({ osd }) => osd ?? []), ...ofDaemons])].sort((a, b) => a - b)
+  return [...new Set([...(await localDisks(pool)).flatMap(({ osd }) => osd ?? []), ...ofDaemons])].sort((a, b) => a - b)
 }
 
 /**
@@ -42,32 +42,32 @@ export async function numbersHere(pool: Pick<PoolRef, 'id'>): Promise<number[]> 
  */
 export async function drainDisks(pool: PoolRef, ids: readonly number[], copies: number, task: PoolTask): Promise<void> {
   // When one was disconnected, or does not respond at all, this host still has its daemon.
-  const here = await numbersHere(pool)
+  const here = await localOsdIds(pool)
   const missing = ids.find(id => !here.includes(id))
   if (missing !== undefined) throw notFound('disk', String(missing))
   const osds = await ceph.osds(administration)
-  const present = osds.filter(({ id }) => ids.includes(id)).map(({ id }) => String(id))
-  if (present.length > 0) {
+  const current = osds.filter(({ id }) => ids.includes(id)).map(({ id }) => String(id))
+  if (current.length > 0) {
     refuseRemoval(osds, ids, copies)
     const hostsOf = (some: readonly ceph.OsdUse[]) => new Set(some.flatMap(({ host }) => host ?? [])).size
     const left = hostsOf(osds.filter(({ id }) => !ids.includes(id)))
     const isLast = left < hostsOf(osds)
     if (isLast) await settleCopies(copies, left)
     task.log(`Copying ${ids.length === 1 ? 'its' : 'their'} data to the other disks`)
-    await ceph.command(administration, { prefix: 'osd out', ids: present })
+    await ceph.command(administration, { prefix: 'osd out', ids: current })
     try {
-      await untilSafe(present, task)
+      await untilSafe(current, task)
     } catch (error) {
-      await ceph.command(administration, { prefix: 'osd in', ids: present })
+      await ceph.command(administration, { prefix: 'osd in', ids: current })
       if (isLast) await settleCopies(copies, hostsOf(osds))
       throw error
     }
   }
   task.log(ids.length === 1 ? 'Erasing the disk' : `Erasing ${ids.length} disks`)
-  const disks = await disksHere(pool)
+  const disks = await localDisks(pool)
   for (const id of ids) {
     const disk = disks.find(({ osd }) => osd === id)
-    await (disk === undefined ? forgetNumber(id) : removeDisk(disk))
+    await (disk === undefined ? purgeOsd(id) : removeDisk(disk))
   }
 }
 

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it, vi } from 'vitest'
-import { leaveWhereRemoved } from './ceph.returned.ts'
+import { cleanUpAfterRemoval } from './ceph.returned.ts'
 
 /** A host with two disks, of which the cluster knows one. */
 const host = vi.hoisted(() => ({ done: [] as string[], known: ['u0'], connected: [0, 1], monitors: ['another'] }))
@@ -29,7 +29,7 @@ vi.mock('../../../system/ceph/ceph.ts', () => ({
 beforeEach(() => void Object.assign(host, { done: [], known: ['u0'], connected: [0, 1] }))
 
 it('disks that were removed while the host was away are released with their content', async () => {
-  await leaveWhereRemoved('host-a', { id: 'p' })
+  await cleanUpAfterRemoval('host-a', { id: 'p' })
   const released = [
     'ended osd.1',
     'off ceph-u1',
@@ -38,12 +38,12 @@ it('disks that were removed while the host was away are released with their cont
   ]
   expect(host.done).toEqual(released)
   Object.assign(host, { done: [], known: [] })
-  await leaveWhereRemoved('host-a', { id: 'p' })
+  await cleanUpAfterRemoval('host-a', { id: 'p' })
   expect(host.done.slice(-5)).toEqual([...released, 'ended all'])
 })
 
 it('a host keeps the daemons of disks that are disconnected', async () => {
   host.connected = []
-  await leaveWhereRemoved('host-a', { id: 'p' })
+  await cleanUpAfterRemoval('host-a', { id: 'p' })
   expect(host.done).toEqual([])
 })

@@ -2,7 +2,7 @@ import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
 import type { PoolRef } from '../pool.types.ts'
-import { disksHere, knownDisks, tagsOf } from './ceph.disks.ts'
+import { knownDisks, localDisks, tagsOf } from './ceph.disks.ts'
 import { nameOfHost } from './ceph.rules.ts'
 
 /**
@@ -10,10 +10,10 @@ import { nameOfHost } from './ceph.rules.ts'
  * others, and would start again and again. The content of the disks is kept until the user erases them: it may be the
  * only copy of data whose loss was accepted.
  */
-export async function leaveWhereRemoved(hostId: string, pool: Pick<PoolRef, 'id'>): Promise<void> {
+export async function cleanUpAfterRemoval(hostId: string, pool: Pick<PoolRef, 'id'>): Promise<void> {
   const at = { configFile: daemons.CONFIG }
   // First: those that are added at this moment are known before they are found here.
-  const here = await disksHere(pool)
+  const here = await localDisks(pool)
   const [known, { monitors }] = [await knownDisks(), await ceph.monitorMap(at)]
   const removed = here.filter(({ osd, uuid }) => osd !== undefined && !known.some(disk => disk.uuid === uuid))
   for (const disk of removed) {

@@ -7,15 +7,15 @@ import {
   firstRedundancy,
   hostSettings,
   isSpareMonitor,
-  leastCopies,
-  leastWitnesses,
-  madeOf,
   memoryPerDisk,
+  minCopies,
+  minDownReporters,
   poolOf,
   redundancyOf,
   refuseDuplicateName,
-  spaceAskedAfter,
-  spaceCountsFor,
+  sourceAfterCreation,
+  spaceCacheLifetime,
+  spacePollInterval,
   wantsMonitor,
 } from './ceph.rules.ts'
 import { keyring, withMonitors } from './config.rules.ts'
@@ -28,7 +28,7 @@ describe('a cluster', () => {
     expect(redundancyOf({ type: 'ceph' }, 5, 1)).toEqual({ copies: 3, failureDomain: 'disk' })
     expect(redundancyOf({ type: 'ceph' }, 1, 1).copies).toBe(1)
     expect(() => redundancyOf({ type: 'ceph', copies: 2, failureDomain: 'host' }, 4, 1)).toThrow(/2 hosts .* is one/)
-    expect([1, 2, 3].map(leastCopies)).toEqual([1, 1, 2])
+    expect([1, 2, 3].map(minCopies)).toEqual([1, 1, 2])
   })
 
   it('is created on disks of several hosts, which it then finds by their content', () => {
@@ -38,9 +38,9 @@ describe('a cluster', () => {
       otherHosts: [1, 2].map(id => ({ hostId: `${id}`, disks: ['a'] })),
     }
     expect(firstRedundancy({ ...source, failureDomain: 'host' })).toEqual({ copies: 3, failureDomain: 'host' })
-    expect(madeOf(source)).toEqual({ type: 'ceph', disks: ['a'], copies: 3 })
+    expect(sourceAfterCreation(source)).toEqual({ type: 'ceph', disks: ['a'], copies: 3 })
     expect(() => firstRedundancy({ ...source, disks: [] })).toThrow('Choose a disk')
-    expect([1, 2, 3].map(leastWitnesses)).toEqual([1, 1, 2])
+    expect([1, 2, 3].map(minDownReporters)).toEqual([1, 1, 2])
   })
 
   it('has one monitor or three', () => {
@@ -131,6 +131,6 @@ it('problems are described in words, the worst first, and unknown ones as Ceph r
 })
 
 it('a cluster that does not respond is offline soon, and later on a host that always takes long to ask', () => {
-  expect([100, 1000, 5000].map(spaceCountsFor)).toEqual([15_000, 30_000, 60_000])
-  expect([100, 2000, 5000].map(spaceAskedAfter)).toEqual([10_000, 20_000, 30_000])
+  expect([100, 1000, 5000].map(spaceCacheLifetime)).toEqual([15_000, 30_000, 60_000])
+  expect([100, 2000, 5000].map(spacePollInterval)).toEqual([10_000, 20_000, 30_000])
 })

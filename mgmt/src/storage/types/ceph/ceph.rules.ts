@@ -17,10 +17,10 @@ export const poolOf = (id: string): string => `limiquantix-${id.slice(-12)}`
 /** Throws `in_use` when a host could not tell the disks of two clusters apart. */
 export function refuseDuplicateName(
   wanted: PoolSource,
-  present: readonly { name: string; source: PoolSource | undefined }[],
+  current: readonly { name: string; source: PoolSource | undefined }[],
 ): void {
   if (wanted.type !== 'ceph' || wanted.pool === undefined) return
-  const other = present.find(({ source }) => source?.type === 'ceph' && source.pool === wanted.pool)
+  const other = current.find(({ source }) => source?.type === 'ceph' && source.pool === wanted.pool)
   if (other === undefined) return
   const message = `"${other.name}" uses a Ceph pool that is called "${wanted.pool}" too. Create one with another name in Ceph, and use that.`
   throw new ApiError('in_use', message)
@@ -76,7 +76,7 @@ export function firstRedundancy(source: CephSource): Redundancy {
 export const copiesOf = (source: CephSource): number => source.copies ?? Math.min(3, placesOf(source).disks || 3)
 
 /** The stored source of a pool after its creation: disks of other hosts are found by their content. */
-export function madeOf(source: CephSource): CephSource {
+export function sourceAfterCreation(source: CephSource): CephSource {
   const { otherHosts: _, ...own } = source
   return source.disks === undefined ? source : { ...own, copies: copiesOf(source) }
 }
@@ -92,10 +92,10 @@ export function wantsMonitor(
   monitors: readonly string[],
   up: readonly string[] = hosts,
 ): boolean {
-  const present = monitors.filter(each => hosts.includes(each))
+  const current = monitors.filter(each => hosts.includes(each))
   const candidates = [...new Set(up)].filter(each => !monitors.includes(each)).sort()
   const rank = candidates.indexOf(name)
-  return rank >= 0 && rank < (hosts.length < 3 ? 1 : 3) - present.length
+  return rank >= 0 && rank < (hosts.length < 3 ? 1 : 3) - current.length
 }
 
 /**
@@ -117,10 +117,10 @@ export const whyNeeded = (pool: string, hasDisks: boolean): string =>
  * Number of hosts that have to report a disk before it counts as failed: with two hosts, the only other one. Otherwise
  * all VMs would wait for a quarter of an hour.
  */
-export const leastWitnesses = (hosts: number): number => (hosts < 3 ? 1 : 2)
+export const minDownReporters = (hosts: number): number => (hosts < 3 ? 1 : 2)
 
 /** Writes continue while this many copies are available. */
-export const leastCopies = (copies: number): number => Math.max(1, copies - 1)
+export const minCopies = (copies: number): number => Math.max(1, copies - 1)
 
 /** Memory of the daemon of each disk: a fifth of the host for all of them. */
 export const memoryPerDisk = (hostBytes: number, disks: number): number =>
@@ -154,7 +154,7 @@ export const hostSettings = (host: HostSettings): string => {
       ...QUIET,
       ...(address.includes(':') && { 'ms bind ipv6': 'true', 'ms bind ipv4': 'false' }),
       'osd pool default size': copies,
-      'osd pool default min size': leastCopies(copies),
+      'osd pool default min size': minCopies(copies),
       // The failure domain of the initial rule of a new cluster: 0 are disks, 1 hosts.
       'osd crush chooseleaf type': failureDomain === 'host' ? 1 : 0,
     },
@@ -207,10 +207,10 @@ export function firstKeys(access: OwnAccess, manager: KeyOf): KeyOf[] {
 }
 
 /** How long after a reply the free space is requested again: on a slow host, that must not keep a processor busy. */
-export const spaceAskedAfter = (tookMs: number): number => Math.min(30_000, Math.max(10_000, tookMs * 10))
+export const spacePollInterval = (tookMs: number): number => Math.min(30_000, Math.max(10_000, tookMs * 10))
 
 /**
  * How long the last known free space is used while a cluster does not respond: longer on hosts where requests take
  * long. After that, the pool is offline.
  */
-export const spaceCountsFor = (tookMs: number): number => Math.min(60_000, Math.max(15_000, tookMs * 30))
+export const spaceCacheLifetime = (tookMs: number): number => Math.min(60_000, Math.max(15_000, tookMs * 30))

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Space } from '../../storage.driver.ts'
-import { spaceAskedAfter, spaceCountsFor } from './ceph.rules.ts'
+import { spaceCacheLifetime, spacePollInterval } from './ceph.rules.ts'
 
 const WAIT_MS = 4_000
 
@@ -12,7 +12,7 @@ interface Seen {
 }
 
 /** The free space of clusters. The last reply counts for a while, since Ceph takes seconds to respond on a busy host. */
-export function spaceSeen() {
+export function spaceCache() {
   const seen = new Map<string, Seen>()
   const asking = new Map<string, Promise<Space>>()
 
@@ -26,10 +26,10 @@ export function spaceSeen() {
 
   return async (id: string, ask: () => Promise<Space>): Promise<Space> => {
     const before = seen.get(id)
-    if (before !== undefined && Date.now() - before.at < spaceAskedAfter(before.tookMs)) return before.space
+    if (before !== undefined && Date.now() - before.at < spacePollInterval(before.tookMs)) return before.space
     const asked = asking.get(id) ?? askNow(id, ask).finally(() => asking.delete(id))
     asking.set(id, asked)
-    if (before === undefined || Date.now() - before.at > spaceCountsFor(before.tookMs)) return await asked
+    if (before === undefined || Date.now() - before.at > spaceCacheLifetime(before.tookMs)) return await asked
     asked.catch(() => {})
     return await Promise.race([asked, delay(WAIT_MS, before.space, { ref: false })])
   }

@@ -3,15 +3,15 @@ import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import { removeUnfinished } from './ceph.disks.ts'
 import {
-  addressHere,
   completeJoin,
   followMonitors,
   leaveHost,
+  localAddress,
   monitorAddresses,
   moveHost,
   settleHost,
 } from './ceph.hosts.ts'
-import { leaveWhereRemoved } from './ceph.returned.ts'
+import { cleanUpAfterRemoval } from './ceph.returned.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
 import { repairPlacement } from './placement.ts'
@@ -36,7 +36,7 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
   let isKnownThere = false
   const leaveIfRemoved = async (poolId: string) => {
     if (isKnownThere && (await daemons.areRunning())) return
-    await leaveWhereRemoved(hostId, { id: poolId })
+    await cleanUpAfterRemoval(hostId, { id: poolId })
     // An interrupted change of the address has stopped them.
     if (!isKnownThere) await daemons.startAll()
     isKnownThere = true
@@ -45,7 +45,7 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
   /** The new address the last time: a change that is not confirmed is reverted. */
   let seen: string | undefined
   const followAddress = async (access: OwnAccess) => {
-    const [known, all] = [await addressHere(), addresses()]
+    const [known, all] = [await localAddress(), addresses()]
     const next = known === undefined || all.includes(known) ? undefined : preferredAddress(all)
     const isLasting = next !== undefined && next === seen
     seen = next
@@ -63,7 +63,7 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
     const has = (kind: string) => here.some(each => each.startsWith(`${kind}.`))
     // It had the only monitor when its last disk was removed.
     if (!has('osd')) return has('mon') ? await leaveHost(hostId, next => keepMonitors(poolId, next)) : undefined
-    const address = await addressHere()
+    const address = await localAddress()
     const isKnown = access.monitors.some(each => each.replace(/^\[|\]$/g, '') === address)
     // There should be one or three monitors: of two, one is missing or superfluous.
     if (isKnown && has('mon') && access.monitors.length !== 2) return
@@ -92,7 +92,7 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
   return async (poolId: string, access: OwnAccess): Promise<void> => {
     const here = await daemons.daemonsHere()
     // A join was interrupted before its settings were written, or a removal after they were deleted.
-    if (here.length === 0 && (await addressHere()) === undefined) return await daemons.removeAll()
+    if (here.length === 0 && (await localAddress()) === undefined) return await daemons.removeAll()
     const hasMonitor = here.some(each => each.startsWith('mon.'))
     // The only monitor tells the others where it is.
     if (!hasMonitor || access.monitors.length > 1) await followMonitors(access)

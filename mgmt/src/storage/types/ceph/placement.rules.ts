@@ -39,7 +39,7 @@ export const byHost = (disks: readonly PlacedDisk[]): number[][] =>
   [...Map.groupBy(disks, ({ host }) => host).values()].map(own => own.map(({ weightBytes = 0 }) => weightBytes))
 
 /** The most data that disks can hold under a rule: a small host limits it when it has to store a copy of everything. */
-export function roomUnder(rule: string, copies: number, disks: readonly PlacedDisk[]): number {
+export function usableCapacity(rule: string, copies: number, disks: readonly PlacedDisk[]): number {
   const hosts = byHost(disks.filter(({ isIn }) => isIn))
   const sizes = hosts.map(sum).sort((a, b) => a - b)
   const total = sum(sizes)
@@ -59,7 +59,7 @@ export function roomUnder(rule: string, copies: number, disks: readonly PlacedDi
 
 /** Whether data of this size can be stored in this number of copies, with room to spare. */
 export const fits = (storedBytes: number, copies: number, disks: readonly PlacedDisk[]): boolean =>
-  storedBytes <= MAX_USED * roomUnder(ruleFor(copies, byHost(disks).length).name, copies, disks)
+  storedBytes <= MAX_USED * usableCapacity(ruleFor(copies, byHost(disks).length).name, copies, disks)
 
 /** Space for volumes on disks of equal use, when everything is stored in this number of copies. */
 export function spaceIn(raw: { totalBytes: number; availableBytes: number }, copies: number): Space {
@@ -85,7 +85,7 @@ export function spaceOf({ raw, pool, copies, rule, isShortOfSpace, disks }: Usag
   // Ceph also reports no free space until its manager has calculated that for a new pool or rule.
   if (pool === undefined || (pool.availableBytes === 0 && !isShortOfSpace)) return spaceIn(raw, copies)
   const { storedBytes, quotaBytes } = pool
-  const limits = [isManaged ? FULL * roomUnder(rule, copies, disks) : 0, quotaBytes].filter(limit => limit > 0)
+  const limits = [isManaged ? FULL * usableCapacity(rule, copies, disks) : 0, quotaBytes].filter(limit => limit > 0)
   const free = Math.min(pool.availableBytes, ...limits.map(limit => limit - storedBytes))
   const availableBytes = Math.max(0, Math.floor(free))
   return { capacityBytes: storedBytes + availableBytes, availableBytes }

@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import type { OsdUse } from '../../../system/ceph/ceph.ts'
 import { refuseRemoval } from './ceph.removal.ts'
-import { roomUnder, ruleFor, spaceIn, spaceOf } from './placement.rules.ts'
+import { ruleFor, spaceIn, spaceOf, usableCapacity } from './placement.rules.ts'
 import { raiseCopies, repairPlacement } from './placement.ts'
 
 const cluster = vi.hoisted(() => ({
-  pool: { name: 'vms', copies: 3, leastCopies: 2, rule: 'by-disk' },
+  pool: { name: 'vms', copies: 3, minCopies: 2, rule: 'by-disk' },
   disks: [] as OsdUse[],
   state: 'active+clean',
   rules: [] as string[],
@@ -23,8 +23,8 @@ vi.mock('../../../system/ceph/ceph.ts', () => ({
   async commands(_at: unknown, all: { var?: string; val: string }[]) {
     for (const { var: name, val } of all) {
       if (name === 'crush_rule') cluster.pool.rule = cluster.rules.includes(val) ? val : expect.fail(`no rule ${val}`)
-      if (name === 'size') Object.assign(cluster.pool, { copies: Number(val), leastCopies: 2 })
-      if (name === 'min_size') cluster.pool.leastCopies = Number(val)
+      if (name === 'size') Object.assign(cluster.pool, { copies: Number(val), minCopies: 2 })
+      if (name === 'min_size') cluster.pool.minCopies = Number(val)
     }
   },
 }))
@@ -48,7 +48,7 @@ const EQUAL = [
 const UNEQUAL = [[1000, 1000], [200]]
 
 beforeEach(() => {
-  const pool = { name: 'vms', copies: 3, leastCopies: 2, rule: 'by-disk' }
+  const pool = { name: 'vms', copies: 3, minCopies: 2, rule: 'by-disk' }
   Object.assign(cluster, { pool, disks: disksOf(EQUAL), state: 'active+clean', rules: [] })
 })
 
@@ -75,16 +75,16 @@ describe('a pool on two hosts that ignores them', () => {
 })
 
 describe('more copies', () => {
-  beforeEach(() => void Object.assign(cluster.pool, { copies: 2, leastCopies: 1, rule: 'by-host' }))
+  beforeEach(() => void Object.assign(cluster.pool, { copies: 2, minCopies: 1, rule: 'by-host' }))
 
   it('are required for writes only when they exist', async () => {
     await raiseCopies({ configFile: '' }, 3)
     cluster.state = 'active+undersized+degraded'
     await repairPlacement()
-    expect(cluster.pool).toMatchObject({ copies: 3, leastCopies: 1, rule: 'two-hosts' })
+    expect(cluster.pool).toMatchObject({ copies: 3, minCopies: 1, rule: 'two-hosts' })
     cluster.state = 'active+clean'
     await repairPlacement()
-    expect(cluster.pool.leastCopies).toBe(2)
+    expect(cluster.pool.minCopies).toBe(2)
   })
 
   it('are refused when they do not fit', async () => {
@@ -114,8 +114,8 @@ describe('space', () => {
 
   it('is limited by a small host from the start', () => {
     expect(spaceOf({ ...usage, ...pool(0, 6966) }, true).capacityBytes).toBe(1900)
-    expect(roomUnder('by-host', 2, usage.disks)).toBe(11_000)
-    expect([EQUAL, UNEQUAL].map(hosts => roomUnder('two-hosts', 3, disksOf(hosts)))).toEqual([400, 200])
+    expect(usableCapacity('by-host', 2, usage.disks)).toBe(11_000)
+    expect([EQUAL, UNEQUAL].map(hosts => usableCapacity('two-hosts', 3, disksOf(hosts)))).toEqual([400, 200])
   })
 
   it('is estimated until Ceph has calculated it', () => {

@@ -2,7 +2,7 @@ import { ApiError } from '../../../core/api/errors.ts'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as crush from '../../../system/ceph/crush.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
-import { leastCopies, leastWitnesses } from './ceph.rules.ts'
+import { minCopies, minDownReporters } from './ceph.rules.ts'
 import { byHost, fits, ruleFor, TWO_HOSTS } from './placement.rules.ts'
 
 /** The number of copies in a cluster that was created here, and the rule that keeps them apart. */
@@ -28,7 +28,7 @@ export async function settleCopies(copies: number, hosts: number, at = administr
   // Neither has an effect when the rule exists.
   if ('steps' in rule) await crush.addRule(at, name, rule.steps)
   else await ceph.command(at, { prefix: 'osd crush rule create-replicated', name, root: 'default', type: rule.domain })
-  const value = String(leastWitnesses(hosts))
+  const value = String(minDownReporters(hosts))
   const witnesses = { prefix: 'config set', who: 'mon', name: 'mon_osd_min_down_reporters', value }
   await ceph.commands(at, [witnesses, ...setting(pools, 'crush_rule', name)])
 }
@@ -45,12 +45,12 @@ export const isUnspread = (pools: readonly crush.PoolPlacement[], disks: readonl
 export async function repairPlacement(at = administration): Promise<void> {
   const pools = await crush.readPools(at)
   const copies = copiesIn(pools)
-  const lax = pools.filter(pool => pool.leastCopies < leastCopies(pool.copies))
+  const lax = pools.filter(pool => pool.minCopies < minCopies(pool.copies))
   if (lax.length === 0 && !isUnspread(pools, await ceph.osdsByMonitors(at))) return
   const [disks, { pgmap }] = [await ceph.osds(at), await ceph.status(at)]
   const isClean = pgmap.pgs_by_state.every(({ state_name }) => state_name.startsWith('active+clean'))
   if (!isClean || pgmap.num_pgs === 0 || !disks.every(({ isUp, isIn }) => isUp && isIn)) return
-  if (lax.length > 0) await ceph.commands(at, setting(lax, 'min_size', leastCopies(copies)))
+  if (lax.length > 0) await ceph.commands(at, setting(lax, 'min_size', minCopies(copies)))
   if (isUnspread(pools, disks) && fits(storedOn(disks, copies), copies, disks)) await settleCopies(copies, 2, at)
 }
 
@@ -63,7 +63,7 @@ export async function raiseCopies(at: ceph.Administration, copies: number): Prom
   // Ceph resets the minimum with the size. VMs would wait for copies that do not exist yet: `repairPlacement` raises it.
   const resized = pools.flatMap(pool => [
     ...setting([pool], 'size', copies),
-    ...setting([pool], 'min_size', pool.leastCopies),
+    ...setting([pool], 'min_size', pool.minCopies),
   ])
   await ceph.commands(at, resized)
 }

@@ -16,16 +16,16 @@ import { expectAbsence } from './ceph.absence.ts'
 import { cephAdministrator } from './ceph.admin.ts'
 import { cephClaims } from './ceph.claim.ts'
 import { cephClients, writeClient } from './ceph.clients.ts'
-import { makeCluster, newAccess, removeCluster } from './ceph.cluster.ts'
+import { createCluster, newAccess, removeCluster } from './ceph.cluster.ts'
 import { createReleases } from './ceph.devices.ts'
-import { disksHere, prepareDisks, removeUnfinished, untilUsed, useDisks } from './ceph.disks.ts'
+import { localDisks, prepareDisks, removeUnfinished, untilUsed, useDisks } from './ceph.disks.ts'
 import { completeJoin, joinHost, leaveHost, monitorAddresses } from './ceph.hosts.ts'
 import { explainAccess, imagesIn } from './ceph.images.ts'
 import { continueAlone, removeLostHost, requireLost } from './ceph.lost.ts'
 import { checkOtherHosts, otherHostsOf } from './ceph.others.ts'
-import { drainDisks, numbersHere } from './ceph.removal.ts'
+import { drainDisks, localOsdIds } from './ceph.removal.ts'
 import * as rules from './ceph.rules.ts'
-import { spaceSeen } from './ceph.space.ts'
+import { spaceCache } from './ceph.space.ts'
 import { clusterState, type Members } from './ceph.state.ts'
 import { type CephAccess, cephStore } from './ceph.store.ts'
 import { cephUpkeep, preferredAddress } from './ceph.upkeep.ts'
@@ -49,7 +49,7 @@ const blankDisks = async (ids: readonly string[], others: readonly PoolOnDisks[]
 
 /** The paths of those disks that the pool lacks: an interrupted attempt may have added the others. */
 async function disksToAdd(pool: PoolRef, ids: readonly string[]): Promise<string[]> {
-  const used = (await disksHere(pool)).flatMap(({ osd, group }) => (osd === undefined ? [] : group.disks))
+  const used = (await localDisks(pool)).flatMap(({ osd, group }) => (osd === undefined ? [] : group.disks))
   const { disks } = await inspectDisks()
   const isUsed = (id: string) => used.some(({ path }) => path === diskWithId(disks, id)?.path)
   return ids.filter(id => !isUsed(id)).map(id => requireBlank(disks, id).path)
@@ -57,7 +57,7 @@ async function disksToAdd(pool: PoolRef, ids: readonly string[]): Promise<string
 
 /** The one of these ids by which the pool knows a disk of the cluster. */
 async function idOfDisk(pool: PoolRef, osd: number, ids: readonly string[]): Promise<string | undefined> {
-  const paths = (await disksHere(pool)).find(disk => disk.osd === osd)?.group.disks.map(({ path }) => path) ?? []
+  const paths = (await localDisks(pool)).find(disk => disk.osd === osd)?.group.disks.map(({ path }) => path) ?? []
   const { disks } = await inspectDisks()
   return ids.find(id => paths.includes(diskWithId(disks, id)?.path ?? ''))
 }
@@ -73,7 +73,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
   })
   const claimed = new Set<string>()
   const clients = cephClients(keys)
-  const seen = spaceSeen()
+  const seen = spaceCache()
   const asAdministrator = cephAdministrator(keys, extensions)
   const members: Members = {
     hostIds: () => peers.hostIds(),
@@ -153,8 +153,8 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
   /** Empties disks of this host, or all of them. Without any, it needs no daemons. */
   const drain = (pool: PoolRef, source: CephSource, task: PoolTask, ids?: readonly number[]) =>
     inTurn(async () => {
-      await drainDisks(pool, ids ?? (await numbersHere(pool)), rules.copiesOf(source), task)
-      if ((await disksHere(pool)).length === 0) await leaveHost(hostId, monitors => keepMonitors(pool.id, monitors))
+      await drainDisks(pool, ids ?? (await localOsdIds(pool)), rules.copiesOf(source), task)
+      if ((await localDisks(pool)).length === 0) await leaveHost(hostId, monitors => keepMonitors(pool.id, monitors))
     })
   const keepUp = cephUpkeep({ hostId, addresses, keepMonitors })
   const settleHere = async () => {
@@ -176,7 +176,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
   /** The disk is blank again; disks that were added before are kept. */
   const undoAdding = async (pool: PoolRef, isNew: boolean) => {
     await removeUnfinished(pool)
-    if (isNew && (await disksHere(pool)).length === 0) await daemons.removeAll()
+    if (isNew && (await localDisks(pool)).length === 0) await daemons.removeAll()
   }
   const tidy = (pool: PoolRef) => {
     isTidying = true
@@ -229,10 +229,10 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
       await refuseOther(pool)
       const redundancy = rules.firstRedundancy(source)
       const cluster = { ...redundancy, hostId, address, access, disks }
-      await inTurn(() => makeCluster(pool, cluster, task, otherHostsOf(pool, source, peers, task)))
+      await inTurn(() => createCluster(pool, cluster, task, otherHostsOf(pool, source, peers, task)))
     },
 
-    madeOf: rules.madeOf,
+    sourceAfterCreation: rules.sourceAfterCreation,
 
     async attach(pool, source) {
       const access = await keys.get(pool.id)
@@ -255,11 +255,11 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
       })
     },
 
-    async changeAddress(pool, { present, wanted }, { secret }) {
+    async changeAddress(pool, { current, wanted }, { secret }) {
       const access = await keys.get(pool.id)
-      if (access === undefined || present.monitors === undefined || wanted.monitors === undefined)
+      if (access === undefined || current.monitors === undefined || wanted.monitors === undefined)
         throw new ApiError('invalid_request', 'The hosts manage the monitors and keys of this cluster themselves.')
-      if (wanted.user !== present.user || wanted.pool !== present.pool)
+      if (wanted.user !== current.user || wanted.pool !== current.pool)
         throw new ApiError('invalid_request', 'Only the monitors and the key of an existing cluster can be changed.')
       const next = { ...access, monitors: wanted.monitors, key: secret ?? access.key }
       await extensions().activate('ceph')
@@ -298,7 +298,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
 
     async whyNeeded(pool) {
       if ((await daemons.ownerHere()) !== pool.id) return undefined
-      return rules.whyNeeded(pool.name, (await disksHere(pool)).length > 0)
+      return rules.whyNeeded(pool.name, (await localDisks(pool)).length > 0)
     },
 
     async expectAbsence(pool, isAbsent) {
@@ -371,7 +371,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
     },
 
     async disks(_source, pool) {
-      const here = (await daemons.ownerHere()) === pool.id ? await disksHere(pool) : []
+      const here = (await daemons.ownerHere()) === pool.id ? await localDisks(pool) : []
       return here.flatMap(({ group }) => group.disks.map(({ path }) => path.slice(path.lastIndexOf('/') + 1)))
     },
 

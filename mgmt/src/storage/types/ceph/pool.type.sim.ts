@@ -7,7 +7,7 @@ import { withoutFiles } from '../lvm-thin/pool.type.sim.ts'
 import { createSimType, type SimTypeOptions } from '../pool.type.sim.ts'
 import type { PoolRef, PoolTask, PoolType } from '../pool.types.ts'
 import type { SimPoolHost } from '../types.sim.ts'
-import { copiesOf, firstRedundancy, madeOf, nameOfHost, whyNeeded } from './ceph.rules.ts'
+import { copiesOf, firstRedundancy, nameOfHost, sourceAfterCreation, whyNeeded } from './ceph.rules.ts'
 import { simClusterState } from './ceph.state.sim.ts'
 import { spaceIn } from './placement.rules.ts'
 import type { CephSource } from './source.schema.ts'
@@ -65,7 +65,8 @@ export function createSimCephType(
 
   return {
     ...type,
-    madeOf: source => (source.disks === undefined ? source : { ...madeOf(source), disks: idsOf(source) }),
+    sourceAfterCreation: source =>
+      source.disks === undefined ? source : { ...sourceAfterCreation(source), disks: idsOf(source) },
     async check(source, use) {
       await type.check(source, use)
       if (source.monitors !== undefined && use.secret === undefined)
@@ -78,8 +79,8 @@ export function createSimCephType(
       )
       places.set(pool.id, new Map(ofOthers))
     },
-    async changeAddress(pool, { present, wanted }) {
-      if (present.monitors === undefined || wanted.pool !== present.pool)
+    async changeAddress(pool, { current, wanted }) {
+      if (current.monitors === undefined || wanted.pool !== current.pool)
         throw new ApiError('invalid_request', 'Only the monitors and the key of an existing cluster can be changed.')
       await type.space(pool, wanted)
     },

@@ -1,6 +1,6 @@
 import { lengthOf } from '../../../system/disks/extents.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
-import { diskSizes } from '../larger-disks.ts'
+import { diskSizes } from '../disk-growth.ts'
 import { grownBy } from './lvm-thin.rules.ts'
 
 export const groupNamed = async (name: string): Promise<lvm.VolumeGroup | undefined> =>

@@ -5,7 +5,7 @@ import type { Run } from '../../../system/exec.ts'
 import type { LayerDriver } from '../../driver/layer.driver.ts'
 import { baseOf } from '../../driver/volume.files.ts'
 import type { DiskFile } from '../../storage.driver.ts'
-import { extendedSize, partOf, roomFor } from './lvm-thin.rules.ts'
+import { extendedSize, logicalVolumeSize, partOf } from './lvm-thin.rules.ts'
 import { poolFull, type Volumes } from './lvm-thin.volumes.ts'
 import { writeOutside } from './write-outside.ts'
 
@@ -31,7 +31,7 @@ export function createLvmLayers(
     }
   }
   const hold = async (lower: DiskFile, sizeBytes: number) => {
-    await volumes.grow(lower, roomFor(lower.format, sizeBytes))
+    await volumes.grow(lower, logicalVolumeSize(lower.format, sizeBytes))
   }
 
   return {
@@ -55,7 +55,7 @@ export function createLvmLayers(
         if ((await baseOf(file.path))?.path === base.path) return
       }
       const size = sizeBytes ?? (await volumes.virtualSizeOf(base))
-      await volumes.make(file, roomFor('qcow2', size), base)
+      await volumes.make(file, logicalVolumeSize('qcow2', size), base)
       try {
         await qemuLayers.createOverlay(file.path, base, size, run)
       } catch (error) {

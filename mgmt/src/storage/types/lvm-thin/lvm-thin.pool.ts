@@ -7,7 +7,7 @@ import { aboveReserve } from '../../pools/pool.reserve.ts'
 import type { DiskFile, VolumeDriver, VolumeInfo, VolumeRef } from '../../storage.driver.ts'
 import { freeSpaceIn, refuseLarger } from '../../storage.rules.ts'
 import { createLvmLayers } from './lvm-thin.layers.ts'
-import { type Place, roomFor } from './lvm-thin.rules.ts'
+import { logicalVolumeSize, type Place } from './lvm-thin.rules.ts'
 import { poolFull, type Volumes, volumesIn } from './lvm-thin.volumes.ts'
 import { writeOutside } from './write-outside.ts'
 
@@ -37,7 +37,7 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
   ) => {
     const file = firstFile(volumeId)
     signal.throwIfAborted()
-    const room = roomFor(format, sizeBytes)
+    const room = logicalVolumeSize(format, sizeBytes)
     if (isThick) refuseLarger(room, await volumes.space())
     try {
       await volumes.make(file, room)
@@ -91,13 +91,13 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
     async growVolume(volume, sizeBytes) {
       const file = currentFile(volume)
       await volumes.refuseOpen(file)
-      await volumes.grow(file, roomFor(file.format, sizeBytes))
+      await volumes.grow(file, logicalVolumeSize(file.format, sizeBytes))
       if (file.format === 'qcow2') await qemuImg.resize(file.path, file.format, sizeBytes, run)
     },
 
     async makeRoom(volume, sizeBytes) {
       const file = currentFile(volume)
-      await volumes.grow(file, roomFor(file.format, sizeBytes))
+      await volumes.grow(file, logicalVolumeSize(file.format, sizeBytes))
       return file.format === 'raw' ? await volumes.virtualSizeOf(file) : sizeBytes
     },
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { newId } from '../../../core/lib/id.ts'
-import { grownBy, isInPlaceOf, layoutOf, nameOf, partOf, placeOf, roomFor } from './lvm-thin.rules.ts'
+import { grownBy, isInPlaceOf, layoutOf, logicalVolumeSize, nameOf, partOf, placeOf } from './lvm-thin.rules.ts'
 import { LvmThinSource } from './source.schema.ts'
 
 const [MIB, GIB, TIB] = [1024 ** 2, 1024 ** 3, 1024 ** 4]
@@ -82,6 +82,6 @@ test('a pool grows into the free space, with its metadata; a few remaining exten
 })
 
 test('a qcow2 disk has space for its tables', () => {
-  expect(roomFor('raw', GIB)).toBe(GIB)
-  expect(roomFor('qcow2', 64 * TIB)).toBeGreaterThan(64 * TIB * (1 + 1 / 6000))
+  expect(logicalVolumeSize('raw', GIB)).toBe(GIB)
+  expect(logicalVolumeSize('qcow2', 64 * TIB)).toBeGreaterThan(64 * TIB * (1 + 1 / 6000))
 })

@@ -92,7 +92,7 @@ const TABLES = { share: 1 / 2048, leastBytes: 16 * MIB }
 /** LVM accepts only whole sectors. */
 const SECTOR = 512
 /** Size of the logical volume for a disk of this size. */
-export const roomFor = (format: DiskFile['format'], sizeBytes: number): number =>
+export const logicalVolumeSize = (format: DiskFile['format'], sizeBytes: number): number =>
   format === 'raw' ? sizeBytes : Math.ceil((sizeBytes * (1 + TABLES.share) + TABLES.leastBytes) / SECTOR) * SECTOR
 
 /** One write of a guest needs less than this in one piece. */
@@ -100,7 +100,7 @@ const LARGEST_WRITE = 64 * MIB
 
 /**
  * The size that a device needs when its qcow2 disk has reached its end; undefined while there is room. Discards fragment
- * a disk, so that it can outgrow `roomFor`.
+ * a disk, so that it can outgrow `logicalVolumeSize`.
  */
 export function extendedSize(deviceBytes: number, endBytes: number): number | undefined {
   if (deviceBytes - endBytes >= Math.min(LARGEST_WRITE, deviceBytes / 2)) return undefined

@@ -4,7 +4,7 @@ import { diskWithId, type PoolOnDisks, requireBlank } from '../../../host/disks/
 import * as lvm from '../../../system/disks/lvm.ts'
 import type { OnDevices } from '../../encryption/pool.type.encrypted.ts'
 import type { Space } from '../../storage.driver.ts'
-import { lastReplies, refuseUnreachable } from '../last-reply.ts'
+import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'
 import type { PoolRef, PoolType } from '../pool.types.ts'
 import { isSharedDisk } from '../shared-disk/shared-disk.rules.ts'
 import { type GroupClaims, groupClaims } from './lvm-thin.claim.ts'
@@ -17,7 +17,7 @@ import type { LvmThinSource } from './source.schema.ts'
 
 /** Pools are checked every few seconds, and LVM reads all of its disks for a reply. */
 const SPACE_MS = 15_000
-const replies = lastReplies()
+const replies = lvmSpaceCache()
 /** The disks of each group, for when LVM waits for one that does not respond. */
 const disksOf = new Map<string, readonly string[]>()
 const growWithDisks = groupGrowth()
@@ -131,12 +131,12 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
           'This pool is in a volume group that was not made for it. Extend that with LVM.',
         )
       const { group: name, thinPool } = placeOf(pool, source)
-      const present = (await groupNamed(name))?.disks.map(disk => disk.path) ?? []
+      const current = (await groupNamed(name))?.disks.map(disk => disk.path) ?? []
       const { disks } = await inspectDisks()
       // Disks that are already in the group were added by an interrupted attempt.
       const added =
-        task.devices?.filter(path => !present.includes(path)) ??
-        (await blankDisks(ids.filter(id => !present.includes(diskWithId(disks, id)?.path ?? ''))))
+        task.devices?.filter(path => !current.includes(path)) ??
+        (await blankDisks(ids.filter(id => !current.includes(diskWithId(disks, id)?.path ?? ''))))
       task.log('Adding the disks to the volume group')
       for (const path of added) await lvm.extendGroup(name, path)
       await growIntoGroup(name, thinPool)

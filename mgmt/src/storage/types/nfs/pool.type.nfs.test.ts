@@ -136,10 +136,10 @@ test('another address is accepted when it leads to the directory of the pool', a
   const pool = { id: newId(), name: 'nas' }
   await type.create(pool, source, task)
   const wanted = { ...source, server: '192.0.2.7' }
-  await type.changeAddress?.(pool, { present: source, wanted }, { signal })
+  await type.changeAddress?.(pool, { current: source, wanted }, { signal })
   expect([await type.isCurrent?.(pool, source), await type.isCurrent?.(pool, wanted)]).toEqual([true, false])
   const other = { id: newId(), name: 'other' }
-  const refused = type.changeAddress?.(other, { present: source, wanted }, { signal })
+  const refused = type.changeAddress?.(other, { current: source, wanted }, { signal })
   await expect(refused).rejects.toThrow('/srv/vms on 192.0.2.7 is not the directory of "other"')
 })
 

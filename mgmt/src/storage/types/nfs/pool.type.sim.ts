@@ -30,9 +30,9 @@ export function createSimNfsType(
   return {
     ...type,
     isCurrent: () => Promise.resolve(true),
-    async changeAddress({ name }, { present, wanted }) {
+    async changeAddress({ name }, { current, wanted }) {
       await reach(wanted)
-      if (placeOf(present) !== placeOf(wanted))
+      if (placeOf(current) !== placeOf(wanted))
         throw new ApiError('illegal_state', `${exportName(wanted)} is not the directory of "${name}".`)
     },
     async create(pool, source, task) {

@@ -6,12 +6,12 @@ import { requireBlank } from '../../../host/disks/disk.rules.ts'
 import { lengthOf } from '../../../system/disks/extents.ts'
 import { rescan } from '../../../system/disks/iscsiadm.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
-import { lastReplies, refuseUnreachable } from '../last-reply.ts'
+import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'
 import { createDevicePool } from '../lvm-thin/lvm-thin.pool.ts'
 import { placeOf } from '../lvm-thin/lvm-thin.rules.ts'
 import type { PoolRef, PoolType, PoolTypeOptions } from '../pool.types.ts'
 import { type SharedGroup, sharedGroup } from './shared-disk.group.ts'
-import { firstTags, refuseLocal, requireFormer, volumesOf, whyStay } from './shared-disk.rules.ts'
+import { firstTags, refuseLocal, requireFormer, volumesOf, whyCannotLeave } from './shared-disk.rules.ts'
 import { type SharedVolumes, sharedVolumes } from './shared-disk.volumes.ts'
 import type { SharedDiskSource } from './source.schema.ts'
 
@@ -36,11 +36,11 @@ export function sharedDiskType(
   options: Pick<PoolTypeOptions, 'hostId' | 'store' | 'peers' | 'generation'>,
 ): PoolType<SharedDiskSource> {
   const { hostId, store, peers, generation = () => undefined } = options
-  const replies = lastReplies()
+  const replies = lvmSpaceCache()
   const opened = new Map<string, Opened>()
   const open = ({ id }: Pick<PoolRef, 'id'>, source: SharedDiskSource): Opened => {
-    const present = opened.get(id)
-    if (present !== undefined) return present
+    const existing = opened.get(id)
+    if (existing !== undefined) return existing
     const name = source.group ?? placeOf({ id }, { type: 'lvm-thin' }).group
     const group = sharedGroup(name, id, { hostId, store, hostName: peers.hostName, generation })
     const made: Opened = { group, volumes: sharedVolumes(group, hostId), disks: [] }
@@ -51,10 +51,10 @@ export function sharedDiskType(
   /** Uses the new space of a disk that was enlarged on the storage system. */
   const grow = async ({ group }: Opened) => {
     for (const { path, sizeBytes } of (await group.read()).disks) {
-      const present = await lengthOf(path)
+      const existing = await lengthOf(path)
       // Another host has done so, and this one does not know the new size yet.
-      if (present < sizeBytes) await rescan()
-      else if (present - sizeBytes > LEAST_BYTES) await group.change(async () => lvm.resizeDisk(path))
+      if (existing < sizeBytes) await rescan()
+      else if (existing - sizeBytes > LEAST_BYTES) await group.change(async () => lvm.resizeDisk(path))
     }
   }
   /** What other hosts changed, and what this one has to change. The pool stays online when that fails. */
@@ -147,7 +147,7 @@ export function sharedDiskType(
 
     async whyNeeded(pool) {
       const volumes = volumesOf((await store.list(kindPrefix('volumes'))).entries, pool.id, hostId)
-      return volumes.length === 0 ? undefined : whyStay(pool.name, volumes)
+      return volumes.length === 0 ? undefined : whyCannotLeave(pool.name, volumes)
     },
 
     async space(pool, source) {

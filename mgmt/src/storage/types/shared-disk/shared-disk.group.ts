@@ -3,7 +3,7 @@ import { kindPrefix, recordKey } from '../../../core/store/keys.ts'
 import type { Store } from '../../../core/store/store.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
 import { groupLock } from './shared-disk.lock.ts'
-import { isNamed, isNothing, type KnownHosts, reviewGroup } from './shared-disk.rules.ts'
+import { isEmptyChange, isNamed, type KnownHosts, reviewGroup } from './shared-disk.rules.ts'
 
 /** What this host knows of its cluster. */
 export interface Membership {
@@ -65,7 +65,7 @@ export function sharedGroup(name: string, poolId: string, membership: Membership
       const group = await read({ maxAgeMs: 0 })
       const found = await review(group)
       if (typeof found === 'string') throw new ApiError('unavailable', found)
-      if (!isNothing(found)) await lvm.changeTags(name, found)
+      if (!isEmptyChange(found)) await lvm.changeTags(name, found)
       return await work(group)
     })
 
@@ -85,7 +85,7 @@ export function sharedGroup(name: string, poolId: string, membership: Membership
     async settle() {
       await lock.tidy()
       const found = await review(await read())
-      if (typeof found !== 'string' && !isNothing(found)) await change(async () => {})
+      if (typeof found !== 'string' && !isEmptyChange(found)) await change(async () => {})
     },
     async ownerOf(volumeId) {
       const value: unknown = (await store.get(recordKey('volumes', volumeId)))?.value

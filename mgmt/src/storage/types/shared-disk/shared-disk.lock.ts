@@ -52,18 +52,18 @@ export function groupLock(options: LockOptions): GroupLock {
   /** Returns the revision of the lock. */
   const take = async (): Promise<number> => {
     for (const end = performance.now() + waitMs; ; await delay(POLL_MS)) {
-      const present = await held()
-      if (present === undefined || (await isVoid(present.by))) {
+      const existing = await held()
+      if (existing === undefined || (await isVoid(existing.by))) {
         const put = { op: 'put' as const, key, value: { hostId, at: new Date().toISOString() } }
-        const taken = await store.commit([put], [{ key, revision: present?.revision ?? 0 }])
+        const taken = await store.commit([put], [{ key, revision: existing?.revision ?? 0 }])
         if (taken.ok) return taken.revision
       }
       if (performance.now() > end)
         throw new ApiError(
           'unavailable',
-          present?.by === hostId
+          existing?.by === hostId
             ? 'An earlier change of this disk has not ended. Check the storage system.'
-            : `"${nameOf(present?.by ?? '')}" is changing this disk, and has not finished. If that host is lost, remove it from the cluster.`,
+            : `"${nameOf(existing?.by ?? '')}" is changing this disk, and has not finished. If that host is lost, remove it from the cluster.`,
         )
     }
   }
@@ -84,8 +84,8 @@ export function groupLock(options: LockOptions): GroupLock {
       }),
     tidy: () =>
       inTurn(async () => {
-        const present = await held()
-        if (present?.by === hostId) await release(present.revision)
+        const existing = await held()
+        if (existing?.by === hostId) await release(existing.revision)
       }),
   }
 }

@@ -4,12 +4,12 @@ import {
   baseTag,
   devicesToChange,
   firstTags,
-  isNothing,
+  isEmptyChange,
   ownerTag,
   requireFormer,
   reviewGroup,
   volumesOf,
-  whyStay,
+  whyCannotLeave,
 } from './shared-disk.rules.ts'
 
 const [alpha, bravo, charlie, poolId] = [newId(), newId(), newId(), newId()]
@@ -55,7 +55,7 @@ test('hosts without which the cluster was continued wait until they follow it', 
   })
   // The last host that is left works alone.
   const last = review([...created, 'limiquantix.generation=2'], seenBy(alpha))
-  expect(typeof last === 'string' || isNothing(last) || last.remove).toEqual(['limiquantix.generation=2'])
+  expect(typeof last === 'string' || isEmptyChange(last) || last.remove).toEqual(['limiquantix.generation=2'])
 })
 
 test('a host has devices for its own volumes and what they are built on', () => {
@@ -100,5 +100,5 @@ test('a host with volumes in the pool is told why it has to stay', () => {
     { value: { name: 'db', hostId: bravo, config: { poolId } } },
     { value: { name: 'old', hostId: alpha, config: { poolId: newId() } } },
   ]
-  expect(whyStay('san', volumesOf(records, poolId, alpha))).toContain('volumes there: "web". Move')
+  expect(whyCannotLeave('san', volumesOf(records, poolId, alpha))).toContain('volumes there: "web". Move')
 })

@@ -76,8 +76,8 @@ export function reviewGroup(tags: readonly string[], poolId: string, known: Know
   const strangers = others.filter(({ hostId: id }) => !members.has(id))
   if (strangers.length > 0 && !members.has(hostId))
     return `The disk is used by other hosts, which are not in a cluster with this one: ${namesOf(strangers)}.`
-  const present = tags.filter(tag => tag.startsWith(GENERATION))
-  const latest = Math.max(0, ...present.map(tag => Number(tag.slice(GENERATION.length)) || 0))
+  const current = tags.filter(tag => tag.startsWith(GENERATION))
+  const latest = Math.max(0, ...current.map(tag => Number(tag.slice(GENERATION.length)) || 0))
   if (others.length > 0 && latest > generation)
     return 'Other hosts have continued the cluster without this one. It may change the disk again when it has followed them.'
   const wanted = `${GENERATION}${generation}`
@@ -85,16 +85,16 @@ export function reviewGroup(tags: readonly string[], poolId: string, known: Know
   return {
     add: [
       ...missing.map(([id, name]) => hostTag(id, poolId, name)),
-      ...(generation === 0 || present.includes(wanted) ? [] : [wanted]),
+      ...(generation === 0 || current.includes(wanted) ? [] : [wanted]),
     ],
     remove: [
       ...tags.filter(tag => ownersIn([tag], '').some(({ hostId: id }) => strangers.some(each => each.hostId === id))),
-      ...present.filter(tag => tag !== wanted),
+      ...current.filter(tag => tag !== wanted),
     ],
   }
 }
 
-export const isNothing = ({ add, remove }: TagChange): boolean => add.length + remove.length === 0
+export const isEmptyChange = ({ add, remove }: TagChange): boolean => add.length + remove.length === 0
 
 export const ownerTag = (hostId: string): string => `${OWNER}${hostId}`
 /** The host that may write to a logical volume. */
@@ -165,5 +165,5 @@ export const volumesOf = (records: readonly Pick<Entry, 'value'>[], poolId: stri
   })
 
 /** Why a host with these volumes cannot leave the cluster. */
-export const whyStay = (pool: string, volumes: readonly string[]): string =>
+export const whyCannotLeave = (pool: string, volumes: readonly string[]): string =>
   `Only hosts of the cluster can use the pool "${pool}", and this host has volumes there: ${volumes.map(name => `"${name}"`).join(', ')}. Move their VMs to another host first.`

@@ -66,8 +66,8 @@ export function sharedVolumes(group: SharedGroup, hostId: string): SharedVolumes
 
   const connect = async (file: DiskFile) => {
     const volumeId = volumeIdOf(nameOf(file.path))
-    const present = (await group.read({ maxAgeMs: 0 })).volumes
-    const own = present.filter(({ name }) => volumeIdOf(name) === volumeId)
+    const current = (await group.read({ maxAgeMs: 0 })).volumes
+    const own = current.filter(({ name }) => volumeIdOf(name) === volumeId)
     if (volumeId !== undefined && own.some(({ tags }) => ownerIn(tags) !== hostId)) await take(volumeId)
     const isReady = ({ isActive, tags }: lvm.LogicalVolume) => isActive && ownerIn(tags) === hostId
     const inactive = own.filter(each => !isReady(each)).map(({ name }) => name)
@@ -75,7 +75,7 @@ export function sharedVolumes(group: SharedGroup, hostId: string): SharedVolumes
     // Files of other volumes below it are only read.
     for (let next: DiskFile | undefined = file; next !== undefined; ) {
       const name = nameOf(next.path)
-      const isOthers = present.some(each => each.name === name && volumeIdOf(name) !== volumeId && !isReady(each))
+      const isOthers = current.some(each => each.name === name && volumeIdOf(name) !== volumeId && !isReady(each))
       if (isOthers) await lvm.activateVolumes(group.name, [name])
       next = next.format === 'qcow2' ? await baseOf(next.path) : undefined
     }

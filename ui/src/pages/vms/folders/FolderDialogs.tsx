@@ -1,5 +1,5 @@
 import { type FormEvent, type ReactNode, useId, useState } from 'react'
-import { folderPath, withInner } from '../../../../../mgmt/src/vms/folders/folder.rules.ts'
+import { folderPath, withDescendants } from '../../../../../mgmt/src/vms/folders/folder.rules.ts'
 import type { Folder } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { compareValues } from '../../../table/columns.ts'
@@ -92,7 +92,7 @@ export function ChooseFolder(props: {
 }) {
   const { actions, title, from, moving, onClose, onChoose } = props
   const [chosen, setChosen] = useState(from ?? '')
-  const innerFolders = moving ? withInner(actions.folders, moving.id) : undefined
+  const innerFolders = moving ? withDescendants(actions.folders, moving.id) : undefined
   const items = folderChoices(actions.folders, moving ? 'Top' : 'No folder').filter(
     ({ value }) => !innerFolders?.has(value),
   )

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { volumeCache } from './volume.seen.ts'
+import { volumeCache } from './volume.cache.ts'
 
 const info = { virtualSizeBytes: 1, allocatedBytes: 1, files: [], missing: undefined }
 

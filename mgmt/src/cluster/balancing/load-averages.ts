@@ -18,7 +18,7 @@ const isOn = ({ state }: Vm) => state.phase === 'creating' || !['off', 'crashed'
  * Averages the load of hosts and VMs over the last `most` samples, so that a peak moves no VM. After a VM has moved,
  * the load of all hosts is measured again from the beginning.
  */
-export function createMeasuring({ most, restMs }: { most: number; restMs: number }) {
+export function createLoadAverages({ most, restMs }: { most: number; restMs: number }) {
   const hostSamples = new Map<string, Sample[]>()
   const vmSamples = new Map<string, { hostId: string; samples: Sample[]; restsUntil: number }>()
   const add = (samples: Sample[], sample: Sample) => [...samples.slice(1 - most), sample]

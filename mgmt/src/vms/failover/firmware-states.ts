@@ -21,7 +21,7 @@ const keyOf = (vmId: string) => `${kindPrefix('settings')}failover-state-${vmId}
 const KEEP_EVERY_MS = 10 * 60_000
 
 /** The states of firmware and TPM of protected VMs, in the store of the cluster for the case that their host fails. */
-export interface KeptStates {
+export interface FirmwareStates {
   /** Stores those that are older than ten minutes again. */
   keep(vmIds: readonly string[]): Promise<void>
   /** For the next host of the VM. */
@@ -29,11 +29,11 @@ export interface KeptStates {
   forget(vmId: string): Promise<void>
 }
 
-export function createKeptStates(
+export function createFirmwareStates(
   { core, records, driver, tools }: Pick<VmContext, 'core' | 'records' | 'driver' | 'tools'>,
   schedules: Pick<ScheduleService, 'get'>,
   now = () => performance.now(),
-): KeptStates {
+): FirmwareStates {
   const { store, log } = core
   const { layers } = tools.storage
   const keptAt = new Map<string, number>()
@@ -56,9 +56,9 @@ export function createKeptStates(
     if ((next.variables?.length ?? 0) + (next.tpm?.length ?? 0) > MAX_BYTES)
       throw new Error('the state of its firmware is too large')
     const key = keyOf(vm.id)
-    const present = await store.get(key)
-    if (isDeepStrictEqual(present?.value ?? {}, next)) return
-    await store.commit([{ op: 'put', key, value: Kept.parse(next) }], [{ key, revision: present?.revision ?? 0 }])
+    const current = await store.get(key)
+    if (isDeepStrictEqual(current?.value ?? {}, next)) return
+    await store.commit([{ op: 'put', key, value: Kept.parse(next) }], [{ key, revision: current?.revision ?? 0 }])
   }
 
   return {

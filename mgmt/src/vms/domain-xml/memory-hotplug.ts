@@ -11,7 +11,7 @@ export const MAX_MEMORY = 'max-memory'
 const SLOTS = 4
 
 /** Records in our metadata how much memory the VM can grow to; null removes the record. */
-export function noteRoom(root: El, { memoryMiB, maxMemoryMiB }: Hardware): void {
+export function recordMaxMemory(root: El, { memoryMiB, maxMemoryMiB }: Hardware): void {
   const own = ownMetadata(root)
   if (own === undefined) return
   const wasOurs = own.attributes[MAX_MEMORY] !== undefined && find(root, 'maxMemory') !== undefined
@@ -25,7 +25,7 @@ export function noteRoom(root: El, { memoryMiB, maxMemoryMiB }: Hardware): void 
 }
 
 /** The definition to start the VM with, or undefined when it is the current one. */
-export function withRoom(xml: string): string | undefined {
+export function withMemoryHotplug(xml: string): string | undefined {
   if (!xml.includes(MAX_MEMORY)) return undefined
   const root = parseXml(xml)
   const cpu = find(root, 'cpu')

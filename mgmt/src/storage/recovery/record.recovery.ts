@@ -30,7 +30,7 @@ async function idsOf({ core }: StorageContext, kind: 'volumes' | 'images'): Prom
 }
 
 /** Continues a volume in a recovered file, and creates its link again. */
-export async function continueIn(context: StorageContext, record: StoredVolume, file: DiskFile): Promise<void> {
+export async function setActiveFile(context: StorageContext, record: StoredVolume, file: DiskFile): Promise<void> {
   const { core, pools, records } = context
   const driver = pools.driverOf(record.config.poolId)
   const info = await driver.volumeInfo({ id: record.id, config: { file } })
@@ -91,9 +91,9 @@ export async function recoverVolumes(
   }
   if (failed.size === 0) return []
   // Another host may have recovered or deleted them in the meantime.
-  const present = new Set((await driver.findVolumes()).map(({ id }) => id))
+  const current = new Set((await driver.findVolumes()).map(({ id }) => id))
   const recovered = await idsOf(context, 'volumes')
-  return [...failed].filter(([id]) => present.has(id) && !recovered.has(id)).map(([, problem]) => problem)
+  return [...failed].filter(([id]) => current.has(id) && !recovered.has(id)).map(([, problem]) => problem)
 }
 
 /** Recreates the records of volumes, and their links. Unusable files are kept, and a failed task says why. */
@@ -172,8 +172,8 @@ export async function recoverImages(
       failed.set(id, `${driver.imagePath(id)} cannot be recovered, and is kept: ${reasonOf(error)}`)
     }
   }
-  const [present, recovered] = [await driver.listImageIds(), await idsOf(context, 'images')]
-  return [...failed].filter(([id]) => present.includes(id) && !recovered.has(id)).map(([, problem]) => problem)
+  const [current, recovered] = [await driver.listImageIds(), await idsOf(context, 'images')]
+  return [...failed].filter(([id]) => current.includes(id) && !recovered.has(id)).map(([, problem]) => problem)
 }
 
 /** Recreates the records of images in a task of its own. */

@@ -8,7 +8,7 @@ import type { StoredSnapshot } from './snapshot.store.ts'
  * Refuses to delete a snapshot when the later data may not fit into its files: a merge that fills the pool pauses all
  * VMs that write there. An interrupted one may continue, because its remaining size is unknown.
  */
-export async function refuseWithoutRoom({ storage }: SnapshotContext, snapshot: StoredSnapshot): Promise<void> {
+export async function requireSpaceForMerge({ storage }: SnapshotContext, snapshot: StoredSnapshot): Promise<void> {
   if (snapshot.phase === 'deleting') return
   let needed = 0
   for (const { volumeId, file } of snapshot.config.disks) {

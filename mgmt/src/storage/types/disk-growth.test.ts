@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { diskSizes } from './larger-disks.ts'
+import { diskSizes } from './disk-growth.ts'
 
 it('each size of a disk is new once', async () => {
   const sizes = new Map([['/dev/a', 1]])

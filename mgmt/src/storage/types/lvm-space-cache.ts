@@ -7,7 +7,7 @@ import type { Space } from '../storage.driver.ts'
 const BUSY = { waitMs: 3_000, lastsMs: 90_000 }
 
 /** The space of pools of LVM, by their ids. */
-export function lastReplies() {
+export function lvmSpaceCache() {
   const latest = new Map<string, { space: Space; at: number }>()
   return async (poolId: string, ask: () => Promise<Space>): Promise<Space> => {
     const before = latest.get(poolId)
@@ -16,11 +16,11 @@ export function lastReplies() {
       return space
     })
     if (before === undefined || Date.now() - before.at > BUSY.lastsMs) return await asked
-    const patient = asked.catch(error => {
+    const orCached = asked.catch(error => {
       if (error instanceof ApiError) throw error
       return before.space
     })
-    return await Promise.race([patient, delay(BUSY.waitMs, before.space, { ref: false })])
+    return await Promise.race([orCached, delay(BUSY.waitMs, before.space, { ref: false })])
   }
 }
 
