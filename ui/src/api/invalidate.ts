@@ -3,7 +3,7 @@ import { api } from './client.ts'
 import { ApiFailure } from './errors.ts'
 import { addEvent, type Change, countingKinds, isPatchable, noChanges, patchList, patchTasks } from './list-updates.ts'
 import { isOpen } from './task-state.ts'
-import type { ApiEvent, ResourceKind, Task } from './types.ts'
+import type { ApiEvent, Task } from './types.ts'
 
 /** Events arrive in bursts, which are handled together. */
 const BATCH_MS = 250
@@ -13,7 +13,7 @@ const PAUSE_MS_PER_ROW = 0.2
 type Listed = { id: string }
 
 /** The current resource; null when it was deleted. */
-async function current(kind: ResourceKind, id: string): Promise<Listed | null> {
+async function current(kind: string, id: string): Promise<Listed | null> {
   try {
     return await api<Listed>('GET', `/${kind}/${id}`)
   } catch (error) {
@@ -40,7 +40,7 @@ export function createInvalidator(client: QueryClient) {
     arm()
   }
 
-  const patch = async (kind: ResourceKind, changed: ReadonlyMap<string, Change>) => {
+  const patch = async (kind: string, changed: ReadonlyMap<string, Change>) => {
     const ids = [...changed.keys()]
     const fetched = await Promise.all(
       ids.map(async id => [id, changed.get(id) === 'deleted' ? null : await current(kind, id)] as const),
@@ -48,7 +48,7 @@ export function createInvalidator(client: QueryClient) {
     client.setQueryData<Listed[]>([kind, 'list'], list => list && patchList(list, new Map(fetched)))
   }
 
-  const applyResources = (kind: ResourceKind, changed: ReadonlyMap<string, Change>) => {
+  const applyResources = (kind: string, changed: ReadonlyMap<string, Change>) => {
     for (const id of changed.keys()) mark([kind, 'one', id])
     for (const counting of countingKinds(kind, changed)) mark([counting])
     const list = client.getQueryData<Listed[]>([kind, 'list'])

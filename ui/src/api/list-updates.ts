@@ -5,7 +5,7 @@ export type Change = Extract<ApiEvent, { type: 'resource' }>['change']
 /** Collected events, which are handled together. */
 export type Changes = {
   tasks: Map<string, Task>
-  resources: Map<ResourceKind, Map<string, Change>>
+  resources: Map<string, Map<string, Change>>
 }
 
 export function noChanges(): Changes {
@@ -25,14 +25,14 @@ export function addEvent(changes: Changes, event: ApiEvent): void {
 }
 
 /** Kinds whose counters change when a resource of this kind is created or deleted. */
-const COUNTED_BY: Partial<Record<ResourceKind, readonly ResourceKind[]>> = {
+const COUNTED_BY: Partial<Record<string, readonly ResourceKind[]>> = {
   vms: ['hosts', 'volumes', 'networks'],
   volumes: ['pools'],
   images: ['pools'],
 }
 
 /** Kinds to refresh because `changes` affect their counters. */
-export function countingKinds(kind: ResourceKind, changes: ReadonlyMap<string, Change>): readonly ResourceKind[] {
+export function countingKinds(kind: string, changes: ReadonlyMap<string, Change>): readonly ResourceKind[] {
   const counted = [...changes.values()].some(change => change !== 'updated')
   return counted ? (COUNTED_BY[kind] ?? []) : []
 }
@@ -43,10 +43,10 @@ const LONG_LIST = 200
 const FEW_CHANGES = 20
 
 /** Kinds with single resources at `/<kind>/<id>` and potentially thousands of them. */
-const PATCHABLE: ReadonlySet<ResourceKind> = new Set(['vms', 'volumes', 'images', 'networks'])
+const PATCHABLE: ReadonlySet<string> = new Set<ResourceKind>(['vms', 'volumes', 'images', 'networks'])
 
 /** True when only the changed resources should be fetched instead of the whole list. */
-export function isPatchable(kind: ResourceKind, listLength: number | undefined, changed: number): boolean {
+export function isPatchable(kind: string, listLength: number | undefined, changed: number): boolean {
   return PATCHABLE.has(kind) && listLength !== undefined && listLength >= LONG_LIST && changed <= FEW_CHANGES
 }
 

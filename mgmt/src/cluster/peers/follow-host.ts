@@ -5,6 +5,7 @@ import type { Logger } from 'pino'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import { ApiEvent } from '../../core/events/event.schema.ts'
+import { parseStored } from '../../core/lib/parse-stored.ts'
 import type { PeerClient } from './client.ts'
 import { afterWaiting } from './patience.ts'
 
@@ -30,6 +31,15 @@ const SILENCE_MS = 10_000
 const CONFIRM_MS = 1_000
 /** Changes of the load cause no events: it is read again on request, but at most this often. */
 const REFRESH_MS = 4_000
+
+/** Without the fields that a newer version has added. Undefined for other types of events. */
+function parseEvent(data: unknown): ApiEvent | undefined {
+  try {
+    return parseStored(ApiEvent, data)
+  } catch {
+    return undefined
+  }
+}
 
 export interface HostViews {
   /** Resolves when everything was read once. */
@@ -98,7 +108,7 @@ export function followHost(
   }
 
   /** A list that cannot be read must not affect the others. */
-  const passOver = (kind: Followed, error: unknown) => {
+  const skip = (kind: Followed, error: unknown) => {
     if (error instanceof ApiError) throw error
     log.warn({ err: error, host: hostId, kind }, 'a list of another host cannot be read')
   }
@@ -154,7 +164,7 @@ export function followHost(
       heard()
       // Events wait until it is complete.
       const reading = inTurn(async () => {
-        for (const kind of FOLLOWED) await readList(kind).catch(error => passOver(kind, error))
+        for (const kind of FOLLOWED) await readList(kind).catch(error => skip(kind, error))
         if (isLate) tellAll()
         isReady = true
         becomeReady()
@@ -163,8 +173,8 @@ export function followHost(
       for await (const line of createInterface({ input: response })) {
         heard()
         if (!line.startsWith('data: ')) continue
-        const event = ApiEvent.safeParse(JSON.parse(line.slice(6)))
-        if (event.success) inTurn(() => note(event.data)).catch(() => silence.abort())
+        const event = parseEvent(JSON.parse(line.slice(6)))
+        if (event !== undefined) inTurn(() => note(event)).catch(() => silence.abort())
       }
       await reading
     } finally {

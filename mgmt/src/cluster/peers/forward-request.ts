@@ -24,7 +24,9 @@ const NOT_FORWARDED = new Set([
 
 /** The headers to forward; HTTP/2 has its own ones, which begin with a colon. */
 export function headersToForward(headers: IncomingHttpHeaders): OutgoingHttpHeaders {
-  return Object.fromEntries(Object.entries(headers).filter(([name]) => !name.startsWith(':') && !NOT_FORWARDED.has(name)))
+  return Object.fromEntries(
+    Object.entries(headers).filter(([name]) => !name.startsWith(':') && !NOT_FORWARDED.has(name)),
+  )
 }
 
 export function callerOf(request: FastifyRequest, because?: string): Caller {

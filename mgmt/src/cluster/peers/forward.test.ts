@@ -3,8 +3,9 @@ import { readFile } from 'node:fs/promises'
 import { connect } from 'node:http2'
 import { request as requestHttps } from 'node:https'
 import type { AddressInfo } from 'node:net'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import WebSocket from 'ws'
+import type { ApiEvent } from '../../core/events/event.schema.ts'
 import { CALLER_HEADER } from '../../core/http/forwarded.ts'
 import { newId } from '../../core/lib/id.ts'
 import { clusterAuthority, type TestHost, testCluster } from '../../testing/cluster.ts'
@@ -88,6 +89,24 @@ describe('a request to any host', () => {
     expect(actions(a())).not.toContain('token:test-administrator vm.create')
     const gone = await a().send('DELETE', `/api/v1/vms/${made.json().resourceId}`, { ...headers, 'if-match': '*' })
     expect(gone.statusCode).toBe(202)
+  })
+
+  it('relays tasks and events of kinds that only a newer version knows', async () => {
+    const router = { kind: 'routers' as never, id: newId(), name: 'edge' }
+    const seen: ApiEvent[] = []
+    onTestFinished(a().deps.core.events.subscribe(undefined, event => seen.push(event), expect.fail))
+    onTestFinished(a().deps.features.cluster.service.peers.hold())
+    const listed = async () => (await a().send('GET', `/api/v1/tasks?target=${router.id}`, headers)).json().items
+    const hasRouterEvent = () => {
+      b().deps.core.events.resource(router.kind, router.id, 'updated')
+      return seen.some(event => event.type === 'resource' && event.kind === 'routers')
+    }
+    await expect.poll(hasRouterEvent, { timeout: 30_000 }).toBe(true)
+    const spec = { kind: 'router.create', title: 'Create a router', targets: [router], requestor: 'admin' }
+    const { id } = await b().deps.core.tasks.start(spec, async () => {})
+    await expect.poll(listed, { timeout: 30_000 }).toMatchObject([{ id, status: 'succeeded', targets: [router] }])
+    expect(seen.some(event => event.type === 'task' && event.task.id === id)).toBe(true)
+    expect((await a().send('GET', `/api/v1/tasks/${id}`, headers)).json().targets).toEqual([router])
   })
 
   it('takes effect once with an Idempotency-Key', async () => {

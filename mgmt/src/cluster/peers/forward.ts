@@ -10,9 +10,9 @@ import { allHosts, chooseForVm, type OwnLists } from '../placement/placement.ts'
 import { namedHost, parseBody, readBody, replay } from './chosen.ts'
 import type { PeerClient } from './client.ts'
 import { resourceElsewhere } from './elsewhere.ts'
+import { callerOf, forwardRequest } from './forward-request.ts'
 import type { Others } from './others.ts'
 import type { Owners } from './owners.ts'
-import { callerOf, forwardRequest } from './forward-request.ts'
 import { tunnel } from './tunnel.ts'
 
 export interface Forwarding {

@@ -1,10 +1,9 @@
-import type { ResourceKind } from '../api/common.schema.ts'
 import type { Task } from '../tasks/task.schema.ts'
 import type { ApiEvent } from './event.schema.ts'
 
 /** Publishes changes to all subscribers. Publishing never waits and never throws. */
 export interface EventHub {
-  resource(kind: ResourceKind, id: string, change: 'created' | 'updated' | 'deleted'): void
+  resource(kind: string, id: string, change: 'created' | 'updated' | 'deleted'): void
   task(task: Task): void
   /**
    * Calls `listener` for every event after `afterSeq`. When those are no longer buffered, or the listener falls behind,

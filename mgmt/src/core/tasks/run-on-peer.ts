@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { ApiError, ErrorBody, type ErrorCode } from '../api/errors.ts'
 import type { MemberPort } from '../api/peers.ts'
+import { parseStored } from '../lib/parse-stored.ts'
 import { Task } from './task.schema.ts'
 import type { TaskContext } from './task-engine.ts'
 
@@ -12,7 +13,10 @@ const SILENT_MS = 90_000
 
 const Accepted = z.object({ taskId: z.string() })
 
-/** What another host responds to a request. Throws its error. */
+/** A newer version may add fields. */
+const parseTask = (body: unknown) => parseStored(Task, body)
+
+/** The response of another host to a request. Throws its error. */
 export async function askPeer(
   peers: MemberPort,
   hostId: string,
@@ -32,7 +36,7 @@ export async function askPeer(
 
 const codeOf = (code = 'internal'): ErrorCode => ErrorBody.shape.code.safeParse(code).data ?? 'internal'
 
-/** Has another host carry out a task as a part of this one: its log is passed on, and it is cancelled with this one. */
+/** Runs a task on another host as a part of this one: its log is copied, and it is cancelled with this one. */
 export async function runOnPeer(
   peers: MemberPort,
   hostId: string,
@@ -49,7 +53,7 @@ export async function runOnPeer(
       await askPeer(peers, hostId, { method: 'POST', path: `${task}/actions/cancel`, body: {} }).catch(() => {})
       signal.throwIfAborted()
     }
-    const now = await askPeer(peers, hostId, { path: task }).then(Task.parse, error => {
+    const now = await askPeer(peers, hostId, { path: task }).then(parseTask, error => {
       if (error instanceof ApiError && error.code === 'unavailable' && Date.now() - heardAt < SILENT_MS)
         return undefined
       throw error

@@ -1,4 +1,3 @@
-import type { ResourceRef } from '../api/common.schema.ts'
 import { parseStored } from '../lib/parse-stored.ts'
 import type { SqlDatabase } from '../store/database.ts'
 import { Task, type TaskStatus } from './task.schema.ts'
@@ -7,20 +6,26 @@ import { Task, type TaskStatus } from './task.schema.ts'
 const KEEP_DAYS = 30
 export const KEEP_TASKS = 10_000
 
-/** Earlier versions read no task with a target of these kinds, and no list with such a task. They pass over other keys. */
-const LATER_KINDS: ReadonlySet<ResourceRef['kind']> = new Set(['snapshots', 'members', 'folders'])
-const isLater = ({ kind }: ResourceRef) => LATER_KINDS.has(kind)
-const StoredTask = Task.extend({ laterTargets: Task.shape.targets.optional() })
+/**
+ * Versions of level 1 cannot list tasks when one has a target of a kind that they do not know, but they ignore unknown
+ * keys. So `targets` has the kinds of the first release, `laterTargets` those of the second, and `otherTargets` the rest.
+ */
+const FIRST_KINDS = ['vms', 'images', 'volumes', 'uploads', 'pools', 'networks', 'hosts', 'tasks', 'tokens', 'settings']
+const LATER_KINDS = ['snapshots', 'members', 'folders']
+const StoredTask = Task.extend({
+  laterTargets: Task.shape.targets.optional(),
+  otherTargets: Task.shape.targets.optional(),
+})
 
-function textOf(task: Task): string {
-  const laterTargets = task.targets.filter(isLater)
-  if (laterTargets.length === 0) return JSON.stringify(task)
-  return JSON.stringify({ ...task, targets: task.targets.filter(target => !isLater(target)), laterTargets })
-}
+const keyFor = (kind: string) =>
+  FIRST_KINDS.includes(kind) ? 'targets' : LATER_KINDS.includes(kind) ? 'laterTargets' : 'otherTargets'
+
+const textOf = (task: Task): string =>
+  JSON.stringify({ ...task, targets: [], ...Object.groupBy(task.targets, ({ kind }) => keyFor(kind)) })
 
 function parse(text: string): Task {
-  const { laterTargets = [], ...task } = parseStored(StoredTask, JSON.parse(text))
-  return { ...task, targets: [...task.targets, ...laterTargets] }
+  const { laterTargets = [], otherTargets = [], ...task } = parseStored(StoredTask, JSON.parse(text))
+  return { ...task, targets: [...task.targets, ...laterTargets, ...otherTargets] }
 }
 
 interface TaskFilter {
