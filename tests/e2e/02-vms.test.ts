@@ -27,7 +27,7 @@ describe('a virtual machine from beginning to end', () => {
     const { page } = at.visitor
     await page.goto('/')
     await page.getByRole('heading', { name: 'Dashboard' }).waitFor()
-    await page.getByRole('link', { name: 'Create a VM' }).first().waitFor()
+    await page.getByRole('link', { name: 'Create VM' }).first().waitFor()
   })
 
   it('an image is uploaded, with visible progress', async () => {
@@ -117,7 +117,7 @@ describe('a virtual machine from beginning to end', () => {
   it('is edited while it is off', async () => {
     const { page } = at.visitor
     await page.getByRole('tab', { name: 'Hardware' }).click()
-    await page.getByRole('button', { name: 'Edit Processor', exact: true }).click()
+    await page.getByRole('button', { name: 'Edit CPU', exact: true }).click()
     await page.getByRole('textbox', { name: 'CPUs' }).fill('3')
     await page.getByRole('button', { name: 'Save', exact: true }).click()
     await until('three CPUs are saved', async () => (await vm())?.config.cpus === 3, { deadlineMs: 10_000 })
@@ -144,7 +144,7 @@ describe('a virtual machine from beginning to end', () => {
     const { page } = at.visitor
     const name = 'web-error-503-start'
     await nameInWizard(page, name)
-    await page.getByRole('radio', { name: /^Nothing/ }).check()
+    await page.getByRole('radio', { name: /^No media/ }).check()
     await page.getByRole('button', { name: 'Create and start' }).click()
     await page.getByRole('heading', { name: `${name} was created, but is not running` }).waitFor()
     await page.getByRole('link', { name: `Open ${name}` }).click()
@@ -155,7 +155,7 @@ describe('a virtual machine from beginning to end', () => {
     const { page } = at.visitor
     const name = 'web-error-internal'
     await nameInWizard(page, name)
-    await page.getByRole('radio', { name: /^Nothing/ }).check()
+    await page.getByRole('radio', { name: /^No media/ }).check()
     await page.getByRole('button', { name: 'Create and start' }).click()
     await page.getByRole('heading', { name: `${name} was not created` }).waitFor()
     await page.getByRole('button', { name: 'Back to the form' }).click()
@@ -198,16 +198,16 @@ describe('a list of many virtual machines', () => {
 
   it('is filtered by power state, which is part of the URL', async () => {
     const { page } = at.visitor
-    await page.getByLabel('State', { exact: true }).selectOption('off')
+    await page.getByLabel('Status', { exact: true }).selectOption('off')
     const off = (await list()).filter(vm => vm.state.power === 'off').length
     await page.getByText(String(off), { exact: true }).first().waitFor()
     expect(page.url()).toContain('power=off')
     await page.reload()
-    expect(await page.getByLabel('State', { exact: true }).inputValue()).toBe('off')
+    expect(await page.getByLabel('Status', { exact: true }).inputValue()).toBe('off')
     // A state without VMs keeps the filter visible.
-    await page.getByLabel('State', { exact: true }).selectOption('crashed')
-    await page.getByText('No virtual machine matches').waitFor()
-    await page.getByLabel('State', { exact: true }).selectOption('off')
+    await page.getByLabel('Status', { exact: true }).selectOption('crashed')
+    await page.getByText('No matching virtual machines').waitFor()
+    await page.getByLabel('Status', { exact: true }).selectOption('off')
     await page.getByText(String(off), { exact: true }).first().waitFor()
     await page.getByRole('button', { name: 'Clear', exact: true }).click()
   })

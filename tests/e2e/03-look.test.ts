@@ -111,7 +111,7 @@ describe('every page', () => {
   it('returns the focus to its former place when a dialog closes', async () => {
     const { page } = at.visitor
     await page.goto('/settings?tab=tokens')
-    const opener = page.getByRole('button', { name: 'Create a token' })
+    const opener = page.getByRole('button', { name: 'Create API token' })
     await opener.click()
     await page.getByRole('dialog').getByRole('textbox', { name: 'Name' }).and(page.locator(':focus')).waitFor()
     await page.keyboard.press('Escape')

@@ -23,7 +23,7 @@ describe('settings', () => {
   it('revokes it when its name is typed', async () => {
     const { page } = at.visitor
     await revokeTokenInBrowser(page, 'backup script')
-    await page.getByText('No API token yet').waitFor()
+    await page.getByText('No API tokens yet').waitFor()
     expect((await at.api.as(secret).call('GET', '/api/v1/vms')).status).toBe(401)
   })
 
@@ -61,7 +61,7 @@ describe('settings', () => {
     await page.getByLabel('New password').fill(fresh)
     await page.getByLabel('Repeat the password').fill(fresh)
     await page.getByRole('button', { name: 'Change the password' }).click()
-    await page.getByText('The password was changed').waitFor()
+    await page.getByText('Password changed').waitFor()
     expect((await at.api.call('GET', '/api/v1/vms')).status).toBe(401)
     await page.getByRole('link', { name: 'Networks' }).first().click()
     await page.getByRole('heading', { name: 'Networks' }).waitFor()

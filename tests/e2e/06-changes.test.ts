@@ -33,7 +33,7 @@ describe('a change that could disconnect the administrator', () => {
     await until('nothing is to be tried', async () => (await attempt.getAttribute('aria-disabled')) === 'true', {
       deadlineMs: 20_000,
     })
-    await page.getByRole('radio', { name: /^Fixed/ }).check()
+    await page.getByRole('radio', { name: /^Static/ }).check()
     await page.getByLabel('Addresses', { exact: true }).fill('192.0.2.0/24')
     await attempt.click()
     await page.getByText('is the name of the subnet', { exact: false }).first().waitFor()

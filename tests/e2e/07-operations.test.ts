@@ -25,7 +25,7 @@ describe('monitoring a host', () => {
     const { page } = at.visitor
     await page.goto(`/hosts/${(await at.hostNamed('charlie')).id}?tab=hardware`)
     await page.getByText('No BMC found').waitFor()
-    await page.getByText('The firmware reports no details about the memory modules.').waitFor()
+    await page.getByText('The firmware reports no memory module details.').waitFor()
     await page.getByText('No temperature sensors found.').waitFor()
   })
 
@@ -76,7 +76,7 @@ describe('monitoring a host', () => {
     expect((await at.hostNamed('charlie')).state).toMatchObject({ maintenance: 'on', vms: { running: 0 } })
     expect(await at.visitor.accessibilityFindings()).toEqual([])
     await at.visitor.screenshot('a host in maintenance')
-    await page.getByRole('button', { name: 'End maintenance' }).click()
+    await page.getByRole('button', { name: 'Exit maintenance mode' }).click()
     const isAsBefore = async () => (await at.hostNamed('charlie')).state.vms.running === state.vms.running
     await until('its VMs run again', isAsBefore, { deadlineMs: 60_000 })
   })

@@ -57,7 +57,7 @@ describe('installing from the pages of a live system', () => {
     const { page } = at.visitor
     await toPlan('/dev/sda', async step => {
       if (step !== 'Network and name') return
-      await page.getByRole('radio', { name: 'Fixed' }).check()
+      await page.getByRole('radio', { name: 'Static' }).check()
       await page.getByRole('textbox', { name: 'Addresses' }).fill('192.0.2.10/24')
       await page.getByLabel('Gateway', { exact: true }).fill('198.51.100.1')
     })
@@ -94,7 +94,7 @@ describe('installing from the pages of a live system', () => {
     await page.getByRole('button', { name: 'Install…' }).click()
     const dialog = page.getByRole('alertdialog')
     await dialog.getByText('Install on /dev/sda and /dev/sdb?').waitFor()
-    await dialog.getByText('EVERYTHING on /dev/sdb is lost: sdb1 "photos" (xfs).').waitFor()
+    await dialog.getByText('EVERYTHING on /dev/sdb will be lost: sdb1 "photos" (xfs).').waitFor()
     await dialog.getByRole('button', { name: 'Cancel' }).click()
     expect((await state()).status).toEqual({ phase: 'idle' })
   })
@@ -108,12 +108,12 @@ describe('installing from the pages of a live system', () => {
     await confirmed('/dev/sdb')
     await page.getByRole('progressbar', { name: 'Installation' }).waitFor()
     await page.getByRole('button', { name: 'Cancel the installation' }).click()
-    await page.getByRole('alertdialog').getByRole('button', { name: 'Cancel it' }).click()
+    await page.getByRole('alertdialog').getByRole('button', { name: 'Cancel installation' }).click()
     await page.getByText('Installation failed').waitFor()
     expect(await findings()).toEqual([])
     expect((await state()).status).toMatchObject({
       phase: 'failed',
-      message: expect.stringContaining('does not boot'),
+      message: expect.stringContaining('will not be bootable'),
     })
     await page.getByRole('button', { name: 'Start over' }).click()
     await page.getByRole('radio', { name: '/dev/sdb' }).waitFor()
@@ -187,7 +187,7 @@ describe('installing from the pages of a live system', () => {
     const wide = await phone.page.evaluate<number>('document.documentElement.scrollWidth - window.innerWidth')
     expect(wide).toBeLessThanOrEqual(0)
     await restart.tap()
-    await phone.page.getByText('The machine restarts.', { exact: false }).waitFor()
+    await phone.page.getByText('The machine is restarting.', { exact: false }).waitFor()
     const { items } = await at.api.get<{ items: Task[] }>('/api/v1/tasks?limit=20')
     expect(items[0]).toMatchObject({ kind: 'host.reboot', targets: [{ name: 'sim-host' }] })
     await phone.close()
@@ -226,7 +226,7 @@ describe('a disk that contains an installation', () => {
     expect(await plan.textContent()).not.toContain('ERASE')
     await page.getByRole('button', { name: 'Repair…' }).click()
     const dialog = page.getByRole('alertdialog')
-    await dialog.getByText('Settings and virtual machines stay.', { exact: false }).waitFor()
+    await dialog.getByText('Settings and virtual machines are kept.', { exact: false }).waitFor()
     await dialog.getByRole('textbox').fill('/dev/sda')
     expect(await at.visitor.accessibilityFindings()).toEqual([])
     await dialog.getByRole('button', { name: 'Repair' }).click()

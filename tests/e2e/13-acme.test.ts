@@ -37,7 +37,7 @@ describe('a certificate from a CA', () => {
     const { page } = at.visitor
     const before = await names()
     await card().getByLabel('Names').fill('host.example.org')
-    await card().getByLabel('Key identifier').fill('kid-1')
+    await card().getByLabel('EAB key ID').fill('kid-1')
     await card().getByLabel('HMAC key').fill(SECRET)
     await card().getByLabel('I agree to the terms of service').check()
     await card().getByRole('button', { name: 'Save and turn on' }).click()

@@ -30,8 +30,8 @@ afterAll(() => bravo?.stop())
 it('a placement rule says how it is violated', async () => {
   const { page } = at.visitor
   await page.goto('/cluster')
-  const card = page.getByRole('region', { name: 'Placement rules', exact: true })
-  await card.getByRole('button', { name: 'New rule' }).click()
+  const card = page.getByRole('region', { name: 'Affinity rules', exact: true })
+  await card.getByRole('button', { name: 'Create rule' }).click()
   const dialog = page.getByRole('dialog')
   await dialog.getByLabel('Name').fill('Web servers')
   for (const name of ['web-1', 'web-2']) {
@@ -54,7 +54,7 @@ it('a recommended move is applied, and fulfils the rule', async () => {
   const { page } = at.visitor
   const card = page.getByRole('region', { name: 'Load balancing' })
   await card.getByRole('radio', { name: /^Recommendations/ }).click()
-  const apply = card.getByRole('button', { name: /^Apply: move web-\d to bravo/ })
+  const apply = card.getByRole('button', { name: /^Apply: migrate web-\d to bravo/ })
   await apply.waitFor({ timeout: 60_000 })
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('a recommended move')
@@ -69,7 +69,7 @@ it('a new VM gets the host and the pool that the form shows', async () => {
   const { page } = at.visitor
   await page.goto('/vms/new')
   await page.getByLabel('Name', { exact: true }).fill('placed')
-  await page.getByRole('radio', { name: /^Nothing/ }).check()
+  await page.getByRole('radio', { name: /^No media/ }).check()
   const shown = (term: string) => page.locator(`dt:text-is("${term}") + dd`).textContent()
   const pool = page.getByLabel('Pool', { exact: true })
   await expect.poll(() => pool.locator('option:checked').textContent()).toBe('Automatic: local storage of its host')
@@ -85,7 +85,7 @@ it('a new VM gets the host and the pool that the form shows', async () => {
 
   await page.getByLabel('Host', { exact: true }).selectOption({ label: 'alpha' })
   expect([await shown('Runs on'), await shown('Pool')]).toEqual(['alpha', 'local'])
-  await page.getByLabel('Host', { exact: true }).selectOption({ label: 'Automatic: the least used host' })
+  await page.getByLabel('Host', { exact: true }).selectOption({ label: 'Automatic: least loaded host' })
   await pool.selectOption(poolId)
   await page.getByRole('button', { name: 'Create only' }).click()
   const poolOfDisk = async () => (await list<Volume>('volumes'))[0]?.config.poolId
@@ -116,9 +116,9 @@ it('before a maintenance, the dialog says how many VMs are shut down, and offers
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('what a maintenance means')
   await dialog.getByRole('button', { name: 'Shut down 2 VMs and enter maintenance mode' }).click()
-  await page.getByText(/Shut down until it ends: local-., local-./).waitFor({ timeout: 60_000 })
+  await page.getByText(/Shut down for maintenance: local-., local-./).waitFor({ timeout: 60_000 })
   expect(await Promise.all(['web-1', 'web-2', 'local-1'].map(hostOf))).toEqual(['bravo', 'bravo', 'alpha'])
-  await page.getByRole('button', { name: 'End maintenance' }).click()
+  await page.getByRole('button', { name: 'Exit maintenance mode' }).click()
   const running = async () => (await list<Vm>('vms')).filter(({ state }) => state.power === 'running').length
   await until('they run again', async () => (await running()) === 4, soon)
 

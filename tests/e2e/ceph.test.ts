@@ -29,8 +29,8 @@ it('Ceph is created on several disks, and one is removed again', async () => {
 
   await row('safe').getByRole('button', { name: 'Health and disks of safe' }).click()
   const panel = page.getByRole('dialog', { name: 'Ceph: safe' })
-  await panel.getByText('2 copies of everything').waitFor()
-  const working = panel.getByRole('region', { name: 'Disks of the pool' }).getByText('Working')
+  await panel.getByText('2 copies of all data').waitFor()
+  const working = panel.getByRole('region', { name: 'Disks of the pool' }).getByText('Online')
   expect(await working.count()).toBe(count)
   await panel.getByText(/SSD_DATA1$/).waitFor()
   await at.visitor.screenshot('e2e health of a Ceph pool')
@@ -41,7 +41,7 @@ it('Ceph is created on several disks, and one is removed again', async () => {
 
   await panel.getByRole('button', { name: 'Keep 3 copies…' }).click()
   await page.getByRole('alertdialog').getByRole('button', { name: 'Increase' }).click()
-  await panel.getByText('3 copies of everything').waitFor()
+  await panel.getByText('3 copies of all data').waitFor()
 })
 
 it('a host that is lost is removed from the pool, and another one with all of its disks', async () => {
@@ -67,10 +67,10 @@ it('a host that is lost is removed from the pool, and another one with all of it
   expect(await at.visitor.findingsInBothThemes()).toEqual([])
   await panel.getByRole('button', { name: 'Remove charlie…' }).click()
   const dialog = page.getByRole('alertdialog')
-  await dialog.getByText(/^Data is lost: 34 % of the pool/).waitFor()
+  await dialog.getByText(/^Data will be lost: 34 % of the pool/).waitFor()
   await dialog.getByRole('textbox').fill('charlie')
   await dialog.getByRole('button', { name: 'Remove' }).click()
-  await panel.getByText('Healthy: all data has all of its copies').waitFor()
+  await panel.getByText('Healthy: all data is fully replicated').waitFor()
 
   await panel.getByRole('button', { name: 'Remove bravo…' }).click()
   await dialog.getByText('copied to the other hosts first').waitFor()

@@ -50,7 +50,7 @@ async function joinFromSetupPage(): Promise<void> {
   await there.page.getByRole('button', { name: 'Join a cluster instead' }).click()
   await there.page.getByLabel('Setup code of this host').fill(charlie.setupCode)
   await there.page.getByLabel('Address of a host in the cluster').fill(new URL(at.service.url).host)
-  await there.page.getByLabel('Code of the cluster').fill(code ?? '')
+  await there.page.getByLabel('Join code of the cluster').fill(code ?? '')
   expect(await there.accessibilityFindings()).toEqual([])
   await there.screenshot('a new host joins from its setup page')
   await there.page.getByRole('button', { name: 'Join the cluster' }).click()
@@ -66,14 +66,14 @@ it('a VM is created on another host, or on the one that has most room, with the 
   const create = async (name: string, host: string) => {
     await page.goto('/vms/new')
     await page.getByLabel('Name', { exact: true }).fill(name)
-    await page.getByRole('radio', { name: /^Nothing/ }).check()
+    await page.getByRole('radio', { name: /^No media/ }).check()
     await page.getByLabel('Host', { exact: true }).selectOption({ label: host })
     await page.getByRole('button', { name: 'Create only' }).click()
     await until(`${name} is there`, async () => (await hostOf(name)) !== undefined, soon)
   }
   await create('named', 'charlie')
   expect(await hostOf('named')).toBe('charlie')
-  await create('placed', 'Automatic: the least used host')
+  await create('placed', 'Automatic: least loaded host')
   const reasons = (await list<Task>('tasks')).flatMap(({ log }) => log.map(({ message }) => message))
   const reason = `Placed on ${await hostOf('placed')}, the least used of 2 suitable hosts`
   expect(reasons).toContainEqual(expect.stringContaining(reason))
@@ -139,9 +139,9 @@ it('the other one continues without the first, which follows when it is back', a
   for (const pid of processes) process.kill(pid, 'SIGSTOP')
   try {
     await there.page.goto('/cluster')
-    await there.page.getByText('Changes are not possible at the moment').first().waitFor({ timeout: 60_000 })
+    await there.page.getByText('The cluster is read-only').first().waitFor({ timeout: 60_000 })
     const name = (await there.page.getByRole('heading', { level: 1 }).textContent()) ?? ''
-    await there.page.getByRole('button', { name: 'Continue without the others' }).first().click()
+    await there.page.getByRole('button', { name: 'Force quorum' }).first().click()
     await there.screenshot('a host continues without the others')
     await confirm(there.page, name.trim(), 'Continue')
     const api = await ApiClient.connect(charlie.url)
@@ -178,7 +178,7 @@ it('a host that responds leaves with its VMs, and one that is lost is declared g
   await charlie.stop()
   await page.getByText('Not responding').first().waitFor({ timeout: 60_000 })
   await page.getByRole('button', { name: 'Remove delta' }).click()
-  await page.getByText('Remove it only if it is lost permanently', { exact: false }).waitFor()
+  await page.getByText('Remove it only if it is permanently lost', { exact: false }).waitFor()
   await confirm(page, 'delta', 'Remove')
   await until('it is gone', async () => (await hostNames()).join() === 'alpha', soon)
   expect(await hostOf('named')).toBeUndefined()

@@ -39,8 +39,8 @@ it('high availability is switched on, and each VM says whether it is protected',
   const { page } = at.visitor
   await page.goto('/cluster')
   const card = page.getByRole('region', { name: 'High availability' })
-  await card.getByRole('switch', { name: /^Start virtual machines on other hosts/ }).check()
-  await card.getByText('When alpha fails, nothing starts automatically', { exact: false }).waitFor()
+  await card.getByRole('switch', { name: /^Restart virtual machines on other hosts/ }).check()
+  await card.getByText('If alpha fails, there is no failover', { exact: false }).waitFor()
   await card.getByRole('row', { name: /^bravo 1 –$/ }).waitFor({ timeout: 60_000 })
   expect(await at.visitor.findingsInBothThemes()).toEqual([])
   await at.visitor.screenshot('high availability')
@@ -56,7 +56,7 @@ it('high availability is switched on, and each VM says whether it is protected',
 it('a VM is left out in its settings', async () => {
   const { page } = at.visitor
   await page.goto(`/vms/${(await find('router')).id}?tab=settings`)
-  const toggle = page.getByRole('switch', { name: /^Start on another host when this one fails/ })
+  const toggle = page.getByRole('switch', { name: /^Restart on another host if this one fails/ })
   const save = async () => {
     await page.getByRole('button', { name: 'Save changes' }).click()
     await page.getByText('Settings of router saved').first().waitFor()
@@ -76,7 +76,7 @@ it('the protected VM of a failed host starts on the other one', async () => {
   await page.getByRole('row', { name: /router.*Running alpha/ }).waitFor({ timeout: 90_000 })
   expect((await find('archive')).state.hostName).toBe('bravo')
   await page.goto('/cluster')
-  await page.getByText('bravo is not responding. One more failure stops all changes.').waitFor()
+  await page.getByText('bravo is not responding. The cluster loses quorum if one more host fails.').waitFor()
   const card = page.getByRole('region', { name: 'High availability' })
   await card
     .getByRole('row', { name: 'bravo 0 Not responding. Other hosts have taken over its protected VMs.' })

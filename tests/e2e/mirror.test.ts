@@ -59,7 +59,7 @@ describe('the boot mirror', () => {
     const phone = await at.open({ viewport: { width: 390, height: 844 }, touch: true })
     await phone.login('correct horse battery staple')
     await phone.page.goto(`/hosts/${(await at.hostNamed('bravo')).id}`)
-    await phone.page.getByText('Replace the disk: only one disk holds the data').scrollIntoViewIfNeeded()
+    await phone.page.getByText('Replace the disk: the mirror has no redundancy').scrollIntoViewIfNeeded()
     const wide = await phone.page.evaluate<number>('document.documentElement.scrollWidth - window.innerWidth')
     expect(wide).toBeLessThanOrEqual(0)
     await phone.screenshot('e2e boot mirror phone')

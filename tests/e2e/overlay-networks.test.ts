@@ -31,7 +31,7 @@ describe('overlay networks', () => {
   it('give each VM an address, which it keeps while it is off', async () => {
     const { page } = at.visitor
     await nameInWizard(page, 'web')
-    await page.getByRole('radio', { name: /^Nothing/ }).check()
+    await page.getByRole('radio', { name: /^No media/ }).check()
     const network = page.getByLabel('Network of adapter 1')
     const option = network.getByRole('option').filter({ hasText: /^app / })
     await network.selectOption((await option.getAttribute('value')) ?? '')

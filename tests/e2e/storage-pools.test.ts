@@ -108,10 +108,10 @@ describe('storage pools', () => {
   it('reserve the space of a thick disk when its VM is created', async () => {
     const { page } = at.visitor
     await nameInWizard(page, 'reserved')
-    await page.getByRole('radio', { name: /^Nothing/ }).check()
+    await page.getByRole('radio', { name: /^No media/ }).check()
     await page.getByRole('textbox', { name: 'Size' }).fill('5')
     await page.getByLabel('Space').selectOption('thick')
-    await page.getByText('All of it is reserved in the pool at once.').waitFor()
+    await page.getByText('The full size is reserved in the pool immediately.').waitFor()
     await page.getByRole('button', { name: 'Create only' }).click()
     await page.getByRole('heading', { level: 1, name: 'reserved', exact: true }).waitFor()
     const { items } = await at.api.get<{ items: Volume[] }>('/api/v1/volumes?limit=1000')
@@ -121,7 +121,7 @@ describe('storage pools', () => {
   it('can be put into maintenance, and removed by their name', async () => {
     const { page } = at.visitor
     await page.goto('/pools')
-    await row('fast').getByRole('button', { name: 'Start maintenance of fast' }).click()
+    await row('fast').getByRole('button', { name: 'Enter maintenance mode on fast' }).click()
     await row('fast').getByText('Maintenance').waitFor()
     await row('fast').getByRole('button', { name: 'Remove fast' }).click()
     const question = page.getByRole('alertdialog')
@@ -205,7 +205,7 @@ describe('storage pools', () => {
     await page.goto(`/hosts/${(await at.hostNamed('sim-host')).id}?tab=disks`)
     await page.getByRole('button', { name: 'Connect…' }).click()
     const dialog = page.getByRole('dialog', { name: 'Connect an iSCSI target' })
-    await dialog.getByRole('list', { name: 'iSCSI names' }).getByRole('listitem').nth(2).waitFor()
+    await dialog.getByRole('list', { name: 'Initiator names' }).getByRole('listitem').nth(2).waitFor()
     await dialog.getByLabel('Storage system').fill('chap.example')
     await dialog.getByRole('button', { name: 'Find targets' }).click()
     await dialog.getByText('refuses the discovery').waitFor()

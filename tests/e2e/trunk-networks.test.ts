@@ -11,7 +11,7 @@ describe('a bridged network', () => {
     const dialog = page.getByRole('dialog')
     await dialog.getByLabel('Name').fill('firewall')
     await dialog.getByRole('textbox', { name: 'VLAN' }).fill('4095')
-    await dialog.getByText('This makes a trunk of all VLANs.').waitFor()
+    await dialog.getByText('This creates a trunk of all VLANs.').waitFor()
     await dialog.getByRole('switch', { name: 'Trunk' }).click()
     await dialog.getByLabel('Allowed VLANs').fill('30-20')
     await dialog.getByRole('button', { name: 'Create network' }).click()

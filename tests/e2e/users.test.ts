@@ -10,7 +10,7 @@ describe('users', () => {
   it('are created by an administrator', async () => {
     const { page } = at.visitor
     await page.goto('/settings?tab=users')
-    await page.getByRole('button', { name: 'Create a user' }).click()
+    await page.getByRole('button', { name: 'Create user' }).click()
     const dialog = page.getByRole('dialog')
     await dialog.getByLabel('User name').fill('Ada')
     await dialog.getByLabel('Full name').fill('Ada Lovelace')
@@ -38,11 +38,11 @@ describe('users', () => {
     await ada.page.getByLabel('New password').fill(OWN)
     await ada.page.getByLabel('Repeat the password').fill(OWN)
     await ada.page.getByRole('button', { name: 'Change the password' }).click()
-    await ada.page.getByText('The password was changed').waitFor()
+    await ada.page.getByText('Password changed').waitFor()
 
     const { page } = at.visitor
     await page.getByRole('button', { name: 'Edit ada' }).click()
-    await page.getByRole('switch', { name: /^May log in/ }).uncheck()
+    await page.getByRole('switch', { name: /^Can log in/ }).uncheck()
     await page.getByRole('button', { name: 'Save' }).click()
     await page.getByText('disabled', { exact: true }).waitFor()
 

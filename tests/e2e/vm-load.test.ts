@@ -35,7 +35,7 @@ it('zooms into the part of a chart that is marked', async () => {
   const { page } = at.visitor
   const id = await create('web-1', 5)
   await page.goto(`/vms/${id}`)
-  await page.getByLabel('Time shown').selectOption(String(DAY))
+  await page.getByLabel('Time range').selectOption(String(DAY))
   const chart = (percent: number) => page.getByRole('figure', { name: new RegExp(`^Processor: Load ${percent}\\D`) })
   const area = await chart(5).locator('.u-over').boundingBox()
   if (area === null) throw new Error('the chart has no area to drag across')
@@ -53,7 +53,7 @@ it('zooms into the part of a chart that is marked', async () => {
   await at.visitor.screenshot('part of a chart')
   await page.reload()
   await chart(25).waitFor()
-  await page.getByLabel('Time shown').selectOption(String(DAY))
+  await page.getByLabel('Time range').selectOption(String(DAY))
   await chart(5).waitFor()
 })
 
@@ -63,14 +63,14 @@ it('compares VMs in the same chart', async () => {
   await page.getByRole('button', { name: 'Compare', exact: true }).click()
   await page.getByRole('combobox', { name: 'Compare with' }).click()
   await page.getByRole('option', { name: 'db-1' }).click()
-  const both = page.getByRole('figure', { name: /^Processor: web-1 5\D.*, db-1 8\D/ })
+  const both = page.getByRole('figure', { name: /^CPU: web-1 5\D.*, db-1 8\D/ })
   await both.waitFor()
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('two VMs in a chart')
   await page.reload()
   await both.waitFor()
   await page.getByRole('button', { name: 'Stop comparing with db-1' }).click()
-  await page.getByRole('figure', { name: /^Processor: Load 5\D/ }).waitFor()
+  await page.getByRole('figure', { name: /^CPU: Load 5\D/ }).waitFor()
 })
 
 it('shows the screens of VMs side by side, and opens the one that is clicked', async () => {

@@ -6,7 +6,7 @@ import { until } from './wait.ts'
 /** Creates a read-only API token and returns its secret, which the page shows only once. */
 export async function createViewerTokenInBrowser(page: Page, name: string): Promise<string> {
   await page.goto('/settings?tab=tokens')
-  await page.getByRole('button', { name: 'Create a token' }).click()
+  await page.getByRole('button', { name: 'Create API token' }).click()
   const dialog = page.getByRole('dialog')
   await dialog.getByLabel('Name').fill(name)
   await dialog.getByRole('radio', { name: /Viewer/ }).check()

@@ -154,7 +154,7 @@ describe.runIf(FULL)('installation in the browser from a live system', () => {
     await begin()
     await until('the bytes are counted', isCounting, { deadlineMs: INSTALL_MS })
     await page.getByRole('button', { name: 'Cancel the installation' }).click()
-    await page.getByRole('alertdialog').getByRole('button', { name: 'Cancel it' }).click()
+    await page.getByRole('alertdialog').getByRole('button', { name: 'Cancel installation' }).click()
     await page.getByText('Installation failed').waitFor({ timeout: INSTALL_MS })
     const programs = 'mount -o ro /dev/vdb1 /mnt 2>/dev/null && find /mnt -iname "*.efi"; umount /mnt 2>/dev/null; true'
     expect(await run(programs)).toBe('')
@@ -204,7 +204,7 @@ describe.runIf(FULL)('installation in the browser from a live system', () => {
     const { page } = visitor
     await page.getByLabel('Type the last block of the key').fill(recoveryKey.slice(-8))
     await page.getByRole('button', { name: 'Restart from the disk' }).click()
-    await page.getByText('The machine restarts.', { exact: false }).waitFor()
+    await page.getByText('The machine is restarting.', { exact: false }).waitFor()
     await machine.appliance.waitForSerial(/reboot: Restarting system/, 300_000)
     await machine.off()
   }, 600_000)

@@ -64,12 +64,12 @@ export function interfaceStage(context: StageContext): void {
       await rows().filter({ hasText: 'guest' }).waitFor({ state: 'detached' })
       expect(await listed()).toEqual(['wired'])
       await filter().fill('')
-      await page.getByLabel('State', { exact: true }).selectOption('running')
-      await page.getByText('No virtual machine matches').waitFor()
+      await page.getByLabel('Status', { exact: true }).selectOption('running')
+      await page.getByText('No matching virtual machines').waitFor()
       expect(page.url()).toContain('power=running')
       await page.reload()
-      await page.getByText('No virtual machine matches').waitFor()
-      expect(await page.getByLabel('State', { exact: true }).inputValue()).toBe('running')
+      await page.getByText('No matching virtual machines').waitFor()
+      expect(await page.getByLabel('Status', { exact: true }).inputValue()).toBe('running')
     })
 
     it('starts several VMs at once, while the task drawer shows it', async () => {

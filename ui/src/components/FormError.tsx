@@ -10,7 +10,7 @@ export function FormError({ error }: { error: unknown }) {
     <Notice tone="bad" title={failure.message}>
       {failure.requestId && (
         <span className="text-xs">
-          Request <CopyText text={failure.requestId} label="request id" />
+          Request <CopyText text={failure.requestId} label="request ID" />
         </span>
       )}
     </Notice>

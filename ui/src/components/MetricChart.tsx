@@ -41,7 +41,7 @@ const NO_VALUES: readonly (number | null)[] = []
 /** A chart with some series of a metrics response. */
 export function MetricChart({ metrics, label, unit, lines, max, span, end, onZoom, height }: MetricChartProps) {
   if (metrics.timestamps.length < 2) {
-    const text = end === undefined ? 'Collecting the first points…' : 'Nothing was recorded at this time.'
+    const text = end === undefined ? 'Collecting data…' : 'No data for this period.'
     return <p className="py-12 text-center text-ink-3">{text}</p>
   }
   return (

@@ -25,7 +25,7 @@ export function ScheduleField({ value, onChange, errors = {}, withOnce = false, 
     set({ weekdays: isOn ? [...weekdays, day] : weekdays.filter(each => each !== day) })
   return (
     <>
-      <Field label={withOnce ? 'Once, or every' : 'Every'} error={errors.every}>
+      <Field label={withOnce ? 'Frequency' : 'Every'} error={errors.every}>
         <Select options={everyOptions(withOnce)} value={every} onChange={next => set({ every: next })} />
       </Field>
       {every === 'once' && (

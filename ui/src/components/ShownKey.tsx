@@ -17,7 +17,7 @@ export function ShownKey({ recoveryKey, onWritten, children }: Props) {
   return (
     <div className="flex flex-col gap-3">
       <Notice tone="warn" title="This key is shown only once">
-        Write it down and keep it away from this machine. {children}
+        Write it down and store it somewhere other than this machine. {children}
       </Notice>
       <CopyText text={recoveryKey} label="recovery key" wrap evident />
       <Field label="Type the last block of the key" hint="The characters after the last dash.">

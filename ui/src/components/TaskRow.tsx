@@ -67,7 +67,7 @@ export function TaskReference({ task }: { task: Pick<Task, 'id' | 'error'> }) {
     <span className="flex flex-wrap items-baseline gap-x-3 text-xs">
       {task.error && <span className="font-mono">{task.error.code}</span>}
       <span className="inline-flex min-w-0 items-baseline gap-1">
-        Task <CopyText text={task.id} label="task id" />
+        Task <CopyText text={task.id} label="task ID" />
       </span>
     </span>
   )

@@ -53,7 +53,11 @@ function OpenChange({ change, readAt }: { change: Change; readAt: number }) {
           </>
         )}
         {waiting && change.kind === 'certificate' && (
-          <> If your browser does not trust it yet, reload the page and accept it, then confirm the change.</>
+          <>
+            {' '}
+            If your browser does not trust the new certificate yet, reload the page and accept it, then confirm the
+            change.
+          </>
         )}
       </p>
       {waiting && (

@@ -13,7 +13,7 @@ export function ClusterBanner() {
         <div className="flex flex-wrap items-center gap-x-3 gap-y-1.5 bg-bad-soft px-5 py-1.5 text-bad">
           <Unplug aria-hidden className="size-3.5 shrink-0" />
           <p className="min-w-0 flex-1 basis-60 text-pretty">
-            <strong className="font-medium">Changes are not possible at the moment.</strong> {reason}
+            <strong className="font-medium">The cluster is read-only.</strong> {reason}
           </p>
           <Link href={paths.cluster()} className="underline">
             Show cluster

@@ -20,7 +20,7 @@ export function ConnectionBanner() {
       {shown && (
         <p className="flex items-center gap-2 bg-warn-soft px-5 py-1.5 text-warn">
           <WifiOff aria-hidden className="size-3.5 shrink-0" />
-          The connection to the host is lost. This page may be out of date. Reconnecting…
+          Connection to the host lost. This page may be out of date. Reconnecting…
         </p>
       )}
     </div>

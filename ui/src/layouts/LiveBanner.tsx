@@ -13,7 +13,7 @@ export function LiveBanner() {
     <p className="flex items-center gap-2 bg-warn-soft px-5 py-1.5 text-warn">
       <MemoryStick aria-hidden className="size-3.5 shrink-0" />
       <span className="min-w-0 flex-1 text-pretty">
-        Live session: all changes are lost at shutdown, virtual machines and settings included.
+        Live session: all changes are lost at shutdown, including virtual machines and settings.
       </span>
       <Link href={paths.install()} className="shrink-0 font-medium underline">
         Install to disk…

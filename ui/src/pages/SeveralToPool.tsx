@@ -37,8 +37,7 @@ export function SeveralToPool({
 }: Props) {
   const [poolId, setPoolId] = useState('')
   const formId = useId()
-  const reason =
-    pools.length === 0 ? 'Their hosts have no other pool in common' : poolId === '' ? 'Choose a pool' : null
+  const reason = pools.length === 0 ? 'Their hosts share no other pool' : poolId === '' ? 'Choose a pool' : null
   const submit = (event: FormEvent) => {
     event.preventDefault()
     if (reason === null) onChoose(poolId)

@@ -23,7 +23,7 @@ export function ErrorState({ title, heading: Heading = 'h2', message, requestId,
       <p className="mt-1 text-pretty text-ink-2">{message}</p>
       {requestId && (
         <p className="mt-2 text-xs text-ink-3">
-          Request <CopyText text={requestId} label="request id" />
+          Request <CopyText text={requestId} label="request ID" />
         </p>
       )}
       {actions && <div className="mt-4 flex flex-wrap justify-center gap-2">{actions}</div>}

@@ -19,7 +19,7 @@ function ToastCard({ toast }: { toast: Toast }) {
         {toast.message && <div className="text-pretty break-words whitespace-pre-line text-ink-2">{toast.message}</div>}
         {toast.requestId && (
           <div className="mt-1 flex items-center gap-1 text-xs text-ink-3">
-            Request <CopyText text={toast.requestId} label="request id" />
+            Request <CopyText text={toast.requestId} label="request ID" />
           </div>
         )}
       </div>

@@ -11,7 +11,7 @@ function History({ alert: { raisedAt, endedAt, earlier, acknowledged } }: { aler
       Raised <Ago at={raisedAt} />
       {endedAt && (
         <>
-          {' · '}Ended <Ago at={endedAt} />
+          {' · '}Resolved <Ago at={endedAt} />
         </>
       )}
       {earlier.length > 0 && ` · Occurred ${earlier.length + 1} times`}

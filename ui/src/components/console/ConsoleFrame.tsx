@@ -60,7 +60,7 @@ export function ConsoleFrame({ label, status, onRetry, onEnter, screen, tools, s
           )}
         </span>
         {tools}
-        <IconButton label="Connect again" icon={<RefreshCw />} onClick={onRetry} />
+        <IconButton label="Reconnect" icon={<RefreshCw />} onClick={onRetry} />
         <IconButton
           label={full ? 'Leave full screen' : 'Full screen'}
           icon={full ? <Minimize /> : <Maximize />}
@@ -83,7 +83,7 @@ export function ConsoleFrame({ label, status, onRetry, onEnter, screen, tools, s
           <div className="absolute inset-0 flex flex-col items-center justify-center gap-3 bg-black/70 text-center text-sm text-white">
             <p>The connection to the console was lost. Reconnecting…</p>
             <Button icon={<RefreshCw />} onClick={onRetry}>
-              Try now
+              Retry now
             </Button>
           </div>
         )}

@@ -62,7 +62,8 @@ export function TypeTextDialog({ keyboard: keysOf, onCopy, whyNoCopy, onClose }:
     strokes.length === 0 ? 'There is no text to type' : unknown.length > 0 ? 'Some characters cannot be typed' : null
   const error =
     unknown.length > 0
-      ? `This keyboard has no key for ${unknown.slice(0, 5).join(' ')}${unknown.length > 5 ? ' …' : ''}: remove it.`
+      ? `This keyboard layout has no key for ${unknown.slice(0, 5).join(' ')}${unknown.length > 5 ? ' …' : ''}. ` +
+        'Remove it from the text.'
       : undefined
   return (
     <Modal
@@ -81,11 +82,11 @@ export function TypeTextDialog({ keyboard: keysOf, onCopy, whyNoCopy, onClose }:
                 onClose()
               }}
             >
-              Copy to its clipboard
+              Copy to guest clipboard
             </Button>
           )}
           <Button type="submit" form={formId} variant="primary" busy={done !== null} disabledReason={reason}>
-            Type it
+            Type text
           </Button>
         </>
       }
@@ -100,7 +101,7 @@ export function TypeTextDialog({ keyboard: keysOf, onCopy, whyNoCopy, onClose }:
             onChange={event => setText(event.target.value)}
           />
         </Field>
-        <Field label="Keyboard layout in the guest">
+        <Field label="Guest keyboard layout">
           <Select
             options={LAYOUTS}
             value={keyboard}

@@ -142,7 +142,7 @@ export default function VncScreen({ vmId, vmName, canPopOut, clipboard }: Screen
         <TypeTextDialog
           keyboard={() => rfb.current}
           onCopy={clipboard === 'off' ? undefined : text => rfb.current?.clipboardPasteFrom(text)}
-          whyNoCopy={sharesClipboard ? null : 'The clipboard is shared after the next restart of the VM'}
+          whyNoCopy={sharesClipboard ? null : 'Clipboard sharing takes effect when the VM restarts'}
           onClose={() => setTyping(false)}
         />
       )}

@@ -22,7 +22,7 @@ function RangePicker({ range, onChange }: { range: TimeRange; onChange: (range: 
     <div className="flex items-center gap-1">
       <IconButton label="Earlier" icon={<ChevronLeft />} onClick={() => onChange(moved(range, -1, now()))} />
       <Select
-        aria-label="Time shown"
+        aria-label="Time range"
         className="w-52"
         options={SPANS}
         value={known ?? ''}

@@ -19,7 +19,7 @@ const readWrite = (read: string, write: string, labels: readonly [string, string
 
 const COMMON: Record<Exclude<LoadChart, 'memory'>, ChartSpec> = {
   cpu: {
-    label: 'Processor',
+    label: 'CPU',
     unit: 'percent',
     lines: [{ name: 'cpuPercent', label: 'Load', color: 1 }],
     combine: 'sum',

@@ -14,7 +14,7 @@ export function AcknowledgeDialog({ alert, onClose }: { alert: Alert; onClose: (
   const formId = useId()
   const [comment, setComment] = useState('')
   const acknowledge = useAction({
-    title: 'Acknowledge the alert',
+    title: 'Acknowledge alert',
     quiet: true,
     run: () => api<Alert>('POST', `/alerts/${alert.id}/actions/acknowledge`, { body: { comment } }),
     refresh: [ALERTS_KEY],
@@ -29,8 +29,8 @@ export function AcknowledgeDialog({ alert, onClose }: { alert: Alert; onClose: (
       open
       size="sm"
       onClose={onClose}
-      title="Acknowledge the alert"
-      description={`${alert.title}. Other users see that you take care of it, and it is no longer counted.`}
+      title="Acknowledge alert"
+      description={`${alert.title}. Other users will see that you are handling it, and it no longer counts as a new alert.`}
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

@@ -13,12 +13,12 @@ import { AlertList } from './AlertList.tsx'
 
 const NONE_ACTIVE = (
   <EmptyState icon={<CircleCheck />} title="No active alerts">
-    Hosts, disks, storage pools and virtual machines are checked all the time.
+    Hosts, disks, storage pools and virtual machines are monitored continuously.
   </EmptyState>
 )
 const NONE_ENDED = (
-  <EmptyState icon={<Bell />} title="No ended alerts">
-    Alerts are listed here for 30 days after their problem has ended.
+  <EmptyState icon={<Bell />} title="No resolved alerts">
+    Resolved alerts are listed here for 30 days.
   </EmptyState>
 )
 
@@ -29,7 +29,7 @@ export function AlertsPage() {
   const [chosen, setChosen] = useState<Alert>()
   const tabs = [
     { id: 'active', label: 'Active', query: useQuery(activeAlerts()), empty: NONE_ACTIVE },
-    { id: 'ended', label: 'Ended', query: useQuery(endedAlerts()), empty: NONE_ENDED },
+    { id: 'ended', label: 'Resolved', query: useQuery(endedAlerts()), empty: NONE_ENDED },
   ].map(({ id, label, query, empty }) => ({
     id,
     label,
@@ -42,7 +42,10 @@ export function AlertsPage() {
   }))
   return (
     <>
-      <PageHeader title="Alerts" description="Problems of all hosts. An alert ends automatically with its problem." />
+      <PageHeader
+        title="Alerts"
+        description="Problems on all hosts. An alert is resolved automatically when its cause is gone."
+      />
       <Tabs label="Alerts" tabs={tabs} value={tab === 'ended' ? tab : 'active'} onChange={setTab} />
       {chosen && <AcknowledgeDialog alert={chosen} onClose={() => setChosen(undefined)} />}
     </>

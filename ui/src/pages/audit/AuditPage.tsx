@@ -14,7 +14,7 @@ import { StateBadge } from '../../ui/StateBadge.tsx'
 import { formatDateTime } from '../../util/time.ts'
 
 const OUTCOMES: Record<AuditRecord['outcome'], { tone: Tone; label: string }> = {
-  ok: { tone: 'ok', label: 'Done' },
+  ok: { tone: 'ok', label: 'Succeeded' },
   refused: { tone: 'warn', label: 'Refused' },
   failed: { tone: 'bad', label: 'Failed' },
 }
@@ -36,14 +36,14 @@ const columns: readonly Column<AuditRecord>[] = [
       )
     },
   },
-  { id: 'who', header: 'Who', width: '10rem', from: 'md', value: record => record.who },
+  { id: 'who', header: 'User', width: '10rem', from: 'md', value: record => record.who },
   {
     id: 'action',
     header: 'Action',
     value: record => record.action,
     cell: record => <span className="font-mono text-xs">{record.action}</span>,
   },
-  { id: 'target', header: 'On', from: 'lg', value: record => record.target || '–' },
+  { id: 'target', header: 'Target', from: 'lg', value: record => record.target || '–' },
   {
     id: 'outcome',
     header: 'Outcome',
@@ -51,14 +51,14 @@ const columns: readonly Column<AuditRecord>[] = [
     value: record => OUTCOMES[record.outcome].label,
     cell: record => <StateBadge {...OUTCOMES[record.outcome]} />,
   },
-  { id: 'from', header: 'From', width: '9rem', from: 'xl', value: record => record.from },
+  { id: 'from', header: 'Source', width: '9rem', from: 'xl', value: record => record.from },
   {
     id: 'request',
     header: 'Request',
     width: '11rem',
     from: '2xl',
     value: record => record.requestId,
-    cell: record => <CopyText text={record.requestId} label="request id" />,
+    cell: record => <CopyText text={record.requestId} label="request ID" />,
   },
 ]
 

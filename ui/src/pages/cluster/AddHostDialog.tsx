@@ -33,13 +33,14 @@ export function AddHostDialog({ found, onClose }: { found?: FoundHost | undefine
     onSuccess: onClose,
   })
   const errors = fieldErrors(check.error)
-  const missing = access.address === '' ? 'Enter the address of the host' : access.code === '' ? 'Enter its code' : null
+  const missing =
+    access.address === '' ? 'Enter the address of the host' : access.code === '' ? 'Enter the code of the host' : null
   const submit = (event: FormEvent) => {
     event.preventDefault()
     if (missing === null) check.mutate()
   }
   if (plan !== undefined) {
-    const blocked = plan.obstacles.length > 0 ? 'Solve the problems first' : null
+    const blocked = plan.obstacles.length > 0 ? 'Resolve the problems first' : null
     return (
       <Modal
         open
@@ -66,7 +67,7 @@ export function AddHostDialog({ found, onClose }: { found?: FoundHost | undefine
       open
       onClose={onClose}
       title={found === undefined ? 'Add host' : `Add ${found.name}`}
-      description="The host becomes a member of this cluster, with its virtual machines. They keep running."
+      description="The host joins this cluster with its virtual machines, which keep running."
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
@@ -84,7 +85,7 @@ export function AddHostDialog({ found, onClose }: { found?: FoundHost | undefine
         )}
         <Field
           label="Code"
-          hint="Shown on the screen of a new host. On a host that is in use: Hosts, Cluster, Show code."
+          hint="Shown on the console of a new host. On a host that is already set up: Hosts → Cluster → Show code."
           error={errors.code}
         >
           <Input

@@ -10,7 +10,7 @@ export function CertificatesCard({ cluster: { members } }: { cluster: Cluster })
     <Card title="Certificates" padded={false}>
       <SimpleTable
         label="Certificates"
-        head={['Host', 'Valid to', 'SHA-256 fingerprint']}
+        head={['Host', 'Valid until', 'SHA-256 fingerprint']}
         empty="This host is not in a cluster."
         rows={members.map(({ id, name, certificate }) => ({
           key: id,
@@ -21,7 +21,7 @@ export function CertificatesCard({ cluster: { members } }: { cluster: Cluster })
                 {formatDateTime(certificate.validTo).slice(0, 10)}
               </span>
             ) : (
-              'Not known until it responds'
+              'Unknown until the host responds'
             ),
             certificate && (
               <CopyText key="fingerprint" text={certificate.fingerprint256} label={`fingerprint of ${name}`} />

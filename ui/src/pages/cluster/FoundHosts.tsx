@@ -28,7 +28,7 @@ export function FoundHosts() {
             <Button
               size="sm"
               aria-label={`Add ${host.name}`}
-              disabledReason={denied ?? (host.state === 'cluster' ? 'It has to leave its cluster first' : null)}
+              disabledReason={denied ?? (host.state === 'cluster' ? 'It must leave its cluster first' : null)}
               onClick={() => setAdding(host)}
             >
               Add

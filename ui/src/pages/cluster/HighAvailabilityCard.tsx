@@ -53,16 +53,16 @@ export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
     <Card title="High availability" padded={false}>
       <div className="flex flex-col gap-3 px-4 py-3">
         <Switch
-          label="Start virtual machines on other hosts when theirs fails"
-          hint="Takes about two minutes. Their disks have to be in shared pools. A host that is cut off from the others forces these VMs off after 40 seconds, so that none runs twice."
+          label="Restart virtual machines on other hosts when their host fails"
+          hint="Failover takes about two minutes and requires disks in shared pools. An isolated host fences itself: it forces these VMs off after 40 seconds, so that no VM runs twice."
           checked={enabled}
           disabled={denied !== null || cluster.readOnlyReason !== null || set.isPending}
           onChange={set.mutate}
         />
         {state.enabled && voter !== undefined && (
           <Notice tone="warn">
-            When {voter} fails, nothing starts automatically: it is the only voting host. With a third host, any of them
-            may fail.
+            If {voter} fails, there is no failover, because it is the only voting host. With three hosts, any one of
+            them can fail.
           </Notice>
         )}
       </div>

@@ -11,15 +11,14 @@ export function JoinCodeCard({ isAlone }: { isAlone: boolean }) {
   const denied = useDenied('settings:write')
   const show = useAction({ title: 'Show code', run: () => api<JoinCode>('POST', '/cluster/code') })
   return (
-    <Card title="Code for other hosts">
+    <Card title="Join code">
       <div className="flex flex-col items-start gap-3">
         <p className="text-pretty text-ink-2">
           A new host can join this one from its setup page: choose <em>Join a cluster instead</em>, and enter this code.
           {isAlone && (
             <>
-              {' '}
-              To bring this host into an existing cluster, choose <em>Hosts</em>, <em>Add host</em> on a host of that
-              cluster, and enter the address of this one with the code. Its virtual machines keep running.
+              To add this host to an existing cluster, choose <em>Hosts</em>, <em>Add host</em> on a host of that
+              cluster, and enter this host’s address and the code. Its virtual machines keep running.
             </>
           )}
         </p>

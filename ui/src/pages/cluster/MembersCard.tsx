@@ -21,7 +21,7 @@ function Status({ member, isInMaintenance }: { member: ClusterMember; isInMainte
   return (
     <span className="flex items-center gap-2">
       <StateBadge {...MEMBER_TONES[member.status]} />
-      {isInMaintenance && <span className="text-ink-2">in maintenance</span>}
+      {isInMaintenance && <span className="text-ink-2">in maintenance mode</span>}
       {member.status === 'unreachable' && member.since && <Ago at={member.since} />}
     </span>
   )
@@ -44,15 +44,16 @@ function useRemoval() {
     const { name } = member
     if (member.status !== 'unreachable') {
       const message =
-        'It leaves the cluster with its virtual machines, which keep running, and is then managed on its own.'
+        'The host leaves the cluster and becomes a standalone host. It keeps its virtual machines, which keep ' +
+        'running.'
       if (await confirm({ title: `Remove ${name} from the cluster?`, message, action: 'Remove', typeName: name }))
         remove.mutate(member)
       return
     }
     const message =
-      'The host does not respond. Remove it only if it is lost permanently: its virtual machines disappear from the ' +
-      'lists of this cluster. If it returns, it has to be added again.'
-    if (await confirm({ title: `Remove ${name} without its response?`, message, action: 'Remove', typeName: name }))
+      'The host is not responding. Remove it only if it is permanently lost: its virtual machines disappear from ' +
+      'this cluster. If it comes back, you must add it again.'
+    if (await confirm({ title: `Force removal of ${name}?`, message, action: 'Remove', typeName: name }))
       declareGone.mutate(member)
   }
 }
@@ -70,7 +71,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
     <Card title="Members" padded={false}>
       <SimpleTable
         label="Members"
-        head={['Host', 'Status', 'Address', 'Version', 'Votes', 'If it fails', '']}
+        head={['Host', 'Status', 'Address', 'Version', 'Voting', 'If it fails', '']}
         empty="This host is not in a cluster."
         rows={cluster.members.map(member => ({
           key: member.id,

@@ -13,7 +13,7 @@ export function ReadOnlyNotice({ cluster }: { cluster: Cluster }) {
   const denied = useDenied('settings:write')
   const isProtecting = useQuery(highAvailability()).data?.enabled
   const go = useAction({
-    title: 'Continue without the others',
+    title: 'Force quorum',
     run: () => api<TaskAccepted>('POST', '/cluster/actions/continue-alone', { body: { confirmName: cluster.name } }),
     refresh: [['members'], ['tasks']],
   })
@@ -21,26 +21,26 @@ export function ReadOnlyNotice({ cluster }: { cluster: Cluster }) {
   const ask = async () => {
     const lost = cluster.members.filter(member => member.status === 'unreachable').map(member => member.name)
     const message =
-      `The cluster continues with the hosts that respond. Only do this when ${lost.join(', ') || 'the others'} will ` +
-      'not return soon. Hosts that do return follow automatically, with their VMs. Accounts, API tokens and bridged ' +
-      'networks that were changed there in the meantime are lost.'
-    const title = 'Continue without the others?'
+      'The cluster continues with only the hosts that are responding. Do this only if ' +
+      `${lost.join(', ') || 'the others'} will not be back soon. Hosts that come back rejoin automatically, with ` +
+      'their VMs. Changes made on them to accounts, API tokens and bridged networks in the meantime are lost.'
+    const title = 'Force quorum without the other hosts?'
     if (await confirm({ title, message, action: 'Continue', typeName: cluster.name })) go.mutate()
   }
   return (
     <Notice
       tone="bad"
-      title="Changes are not possible at the moment"
+      title="The cluster is read-only"
       actions={
         <Button size="sm" disabledReason={denied} busy={go.isPending} onClick={() => void ask()}>
-          Continue without the others
+          Force quorum
         </Button>
       }
     >
       {cluster.readOnlyReason} Virtual machines keep running, and can be started and stopped
-      {isProtecting && ', except those that high availability protects: they are forced off until quorum is restored'}.
-      Accounts, API tokens, networks and the configuration of virtual machines cannot be changed. Settings of a single
-      host, such as its address, can, and are kept.
+      {isProtecting && ', except those protected by high availability, which are forced off until quorum is restored'}.
+      Accounts, API tokens, networks and VM configurations cannot be changed. Host settings, such as the address, can
+      still be changed and are kept.
     </Notice>
   )
 }

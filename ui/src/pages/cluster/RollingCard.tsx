@@ -50,7 +50,7 @@ function Current({ current }: { current: RollingRestart }) {
       <Problem current={current} />
       <SimpleTable
         label="Progress"
-        head={['Host', 'State', 'Since', 'Waits for']}
+        head={['Host', 'Status', 'Since', 'Waiting for']}
         empty="All hosts have left the cluster."
         rows={hosts.map(host => ({
           key: host.id,
@@ -72,7 +72,7 @@ function Current({ current }: { current: RollingRestart }) {
             Stop after this host
           </Button>
         )}
-        {status === 'stopping' && <span role="status">It stops when the present host is done.</span>}
+        {status === 'stopping' && <span role="status">Stopping after the current host.</span>}
         {status === 'stopped' && (
           <Button variant="primary" disabledReason={denied} busy={go.isPending} onClick={() => go.mutate()}>
             Continue
@@ -95,13 +95,13 @@ export function RollingCard({ cluster }: { cluster: Cluster }) {
   const current = useQuery(rollingRestart()).data?.current
   const reason = denied ?? cluster.readOnlyReason
   return (
-    <Card title={current ? rollingTitle(current) : 'Updates and restarts'} padded={false}>
+    <Card title={current ? rollingTitle(current) : 'Rolling updates and restarts'} padded={false}>
       {current ? (
         <Current current={current} />
       ) : (
         <div className="flex flex-wrap items-center gap-2 px-4 py-3">
           <p className="mr-auto text-pretty text-ink-2">
-            All hosts, one after another. The cluster and its storage stay available.
+            Update or restart one host at a time. The cluster and its storage stay available.
           </p>
           <Button icon={<HardDriveDownload />} disabledReason={reason} onClick={() => setAsks('update')}>
             Update all hosts

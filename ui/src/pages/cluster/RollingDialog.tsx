@@ -28,7 +28,7 @@ function Checked({ check }: { check: RollingCheck }) {
   return (
     <>
       {obstacles.length > 0 && (
-        <Notice tone="bad" title="This is not possible now">
+        <Notice tone="bad" title="Not possible at the moment">
           <Sentences lines={obstacles} />
         </Notice>
       )}
@@ -39,7 +39,7 @@ function Checked({ check }: { check: RollingCheck }) {
       )}
       <p className="text-pretty text-ink-2">
         {version === null ? 'Restart in this order: ' : `Update to version ${version} in this order: `}
-        {hosts.map(host => (host.version === version ? `${host.name} (has it already)` : host.name)).join(', ')}.
+        {hosts.map(host => (host.version === version ? `${host.name} (already up to date)` : host.name)).join(', ')}.
       </p>
     </>
   )
@@ -70,7 +70,7 @@ export function RollingDialog({ cluster, update, onClose }: Props) {
       open
       onClose={onClose}
       title={update ? 'Update all hosts' : 'Restart all hosts'}
-      description="One host after another: each enters maintenance mode, restarts, and has to be healthy before the next one begins."
+      description="One host at a time: each enters maintenance mode, restarts, and must be healthy before the next one begins."
       footer={
         <>
           {update && hasFile && (
@@ -83,7 +83,7 @@ export function RollingDialog({ cluster, update, onClose }: Props) {
             variant="danger"
             busy={start.isPending}
             disabledReason={
-              denied ?? (isReady ? null : hasFile ? 'The check has to succeed first' : 'Choose a file first')
+              denied ?? (isReady ? null : hasFile ? 'The check must succeed first' : 'Choose a file first')
             }
             onClick={() => start.mutate()}
           >
@@ -112,8 +112,8 @@ export function RollingDialog({ cluster, update, onClose }: Props) {
           cards={[
             {
               value: 'move',
-              label: 'Move to other hosts',
-              description: 'Those that can. The others are shut down, and start again after the restart.',
+              label: 'Migrate to other hosts',
+              description: 'VMs that cannot be migrated are shut down, and start again after the restart.',
             },
             {
               value: 'shut-down',

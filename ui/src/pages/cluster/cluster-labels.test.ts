@@ -24,13 +24,13 @@ test("the effect of a host's failure depends on the number of voting hosts", () 
 })
 
 test.each<[number, number, number[], string]>([
-  [3, 3, [2], 'host-2 is not responding. One more failure stops all changes.'],
+  [3, 3, [2], 'host-2 is not responding. The cluster loses quorum if one more host fails.'],
   // After half a minute, a failed host is no longer reported as a voting one.
-  [3, 2, [3], 'host-3 is not responding. One more failure stops all changes.'],
-  [4, 3, [2], 'host-2 is not responding. A failure of host-1 or host-3 stops all changes.'],
-  [4, 3, [4], 'host-4 is not responding. One more host may fail, and changes are still possible.'],
-  [3, 3, [2, 3], 'host-2 and host-3 are not responding. The cluster has lost quorum: no changes are possible.'],
-  [2, 1, [1], 'host-1 is not responding. The cluster has lost quorum: no changes are possible.'],
+  [3, 2, [3], 'host-3 is not responding. The cluster loses quorum if one more host fails.'],
+  [4, 3, [2], 'host-2 is not responding. The cluster loses quorum if host-1 or host-3 fails.'],
+  [4, 3, [4], 'host-4 is not responding. One more host can fail without loss of quorum.'],
+  [3, 3, [2, 3], 'host-2 and host-3 are not responding. The cluster has lost quorum and is read-only.'],
+  [2, 1, [1], 'host-1 is not responding. The cluster has lost quorum and is read-only.'],
 ])('of %i hosts, %i vote, and %j are down', (count, voters, down, text) => {
   expect(failureText(cluster(count, voters, down))).toBe(text)
 })
@@ -41,11 +41,11 @@ test("the effect of each host's failure depends on the other hosts, and on the V
   )
   const [a, b, , d] = members as [ClusterMember, ClusterMember, ClusterMember, ClusterMember]
   expect(failureOf(a, { members }, 2)).toBe('2 VMs stop')
-  expect(failureOf(d, { members }, 0)).toBe('Nothing stops')
+  expect(failureOf(d, { members }, 0)).toBe('No impact')
   const lost = { members: members.map(each => (each === b ? { ...b, status: 'unreachable' as const } : each)) }
-  expect(failureOf(a, lost, 1)).toBe('1 VM stops. The cluster loses quorum: no changes are possible')
-  expect(failureOf(a, lost, 0)).toBe('The cluster loses quorum: no changes are possible')
-  expect(failureOf(d, lost, 0)).toBe('Nothing stops')
+  expect(failureOf(a, lost, 1)).toBe('1 VM stops. The cluster loses quorum and becomes read-only')
+  expect(failureOf(a, lost, 0)).toBe('The cluster loses quorum and becomes read-only')
+  expect(failureOf(d, lost, 0)).toBe('No impact')
 })
 
 test('with high availability, VMs restart on other hosts while there is a majority', () => {
@@ -56,6 +56,6 @@ test('with high availability, VMs restart on other hosts while there is a majori
   const broken = protection.map(each => ({ ...each, problem: 'It cannot reset itself.' }))
   expect(failureOf(a, { members }, 3, broken)).toBe('3 VMs stop')
   const lost = { members: members.map(each => (each === b ? { ...b, status: 'unreachable' as const } : each)) }
-  const text = '3 VMs stop. The cluster loses quorum: no changes are possible, and 2 protected VMs on c are forced off'
+  const text = '3 VMs stop. The cluster loses quorum and becomes read-only, and 2 protected VMs on c are forced off'
   expect(failureOf(a, lost, 3, protection)).toBe(text)
 })

@@ -17,25 +17,25 @@ const responds = ({ status }: ClusterMember) => status !== 'unreachable'
 
 /** Whether the cluster is intact, and which further failures it survives. */
 export function failureText({ members }: Pick<Cluster, 'members'>): string {
-  if (members.length === 1) return 'Add hosts: with three, any one may fail, and changes are still possible.'
+  if (members.length === 1) return 'Add hosts: with three, the cluster keeps quorum if any one fails.'
   const down = namesOf(members.filter(member => !responds(member)))
   const voting = members.filter(member => member.voter && responds(member))
   const spare = spareVotes(members)
   const voters = OR.format(namesOf(voting))
   if (down.length === 0) {
-    if (spare > 0) return `Any ${spare === 1 ? 'one host' : `${spare} hosts`} may fail, and changes are still possible.`
+    if (spare > 0) return `The cluster keeps quorum if any ${spare === 1 ? 'one host fails' : `${spare} hosts fail`}.`
     const why =
       members.length < 3
-        ? 'With three hosts, any one of them may fail.'
+        ? 'With three hosts, any one of them can fail.'
         : 'The cluster has fewer than three voting hosts at the moment.'
-    return `If ${voters} fails, the cluster loses quorum, and no changes are possible. ${why}`
+    return `If ${voters} fails, the cluster loses quorum and becomes read-only. ${why}`
   }
   const state = `${AND.format(down)} ${down.length === 1 ? 'is' : 'are'} not responding.`
-  if (spare < 0) return `${state} The cluster has lost quorum: no changes are possible.`
+  if (spare < 0) return `${state} The cluster has lost quorum and is read-only.`
   if (spare > 0)
-    return `${state} ${spare === 1 ? 'One more host' : `${spare} more hosts`} may fail, and changes are still possible.`
+    return `${state} ${spare === 1 ? 'One more host' : `${spare} more hosts`} can fail without loss of quorum.`
   const isAny = voting.length === members.length - down.length
-  return `${state} ${isAny ? 'One more failure stops' : `A failure of ${voters} stops`} all changes.`
+  return `${state} The cluster loses quorum if ${isAny ? 'one more host' : voters} fails.`
 }
 
 const vms = (count: number, one: string, several: string) => `${plural(count, 'VM')} ${count === 1 ? one : several}`
@@ -60,7 +60,7 @@ export function failureOf(
     restarted > 0 && `${vms(restarted, 'restarts', 'restart')} on other hosts`,
     stopped > 0 && vms(stopped, 'stops', 'stop'),
   ].filter(effect => effect !== false)
-  if (hasMajority) return effects.join(', ') || 'Nothing stops'
+  if (hasMajority) return effects.join(', ') || 'No impact'
   // Without quorum, each host forces its protected VMs off, because others could start them.
   const fenced = members.filter(
     each => each.id !== member.id && responds(each) && protection.some(({ id, vms }) => id === each.id && vms > 0),
@@ -68,6 +68,6 @@ export function failureOf(
   const forcedOff = protection.reduce((sum, host) => sum + (fenced.some(({ id }) => id === host.id) ? host.vms : 0), 0)
   const fencing = `, and ${plural(forcedOff, 'protected VM')} on ${AND.format(namesOf(fenced))} ${forcedOff === 1 ? 'is' : 'are'} forced off`
   const quorum =
-    spareVotes(members) < 0 ? [] : [`The cluster loses quorum: no changes are possible${forcedOff > 0 ? fencing : ''}`]
-  return [...effects, ...quorum].join('. ') || 'Nothing stops'
+    spareVotes(members) < 0 ? [] : [`The cluster loses quorum and becomes read-only${forcedOff > 0 ? fencing : ''}`]
+  return [...effects, ...quorum].join('. ') || 'No impact'
 }

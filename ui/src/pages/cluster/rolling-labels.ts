@@ -8,12 +8,12 @@ const STEPS: Record<HostOfAll['step'], string> = {
   preparing: 'Preparing',
   emptying: 'Entering maintenance mode',
   restarting: 'Restarting',
-  returning: 'Checking after the restart',
+  returning: 'Running health checks',
   done: 'Done',
 }
 
 export const rollingTitle = ({ version }: Pick<RollingRestart, 'version'>): string =>
-  version === null ? 'Restart of all hosts' : `Update of all hosts to version ${version}`
+  version === null ? 'Rolling restart' : `Rolling update to version ${version}`
 
 /** The state of a host in the restart of all. */
 export function stepBadge(
@@ -21,7 +21,7 @@ export function stepBadge(
   { status, error, version }: Pick<RollingRestart, 'status' | 'error' | 'version'>,
 ): { tone: Tone; label: string; busy?: boolean } {
   if (error?.hostId === id) return { tone: 'bad', label: 'Failed' }
-  if (step === 'done') return { tone: 'ok', label: isSkipped ? `Had version ${version} already` : STEPS.done }
+  if (step === 'done') return { tone: 'ok', label: isSkipped ? `Already on version ${version}` : STEPS.done }
   const isActive = status === 'running' || status === 'stopping'
   if (step === 'waiting' || !isActive) return { tone: 'neutral', label: STEPS.waiting }
   return { tone: 'info', label: STEPS[step], busy: true }

@@ -22,7 +22,7 @@ export function CapacityCard({ hosts, pools }: { hosts: readonly Host[]; pools: 
     >
       <div className="grid h-full content-center gap-x-8 gap-y-5 py-1 sm:grid-cols-3">
         <Meter
-          label="Processor"
+          label="CPU"
           value={cpu.share}
           detail={`${Math.round(cpu.used * 10) / 10} of ${plural(cpu.total, 'thread')}`}
         />

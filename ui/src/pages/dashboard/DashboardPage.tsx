@@ -64,7 +64,7 @@ export function DashboardPage() {
               Upload an image
             </ButtonLink>
             <ButtonLink href={paths.vmCreate()} variant="primary" icon={<Plus />}>
-              Create a VM
+              Create VM
             </ButtonLink>
           </>
         }

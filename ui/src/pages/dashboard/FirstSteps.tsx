@@ -17,9 +17,9 @@ export function FirstSteps({ hasImage }: { hasImage: boolean }) {
     },
     {
       title: 'Create a virtual machine',
-      text: 'Choose processors, memory, disk and network. It is ready in seconds.',
+      text: 'Choose CPUs, memory, disk and network. It is ready in seconds.',
       done: false,
-      action: 'Create a VM',
+      action: 'Create VM',
       href: paths.vmCreate(),
     },
   ]

@@ -54,8 +54,8 @@ function Row({ made }: { made: Export }) {
 type Props = { of: { id: string; name: string }; kind: 'vms' | 'volumes'; onClose: () => void }
 
 const TEXTS = {
-  vms: 'An OVA with its hardware and disks, for this and other products. The firmware settings of UEFI are not in it.',
-  volumes: 'A qcow2 file with everything that is stored on it.',
+  vms: 'An OVA with the VM’s hardware and disks, for import here or into other products. UEFI variables are not included.',
+  volumes: 'A qcow2 file with the full contents of the volume.',
 }
 
 /** Requests a copy of a VM or a volume, and downloads it when it is ready. */
@@ -91,7 +91,7 @@ export function ExportDialog({ of, kind, onClose }: Props) {
     >
       <div className="flex flex-col gap-4">
         <p className="text-xs text-pretty text-ink-3">
-          The host creates the file first, which takes space in its pool. The download begins when it is ready.
+          The host first creates the file, which takes up space in the pool. The download starts when it is ready.
         </p>
         {begun && <TaskProgress taskId={begun.taskId} label={`Export of ${of.name}`} onDone={onDone} />}
         {made.length > 0 && (

@@ -28,7 +28,7 @@ function Form({ host, present }: { host: Host; present: Tagged<GuestShutdown> })
       await api<GuestShutdown>('PUT', path, { body: { timeoutSeconds }, ifMatch: etag })
       return await getTagged<GuestShutdown>(path)
     },
-    done: 'The shutdown timeout was changed',
+    done: 'Shutdown timeout saved',
     refresh: [['hosts']],
     onSuccess: fresh => setEtag(fresh.etag),
   })
@@ -42,7 +42,7 @@ function Form({ host, present }: { host: Host; present: Tagged<GuestShutdown> })
       <Field
         label="Shutdown timeout"
         error={isValid ? undefined : 'Use whole seconds, from 10 to 600'}
-        hint="When the host powers off or reboots, for whatever reason, its virtual machines get this long to shut down. What still runs then is forced off. Choose a time that your UPS can bridge."
+        hint="Whenever the host powers off or reboots, its virtual machines have this long to shut down before they are forced off. Choose a time within the runtime of your UPS."
       >
         <Input inputMode="numeric" suffix="s" value={text} onChange={event => setText(event.target.value)} />
       </Field>

@@ -39,7 +39,7 @@ export function HostHardware({ host }: { host: Host }) {
               </span>,
               disk.model || '–',
               formatBytes(disk.sizeBytes),
-              [disk.rotational ? 'Rotating' : 'Flash', disk.transport].filter(Boolean).join(', '),
+              [disk.rotational ? 'HDD' : 'SSD', disk.transport].filter(Boolean).join(', '),
             ],
           }))}
           empty="No disks found."

@@ -17,7 +17,7 @@ export function HostMaintenance({ host }: { host: Host }) {
   const denied = useDenied('hosts:power')
   const isOn = maintenance === 'on'
   const change = useAction({
-    title: `${isOn ? 'End the maintenance of' : 'Put into maintenance mode:'} ${host.name}`,
+    title: `${isOn ? 'Exit' : 'Enter'} maintenance mode on ${host.name}`,
     run: (options: EnterOptions) => {
       const query = new URLSearchParams(Object.entries(options).map(([name, value]) => [name, String(value)]))
       const action = isOn ? 'exit-maintenance' : `enter-maintenance?${query}`
@@ -30,7 +30,7 @@ export function HostMaintenance({ host }: { host: Host }) {
   const reason = status === 'online' ? null : 'The host is not online.'
   const busy =
     maintenance === 'entering'
-      ? 'Its virtual machines are being moved or shut down. To stop that, cancel the task.'
+      ? 'Its virtual machines are being migrated or shut down. To stop this, cancel the task.'
       : null
   return (
     <>
@@ -40,7 +40,7 @@ export function HostMaintenance({ host }: { host: Host }) {
         busy={change.isPending}
         onClick={() => (isOn ? change.mutate({}) : setAsking(true))}
       >
-        {isOn ? 'End maintenance' : 'Maintenance'}
+        {isOn ? 'Exit maintenance mode' : 'Maintenance'}
       </Button>
       {isAsking && (
         <MaintenanceDialog
@@ -61,7 +61,7 @@ export function MaintenanceNotice({ host }: { host: Host }) {
   if (host.state.maintenance !== 'on') return null
   return (
     <Notice tone="warn" title="This host is in maintenance mode">
-      No virtual machine is created or started on it. You can reboot it, power it off and work on it.
+      Virtual machines cannot be created or started on it. You can reboot, power off or service it.
       <KeptOff hostId={host.id} />
     </Notice>
   )

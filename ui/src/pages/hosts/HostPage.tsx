@@ -44,7 +44,7 @@ function Overview({ host }: { host: Host }) {
       <MaintenanceNotice host={host} />
       {!host.state.hardwareVirtualisation && (
         <Notice tone="warn" title="This host has no hardware virtualisation">
-          Virtual machines are emulated and slow. Enable VT-x or AMD-V in the firmware, if the processor has it.
+          Virtual machines are emulated and slow. Enable VT-x or AMD-V in the firmware, if the CPU supports it.
         </Notice>
       )}
       {host.state.virtualisation === 'emulated' && (
@@ -106,7 +106,7 @@ export function HostPage() {
             value={tab}
             onChange={setTab}
             tabs={[
-              { id: 'overview', label: 'Overview', content: <Overview host={host} /> },
+              { id: 'overview', label: 'Summary', content: <Overview host={host} /> },
               { id: 'load', label: 'Load', content: <Load host={host} /> },
               { id: 'network', label: 'Network', content: <NetworkTab host={host} /> },
               { id: 'hardware', label: 'Hardware', content: <HardwareTab host={host} /> },

@@ -21,7 +21,7 @@ export function HostSummary({ host }: { host: Host }) {
       <Card title="Load">
         <div className="grid gap-x-8 gap-y-5 py-1 sm:max-xl:grid-cols-3">
           <Meter
-            label="Processor"
+            label="CPU"
             value={usage.cpuPercent / 100}
             detail={`load ${usage.loadAverage.map(load => load.toFixed(2)).join(' · ')}`}
           />
@@ -44,7 +44,7 @@ export function HostSummary({ host }: { host: Host }) {
           items={[
             { label: 'Model', value: [system.vendor, system.product].filter(Boolean).join(' ') },
             { label: 'Serial number', value: system.serial },
-            { label: 'Processor', value: cpu.level ? `${cpu.model} (x86-64-v${cpu.level})` : cpu.model },
+            { label: 'CPU', value: cpu.level ? `${cpu.model} (x86-64-v${cpu.level})` : cpu.model },
             {
               label: 'Topology',
               value: `${plural(cpu.sockets, 'socket')}, ${plural(cpu.cores, 'core')}, ${plural(cpu.threads, 'thread')}`,
@@ -65,7 +65,7 @@ export function HostSummary({ host }: { host: Host }) {
                 </span>
               ),
             },
-            { label: 'Identifier', value: <CopyText text={host.id} label="host id" /> },
+            { label: 'ID', value: <CopyText text={host.id} label="host ID" /> },
           ]}
         />
       </Card>

@@ -38,7 +38,7 @@ function Form({ host, present }: { host: Host; present: Tagged<HostKeyboard> }) 
     <form onSubmit={submit} className="flex max-w-xl flex-col gap-4 py-1">
       <Field
         label="Keyboard layout"
-        hint="For the keyboard connected to the host: in its console menu, and for the passphrase or recovery key of an encrypted host. A passphrase that was chosen there keeps the characters of the layout at that time."
+        hint="For the keyboard attached to the host: used in the console menu, and to type the passphrase or recovery key of an encrypted host. A passphrase set there keeps the characters of the layout it was typed with."
       >
         <Combobox
           items={present.layouts.map(({ id, name }) => ({ value: id, label: name }))}

@@ -23,7 +23,7 @@ type Props = {
   onEnter: (options: EnterOptions) => void
 }
 
-const CHECKING = 'Checking which virtual machines can move…'
+const CHECKING = 'Checking which virtual machines can be migrated…'
 
 /** Asks before a host is put into maintenance mode, and says what that does to its virtual machines. */
 export function MaintenanceDialog({ host, hasOthers, onClose, onEnter }: Props) {
@@ -37,7 +37,7 @@ export function MaintenanceDialog({ host, hasOthers, onClose, onEnter }: Props) 
   const latest = moves && data !== undefined ? planOf(data.vms) : undefined
   const plan = isPlaceholderData ? undefined : latest
   const shutDown = moves ? (plan?.shutDown ?? 0) : host.state.vms.running
-  const unchecked = error ? 'The check has failed.' : CHECKING
+  const unchecked = error ? 'The check failed.' : CHECKING
   const enter = () => {
     // A host with an earlier version refuses options that it does not know.
     const limit = data?.shutdowns !== undefined && { maxShutdowns: shutDown }
@@ -49,7 +49,7 @@ export function MaintenanceDialog({ host, hasOthers, onClose, onEnter }: Props) 
       role="alertdialog"
       onClose={onClose}
       title={`Put ${host.name} into maintenance mode?`}
-      description="Until you end the maintenance, no virtual machine is created or started on this host, even after a reboot. Then those that were shut down start again."
+      description="No virtual machine can be created or started on this host until it exits maintenance mode, even after a reboot. VMs that were shut down then start again."
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
@@ -68,8 +68,8 @@ export function MaintenanceDialog({ host, hasOthers, onClose, onEnter }: Props) 
           <Checkbox
             checked={wantsMoves}
             onChange={setMoves}
-            label="Move virtual machines to other hosts"
-            hint="By live migration where possible. They do not return automatically."
+            label="Migrate virtual machines to other hosts"
+            hint="By live migration where possible. They are not migrated back automatically."
           />
         )}
         {moves && (copies || (latest?.local.vms ?? 0) > 0) && (
@@ -79,7 +79,7 @@ export function MaintenanceDialog({ host, hasOthers, onClose, onEnter }: Props) 
             label="Copy local disks to other hosts"
             hint={
               latest &&
-              `For ${plural(latest.local.vms, 'running VM')}, with ${formatBytes(latest.local.bytes)} in use. This takes longer; the disks are then deleted here.`
+              `For ${plural(latest.local.vms, 'running VM')}, with ${formatBytes(latest.local.bytes)} in use. This takes longer; the disks are then deleted from this host.`
             }
           />
         )}
@@ -89,7 +89,7 @@ export function MaintenanceDialog({ host, hasOthers, onClose, onEnter }: Props) 
         {moves && plan === undefined && error && (
           <Notice
             tone="bad"
-            title="It is not known which virtual machines can move"
+            title="Could not check which virtual machines can be migrated"
             actions={
               <Button size="sm" onClick={() => void refetch()}>
                 Check again

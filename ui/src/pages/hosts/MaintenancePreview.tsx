@@ -19,7 +19,7 @@ function Names({ names }: { names: readonly string[] }) {
 
 function fateOf({ restarts, names: { length } }: Group): string {
   const verb = (one: string) => `${plural(length, 'VM')} ${one}${length === 1 ? 's' : ''}`
-  return restarts ? `${verb('restart')} on another host.` : `${verb('stay')} off until the maintenance ends.`
+  return restarts ? `${verb('restart')} on another host.` : `${verb('stay')} off until the host exits maintenance mode.`
 }
 
 /** The service words a reason for one VM. */
@@ -57,5 +57,5 @@ export function MaintenancePreview({ plan }: { plan: MaintenancePlan }) {
 /** The VMs that are off because of the current maintenance. */
 export function KeptOff({ hostId }: { hostId: string }) {
   const names = useQuery(hostMaintenance(hostId)).data?.vms.map(({ name }) => name) ?? []
-  return names.length === 0 ? null : <> Shut down until it ends: {names.join(', ')}.</>
+  return names.length === 0 ? null : <> Shut down for maintenance: {names.join(', ')}.</>
 }

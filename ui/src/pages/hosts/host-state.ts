@@ -9,7 +9,7 @@ const HOST_TONES: Record<Host['state']['status'], { tone: Tone; label: string; b
 }
 
 const MAINTENANCE = {
-  entering: { tone: 'info', label: 'Entering maintenance', busy: true },
+  entering: { tone: 'info', label: 'Entering maintenance mode', busy: true },
   on: { tone: 'warn', label: 'Maintenance', busy: false },
 } as const
 
@@ -23,7 +23,7 @@ export const HOST_QUESTIONS: Record<HostAction, { title: string; action: string;
   reboot: {
     title: 'Reboot',
     action: 'Reboot',
-    after: 'It is back in a few minutes; this page reconnects automatically.',
+    after: 'It will be back in a few minutes; this page reconnects automatically.',
   },
   'power-off': {
     title: 'Power off',

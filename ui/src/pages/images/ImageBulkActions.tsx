@@ -56,7 +56,7 @@ export function ImageBulkActions({ selected, clear }: { selected: Image[]; clear
         <SeveralToPool
           action="Copy"
           noun="image"
-          description="Those that the pool has already are not copied again."
+          description="Images that are already in the pool are skipped."
           names={selected.map(({ name }) => name)}
           skipped={0}
           pools={pools.filter(({ id }) => selected.some(image => !poolsOf(image).includes(id)))}
@@ -70,7 +70,7 @@ export function ImageBulkActions({ selected, clear }: { selected: Image[]; clear
       {asked === 'delete' && (
         <DeleteSeveral
           noun="image"
-          message="All copies of them are deleted. VMs that were created from them keep their disks."
+          message="All their copies are deleted. VMs created from them keep their disks."
           names={deletable.able.map(({ name }) => name)}
           skipped={deletable.skipped}
           onClose={close}

@@ -36,7 +36,8 @@ export function ImageCopies({ image, onClose }: { image: Image; onClose: () => v
     done: 'Copy deleted',
     refresh,
   })
-  const reason = others.length === 0 ? 'All pools for images have it' : chosen === '' ? 'Choose a pool' : null
+  const reason =
+    others.length === 0 ? 'Every pool that holds images already has a copy' : chosen === '' ? 'Choose a pool' : null
   const submit = (event: FormEvent) => {
     event.preventDefault()
     if (reason === null) copy.mutate()
@@ -47,7 +48,7 @@ export function ImageCopies({ image, onClose }: { image: Image; onClose: () => v
       size="sm"
       onClose={onClose}
       title={`Copies of ${image.name}`}
-      description="A host that needs the image copies it to its own pool automatically. All hosts use a copy in a shared pool."
+      description="A host that needs the image copies it to its own pool automatically. A copy in a shared pool is used by all hosts."
       footer={
         <>
           <Button onClick={onClose}>Close</Button>

@@ -118,7 +118,7 @@ export function ImagesPage() {
   const { mutate } = remove
   const table = useMemo(() => {
     const ask = async (image: Image) => {
-      const message = 'All copies of it are deleted. VMs that were created from it keep their disks.'
+      const message = 'All its copies are deleted. VMs created from it keep their disks.'
       if (await confirm({ title: `Delete ${image.name}?`, message, action: 'Delete' })) mutate(image)
     }
     return columns(pools ?? [], image => (

@@ -13,10 +13,10 @@ const HOLDS: Record<InstallationDisk['holds'], string> = {
 }
 
 const POLICIES: Record<Exclude<Policy, 'refuse'>, { label: string; description: string }> = {
-  repair: { label: 'Repair', description: 'Reinstall the system; settings and virtual machines stay.' },
+  repair: { label: 'Repair', description: 'Reinstall the system; settings and virtual machines are kept.' },
   'keep-data': {
-    label: 'Install again',
-    description: 'Reinstall the system and apply the settings of the next steps; virtual machines stay.',
+    label: 'Reinstall',
+    description: 'Reinstall the system with the settings from the next steps; virtual machines are kept.',
   },
   wipe: { label: 'Erase', description: 'Delete everything on the disk and install a new system.' },
 }
@@ -60,7 +60,7 @@ function Mirror({ installation: { disks }, draft, onChange }: Props) {
           title={
             mirror.holds === 'nothing'
               ? 'Everything is written to both disks'
-              : `Everything on ${mirror.path} is lost: ${mirror.contents}`
+              : `Everything on ${mirror.path} will be lost: ${mirror.contents}`
           }
         >
           The host keeps running if one of them fails. The smaller disk determines the capacity.

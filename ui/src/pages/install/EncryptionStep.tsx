@@ -13,7 +13,7 @@ export function EncryptionStep(props: {
 }) {
   const { disk, tpm2, draft, onChange } = props
   const keeps = draft.policy === 'keep-data' && disk?.encrypted === true
-  const none = { value: 'none' as const, label: 'None', description: 'Anyone who has the disk can read it.' }
+  const none = { value: 'none' as const, label: 'None', description: 'Anyone with access to the disk can read it.' }
   const tpm = {
     value: 'tpm' as const,
     label: 'Unlocked by the TPM',
@@ -23,7 +23,7 @@ export function EncryptionStep(props: {
   const passphrase = {
     value: 'passphrase' as const,
     label: 'Unlocked by a passphrase',
-    description: 'It has to be typed on the console at every boot.',
+    description: 'It must be entered on the console at every boot.',
   }
   const repeatedWrong = draft.passphraseRepeated !== '' && draft.passphraseRepeated !== draft.passphrase
   return (
@@ -39,7 +39,7 @@ export function EncryptionStep(props: {
         <>
           <Field
             label="Passphrase"
-            hint="12 or more characters of ASCII. It is typed at boot, with the keyboard layout that you choose in the next step."
+            hint="12 or more ASCII characters. You enter it at boot, with the keyboard layout you choose in the next step."
           >
             <Input
               type="password"
@@ -49,7 +49,7 @@ export function EncryptionStep(props: {
             />
           </Field>
           {!keeps && (
-            <Field label="Repeat the passphrase" error={repeatedWrong ? 'The two passphrases differ.' : undefined}>
+            <Field label="Repeat the passphrase" error={repeatedWrong ? 'The passphrases do not match.' : undefined}>
               <Input
                 type="password"
                 autoComplete="new-password"
@@ -62,7 +62,7 @@ export function EncryptionStep(props: {
       )}
       {!keeps && draft.encryption !== 'none' && (
         <p className="text-pretty text-ink-2">
-          A recovery key is created and shown once when the installation is complete. Have something to write at hand.
+          A recovery key is created and shown once when the installation is complete. Be ready to write it down.
         </p>
       )}
     </div>

@@ -21,7 +21,7 @@ function RecoveryKey({ onWritten }: { onWritten: () => void }) {
     return (
       <Notice tone="warn" title="A recovery key was created">
         <p>
-          It unlocks the disk if the TPM or the passphrase does not. It is shown once: have something to write at hand.
+          It unlocks the disk if the TPM or the passphrase fails. It is shown only once, so be ready to write it down.
         </p>
         <Button className="mt-2" disabledReason={denied} busy={take.isPending} onClick={() => take.mutate()}>
           Show the recovery key
@@ -48,7 +48,7 @@ export function InstallDone({
     title: `Restart ${host.name}`,
     run: () => api<TaskAccepted>('POST', `/hosts/${host.id}/actions/reboot`, { body: { confirmName: host.name } }),
   })
-  const waiting = hasKey && !written ? 'Write the recovery key down first, and type its last block' : null
+  const waiting = hasKey && !written ? 'Write down the recovery key and type its last block first' : null
   return (
     <Card title={`Version ${status.version} is installed on ${status.disk}`}>
       <div className="flex flex-col gap-4">
@@ -73,7 +73,7 @@ export function InstallDone({
             Restart from the disk
           </Button>
         </div>
-        <p role="status">{reboot.isSuccess && 'The machine restarts. Its console shows its new address.'}</p>
+        <p role="status">{reboot.isSuccess && 'The machine is restarting. Its console will show its new address.'}</p>
       </div>
     </Card>
   )

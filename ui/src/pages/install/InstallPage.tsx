@@ -50,7 +50,7 @@ export function InstallPage() {
     <>
       <PageHeader
         title="Install to disk"
-        description="Installs this system on a disk of this machine. Nothing is written before you have confirmed the plan."
+        description="Installs this system on a disk of this machine. Nothing is written until you confirm the plan."
         actions={
           isForm && (
             <Button icon={<RotateCw />} busy={query.isFetching} onClick={() => void query.refetch()}>

@@ -18,8 +18,8 @@ export function InstallProgress({ status }: { status: Extract<InstallationStatus
     refresh: [['installation'], ['tasks']],
   })
   const ask = async () => {
-    const message = 'The disk does not boot then. You can start the installation again.'
-    if (await confirm({ title: 'Cancel the installation?', message, action: 'Cancel it' })) cancel.mutate()
+    const message = 'The disk will not be bootable. You can start the installation again.'
+    if (await confirm({ title: 'Cancel the installation?', message, action: 'Cancel installation' })) cancel.mutate()
   }
   const share = totalBytes === 0 ? null : doneBytes / totalBytes
   return (

@@ -39,7 +39,7 @@ export function NetworkStep(props: {
       </Field>
       <Field
         label="Keyboard layout"
-        hint="For the keyboard connected to the host, on which a passphrase is typed at boot."
+        hint="For the keyboard attached to the host, which is used to enter a passphrase at boot."
         error={errors.keyboard}
       >
         <Combobox

@@ -45,7 +45,7 @@ describe('the settings of an installation in the browser', () => {
       '12',
     )
     const typed = { ...draft, encryption: 'passphrase' as const, passphrase: 'seventeen green bottles' }
-    expect(whyNotNext('encryption', typed, disk())).toBe('The two passphrases differ')
+    expect(whyNotNext('encryption', typed, disk())).toBe('The passphrases do not match')
     expect(whyNotNext('encryption', { ...typed, policy: 'keep-data' }, { ...kept, encrypted: true })).toBeNull()
     expect(whyNotNext('network', draft, disk())).toBeNull()
     expect(whyNotNext('network', { ...draft, hostName: 'Rack 7' }, disk())).toContain('lower-case')

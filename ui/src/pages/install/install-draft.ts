@@ -89,7 +89,7 @@ function whyNotEncrypt(draft: InstallDraft, disk: InstallationDisk | undefined):
   if (draft.encryption === 'tpm') return null
   if (draft.passphrase === '') return 'Type the passphrase'
   if (draft.passphrase.length < 12) return 'Use 12 characters or more for the passphrase'
-  return keeps || draft.passphrase === draft.passphraseRepeated ? null : 'The two passphrases differ'
+  return keeps || draft.passphrase === draft.passphraseRepeated ? null : 'The passphrases do not match'
 }
 
 /** Why the user cannot continue from a step; null when they can. The plan reports problems that only the host knows. */
@@ -146,15 +146,15 @@ export function confirmationOf(mode: Mode, disk: InstallationDisk, mirror: Insta
   const names = disks.map(({ path }) => path).join(' and ')
   const erased = mode === 'install' ? disks.filter(({ holds }) => holds !== 'nothing') : []
   const fate = {
-    install: `${disks.length === 1 ? 'The disk is' : 'Both disks are'} written to.`,
-    reinstall: 'The system is reinstalled with your settings. Virtual machines stay.',
-    repair: 'The system is reinstalled. Settings and virtual machines stay.',
+    install: `${disks.length === 1 ? 'The disk' : 'Both disks'} will be written to.`,
+    reinstall: 'The system is reinstalled with your settings. Virtual machines are kept.',
+    repair: 'The system is reinstalled. Settings and virtual machines are kept.',
   }[mode]
   return {
     title: mode === 'repair' ? `Repair ${names}?` : `Install on ${names}?`,
     message:
       erased.length > 0
-        ? erased.map(({ path, contents }) => `EVERYTHING on ${path} is lost: ${contents}.`).join(' ')
+        ? erased.map(({ path, contents }) => `EVERYTHING on ${path} will be lost: ${contents}.`).join(' ')
         : `${fate} Leave the machine on until it is done.`,
     action: mode === 'repair' ? 'Repair' : 'Install',
   }

@@ -36,7 +36,7 @@ export function JoinForm() {
       <Field
         label="Setup code of this host"
         hint="Shown on the host's screen and on its serial console."
-        error={missing(body.setupCode, 'the code that the host shows') ?? errors.setupCode}
+        error={missing(body.setupCode, 'the code shown on the host') ?? errors.setupCode}
       >
         <Input
           name="setup-code"
@@ -54,9 +54,9 @@ export function JoinForm() {
         <Input name="address" mono value={address} onChange={event => setAddress(event.target.value)} />
       </Field>
       <Field
-        label="Code of the cluster"
-        hint="On that host: Hosts, Cluster, Show code."
-        error={missing(body.code, 'the code that the cluster shows') ?? errors.code}
+        label="Join code of the cluster"
+        hint="On that host: Hosts → Cluster → Show code."
+        error={missing(body.code, 'the join code of the cluster') ?? errors.code}
       >
         <Input
           name="cluster-code"

@@ -76,7 +76,7 @@ export function LoginPage() {
   }
   if (returned.isFetching) {
     return (
-      <AuthFrame title="Log in" text="The provider has identified you." host={setup?.hostName}>
+      <AuthFrame title="Log in" text="Signed in with your identity provider." host={setup?.hostName}>
         <p role="status" className="flex items-center gap-2 text-ink-2">
           <Spinner /> Opening your session
         </p>

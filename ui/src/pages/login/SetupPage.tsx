@@ -66,7 +66,7 @@ function SetupForm({ suggestedName }: { suggestedName: string }) {
       <Field
         label="Setup code"
         hint="Shown on the host's screen and on its serial console."
-        error={sent && setupCode.trim() === '' ? 'Enter the code that the host shows.' : undefined}
+        error={sent && setupCode.trim() === '' ? 'Enter the code shown on the host.' : undefined}
       >
         <Input
           name="setup-code"
@@ -117,15 +117,15 @@ export function SetupPage() {
     return (
       <AuthFrame
         title="Join a cluster"
-        text="This host gets the accounts of the cluster, and is managed with the others."
+        text="This host will use the cluster’s accounts and be managed with the other hosts."
       >
         <JoinForm />
-        <OtherWay label="Set it up on its own instead" onClick={() => setJoins(false)} />
+        <OtherWay label="Set up a standalone host instead" onClick={() => setJoins(false)} />
       </AuthFrame>
     )
   }
   return (
-    <AuthFrame title="Set up this host" text="Three fields, and the host is ready for virtual machines.">
+    <AuthFrame title="Set up this host" text="Fill in three fields, and the host is ready for virtual machines.">
       <SetupForm suggestedName={setup.data.hostName} />
       <OtherWay label="Join a cluster instead" onClick={() => setJoins(true)} />
     </AuthFrame>

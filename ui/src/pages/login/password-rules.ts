@@ -36,6 +36,6 @@ export function passwordProblem(
     }
   if (password.length > MAX_LENGTH) return { field: 'password', message: `Use ${MAX_LENGTH} characters or fewer.` }
   if (required && repeated === '') return { field: 'repeated', message: 'Repeat the password.' }
-  if (repeated.length > 0 && repeated !== password) return { field: 'repeated', message: 'The two passwords differ.' }
+  if (repeated.length > 0 && repeated !== password) return { field: 'repeated', message: 'The passwords do not match.' }
   return null
 }

@@ -19,7 +19,7 @@ export function ConnectedVms({ network }: { network: Network }) {
     <Card title={`Virtual machines (${connected.length})`} padded={false}>
       <SimpleTable
         label="Virtual machines on this network"
-        head={['Name', 'State', 'Host', 'MAC addresses', 'IP addresses']}
+        head={['Name', 'Status', 'Host', 'MAC addresses', 'IP addresses']}
         rows={connected.slice(0, SHOWN).map(vm => ({
           key: vm.id,
           cells: [

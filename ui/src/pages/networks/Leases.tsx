@@ -20,7 +20,7 @@ export function Leases({ network }: { network: Network }) {
         {leases => (
           <SimpleTable
             label="DHCP leases"
-            head={['Address', 'MAC address', 'Name', 'Virtual machine', 'Ends']}
+            head={['Address', 'MAC address', 'Name', 'Virtual machine', 'Expires']}
             rows={leases.map(lease => {
               const vm = owners.get(lease.mac)
               return {

@@ -16,7 +16,7 @@ type Props = {
 /** 4095 or a list makes a trunk, which users should notice before they save. */
 function vlanHint(draft: NetworkDraft): string {
   const vlans = vlansOf(draft)
-  if ('trunk' in vlans && vlans.trunk !== undefined) return `This makes a trunk of ${trunkText(vlans.trunk)}.`
+  if ('trunk' in vlans && vlans.trunk !== undefined) return `This creates a trunk of ${trunkText(vlans.trunk)}.`
   return '1 to 4094. Leave empty for untagged traffic only.'
 }
 
@@ -52,7 +52,9 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
             {
               value: 'overlay',
               label: 'Overlay',
-              description: 'A private network on all hosts of the cluster. VMs keep their addresses when they move.',
+              description:
+                'A private network that spans all hosts of the cluster. VMs keep their addresses when they are ' +
+                'migrated.',
             },
           ]}
         />
@@ -69,7 +71,7 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
             <Field
               label="Allowed VLANs"
               error={errors.trunk}
-              hint="For example 10,20-30. Add 0 for untagged traffic. Leave empty for all VLANs, including that of the hosts."
+              hint="For example 10,20-30. Add 0 for untagged traffic. Leave empty for all VLANs, including the management VLAN."
             >
               <Input mono placeholder="All" {...text('trunk')} />
             </Field>

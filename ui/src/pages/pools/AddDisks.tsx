@@ -35,8 +35,8 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
       title={`Add disks to ${pool.name}`}
       description={
         isCluster(pool)
-          ? 'The pool grows while VMs run, and spreads its data over all disks.'
-          : 'The pool grows by their size, also while VMs run. Disks cannot be taken out again, and the pool needs all of them.'
+          ? 'The pool grows while VMs are running, and rebalances its data across all disks.'
+          : 'The pool grows by their size, even while VMs are running. Disks cannot be removed later, and the pool needs all of them.'
       }
       footer={
         <>
@@ -57,7 +57,7 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
       {isCluster(pool) && hosts.length > 1 && (
         <Field
           label="Host"
-          hint="With disks in as many hosts as there are copies, the pool survives the failure of a host."
+          hint="With disks in at least as many hosts as there are copies, the pool survives a host failure."
         >
           <Select
             options={hosts.map(({ id, name }) => ({ value: id, label: name }))}
@@ -73,7 +73,7 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
       {passphrase !== undefined && (
         <div className="mt-3">
           <PassphraseField
-            hint="That of the pool: the disks are encrypted with it too."
+            hint="The pool’s passphrase. The new disks are encrypted with it too."
             value={passphrase}
             onChange={setPassphrase}
           />

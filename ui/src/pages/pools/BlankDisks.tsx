@@ -38,7 +38,7 @@ export function BlankDisks({ hostId, legend = 'Disks', chosen, onChange }: Props
               <Checkbox
                 key={disk.id}
                 label={`${disk.model || disk.path}, ${formatBytes(disk.sizeBytes)}`}
-                hint={[disk.path, disk.serial, disk.health === 'failing' && 'reports that it is failing']
+                hint={[disk.path, disk.serial, disk.health === 'failing' && 'SMART status: failing']
                   .filter(Boolean)
                   .join(', ')}
                 checked={chosen.includes(disk.id)}

@@ -31,7 +31,7 @@ export function CephDisks({ chosen, onChange }: Props) {
       {others.length > 0 && (
         <Field
           label="More hosts"
-          hint="With disks in as many hosts as there are copies, the pool survives the failure of a host."
+          hint="With disks in at least as many hosts as there are copies, the pool survives a host failure."
         >
           <Select
             placeholder="Add disks of another host"

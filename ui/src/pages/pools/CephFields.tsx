@@ -72,7 +72,7 @@ export function CephFields({ hostId, onChange, errors }: SourceFieldsProps) {
           <Field
             label="Copies"
             error={errors.copies}
-            hint="Each is on another disk, on another host if there are enough, and takes its full space. The number can be increased later."
+            hint="Each copy is stored on a different disk, on a different host if there are enough, and takes up its full size. The number can be increased later."
           >
             <Select
               options={COPIES.filter(({ value }) => Number(value) <= most)}
@@ -97,7 +97,7 @@ export function CephFields({ hostId, onChange, errors }: SourceFieldsProps) {
           <Field
             label="Monitors"
             error={errors.monitors}
-            hint="Their addresses, or the line mon_host of ceph.conf."
+            hint="Their addresses, or the mon_host line from ceph.conf."
             required
           >
             <Input value={cluster.monitors} onChange={event => connect({ monitors: event.target.value })} />
@@ -105,10 +105,10 @@ export function CephFields({ hostId, onChange, errors }: SourceFieldsProps) {
           <Field label="Pool" error={errors.pool} hint="A replicated pool, without a namespace." required>
             <Input value={cluster.pool} onChange={event => connect({ pool: event.target.value.trim() })} />
           </Field>
-          <Field label="User" error={errors.user} hint="Such as limiquantix, for client.limiquantix." required>
+          <Field label="User" error={errors.user} hint="For example limiquantix, for client.limiquantix." required>
             <Input value={cluster.user} onChange={event => connect({ user: event.target.value.trim() })} />
           </Field>
-          <Field label="Key" hint="Ceph shows it with: ceph auth get-key client.USER" required>
+          <Field label="Key" hint="Get it with: ceph auth get-key client.USER" required>
             <Input
               type="password"
               autoComplete="off"

@@ -14,7 +14,7 @@ type Removal = { host: CephHost; name: string; acceptLoss: boolean }
 /** Also one that is no member of the cluster any more: it cannot be asked to copy its data. */
 const isLost = ({ hostId, status }: CephHost) => hostId === null || status === 'missing'
 
-const RETURNS = 'If the host returns, it has no part in the pool. Erase its disks before you use them again.'
+const RETURNS = 'If the host comes back, it is no longer part of the pool. Erase its disks before you reuse them.'
 
 type Props = { pool: Pool; cluster: CephCluster; nameOf: (host: CephHost) => string; denied: string | null }
 
@@ -34,12 +34,12 @@ export function CephHosts({ pool, cluster, nameOf, denied }: Props) {
     const name = nameOf(host)
     const acceptLoss = isLost(host) && onlyMissingPercent > 0
     const message = !isLost(host)
-      ? 'The data of its disks is copied to the other hosts first, which can take hours. Then the disks are erased.'
+      ? 'The data on its disks is copied to the other hosts first, which can take hours. Then the disks are erased.'
       : acceptLoss
-        ? `Data is lost: ${onlyMissingPercent} % of the pool is only on disks that do not respond. Nearly every volume has a part there, which then reads as zeros. ${RETURNS}`
-        : `The host does not respond. Remove it only if it is lost permanently: the other disks get new copies of its data. ${RETURNS}`
+        ? `Data will be lost: ${onlyMissingPercent} % of the pool exists only on disks that are not responding. Almost every volume has data there, which will read as zeros. ${RETURNS}`
+        : `The host is not responding. Remove it only if it is permanently lost: its data is rebuilt on the other disks. ${RETURNS}`
     const yes = await confirm({
-      title: isLost(host) ? `Remove ${name} without its response?` : `Remove all disks of ${name}?`,
+      title: isLost(host) ? `Force removal of ${name}?` : `Remove all disks of ${name}?`,
       message: [message, hostsWarning(hosts.length - 1, cluster.copies)].filter(Boolean).join(' '),
       action: 'Remove',
       ...(isLost(host) && { typeName: name }),
@@ -50,7 +50,7 @@ export function CephHosts({ pool, cluster, nameOf, denied }: Props) {
     <Card title="Hosts" padded={false}>
       <SimpleTable
         label="Hosts of the pool"
-        head={['Host', 'Disks', 'Monitor', 'State', '']}
+        head={['Host', 'Disks', 'Monitor', 'Status', '']}
         rows={hosts.map(host => ({
           key: host.name,
           cells: [
@@ -58,9 +58,9 @@ export function CephHosts({ pool, cluster, nameOf, denied }: Props) {
             disks.filter(({ hostId }) => hostId === host.hostId).length,
             host.hasMonitor ? 'Yes' : 'No',
             host.status === 'working' ? (
-              <StateBadge key="s" tone="ok" label="Working" />
+              <StateBadge key="s" tone="ok" label="Online" />
             ) : (
-              <StateBadge key="s" tone="bad" label="Does not respond" />
+              <StateBadge key="s" tone="bad" label="Not responding" />
             ),
             <Button
               key="r"

@@ -22,9 +22,9 @@ import { whyBusy } from './pool-view.ts'
 type CephDisk = CephCluster['disks'][number]
 
 const STATUS: Record<CephDisk['status'], { tone: Tone; label: string }> = {
-  working: { tone: 'ok', label: 'Working' },
-  missing: { tone: 'bad', label: 'Does not respond' },
-  leaving: { tone: 'info', label: 'Being emptied' },
+  working: { tone: 'ok', label: 'Online' },
+  missing: { tone: 'bad', label: 'Not responding' },
+  leaving: { tone: 'info', label: 'Draining' },
 }
 
 /** Health and disks of a Ceph pool, and removing a disk. */
@@ -49,7 +49,7 @@ export function CephPanel({ pool, onClose }: { pool: Pool; onClose: () => void }
   const nameOf = (id: string | null) => hosts.find(host => host.id === id)?.name ?? '–'
   const whyNotDisk = (disk: CephDisk, cluster: CephCluster) => {
     const isAway = cluster.hosts.every(({ hostId, status }) => hostId !== disk.hostId || status === 'missing')
-    return isAway ? 'Its host does not respond. If it is lost, remove the host' : undefined
+    return isAway ? 'Its host is not responding. If it is lost, remove the host' : undefined
   }
   return (
     <SidePanel open onClose={onClose} title={`Ceph: ${pool.name}`} size="lg">
@@ -58,24 +58,24 @@ export function CephPanel({ pool, onClose }: { pool: Pool; onClose: () => void }
           const { problems, copies, completePercent, disks, monitors } = cluster
           return (
             <div className="flex flex-col gap-4">
-              {problems.length === 0 && <StateBadge tone="ok" label="Healthy: all data has all of its copies" />}
+              {problems.length === 0 && <StateBadge tone="ok" label="Healthy: all data is fully replicated" />}
               {problems.map(({ code, problem, advice, severity }) => (
                 <Notice key={code} tone={severity === 'critical' ? 'bad' : 'warn'} title={problem}>
                   {advice}
                 </Notice>
               ))}
               <p className="text-ink-2">
-                {copies === 1 ? 'One copy' : `${copies} copies`} of everything. {monitors.responding} of{' '}
-                {monitors.total} {monitors.total === 1 ? 'monitor responds' : 'monitors respond'}.
+                {copies === 1 ? 'One copy' : `${copies} copies`} of all data. {monitors.responding} of {monitors.total}{' '}
+                {monitors.total === 1 ? 'monitor' : 'monitors'} in quorum.
               </p>
               <CephCopies pool={pool} cluster={cluster} denied={denied} />
               {completePercent < 100 && (
-                <Meter label="Data with all copies" value={completePercent / 100} warnAt={2} badAt={2} />
+                <Meter label="Fully replicated data" value={completePercent / 100} warnAt={2} badAt={2} />
               )}
               <Card title="Disks" padded={false}>
                 <SimpleTable
                   label="Disks of the pool"
-                  head={['Disk', 'Host', 'Size', 'In use', 'State', '']}
+                  head={['Disk', 'Host', 'Size', 'In use', 'Status', '']}
                   rows={disks.map(disk => ({
                     key: String(disk.number),
                     cells: [

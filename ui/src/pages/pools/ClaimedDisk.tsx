@@ -21,7 +21,7 @@ export function ClaimedDisk({ hostId, disk }: { hostId: string; disk: HostDisk }
     const host = poolOwner.hostName === null ? 'another host' : `the host "${poolOwner.hostName}"`
     const yes = await confirm({
       title: `Release ${path}?`,
-      message: `Its pool was last used by ${host}. Make sure that this host is switched off, or not connected to the disk any more: two hosts on one file system destroy all volumes in it.`,
+      message: `Its pool was last used by ${host}. Make sure that host is powered off or disconnected from the disk: if two hosts mount the same file system, all volumes in it are destroyed.`,
       action: 'Release',
       typeName: id,
     })

@@ -15,9 +15,9 @@ export function DiskCards(props: { disks: readonly HostDisk[]; value: string | n
         value: disk.id,
         label: `${disk.model || disk.path}, ${formatBytes(disk.sizeBytes)}`,
         description: [
-          ...[disk.path, disk.serial, disk.health === 'failing' && 'reports that it is failing'],
-          disk.formerPool && 'has a pool already: its volumes and images are kept',
-          disk.formerEncryptedPool && 'has an encrypted pool already: its volumes and images are kept',
+          ...[disk.path, disk.serial, disk.health === 'failing' && 'SMART status: failing'],
+          disk.formerPool && 'contains a pool: its volumes and images are kept',
+          disk.formerEncryptedPool && 'contains an encrypted pool: its volumes and images are kept',
         ]
           .filter(Boolean)
           .join(', '),

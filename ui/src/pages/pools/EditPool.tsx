@@ -33,7 +33,7 @@ export function EditPool({ pool, pools, onClose }: Props) {
     >
       {address?.type === 'nfs' && (
         <>
-          <Field label="Server" hint="Another address has to lead to the same directory.">
+          <Field label="Server" hint="A new address must point to the same directory.">
             <Input value={address.server} onChange={event => setAddress({ ...address, server: event.target.value })} />
           </Field>
           <Field label="Exported directory">
@@ -49,7 +49,7 @@ export function EditPool({ pool, pools, onClose }: Props) {
               onChange={event => setAddress({ ...address, monitors: event.target.value })}
             />
           </Field>
-          <Field label="Key" hint="Only if the user has a new one.">
+          <Field label="Key" hint="Only if the user’s key has changed.">
             <Input
               type="password"
               autoComplete="off"

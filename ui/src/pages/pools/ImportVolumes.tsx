@@ -30,7 +30,7 @@ export function ImportVolumes({ pool, onClose }: { pool: Pool; onClose: () => vo
       open
       onClose={onClose}
       title={`Import volumes into ${pool.name}`}
-      description="These logical volumes were created with other tools. Their content stays as it is. Tools that know them by their old names no longer find them."
+      description="These logical volumes were created with other tools. Their contents are kept, but they are renamed, so tools that use the old names will no longer find them."
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

@@ -11,7 +11,7 @@ import { VolumeGroups } from './VolumeGroups.tsx'
 const ENCRYPTED = {
   value: 'encrypted',
   label: 'Existing, encrypted',
-  description: 'A pool of an earlier installation.',
+  description: 'A pool from an earlier installation.',
 } as const
 
 /** A thin pool of LVM: on blank disks, or in an existing volume group. */

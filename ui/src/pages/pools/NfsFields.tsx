@@ -9,7 +9,7 @@ import type { SourceFieldsProps } from './pool-forms.ts'
 
 const VERSIONS = [
   { value: '4', label: 'NFS 4' },
-  { value: '3', label: 'NFS 3, for servers without 4' },
+  { value: '3', label: 'NFS 3, for servers without NFS 4' },
 ] as const
 
 /** An export of an NFS server. The first field also accepts the complete address, as copied from elsewhere. */
@@ -40,8 +40,8 @@ export function NfsFields({ onChange, errors }: SourceFieldsProps) {
         error={errors.path}
         hint={
           <>
-            The server has to let the hosts and their VMs write there:{' '}
-            <TextLink href={paths.help('nfs')}>what to set on the server</TextLink>
+            The server must give the hosts and their VMs write access:{' '}
+            <TextLink href={paths.help('nfs')}>server settings</TextLink>
           </>
         }
       >

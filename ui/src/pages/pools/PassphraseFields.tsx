@@ -44,7 +44,7 @@ export function NewPassphraseFields({ label = 'Passphrase', draft, onChange, sho
         onChange={passphrase => onChange({ ...draft, passphrase })}
       />
       <PassphraseField
-        label="Repeat it"
+        label="Repeat the passphrase"
         error={issues?.again}
         value={draft.again}
         onChange={again => onChange({ ...draft, again })}

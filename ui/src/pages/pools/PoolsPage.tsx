@@ -75,7 +75,7 @@ export function PoolsPage() {
   const maintain = useAction({
     title: (pool: Pool) => `Change ${pool.name}`,
     run: (pool: Pool) => poolApi.update(pool.id, { maintenance: !pool.config.maintenance }),
-    done: (pool: Pool) => `${pool.name}: maintenance ${pool.config.maintenance ? 'started' : 'ended'}`,
+    done: (pool: Pool) => `${pool.name} ${pool.config.maintenance ? 'entered' : 'exited'} maintenance mode`,
     refresh: [['pools']],
   }).mutate
   const columns = useMemo(() => {
@@ -92,7 +92,7 @@ export function PoolsPage() {
       const yes = await confirm({
         title: `Recover volumes in ${pool.name}?`,
         message:
-          'Volumes and images that are in this pool and not listed appear as "found-…", and belong to the host that you are logged in to. Nothing in the pool is deleted.',
+          'Unlisted volumes and images in this pool are added as "found-…" and assigned to the host you are logged in to. Nothing in the pool is deleted.',
         action: 'Recover',
         danger: false,
       })
@@ -146,7 +146,7 @@ export function PoolsPage() {
         )}
         <IconButton
           size="sm"
-          label={`${pool.config.maintenance ? 'End' : 'Start'} maintenance of ${pool.name}`}
+          label={`${pool.config.maintenance ? 'Exit' : 'Enter'} maintenance mode on ${pool.name}`}
           icon={<Wrench />}
           disabledReason={denied ?? whyBusy(pool)}
           onClick={() => maintain(pool)}

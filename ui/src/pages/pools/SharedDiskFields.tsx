@@ -21,7 +21,7 @@ function BlankDisk({ hostId, onChange }: Pick<SourceFieldsProps, 'hostId' | 'onC
         const usable = disks.filter(disk => isOfStorageSystem(disk) && isBlankDisk(disk))
         if (usable.length === 0)
           return (
-            <Notice tone="info" title="This host sees no blank disk of a storage system">
+            <Notice tone="info" title="This host sees no blank shared disk">
               Connect all hosts to an iSCSI target, or erase a disk that is no longer needed:{' '}
               <TextLink href={paths.host(hostId, 'disks')}>Disks of the host</TextLink>
             </Notice>

@@ -15,7 +15,7 @@ export function UnencryptedNotice({ volumeIds, poolId }: { volumeIds: readonly s
   if (!losesEncryption(pools, from, poolId)) return null
   return (
     <Notice tone="warn" title="This pool is not encrypted">
-      Data that is encrypted now will be readable for anyone with access to its disks.
+      Data that is now encrypted will be readable by anyone with access to this pool’s disks.
     </Notice>
   )
 }

@@ -40,7 +40,7 @@ export function UnlockPool({ pool, onClose }: { pool: Pool; onClose: () => void 
       size="sm"
       onClose={onClose}
       title={`Unlock ${pool.name}`}
-      description="VMs that start with the host and wait for this pool start afterwards."
+      description="VMs that start with the host and are waiting for this pool will then start."
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

@@ -68,7 +68,7 @@ export function VolumeGroups({ hostId, type, onChange }: Props) {
             )}
             {places.length > 0 && (
               <RadioCards
-                label="Place"
+                label="Location"
                 columns={1}
                 value={chosen}
                 onChange={value => {

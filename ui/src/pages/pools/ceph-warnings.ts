@@ -8,5 +8,5 @@ export function copiesWarning(copies: number): string | undefined {
 /** The same for a pool with disks in this number of hosts. */
 export const hostsWarning = (hosts: number, copies: number): string | undefined =>
   hosts === 2 && copies > 1
-    ? 'Two hosts are not highly available. Each has at least one copy of everything, so the smaller one limits the capacity. VMs can wait while either is off, and the pool is lost with the host of its only monitor.'
+    ? 'Two hosts are not highly available. Each holds at least one copy of all data, so the smaller one limits the capacity. VM I/O can stall while either is down, and the pool is lost if the host with its only monitor is lost.'
     : undefined

@@ -8,7 +8,7 @@ export const NO_PASSPHRASE: PassphraseDraft = { passphrase: '', again: '' }
 export function passphraseIssues({ passphrase, again }: PassphraseDraft): Partial<PassphraseDraft> | undefined {
   if (passphrase.length < MIN_PASSPHRASE_LENGTH)
     return { passphrase: `Use at least ${MIN_PASSPHRASE_LENGTH} characters.` }
-  return passphrase === again ? undefined : { again: 'The passphrases differ.' }
+  return passphrase === again ? undefined : { again: 'The passphrases do not match.' }
 }
 
 /** Whether a new pool can be encrypted: only blank disks can. */

@@ -16,8 +16,8 @@ function Provisioned({ pool: { state } }: { pool: Pool }) {
   const { provisionedBytes = 0, capacityBytes } = state
   const isMore = capacityBytes > 0 && provisionedBytes > capacityBytes
   const title = isMore
-    ? 'More than the pool holds: when the volumes fill, VMs pause. Watch the free space, or add some.'
-    : 'Sizes of all volumes together. They take space as they fill.'
+    ? 'Overcommitted: VMs pause if the pool fills up. Watch the free space, or add capacity.'
+    : 'Total size of all volumes. They use space as data is written.'
   return (
     <span title={title} className={isMore ? 'text-warn' : undefined}>
       {formatBytes(provisionedBytes)}
@@ -41,7 +41,7 @@ export function poolColumns(hosts: readonly Host[], actions: (pool: Pool) => Rea
           <Link
             href={paths.vmsOn(pool.id)}
             className="truncate font-medium hover:underline"
-            title={pool.config.description || `The VMs with disks in ${pool.name}`}
+            title={pool.config.description || `VMs with disks in ${pool.name}`}
           >
             {pool.name}
           </Link>
@@ -51,7 +51,7 @@ export function poolColumns(hosts: readonly Host[], actions: (pool: Pool) => Rea
     },
     {
       id: 'state',
-      header: 'State',
+      header: 'Status',
       width: '8rem',
       value: pool => poolView(pool).label,
       cell: pool => (

@@ -51,7 +51,7 @@ it('removes neither the pool of the system nor one that a task uses', () => {
 })
 
 it('says whether a removal erases disks', () => {
-  const erases = (config: Partial<Pool['config']>) => removalEffect(pool(config)).includes('erased, and')
+  const erases = (config: Partial<Pool['config']>) => removalEffect(pool(config)).includes('erased and')
   expect(erases({ source: { type: 'lvm-thin', disks: ['a'] } })).toBe(true)
   expect(erases({ source: { type: 'lvm-thin', group: 'pve', thinPool: 'data' } })).toBe(false)
   expect(erases({ shared: true, source: { type: 'shared-disk', disk: 'a' } })).toBe(true)

@@ -36,7 +36,7 @@ export function offlineHosts({ state: { hosts = [] } }: Pool, names: ReadonlyMap
 
 /** Why a pool cannot be edited or removed; null when it can. */
 export const whyBusy = ({ state }: Pool): string | null =>
-  (state.phase ?? 'ready') === 'ready' && !state.taskId ? null : 'A task is working on this pool'
+  (state.phase ?? 'ready') === 'ready' && !state.taskId ? null : 'A task is in progress on this pool'
 
 export const whyNotRemove = (pool: Pool): string | null =>
   pool.config.type === 'directory' ? 'This pool is on the system disk of its host' : whyBusy(pool)
@@ -49,15 +49,15 @@ export const isCluster = ({ config: { source } }: Pool): boolean =>
 export function removalEffect(pool: Pool): string {
   const { source } = pool.config
   if (pool.state.status === 'offline')
-    return 'It is offline: its volumes and images disappear from the lists, and what is stored there stays.'
+    return 'It is offline: its volumes and images are removed from the inventory, but their data is not deleted.'
   if (formerPoolOf(source) !== undefined)
-    return 'What is on its disks stays. They can be erased on the page of the host.'
+    return 'The data on its disks is kept. You can erase them on the host’s Disks tab.'
   if (source?.type === 'lvm-thin' && source.group !== undefined)
-    return `The volume group ${source.group} stays, with the volumes of other tools in it.`
-  if (source?.type === 'shared-disk') return 'No host uses it any more. Its disk is erased, and can be used again.'
+    return `The volume group ${source.group} is kept, including volumes created with other tools.`
+  if (source?.type === 'shared-disk') return 'All hosts stop using it. Its disk is erased and can be reused.'
   return pool.config.shared && !isCluster(pool)
     ? 'All hosts disconnect from it. Other data there is not deleted.'
-    : 'The disks that it is made of are erased, and can be used again.'
+    : 'Its disks are erased and can be reused.'
 }
 
 /** Whether volumes are only recovered on request. In a cluster that was created here, none can be without a record. */

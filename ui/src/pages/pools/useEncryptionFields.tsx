@@ -35,7 +35,7 @@ export function useEncryptionFields(source: PoolSource | null, hostId: string | 
       {isNew && <NewPassphraseFields draft={draft} onChange={setDraft} showsIssues={showsIssues} />}
       {isFormer && (
         <PassphraseField
-          hint="The one that the pool had before. Make sure that no other host uses its disks any more."
+          hint="The pool’s existing passphrase. Make sure that no other host is still using its disks."
           error={showsIssues && passphrase === '' ? 'Enter the passphrase.' : undefined}
           value={passphrase}
           onChange={typed => setDraft({ ...draft, passphrase: typed })}

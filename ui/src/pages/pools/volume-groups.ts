@@ -53,8 +53,8 @@ export function releaseQuestion(group: HostVolumeGroup) {
   return {
     title: `Release ${group.name}?`,
     message:
-      `It was last used by ${host}, and has ${contentsOf(group)}. Make sure that this host is switched off, or not ` +
-      'connected to the disks any more: two hosts on one volume group destroy all volumes in it.',
+      `It was last used by ${host}, and has ${contentsOf(group)}. Make sure that host is powered off or ` +
+      'disconnected from the disks: if two hosts use the same volume group, all volumes in it are destroyed.',
     action: 'Release',
     typeName: group.name,
   }

@@ -27,7 +27,7 @@ function ChangePassword() {
   const change = useAction({
     title: 'Change the password',
     quiet: true,
-    done: 'The password was changed; all other sessions have ended',
+    done: 'Password changed; all other sessions were logged out',
     run: () => api<Session>('POST', '/account/actions/change-password', { body: { currentPassword, newPassword } }),
     onSuccess: session => {
       client.setQueryData(queries.session().queryKey, storeToken(session))

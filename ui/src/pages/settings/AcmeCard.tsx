@@ -38,7 +38,7 @@ function State({ acme }: { acme: Acme }) {
       )}
       <PropertiesTable
         items={[
-          { label: 'State', value: badge(acme) },
+          { label: 'Status', value: badge(acme) },
           acme.config.enabled ? { label: 'Requested for', value: names.join(', ') } : null,
           lastOrder && {
             label: 'Last request',

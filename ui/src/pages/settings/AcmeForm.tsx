@@ -72,13 +72,13 @@ export function AcmeForm({ config, save, error, busy, denied }: Props) {
       >
         <Input value={fields.names} onChange={event => change({ names: event.target.value })} />
       </Field>
-      <Field label="E-mail" error={errors.contact} hint="Where the CA can write to. Optional.">
+      <Field label="E-mail" error={errors.contact} hint="Contact address for the CA. Optional.">
         <Input type="email" value={fields.contact} onChange={event => change({ contact: event.target.value })} />
       </Field>
       <Field
         label="CA certificate of the ACME server (PEM)"
         error={errors.ca}
-        hint="For a CA of your own: the certificate that signed the ACME server's. Leave empty for public CAs."
+        hint="For a private CA: the certificate that signed the ACME server's certificate. Leave empty for public CAs."
       >
         <TextArea
           mono
@@ -89,7 +89,11 @@ export function AcmeForm({ config, save, error, busy, denied }: Props) {
         />
       </Field>
       <div className="grid gap-4 sm:grid-cols-2">
-        <Field label="Key identifier" error={errors['externalAccount.kid']} hint="Only if the CA gave you one.">
+        <Field
+          label="EAB key ID"
+          error={errors['externalAccount.kid']}
+          hint="Only if the CA requires external account binding (EAB)."
+        >
           <Input value={fields.kid} onChange={event => change({ kid: event.target.value })} />
         </Field>
         <Field

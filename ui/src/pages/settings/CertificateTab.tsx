@@ -40,7 +40,7 @@ function Details({ certificate }: { certificate: Certificate }) {
             label: 'SHA-256 fingerprint',
             value: <CopyText text={certificate.fingerprint256} label="fingerprint" wrap evident />,
           },
-          { label: 'Subject', value: certificate.subject || 'None: see the names' },
+          { label: 'Subject', value: certificate.subject || 'None: see the alternative names' },
           {
             label: 'Issuer',
             value: certificate.selfSigned ? `${certificate.issuer} (self-signed)` : certificate.issuer,
@@ -48,7 +48,7 @@ function Details({ certificate }: { certificate: Certificate }) {
           { label: 'Names', value: certificate.subjectAltNames.map(shortAddress).join(', ') },
           { label: 'Valid from', value: formatDateTime(certificate.validFrom) },
           {
-            label: 'Valid to',
+            label: 'Valid until',
             value: (
               <>
                 {formatDateTime(certificate.validTo)} (<Ago at={certificate.validTo} />)
@@ -72,7 +72,7 @@ export function CertificateTab() {
   })
   const askToConfirm = async () => {
     const message =
-      'The host creates a new key and a self-signed certificate. The current certificate returns unless you confirm the change. Browsers warn again, and tools that pin the current certificate need the new one.'
+      'The host creates a new key and a self-signed certificate. The current certificate is restored unless you confirm the change. Browsers warn again, and tools that pin the current certificate need the new one.'
     if (await confirm({ title: 'Renew the certificate?', message, action: 'Renew', danger: false })) renew.mutate()
   }
   return (

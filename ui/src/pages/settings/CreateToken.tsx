@@ -56,7 +56,7 @@ function Form({ onClose, onCreated }: { onClose: () => void; onCreated: (created
   const [lifetime, setLifetime] = useState<Lifetime>('90')
   const formId = useId()
   const create = useAction({
-    title: 'Create a token',
+    title: 'Create API token',
     quiet: true,
     run: () => {
       const expiresInDays = lifetime === 'never' ? null : Number(lifetime)
@@ -73,7 +73,7 @@ function Form({ onClose, onCreated }: { onClose: () => void; onCreated: (created
     <Modal
       open
       onClose={onClose}
-      title="Create an API token"
+      title="Create API token"
       description="For scripts and tools that use the API."
       footer={
         <>

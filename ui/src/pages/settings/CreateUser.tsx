@@ -22,7 +22,7 @@ export function CreateUser({ onClose }: { onClose: () => void }) {
   const [repeated, setRepeated] = useState('')
   const formId = useId()
   const create = useAction({
-    title: 'Create a user',
+    title: 'Create user',
     quiet: true,
     run: () => api<User>('POST', '/users', { body: { name, fullName, role, password } }),
     done: user => `${user.name} can log in now`,
@@ -41,8 +41,8 @@ export function CreateUser({ onClose }: { onClose: () => void }) {
     <Modal
       open
       onClose={onClose}
-      title="Create a user"
-      description="Tell the user the password; it can be changed after the first login."
+      title="Create user"
+      description="Give the user this password; they can change it after logging in."
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

@@ -25,7 +25,7 @@ function PrivateAddresses({ present }: { present: Tagged<DownloadSettings> }) {
   return (
     <Switch
       label="Allow private addresses"
-      hint="Images can then be imported from servers in your own network. Whoever may import images can also make the host send requests to services there that trust it."
+      hint="Images can then be imported from servers in your own network. Anyone who can import images can then also make the host send requests to services there that trust it."
       checked={isSaving ? chosen.allow : present.allowPrivateAddresses}
       onChange={allow => {
         setChosen({ allow, instead: present.etag })

@@ -58,17 +58,17 @@ export function EditUser({ user, onClose }: { user: User; onClose: () => void })
           <Input maxLength={128} value={fullName} onChange={event => setFullName(event.target.value)} />
         </Field>
         {isOwn ? (
-          <p className="text-ink-2">Another administrator can change your role.</p>
+          <p className="text-ink-2">Only another administrator can change your role.</p>
         ) : (
           <>
             {user.source === 'local' ? (
               <RadioCards label="Role" cards={ROLES} value={role} onChange={setRole} columns={1} />
             ) : (
-              <p className="text-ink-2">Role and name follow from where this user logs in.</p>
+              <p className="text-ink-2">The role and name come from the identity provider.</p>
             )}
             <Switch
-              label="May log in"
-              hint="Another role, and switching this off, end all sessions of the user immediately."
+              label="Can log in"
+              hint="Changing the role or turning this off ends all of the user’s sessions immediately."
               checked={!disabled}
               onChange={allowed => setDisabled(!allowed)}
             />

@@ -11,7 +11,7 @@ import { ROLES } from './roles.ts'
 /** A row of the form; the id only tells rows apart. */
 export type GroupRow = Rules['groups'][number] & { id: number }
 const rolesOnly = ROLES.map(({ value, label }) => ({ value, label }))
-const orNone = [{ value: 'none', label: 'May not log in' } as const, ...rolesOnly]
+const orNone = [{ value: 'none', label: 'No access' } as const, ...rolesOnly]
 
 type Props = {
   rows: readonly GroupRow[]
@@ -29,7 +29,7 @@ export function GroupRoles({ rows, otherwise, error, onChange }: Props) {
   }
   return (
     <fieldset className="flex flex-col gap-3">
-      <legend className="mb-1 text-sm font-medium">Roles of groups</legend>
+      <legend className="mb-1 text-sm font-medium">Group roles</legend>
       {rows.map((row, index) => (
         <div key={row.id} className="flex items-end gap-2">
           <Field label={`Group ${index + 1}`} className="flex-1">
@@ -51,7 +51,7 @@ export function GroupRoles({ rows, otherwise, error, onChange }: Props) {
           Add a group
         </Button>
       </div>
-      <Field label="Everybody else" hint="Users who are in none of these groups.">
+      <Field label="Everyone else" hint="Users who are in none of these groups.">
         <Select
           options={orNone}
           value={otherwise ?? 'none'}

@@ -80,7 +80,7 @@ function ProxyForm({ present }: { present: Tagged<ProxySettings> }) {
           <Field
             label="Exceptions"
             error={errors.exceptions}
-            hint="Reached directly: names with their subdomains, addresses and subnets, separated by commas."
+            hint="Hosts that bypass the proxy: domains (including subdomains), addresses and subnets, separated by commas."
           >
             <Input placeholder="example.org, 192.0.2.0/24" spellCheck={false} {...bind('exceptions')} />
           </Field>

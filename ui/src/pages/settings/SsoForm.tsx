@@ -78,14 +78,14 @@ export function SsoForm({ settings, save, error, busy, denied }: Props) {
         <Field label="Scopes" error={errors.scope}>
           <Input value={fields.scope} onChange={event => change({ scope: event.target.value })} />
         </Field>
-        <Field label="Claim with the groups" error={errors.groupsClaim}>
+        <Field label="Groups claim" error={errors.groupsClaim}>
           <Input value={fields.groupsClaim} onChange={event => change({ groupsClaim: event.target.value })} />
         </Field>
       </div>
       <Field
         label="CA certificate of the provider (PEM)"
         error={errors.ca}
-        hint="For a CA of your own. Leave empty for public CAs."
+        hint="For a private CA. Leave empty for public CAs."
       >
         <TextArea
           mono

@@ -22,14 +22,14 @@ function RedirectAddresses() {
   const others = hosts.flatMap(({ state }) => state.addresses.slice(0, 1)).map(urlOf)
   const addresses = [...new Set([`${window.location.origin}/login`, ...others])]
   return (
-    <Card title="Redirect addresses">
+    <Card title="Redirect URIs">
       <p className="mb-2 text-pretty text-ink-2">
-        Allow these at the provider: one for each address under which you open a host.
+        Allow these at the provider: one for each address you use to open a host.
       </p>
       <ul className="flex flex-col gap-1">
         {addresses.map(address => (
           <li key={address}>
-            <CopyText text={address} label="redirect address" wrap evident />
+            <CopyText text={address} label="redirect URI" wrap evident />
           </li>
         ))}
       </ul>
@@ -50,7 +50,7 @@ function Provider({ settings }: { settings: Tagged<SsoSettings> }) {
       seen.current = (await getTagged<SsoSettings>('/settings/single-sign-on')).etag
       return saved
     },
-    done: ({ enabled }) => (enabled ? 'The provider responds; users can log in with it now' : 'Turned off'),
+    done: ({ enabled }) => (enabled ? 'Provider verified; users can now log in with it' : 'Turned off'),
     refresh: [singleSignOn().queryKey, queries.setup().queryKey],
   })
   const turnOff = async () => {
@@ -84,7 +84,7 @@ export function SsoTab() {
   return (
     <div className="flex max-w-180 flex-col gap-4 px-5 py-4">
       <RedirectAddresses />
-      <QueryState query={query} what="the settings of single sign-on">
+      <QueryState query={query} what="the single sign-on settings">
         {settings => <Provider settings={settings} />}
       </QueryState>
     </div>

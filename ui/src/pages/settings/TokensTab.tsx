@@ -33,7 +33,7 @@ function Tokens({ tokens }: { tokens: readonly ApiToken[] }) {
     <SimpleTable
       label="API tokens"
       head={['Name', 'Role', 'Created', 'Expires', 'Last used', '']}
-      empty="No token."
+      empty="No tokens."
       rows={tokens.map(token => ({
         key: token.id,
         cells: [
@@ -65,7 +65,7 @@ export function TokensTab() {
   const [creating, setCreating] = useState(false)
   const create = (
     <Button icon={<Plus />} disabledReason={denied} onClick={() => setCreating(true)}>
-      Create a token
+      Create API token
     </Button>
   )
   return (
@@ -74,7 +74,7 @@ export function TokensTab() {
         {items => (
           <Card title="API tokens" padded={false} actions={items.length > 0 && create}>
             {items.length === 0 ? (
-              <EmptyState icon={<KeyRound />} title="No API token yet" actions={create}>
+              <EmptyState icon={<KeyRound />} title="No API tokens yet" actions={create}>
                 Tokens let scripts and tools use the API without your password.
               </EmptyState>
             ) : (

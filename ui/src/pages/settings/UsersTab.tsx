@@ -39,12 +39,12 @@ function UserActions({ user, onOpen }: { user: User; onOpen: (open: Open) => voi
     const isLocal = user.source === 'local'
     const more = isLocal
       ? 'API tokens keep working.'
-      : 'The user can log in again. To prevent that, switch off “May log in” instead.'
+      : 'The user can log in again. To prevent that, turn off “Can log in” instead.'
     const message = `All sessions of this user end immediately. ${more}`
     if (await confirm({ title: `Delete ${user.name}?`, message, action: 'Delete' })) remove.mutate()
   }
   const elsewhere = user.source === 'local' ? null : 'The password of this user is not stored here.'
-  const always = user.name === ADMINISTRATOR ? 'This user always exists, as administrator.' : null
+  const always = user.name === ADMINISTRATOR ? 'This is the built-in administrator.' : null
   return (
     <div className="flex justify-end gap-1">
       <IconButton
@@ -62,7 +62,7 @@ function UserActions({ user, onOpen }: { user: User; onOpen: (open: Open) => voi
       <IconButton
         label={`Delete ${user.name}`}
         icon={<Trash2 />}
-        disabledReason={denied ?? always ?? (isOwn ? 'Ask another administrator to delete you.' : null)}
+        disabledReason={denied ?? always ?? (isOwn ? 'Ask another administrator to delete your account.' : null)}
         onClick={() => void askToConfirm()}
       />
     </div>
@@ -77,7 +77,7 @@ export function UsersTab() {
   const [open, setOpen] = useState<Open | null>(null)
   const create = (
     <Button icon={<Plus />} disabledReason={denied} onClick={() => setCreating(true)}>
-      Create a user
+      Create user
     </Button>
   )
   return (
@@ -87,8 +87,8 @@ export function UsersTab() {
           <Card title="Users" padded={false} actions={create}>
             <SimpleTable
               label="Users"
-              head={['Name', 'Full name', 'Role', 'Logs in with', 'Access', '']}
-              empty="No user."
+              head={['Name', 'Full name', 'Role', 'Authentication', 'Access', '']}
+              empty="No users."
               rows={items.map(user => ({
                 key: user.name,
                 cells: [

@@ -39,11 +39,11 @@ const columns: readonly Column<Task>[] = [
   },
   {
     id: 'targets',
-    header: 'On',
+    header: 'Target',
     from: 'xl',
     value: task => task.targets.map(target => target.name).join(', '),
   },
-  { id: 'requestor', header: 'By', width: '9rem', from: '2xl', value: task => task.requestor },
+  { id: 'requestor', header: 'User', width: '9rem', from: '2xl', value: task => task.requestor },
   {
     id: 'created',
     header: 'Started',
@@ -55,7 +55,7 @@ const columns: readonly Column<Task>[] = [
   },
   {
     id: 'duration',
-    header: 'Took',
+    header: 'Duration',
     width: '6rem',
     align: 'right',
     from: 'md',

@@ -25,7 +25,7 @@ export function accessIssues(present: CloudInit | undefined, draft: AccessDraft)
     return cloudInitIssues(whole(present, hasSameKeys(present, draft) ? { ...draft, sshKeys: '' } : draft), true)
   if (draft.user !== '') return cloudInitIssues(whole(present, draft))
   const isEmpty = draft.password === '' && draft.sshKeys.trim() === ''
-  return isEmpty ? {} : { user: 'Enter the user that the password and the SSH keys are for.' }
+  return isEmpty ? {} : { user: 'Enter the user for the password and SSH keys.' }
 }
 
 /** Only differences from the original; undefined when there are none. */
@@ -58,8 +58,10 @@ export function CloneAccess({ byAgent, draft, onChange, errors }: Props) {
             onChange={onChange}
             errors={errors}
             hints={{
-              user: byAgent ? 'A new user, or one of the original.' : 'Added to those that the disk has already.',
-              password: 'Leave empty to keep the one of the original.',
+              user: byAgent
+                ? 'A new user, or one that exists in the source VM.'
+                : 'Added to the keys already in the guest.',
+              password: 'Leave empty to keep the password of the source VM.',
             }}
           />
         </div>

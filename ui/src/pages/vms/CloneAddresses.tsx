@@ -16,7 +16,7 @@ const addressesOf = (typed = '', count: number) =>
 const problemsOf = (cloudInit: CloudInit | undefined, typed: readonly string[], count: number) =>
   fixedOf(cloudInit).map((fixed, adapter) =>
     fixed !== undefined && addressesOf(typed[adapter], count) === undefined
-      ? `Enter an IPv4 address that is followed by ${count - 1} free ones`
+      ? `Enter an IPv4 address followed by ${count - 1} free addresses`
       : undefined,
   )
 
@@ -58,7 +58,7 @@ export function CloneAddresses({ cloudInit, typed, onChange, count }: Props) {
         // biome-ignore lint/suspicious/noArrayIndexKey: adapters never move
         key={adapter}
         label={all.length === 1 ? label : `${label} of adapter ${adapter + 1}`}
-        hint={`The original keeps ${fixed}. Leave empty to use DHCP.`}
+        hint={`The source VM keeps ${fixed}. Leave empty to use DHCP.`}
         error={problems[adapter]}
       >
         <Input

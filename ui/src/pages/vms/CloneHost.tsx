@@ -13,13 +13,13 @@ export function CloneHost({ original, hostId, onChange }: Props) {
   if (!useHasOtherHosts()) return null
   const options = hosts.map(({ id, name, state }) => ({
     value: id,
-    label: id === original.state.hostId ? `${name} (as the original)` : name,
+    label: id === original.state.hostId ? `${name} (same as source)` : name,
     disabled: state.status !== 'online' || state.maintenance !== 'off',
   }))
   return (
     <Field
       label="Host"
-      hint={hostId === original.state.hostId ? undefined : 'It needs a pool that it uses: a shared one, or its own.'}
+      hint={hostId === original.state.hostId ? undefined : 'Needs a pool that this host can access: shared or local.'}
     >
       <Select options={options} value={hostId} onChange={onChange} />
     </Field>

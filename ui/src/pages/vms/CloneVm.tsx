@@ -115,11 +115,11 @@ export function CloneVm({ vm, snapshot, onClose }: Props) {
           value={kind}
           onChange={setKind}
           cards={[
-            { value: 'full', label: 'Full copy', description: 'Independent of the original. Takes time and space.' },
+            { value: 'full', label: 'Full clone', description: 'Independent of the source VM. Takes time and space.' },
             {
               value: 'linked',
-              label: 'Linked',
-              description: 'Ready at once, stores only changes. The original cannot be deleted before its clones.',
+              label: 'Linked clone',
+              description: 'Ready immediately; stores only changes. The source VM cannot be deleted before its clones.',
             },
           ]}
         />
@@ -134,7 +134,7 @@ export function CloneVm({ vm, snapshot, onClose }: Props) {
         {kind === 'full' && (isElsewhere || pools.length > 1) && (
           <Field label="Pool">
             <Select
-              options={[{ value: '', label: 'As the original' }, ...pools.map(poolOption)]}
+              options={[{ value: '', label: 'Same as source' }, ...pools.map(poolOption)]}
               value={poolId}
               onChange={setPoolId}
             />
@@ -143,10 +143,10 @@ export function CloneVm({ vm, snapshot, onClose }: Props) {
         {kind === 'full' && <UnencryptedNotice volumeIds={volumeIdsOf([vm])} poolId={poolId} />}
         {byAgent && (
           <Checkbox
-            label="Own host name, machine ID and SSH host keys"
+            label="New host name, machine ID and SSH host keys"
             hint={
               vm.state.guestAgent
-                ? 'Set by the guest agent at the first start, which restarts the guest. Its network is disconnected until then.'
+                ? 'Set by the guest agent on first start, followed by a reboot. The network is disconnected until then.'
                 : 'Needs the guest agent, which has not responded in this VM yet: install qemu-guest-agent in it first.'
             }
             checked={customise}
@@ -161,7 +161,7 @@ export function CloneVm({ vm, snapshot, onClose }: Props) {
             errors={accessErrors}
           />
         )}
-        <Checkbox label="Start when cloned" checked={start} onChange={setStart} />
+        <Checkbox label="Start after cloning" checked={start} onChange={setStart} />
         <FormError error={clone.error} />
       </form>
     </Modal>

@@ -16,8 +16,10 @@ type Props = {
 }
 
 function diskHint(disks: number, deleted: boolean): string {
-  if (deleted) return disks === 1 ? 'Everything stored on it is lost.' : 'Everything stored on them is lost.'
-  return disks === 1 ? 'It stays as a volume that another VM can use.' : 'They stay as volumes that other VMs can use.'
+  if (deleted) return disks === 1 ? 'All data on it will be lost.' : 'All data on them will be lost.'
+  return disks === 1
+    ? 'It is kept as a volume that another VM can use.'
+    : 'They are kept as volumes that other VMs can use.'
 }
 
 /** Asks before VMs are deleted; the user has to type the VM's name, or their number. */

@@ -54,7 +54,7 @@ export function MoveToPool({ vms, onClose, onMoved }: Props) {
     },
     quiet: true,
   })
-  const none = vms.length === 1 ? 'Its host has no other pool' : 'Their hosts have no other pool in common'
+  const none = vms.length === 1 ? 'Its host has no other pool' : 'Their hosts share no other pool'
   const reason = others.length === 0 ? none : poolId === '' ? 'Choose a pool' : null
   const submit = (event: FormEvent) => {
     event.preventDefault()
@@ -67,9 +67,7 @@ export function MoveToPool({ vms, onClose, onMoved }: Props) {
       size="sm"
       onClose={onClose}
       title={`Move ${what} to another pool`}
-      description={`All disks are copied, then deleted where they are now. ${
-        vms.some(isOn) ? 'VMs that are on keep running, and cannot be changed or stopped in the meantime.' : ''
-      }`}
+      description={`All disks are copied, then deleted from their current pool. ${vms.some(isOn) ? 'Running VMs keep running, but cannot be changed or stopped in the meantime.' : ''}`}
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

@@ -23,7 +23,7 @@ export function SkippedNotice({ count, noun = 'VM' }: { count: number; noun?: st
   return (
     <p className="text-xs text-ink-3">
       {plural(count, `selected ${noun}`)} {count === 1 ? 'is' : 'are'} skipped: not possible in{' '}
-      {count === 1 ? 'its' : 'their'} state.
+      {count === 1 ? 'its' : 'their'} current state.
     </p>
   )
 }

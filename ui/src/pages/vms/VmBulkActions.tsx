@@ -51,7 +51,7 @@ export function VmBulkActions({ selected, clear }: { selected: Vm[]; clear: () =
       })}
       {hasOtherHosts && (
         <Button icon={<ArrowRightLeft />} disabledReason={movable.why} onClick={() => setAsked('host')}>
-          Move to another host
+          Migrate
         </Button>
       )}
       <Button icon={<FolderInput />} disabledReason={mayWrite} onClick={() => setAsked('folder')}>

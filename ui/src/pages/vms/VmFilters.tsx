@@ -68,7 +68,7 @@ export function VmFilters({ vms, with: { filter, ...set }, canClear, tree, scree
         />
       )}
       <Select
-        aria-label="State"
+        aria-label="Status"
         className="w-32 max-sm:w-full"
         value={filter.power}
         onChange={set.setPower}

@@ -73,7 +73,7 @@ export function VmPowerMenu({ vm, trigger, defaultOpen = false, onDeleted }: Pro
     title: `Convert ${vm.name}`,
     // Other changes in the meantime are kept.
     run: () => vmApi.update(vm.id, { template: !vm.config.template }, '*'),
-    done: vm.config.template ? `${vm.name} is a VM again` : `${vm.name} is a template now`,
+    done: vm.config.template ? `${vm.name} was converted to a VM` : `${vm.name} was converted to a template`,
     refresh: [['vms']],
   })
   const go = useNavigateTo()
@@ -124,7 +124,7 @@ export function VmPowerMenu({ vm, trigger, defaultOpen = false, onDeleted }: Pro
             disabledReason={denied ?? whyNotMove(vm)}
             onSelect={() => setMoving('host')}
           >
-            Move to another host…
+            Migrate…
           </MenuItem>
         )}
         {hasOtherPools && vm.config.disks.length > 0 && (

@@ -40,7 +40,7 @@ function CreateLink({ folder = '' }: { folder?: string }) {
   if (denied) return null
   return (
     <ButtonLink href={paths.vmCreate(folder === NO_FOLDER ? '' : folder)} variant="primary" icon={<Plus />}>
-      Create a VM
+      Create VM
     </ButtonLink>
   )
 }
@@ -138,7 +138,7 @@ export function VmsPage() {
 
 function NoneMatch({ folder }: { folder: string }) {
   return (
-    <EmptyState icon={<Boxes />} title="No virtual machine matches" actions={<ClearFilters folder={folder} />}>
+    <EmptyState icon={<Boxes />} title="No matching virtual machines" actions={<ClearFilters folder={folder} />}>
       None {folder && 'in this folder '}matches all of the filters.
     </EmptyState>
   )

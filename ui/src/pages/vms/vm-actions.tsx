@@ -25,7 +25,7 @@ export const POWER_ACTIONS: Record<VmAction, ActionInfo> = {
     danger: true,
     question: what => ({
       title: `Reset ${what}?`,
-      message: 'Restarts the VM at once. The guest is not notified; unsaved data is lost.',
+      message: 'Restarts the VM immediately. The guest is not notified; unsaved data is lost.',
     }),
   },
   stop: {
@@ -36,7 +36,8 @@ export const POWER_ACTIONS: Record<VmAction, ActionInfo> = {
     question: what => ({
       title: `Stop ${what}?`,
       message:
-        'Turns the VM off at once. The guest is not notified; unsaved data is lost. Use Shut down to let it save.',
+        'Turns the VM off immediately. The guest is not notified; unsaved data is lost. Use Shut down to let it ' +
+        'save.',
     }),
   },
 }

@@ -12,7 +12,7 @@ export type NicRequest = { networkId: string; model: VmNic['model']; mac?: strin
 /** The message after a change. An ISO that only another host has is copied first, and inserted then. */
 export const changedText = (vm: Vm, wanted: VmUpdate, text: string): string =>
   (['cdromImageId', 'driversImageId'] as const).some(drive => wanted[drive] && wanted[drive] !== vm.config[drive])
-    ? 'The ISO is being copied to the host of the VM, and inserted then. Tasks shows the progress.'
+    ? 'The ISO is being copied to the VM’s host and will then be inserted. See Tasks for progress.'
     : text
 
 /** Changes to VMs. All throw `ApiFailure`. */

@@ -79,7 +79,7 @@ export const VM_COLUMNS: readonly Column<Vm>[] = [
   { id: 'name', header: 'Name', fits: true, value: vm => vm.name, cell: vm => <NameCell vm={vm} /> },
   {
     id: 'state',
-    header: 'State',
+    header: 'Status',
     width: '8.5rem',
     fits: true,
     value: vm => stateView(vm).label,

@@ -72,7 +72,7 @@ export function CloneVolume({ volume, onClose }: { volume: Volume; onClose: () =
       title={`Clone ${volume.name}`}
       description={
         isOn(user)
-          ? `The copy has the content of the moment when it begins. ${user.name} keeps running, and cannot be changed or stopped in the meantime.`
+          ? `The clone is a point-in-time copy. ${user.name} keeps running, but cannot be changed or stopped in the meantime.`
           : 'The volume cannot be changed in the meantime, and its VM cannot be started.'
       }
       footer={

@@ -104,7 +104,7 @@ export function CreateVolume({ onClose }: { onClose: () => void }) {
           value={draft.source}
           onChange={source => set({ source })}
           cards={[
-            { value: 'empty', label: 'Empty', description: 'Without any content.' },
+            { value: 'empty', label: 'Empty', description: 'A blank volume.' },
             {
               value: 'image',
               label: 'Copy of an image',

@@ -29,7 +29,7 @@ export function GrowVolume({ volume, onClose }: { volume: Volume; onClose: () =>
   const grow = useAction({
     title: `Grow ${volume.name}`,
     run: (sizeBytes: number) => volumeApi.update(volume.id, { sizeBytes }),
-    done: `${volume.name} is larger now`,
+    done: `${volume.name} was resized`,
     refresh: [['volumes'], ['pools']],
     onSuccess: onClose,
     quiet: true,
@@ -44,7 +44,7 @@ export function GrowVolume({ volume, onClose }: { volume: Volume; onClose: () =>
       size="sm"
       onClose={onClose}
       title={`Grow ${volume.name}`}
-      description={`It has ${formatBytes(current)} now. Enlarge the partition and the file system in the guest afterwards.`}
+      description={`Current size: ${formatBytes(current)}. Extend the partition and file system in the guest afterwards.`}
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

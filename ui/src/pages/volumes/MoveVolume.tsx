@@ -44,11 +44,7 @@ export function MoveVolume({ volume, onClose }: { volume: Volume; onClose: () =>
       size="sm"
       onClose={onClose}
       title={`Move ${volume.name}`}
-      description={`It is copied to the other pool, then deleted in this one. ${
-        isOn(user)
-          ? `${user.name} keeps running, and cannot be changed or stopped in the meantime.`
-          : 'Its VM cannot be started in the meantime.'
-      }`}
+      description={`It is copied to the other pool, then deleted from this one. ${isOn(user) ? `${user.name} keeps running, but cannot be changed or stopped in the meantime.` : 'Its VM cannot be started in the meantime.'}`}
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

@@ -7,8 +7,8 @@ import { Select } from '../../ui/Select.tsx'
 export type Provisioning = NonNullable<Volume['config']['provisioning']>
 
 const OPTIONS: { value: Provisioning; label: string }[] = [
-  { value: 'thin', label: 'Thin: takes space as the guest writes' },
-  { value: 'thick', label: 'Thick: reserves its whole size now' },
+  { value: 'thin', label: 'Thin: uses space as the guest writes' },
+  { value: 'thick', label: 'Thick: reserves the full size now' },
 ]
 
 type Props = {

@@ -63,7 +63,7 @@ export function VolumeBulkActions({ selected, clear }: { selected: Volume[]; cle
         <SeveralToPool
           action="Move"
           noun="volume"
-          description="They are copied to the other pool, then deleted where they are now. VMs that are on keep running, and cannot be changed or stopped in the meantime."
+          description="They are copied to the other pool, then deleted from their current pool. Running VMs keep running, but cannot be changed or stopped in the meantime."
           names={movable.able.map(({ name }) => name)}
           skipped={movable.skipped}
           volumeIds={movable.able.map(({ id }) => id)}
@@ -78,7 +78,7 @@ export function VolumeBulkActions({ selected, clear }: { selected: Volume[]; cle
       {asked === 'delete' && (
         <DeleteSeveral
           noun="volume"
-          message="Everything stored on them is lost. This cannot be undone."
+          message="All data on them will be lost. This cannot be undone."
           names={deletable.able.map(({ name }) => name)}
           skipped={deletable.skipped}
           typed

@@ -48,7 +48,7 @@ export function VolumesPage() {
     const askToConfirm = async (volume: Volume) => {
       const yes = await confirm({
         title: `Delete ${volume.name}?`,
-        message: 'Everything stored on it is lost. This cannot be undone.',
+        message: 'All data on it will be lost. This cannot be undone.',
         action: 'Delete',
         typeName: volume.name,
       })

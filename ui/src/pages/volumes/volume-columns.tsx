@@ -62,7 +62,7 @@ export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) 
     },
     {
       id: 'state',
-      header: 'State',
+      header: 'Status',
       width: '7.5rem',
       from: 'sm',
       value: volume => volumeView(volume).label,
@@ -80,7 +80,7 @@ export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) 
     ...poolColumn<Volume>(pools, volume => [volume.config.poolId]),
     {
       id: 'allocated',
-      header: 'On the pool',
+      header: 'Used in pool',
       width: '9.5rem',
       from: 'xl',
       search: false,

@@ -3,15 +3,15 @@ import type { Pool, Vm, Volume } from '../../api/types.ts'
 
 /** Why a volume does not support any action now; null when it does. */
 export function whyBusy({ state }: Pick<Volume, 'state'>): string | null {
-  if (state.phase === 'creating') return 'Not possible: it is still being created'
-  if (state.phase === 'deleting') return 'Not possible: it is being deleted'
-  return state.taskId === null ? null : 'Not possible: a task is working on it'
+  if (state.phase === 'creating') return 'It is still being created'
+  if (state.phase === 'deleting') return 'It is being deleted'
+  return state.taskId === null ? null : 'A task is in progress on this image'
 }
 
 /** Why a volume cannot be attached to a VM; null when it can. */
 export function whyTaken(volume: Pick<Volume, 'state'>): string | null {
   const { attachedTo } = volume.state
-  return whyBusy(volume) ?? (attachedTo ? `It belongs to ${attachedTo.name}: detach it there first` : null)
+  return whyBusy(volume) ?? (attachedTo ? `It is attached to ${attachedTo.name}: detach it first` : null)
 }
 
 /** Why a volume cannot be deleted; null when it can. An incomplete one without a task can be deleted. */
@@ -30,7 +30,7 @@ export const isOn = (user: User): user is NonNullable<User> =>
 
 /** Why a volume cannot be exported; null when it can. */
 export const whyNotExport = (volume: Pick<Volume, 'state'>, user: User): string | null =>
-  whyBusy(volume) ?? (isOn(user) ? `Not possible: ${user.name} is on; shut it down to export its disk` : null)
+  whyBusy(volume) ?? (isOn(user) ? `Shut down ${user.name} to export its disk` : null)
 
 /** Why a volume cannot be moved to another pool; null when it can. */
 export const whyNotMove = (volume: Pick<Volume, 'state'>, user: User): string | null =>

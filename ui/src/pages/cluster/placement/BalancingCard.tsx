@@ -16,14 +16,14 @@ type Config = Balancing['config']
 
 const MODES = [
   { value: 'off', label: 'Off', description: 'Virtual machines stay where they are.' },
-  { value: 'recommend', label: 'Recommendations', description: 'Moves are shown here, and you apply them.' },
-  { value: 'automatic', label: 'Automatic', description: 'Virtual machines move without being interrupted.' },
+  { value: 'recommend', label: 'Recommendations', description: 'Migrations are recommended here, and you apply them.' },
+  { value: 'automatic', label: 'Automatic', description: 'Virtual machines are live-migrated automatically.' },
 ] as const
 
 const THRESHOLDS = [
   { value: 'full', label: 'Only when a host is nearly full' },
   { value: 'clear', label: 'When a host is clearly busier than another' },
-  { value: 'small', label: 'Also when hosts differ a little' },
+  { value: 'small', label: 'Even when hosts differ only slightly' },
 ] as const
 
 function Recommendations({ state, isAutomatic }: { state: Balancing['state']; isAutomatic: boolean }) {
@@ -34,13 +34,13 @@ function Recommendations({ state, isAutomatic }: { state: Balancing['state']; is
     run: vmIds => api<TaskAccepted>('POST', `${PATH}/actions/apply`, { body: vmIds ? { vmIds } : {} }),
     refresh: [['members'], ['tasks'], ['vms']],
   })
-  const quiet = isAutomatic ? 'No move is planned.' : 'No recommendations: the hosts are balanced.'
+  const quiet = isAutomatic ? 'No migrations are planned.' : 'No recommendations: the hosts are balanced.'
   return (
     <>
       <SimpleTable
         label="Recommendations"
         head={['Virtual machine', 'From', 'To', 'Reason', '']}
-        empty={plannedAt === null ? 'The load is being measured. This takes about five minutes.' : quiet}
+        empty={plannedAt === null ? 'Measuring the load. This takes about five minutes.' : quiet}
         rows={recommendations.map(({ vmId, vmName, fromName, toName, reason }) => ({
           key: vmId,
           cells: [
@@ -55,7 +55,7 @@ function Recommendations({ state, isAutomatic }: { state: Balancing['state']; is
             <Button
               key="apply"
               size="sm"
-              aria-label={`Apply: move ${vmName} to ${toName}`}
+              aria-label={`Apply: migrate ${vmName} to ${toName}`}
               disabledReason={denied}
               busy={apply.isPending}
               onClick={() => apply.mutate([vmId])}
@@ -92,7 +92,7 @@ export function BalancingCard({ cluster }: { cluster: Cluster }) {
     <Card title="Load balancing" padded={false}>
       <div className="flex flex-col gap-4 px-4 py-3">
         <RadioCards
-          label="Move running virtual machines from busy hosts to others"
+          label="Migrate running virtual machines away from busy hosts"
           columns={3}
           value={mode}
           onChange={value => save.mutate({ mode: value })}
@@ -103,9 +103,11 @@ export function BalancingCard({ cluster }: { cluster: Cluster }) {
         />
         {mode !== 'off' && (
           <Field
-            label="When"
+            label="Threshold"
             hint={
-              state.plannerName === null ? undefined : `${state.plannerName} plans. If it fails, another host does.`
+              state.plannerName === null
+                ? undefined
+                : `Planned by ${state.plannerName}. If it fails, another host takes over.`
             }
           >
             <Select

@@ -56,7 +56,7 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
     <Modal
       open
       onClose={onClose}
-      title={rule === undefined ? 'New placement rule' : `Edit ${rule.name}`}
+      title={rule === undefined ? 'Create affinity rule' : `Edit ${rule.name}`}
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
@@ -78,7 +78,7 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
           cards={(['apart', 'together', 'hosts'] as const).map(value => ({ value, ...RULE_TYPES[value] }))}
         />
         <VmPicker value={config.vmIds} onChange={ids => change({ vmIds: [...ids] })} />
-        <Field label="Tags" hint="All virtual machines with one of these tags, also those that get it later.">
+        <Field label="Tags" hint="All virtual machines with any of these tags, including those tagged later.">
           <TagInput value={config.tags} onChange={tags => change({ tags: [...tags] })} />
         </Field>
         {config.type === 'hosts' && (
@@ -95,16 +95,20 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
           </fieldset>
         )}
         <RadioCards
-          label="If no host fits"
+          label="If no host satisfies the rule"
           value={config.strength}
           onChange={strength => change({ strength })}
           cards={[
-            { value: 'should', label: 'Run it anyway', description: 'The rule is then shown as violated.' },
-            { value: 'must', label: 'Do not start or move it', description: 'You are told which rule prevents it.' },
+            { value: 'should', label: 'Run the VM anyway', description: 'The rule is then shown as violated.' },
+            {
+              value: 'must',
+              label: 'Do not start or migrate the VM',
+              description: 'The error names the rule that prevents it.',
+            },
           ]}
         />
         {rule !== undefined && (
-          <Switch label="Apply this rule" checked={config.enabled} onChange={enabled => change({ enabled })} />
+          <Switch label="Enable this rule" checked={config.enabled} onChange={enabled => change({ enabled })} />
         )}
         <FormError error={save.error} />
       </form>

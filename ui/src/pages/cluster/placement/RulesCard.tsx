@@ -16,7 +16,7 @@ import { RULE_TYPES, ruleText } from './rule-labels.ts'
 
 function State({ rule: { config, state } }: { rule: PlacementRule }) {
   if (!config.enabled) return <StateBadge tone="neutral" label="Off" />
-  if (state.problems.length === 0) return <StateBadge tone="ok" label="Fulfilled" />
+  if (state.problems.length === 0) return <StateBadge tone="ok" label="Satisfied" />
   return (
     <div className="flex max-w-100 flex-col gap-1 py-2 whitespace-normal">
       <StateBadge tone="warn" label="Violated" />
@@ -46,18 +46,18 @@ export function RulesCard({ cluster }: { cluster: Cluster }) {
   const hostName = (id: string) => cluster.members.find(member => member.id === id)?.name
   return (
     <Card
-      title="Placement rules"
+      title="Affinity rules"
       padded={false}
       actions={
         <Button size="sm" icon={<Plus />} disabledReason={denied} onClick={() => setEdited('new')}>
-          New rule
+          Create rule
         </Button>
       }
     >
       <SimpleTable
-        label="Placement rules"
-        head={['Name', 'Rule', 'Applies to', 'State', '']}
-        empty="No rules: virtual machines may run on any host."
+        label="Affinity rules"
+        head={['Name', 'Rule', 'Applies to', 'Status', '']}
+        empty="No rules: virtual machines can run on any host."
         rows={rules.map(rule => ({
           key: rule.id,
           cells: [

@@ -4,12 +4,18 @@ import { plural } from '../../../util/units.ts'
 type Config = PlacementRule['config']
 
 export const RULE_TYPES: Record<Config['type'], { label: string; description: string }> = {
-  apart: { label: 'Keep apart', description: 'Each on another host, so that one failure does not stop all.' },
+  apart: {
+    label: 'Keep apart',
+    description: 'Anti-affinity: each on a different host, so that one failure does not stop them all.',
+  },
   together: {
     label: 'Keep together',
-    description: 'All on the same host, for example because they exchange much data.',
+    description: 'Affinity: all on the same host, for example because of heavy traffic between them.',
   },
-  hosts: { label: 'Keep on hosts', description: 'Only on hosts that you choose, for example because of a licence.' },
+  hosts: {
+    label: 'Keep on hosts',
+    description: 'Host affinity: only on the hosts you choose, for example for licensing.',
+  },
 }
 
 /** What a rule is about, in a few words. */

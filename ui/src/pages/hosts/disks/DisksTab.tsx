@@ -18,7 +18,7 @@ import { IscsiCard } from '../iscsi/IscsiCard.tsx'
 import { describeUse, eraseWarning, whyNotWipe } from './disk-view.ts'
 
 const HEALTH: Record<HostDisk['health'], { tone: Tone; label: string }> = {
-  good: { tone: 'ok', label: 'Good' },
+  good: { tone: 'ok', label: 'Healthy' },
   failing: { tone: 'bad', label: 'Failing' },
   unknown: { tone: 'neutral', label: 'Not reported' },
 }
@@ -55,7 +55,7 @@ export function DisksTab({ host }: { host: Host }) {
           {disks => (
             <SimpleTable
               label="Disks"
-              head={['Disk', 'Model', 'Serial number', 'Size', 'Health', 'Use', '']}
+              head={['Disk', 'Model', 'Serial number', 'Size', 'Health', 'Usage', '']}
               rows={disks.map(disk => ({
                 key: disk.id,
                 cells: [

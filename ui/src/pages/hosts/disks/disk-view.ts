@@ -21,13 +21,12 @@ export function describeUse({ contents, formerPool, formerEncryptedPool, poolOwn
 export const whyNotWipe = (disk: HostDisk): string | null =>
   disk.usedBy?.problem ??
   (disk.poolOwner?.isRunning ? disk.poolOwner.problem : null) ??
-  (disk.contents === null ? 'It is blank already' : null)
+  (disk.contents === null ? 'It is already blank' : null)
 
 /** The warning before a disk is erased. */
 export function eraseWarning({ contents, partners = [], poolOwner }: HostDisk): string {
   const others = partners.join(', ')
-  const group =
-    others && ` It is in a RAID or volume group with ${others}: what these disks hold together can be lost too.`
-  const pool = poolOwner ? ' It has a pool that another host may still use.' : ''
-  return `EVERYTHING on this disk is lost: ${contents}.${group}${pool} This cannot be undone.`
+  const group = others && ` It is in a RAID array or volume group with ${others}, whose data may be lost too.`
+  const pool = poolOwner ? ' It contains a pool that another host may still be using.' : ''
+  return `EVERYTHING on this disk will be lost: ${contents}.${group}${pool} This cannot be undone.`
 }

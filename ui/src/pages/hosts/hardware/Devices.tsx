@@ -18,9 +18,9 @@ type Disk = Inventory['disks'][number]
 function remarks({ health }: Disk): string {
   if (health.problem !== null) return health.problem
   const parts = [
-    health.wearPercent !== null && `${health.wearPercent} % worn`,
+    health.wearPercent !== null && `${health.wearPercent} % wear`,
     health.badSectors !== null && `${health.badSectors} bad sectors`,
-    health.powerOnHours !== null && `on for ${formatDuration(health.powerOnHours * 3600)}`,
+    health.powerOnHours !== null && `powered on for ${formatDuration(health.powerOnHours * 3600)}`,
   ]
   return parts.filter(Boolean).join(', ') || '–'
 }
@@ -41,7 +41,7 @@ export function Disks({ disks }: { disks: readonly Disk[] }) {
             remarks(disk),
             disk.model || '–',
             formatBytes(disk.sizeBytes),
-            [disk.rotational ? 'Rotating' : 'Flash', disk.transport].filter(Boolean).join(', '),
+            [disk.rotational ? 'HDD' : 'SSD', disk.transport].filter(Boolean).join(', '),
             mono('f', disk.firmware),
             mono('s', disk.serial),
           ],
@@ -86,7 +86,7 @@ export function PciDevices({ devices }: { devices: Inventory['pci'] }) {
     <Card title="PCI devices" padded={false}>
       <SimpleTable
         label="PCI devices"
-        head={['Address', 'Type', 'Device', 'Vendor', 'Driver', 'Id', 'IOMMU group']}
+        head={['Address', 'Type', 'Device', 'Vendor', 'Driver', 'ID', 'IOMMU group']}
         rows={devices.map(device => ({
           key: device.address,
           cells: [
@@ -110,12 +110,12 @@ export function UsbDevices({ devices }: { devices: Inventory['usb'] }) {
     <Card title="USB devices" padded={false}>
       <SimpleTable
         label="USB devices"
-        head={['Name', 'Identifier', 'Port']}
+        head={['Name', 'ID', 'Port']}
         rows={devices.map(({ port, vendorId, productId, name }) => ({
           key: port,
           cells: [name || '–', mono('i', `${vendorId}:${productId}`), mono('p', port)],
         }))}
-        empty="Nothing is plugged in."
+        empty="No USB devices found."
       />
     </Card>
   )

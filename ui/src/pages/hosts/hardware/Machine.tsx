@@ -13,7 +13,7 @@ export function Machine({ inventory }: { inventory: Inventory }) {
   const { system, firmware, board, chassis, bmc } = inventory
   const ecc = { true: 'ECC', false: 'No ECC', null: '' }[`${inventory.memory.ecc}`]
   return (
-    <Card title="Machine">
+    <Card title="System">
       <PropertiesTable
         columns={2}
         items={[
@@ -24,8 +24,11 @@ export function Machine({ inventory }: { inventory: Inventory }) {
           { label: 'Board', value: board && words(board.vendor, board.product, board.version) },
           { label: 'Board serial', value: board?.serial },
           { label: 'Chassis', value: chassis && words(chassis.vendor, chassis.kind) },
-          { label: 'Controller', value: bmc ? `BMC, IPMI ${bmc.version} over ${bmc.interface}` : 'No BMC found' },
-          { label: 'Controller firmware', value: bmc?.firmware },
+          {
+            label: 'Management controller',
+            value: bmc ? `BMC, IPMI ${bmc.version} over ${bmc.interface}` : 'No BMC found',
+          },
+          { label: 'BMC firmware', value: bmc?.firmware },
           { label: 'Microcode', value: inventory.microcode },
           { label: 'Memory', value: ecc },
         ]}
@@ -36,9 +39,9 @@ export function Machine({ inventory }: { inventory: Inventory }) {
 
 export function Processors({ inventory }: { inventory: Inventory }) {
   return (
-    <Card title="Processors" padded={false}>
+    <Card title="CPUs" padded={false}>
       <SimpleTable
-        label="Processors"
+        label="CPUs"
         head={['Socket', 'Model', 'Cores', 'Threads', 'Max. frequency']}
         rows={inventory.processors.map((cpu, index) => ({
           key: `${index} ${cpu.socket}`,
@@ -50,7 +53,7 @@ export function Processors({ inventory }: { inventory: Inventory }) {
             cpu.maxMhz === null ? '–' : `${(cpu.maxMhz / 1000).toFixed(1)} GHz`,
           ],
         }))}
-        empty="The firmware reports no details about the processors."
+        empty="The firmware reports no CPU details."
       />
     </Card>
   )
@@ -61,7 +64,7 @@ export function Sensors({ sensors }: { sensors: Inventory['sensors'] }) {
     <Card title="Temperatures" padded={false}>
       <SimpleTable
         label="Temperatures"
-        head={['Chip', 'Sensor', 'Now', 'State']}
+        head={['Chip', 'Sensor', 'Current', 'Status']}
         rows={sensors.map((sensor, index) => ({
           key: `${index} ${sensor.chip} ${sensor.label}`,
           cells: [
@@ -112,7 +115,7 @@ export function Memory({ memory }: { memory: Inventory['memory'] }) {
             module.serial || '–',
           ],
         }))}
-        empty="The firmware reports no details about the memory modules."
+        empty="The firmware reports no memory module details."
       />
     </Card>
   )

@@ -57,7 +57,7 @@ export function VirtualFunctionsCard({ host, devices }: { host: Host; devices: r
   return (
     <Card title="Virtual functions (SR-IOV)">
       <p className="mb-3 text-ink-3">
-        These devices can be split into virtual functions, one for each VM. A change interrupts the device for a moment.
+        These devices can be split into virtual functions, one per VM. A change briefly interrupts the device.
       </p>
       <ul className="flex flex-col gap-2">
         {able.map(device => (

@@ -17,9 +17,9 @@ import { clusterIscsi } from './cluster-iscsi.ts'
 type Found = FoundTargets['items'][number]
 
 const WAYS = [
-  { value: 'discovery', label: 'Ask the storage system' },
-  { value: 'chap', label: 'Ask the storage system, with CHAP' },
-  { value: 'typed', label: 'Enter the name of the target' },
+  { value: 'discovery', label: 'Discover targets' },
+  { value: 'chap', label: 'Discover targets with CHAP' },
+  { value: 'typed', label: 'Enter the target name' },
 ] as const
 
 /** Connects a target that a storage system lists, or whose name is entered. */
@@ -71,7 +71,7 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
     refresh: [['hosts'], ['cluster'], ['tasks']],
     onSuccess: onClose,
   })
-  const missing = isTyped ? 'Enter an address and the name of the target' : 'Select a target and a portal'
+  const missing = isTyped ? 'Enter an address and the target name' : 'Select a target and a portal'
   const reason = wanted.portals.length === 0 || wanted.target === '' ? missing : null
   const startOver = () => {
     setFound([])
@@ -113,7 +113,7 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
       <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
         <Field
           label="Storage system"
-          hint={`Name or IP address, with a port unless it is 3260.${isTyped ? ' Separate several portals with spaces.' : ''}`}
+          hint={`Host name or IP address, with an optional port (default 3260).${isTyped ? ' Separate several portals with spaces.' : ''}`}
         >
           <Input
             value={address}
@@ -138,15 +138,15 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
         )}
         {hosts.length > 1 && (
           <div className="text-sm">
-            <p>iSCSI names that the storage system has to allow:</p>
-            <ul aria-label="iSCSI names" className="mt-1 flex flex-col gap-1 text-ink-2">
+            <p>Initiator names that the storage system must allow:</p>
+            <ul aria-label="Initiator names" className="mt-1 flex flex-col gap-1 text-ink-2">
               {hosts.map(({ id, name, initiatorName }) => (
                 <li key={id}>
                   {name}:{' '}
                   {initiatorName === null ? (
-                    'does not respond'
+                    'not responding'
                   ) : (
-                    <CopyText text={initiatorName} label={`iSCSI name of ${name}`} />
+                    <CopyText text={initiatorName} label={`initiator name of ${name}`} />
                   )}
                 </li>
               ))}
@@ -155,12 +155,12 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
         )}
         {discover.isSuccess && found.length === 0 && (
           <p className="text-pretty text-ink-2">
-            No target is offered to this host. On the storage system, allow the iSCSI name of the host. If it hides its
-            targets, choose another way under "Discovery".
+            No targets are offered to this host. Allow the host’s initiator name on the storage system. If it hides its
+            targets, choose another method under "Discovery".
           </p>
         )}
         {isTyped && (
-          <Field label="Target name" hint="Such as iqn.2026-12.example:disks.">
+          <Field label="Target name" hint="For example iqn.2026-12.example:disks.">
             <Input value={typed} onChange={event => setTyped(event.target.value)} />
           </Field>
         )}
@@ -200,7 +200,7 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
             {hosts.length > 1 && (
               <Checkbox
                 label={`Connect all ${hosts.length} hosts`}
-                hint="Also those that join the cluster later."
+                hint="Including hosts that join the cluster later."
                 checked={everywhere}
                 onChange={setEverywhere}
               />

@@ -26,14 +26,14 @@ function Targets({ host, targets }: { host: Host; targets: Target[] }) {
     refresh: [['hosts', 'one', host.id], ['tasks']],
   })
   const ask = async (target: Target) => {
-    const message = `${host.name} no longer has its disks. The data on them stays. Pools on them have to be removed first.`
+    const message = `${host.name} loses access to the target’s disks. Their data is kept. Remove any pools on them first.`
     if (await confirm({ title: `Disconnect ${target.target}?`, message, action: 'Disconnect' }))
       disconnect.mutate(target)
   }
   return (
     <SimpleTable
       label="iSCSI targets"
-      head={['Target', 'State', 'Portals', 'Disks', '']}
+      head={['Target', 'Status', 'Portals', 'Disks', '']}
       empty="Not connected to any storage system."
       rows={targets.map(each => ({
         key: each.id,
@@ -82,7 +82,7 @@ export function IscsiCard({ host }: { host: Host }) {
   const rescan = useAction({
     title: 'Rescan the iSCSI targets',
     run: () => api<HostIscsi>('POST', `/hosts/${host.id}/iscsi/actions/rescan`),
-    done: 'Disks are up to date',
+    done: 'Rescan complete',
     refresh: [['hosts', 'one', host.id]],
   })
   const actions = (
@@ -103,8 +103,8 @@ export function IscsiCard({ host }: { host: Host }) {
         {({ initiatorName, targets }) => (
           <>
             <p className="border-b px-4 py-3 text-pretty text-ink-2">
-              Name of this host, which the storage system has to allow:{' '}
-              <CopyText text={initiatorName} label="iSCSI name" evident />
+              Initiator name of this host, which the storage system must allow:{' '}
+              <CopyText text={initiatorName} label="initiator name" evident />
             </p>
             <Targets host={host} targets={targets} />
             <SharedTargets />

@@ -22,7 +22,7 @@ export function SharedTargets() {
     refresh: [['hosts'], ['cluster'], ['tasks']],
   })
   const ask = async (target: Target) => {
-    const message = 'No host has its disks any more. The data on them stays. Pools on them have to be removed first.'
+    const message = 'All hosts lose access to the target’s disks. Their data is kept. Remove any pools on them first.'
     if (await confirm({ title: `Disconnect all hosts from ${target.target}?`, message, action: 'Disconnect' }))
       disconnect.mutate(target)
   }

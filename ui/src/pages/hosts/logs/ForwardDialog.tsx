@@ -35,7 +35,7 @@ function State({ state }: { state: Forward['state'] }) {
   return (
     <PropertiesTable
       items={[
-        { label: 'State', value: <StateBadge {...STATUS[status]} /> },
+        { label: 'Status', value: <StateBadge {...STATUS[status]} /> },
         status === 'off'
           ? null
           : { label: 'Sent', value: `${plural(state.sent, 'entry', 'entries')} since the service started` },

@@ -30,7 +30,7 @@ function Detail({ entry }: { entry: LogEntry }) {
     } catch {
       showToast({
         tone: 'info',
-        title: 'The browser does not allow it. Select the text and copy it with the keyboard.',
+        title: 'The browser blocked clipboard access. Select the text and copy it manually.',
       })
     }
   }
@@ -47,7 +47,7 @@ function Detail({ entry }: { entry: LogEntry }) {
       <pre className="max-h-80 overflow-auto font-mono text-xs leading-5 whitespace-pre-wrap text-ink wrap-anywhere">
         {entry.message || '(no message)'}
       </pre>
-      {entry.truncated && <p className="text-xs text-warn">The message is longer than shown.</p>}
+      {entry.truncated && <p className="text-xs text-warn">The message is truncated.</p>}
       <dl className="grid grid-cols-[auto_minmax(0,1fr)] gap-x-4 font-mono text-xs leading-5">
         {facts.map(([name, value]) => (
           <div key={name} className="contents">

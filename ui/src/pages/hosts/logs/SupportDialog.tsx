@@ -26,7 +26,7 @@ function Bundle({ host, bundle }: { host: Host; bundle: SupportBundle }) {
       <span className="min-w-0 flex-1">
         Created <Ago at={bundle.createdAt} />, <span className="num">{formatBytes(bundle.sizeBytes)}</span>
         <span className="block text-xs text-ink-3">
-          Deleted after the download, or <Ago at={bundle.expiresAt} />
+          Deleted after download, or <Ago at={bundle.expiresAt} />
         </span>
       </span>
       <a href={apiUrl(`${path}/content`)} download className={buttonClass('default', 'md')}>

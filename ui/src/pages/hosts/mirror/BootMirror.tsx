@@ -18,7 +18,7 @@ function Members({ mirror }: { mirror: HostMirror }) {
   return (
     <SimpleTable
       label="Disks of the boot mirror"
-      head={['Disk', 'State', 'Model', 'Serial number']}
+      head={['Disk', 'Status', 'Model', 'Serial number']}
       rows={rowsOf(mirror).map(({ disk, view }, index) => ({
         key: disk?.disk ?? `missing ${index}`,
         cells: [
@@ -44,8 +44,7 @@ function Rebuild({ rebuild }: { rebuild: NonNullable<HostMirror['rebuild']> }) {
       <ProgressBar label="Rebuilding the boot mirror" value={totalBytes > 0 ? doneBytes / totalBytes : null} />
       <p className="num text-ink-2">{describeRebuild(rebuild)}</p>
       <p className="text-pretty text-ink-2">
-        The new disk is copied from the other one. Until that is done, only one disk holds the data. You can use the
-        host in the meantime.
+        The new disk is being synchronised. Until then, the data is on one disk only. You can keep using the host.
       </p>
     </div>
   )
@@ -56,7 +55,7 @@ function Degraded({ host, mirror }: { host: Host; mirror: HostMirror }) {
   return (
     <>
       <div className="border-b px-4 py-3">
-        <Notice tone="warn" title="Replace the disk: only one disk holds the data">
+        <Notice tone="warn" title="Replace the disk: the mirror has no redundancy">
           {describeLoss(mirror)} The host keeps running on the remaining disk. Remove the missing or failed one, insert
           one of {size} or more, and select it below.{' '}
           <TextLink href={paths.help('mirror')}>How to replace a disk</TextLink>
@@ -76,7 +75,7 @@ function Content({ host, mirror }: { host: Host; mirror: HostMirror }) {
     case 'none':
       return (
         <p className="px-4 py-3 text-pretty text-ink-2">
-          This host is installed on one disk. A boot mirror is selected during installation.{' '}
+          This host is installed on one disk. A boot mirror can only be set up during installation.{' '}
           <TextLink href={paths.help('mirror')}>About the boot mirror</TextLink>
         </p>
       )

@@ -22,7 +22,7 @@ const question = (disk: Candidate) => {
   const holds = disk.holds === null ? '' : `: ${disk.holds}`
   return {
     title: `Erase ${disk.disk} and add it to the mirror?`,
-    message: `EVERYTHING on ${diskLabel(disk)} is erased${holds}. Then the disk is copied from the other one; you can use the host in the meantime.`,
+    message: `EVERYTHING on ${diskLabel(disk)} will be erased${holds}. The mirror is then rebuilt; you can keep using the host.`,
     action: 'Erase and replace',
     typeName: name,
   }
@@ -70,7 +70,7 @@ export function Candidates({ host, mirror }: { host: Host; mirror: HostMirror })
           </Button>,
         ],
       }))}
-      empty="No other disk found. Insert one: it is listed here after some seconds."
+      empty="No other disk found. Insert one; it appears here within a few seconds."
     />
   )
 }

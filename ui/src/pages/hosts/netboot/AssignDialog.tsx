@@ -49,7 +49,7 @@ export function AssignDialog({ host, machine, onClose }: { host: Host; machine: 
       size="lg"
       onClose={onClose}
       title="Assign answer file"
-      description="Each machine is installed with this file, without questions, the next time it boots from the network."
+      description="Each machine is installed unattended with this file the next time it boots from the network."
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

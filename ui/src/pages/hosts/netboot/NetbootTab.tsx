@@ -28,15 +28,15 @@ const STATUS = {
 
 function State({ state }: Pick<NetworkBoot, 'state'>) {
   return (
-    <Card title="State">
+    <Card title="Status">
       <div className="flex flex-col gap-3">
         {state.problem && <Notice tone="bad" title={state.problem} />}
         <PropertiesTable
           items={[
-            { label: 'State', value: <StateBadge {...STATUS[state.status]} /> },
+            { label: 'Status', value: <StateBadge {...STATUS[state.status]} /> },
             { label: 'Address', value: state.uplink },
             { label: 'Boot URL', value: state.url },
-            { label: 'Installs version', value: state.version },
+            { label: 'Version to install', value: state.version },
           ]}
         />
       </div>
@@ -73,7 +73,7 @@ function Machines({ host, machines, isOn }: { host: Host; machines: Machine[]; i
       ) : (
         <SimpleTable
           label="Machines"
-          head={['MAC address', 'Host name', 'State', 'Machine', 'Last request', 'Message', '']}
+          head={['MAC address', 'Host name', 'Status', 'Machine', 'Last request', 'Message', '']}
           empty=""
           rows={machines.map(machine => ({
             key: machine.mac,

@@ -18,13 +18,13 @@ import { Switch } from '../../../ui/Switch.tsx'
 const UNASSIGNED = [
   { value: 'wait', label: 'Wait five minutes for an answer file' },
   { value: 'install', label: "Show the installer's menu" },
-  { value: 'disk', label: 'Boot from their disk' },
+  { value: 'disk', label: 'Boot from local disk' },
 ] as const
 
 const MODES = [
   {
     value: 'proxy',
-    label: 'Beside another DHCP server',
+    label: 'Alongside another DHCP server',
     description: 'The other server assigns addresses; this host only provides the boot file.',
   },
   {
@@ -74,7 +74,7 @@ export function ServingCard({ host, boot }: { host: Host; boot: Tagged<NetworkBo
     if (dhcp.mode === 'full') setConfig({ ...config, dhcp: { ...dhcp, ...values } })
   }
   return (
-    <Card title="Serving">
+    <Card title="Boot server">
       <form onSubmit={event => void submit(event)} className="flex flex-col gap-4 py-1">
         <Switch
           label="Enable network boot"

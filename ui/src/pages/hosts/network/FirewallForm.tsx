@@ -38,7 +38,7 @@ export function FirewallForm({ host, firewall, busy }: { host: Host; firewall: T
   return (
     <form onSubmit={submit} className="flex flex-col gap-4 py-1">
       {firewall.state.problem && (
-        <Notice tone="warn" title="The firewall is not as configured">
+        <Notice tone="warn" title="The firewall does not match its configuration">
           {firewall.state.problem}
         </Notice>
       )}

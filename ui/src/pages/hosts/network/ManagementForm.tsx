@@ -8,9 +8,9 @@ import { Select } from '../../../ui/Select.tsx'
 import { errorOf, type ManagementDraft } from './management-form.ts'
 
 const OVER = [
-  { value: 'automatic', label: 'The first interface with a link' },
-  { value: 'card', label: 'One interface' },
-  { value: 'bond', label: 'Several interfaces, bonded' },
+  { value: 'automatic', label: 'First interface with a link' },
+  { value: 'card', label: 'Single interface' },
+  { value: 'bond', label: 'Bond of several interfaces' },
 ] as const
 
 type Props = {
@@ -71,8 +71,8 @@ export function ManagementForm(props: Props) {
         value={draft.method}
         onChange={method => onChange({ method })}
         cards={[
-          { value: 'dhcp', label: 'DHCP', description: 'The network assigns the address.' },
-          { value: 'static', label: 'Fixed', description: 'The host uses the addresses that you enter.' },
+          { value: 'dhcp', label: 'DHCP', description: 'The address is assigned by a DHCP server.' },
+          { value: 'static', label: 'Static', description: 'The host uses the addresses that you enter.' },
         ]}
       />
       {draft.method === 'static' && (

@@ -51,7 +51,7 @@ function Management({ host, network, busy }: { host: Host; network: Tagged<Manag
   return (
     <form onSubmit={submit} className="flex flex-col gap-4 py-1">
       {network.state.problem && (
-        <Notice tone="warn" title="The host is not connected as configured">
+        <Notice tone="warn" title="The network does not match its configuration">
           {network.state.problem}
         </Notice>
       )}

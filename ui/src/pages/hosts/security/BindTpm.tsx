@@ -17,7 +17,7 @@ export function BindTpm({ host, onClose }: { host: Host; onClose: () => void }) 
     <SecretDialog
       title="Re-enroll TPM"
       description="From the next boot on, this TPM unlocks the volumes automatically. Previous bindings are removed."
-      action="Bind"
+      action="Enroll"
       pending={bind.isPending}
       error={bind.error}
       onClose={onClose}

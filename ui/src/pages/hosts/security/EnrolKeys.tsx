@@ -7,7 +7,7 @@ import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'
 
 const WARNING =
-  'From the next boot on, the firmware starts only software signed with the keys of this system: no other operating systems, and no firmware of add-in cards that is signed only by their manufacturer. Volumes that the TPM unlocks ask for the recovery key once. To undo this, clear the keys in the firmware setup.'
+  'From the next boot on, the firmware boots only software signed with this system’s keys: no other operating systems, and no option ROMs signed only by the card’s manufacturer. Volumes that the TPM unlocks ask for the recovery key once. To undo this, clear the keys in the firmware setup.'
 
 /** Enrols Secure Boot keys while the firmware is in setup mode. */
 export function EnrolKeys({ host, security }: { host: Host; security: HostSecurity }) {

@@ -44,10 +44,10 @@ function Registers({ tpm }: Pick<HostSecurity, 'tpm'>) {
 export function Machine({ host, security }: { host: Host; security: HostSecurity }) {
   const { secureBoot, system, tpm, tpmBinding } = security
   return (
-    <Card title="Machine">
+    <Card title="Platform">
       <div className="flex flex-col gap-3">
         {isRestartDue(security) && (
-          <Notice tone="info" title="Restart the host for Secure Boot">
+          <Notice tone="info" title="Restart the host to enable Secure Boot">
             The firmware has the keys of this system and uses them from the next boot on. If the status is not “On”
             then, turn Secure Boot on in the firmware setup.
           </Notice>
@@ -57,7 +57,7 @@ export function Machine({ host, security }: { host: Host; security: HostSecurity
             { label: 'Secure Boot', value: <StateBadge {...SECURE_BOOT[secureBoot]} /> },
             { label: 'Running system', value: <StateBadge {...SYSTEM[system.state]} /> },
             { label: 'Signed by', value: <SignedBy signedBy={system.signedBy} /> },
-            { label: 'Key in the firmware', value: system.enrolled ? 'Yes' : 'No' },
+            { label: 'Key enrolled in firmware', value: system.enrolled ? 'Yes' : 'No' },
             { label: 'TPM', value: tpm === null ? 'None found' : `Version ${tpm.version}` },
             { label: 'Measured boot', value: system.measured ? 'The kernel image was measured' : 'No' },
             ...(tpm && tpm.registers.length > 0 ? [{ label: 'Measured', value: <Registers tpm={tpm} /> }] : []),

@@ -35,7 +35,7 @@ function NewKey({ host, recoveryKey, onClose }: Props & { recoveryKey: string })
           </Button>
           <Button
             variant="primary"
-            disabledReason={written ? null : 'Write the key down first, and type its last block'}
+            disabledReason={written ? null : 'Write down the key and type its last block first'}
             busy={confirm.isPending}
             onClick={() => confirm.mutate()}
           >

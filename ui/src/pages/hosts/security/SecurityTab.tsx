@@ -24,7 +24,7 @@ function Volumes({ host, security }: { host: Host; security: HostSecurity }) {
     <Card title="Encryption" padded={false}>
       <SimpleTable
         label="Encryption"
-        head={['Volume', 'State', 'Unlocked by', 'TPM registers']}
+        head={['Volume', 'Status', 'Unlocked by', 'TPM registers']}
         rows={volumes.map(volume => ({
           key: volume.name,
           cells: [
@@ -65,7 +65,7 @@ function OpeningProblem({ security }: { security: HostSecurity }) {
 export function SecurityTab({ host }: { host: Host }) {
   const query = useQuery(queries.security(host.id))
   return (
-    <QueryState query={query} what="the security of this host">
+    <QueryState query={query} what="the security status">
       {security => (
         <div className="flex flex-col gap-4 px-5 py-4">
           <OpeningProblem security={security} />

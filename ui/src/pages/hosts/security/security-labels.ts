@@ -53,12 +53,14 @@ export function openingProblem(security: Pick<HostSecurity, 'volumes' | 'tpmBind
   if (security.volumes.some(({ encrypted, openedBy }) => encrypted && openedBy === null)) {
     return {
       title: 'The disks of virtual machines are locked',
-      text: 'The volume “local” was not unlocked at boot. Re-enroll the TPM and restart the host, or restart it and type the key on the console.',
+      text: 'The volume “local” was not unlocked at boot. Re-enroll the TPM and restart the host, or restart it and enter the key on the console.',
     }
   }
   if (security.tpmBinding !== 'broken') return null
   return {
     title: 'The TPM did not unlock the volumes at boot',
-    text: 'They were unlocked manually, because the TPM or the boot policy has changed. If you know why, re-enroll the TPM.',
+    text:
+      'They were unlocked manually, because the TPM or the boot policy has changed. If this change was expected, ' +
+      're-enroll the TPM.',
   }
 }

@@ -38,13 +38,13 @@ function Clock({ time, receivedAt }: { time: HostTime; receivedAt: number }) {
       )}
       <PropertiesTable
         items={[
-          { label: 'State', value: <StateBadge {...sync} /> },
+          { label: 'Status', value: <StateBadge {...sync} /> },
           { label: 'Local time', value: <span className="num">{timeIn(state.timeZone, now)}</span> },
           { label: 'Time zone', value: state.timeZone },
           { label: 'Server', value: server.filter(Boolean).join(' ') },
           { label: 'Offset', value: offsetText(state.offsetMs) },
           { label: 'Last synchronised', value: state.lastSyncAt && <Ago at={state.lastSyncAt} /> },
-          { label: 'From the network', value: state.networkServers.join(', ') },
+          { label: 'From DHCP', value: state.networkServers.join(', ') },
         ]}
       />
     </Card>
@@ -109,7 +109,7 @@ export function TimeTab({ host }: { host: Host }) {
   const time = useQuery(queries.time(host.id))
   const zones = useQuery(queries.timeZones(host.id))
   return (
-    <QueryState query={time} what="the time of this host">
+    <QueryState query={time} what="the time settings">
       {data => (
         <div className="grid items-start gap-4 px-5 py-4 xl:grid-cols-2">
           <Clock time={data} receivedAt={time.dataUpdatedAt} />

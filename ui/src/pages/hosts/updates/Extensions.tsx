@@ -9,7 +9,7 @@ import { formatBytes } from '../../../util/units.ts'
 import { SendFile } from './SendFile.tsx'
 
 const STATES = {
-  missing: { tone: 'neutral', label: 'Not on this host' },
+  missing: { tone: 'neutral', label: 'Not installed' },
   available: { tone: 'neutral', label: 'Not in use' },
   active: { tone: 'ok', label: 'In use' },
 } as const
@@ -19,11 +19,11 @@ function Ceph({ host, extension }: { host: Host; extension: HostExtension }) {
   const denied = useDenied('settings:write')
   const { state, version, sizeBytes } = extension
   return (
-    <Card title="Ceph programs">
+    <Card title="Ceph extension">
       <div className="flex flex-col gap-4">
         <PropertiesTable
           items={[
-            { label: 'State', value: <StateBadge {...STATES[state]} /> },
+            { label: 'Status', value: <StateBadge {...STATES[state]} /> },
             ...(version === null ? [] : [{ label: 'For version', value: <span className="num">{version}</span> }]),
             ...(sizeBytes === null
               ? []
@@ -31,16 +31,16 @@ function Ceph({ host, extension }: { host: Host; extension: HostExtension }) {
           ]}
         />
         <p className="text-xs text-pretty text-ink-3">
-          Only Ceph storage needs them. Installation media and updates contain them; a host that was installed over the
-          network needs a file that ends in <code>.lqxextension</code>.
+          Required only for Ceph storage. Installation media and updates include it; a host installed over the network
+          needs a file that ends in <code>.lqxextension</code>.
         </p>
         {state !== 'active' && (
           <SendFile
             path={`/hosts/${host.id}/extensions`}
-            what="programs"
+            what="extension"
             accept=".lqxextension"
             denied={denied}
-            label="Upload the programs"
+            label="Upload the extension"
           />
         )}
       </div>

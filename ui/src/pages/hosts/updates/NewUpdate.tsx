@@ -64,7 +64,7 @@ function FromAddress({ host, denied }: { host: Host; denied: string | null }) {
       <FormError error={fetchIt.error} />
       <div>
         <Button type="submit" icon={<Link2 />} busy={fetchIt.isPending} disabledReason={reason}>
-          Fetch
+          Download
         </Button>
       </div>
       {taskId && <Progress taskId={taskId} label="Downloading the update" />}
@@ -97,9 +97,7 @@ function Staged({
     done: 'Update discarded',
     refresh: [['hosts']],
   })
-  const isUnconfirmed = update.isOnTrial
-    ? 'Wait until the running version is healthy, or roll back to the other one first'
-    : null
+  const isUnconfirmed = update.isOnTrial ? 'Wait until the running version is healthy, or roll back first' : null
   const older = staged.isOlder && !allowOlder ? 'Confirm the downgrade first' : null
   return (
     <div className="flex flex-col gap-4">
@@ -112,14 +110,15 @@ function Staged({
       />
       {staged.isOlder && (
         <Checkbox
-          label={`Install it although it is older than ${update.running}`}
+          label={`Install even though it is older than ${update.running}`}
           hint="An older version may not be able to read data that newer versions have stored."
           checked={allowOlder}
           onChange={setAllowOlder}
         />
       )}
       <p className="text-xs text-pretty text-ink-3">
-        It is installed beside the running version; virtual machines keep running. It takes effect at the next restart.
+        It is installed alongside the running version; virtual machines keep running. It takes effect at the next
+        restart.
       </p>
       <div className="flex flex-wrap gap-2">
         <Button

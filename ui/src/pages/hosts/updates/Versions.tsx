@@ -94,14 +94,14 @@ export function Versions({ host, update }: { host: Host; update: HostUpdate }) {
     (other === null
       ? 'There is no other version on this host'
       : next === other.version
-        ? 'It takes effect at the next restart already'
+        ? 'It is already set to boot at the next restart'
         : null)
   return (
     <Card
       title="Versions"
       actions={
         <Button icon={<Undo2 />} busy={back.isPending} disabledReason={reason} onClick={() => back.mutate()}>
-          {other === null ? 'Go back' : `Go to ${other.version}`}
+          {other === null ? 'Roll back' : `Switch to ${other.version}`}
         </Button>
       }
     >
@@ -109,7 +109,7 @@ export function Versions({ host, update }: { host: Host; update: HostUpdate }) {
         items={[
           { label: 'Running', value: <span className="num">{running}</span> },
           { label: 'Other slot', value: other === null ? 'Empty' : <span className="num">{other.version}</span> },
-          ...(other === null ? [] : [{ label: 'State', value: <StateBadge {...OTHER[other.state]} /> }]),
+          ...(other === null ? [] : [{ label: 'Status', value: <StateBadge {...OTHER[other.state]} /> }]),
           ...(other?.triesLeft == null ? [] : [{ label: 'Boot attempts left', value: String(other.triesLeft) }]),
         ]}
       />

@@ -28,7 +28,7 @@ export function CloudImages({ onClose }: { onClose: () => void }) {
       open
       onClose={onClose}
       title="Cloud images"
-      description="Systems that are ready to start, from their publishers. Their checksums are verified."
+      description="Ready-to-run systems, downloaded from their publishers and verified by checksum."
       footer={<Button onClick={onClose}>Close</Button>}
     >
       <QueryState query={query} what="the list of cloud images">

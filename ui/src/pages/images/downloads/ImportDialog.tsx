@@ -37,7 +37,7 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
   const taken = takenNames([...images, ...uploads])
   const name = ownName ?? nameFromUrl(url.trim(), taken)
   const issues = {
-    url: isWebUrl(url.trim()) ? undefined : 'Enter an address that begins with https:// or http://.',
+    url: isWebUrl(url.trim()) ? undefined : 'Enter a URL that begins with https:// or http://.',
     name: nameProblem(name, taken, 'image'),
     checksum:
       checksum.trim() === '' || parseChecksum(checksum)
@@ -94,7 +94,7 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
         <Field
           label="Checksum"
           error={errorOf('checksum')}
-          hint="SHA-256 or SHA-512. If empty, the host looks for SHA256SUMS or SHA512SUMS beside the file."
+          hint="SHA-256 or SHA-512. If empty, the host looks for SHA256SUMS or SHA512SUMS next to the file."
         >
           <Input value={checksum} onChange={event => setChecksum(event.target.value)} autoComplete="off" />
         </Field>

@@ -56,7 +56,7 @@ export function UploadDialog({ files, onClose }: Props) {
 type NamesProps = { initial: Row[]; refused: Refused[]; taken: ReadonlySet<string>; onClose: () => void }
 
 function hintOf({ file, continues, label }: Row): string {
-  const begin = continues ? `Continues at ${formatBytes(continues.offset)} of` : `${file.name},`
+  const begin = continues ? `Resumes at ${formatBytes(continues.offset)} of` : `${file.name},`
   return `${begin} ${formatBytes(file.size)}, ${label}`
 }
 

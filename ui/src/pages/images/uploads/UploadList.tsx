@@ -21,7 +21,7 @@ function UnfinishedRow({ upload }: { upload: Upload }) {
   const proceed = (file: File | undefined) => {
     if (!file) return
     const problem = mismatch(file, upload)
-    if (problem) showToast({ tone: 'bad', title: 'Not continued', message: problem })
+    if (problem) showToast({ tone: 'bad', title: 'Could not resume', message: problem })
     else startUploads([{ file, name: upload.name, kind: upload.kind, poolId: null, continues: upload }])
   }
   return (
@@ -49,7 +49,7 @@ function UnfinishedRow({ upload }: { upload: Upload }) {
         }}
       />
       {upload.name.endsWith('.ova') ? (
-        <span className="text-xs text-ink-2">Continue it with Import VM, on the page of virtual machines</span>
+        <span className="text-xs text-ink-2">Resume it with Import VM on the Virtual machines page</span>
       ) : (
         <Button size="sm" icon={<FileUp />} onClick={() => input.current?.click()}>
           Choose the file again

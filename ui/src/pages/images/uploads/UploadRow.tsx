@@ -54,7 +54,7 @@ export function UploadRow({ item }: { item: UploadItem }) {
         </div>
         {item.problem?.requestId && (
           <p className="text-xs text-ink-3">
-            Request <CopyText text={item.problem.requestId} label="request id" />
+            Request <CopyText text={item.problem.requestId} label="request ID" />
           </p>
         )}
         {phase !== 'done' && (

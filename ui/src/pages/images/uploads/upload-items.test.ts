@@ -26,7 +26,7 @@ it('continues the only upload with that name and size in a browser without its o
 
 it('never continues an upload that was started with another file', () => {
   expect(unfinishedFor(file, 'debian', unfinished, { a: fingerprint({ ...file, lastModified: 8 }) })).toBeUndefined()
-  expect(mismatch({ size: 99 }, unfinished[0] ?? upload('x', 'x', 100))).toMatch(/another file/)
+  expect(mismatch({ size: 99 }, unfinished[0] ?? upload('x', 'x', 100))).toMatch(/not the same file/)
 })
 
 it('shows the remaining time only when the speed is known', () => {

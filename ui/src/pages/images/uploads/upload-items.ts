@@ -64,5 +64,5 @@ export function unfinishedFor(
 
 /** Why this file cannot continue that upload, or null. */
 export function mismatch(file: Pick<File, 'size'>, upload: Pick<Upload, 'sizeBytes' | 'name'>): string | null {
-  return file.size === upload.sizeBytes ? null : `This is another file: ${upload.name} has a different size.`
+  return file.size === upload.sizeBytes ? null : `This is not the same file: ${upload.name} has a different size.`
 }

@@ -79,7 +79,7 @@ async function send(item: UploadItem, signal: AbortSignal): Promise<void> {
   const accepted = await sendFile(upload, item.file, signal, show, finish)
   const task = await finished(accepted.taskId, task => patch(item.key, { task }))
   if (task.status !== 'succeeded') {
-    const message = task.error?.message ?? 'It was cancelled while it was checked.'
+    const message = task.error?.message ?? 'Cancelled during verification.'
     const isRefused = task.error?.code === 'verification_failed'
     throw new ApiFailure(0, { code: isRefused ? 'verification_failed' : 'unexpected', message })
   }
@@ -93,7 +93,7 @@ async function send(item: UploadItem, signal: AbortSignal): Promise<void> {
   const sha256 = await expected
   // A continued upload may have been started with another file of the same name and size.
   if (image && sha256 !== null && image.state.sha256 !== sha256) {
-    const message = 'The image differs from this file (SHA-256). Delete the image and upload the file again.'
+    const message = 'The image’s SHA-256 checksum does not match this file. Delete the image and upload the file again.'
     throw new ApiFailure(0, { code: 'verification_failed', message })
   }
   patch(item.key, { phase: 'done', imageId: image?.id ?? null })

@@ -38,11 +38,11 @@ export function CloudInitCard({ vm }: { vm: Tagged<Vm> }) {
     >
       {isPending && (
         <Notice tone="info" title="Changed since the VM started">
-          Shut it down and start it to apply the change; a reboot from within the guest is not enough.
+          Shut it down and start it to apply the change; rebooting the guest is not enough.
         </Notice>
       )}
       {cloudInit === undefined ? (
-        <p className="text-ink-3">Not used. Cloud images take their user, network and packages from it.</p>
+        <p className="text-ink-3">Not in use. Cloud images use it to set up the user, network and packages.</p>
       ) : (
         <PropertiesTable
           columns={2}
@@ -56,7 +56,7 @@ export function CloudInitCard({ vm }: { vm: Tagged<Vm> }) {
             { label: 'Host name', value: cloudInit.hostName },
             { label: 'Network', value: networkText(cloudInit) },
             { label: 'Packages', value: cloudInit.packages.join(', ') },
-            { label: 'Own cloud-config', value: cloudInit.hasUserData ? 'Yes' : 'None' },
+            { label: 'Custom cloud-config', value: cloudInit.hasUserData ? 'Yes' : 'None' },
             { label: 'Changed', value: <Ago at={cloudInit.changedAt} /> },
           ]}
         />

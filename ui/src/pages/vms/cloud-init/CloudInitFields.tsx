@@ -49,13 +49,13 @@ export function CloudInitFields({ draft, onChange, errors, suggestedHostName, ad
         open={opened || Object.keys(others).length > 0 || yamlProblem !== undefined}
         onToggle={event => setOpened(event.currentTarget.open)}
       >
-        <summary className="text-sm font-medium select-none">Host name, network, packages, own YAML</summary>
+        <summary className="text-sm font-medium select-none">Host name, network, packages, custom YAML</summary>
         <div className="mt-3 flex flex-col gap-4">
           <div className="grid gap-4 sm:grid-cols-2">
             <Field label="Host name" error={errors.hostName}>
               <Input placeholder={suggestedHostName} {...text('hostName')} />
             </Field>
-            <Field label="Packages" error={errors.packages} hint="Installed at the first start, from the internet.">
+            <Field label="Packages" error={errors.packages} hint="Installed from the internet on first boot.">
               <Input placeholder="nginx git" {...text('packages')} />
             </Field>
           </div>
@@ -72,7 +72,7 @@ export function CloudInitFields({ draft, onChange, errors, suggestedHostName, ad
             onChange={guestAgent => onChange({ guestAgent })}
           />
           <Field
-            label="Own cloud-config"
+            label="Custom cloud-config"
             error={yamlProblem ?? errors.userData}
             hint="Cloud-config in YAML, a script, a Jinja template or MIME multipart. Lists such as packages are added to those of this form; for everything else, your settings take precedence."
           >

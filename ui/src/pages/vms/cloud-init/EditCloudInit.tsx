@@ -58,8 +58,8 @@ export function EditCloudInit({ vm, userData, onClose }: Props) {
         className="flex flex-col gap-4"
       >
         <Notice tone="info">
-          The guest applies everything again at its next start: users, keys and packages are added, password, host name
-          and network are set. What it has already is not removed.
+          The guest reapplies everything on its next start: users, keys and packages are added, and the password, host
+          name and network are set. Nothing is removed.
         </Notice>
         <CloudInitFields
           draft={draft}

@@ -26,14 +26,14 @@ export function NetworkFields({ networks, onChange, adapters, errors }: Props) {
       // biome-ignore lint/suspicious/noArrayIndexKey: adapters have no other identity here
       <div key={index} className="flex flex-col gap-4">
         <Switch
-          label={all.length === 1 ? 'Fixed IP address' : `Fixed IP address of adapter ${index + 1}`}
-          hint="Off uses DHCP."
+          label={all.length === 1 ? 'Static IP address' : `Static IP address of adapter ${index + 1}`}
+          hint="When off, DHCP is used."
           checked={network.fixed}
           onChange={fixed => change({ fixed })}
         />
         {network.fixed && (
           <div className="grid gap-4 sm:grid-cols-3">
-            <Field label="IP address" error={errors[`addresses.${index}`]} hint="With its prefix length.">
+            <Field label="IP address" error={errors[`addresses.${index}`]} hint="In CIDR notation.">
               <Input placeholder="192.0.2.10/24" {...text('addresses')} />
             </Field>
             <Field

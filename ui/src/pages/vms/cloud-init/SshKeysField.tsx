@@ -37,7 +37,7 @@ export function SshKeysField({ value, onChange, error }: Props) {
   const isNew = remembered !== undefined && keys.length > 0 && keys.join('\n') !== remembered.join('\n')
   return (
     <div className="flex flex-col gap-2">
-      <Field label="SSH keys" error={error} hint="Public keys of OpenSSH, one per line, or as PuTTYgen saves them.">
+      <Field label="SSH keys" error={error} hint="OpenSSH public keys, one per line, or in PuTTYgen’s format.">
         <TextArea
           mono
           rows={2}
@@ -64,7 +64,7 @@ export function SshKeysField({ value, onChange, error }: Props) {
         type="file"
         multiple
         hidden
-        aria-label="Files with SSH keys"
+        aria-label="SSH key files"
         onChange={event => {
           void add([...(event.target.files ?? [])])
           event.target.value = ''

@@ -22,7 +22,7 @@ export function AdvancedSection({ form }: { form: VmCreateForm }) {
   const set = (values: Partial<Omit<VmDraft, 'nics' | 'name' | 'nameTyped'>>) => dispatch({ type: 'set', values })
   const refusal =
     virtualisation === 'none'
-      ? 'This host has none: VMs are emulated and slow.'
+      ? 'Not available on this host: VMs are emulated and slow.'
       : whyHostCannotRun({ ...platform, guestType: draft.guestType, hardwareVirtualisation: true }, virtualisation)
   return (
     <details className="group rounded-md border bg-panel">
@@ -37,13 +37,13 @@ export function AdvancedSection({ form }: { form: VmCreateForm }) {
           value={platform.firmware}
           onChange={firmware => set({ firmware, hardwareVirtualisation: undefined })}
           cards={[
-            { value: 'uefi', label: 'UEFI', description: 'For every current system.' },
-            { value: 'bios', label: 'BIOS', description: 'For systems from before about 2012.' },
+            { value: 'uefi', label: 'UEFI', description: 'For all modern operating systems.' },
+            { value: 'bios', label: 'BIOS', description: 'For operating systems from before about 2012.' },
           ]}
         />
         <Switch
           label="Hardware virtualisation"
-          hint={refusal ?? 'Off emulates the processor: slow, but it works on any host.'}
+          hint={refusal ?? 'When off, the CPU is emulated: slow, but works on any host.'}
           checked={platform.hardwareVirtualisation}
           disabled={refusal !== undefined}
           onChange={hardwareVirtualisation => set({ hardwareVirtualisation })}

@@ -49,24 +49,29 @@ export function BootSection({ form }: { form: VmCreateForm }) {
     })
   }
   return (
-    <Card title="Start from" actions={<UploadButton label="Upload image" />}>
+    <Card title="Boot from" actions={<UploadButton label="Upload image" />}>
       <div className="flex flex-col gap-4">
         <RadioCards<BootSource>
-          label={<span className="sr-only">Start from</span>}
+          label={<span className="sr-only">Boot from</span>}
           columns={3}
           value={draft.source}
           onChange={source => dispatch({ type: 'set', values: { source } })}
           cards={[
-            { value: 'iso', label: 'ISO', icon: <Disc3 />, description: 'Install a system from a CD/DVD image.' },
+            {
+              value: 'iso',
+              label: 'ISO',
+              icon: <Disc3 />,
+              description: 'Install an operating system from a CD/DVD image.',
+            },
             {
               value: 'image',
               label: 'Disk image',
               icon: <HardDrive />,
-              description: 'Copy a disk that is ready to run.',
+              description: 'Copy a ready-to-run disk image.',
             },
             {
               value: 'blank',
-              label: 'Nothing',
+              label: 'No media',
               icon: <SquareDashed />,
               description: 'An empty disk; boot from the network.',
             },
@@ -96,8 +101,8 @@ export function BootSection({ form }: { form: VmCreateForm }) {
         )}
         <UploadList />
         <Field
-          label="Guest system"
-          hint="Sets the hardware clock, and devices that the system has drivers for."
+          label="Guest OS"
+          hint="Sets the hardware clock and selects devices that the OS has drivers for."
           className="max-w-50"
         >
           <Select
@@ -109,7 +114,7 @@ export function BootSection({ form }: { form: VmCreateForm }) {
         {needsDrivers(draft) && (
           <Field
             label="Driver CD"
-            hint="With virtio-win.iso, Windows gets the fast VirtIO disk and network. In its setup, choose Load driver."
+            hint="With virtio-win.iso, Windows gets the fast VirtIO disk and network. In Windows Setup, choose Load driver."
           >
             <Combobox
               items={fitting

@@ -13,7 +13,7 @@ export function CloudInitSection({ form }: { form: VmCreateForm }) {
       <div className="flex flex-col gap-4">
         <Switch
           label="Set up with cloud-init"
-          hint="For cloud images of Linux, which have no user of their own."
+          hint="For Linux cloud images, which have no default login."
           checked={cloudInit.isOn}
           onChange={withCloudInit => dispatch({ type: 'set', values: { withCloudInit } })}
         />

@@ -9,7 +9,7 @@ export function CpuModelField({ form: { draft, dispatch, cpuModel, members } }: 
   const isPreset = draft.cpuModel === undefined && cpuModel !== 'host'
   return (
     <Field
-      label="Processor model"
+      label="CPU model"
       hint={isPreset ? explainCpuLevel(members) : CPU_MODELS.find(({ value }) => value === cpuModel)?.hint}
     >
       <Select

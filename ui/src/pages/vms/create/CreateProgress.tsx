@@ -82,7 +82,7 @@ export function CreateProgress({ taskId, vmId, start, name, onBack }: Props) {
           </p>
           <p className="text-xs text-ink-3">
             You can leave this page. Creation continues in the background.{' '}
-            {start && 'If you stay, the console opens when it runs.'}
+            {start && 'If you stay, the console opens when the VM starts.'}
           </p>
         </>
       )}

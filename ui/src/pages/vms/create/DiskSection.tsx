@@ -8,8 +8,8 @@ import { leastGiB } from './draft.ts'
 import type { VmCreateForm } from './useVmCreate.ts'
 
 const SPACE = {
-  thin: 'It uses pool space only as the guest writes.',
-  thick: 'All of it is reserved in the pool at once.',
+  thin: 'Uses pool space only as the guest writes data.',
+  thick: 'The full size is reserved in the pool immediately.',
 } as const
 
 /** The first disk. */
@@ -22,7 +22,7 @@ export function DiskSection({ form }: { form: VmCreateForm }) {
       <div className="flex flex-col gap-3">
         {!copied && (
           <Checkbox
-            label="With a disk"
+            label="Add a disk"
             hint="Without a disk, the VM boots from CD/DVD or the network and keeps no data."
             checked={draft.withDisk}
             onChange={withDisk => dispatch({ type: 'set', values: { withDisk } })}

@@ -10,8 +10,8 @@ export function HostField({ form }: { form: VmCreateForm }) {
   const here = useSession()?.hostName
   if (hosts.length < 2) return null
   const automatic = [
-    { value: 'spread', label: 'Automatic: the least used host' },
-    { value: 'pack', label: 'Automatic: the fullest host with room' },
+    { value: 'spread', label: 'Automatic: least loaded host' },
+    { value: 'pack', label: 'Automatic: most loaded host with capacity' },
   ]
   const thisHost = { value: 'spread', label: here ? `${here} (this host)` : 'This host' }
   const named = hosts

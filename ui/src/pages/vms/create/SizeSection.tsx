@@ -9,7 +9,7 @@ import type { VmCreateForm } from './useVmCreate.ts'
 export function SizeSection({ form }: { form: VmCreateForm }) {
   const { draft, dispatch, warnings } = form
   return (
-    <Card title="Processor and memory">
+    <Card title="CPU and memory">
       <div className="flex flex-col gap-4">
         <RadioCards
           label={<span className="sr-only">Size</span>}

@@ -28,8 +28,8 @@ function lines({
   const names = draft.nics.map(nic => networks?.find(network => network.id === nic.networkId)?.name ?? '?')
   return [
     ['Name', draft.name || '–'],
-    ['Starts from', startOf(draft.source, image?.name)],
-    ['Processor', !cpus ? '–' : [plural(cpus, 'CPU'), ...(cpuModel === 'host' ? [] : [cpuModel])].join(', ')],
+    ['Boots from', startOf(draft.source, image?.name)],
+    ['CPU', !cpus ? '–' : [plural(cpus, 'CPU'), ...(cpuModel === 'host' ? [] : [cpuModel])].join(', ')],
     ['Memory', formatMiB(memoryMiB(draft.memory))],
     ['Disk', hasDisk ? `${formatMiB(disk && disk * 1024)}, ${draft.diskBus}` : 'None'],
     ['Pool', hasDisk ? (placement.pool?.name ?? 'Local storage of its host') : '–'],

@@ -51,7 +51,7 @@ export function draftIssues(draft: VmDraft, context: DraftContext): Issues {
   }
   put('name', nameProblem(draft.name, context.takenNames, 'VM'))
   if (draft.description.length > 2000) put('description', 'Use 2,000 characters or fewer.')
-  if (draft.source === 'iso' && draft.isoId === null) put('isoId', 'Choose an ISO, or another way to start.')
+  if (draft.source === 'iso' && draft.isoId === null) put('isoId', 'Choose an ISO, or another boot source.')
   if (draft.source === 'image' && draft.diskImageId === null) put('diskImageId', 'Choose a disk image.')
   Object.assign(issues, sizeIssues(draft))
   put('diskGiB', diskProblem(draft, context.imageBytes))
@@ -69,13 +69,13 @@ export function draftWarnings(draft: VmDraft, capacity: Capacity | undefined): I
   if (cpus > capacity.threads)
     warnings.cpus = `The host has ${capacity.threads} threads; more CPUs make the VM slower, not faster.`
   const memory = memoryMiB(draft.memory) ?? 0
-  if (memory > capacity.memoryMiB) warnings.memory = 'The host has less memory than this: the VM will not start.'
+  if (memory > capacity.memoryMiB) warnings.memory = 'The host has less memory than this, so the VM will not start.'
   const disk = (draft.withDisk ? (wholeNumber(draft.diskGiB) ?? 0) : 0) * 2 ** 30
   if (capacity.freeBytes !== undefined && disk > capacity.freeBytes) {
     warnings.diskGiB =
       draft.provisioning === 'thick'
-        ? 'The pool has less space than this: choose a smaller disk, or a thin one.'
-        : 'The pool has less space than this: the VM pauses when the pool is full.'
+        ? 'The pool does not have this much free space: choose a smaller or thin disk.'
+        : 'The pool does not have this much free space: the VM pauses if the pool fills up.'
   }
   return warnings
 }

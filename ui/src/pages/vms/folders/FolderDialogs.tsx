@@ -93,7 +93,7 @@ export function ChooseFolder(props: {
   const { actions, title, from, moving, onClose, onChoose } = props
   const [chosen, setChosen] = useState(from ?? '')
   const innerFolders = moving ? withDescendants(actions.folders, moving.id) : undefined
-  const items = folderChoices(actions.folders, moving ? 'Top' : 'No folder').filter(
+  const items = folderChoices(actions.folders, moving ? 'Top level' : 'No folder').filter(
     ({ value }) => !innerFolders?.has(value),
   )
   return (

@@ -88,7 +88,7 @@ export function FolderTree({ vms: known, chosen }: { vms: readonly Vm[] | undefi
         ))}
         {folders.length > 0 && unfiled > 0 && (
           <TreeEntry
-            label="In no folder"
+            label="No folder"
             href={paths.vmsIn(NO_FOLDER)}
             count={unfiled}
             isCurrent={chosen === NO_FOLDER}

@@ -48,7 +48,7 @@ export function useFolderActions() {
     title: 'Move to folder',
     run: async ({ vms, folderId }: { vms: readonly Vm[]; folderId: string | null }) => {
       const place = folderPath(folders, folderId)
-      reportBulk(await file(vms, folderId), place === '' ? 'Taken out of the folder' : `Moved to ${place}`)
+      reportBulk(await file(vms, folderId), place === '' ? 'Removed from the folder' : `Moved to ${place}`)
     },
     refresh: REFRESH,
   })

@@ -29,7 +29,7 @@ export function SetPassword({ vm, onClose }: GuestDialogProps) {
       reason={user.trim() === '' || password === '' ? 'Enter user and password' : null}
       onSubmit={() => set.mutate()}
     >
-      <Field label="User" hint="Has to exist in the guest.">
+      <Field label="User" hint="Must exist in the guest.">
         <Input value={user} onChange={event => setUser(event.target.value)} />
       </Field>
       <Field label="New password">
@@ -67,7 +67,7 @@ export function AddSshKeys({ vm, onClose }: GuestDialogProps) {
       reason={problem !== undefined ? 'Correct the keys first' : keys.length === 0 ? 'Enter a key' : null}
       onSubmit={() => add.mutate()}
     >
-      <Field label="User" hint="Has to exist in the guest.">
+      <Field label="User" hint="Must exist in the guest.">
         <Input value={user} onChange={event => setUser(event.target.value)} />
       </Field>
       <SshKeysField value={text} onChange={setText} error={problem} />

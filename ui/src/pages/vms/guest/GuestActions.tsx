@@ -25,9 +25,9 @@ export function GuestActions({ vm, hasAgent }: { vm: Vm; hasAgent: boolean }) {
   const [open, setOpen] = useState<Kind | null>(null)
   const denied = useDenied('vms:write')
   const setTime = useAction({
-    title: 'Set the clock of the guest',
+    title: 'Set the guest clock',
     run: () => guestApi.setTime(vm.id),
-    done: 'The guest has the time of the host',
+    done: 'Guest clock synchronised with the host',
     refresh: [['vms', 'guest', vm.id]],
   })
   const freeze = useAction({

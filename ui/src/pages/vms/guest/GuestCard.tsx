@@ -57,7 +57,7 @@ function Facts({ vm, guest }: { vm: Vm; guest: Guest }) {
 function Absent() {
   return (
     <div className="flex flex-col gap-2 text-ink-2">
-      <p>No guest agent responds. A guest that has just started may need another minute.</p>
+      <p>The guest agent is not responding. A guest that has just started may need another minute.</p>
       <p>To install it, run this in the guest:</p>
       <ul className="flex flex-col gap-1">
         <li>
@@ -85,8 +85,8 @@ export function GuestCard({ vm }: { vm: Vm }) {
   return (
     <>
       <Card title="System" actions={<GuestActions vm={vm} hasAgent={guest?.agent ?? false} />}>
-        {!isRunning && <p className="text-ink-3">Start the VM to see its system.</p>}
-        {isRunning && query.isPending && <p className="text-ink-3">Asking the guest agent…</p>}
+        {!isRunning && <p className="text-ink-3">Start the VM to see guest information.</p>}
+        {isRunning && query.isPending && <p className="text-ink-3">Querying the guest agent…</p>}
         {isRunning && query.isError && <p className="text-ink-3">{query.error.message}</p>}
         {guest?.frozen && (
           <Notice
@@ -98,7 +98,7 @@ export function GuestCard({ vm }: { vm: Vm }) {
               </Button>
             }
           >
-            Programs in the guest that write wait until they are thawed.
+            Writes in the guest are blocked until they are thawed.
           </Notice>
         )}
         {guest && (guest.agent ? <Facts vm={vm} guest={guest} /> : <Absent />)}
@@ -107,7 +107,7 @@ export function GuestCard({ vm }: { vm: Vm }) {
         <Card title="File systems" padded={false}>
           <SimpleTable
             label="File systems"
-            head={['Mounted at', 'Type', 'Size', 'In use']}
+            head={['Mount point', 'Type', 'Size', 'In use']}
             empty="Not reported by the guest."
             rows={guest.fileSystems.map(({ mountPoint, type, totalBytes, usedBytes }) => ({
               key: mountPoint,

@@ -31,8 +31,8 @@ export function RunCommand({ vm, onClose }: GuestDialogProps) {
             {result.stdout + result.stderr || 'No output.'}
           </pre>
           <p className="text-xs text-ink-3">
-            {result.exitCode === null ? 'Ended by a signal' : `Exit code ${result.exitCode}`}
-            {result.truncated && '. The rest of the output is not kept'}
+            {result.exitCode === null ? 'Terminated by a signal' : `Exit code ${result.exitCode}`}
+            {result.truncated && '. The output was truncated'}
           </p>
         </section>
       )}

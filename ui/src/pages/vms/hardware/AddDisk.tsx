@@ -123,7 +123,7 @@ export function AddDisk({ vm, onClose }: { vm: Vm; onClose: () => void }) {
             {
               value: 'volume',
               label: 'Existing volume',
-              description: 'One that no other VM uses.',
+              description: 'A volume that no other VM uses.',
               disabledReason: free.length === 0 ? 'There is no unused volume.' : undefined,
             },
           ]}

@@ -31,7 +31,7 @@ export function ChangeBus({ vm, disk, name, onClose }: Props) {
       size="sm"
       onClose={onClose}
       title={`Change the bus of ${name}`}
-      description="The data stays as it is. The guest needs a driver for the new bus; if it does not boot, change the bus back."
+      description="The data is not changed. The guest needs a driver for the new bus; if it does not boot, change the bus back."
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

@@ -29,7 +29,7 @@ export function DetachDisk({ vm, disk, volume, onClose }: Props) {
       description={
         vm.state.power === 'off'
           ? undefined
-          : 'The VM is running: unmount the disk in the guest first, or you lose data.'
+          : 'The VM is running: unmount the disk in the guest first, or you may lose data.'
       }
       footer={
         <>
@@ -46,8 +46,8 @@ export function DetachDisk({ vm, disk, volume, onClose }: Props) {
         value={fate}
         onChange={setFate}
         cards={[
-          { value: 'keep', label: 'Keep it', description: 'It stays under Volumes and can be attached again.' },
-          { value: 'delete', label: 'Delete it', description: 'Everything stored on it is lost.' },
+          { value: 'keep', label: 'Keep it', description: 'It remains under Volumes and can be attached again.' },
+          { value: 'delete', label: 'Delete it', description: 'All data on it will be lost.' },
         ]}
       />
     </Modal>

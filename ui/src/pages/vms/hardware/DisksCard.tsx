@@ -50,8 +50,8 @@ export function DisksCard({ vm }: { vm: Vm }) {
           )}
           {disk.removal && (
             <span className="block text-xs font-normal text-warn">
-              Removal pending: the guest still uses this disk. It is removed
-              {disk.removal === 'delete-volume' && ' and deleted'} when the guest releases it, restarts or is switched
+              Removal pending: the guest still uses this disk. It is removed{' '}
+              {disk.removal === 'delete-volume' && ' and deleted'} when the guest releases it, restarts or is powered
               off.
             </span>
           )}
@@ -109,7 +109,7 @@ export function DisksCard({ vm }: { vm: Vm }) {
       >
         <SimpleTable
           label="Disks"
-          head={['Volume', 'Size', 'Used on the pool', 'Bus', '']}
+          head={['Volume', 'Size', 'Used in pool', 'Bus', '']}
           rows={rows}
           empty="This VM has no disk. It can still boot from a CD/DVD image."
         />

@@ -17,7 +17,7 @@ export function DriversRow({ vm }: { vm: Tagged<Vm> }) {
       value={present === '' ? 'None' : (isos.find(iso => iso.id === present)?.name ?? 'An image')}
       draft={{ imageId: present }}
       fields={(draft, set) => (
-        <Field label="Driver CD" hint="A second CD drive, such as for virtio-win.iso.">
+        <Field label="Driver CD" hint="A second CD drive, for example for virtio-win.iso.">
           <Select
             options={[{ value: '', label: 'None' }, ...isos.map(iso => ({ value: iso.id, label: iso.name }))]}
             value={draft.imageId}

@@ -54,7 +54,7 @@ export function EditNic({ vm, nic, onClose }: { vm: Vm; nic: VmNic; onClose: () 
             onChange={setNetworkId}
           />
         </Field>
-        <Field label="Model" hint="A running VM gets another model with its next restart.">
+        <Field label="Model" hint="On a running VM, a new model takes effect at the next restart.">
           <Select options={MODEL_OPTIONS} value={model} onChange={setModel} />
         </Field>
         <FormError error={save.error} />

@@ -19,7 +19,7 @@ export function HardwareTab({ vm }: { vm: Tagged<Vm> }) {
   return (
     <div className="flex flex-col gap-4 p-5">
       <PendingChanges vm={vm} />
-      <Card title="Processor and memory" padded={false}>
+      <Card title="CPU and memory" padded={false}>
         <ul>
           <ProcessorRow vm={vm} />
           <MemoryRow vm={vm} />
@@ -34,7 +34,7 @@ export function HardwareTab({ vm }: { vm: Tagged<Vm> }) {
           <ChevronRight aria-hidden className="size-3.5 text-ink-3 transition-transform group-open:rotate-90" />
           Advanced
           <span className="font-normal text-ink-3 max-sm:hidden">
-            USB and PCI devices, firmware, processor model, limits, TPM
+            USB and PCI devices, firmware, CPU model, limits, TPM
           </span>
         </summary>
         <ul className="border-t">

@@ -51,7 +51,7 @@ export function LimitDisk({ vm, disk, name, onClose }: Props) {
       size="sm"
       onClose={onClose}
       title={`Limit ${name}`}
-      description="Reads and writes together. An empty field is no limit. A burst may last a second."
+      description="Reads and writes combined. Leave a field empty for no limit. A burst lasts up to one second."
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

@@ -27,11 +27,11 @@ export function ProcessorOptions({ vm }: { vm: Tagged<Vm> }) {
     <>
       <SettingRow
         vm={vm}
-        label="Processor model"
+        label="CPU model"
         value={labelOf(CPU_MODELS, cpuModel)}
         draft={{ cpuModel }}
         fields={(draft, set) => (
-          <Field label="Processor model" hint={CPU_MODELS.find(({ value }) => value === draft.cpuModel)?.hint}>
+          <Field label="CPU model" hint={CPU_MODELS.find(({ value }) => value === draft.cpuModel)?.hint}>
             <Select options={CPU_MODELS} value={draft.cpuModel} onChange={value => set({ cpuModel: value })} />
           </Field>
         )}
@@ -73,7 +73,7 @@ export function ProcessorOptions({ vm }: { vm: Tagged<Vm> }) {
       />
       <SettingRow
         vm={vm}
-        label="Processor time"
+        label="CPU scheduling"
         value={`${labelOf(CPU_PRIORITIES, cpuPriority)} priority, ${limit}`}
         draft={{ cpuPriority, percent: String(cpuLimitPercent) }}
         fields={(draft, set) => (
@@ -85,7 +85,7 @@ export function ProcessorOptions({ vm }: { vm: Tagged<Vm> }) {
                 onChange={value => set({ cpuPriority: value })}
               />
             </Field>
-            <Field label="Limit" hint="Share of the VM’s CPUs. 100 is no limit.">
+            <Field label="Limit" hint="Share of the VM’s CPUs. 100 means no limit.">
               <Input
                 inputMode="numeric"
                 suffix="%"
@@ -120,7 +120,7 @@ export function SecurityOptions({ vm }: { vm: Tagged<Vm> }) {
           <>
             <Switch
               label="TPM 2.0"
-              hint="Stores keys of the guest, such as those of BitLocker. Windows 11 requires it."
+              hint="Stores guest keys, such as BitLocker’s. Required by Windows 11."
               checked={draft.tpm}
               onChange={value => set({ tpm: value })}
             />
@@ -145,7 +145,7 @@ export function SecurityOptions({ vm }: { vm: Tagged<Vm> }) {
         value={labelOf(RESOLUTIONS, resolution)}
         draft={{ resolution }}
         fields={(draft, set) => (
-          <Field label="Resolution" hint="Preferred by the display. Most guests use it automatically.">
+          <Field label="Resolution" hint="The display’s preferred resolution. Most guests use it automatically.">
             <Select options={RESOLUTIONS} value={draft.resolution} onChange={value => set({ resolution: value })} />
           </Field>
         )}
@@ -159,7 +159,7 @@ export function SecurityOptions({ vm }: { vm: Tagged<Vm> }) {
         fields={(draft, set) => (
           <Switch
             label="Share the clipboard"
-            hint="For text. Needs spice-vdagent on the guest’s desktop. Snapshots cannot include memory then."
+            hint="Text only. Requires spice-vdagent on the guest desktop. Snapshots then cannot include memory."
             checked={draft.clipboard}
             onChange={value => set({ clipboard: value })}
           />

@@ -34,7 +34,8 @@ function PciChoice({ vm, chosen, onChange }: ChoiceProps) {
       <legend className="mb-1 text-xs text-ink-3">
         {groups.length === 0
           ? `${vm.state.hostName} cannot pass devices through to VMs. Enable VT-d or AMD-Vi (IOMMU) in its firmware.`
-          : 'The host cannot use a device while the VM is on. Devices in one IOMMU group can only be given together.'}
+          : 'The host cannot use a device while the VM is running. Devices in the same IOMMU group must be passed ' +
+            'through together.'}
       </legend>
       {groups.map(({ id, devices, usedBy }) => {
         const addresses = devices.map(({ address }) => address)
@@ -55,7 +56,7 @@ function PciChoice({ vm, chosen, onChange }: ChoiceProps) {
         <Checkbox
           key={address}
           label={address}
-          hint="No longer in the host"
+          hint="No longer present in the host"
           checked
           onChange={() => onChange(chosen.filter(each => each !== address))}
         />

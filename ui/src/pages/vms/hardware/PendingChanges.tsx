@@ -31,7 +31,7 @@ export function PendingChanges({ vm }: { vm: Vm }) {
           </li>
         ))}
       </ul>
-      A reboot from within the guest is not enough.
+      Rebooting the guest is not enough.
     </Notice>
   )
 }

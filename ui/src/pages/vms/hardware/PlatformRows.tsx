@@ -25,11 +25,11 @@ export function PlatformRows({ vm }: { vm: Tagged<Vm> }) {
     <>
       <SettingRow
         vm={vm}
-        label="Guest system"
+        label="Guest OS"
         value={GUESTS[guestType].label}
         draft={{ guestType }}
         fields={(draft, set) => (
-          <Field label="Guest system" hint="Sets the hardware clock: local time for Windows, UTC for others.">
+          <Field label="Guest OS" hint="Sets the hardware clock: local time for Windows, UTC for others.">
             <Select options={GUEST_TYPES} value={draft.guestType} onChange={value => set({ guestType: value })} />
           </Field>
         )}
@@ -41,7 +41,7 @@ export function PlatformRows({ vm }: { vm: Tagged<Vm> }) {
         value={firmware === 'uefi' ? 'UEFI' : 'BIOS'}
         draft={{ firmware }}
         fields={(draft, set) => (
-          <Field label="Firmware" hint="An installed system usually boots only with the one it was installed with.">
+          <Field label="Firmware" hint="An installed OS usually boots only with the firmware it was installed with.">
             <Select options={FIRMWARES} value={draft.firmware} onChange={value => set({ firmware: value })} />
           </Field>
         )}
@@ -55,7 +55,7 @@ export function PlatformRows({ vm }: { vm: Tagged<Vm> }) {
         fields={(draft, set) => (
           <Switch
             label="Hardware virtualisation"
-            hint="Off emulates the processor: slow, but it works on any host."
+            hint="When off, the CPU is emulated: slow, but works on any host."
             checked={draft.hardwareVirtualisation}
             onChange={value => set({ hardwareVirtualisation: value })}
           />

@@ -9,14 +9,14 @@ import { CPU_PROBLEM, MEMORY_PROBLEM } from '../create/validate.ts'
 import { MemoryInput } from '../SizeFields.tsx'
 import { SettingRow } from './SettingRow.tsx'
 
-const MAXIMUM_HINT = 'Up to this value without a restart. Changing the maximum needs one.'
+const MAXIMUM_HINT = 'The VM can grow to this value without a restart. Changing the maximum requires a restart.'
 
 export function ProcessorRow({ vm }: { vm: Tagged<Vm> }) {
   const { cpus, maxCpus = cpus } = vm.config
   return (
     <SettingRow
       vm={vm}
-      label="Processor"
+      label="CPU"
       value={
         <>
           {plural(cpus, 'CPU')}{' '}

@@ -42,7 +42,7 @@ function UsbChoice({ vm, chosen, onChange }: ChoiceProps) {
   return (
     <fieldset className="flex flex-col gap-2">
       <legend className="mb-1 text-xs text-ink-3">
-        Plugged into {vm.state.hostName}, which cannot use them as long as the VM does.
+        Plugged into {vm.state.hostName}, which cannot use them while the VM does.
       </legend>
       {ids.map(id => (
         <Checkbox

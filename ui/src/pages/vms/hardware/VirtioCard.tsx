@@ -42,7 +42,7 @@ function Offer({ vm }: { vm: Vm }) {
       <p className="text-ink-2">
         {vm.config.disks.some(disk => disk.temporary)
           ? 'Install the drivers from the CD in the guest. When it shows the temporary 1 GiB disk, switch to VirtIO.'
-          : 'This VM has emulated disks or network adapters. VirtIO devices are faster, and use less processor time.'}
+          : 'This VM has emulated disks or network adapters. VirtIO devices are faster and use less CPU time.'}
       </p>
       {dialog === 'prepare' && <PrepareVirtio vm={vm} onClose={() => setDialog(null)} />}
       {dialog === 'switch' && <SwitchToVirtio vm={vm} onClose={() => setDialog(null)} />}
@@ -55,10 +55,10 @@ function WayBack({ vm, before }: { vm: Vm; before: Snapshot }) {
   const undo = useAction({
     title: `Switch ${vm.name} back`,
     run: () => vmApi.undoVirtio(vm.id, before.id),
-    done: `${vm.name} has its former devices again`,
+    done: `${vm.name} was switched back to its previous devices`,
     refresh: [['vms']],
   })
-  const whileOn = isOn(vm) ? 'Not possible: it is on; shut it down or stop it first' : undefined
+  const whileOn = isOn(vm) ? 'Shut down or stop the VM first' : undefined
   return (
     <Card
       title="VirtIO"

@@ -18,4 +18,6 @@ export const MODEL_OPTIONS = optionsOf(NIC_MODELS)
 
 /** What a user should know before choosing a bus. */
 export const busHint = (bus: VmDisk['bus']): string | undefined =>
-  bus === 'nvme' ? 'A VM with an NVMe disk cannot migrate live, and its snapshots cannot include memory.' : undefined
+  bus === 'nvme'
+    ? 'A VM with an NVMe disk cannot be live-migrated, and its snapshots cannot include memory.'
+    : undefined

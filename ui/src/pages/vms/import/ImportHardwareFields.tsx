@@ -27,7 +27,7 @@ type Props = {
 export function ImportHardwareFields({ preview, choices, onChange }: Props) {
   return (
     <div className="grid grid-cols-2 gap-4">
-      <Field label="Guest type">
+      <Field label="Guest OS">
         <Select
           options={GUEST_TYPES}
           value={choices.guestType ?? preview.guestType}

@@ -163,7 +163,7 @@ export function ImportVmDialog({ exported, onClose }: Props) {
           <PoolField content="images" value={poolId} onChange={setPoolId} />
           <ImportIdentityFields preview={preview} choices={choices} onChange={choose} />
           {hasManifest && <Switch label="Verify the manifest" checked={verifyManifest} onChange={setVerifyManifest} />}
-          <Switch label="Start it when it is imported" checked={start} onChange={setStart} />
+          <Switch label="Start after import" checked={start} onChange={setStart} />
           <FormError error={download.error ?? draft.error} />
         </form>
         <ImportReportView report={preview.report} isStale={draft.isStale} />

@@ -26,7 +26,7 @@ export function ImportVmFromUrl({ onFound, onClose }: { onFound: (found: Exporte
       }),
     quiet: true,
   })
-  const reason = /^https?:\/\/./i.test(url) ? null : 'Enter an address that begins with https:// or http://'
+  const reason = /^https?:\/\/./i.test(url) ? null : 'Enter a URL that begins with https:// or http://'
   const submit = (event: FormEvent) => {
     event.preventDefault()
     if (reason === null) read.mutate()
@@ -36,7 +36,7 @@ export function ImportVmFromUrl({ onFound, onClose }: { onFound: (found: Exporte
       open
       onClose={onClose}
       title="Import VM from URL"
-      description="The host downloads the file. You can close this window as soon as it has begun."
+      description="The host downloads the file. You can close this window once the download has started."
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
@@ -56,7 +56,7 @@ export function ImportVmFromUrl({ onFound, onClose }: { onFound: (found: Exporte
             onChange={event => setText(event.target.value)}
           />
         </Field>
-        <Field label="Checksum" hint="SHA-256 or SHA-512. If empty, the host looks for a list beside the file.">
+        <Field label="Checksum" hint="SHA-256 or SHA-512. If empty, the host looks for a checksum file next to it.">
           <Input value={checksum} onChange={event => setChecksum(event.target.value)} autoComplete="off" />
         </Field>
         <FormError error={read.error} />

@@ -40,9 +40,9 @@ function HostChoice({
           label: 'Choose automatically',
           description:
             isSingle && best
-              ? `The least used host that can take it: ${best}`
-              : 'The least used host that can take each',
-          ...(automatic.able.length === 0 && { disabledReason: 'No host can take it now' }),
+              ? `Least loaded host with capacity: ${best}`
+              : 'Least loaded host with capacity for each VM',
+          ...(automatic.able.length === 0 && { disabledReason: 'No host is eligible at the moment' }),
         },
         ...hostsFor(candidates).map(({ id, name, problem }) => ({
           value: id,
@@ -64,7 +64,7 @@ function Disks({ plan, onChange }: { plan: MovePlan; onChange: (poolId: string) 
   return (
     <Field
       label="Pool for the disks"
-      hint={`${plural(plan.copiedDisks, 'disk')} with ${formatBytes(plan.copiedBytes)} in use will be copied to it, then deleted on the old host.`}
+      hint={`${plural(plan.copiedDisks, 'disk')} with ${formatBytes(plan.copiedBytes)} in use will be copied to it, then deleted from the source host.`}
     >
       <Select
         options={plan.pools.map(({ id, name, availableBytes }) => ({
@@ -99,7 +99,9 @@ export function MoveToHost({
   const plan = planMove(candidates ?? [], choice)
   const what = vms.length === 1 ? (vms[0]?.name ?? '') : plural(vms.length, 'VM')
   const noPool =
-    plan.copiedDisks > 0 && plan.poolId === null ? 'They reach no pool in common: move them one by one' : null
+    plan.copiedDisks > 0 && plan.poolId === null
+      ? 'They have no target pool in common: migrate them one at a time'
+      : null
   const reason = candidates === undefined ? 'Loading' : plan.able.length === 0 ? 'Not possible now' : noPool
   const submit = (event: FormEvent) => {
     event.preventDefault()
@@ -109,12 +111,12 @@ export function MoveToHost({
     <Modal
       open
       onClose={onClose}
-      title={`Move ${what} to another host`}
+      title={`Migrate ${what}`}
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
           <Button type="submit" form={formId} variant="primary" busy={move.isPending} disabledReason={reason}>
-            {plan.shutDown.length > 0 ? 'Shut down and move' : 'Move'}
+            {plan.shutDown.length > 0 ? 'Shut down and migrate' : 'Migrate'}
           </Button>
         </>
       }
@@ -122,7 +124,7 @@ export function MoveToHost({
       <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
         {candidates === undefined && !error && (
           <p className="flex items-center gap-2 text-ink-2">
-            <Spinner /> Looking for hosts that can take {vms.length === 1 ? 'it' : 'them'}
+            <Spinner /> Checking which hosts can run {vms.length === 1 ? 'it' : 'them'}
           </p>
         )}
         {candidates !== undefined && (
@@ -139,7 +141,7 @@ export function MoveToHost({
             <UnencryptedNotice volumeIds={volumeIdsOf(vms)} poolId={plan.poolId} />
             <RunningVms plan={plan} />
             {plan.able.length > plan.live.length + plan.shutDown.length && (
-              <Checkbox label="Start after the move" checked={start} onChange={setStart} />
+              <Checkbox label="Start after migration" checked={start} onChange={setStart} />
             )}
           </>
         )}

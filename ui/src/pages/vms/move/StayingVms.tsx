@@ -10,14 +10,14 @@ export function StayingVms({ candidates, stays }: { candidates: readonly Candida
     const { problem } = only.options
     if (problem === null) return null
     return (
-      <Notice tone="warn" title={`${only.vm.name} cannot move`}>
+      <Notice tone="warn" title={`${only.vm.name} cannot be migrated`}>
         {problem}
       </Notice>
     )
   }
   if (stays.length === 0) return null
   return (
-    <Notice tone="warn" title={`${stays.length} of ${candidates.length} stay where they are`}>
+    <Notice tone="warn" title={`${stays.length} of ${candidates.length} cannot be migrated`}>
       <ul className="flex flex-col gap-1">
         {stays.slice(0, SHOWN).map(({ name, reason }) => (
           <li key={name}>

@@ -55,7 +55,7 @@ it('names the reason for each VM that stays', () => {
   expect(able.map(({ vm }) => vm.name)).toEqual(['runs'])
   expect(stays.map(({ reason }) => reason)).toEqual([
     'It uses devices of its host.',
-    'It is there already.',
+    'It is already on this host.',
     'Not possible: it is on; shut it down first',
   ])
 })

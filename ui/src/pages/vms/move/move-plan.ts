@@ -32,11 +32,11 @@ function whyItStays({ vm, options }: Candidate, hostId: string | null): string |
   if (options.problem !== null) return options.problem
   const notNow = whyNotMove(vm)
   if (notNow !== undefined) return notNow
-  if (vm.state.hostId === hostId) return 'It is there already.'
+  if (vm.state.hostId === hostId) return 'It is already on this host.'
   if (hostId === null && options.bestHostId === null)
     return options.hosts.flatMap(({ problem }) => problem ?? []).join(' ') || 'There is no other host.'
   const host = options.hosts.find(({ id }) => id === (hostId ?? options.bestHostId))
-  return host === undefined ? 'The host is not there any more.' : host.problem
+  return host === undefined ? 'The host no longer exists.' : host.problem
 }
 
 /** Why a running VM has to be shut down for the move; null when it can run on, or is off. */
@@ -45,7 +45,7 @@ function whyShutDown({ vm, options }: Candidate, hostId: string | null): string 
   const host = options.hosts.find(({ id }) => id === (hostId ?? options.bestHostId))
   const reasons = [options.liveProblem, host?.liveProblem]
   // Hosts with an earlier version do not know these fields.
-  return reasons.includes(undefined) ? 'Its host has an older version.' : (reasons.find(reason => reason) ?? null)
+  return reasons.includes(undefined) ? 'Its host runs an older version.' : (reasons.find(reason => reason) ?? null)
 }
 
 export function planMove(candidates: readonly Candidate[], { hostId, poolId }: Choice): MovePlan {

@@ -35,7 +35,7 @@ export function useCandidates(vms: readonly Vm[]) {
 /** Moves VMs one after another: the placement of each considers those before it. */
 export function useMove(onDone: () => void) {
   return useAction({
-    title: 'Move',
+    title: 'Migrate',
     run: async ({
       plan: { able, live, poolId },
       hostId,

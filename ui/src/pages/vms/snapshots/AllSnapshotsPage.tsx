@@ -52,7 +52,7 @@ export function AllSnapshotsPage() {
         initialSort={{ id: 'taken', desc: false }}
         empty={
           <EmptyState icon={<Camera />} title="No snapshots">
-            Take them on the page of a virtual machine, or of several in the list.
+            Take a snapshot on a virtual machine’s page, or select several VMs in the list.
           </EmptyState>
         }
       />

@@ -52,7 +52,7 @@ export function EditSchedule({
       size="sm"
       onClose={onClose}
       title={`Snapshot schedule of ${vm.name}`}
-      description="Snapshots are taken on schedule, also while the VM runs. If some were missed while the host was off, one is taken as soon as it is back."
+      description="Snapshots are taken on schedule, even while the VM is running. If any were missed while the host was off, one is taken as soon as it is back."
       footer={
         <>
           {present.config !== null && (
@@ -79,14 +79,14 @@ export function EditSchedule({
         />
         <Field
           label="Snapshots to keep"
-          hint="Older scheduled snapshots are deleted. Each takes the space of what was changed since."
+          hint="Older scheduled snapshots are deleted. Each one uses space for the data changed since it was taken."
           error={errors.keep && 'Keep 1 to 50 snapshots.'}
         >
           <Input type="number" min={1} max={50} value={keep} onChange={event => setKeep(event.target.value)} />
         </Field>
         <Checkbox
           label="Quiesce the file systems"
-          hint="The guest agent writes all data to the disks first. Needs qemu-guest-agent in the guest."
+          hint="The guest agent flushes all data to disk first. Requires qemu-guest-agent in the guest."
           checked={draft.quiesce}
           onChange={quiesce => set({ quiesce })}
         />

@@ -43,7 +43,7 @@ export function EditSnapshot({ vm, snapshot, onClose }: { vm: Vm; snapshot: Snap
       <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
         <Field
           label="Name"
-          {...(snapshot.config.scheduled ? { hint: 'The schedule does not delete it once it is renamed.' } : {})}
+          {...(snapshot.config.scheduled ? { hint: 'Once renamed, it is no longer deleted by the schedule.' } : {})}
         >
           <Input value={name} maxLength={100} onChange={event => setName(event.target.value)} />
         </Field>

@@ -12,7 +12,7 @@ import { snapshotApi } from './snapshot-api.ts'
 
 /** The effect on a VM that is on. */
 function consequence(vm: Vm, snapshot: Snapshot): string {
-  if (snapshot.config.memory) return 'The guest continues where it was at that moment.'
+  if (snapshot.config.memory) return 'The guest resumes from the moment of the snapshot.'
   return isOn(vm) ? 'The VM is stopped and started again.' : 'The VM stays off.'
 }
 
@@ -34,7 +34,7 @@ export function RevertSnapshot({ vm, snapshot, onClose }: { vm: Vm; snapshot: Sn
       role="alertdialog"
       onClose={onClose}
       title={`Revert to ${snapshot.name}?`}
-      description={`Disks and hardware settings go back to that state. ${consequence(vm, snapshot)}`}
+      description={`Disks and hardware settings are reverted to that state. ${consequence(vm, snapshot)}`}
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

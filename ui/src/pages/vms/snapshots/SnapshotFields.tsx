@@ -26,14 +26,14 @@ export function SnapshotFields({ draft, onChange, isOn, errors = {} }: Props) {
         <>
           <Checkbox
             label="Include memory"
-            hint="Reverting continues where the guest is now, without a restart. Takes longer, and as much space as the guest uses memory, on the system disk of the host."
+            hint="Reverting resumes the running guest without a reboot. Takes longer, and stores the guest’s used memory on the host’s system disk."
             checked={draft.memory}
             onChange={memory => set({ memory })}
           />
           {!draft.memory && (
             <Checkbox
               label="Quiesce the file systems"
-              hint="The guest agent writes all data to the disks first. Needs qemu-guest-agent in the guest."
+              hint="The guest agent flushes all data to disk first. Requires qemu-guest-agent in the guest."
               checked={draft.quiesce}
               onChange={quiesce => set({ quiesce })}
             />

@@ -30,7 +30,7 @@ type Panel = { kind: 'take' } | { kind: 'edit' | 'revert' | 'clone'; snapshot: S
 
 const UNFINISHED = {
   creating: 'Being taken',
-  deleting: 'Not deleted completely',
+  deleting: 'Partially deleted',
 } as const
 
 function SnapshotRow({ vm, snapshot, onOpen }: { vm: Vm; snapshot: Snapshot; onOpen: (panel: Panel) => void }) {
@@ -64,14 +64,14 @@ function SnapshotRow({ vm, snapshot, onOpen }: { vm: Vm; snapshot: Snapshot; onO
         size="sm"
         label={`Revert to ${name}`}
         icon={<History />}
-        disabledReason={denied ?? whyNot('revert', vm) ?? (isReady ? null : 'Not possible: it is not complete')}
+        disabledReason={denied ?? whyNot('revert', vm) ?? (isReady ? null : 'The snapshot is incomplete')}
         onClick={() => onOpen({ kind: 'revert', snapshot })}
       />
       <IconButton
         size="sm"
         label={`Clone from ${name}`}
         icon={<Copy />}
-        disabledReason={denied ?? whyNot('snapshot', vm) ?? (isReady ? null : 'Not possible: it is not complete')}
+        disabledReason={denied ?? whyNot('snapshot', vm) ?? (isReady ? null : 'The snapshot is incomplete')}
         onClick={() => onOpen({ kind: 'clone', snapshot })}
       />
       <IconButton
@@ -103,7 +103,7 @@ function Tree({ vm, list, onOpen }: { vm: Vm; list: SnapshotList; onOpen: (panel
           style={{ paddingLeft: `${1 + depth * 1.5}rem` }}
         >
           {snapshot === null ? (
-            <span className="font-medium text-accent">Now: the current state</span>
+            <span className="font-medium text-accent">Current state</span>
           ) : (
             <SnapshotRow vm={vm} snapshot={snapshot} onOpen={onOpen} />
           )}
@@ -130,14 +130,14 @@ export function SnapshotsTab({ vm }: { vm: Vm }) {
         {list => (
           <>
             {list.items.length >= LIMITS.snapshots.many && (
-              <Notice tone="warn" title={`${list.items.length} snapshots slow the disks down`}>
-                Reads have to look through all of them. Delete those that are not needed.
+              <Notice tone="warn" title={`${list.items.length} snapshots slow down the disks`}>
+                Reads must pass through the whole snapshot chain. Delete the snapshots you no longer need.
               </Notice>
             )}
             {list.items.length === 0 ? (
               <EmptyState icon={<Camera />} title="No snapshots" actions={take}>
-                Take one before an update or a risky change, and go back to it if something goes wrong. A snapshot is no
-                backup: it is lost with the disks of this host.
+                Take one before an update or a risky change, and revert to it if something goes wrong. A snapshot is not
+                a backup: it is lost if the VM’s storage fails.
               </EmptyState>
             ) : (
               <Card title="Snapshots" padded={false} actions={take}>

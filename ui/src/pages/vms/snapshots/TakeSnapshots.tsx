@@ -30,7 +30,7 @@ export function TakeSnapshots({ vms, skipped, onClose, onTake }: Props) {
       size="sm"
       onClose={onClose}
       title={`Take a snapshot of ${plural(vms.length, 'VM')}`}
-      description="Each VM gets a snapshot of its own with this name."
+      description="Each VM gets its own snapshot with this name."
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

@@ -37,7 +37,7 @@ function WhenOn({ vm, children }: { vm: Vm; children: ReactNode }) {
         </Button>
       }
     >
-      Its console appears here as soon as it runs.
+      Its console appears here as soon as it is running.
     </EmptyState>
   )
 }

@@ -12,7 +12,7 @@ export function CustomisationNotice({ vm }: { vm: Tagged<Vm> }) {
   const connect = useAction({
     title: `Connect ${vm.name}`,
     run: () => vmApi.update(vm.id, { customisation: null }, vm.etag),
-    done: `${vm.name} is connected with the identity of its original`,
+    done: `${vm.name} is connected with the identity of its source VM`,
     refresh: [['vms']],
   })
   if (vm.config.customisation === undefined) return null
@@ -20,11 +20,11 @@ export function CustomisationNotice({ vm }: { vm: Tagged<Vm> }) {
     <Notice tone="info" title="This clone does not have its own identity yet">
       <div className="flex flex-col items-start gap-2">
         <span>
-          The guest agent sets its host name, machine ID and SSH host keys when it starts for the first time, and
-          restarts the guest. Its network adapters are disconnected until then.
+          The guest agent sets its host name, machine ID and SSH host keys on first start, then reboots the guest. Its
+          network adapters are disconnected until then.
         </span>
         <Button size="sm" disabledReason={denied} busy={connect.isPending} onClick={() => connect.mutate()}>
-          Connect with the identity of the original
+          Connect with the identity of the source VM
         </Button>
       </div>
     </Notice>

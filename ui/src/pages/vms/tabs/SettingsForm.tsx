@@ -59,9 +59,9 @@ export function SettingsForm({ draft, onChange, errors, locked, hasHighAvailabil
       {draft.autostart && (
         <div className="grid gap-4 sm:grid-cols-2">
           <Field
-            label="Position"
+            label="Start order"
             error={errors.startPosition}
-            hint="1 starts first and is shut down last. Without one, it starts after all others."
+            hint="1 starts first and shuts down last. If empty, the VM starts after all others."
           >
             <Input
               type="number"
@@ -72,9 +72,9 @@ export function SettingsForm({ draft, onChange, errors, locked, hasHighAvailabil
           </Field>
           {draft.startPosition !== '' && (
             <Field
-              label="Seconds until the next one"
+              label="Delay before the next VM (seconds)"
               error={errors.startDelay}
-              hint="For a service that others need when they start."
+              hint="For a service that other VMs need when they start."
             >
               <Input
                 type="number"
@@ -88,8 +88,8 @@ export function SettingsForm({ draft, onChange, errors, locked, hasHighAvailabil
       )}
       {hasHighAvailability && (
         <Switch
-          label="Start on another host when this one fails"
-          hint="Its disks have to be in shared pools."
+          label="Restart on another host if this one fails"
+          hint="Its disks must be in shared pools."
           checked={draft.restartElsewhere}
           disabled={locked.all !== null}
           onChange={restartElsewhere => onChange({ restartElsewhere })}
@@ -97,7 +97,7 @@ export function SettingsForm({ draft, onChange, errors, locked, hasHighAvailabil
       )}
       <Switch
         label="Protect against deletion"
-        hint="It can be deleted when this is off again."
+        hint="The VM cannot be deleted until you turn this off."
         checked={draft.protected}
         disabled={locked.all !== null}
         onChange={isProtected => onChange({ protected: isProtected })}

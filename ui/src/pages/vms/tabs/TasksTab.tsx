@@ -12,7 +12,7 @@ export function TasksTab({ vm }: { vm: Vm }) {
     <QueryState query={query} what="the tasks">
       {tasks =>
         tasks.length === 0 ? (
-          <EmptyState title="No tasks yet">Starting, stopping and changing it is listed here.</EmptyState>
+          <EmptyState title="No tasks yet">Starts, stops and changes of this VM are listed here.</EmptyState>
         ) : (
           <ul>
             {tasks.map(task => (

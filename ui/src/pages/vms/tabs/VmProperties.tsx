@@ -35,7 +35,7 @@ export function VmProperties({ vm }: { vm: Vm }) {
       <PropertiesTable
         columns={2}
         items={[
-          { label: 'Processor', value: cpus },
+          { label: 'CPU', value: cpus },
           { label: 'Memory', value: memory },
           {
             label: 'IP addresses',
@@ -51,11 +51,11 @@ export function VmProperties({ vm }: { vm: Vm }) {
             : {
                 label: 'High availability',
                 value: state.highAvailability.protected
-                  ? 'Starts on another host when this one fails'
+                  ? 'Restarts on another host if this one fails'
                   : `Not protected. ${state.highAvailability.reason}`,
               },
           { label: 'Created', value: <Ago at={vm.createdAt} /> },
-          { label: 'Identifier', value: <CopyText text={vm.id} label="identifier" /> },
+          { label: 'ID', value: <CopyText text={vm.id} label="identifier" /> },
           config.biosUuid === undefined
             ? null
             : { label: 'BIOS UUID', value: <CopyText text={config.biosUuid} label="BIOS UUID" /> },
