@@ -27,27 +27,27 @@ beforeAll(async () => {
 })
 afterAll(() => bravo?.stop())
 
-it('a placement rule says how it is violated', async () => {
+it('an affinity rule says how it is violated', async () => {
   const { page } = at.visitor
   await page.goto('/cluster')
   const card = page.getByRole('region', { name: 'Affinity rules', exact: true })
   await card.getByRole('button', { name: 'Create rule' }).click()
   const dialog = page.getByRole('dialog')
   await dialog.getByLabel('Name').fill('Web servers')
+  const picker = dialog.getByRole('combobox', { name: 'Virtual machines' })
+  await picker.focus()
+  // The second name is typed right after the first choice, into whatever has the focus.
   for (const name of ['web-1', 'web-2']) {
-    // What is typed while the field resets itself after the previous choice is lost.
-    const choose = async () => {
-      await dialog.getByRole('combobox', { name: 'Virtual machines' }).fill(name)
-      await page.getByRole('option', { name }).click({ timeout: 3_000 })
-      return true
-    }
-    await until(`${name} is chosen`, choose, soon)
+    await page.keyboard.type(name)
+    await page.getByRole('option', { name }).click()
   }
+  await dialog.getByRole('button', { name: 'Remove web-2' }).waitFor()
+  expect(await picker.inputValue()).toBe('')
   expect(await at.visitor.accessibilityFindings()).toEqual([])
-  await at.visitor.screenshot('a new placement rule')
+  await at.visitor.screenshot('a new affinity rule')
   await dialog.getByRole('button', { name: 'Create' }).click()
   await card.getByText('web-1 and web-2 are on the same host: alpha. Move them to different hosts.').waitFor()
-  await at.visitor.screenshot('a violated placement rule')
+  await at.visitor.screenshot('a violated affinity rule')
 }, 120_000)
 
 it('a recommended move is applied, and fulfils the rule', async () => {

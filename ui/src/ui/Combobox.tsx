@@ -13,6 +13,8 @@ type Props = {
   onChange: (value: string | null) => void
   placeholder?: string
   emptyText?: string
+  /** Empties the field after each choice and keeps the focus in it, for choosing several items in a row. */
+  clearOnSelect?: boolean
   'aria-label'?: string
 }
 
@@ -31,7 +33,9 @@ function useUnchanged(values: readonly string[]): readonly string[] {
  * A select with a filter, for long lists. Base UI only gets the values as strings: pages create their items at every
  * render, and it would treat a new object as a new selection and replace the text being typed.
  */
-export function Combobox({ items, value, onChange, placeholder, emptyText = 'No results.', ...rest }: Props) {
+export function Combobox(props: Props) {
+  const { items, value, onChange, placeholder, emptyText = 'No results.', clearOnSelect, ...rest } = props
+  const [query, setQuery] = useState('')
   const field = useFieldProps()
   const values = useUnchanged(items.map(item => item.value))
   const byValue = new Map(items.map(item => [item.value, item]))
@@ -41,6 +45,10 @@ export function Combobox({ items, value, onChange, placeholder, emptyText = 'No 
       limit={LIMIT}
       value={value}
       onValueChange={onChange}
+      {...(clearOnSelect && {
+        inputValue: query,
+        onInputValueChange: (text, { reason }) => setQuery(reason === 'item-press' ? '' : text),
+      })}
       itemToStringLabel={(each: string) => byValue.get(each)?.label ?? ''}
     >
       <div className="relative">

@@ -19,8 +19,7 @@ export function VmPicker({ value, onChange }: Props) {
     <div className="flex flex-col gap-1.5">
       <Field label="Virtual machines">
         <Combobox
-          // An empty field after each choice.
-          key={value.length}
+          clearOnSelect
           items={items}
           value={null}
           placeholder="Choose a virtual machine"
