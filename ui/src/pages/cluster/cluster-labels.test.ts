@@ -17,9 +17,9 @@ const cluster = (count: number, voters: number, down: number[] = []) => ({
 test("the effect of a host's failure depends on the number of voting hosts", () => {
   expect(failureText(cluster(1, 1))).toMatch(/Add hosts/)
   expect(failureText(cluster(2, 1))).toMatch(/^If host-1 fails, the cluster loses quorum/)
-  expect(failureText(cluster(3, 3))).toMatch(/Any one host/)
-  expect(failureText(cluster(4, 3))).toMatch(/Any one host/)
-  expect(failureText(cluster(7, 5))).toMatch(/Any 2 hosts/)
+  expect(failureText(cluster(3, 3))).toMatch(/any one host/)
+  expect(failureText(cluster(4, 3))).toMatch(/any one host/)
+  expect(failureText(cluster(7, 5))).toMatch(/any 2 hosts/)
   expect(failureText(cluster(3, 2))).toMatch(/^If host-1 or host-2 fails.*fewer than three voting hosts/)
 })
 

@@ -18,5 +18,5 @@ it.each([
   [state([]), null],
   [state(['a']), 'In use by a: eject it there first'],
   [state(['a', 'b', 'c', 'd', 'e']), 'In use by a, b, c and 2 more: eject it there first'],
-  [state([], 't'), 'A task is in progress on this image'],
+  [state([], 't'), 'A task is in progress'],
 ])('%# says who keeps an image', (image, reason) => expect(whyNotDelete(image)).toBe(reason))

@@ -28,7 +28,7 @@ export const imageApi = {
 /** Why an image cannot be deleted, naming its users; null when it can. */
 export function whyNotDelete(image: Pick<Image, 'state'>): string | null {
   const { usedBy, taskId } = image.state
-  if (taskId !== null) return 'A task is in progress on this image'
+  if (taskId !== null) return 'A task is in progress'
   if (usedBy.length === 0) return null
   const names = usedBy.slice(0, 3).map(user => user.name)
   const more = usedBy.length > 3 ? ` and ${usedBy.length - 3} more` : ''

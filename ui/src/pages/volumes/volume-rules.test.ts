@@ -34,15 +34,15 @@ const vm = (power: Vm['state']['power']): Pick<Vm, 'name' | 'state'> => ({
 
 it('deletes a volume only when no VM uses it', () => {
   expect(whyTaken(volume())).toBeNull()
-  expect(whyTaken(volume({ attachedTo: { kind: 'vms', id: '1', name: 'web' } }))).toMatch(/belongs to web/)
+  expect(whyTaken(volume({ attachedTo: { kind: 'vms', id: '1', name: 'web' } }))).toMatch(/attached to web/)
   expect(whyTaken(volume({ phase: 'creating' }))).toMatch(/being created/)
-  expect(whyTaken(volume({ taskId: 't' }))).toMatch(/a task/)
+  expect(whyTaken(volume({ taskId: 't' }))).toMatch(/A task/)
 })
 
 it('also deletes incomplete ones, unless a task uses them', () => {
   expect(whyNotDelete(volume({ phase: 'creating' }))).toBeNull()
   expect(whyNotDelete(volume({ phase: 'creating', taskId: 't' }))).toMatch(/being created/)
-  expect(whyNotDelete(volume({ attachedTo: { kind: 'vms', id: '1', name: 'web' } }))).toMatch(/belongs to web/)
+  expect(whyNotDelete(volume({ attachedTo: { kind: 'vms', id: '1', name: 'web' } }))).toMatch(/attached to web/)
 })
 
 it('grows a volume only while its VM is off', () => {

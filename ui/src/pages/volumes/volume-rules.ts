@@ -5,7 +5,7 @@ import type { Pool, Vm, Volume } from '../../api/types.ts'
 export function whyBusy({ state }: Pick<Volume, 'state'>): string | null {
   if (state.phase === 'creating') return 'It is still being created'
   if (state.phase === 'deleting') return 'It is being deleted'
-  return state.taskId === null ? null : 'A task is in progress on this image'
+  return state.taskId === null ? null : 'A task is in progress'
 }
 
 /** Why a volume cannot be attached to a VM; null when it can. */
