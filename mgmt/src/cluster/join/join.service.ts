@@ -77,7 +77,9 @@ export function createJoinService(
   /** The plan for this host's records in the cluster of `there`. */
   const planner = async (there: Overview) => {
     const { name, version, level } = local.self()
-    const running = new Set((await guests().running(core.hostId)).map(({ id }) => id))
+    // A new host is often added the moment it responds, before its hypervisor has started.
+    const hasVms = (await local.records()).some(({ kind }) => kind === 'vms')
+    const running = new Set(hasVms ? (await guests().running(core.hostId)).map(({ id }) => id) : [])
     const obstacles = incompatibilities(
       { name: there.hostName, version: there.version, level: there.level, timeMs: Date.parse(there.time) },
       { id: core.hostId, name, version, level, timeMs: Date.now() },

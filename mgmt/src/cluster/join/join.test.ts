@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simulated-hosts.ts'
 
 let alpha: SimulatedHost
@@ -21,6 +21,9 @@ const votersOf = async (host: SimulatedHost) =>
   (await host.cluster()).members.flatMap(({ name, voter }) => (voter ? name : [])).sort()
 
 test('a new host is added with the code on its screen, and only with that', async () => {
+  // It has just booted, and its hypervisor is still starting.
+  const running = vi.spyOn(bravo.deps.features.vms.service, 'running').mockRejectedValue(new Error('not started'))
+  onTestFinished(() => running.mockRestore())
   const access = accessTo(bravo)
   const { status, body } = await alpha.api('POST', '/cluster/plans', access)
   expect([status, body]).toMatchObject([200, { host: { id: bravo.id, vms: 0 }, obstacles: [] }])
