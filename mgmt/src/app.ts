@@ -82,7 +82,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   })
 
   const routes: Routes[] = [
-    featureRoutes(deps.version),
+    featureRoutes(deps.version, deps.core.level),
     openApiRoutes(app),
     sessionRoutes(deps.auth),
     tokenRoutes(deps.tokens, core.events),

@@ -26,12 +26,10 @@ import {
   userStore,
 } from './auth/index.ts'
 import type { SetupPort } from './auth/setup.port.ts'
-import { openLocalMember, voterOf } from './cluster/index.ts'
+import { openLevels, openLocalMember, voterOf } from './cluster/index.ts'
 import type { Config } from './config.ts'
 import type { Core } from './core/api/ports.ts'
 import { createEventHub, type NumberedEventHub } from './core/events/index.ts'
-import { SUPPORTED_LEVEL } from './core/level/level.rules.ts'
-import { levelOf } from './core/level/level.ts'
 import { startServices } from './core/lib/start-services.ts'
 import { version } from './core/lib/version.ts'
 import { openMetricsArchive } from './core/metrics/archive.ts'
@@ -94,11 +92,20 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   if (self === undefined) throw new Error('the host driver knows no host')
   const local = await openLocalMember({ ...voterOf(config), hostId: self.id, store, hostStore, log })
   const owns = ({ hostId }: { hostId: string }) => hosts.some(host => host.id === hostId)
-  const level = levelOf(
-    () => SUPPORTED_LEVEL,
-    () => [],
-  )
-  const core = { store, hostStore, level, tasks, events, log, metrics, hostId: self.id, owns }
+  const closing = new AbortController()
+  const levels = await openLevels({
+    store,
+    hostStore,
+    hostId: self.id,
+    local,
+    hostName: () => hostName(),
+    onChange() {
+      for (const kind of ['members', 'hosts']) events.resource(kind, self.id, 'updated')
+    },
+    log,
+    signal: closing.signal,
+  })
+  const core = { store, hostStore, level: levels, tasks, events, log, metrics, hostId: self.id, owns }
   const hostName = (): string => features.hosts.service.hostName(core.hostId) || self.name || hostname()
   const throttle = createThrottle()
   const codeFile = setupCodeFile(join(config.stateDir, 'setup-code'))
@@ -123,6 +130,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     sim,
     hostName,
     local,
+    levels,
     setup,
     health: async () => await health.report(),
   }
@@ -131,7 +139,6 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
 
   const accounts = accountStore(store)
   const seed = await installerSeed(join(config.stateDir, 'seed.json'), log)
-  const closing = new AbortController()
   await accounts.follow(log, closing.signal)
   const users = userStore(store)
   await users.follow(log, closing.signal)

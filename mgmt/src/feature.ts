@@ -1,3 +1,4 @@
+import type { Levels } from './cluster/level/levels.ts'
 import type { SetupPort } from './auth/setup.port.ts'
 import type { ClusterPort, NeighbourPort, PeerPort, StreamPort } from './cluster/cluster.port.ts'
 import type { ProtectionPort } from './cluster/failover/protection.port.ts'
@@ -38,6 +39,8 @@ export interface FeatureContext {
   readonly sim: Simulation | undefined
   /** This host's part in a cluster. */
   readonly local: LocalMember
+  /** `core.level`, with what only the cluster and updates need. */
+  readonly levels: Levels
   readonly setup: SetupPort
   /** Name of the host that this service runs on. */
   hostName(): string

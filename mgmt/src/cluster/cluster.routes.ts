@@ -10,7 +10,7 @@ const tags = ['cluster']
 const by = ({ principal }: { principal?: { name: string } }) => ({ name: principal?.name ?? '' })
 
 export const clusterRoutes =
-  (service: ClusterService, found: Pick<FoundService, 'list'>): Routes =>
+  (service: ClusterService, found: Pick<FoundService, 'list'>, confirmUpdate: () => Promise<void>): Routes =>
   api => {
     api.get(
       '/cluster/found',
@@ -53,6 +53,23 @@ export const clusterRoutes =
         },
       },
       ({ body }) => service.rename(body.name),
+    )
+
+    api.post(
+      '/cluster/actions/confirm-update',
+      {
+        config: { permission: 'settings:write', audit: 'cluster.confirm-update' },
+        schema: {
+          operationId: 'confirmClusterUpdate',
+          summary: 'Confirm the update on all hosts, which raises the feature level and rules out a rollback below it',
+          tags,
+          response: { 200: Cluster },
+        },
+      },
+      async () => {
+        await confirmUpdate()
+        return await service.get()
+      },
     )
 
     api.delete(

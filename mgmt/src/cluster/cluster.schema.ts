@@ -1,3 +1,4 @@
+import { FeatureLevel, LevelObstacle } from '../core/level/level.schema.ts'
 import { z } from 'zod'
 import { Id, Name, Timestamp } from '../core/api/common.schema.ts'
 
@@ -11,6 +12,7 @@ export const ClusterMember = z.strictObject({
   name: z.string(),
   addresses: z.array(z.string()),
   version: z.string(),
+  level: FeatureLevel.optional().meta({ description: 'highest feature level that its version supports' }),
   status: MemberStatus,
   /** Since when it has this status, as far as this host knows. */
   since: Timestamp.nullable(),
@@ -26,6 +28,13 @@ export const ClusterMember = z.strictObject({
 })
 export type ClusterMember = z.infer<typeof ClusterMember>
 
+export const ClusterLevel = z.strictObject({
+  current: FeatureLevel.meta({ description: 'features of higher levels are refused, and so are rollbacks below it' }),
+  supported: FeatureLevel.meta({ description: 'highest level that the version of any host supports' }),
+  obstacles: z.array(LevelObstacle).meta({ description: 'hosts that keep `current` below `supported`' }),
+})
+export type ClusterLevel = z.infer<typeof ClusterLevel>
+
 /** Before the first other host is added there is no cluster: `id` is null, and this host is the only member. */
 export const Cluster = z.strictObject({
   id: Id.nullable(),
@@ -39,6 +48,7 @@ export const Cluster = z.strictObject({
    * file.
    */
   notice: z.string().nullable(),
+  level: ClusterLevel,
   members: z.array(ClusterMember),
 })
 export type Cluster = z.infer<typeof Cluster>

@@ -1,3 +1,4 @@
+import type { Levels } from './level/levels.ts'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { ApiError, notFound } from '../core/api/errors.ts'
@@ -46,6 +47,7 @@ export interface ClusterService extends Service, ClusterPort {
 
 export interface ClusterPorts {
   local: LocalActions
+  levels: Pick<Levels, 'view' | 'notice' | 'reconcile'>
   peers: Pick<Peers, 'start' | 'stop' | 'contactOf' | 'certificateOf'>
   gossip: Gossip
   limit: PortLimit
@@ -56,7 +58,7 @@ export interface ClusterPorts {
 
 export function createClusterService(
   core: Core,
-  { local, peers, gossip, limit, whyNeeded, sinceWhen }: ClusterPorts,
+  { local, levels, peers, gossip, limit, whyNeeded, sinceWhen }: ClusterPorts,
 ): ClusterService {
   const { contactOf } = peers
   const closing = new AbortController()
@@ -98,6 +100,8 @@ export function createClusterService(
   const tick = async (): Promise<number> => {
     gossip.update(all())
     await limit.update(local.isMember() ? all() : undefined)
+    // Not awaited: a commit may wait for a quorum that the steps below restore.
+    void levels.reconcile()
     if (!local.isMember()) return TICK_MS
     if (performance.now() > keepAt || local.isRemoved()) {
       await local.keepOwnRecords()
@@ -129,11 +133,11 @@ export function createClusterService(
   }
 
   const alone = (): Cluster => {
-    const { name, addresses, version, cpuLevel } = local.self()
-    const member = { id: core.hostId, name, addresses, version, cpuLevel, voter: true, joinedAt: sinceWhen() }
+    const { name, addresses, version, level, cpuLevel } = local.self()
+    const member = { id: core.hostId, name, addresses, version, level, cpuLevel, voter: true, joinedAt: sinceWhen() }
     const members = [{ ...member, status: 'online' as const, since: null, certificate: null }]
-    const notice = local.isCutOff() ? CUT_OFF : null
-    return { id: null, name, hostId: core.hostId, readOnlyReason: null, notice, members }
+    const notice = local.isCutOff() ? CUT_OFF : (levels.notice() ?? null)
+    return { id: null, name, hostId: core.hostId, readOnlyReason: null, notice, level: levels.view(), members }
   }
   const get = async (): Promise<Cluster> => {
     const id = local.clusterId()
@@ -144,8 +148,9 @@ export function createClusterService(
       name: await names.name(),
       hostId: core.hostId,
       readOnlyReason: writable === true ? null : writable,
-      notice: null,
-      members: all().map(({ id, name, addresses, version, joinedAt, cpuLevel, state, ...member }) => {
+      notice: levels.notice() ?? null,
+      level: levels.view(),
+      members: all().map(({ id, name, addresses, version, level, joinedAt, cpuLevel, state, ...member }) => {
         const { responds, since } = id === core.hostId ? { responds: true, since: null } : contactOf(id)
         const status = state === 'active' ? 'online' : state
         const voter = member.voter && !member.isSilent
@@ -155,6 +160,7 @@ export function createClusterService(
           name,
           addresses,
           version,
+          level,
           voter,
           joinedAt,
           cpuLevel,

@@ -1,3 +1,5 @@
+import { SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
+import { confirmOnAllHosts } from './level/confirm.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { run as filter } from '../system/network/nft.ts'
 import { affinityRoutes } from './affinity/affinity.routes.ts'
@@ -18,10 +20,10 @@ import { pairingRoutes } from './join/pairing.routes.ts'
 import { createPairingService } from './join/pairing.service.ts'
 import type { Self } from './membership/forming.ts'
 import { localActions } from './membership/local-actions.ts'
-import { LEVEL } from './membership/member.store.ts'
 import { createPeers, type Peers } from './peers/index.ts'
 import { noPortLimit, portLimit } from './port-limit.ts'
 
+export { openLevels } from './level/levels.ts'
 export { openLocalMember } from './membership/local-member.ts'
 export { voterOf } from './voters/voter.ts'
 
@@ -29,7 +31,7 @@ export function clusterFeature(
   context: FeatureContext,
   ports: Ports,
 ): Feature<ClusterService & NeighbourPort & { readonly joining: JoinService; readonly peers: Peers }> {
-  const { core, config, version, hostName, setup } = context
+  const { core, config, version, hostName, setup, levels } = context
   const { address, port } = config.listen
   const isSim = config.mode === 'sim'
   let known: { createdAt: string; model: string; own: Pick<Self, 'addresses' | 'cpuLevel'> } = {
@@ -51,7 +53,7 @@ export function clusterFeature(
     return known
   }
   const self = (): Self => {
-    return { name: hostName(), ...host().own, port, ports: config.cluster.ports, version, level: LEVEL }
+    return { name: hostName(), ...host().own, port, ports: config.cluster.ports, version, level: SUPPORTED_LEVEL }
   }
   const local = localActions(context.local, self, () => service.reconnect())
   const peers = createPeers({ core, files: context.local.files, address })
@@ -64,6 +66,7 @@ export function clusterFeature(
   })
   const service = createClusterService(core, {
     local,
+    levels,
     peers,
     gossip,
     limit: config.mode === 'appliance' ? portLimit(filter, core.log) : noPortLimit,
@@ -86,6 +89,7 @@ export function clusterFeature(
     codes,
     setup,
     local,
+    levels,
     guests: () => ports.guests,
     hosts: () => ports.hosts,
   })
@@ -113,7 +117,7 @@ export function clusterFeature(
   return {
     service: { ...service, joining, peers, hostsAround },
     routes: [
-      clusterRoutes(service, found),
+      clusterRoutes(service, found, () => confirmOnAllHosts(core, levels, ports)),
       joinRoutes(joining),
       pairingRoutes(joining),
       affinityRoutes(affinity),

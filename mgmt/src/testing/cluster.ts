@@ -1,3 +1,5 @@
+import { SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
+import { LEVEL_KEY, NO_RECORD } from '../cluster/level/level.store.ts'
 import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -53,6 +55,7 @@ export async function testCluster(
 ) {
   const shared = openSqliteStore(':memory:')
   const store: Store = { ...shared, close: async () => {} }
+  await store.commit([{ op: 'put', key: LEVEL_KEY, value: { ...NO_RECORD, level: SUPPORTED_LEVEL } }])
   const authority = await clusterAuthority()
   const ports = await freePorts(names.length)
   const hosts: TestHost[] = []
@@ -70,7 +73,8 @@ export async function testCluster(
       addresses: ['127.0.0.1'],
       port: 443,
       version: host.deps.version,
-      level: 1,
+      level: SUPPORTED_LEVEL,
+      confirmedLevel: SUPPORTED_LEVEL,
       ports: { ...CLUSTER_PORTS, api: ports[index] ?? 0 },
       state: 'active' as const,
       voter: true,

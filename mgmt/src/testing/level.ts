@@ -1,5 +1,5 @@
 import { SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
-import { type Level, levelOf } from '../core/level/level.ts'
+import { type ConfirmedLevel, type Level, levelOf } from '../core/level/level.ts'
 
 /** A level that never changes. Higher ones are refused with "Update bravo first." */
 export const fixedLevel = (level = SUPPORTED_LEVEL): Level =>
@@ -7,3 +7,13 @@ export const fixedLevel = (level = SUPPORTED_LEVEL): Level =>
     () => level,
     () => [{ hostId: '01900000-0000-7000-8000-00000000000b', name: 'bravo', needs: 'update' }],
   )
+
+export function confirmedAt(level = SUPPORTED_LEVEL): ConfirmedLevel {
+  let confirmed = level
+  return {
+    get: () => confirmed,
+    async raise() {
+      confirmed = SUPPORTED_LEVEL
+    },
+  }
+}

@@ -45,7 +45,13 @@ export type Inventory = z.infer<typeof Inventory>
 export const Overview = z.object({
   hostId: Id,
   hostName: z.string(),
+  /**
+   * Read by hosts of level 1, which join if it is at most 2 and otherwise ask to be updated. So later versions send one
+   * more than the feature level.
+   */
   level: z.number().int(),
+  /** The feature level of the cluster, and the highest that this host supports. Absent means 1. */
+  levels: z.object({ current: z.number().int(), supported: z.number().int() }).default({ current: 1, supported: 1 }),
   version: z.string(),
   time: Timestamp,
   inventory: Inventory,

@@ -1,3 +1,5 @@
+import { whyNotAtLevel } from '../level/level.rules.ts'
+import type { Levels } from '../level/levels.ts'
 import { z } from 'zod'
 import type { SetupPort } from '../../auth/setup.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
@@ -62,16 +64,23 @@ export function createJoinService(
     codes: JoinCodes
     setup: SetupPort
     local: LocalActions
+    levels: Levels
     guests: () => GuestPort
     hosts: () => HostPort & HostNamePort
   },
 ): JoinService {
-  const { pairing, codes, setup, local, guests, hosts } = options
+  const { pairing, codes, setup, local, levels, guests, hosts } = options
+  /** The feature level that each joining host has checked itself against. */
+  const shownLevels = new Map<string, number>()
 
   const overview = async (joiningId: string): Promise<Overview> => {
     const { name: hostName, version, level } = local.self()
     const inventory = await local.inventory(joiningId)
-    return { hostId: core.hostId, hostName, version, level, time: new Date().toISOString(), inventory }
+    const current = levels.current()
+    shownLevels.set(joiningId, current)
+    const time = new Date().toISOString()
+    const host = { hostId: core.hostId, hostName, version, time }
+    return { ...host, level: current + 1, levels: { current, supported: level }, inventory }
   }
 
   /** The plan for this host's records in the cluster of `there`. */
@@ -81,14 +90,17 @@ export function createJoinService(
     const hasVms = (await local.records()).some(({ kind }) => kind === 'vms')
     const running = new Set(hasVms ? (await guests().running(core.hostId)).map(({ id }) => id) : [])
     const obstacles = incompatibilities(
-      { name: there.hostName, version: there.version, level: there.level, timeMs: Date.parse(there.time) },
+      { name: there.hostName, version: there.version, level: there.levels.supported, timeMs: Date.parse(there.time) },
       { id: core.hostId, name, version, level, timeMs: Date.now() },
       there.inventory.hostIds,
     )
     if (local.isMember()) obstacles.push(`${name} belongs to a cluster. Remove it there first, then add it here.`)
     return (inventory: Inventory, records: readonly HostRecord[]): RecordPlan => {
       const plan = recordPlan(inventory, { id: core.hostId, name, records, isOff: id => !running.has(id) })
-      return { ...plan, obstacles: [...obstacles, ...plan.obstacles] }
+      // Now, because a feature of a higher level may have been used since the first check.
+      const own = { name, supported: level, confirmed: levels.confirmed.get(), used: levels.used() }
+      const ofLevel = whyNotAtLevel({ name: there.hostName, current: there.levels.current }, own)
+      return { ...plan, obstacles: [...obstacles, ...ofLevel, ...plan.obstacles] }
     }
   }
 
@@ -110,7 +122,7 @@ export function createJoinService(
     log('Requesting a certificate of the cluster')
     const admission = await partner.tell('/cluster/pairing/admission', Admission, FORM_MS)
     log('Copying the records of this host')
-    const { changes, hostName } = await local.enter(admission, plan)
+    const { changes, hostName } = await levels.limitedTo(there.levels.current, () => local.enter(admission, plan))
     for (const change of changes) log(change)
     // The record has the new name already, the machine does not.
     if (hostName !== hosts().hostName(core.hostId)) await hosts().setHostName(hostName)
@@ -188,10 +200,12 @@ export function createJoinService(
       pair: pairing.accept,
       overview: async token => await overview(pairing.require(token, 'they').id),
       async admit(token) {
-        pairing.require(token, 'they')
+        const partner = pairing.require(token, 'they')
         // Without an account, the first visitor would become the administrator of both.
         if (setup.code() !== undefined) throw new ApiError('illegal_state', 'Set up this host first, then join it.')
         await local.form()
+        await levels.holdFor(partner, shownLevels.get(partner.id) ?? 0, JOIN_MS)
+        shownLevels.delete(partner.id)
         codes.spend()
         return await local.admission()
       },

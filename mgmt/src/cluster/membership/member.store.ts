@@ -6,9 +6,6 @@ import type { Store } from '../../core/store/store.ts'
 
 const Port = z.number().int().min(1).max(65_535)
 
-/** Formats of records that this version supports. It increases when a record gets a key that older hosts would drop. */
-export const LEVEL = 1
-
 /**
  * The shared record of a member. The host writes it itself, except for its state, which the host that adds or removes
  * it sets.
@@ -21,8 +18,10 @@ export const MemberRecord = z.strictObject({
   port: Port,
   ports: z.strictObject({ api: Port, store: Port, storePeers: Port, gossip: Port }),
   version: z.string(),
-  /** Formats that it supports: newer ones are stored only when all members support them. */
+  /** The highest feature level that its version supports. */
   level: z.number().int(),
+  /** It does not roll back below this level. Absent means 1. */
+  confirmedLevel: z.number().int().optional(),
   state: z.enum(['joining', 'active', 'leaving']),
   voter: z.boolean(),
   /** It is a voter, and its member of etcd does not respond. */

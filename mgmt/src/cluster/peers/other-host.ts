@@ -1,3 +1,5 @@
+import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
+import { memberStore } from '../membership/member.store.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
@@ -102,9 +104,9 @@ async function roomsFor(
   const exclusive = vm.running && (await exclusivePool(store, references))
   // In its CD drives. Those that are missing are copied.
   const images = await neededImages(store, imagesOf(vm.config))
-  /** Earlier versions would drop what belongs to snapshots, and take no disks from other hosts. */
-  const isTooOld = (host: Host | undefined) =>
-    ((vm.snapshots ?? []).length > 0 || isSent) && isOlder(host, hosts, vm.hostId)
+  const hasLowerLevel = await lowerLevelThan(store, vm.hostId)
+  /** A host of a lower level may not understand the transfer of snapshots and disks. */
+  const isTooOld = (hostId: string) => ((vm.snapshots ?? []).length > 0 || isSent) && hasLowerLevel(hostId)
   const rooms = capacitiesOf(others, vms, pools).map(room => {
     const pool = away.get(room.id)
     const host = others.find(({ id }) => id === room.id)
@@ -116,7 +118,7 @@ async function roomsFor(
       (pool === undefined ? null : `does not reach the pool "${pool}"`) ??
       (cannotRun ? 'runs in an emulator, which cannot run it' : null) ??
       (stuck ? `does not have the image "${stuck.name}", and cannot copy it` : null) ??
-      (isTooOld(host) ? 'has an older version, which cannot take this VM: update it first' : null) ??
+      (isTooOld(room.id) ? 'has an older version, which cannot take this VM: update it first' : null) ??
       (vm.running && host ? (whyNotWhileRunning(vm, host, hosts, exclusive) ?? null) : null)
     const arriving = coming.filter(({ hostId }) => hostId === room.id)
     return {
@@ -145,6 +147,12 @@ function whyNotWhileRunning(
   return running?.needsSameCpu && host.state.cpu.model !== cpu
     ? 'has another processor, and this VM uses all features of the current one'
     : undefined
+}
+
+/** A test for hosts whose version supports a lower feature level than that of the host `than`. */
+async function lowerLevelThan(store: Store, than: string): Promise<(hostId: string) => boolean> {
+  const levels = new Map((await memberStore(store).list()).map(({ id, level }) => [id, level]))
+  return hostId => (levels.get(hostId) ?? FIRST_LEVEL) < (levels.get(than) ?? FIRST_LEVEL)
 }
 
 /** Whether a host has an earlier version than the one with the id `than`. */
@@ -221,11 +229,11 @@ export async function judgeOtherHosts(
       pool =>
         pool.id === poolId && pool.state.hosts?.some(({ hostId, status }) => hostId === id && status === 'online'),
     )
-  const hostOf = (id: string) => lists.hosts.find(host => host.id === id)
+  const hasLowerLevel = await lowerLevelThan(store, vm.hostId)
   const takes = (id: string, { id: poolId, config, state }: Pool) =>
     config.shared
       ? reaches(id, poolId) && reaches(vm.hostId, poolId)
-      : config.hostId === id && state.status === 'online' && !isOlder(hostOf(id), lists.hosts, vm.hostId)
+      : config.hostId === id && state.status === 'online' && !hasLowerLevel(id)
   const { running, ...withoutState } = vm
   const exclusive = running && (await exclusivePool(store, references))
   const rooms = (await roomsFor(withoutState, references, coming, { store, lists })).map(room => {

@@ -2,7 +2,6 @@ import { z } from 'zod'
 import { kindPrefix } from '../../core/store/keys.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
-import { compareVersions } from '../../host/updates/version.rules.ts'
 
 const Stored = z.object({
   name: z.string(),
@@ -51,14 +50,6 @@ export function imagesMissingOn(
   hosts: readonly Host[],
 ): { copies: number; stuck: NeededImage | undefined } {
   const missing = images.filter(({ isShared, hostIds }) => !isShared && !hostIds.has(host?.id ?? ''))
-  const versionOf = (each: Host | undefined) => each?.state.version ?? ''
-  /** Earlier versions do not copy images. */
-  const canCopy = ({ hostIds }: NeededImage) =>
-    hosts.some(
-      each =>
-        hostIds.has(each.id) &&
-        each.state.status === 'online' &&
-        compareVersions(versionOf(host), versionOf(each)) >= 0,
-    )
+  const canCopy = ({ hostIds }: NeededImage) => hosts.some(({ id, state }) => hostIds.has(id) && state.status === 'online')
   return { copies: missing.length, stuck: missing.find(image => !canCopy(image)) }
 }

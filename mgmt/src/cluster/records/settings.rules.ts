@@ -19,6 +19,7 @@ const AboutResource = z.looseObject({ resource: z.looseObject({ kind: z.string()
 export const SETTINGS: Readonly<Record<string, Belonging>> = {
   administrator: 'installation',
   downloads: 'installation',
+  level: 'installation',
   proxy: 'installation',
   'single-sign-on': 'installation',
   'user-': 'installation',
@@ -63,6 +64,7 @@ export const SETTINGS: Readonly<Record<string, Belonging>> = {
   'acme-state-': 'host',
   'agent-in-vm-': 'host',
   'change-': 'host',
+  'confirmed-level': 'host',
   'defining-vm-': 'host',
   'frozen-guests': 'host',
   'iscsi-followed-': 'host',
@@ -78,6 +80,7 @@ export const SETTINGS: Readonly<Record<string, Belonging>> = {
   'scratch-': 'host',
   'snapshot-schedule-': 'host',
   'update-': 'host',
+  'version-levels': 'host',
   'virtual-functions-': 'host',
   'vms-waiting-for-pools': 'host',
 }

@@ -1,3 +1,4 @@
+import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
@@ -5,6 +6,8 @@ import type { Cluster } from '../cluster.schema.ts'
 import { failoverStore } from '../failover/failover.store.ts'
 import { effectsOn, whyNotUpdate, whyStay } from './rolling.checks.rules.ts'
 import { Readiness, type RollingCheck } from './rolling.schema.ts'
+
+const withLevel = <T extends { level?: number | undefined }>(of: T) => ({ ...of, level: of.level ?? FIRST_LEVEL })
 
 export interface RollingChecks {
   /** What stands against restarting all hosts now, and what it means. */
@@ -71,6 +74,8 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
       const hosts = order.map(({ id, name, version }, index) => ({ id, name, version: versionOf(index, version) }))
       const { obstacles, warnings } =
         missing.length > 0 ? { obstacles: [], warnings: [] } : await ports.storage.copies()
+      const target = staged && (await ports.updates.get(id)).staged
+      const asMember = (host: (typeof hosts)[number]) => withLevel({ ...members.find(({ id }) => id === host.id), ...host })
       return {
         version: staged?.version ?? null,
         hosts,
@@ -78,7 +83,8 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
           ...missing,
           ...(update && staged === undefined ? ['Upload the update first.'] : []),
           ...answers.flatMap(({ obstacles }) => obstacles),
-          ...(staged === undefined || answers.length === 0 ? [] : whyNotUpdate(hosts, staged.version)),
+          ...(target?.obstacle === undefined ? [] : [target.obstacle]),
+          ...(target && answers.length > 0 ? whyNotUpdate(hosts.map(asMember), withLevel(target)) : []),
           ...obstacles,
         ],
         warnings: [...effectsOn(cluster, (await failoverStore(core.store).settings()).enabled), ...warnings],

@@ -34,23 +34,23 @@ export function effectsOn({ members }: State, hasFailover = false): string[] {
   return hasFailover ? [readOnly, suspended] : [readOnly]
 }
 
-interface HostVersion {
-  name: string
+interface Version {
   version: string
+  /** The highest feature level that it supports. */
+  level: number
 }
 
-/** Hosts of two successive versions work together, so all that are not updated yet need the same one. */
-export function whyNotUpdate(hosts: readonly HostVersion[], target: string): string[] {
-  const newer = hosts.filter(({ version }) => compareVersions(version, target) > 0)
+/** Hosts of two successive levels work together, whatever their versions are. */
+export function whyNotUpdate(hosts: readonly (Version & { name: string })[], target: Version): string[] {
+  const newer = hosts.filter(({ version }) => compareVersions(version, target.version) > 0)
   if (newer.length > 0)
-    return newer.map(({ name, version }) => `${name} runs version ${version}, which is newer than ${target}.`)
-  const left = hosts.filter(({ version }) => version !== target)
-  if (left.length === 0) return [`All hosts run version ${target} already.`]
-  const newest = left.toSorted((a, b) => compareVersions(b.version, a.version))[0]?.version ?? target
-  return left
-    .filter(({ version }) => version !== newest)
+    return newer.map(({ name, version }) => `${name} runs version ${version}, which is newer than ${target.version}.`)
+  if (hosts.every(({ version }) => version === target.version))
+    return [`All hosts run version ${target.version} already.`]
+  return hosts
+    .filter(({ level }) => level < target.level - 1)
     .map(
-      ({ name, version }) =>
-        `${name} runs version ${version}, and other hosts ${newest}. Only two versions work together: first update ${name} to ${newest}.`,
+      ({ name, level }) =>
+        `${name} supports feature level ${level}, and version ${target.version} level ${target.level}. Only successive levels work together: first update ${name} to a version of level ${level + 1}.`,
     )
 }

@@ -40,12 +40,13 @@ describe('a host may restart', () => {
 })
 
 describe('an update of all', () => {
-  const hosts = (...versions: string[]) => versions.map((version, index) => ({ name: `h${index}`, version }))
-  it('is for hosts of one version, or the new one', () => {
-    expect(whyNotUpdate(hosts('1', '1', '2'), '2')).toEqual([])
-    expect(whyNotUpdate(hosts('1', '1.5', '2'), '2')).toEqual([expect.stringContaining('first update h0 to 1.5')])
-    expect(whyNotUpdate(hosts('3', '1'), '2')).toEqual([expect.stringContaining('newer than 2')])
-    expect(whyNotUpdate(hosts('2', '2'), '2')).toEqual([expect.stringContaining('already')])
+  const at = (version: string) => ({ version, level: Number.parseInt(version, 10) })
+  const hosts = (...versions: string[]) => versions.map((version, index) => ({ name: `h${index}`, ...at(version) }))
+  it('is for hosts of the same or the previous level', () => {
+    expect(whyNotUpdate(hosts('1', '1.5', '2'), at('2'))).toEqual([])
+    expect(whyNotUpdate(hosts('1', '2'), at('3'))).toEqual([expect.stringContaining('h0 to a version of level 2')])
+    expect(whyNotUpdate(hosts('3', '1'), at('2'))).toEqual([expect.stringContaining('newer than 2')])
+    expect(whyNotUpdate(hosts('2', '2'), at('2'))).toEqual([expect.stringContaining('already')])
   })
 })
 

@@ -1,13 +1,39 @@
+import type { Level } from '../level/level.ts'
+import { FeatureLevel } from '../level/level.schema.ts'
 import { z } from 'zod'
 import type { Routes } from './http.ts'
 
-/** Features added since the first version. Clients look for names instead of comparing versions. Append only. */
-const FEATURES: readonly string[] = []
+/**
+ * Features that were added since the second release, with the feature level that they require. Clients look for names
+ * instead of comparing versions. Append only.
+ */
+const FEATURES: Readonly<Record<string, number>> = {
+  'ceph-increase-copies': 1,
+  'disk-release': 1,
+  'feature-levels': 1,
+  'http-proxy': 1,
+  'import-preview': 1,
+  'iscsi-discovery-chap': 1,
+  'switch-to-virtio': 1,
+  'iscsi-nonstandard-names': 2,
+  'ssh-key-options': 2,
+  'user-data-formats': 2,
+  'vlan-trunk-lists': 2,
+  'vm-emulated-devices': 2,
+  'vm-identity': 2,
+}
 
-const ApiInfo = z.strictObject({ version: z.string(), api: z.literal('v1'), features: z.array(z.string()) })
+const ApiInfo = z
+  .strictObject({
+    version: z.string(),
+    api: z.literal('v1'),
+    level: FeatureLevel.meta({ description: 'feature level of the cluster, or of a standalone host' }),
+    features: z.array(z.string()).meta({ description: 'what can be used at this level; releases only add names' }),
+  })
+  .meta({ title: 'ApiInfo' })
 
 export const featureRoutes =
-  (version: string): Routes =>
+  (version: string, level: Pick<Level, 'current'>): Routes =>
   api => {
     api.get(
       '/',
@@ -20,6 +46,10 @@ export const featureRoutes =
           response: { 200: ApiInfo },
         },
       },
-      () => ({ version, api: 'v1' as const, features: [...FEATURES] }),
+      () => {
+        const current = level.current()
+        const features = Object.entries(FEATURES).flatMap(([name, since]) => (since <= current ? name : []))
+        return { version, api: 'v1' as const, level: current, features }
+      },
     )
   }

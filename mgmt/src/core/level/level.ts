@@ -1,5 +1,6 @@
 import { ApiError } from '../api/errors.ts'
-import { type Obstacle, remedyFor } from './level.rules.ts'
+import { remedyFor } from './level.rules.ts'
+import type { LevelObstacle } from './level.schema.ts'
 
 /**
  * The feature level of the cluster, or of a standalone host. Every host supports it, and none can roll back below it,
@@ -14,7 +15,7 @@ export interface Level {
   require(level: number, what: string): void
 }
 
-export function levelOf(current: () => number, obstacles: (level: number) => readonly Obstacle[]): Level {
+export function levelOf(current: () => number, obstacles: (level: number) => readonly LevelObstacle[]): Level {
   return {
     current,
     require(level, what) {
@@ -24,4 +25,11 @@ export function levelOf(current: () => number, obstacles: (level: number) => rea
       throw new ApiError('illegal_state', message, { details: { requiredLevel: level, level: current(), hosts } })
     },
   }
+}
+
+/** The level below which this host does not roll back. */
+export interface ConfirmedLevel {
+  get(): number
+  /** Raises it to `SUPPORTED_LEVEL`, permanently. Needs no quorum; the feature level follows when it can. */
+  raise(): Promise<void>
 }

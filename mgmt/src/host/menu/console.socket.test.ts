@@ -1,3 +1,4 @@
+import { confirmedAt } from '../../testing/level.ts'
 import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -54,7 +55,7 @@ beforeEach(async () => {
     keyboard: createKeyboardService(core, createSimKeyboardDriver(), hosts),
     changes: { get: unused, confirm: unused, revert: unused },
     task: id => core.tasks.get(id),
-    updates: createUpdateService(core, driver, hosts, options),
+    updates: createUpdateService(core, driver, hosts, { ...options, confirmed: confirmedAt() }),
     support: createSupportService(core, supportDriver, hosts, () => ({ versions: () => ({}) })),
   }
   const record = (entry: Omit<AuditRecord, 'id' | 'at'>) => audit.push(entry) > 0

@@ -90,6 +90,11 @@ export async function updateFromUsb(terminal: Terminal, ports: UsbPorts): Promis
     terminal.write('The file was changed in between. Nothing was installed.\n')
     return false
   }
+  if (staged.obstacle !== undefined) {
+    await ports.updates.discard()
+    terminal.write(`${printable(staged.obstacle)} Nothing was installed.\n`)
+    return false
+  }
   terminal.write('Installing …\n')
   const { id } = await ports.updates.install(staged.isOlder)
   await ports.done(id, showTenths(terminal))

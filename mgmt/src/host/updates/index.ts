@@ -12,13 +12,14 @@ export { createSimUpdateDriver } from './update.driver.sim.ts'
 const ARCHITECTURES: Record<string, string> = { x64: 'x86-64', arm64: 'arm64' }
 
 export async function updatesFeature(
-  { core, config, sim }: FeatureContext,
+  { core, config, sim, levels }: FeatureContext,
   ports: Ports,
 ): Promise<Feature<UpdateService>> {
   const driver = sim?.updates ?? createLinuxUpdateDriver({ directory: join(config.stateDir, 'update') })
   const service = createUpdateService(core, driver, ports.hosts, {
     key: await updateKey(config.updateKeyFile),
     architecture: ARCHITECTURES[process.arch] ?? process.arch,
+    confirmed: levels.confirmed,
     extensions: () => ports.extensions,
     download: (url, signal) => download(url, signal, ports.proxy),
   })

@@ -1,3 +1,4 @@
+import { levelIn } from './staged-level.ts'
 import type { KeyObject } from 'node:crypto'
 import { createHash } from 'node:crypto'
 import { createWriteStream } from 'node:fs'
@@ -192,6 +193,7 @@ export function stagingArea(directory: string, { idleMs = IDLE_MS }: { idleMs?: 
         manifest,
         sizeBytes: totalBytes(manifest, 0),
         stagedAt,
+        level: await levelIn(join(staged, partFile(manifest, 'kernel'))),
         extensions: await extensionsIn(
           join(staged, partFile(manifest, 'root')),
           join(staged, partFile(manifest, 'verity')),

@@ -9,6 +9,8 @@ export interface Staged {
   sizeBytes: number
   /** Unix milliseconds. */
   stagedAt: number
+  /** The highest feature level that it supports, if it says. */
+  level: number | undefined
   /** System extensions in the update. */
   extensions: ExtensionName[]
 }

@@ -14,6 +14,8 @@ export interface UpdatePort {
   whyNoRoom(hostId: string, sizeBytes: number): Promise<string | undefined>
   /** Receives and verifies an update from another host, as a task. */
   copy(hostId: string, from: (signal: AbortSignal) => Promise<Readable>, requestor: Requestor): Promise<Task>
+  /** Rules out a rollback below the level of the running version. Throws `illegal_state`, `locked`. */
+  confirm(hostId: string): Promise<HostUpdate>
   /** Installs the staged update into the other slot. */
   install(hostId: string, allowOlder: boolean, requestor: Requestor): Promise<Task>
 }

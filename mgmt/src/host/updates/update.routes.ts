@@ -152,6 +152,21 @@ export function updateRoutes(service: UpdateService): Routes {
       async request => await service.startOther(request.params.id, requestorOf(request)),
     )
 
+    api.post(
+      '/hosts/:id/update/actions/confirm',
+      {
+        config: { permission: 'settings:write', audit: 'update.confirm' },
+        schema: {
+          tags,
+          operationId: 'confirmHostUpdate',
+          summary: 'Confirm the running version: the host no longer rolls back below its feature level',
+          params: IdParams,
+          response: { 200: HostUpdate },
+        },
+      },
+      async request => await service.confirm(request.params.id),
+    )
+
     const receive = receiveRoute(service)
     await api.register(async (scope: Api) => receive(scope))
   }

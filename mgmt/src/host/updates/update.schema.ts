@@ -1,3 +1,4 @@
+import { FeatureLevel } from '../../core/level/level.schema.ts'
 import { z } from 'zod'
 import { Timestamp } from '../../core/api/common.schema.ts'
 import { Version } from './bundle.format.ts'
@@ -10,6 +11,7 @@ export const OtherVersion = z.strictObject({
       'ready: known good; on-trial: has to pass its health check when it boots; failed: did not become healthy, and boots again only when it is selected',
   }),
   triesLeft: z.number().int().nullable().meta({ description: 'Boot attempts that are left to become healthy' }),
+  obstacle: z.string().optional().meta({ description: 'Why it cannot be selected: it is below the confirmed level' }),
 })
 
 export const StagedUpdate = z.strictObject({
@@ -17,6 +19,8 @@ export const StagedUpdate = z.strictObject({
   sizeBytes: z.number(),
   stagedAt: Timestamp,
   isOlder: z.boolean().meta({ description: 'Installing it requires allowOlder' }),
+  level: FeatureLevel.optional().meta({ description: 'Highest feature level that it supports' }),
+  obstacle: z.string().optional().meta({ description: 'Why it cannot be installed: it is below the confirmed level' }),
 })
 export type StagedUpdate = z.infer<typeof StagedUpdate>
 
@@ -36,6 +40,15 @@ export const LastUpdate = z.strictObject({
 })
 export type LastUpdate = z.infer<typeof LastUpdate>
 
+export const HostLevel = z.strictObject({
+  current: FeatureLevel.meta({ description: 'Feature level of the cluster, or of a standalone host' }),
+  supported: FeatureLevel.meta({ description: 'Highest level that the running version supports' }),
+  confirmed: FeatureLevel.meta({
+    description: 'The host does not roll back below it. While it is lower than `supported`, the update is unconfirmed',
+  }),
+  obstacle: z.string().optional().meta({ description: 'Why the update cannot be confirmed now' }),
+})
+
 export const HostUpdate = z.strictObject({
   running: Version,
   isOnTrial: z.boolean().meta({
@@ -47,6 +60,7 @@ export const HostUpdate = z.strictObject({
     description: 'An update that was received and verified, and can be installed',
   }),
   last: LastUpdate.nullable(),
+  level: HostLevel.optional().meta({ description: 'Absent on hosts whose version supports only level 1' }),
 })
 export type HostUpdate = z.infer<typeof HostUpdate>
 

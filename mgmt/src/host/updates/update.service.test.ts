@@ -1,3 +1,4 @@
+import { confirmedAt } from '../../testing/level.ts'
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { createServer, type Server } from 'node:http'
@@ -20,6 +21,7 @@ let directory: string
 let core: ReturnType<typeof testCore>
 let driver: ReturnType<typeof createSimUpdateDriver>
 let service: UpdateService
+let confirmed: ReturnType<typeof confirmedAt>
 let server: Server | undefined
 /** A system extension that the host uses, and that the update lacks. */
 let missing: string | undefined
@@ -29,7 +31,7 @@ const make = (keys: { publicKey?: typeof KEYS.publicKey } = KEYS) => {
     if (missing !== undefined) throw new ApiError('illegal_state', `${missing} for ${version}`)
   }
   const options = { key: keys.publicKey, architecture: 'x86-64', extensions: () => ({ requireFor }), download }
-  return createUpdateService(core, driver, hosts, options)
+  return createUpdateService(core, driver, hosts, { ...options, confirmed })
 }
 const receive = (bytes: Buffer) => service.receive(core.hostId, Readable.from([bytes]))
 const get = () => service.get(core.hostId)
@@ -40,6 +42,7 @@ beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'lqx-updates-'))
   core = testCore()
   driver = createSimUpdateDriver({ directory, version: RUNNING })
+  confirmed = confirmedAt()
   service = make()
   await service.start()
 })
@@ -60,6 +63,7 @@ describe('an update', () => {
       next: RUNNING,
       staged: null,
       last: null,
+      level: { current: 2, supported: 2, confirmed: 2 },
     })
     expect(await receive(testBundle('1.1.0'))).toMatchObject({ staged: { version: '1.1.0', isOlder: false } })
     expect(await install()).toMatchObject({ status: 'succeeded', kind: 'host.install-update', requestor: 'admin' })
@@ -298,5 +302,64 @@ describe('the other version', () => {
       throw new Error('the boot partition does not respond')
     }
     await make().start()
+  })
+})
+
+describe('the feature level', () => {
+  const BELOW = { code: 'illegal_state', message: expect.stringContaining('0.9.0 supports only feature level 1') }
+  const rollBack = () => service.startOther(core.hostId, who)
+  const confirm = () => service.confirm(core.hostId)
+
+  /** As a version of level 1 leaves the host: it has installed the running one, and recorded no levels. */
+  async function afterUpdateFromLevel1(to = RUNNING) {
+    driver = createSimUpdateDriver({ directory, version: '0.9.0' })
+    await driver.area(core.hostId).receive(Readable.from([testBundle(to)]), { key: KEYS.publicKey, accept() {} })
+    await driver.install(core.hostId, 1, { progress() {}, signal: new AbortController().signal })
+    driver.restart(core.hostId)
+    confirmed = confirmedAt(1)
+    service = make()
+  }
+
+  it('allows a rollback until the update is confirmed, and no confirmation after it', async () => {
+    await afterUpdateFromLevel1()
+    expect(await rollBack()).toMatchObject({ next: '0.9.0', level: { confirmed: 1 } })
+    await expect(confirm()).rejects.toThrow('A rollback to version 0.9.0 takes effect at the next restart')
+    expect(confirmed.get()).toBe(1)
+  })
+
+  it('refuses a rollback after the confirmation, and says why', async () => {
+    await afterUpdateFromLevel1()
+    expect(await confirm()).toMatchObject({ level: { confirmed: 2 }, other: { obstacle: BELOW.message } })
+    await expect(rollBack()).rejects.toMatchObject(BELOW)
+    expect(await get()).toMatchObject({ next: RUNNING, last: null })
+  })
+
+  it.each([
+    ['confirmation', [confirm, rollBack], { next: RUNNING, level: { confirmed: 2 } }],
+    ['rollback', [rollBack, confirm], { next: '0.9.0', level: { confirmed: 1 } }],
+  ])('lets only the first of a confirmation and a rollback succeed: the %s', async (_, requests, result) => {
+    await afterUpdateFromLevel1()
+    const outcomes = await Promise.allSettled(requests.map(request => request()))
+    expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected'])
+    expect(await get()).toMatchObject(result)
+  })
+
+  it('cannot be confirmed before the version is healthy', async () => {
+    await afterUpdateFromLevel1('1.0.0-error')
+    await expect(confirm()).rejects.toThrow('has not passed its health check')
+  })
+
+  it('refuses to install a version of a lower level, whatever its number', async () => {
+    expect(await receive(testBundle('0.9.0', { level: 1 }))).toMatchObject({ staged: { obstacle: BELOW.message } })
+    await expect(install(true)).rejects.toMatchObject(BELOW)
+    await receive(testBundle('2.0.0', { level: 1 }))
+    await expect(install()).rejects.toThrow('2.0.0 supports only feature level 1')
+  })
+
+  it('allows a rollback to an older version of the same level', async () => {
+    await receive(testBundle('1.1.0'))
+    await install()
+    driver.restart(core.hostId)
+    expect(await rollBack()).toMatchObject({ running: '1.1.0', next: RUNNING })
   })
 })

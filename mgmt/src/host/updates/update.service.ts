@@ -1,3 +1,6 @@
+import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
+import type { ConfirmedLevel } from '../../core/level/level.ts'
+import { updateView } from './update.view.ts'
 import type { KeyObject } from 'node:crypto'
 import type { Readable } from 'node:stream'
 import { ApiError, notFound } from '../../core/api/errors.ts'
@@ -9,9 +12,9 @@ import type { Manifest } from './bundle.format.ts'
 import { inspectHead, requireCompatible, requireKey } from './update.accept.ts'
 import type { Staged, UpdateDriver } from './update.driver.ts'
 import type { UpdatePort } from './update.port.ts'
-import { isOnTrial, nextOf, otherOf, outcomeOf, type SlotFacts } from './update.rules.ts'
+import { isOnTrial, outcomeOf, type SlotFacts } from './update.rules.ts'
 import type { HostUpdate, InspectedUpdate } from './update.schema.ts'
-import { type StoredUpdate, updateStore } from './update.store.ts'
+import { type StoredUpdate, updateStore, versionLevelStore } from './update.store.ts'
 import { compareVersions } from './version.rules.ts'
 
 export interface UpdateService extends Service, UpdatePort {
@@ -27,10 +30,11 @@ export interface UpdateService extends Service, UpdatePort {
   discard(hostId: string): Promise<void>
   /**
    * Installs the staged update into the other slot. Throws `illegal_state` when nothing is staged, the running version
-   * is not confirmed, the update is older and that is not allowed, or it lacks a system extension that the host uses.
+   * is not healthy yet, the update is older and that is not allowed, it is below the confirmed level, or it lacks a system
+   * extension that the host uses.
    */
   install(hostId: string, allowOlder: boolean, requestor: Requestor): Promise<Task>
-  /** Selects the version in the other slot for the next boot. */
+  /** Selects the version in the other slot for the next boot. Throws `illegal_state` below the confirmed level. */
   startOther(hostId: string, requestor: Requestor): Promise<HostUpdate>
 }
 
@@ -39,18 +43,27 @@ export interface UpdateOptions {
   key: KeyObject | undefined
   /** systemd's name. */
   architecture: string
+  confirmed: ConfirmedLevel
   extensions(): Pick<ExtensionPort, 'requireFor'>
   /** Rejects with `unavailable` and a readable reason. */
   download(url: string, signal: AbortSignal): Promise<Readable>
 }
 
 export function createUpdateService(
-  core: Pick<Core, 'hostStore' | 'tasks' | 'events' | 'log' | 'hostId'>,
+  core: Pick<Core, 'hostStore' | 'level' | 'tasks' | 'events' | 'log' | 'hostId'>,
   driver: UpdateDriver,
   hosts: HostPort,
-  { key, architecture, extensions, download }: UpdateOptions,
+  { key, architecture, confirmed, extensions, download }: UpdateOptions,
 ): UpdateService {
   const records = updateStore(core.hostStore)
+  const versionLevels = versionLevelStore(core.hostStore)
+  /** A confirmation and a rollback each check that the other has not happened, so they must not overlap. */
+  let last: Promise<unknown> = Promise.resolve()
+  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
+    const turn = last.then(work)
+    last = turn.catch(() => {})
+    return turn
+  }
   /** Hosts with an upload or download in progress. */
   const receiving = new Set<string>()
   const changed = (hostId: string) => core.events.resource('hosts', hostId, 'updated')
@@ -83,14 +96,12 @@ export function createUpdateService(
   const view = async (hostId: string): Promise<HostUpdate> => {
     const facts = await driver.read(hostId)
     const [record, staged] = [await lastAttempt(hostId, facts), await driver.area(hostId).staged()]
-    return {
-      running: facts.running,
-      isOnTrial: isOnTrial(facts),
-      other: otherOf(facts),
-      next: nextOf(facts),
-      staged: staged === undefined ? null : stagedView(staged, facts.running),
-      last: record === undefined ? null : lastView(record),
-    }
+    const levels = { current: core.level.current(), confirmed: confirmed.get(), ofVersions: await versionLevels.get() }
+    return updateView(facts, staged, record, levels)
+  }
+
+  const refuse = (obstacle: string | undefined) => {
+    if (obstacle !== undefined) throw new ApiError('illegal_state', obstacle)
   }
 
   /** Uploads and installations exclude each other. */
@@ -128,9 +139,11 @@ export function createUpdateService(
   const attempt = async (
     hostId: string,
     { running, bootId }: SlotFacts,
-    to: string,
+    { version: to, level }: { version: string; level?: number | undefined },
     requestor: Requestor,
   ): Promise<void> => {
+    const known = await versionLevels.get()
+    await versionLevels.put({ ...known, [running]: SUPPORTED_LEVEL, ...(level !== undefined && { [to]: level }) })
     const at = new Date().toISOString()
     await records.put(hostId, {
       format: 1,
@@ -208,6 +221,38 @@ export function createUpdateService(
     await write(hostId, staged, record.requestor, async () => undefined)
   }
 
+  const install: UpdateService['install'] = async (hostId, allowOlder, requestor) => {
+      requireHost(hostId)
+      requireFree(hostId)
+      const staged = await driver.area(hostId).staged()
+      if (staged === undefined) {
+        throw new ApiError('illegal_state', 'There is no update to install. Upload or download one.')
+      }
+      const { version } = staged.manifest
+      const facts = await driver.read(hostId)
+      const { running } = facts
+      if (isOnTrial(facts)) {
+        throw new ApiError(
+          'illegal_state',
+          `Version ${running} has not passed its health check, and an update would overwrite the version to roll back to. Wait until ${running} is healthy, or go to the other version, restart, and install the update there.`,
+        )
+      }
+      refuse((await view(hostId)).staged?.obstacle)
+      const isOlder = compareVersions(version, running) < 0
+      if (isOlder && !allowOlder) {
+        throw new ApiError(
+          'illegal_state',
+          `Version ${version} is older than ${running}, which is running. Confirm the downgrade (allowOlder).`,
+        )
+      }
+      await extensions().requireFor(version, staged.extensions, hostId)
+      return await write(hostId, staged, requestor.name, async () => {
+        const before = await records.get(hostId)
+        await attempt(hostId, facts, { version, level: staged.level }, requestor)
+        return before
+      })
+  }
+
   return {
     async start() {
       for (const hostId of hosts.hostIds()) {
@@ -273,63 +318,32 @@ export function createUpdateService(
       changed(hostId)
     },
 
-    async install(hostId, allowOlder, requestor) {
-      requireHost(hostId)
-      requireFree(hostId)
-      const staged = await driver.area(hostId).staged()
-      if (staged === undefined) {
-        throw new ApiError('illegal_state', 'There is no update to install. Upload or download one.')
-      }
-      const { version } = staged.manifest
-      const facts = await driver.read(hostId)
-      const { running } = facts
-      if (isOnTrial(facts)) {
-        throw new ApiError(
-          'illegal_state',
-          `Version ${running} has not passed its health check, and an update would overwrite the version to roll back to. Wait until ${running} is healthy, or go to the other version, restart, and install the update there.`,
-        )
-      }
-      const isOlder = compareVersions(version, running) < 0
-      if (isOlder && !allowOlder) {
-        throw new ApiError(
-          'illegal_state',
-          `Version ${version} is older than ${running}, which is running. Confirm the downgrade (allowOlder).`,
-        )
-      }
-      await extensions().requireFor(version, staged.extensions, hostId)
-      return await write(hostId, staged, requestor.name, async () => {
-        const before = await records.get(hostId)
-        await attempt(hostId, facts, version, requestor)
-        return before
-      })
-    },
+    install: (hostId, allowOlder, requestor) => inTurn(() => install(hostId, allowOlder, requestor)),
 
-    async startOther(hostId, requestor) {
-      requireHost(hostId)
-      requireFree(hostId)
-      const facts = await driver.read(hostId)
-      const other = otherOf(facts)
-      if (other === null) throw new ApiError('illegal_state', 'There is no other version on this host.')
-      await attempt(hostId, facts, other.version, requestor)
-      await driver.startOther(hostId)
-      changed(hostId)
-      return await view(hostId)
-    },
+    startOther: (hostId, requestor) =>
+      inTurn(async () => {
+        requireHost(hostId)
+        requireFree(hostId)
+        const { other } = await view(hostId)
+        if (other === null) throw new ApiError('illegal_state', 'There is no other version on this host.')
+        refuse(other.obstacle)
+        await attempt(hostId, await driver.read(hostId), other, requestor)
+        await driver.startOther(hostId)
+        changed(hostId)
+        return await view(hostId)
+      }),
+
+    confirm: hostId =>
+      inTurn(async () => {
+        requireHost(hostId)
+        if (confirmed.get() < SUPPORTED_LEVEL) {
+          // An older version may be on its way into the other slot.
+          requireFree(hostId)
+          refuse((await view(hostId)).level?.obstacle)
+        }
+        await confirmed.raise()
+        changed(hostId)
+        return await view(hostId)
+      }),
   }
 }
-
-const stagedView = ({ manifest, sizeBytes, stagedAt }: Staged, running: string) => ({
-  version: manifest.version,
-  sizeBytes,
-  stagedAt: new Date(stagedAt).toISOString(),
-  isOlder: compareVersions(manifest.version, running) < 0,
-})
-
-const lastView = ({ from, to, at, requestor, outcome, reason }: StoredUpdate) => ({
-  from,
-  to,
-  at,
-  requestor,
-  reason,
-  outcome: outcome ?? ('pending' as const),
-})

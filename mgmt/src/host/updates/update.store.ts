@@ -1,3 +1,4 @@
+import type { VersionLevels } from './rollback.rules.ts'
 import { z } from 'zod'
 import { Timestamp } from '../../core/api/common.schema.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
@@ -21,6 +22,15 @@ const Stored = z.strictObject({
 export type StoredUpdate = z.infer<typeof Stored>
 
 const keyOf = (hostId: string) => recordKey('settings', `update-${hostId}`)
+
+const LEVELS_KEY = recordKey('settings', 'version-levels')
+const Levels = z.record(Version, z.number().int())
+
+/** The feature levels of the versions that this host has run or installed. */
+export const versionLevelStore = (store: Store) => ({
+  get: async (): Promise<VersionLevels> => Levels.parse((await store.get(LEVELS_KEY))?.value ?? {}),
+  put: async (value: VersionLevels) => void (await store.commit([{ op: 'put', key: LEVELS_KEY, value }])),
+})
 
 /** The last attempt of each host. */
 export function updateStore(store: Store) {

@@ -98,7 +98,9 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
       .filter(({ id }) => !cluster.isMember(id))
       .map(({ id, address }) => ({ hostId: id, url: `https://${address}:${CLUSTER_PORTS.store}` }))
   }
+  const levels = { view: () => ({ current: 1, supported: 1, obstacles: [] }), notice: () => undefined, async reconcile() {} }
   const cluster = createClusterService(core, {
+    levels,
     local: actions,
     peers: { start: async () => {}, stop: async () => {}, contactOf, certificateOf: () => undefined },
     gossip: { update() {}, located: members => members, unknownEndpoints, close: async () => {} },

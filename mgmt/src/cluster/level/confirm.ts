@@ -1,0 +1,38 @@
+import { z } from 'zod'
+import { ApiError } from '../../core/api/errors.ts'
+import type { MemberPort } from '../../core/api/peers.ts'
+import type { Core } from '../../core/api/ports.ts'
+import { remedyFor } from '../../core/level/level.rules.ts'
+import { askPeer } from '../../core/tasks/run-on-peer.ts'
+import type { UpdatePort } from '../../host/updates/update.port.ts'
+import type { Levels } from './levels.ts'
+import { LEVEL_KEY } from './level.store.ts'
+
+const Versions = z.object({ level: z.object({ obstacle: z.string().optional() }) })
+
+/**
+ * Confirms the update on every host that has not yet. All are checked first, so that none gives up its rollback for
+ * nothing. Throws `illegal_state`, and `unavailable` for a host that does not respond; it can be repeated.
+ */
+export async function confirmOnAllHosts(
+  { hostId: self, store }: Pick<Core, 'hostId' | 'store'>,
+  levels: Pick<Levels, 'view' | 'reconcile'>,
+  { peers, updates }: { peers: MemberPort; updates: Pick<UpdatePort, 'get' | 'confirm'> },
+): Promise<void> {
+  const { obstacles } = levels.view()
+  const others = obstacles.filter(({ needs }) => needs !== 'confirmation')
+  if (others.length > 0) throw new ApiError('illegal_state', `The update cannot be confirmed yet. ${remedyFor(others)}`)
+  const pathOf = (hostId: string) => `/api/v1/hosts/${hostId}/update`
+  for (const { hostId, name } of obstacles) {
+    const versions = hostId === self ? await updates.get(self) : await askPeer(peers, hostId, { path: pathOf(hostId) })
+    const { obstacle } = Versions.parse(versions).level
+    if (obstacle !== undefined) throw new ApiError('illegal_state', `${name}: ${obstacle}`)
+  }
+  for (const { hostId } of obstacles) {
+    if (hostId === self) await updates.confirm(self)
+    else await askPeer(peers, hostId, { method: 'POST', path: `${pathOf(hostId)}/actions/confirm` })
+  }
+  // An empty commit brings this host's copy up to date, so that the response has the new level.
+  await store.commit([], [{ key: LEVEL_KEY, revision: 0 }])
+  await levels.reconcile()
+}

@@ -1,0 +1,202 @@
+import type { Logger } from 'pino'
+import { ApiError } from '../../core/api/errors.ts'
+import { FIRST_LEVEL, SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
+import { type ConfirmedLevel, type Level, levelOf } from '../../core/level/level.ts'
+import { follow } from '../../core/store/follow.ts'
+import { ALL_RECORDS } from '../../core/store/keys.ts'
+import type { Condition, Store } from '../../core/store/store.ts'
+import type { ClusterLevel } from '../cluster.schema.ts'
+import type { LocalMember } from '../membership/local-member.ts'
+import { MEMBERS, type Member, memberKey, memberStore, toMember } from '../membership/member.store.ts'
+import { followMembers } from '../membership/members.ts'
+import { type HostLevels, noticeOfOutdated, obstaclesTo, reachableLevel, stillJoining } from './level.rules.ts'
+import { CONFIRMED_KEY, ConfirmedRecord, LEVEL_KEY, LevelRecord, NO_RECORD } from './level.store.ts'
+
+/** Retries when other hosts change the record at the same moment. */
+const ATTEMPTS = 5
+
+/**
+ * The feature level, and this host's part in raising it. Each host first confirms its update in its own store, then
+ * publishes that in its member record; the level rises when all have. So it never rises past a host that can roll back.
+ */
+export interface Levels extends Level {
+  readonly confirmed: ConfirmedLevel
+  /** The highest level that a write has required. */
+  used(): number
+  view(): ClusterLevel
+  /** Names the hosts that run a version below the level. */
+  notice(): string | undefined
+  /** Publishes this host's confirmation, and raises the level if it can. Never rejects: it is called again regularly. */
+  reconcile(): Promise<void>
+  /**
+   * Keeps the level from rising until a host has joined, or for `forMs`. Throws `illegal_state` when the level is no
+   * longer `expected`, which the host was checked against.
+   */
+  holdFor(host: { id: string; name: string }, expected: number, forMs: number): Promise<void>
+  /** Runs `join` with the level limited to that of the cluster, which receives the writes that are made meanwhile. */
+  limitedTo<T>(level: number, join: () => Promise<T>): Promise<T>
+}
+
+export interface LevelOptions {
+  store: Store
+  hostStore: Store
+  hostId: string
+  local: Pick<LocalMember, 'writable'> & { readonly current: unknown }
+  hostName(): string
+  /** The level has changed. */
+  onChange(): void
+  log: Pick<Logger, 'info' | 'warn' | 'error'>
+  signal: AbortSignal
+}
+
+/** A new installation has neither older data nor a version to roll back to. */
+async function initialise({ hostStore, local }: LevelOptions): Promise<void> {
+  if (local.current !== undefined || (await hostStore.list(ALL_RECORDS, { limit: 1 })).entries.length > 0) return
+  await hostStore.commit([
+    { op: 'put', key: LEVEL_KEY, value: { ...NO_RECORD, level: SUPPORTED_LEVEL } },
+    { op: 'put', key: CONFIRMED_KEY, value: { format: 1, level: SUPPORTED_LEVEL } },
+  ])
+}
+
+/** Has to be called before anything else writes to the store. */
+export async function openLevels(options: LevelOptions): Promise<Levels> {
+  const { store, hostStore, hostId, local, log, signal } = options
+  await initialise(options)
+  const stored = await hostStore.get(CONFIRMED_KEY)
+  let confirmed = stored === undefined ? FIRST_LEVEL : ConfirmedRecord.parse(stored.value).level
+  let known = { record: NO_RECORD, revision: 0 }
+  let used = FIRST_LEVEL
+  let limit = Number.POSITIVE_INFINITY
+  let isOpen = false
+
+  const keep = (value: unknown, revision = 0) => {
+    const before = known.record.level
+    known = { record: value === undefined ? NO_RECORD : LevelRecord.parse(value), revision }
+    used = Math.max(used, known.record.used)
+    if (isOpen && known.record.level !== before) options.onChange()
+  }
+  const read = async () => {
+    const entry = await store.get(LEVEL_KEY)
+    keep(entry?.value, entry?.revision)
+    return known
+  }
+  const write = async (value: LevelRecord, revision: number, also: readonly Condition[] = []) =>
+    (await store.commit([{ op: 'put', key: LEVEL_KEY, value }], [{ key: LEVEL_KEY, revision }, ...also])).ok
+  await follow(store, LEVEL_KEY, (key, value, revision) => key === LEVEL_KEY && keep(value, revision), { signal, log })
+  const members = await followMembers(store, { signal, log })
+  isOpen = true
+
+  const current = () => Math.min(known.record.level, limit)
+  const floor = () => Math.max(confirmed, Math.min(known.record.level, SUPPORTED_LEVEL))
+  /** This host knows itself better than its record does. */
+  const hostsOf = (all: readonly Member[]): HostLevels[] => [
+    ...all.filter(({ id }) => id !== hostId),
+    { id: hostId, name: options.hostName(), level: SUPPORTED_LEVEL, confirmedLevel: floor() },
+  ]
+  const obstacles = (level: number) => {
+    const hosts = hostsOf(members.all())
+    return obstaclesTo(level, hosts, stillJoining(known.record.admitted, hosts, Date.now()))
+  }
+  const confirm = async (level: number) => {
+    await hostStore.commit([{ op: 'put', key: CONFIRMED_KEY, value: { format: 1, level } }])
+    confirmed = level
+  }
+
+  const publish = async () => {
+    const found = await memberStore(store).get(hostId)
+    // Versions of level 1 take a joining member with an unknown field for a duplicate.
+    if (found === undefined || found.member.state === 'joining') return
+    const { id: _, ...record } = found.member
+    if ((record.confirmedLevel ?? FIRST_LEVEL) !== confirmed)
+      await memberStore(store).put(hostId, { ...record, confirmedLevel: confirmed }, found.revision)
+  }
+  const raise = async () => {
+    const { record, revision } = await read()
+    const { entries } = await store.list(MEMBERS)
+    // An incomplete copy lacks other members too.
+    if (local.current !== undefined && !entries.some(({ key }) => key === memberKey(hostId))) return
+    const hosts = hostsOf(entries.map(({ key, value }) => toMember(key, value)))
+    const admitted = stillJoining(record.admitted, hosts, Date.now())
+    const level = reachableLevel(record.level, hosts, admitted)
+    const next = { ...record, level, used: Math.min(used, level), admitted }
+    const isSame = Object.keys(admitted).length === Object.keys(record.admitted).length
+    if (isSame && level === record.level && next.used === record.used) return
+    const unchanged = entries.map(({ key, revision }) => ({ key, revision }))
+    if (!(await write(next, revision, unchanged))) return
+    await read()
+    if (level > record.level) log.info({ featureLevel: level }, 'the feature level has risen')
+  }
+  const isSettled = () =>
+    known.record.level >= SUPPORTED_LEVEL &&
+    known.record.used === used &&
+    confirmed === floor() &&
+    (members.get(hostId)?.confirmedLevel ?? (local.current === undefined ? confirmed : undefined)) === confirmed
+  let failure = ''
+  let last = Promise.resolve()
+  const step = async () => {
+    if (signal.aborted || isSettled()) return
+    try {
+      // The host's own store may have been lost.
+      if (confirmed < floor()) await confirm(floor())
+      if (local.writable() !== true) return
+      await publish()
+      await raise()
+      failure = ''
+    } catch (error) {
+      if (String(error) !== failure) log.warn({ err: error }, 'the feature level could not be updated')
+      failure = String(error)
+    }
+  }
+  const reconcile = () => {
+    last = last.then(step)
+    return last
+  }
+
+  const checked = levelOf(current, level => (level > limit ? [] : obstacles(level)))
+  return {
+    current,
+    require(level, what) {
+      checked.require(level, what)
+      if (level <= used) return
+      used = level
+      // Queued before the write that it announces. If it fails, `reconcile` repeats it.
+      write({ ...known.record, used }, known.revision).catch(() => {})
+    },
+    confirmed: {
+      get: floor,
+      async raise() {
+        if (confirmed < SUPPORTED_LEVEL) await confirm(SUPPORTED_LEVEL)
+        await reconcile()
+      },
+    },
+    used: () => used,
+    view() {
+      const supported = Math.max(...hostsOf(members.all()).map(({ level }) => level))
+      return { current: current(), supported, obstacles: supported > current() ? obstacles(supported) : [] }
+    },
+    notice: () => noticeOfOutdated(current(), hostsOf(members.all())),
+    reconcile,
+    async holdFor({ id, name }, expected, forMs) {
+      for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+        const { record, revision } = await read()
+        if (record.level !== expected)
+          throw new ApiError('illegal_state', `The cluster has just reached feature level ${record.level}. Try again.`)
+        // It cannot rise before this host was updated, which takes longer than a join.
+        if (record.level >= SUPPORTED_LEVEL) return
+        const admitted = { ...record.admitted, [id]: { name, until: new Date(Date.now() + forMs).toISOString() } }
+        if (await write({ ...record, admitted }, revision)) return
+      }
+      throw new ApiError('unavailable', 'The cluster is changing too fast. Try again.')
+    },
+    async limitedTo(level, join) {
+      limit = level
+      try {
+        const result = await join()
+        await read()
+        return result
+      } finally {
+        limit = Number.POSITIVE_INFINITY
+      }
+    },
+  }
+}

@@ -1,0 +1,57 @@
+import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
+import { levelOfVersion, type VersionLevels, whyNotBoot, whyNotConfirm } from './rollback.rules.ts'
+import type { Staged } from './update.driver.ts'
+import { isOnTrial, nextOf, otherOf, type SlotFacts } from './update.rules.ts'
+import type { HostUpdate } from './update.schema.ts'
+import type { StoredUpdate } from './update.store.ts'
+import { compareVersions } from './version.rules.ts'
+
+interface Levels {
+  current: number
+  confirmed: number
+  ofVersions: VersionLevels
+}
+
+const withObstacle = <T>(value: T, obstacle: string | undefined) =>
+  obstacle === undefined ? value : { ...value, obstacle }
+
+function stagedView(staged: Staged, running: string, { confirmed, ofVersions }: Levels) {
+  const { version } = staged.manifest
+  const { sizeBytes, level = levelOfVersion(version, running, ofVersions) } = staged
+  const stagedAt = new Date(staged.stagedAt).toISOString()
+  const isOlder = compareVersions(version, running) < 0
+  return withObstacle({ version, sizeBytes, stagedAt, isOlder, level }, whyNotBoot(version, level, confirmed))
+}
+
+const lastView = ({ from, to, at, requestor, outcome, reason }: StoredUpdate) => ({
+  from,
+  to,
+  at,
+  requestor,
+  reason,
+  outcome: outcome ?? ('pending' as const),
+})
+
+export function updateView(
+  facts: SlotFacts,
+  staged: Staged | undefined,
+  last: StoredUpdate | undefined,
+  levels: Levels,
+): HostUpdate {
+  const { running } = facts
+  const { current, confirmed, ofVersions } = levels
+  const other = otherOf(facts)
+  const whyNotOther = (version: string) => whyNotBoot(version, levelOfVersion(version, running, ofVersions), confirmed)
+  return {
+    running,
+    isOnTrial: isOnTrial(facts),
+    other: other && withObstacle(other, whyNotOther(other.version)),
+    next: nextOf(facts),
+    staged: staged === undefined ? null : stagedView(staged, running, levels),
+    last: last === undefined ? null : lastView(last),
+    level: withObstacle(
+      { current, supported: SUPPORTED_LEVEL, confirmed },
+      confirmed < SUPPORTED_LEVEL ? whyNotConfirm(facts, ofVersions) : undefined,
+    ),
+  }
+}
