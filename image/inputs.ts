@@ -9,6 +9,7 @@ const INPUTS = [
   'tsconfig*.json',
   '{mgmt,ui}/package.json',
   'mgmt/{src,scripts}/**',
+  'mgmt/openapi.json',
   'mgmt/docs/*.md',
   'mgmt/docs/images/*',
   'installer/**',

@@ -1,6 +1,10 @@
-/** Writes `mgmt/openapi.json` from the routes' schemas. A test fails when the committed file is stale. */
+/** Writes the OpenAPI document and the UI's types from the routes. A test fails when the committed files are stale. */
 import { writeFile } from 'node:fs/promises'
-import { openApiDocument } from '../src/testing/openapi-document.ts'
+import { appWithRoutes } from '../src/testing/route-table.ts'
+import { generatedFiles } from './openapi/files.ts'
 
-const path = new URL('../openapi.json', import.meta.url)
-await writeFile(path, await openApiDocument())
+const { routes, close } = await appWithRoutes()
+await close()
+for (const [path, text] of Object.entries(await generatedFiles(routes))) {
+  await writeFile(new URL(`../../${path}`, import.meta.url), text)
+}

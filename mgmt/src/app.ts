@@ -12,7 +12,7 @@ import { handleErrors } from './core/http/errors.ts'
 import { forwardedBy, refuseForgedCallers } from './core/http/forwarded.ts'
 import { healthRoutes } from './core/http/health.routes.ts'
 import { registerIdempotency } from './core/http/idempotency.ts'
-import { collectOpenApi, openApiRoutes } from './core/http/openapi.ts'
+import { openApiRoutes } from './core/http/openapi.routes.ts'
 import { API_HEADERS, SECURITY_HEADERS } from './core/http/security-headers.ts'
 import { useSchemas } from './core/http/serializer.ts'
 import { createServer } from './core/http/server.ts'
@@ -71,7 +71,6 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   peers.forward(app, { holdings, withoutHost, own })
   peers.serve({ ready: () => app.ready(), routing: (request, response) => app.routing(request, response), upgrades })
   registerIdempotency(app, deps.hostDb)
-  await collectOpenApi(app)
 
   deps.certificate.onChange(pair => {
     // Only a TLS server has this method. New connections use the certificate at once.
@@ -83,7 +82,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
 
   const routes: Routes[] = [
     featureRoutes(deps.version, deps.core.level),
-    openApiRoutes(app),
+    openApiRoutes(),
     sessionRoutes(deps.auth),
     tokenRoutes(deps.tokens, core.events),
     userRoutes(deps.users, core.events),

@@ -25,6 +25,7 @@ export interface Body {
 }
 
 export interface Operation {
+  operationId?: string
   parameters?: { in: string; name: string; required?: boolean; schema?: Schema }[]
   requestBody?: Body
   responses: Record<string, Body>

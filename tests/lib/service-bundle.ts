@@ -45,11 +45,14 @@ export async function currentService(): Promise<string> {
   return await current
 }
 
-/** The service of a release, from git's history, with the packages of the work tree. */
+/**
+ * The service of a release, from git's history, with the packages of the work tree. `@fastify/swagger` is only
+ * installed for this.
+ */
 export async function releasedService(release: Release): Promise<string> {
   if (existsSync(scriptOf(release))) return scriptOf(release)
   return await bundle(release, scratch => {
-    extractRelease(release, ['mgmt/src', 'mgmt/package.json', 'installer', 'pxe'], scratch)
+    extractRelease(release, ['mgmt/src', 'mgmt/package.json', 'mgmt/openapi.json', 'installer', 'pxe'], scratch)
     return scratch
   })
 }

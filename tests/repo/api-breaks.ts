@@ -85,10 +85,16 @@ export function apiBreaks(released: OpenApi, current: OpenApi): string[] {
 
   function compareOperations(then: Operation, now: Operation, at: string): string[] {
     const parametersOf = ({ parameters = [] }: Operation) =>
-      new Map(parameters.filter(each => each.in !== 'path').map(each => [`${at} ${each.in} ${each.name}`, each]))
+      new Map(
+        parameters
+          .filter(each => each.in !== 'path')
+          .map(each => [`${at} ${each.in} ${each.in === 'header' ? each.name.toLowerCase() : each.name}`, each]),
+      )
     const [before, after] = [parametersOf(then), parametersOf(now)]
     const needsBody = now.requestBody?.required === true && then.requestBody?.required !== true
+    const isRenamed = then.operationId !== undefined && now.operationId !== then.operationId
     return [
+      ...(isRenamed ? [`${at}: operationId was ${then.operationId} and is ${now.operationId}`] : []),
       ...[...before].flatMap(([where, { schema = {} }]) =>
         after.has(where) ? compare(schema, after.get(where)?.schema ?? {}, where, 'request') : [`${where}: gone`],
       ),
@@ -108,18 +114,24 @@ export function apiBreaks(released: OpenApi, current: OpenApi): string[] {
   }
 
   const operations = operationsOf(current)
-  return [...operationsOf(released)].flatMap(([at, then]) => {
-    const now = operations.get(at)
-    return now === undefined ? [`${at}: gone`] : compareOperations(then, now, at)
-  })
+  return [
+    ...[...operationsOf(released)].flatMap(([at, then]) => {
+      const now = operations.get(at)
+      return now === undefined ? [`${at}: gone`] : compareOperations(then, now, at)
+    }),
+    // Generated clients name their types after them.
+    ...Object.keys(released.components?.schemas ?? {})
+      .filter(name => current.components?.schemas?.[name] === undefined)
+      .map(name => `schema ${name}: gone`),
+  ]
 }
 
-/** By method and path. A client does not see the names of path parameters. */
-const operationsOf = ({ paths }: OpenApi): Map<string, Operation> =>
+/** By method and path. A client does not see the names of path parameters, and a final slash makes no difference. */
+export const operationsOf = ({ paths }: OpenApi): Map<string, Operation> =>
   new Map(
     Object.entries(paths).flatMap(([path, methods]) =>
       Object.entries(methods).map(([method, operation]) => [
-        `${method.toUpperCase()} ${path.replace(/\{\w+\}/g, '{}')}`,
+        `${method.toUpperCase()} ${path.replace(/\{\w+\}/g, '{}').replace(/\/$/, '')}`,
         operation,
       ]),
     ),

@@ -1,14 +1,29 @@
 import { describe, expect, it } from 'vitest'
 import type { OpenApi, Operation, Schema } from '../lib/openapi.ts'
-import { RELEASES, releasedFile } from '../lib/releases.ts'
+import { RELEASES } from '../lib/releases.ts'
 import { apiBreaks } from './api-breaks.ts'
+import { releasedApi } from './api-released.ts'
 import { textOf } from './files.ts'
 
-// A unit test keeps openapi.json equal to what the routes declare.
+// openapi.test.ts keeps the document equal to what the routes declare.
+const current = (): OpenApi => JSON.parse(textOf('mgmt/openapi.json'))
+
 it.each(RELEASES)('the API offers everything that it did in %s', release => {
-  const released: OpenApi = JSON.parse(releasedFile(release, 'mgmt/openapi.json'))
+  const released = releasedApi(release)
   expect(Object.keys(released.paths).length).toBeGreaterThan(50)
-  expect(apiBreaks(released, JSON.parse(textOf('mgmt/openapi.json')))).toEqual([])
+  expect(apiBreaks(released, current())).toEqual([])
+})
+
+it.each(RELEASES)('the comparison with %s sees a break in a schema that is reached through references', release => {
+  const broken = current()
+  delete broken.components?.schemas?.VmState?.properties?.power
+  broken.components?.schemas?.NewNic?.required?.push('colour')
+  expect(apiBreaks(releasedApi(release), broken)).toEqual(
+    expect.arrayContaining([
+      'GET /api/v1/vms response.items[].state.power: gone',
+      'POST /api/v1/vms request.nics[].colour: now required',
+    ]),
+  )
 })
 
 describe('the comparison of two APIs', () => {
@@ -23,10 +38,13 @@ describe('the comparison of two APIs', () => {
   const nullable: Schema = { anyOf: [text, { type: 'null' }] }
   const optional: Schema = { type: 'object', properties: { name: text } }
   const required: Schema = { ...optional, required: ['name'] }
+  const ifMatch = { in: 'header', name: 'If-Match', required: true }
   const query = { in: 'query', name: 'tag', schema: text }
 
   it.each<[string, OpenApi, OpenApi]>([
-    [': gone', apiWith({}), { paths: {} }],
+    [': gone', apiWith({}), { ...apiWith({}), paths: {} }],
+    [': operationId was a and is b', apiWith({ operationId: 'a' }), apiWith({ operationId: 'b' })],
+    [' header if-match: now required', apiWith({}), apiWith({ parameters: [ifMatch] })],
     [': status 200 is gone', returns(text), apiWith({})],
     [' query tag: gone', apiWith({ parameters: [query] }), apiWith({})],
     [' query tag: now required', apiWith({}), apiWith({ parameters: [{ ...query, required: true }] })],
@@ -42,6 +60,10 @@ describe('the comparison of two APIs', () => {
     [' response: type was integer and is number', returns({ type: 'integer' }), returns({ type: 'number' })],
   ])('finds POST /vms%s', (found, then, now) => {
     expect(apiBreaks(then, now)).toEqual([`POST /vms${found}`])
+  })
+
+  it('finds a schema that has lost its name', () => {
+    expect(apiBreaks(apiWith({}), { paths: apiWith({}).paths })).toEqual(['schema Text: gone'])
   })
 
   it('allows what only adds', () => {

@@ -1,22 +1,15 @@
 import { expect, it } from 'vitest'
 import { documentedRequests } from '../lib/doc-commands.ts'
+import { alternatives, type OpenApi, type Schema } from '../lib/openapi.ts'
 import { repoFiles, textOf } from './files.ts'
 
-interface Schema {
-  properties?: Record<string, Schema>
-  required?: string[]
-  items?: Schema
-  anyOf?: Schema[]
-  oneOf?: Schema[]
-}
-interface Operation {
-  requestBody?: { content: Record<string, { schema: Schema }> }
-}
+const api: OpenApi = JSON.parse(textOf('mgmt/openapi.json'))
 
 /** Properties of a documented body that the API does not know, or that are missing. */
-function misfits(schema: Schema, value: unknown, at = ''): string[] {
-  const kinds = schema.anyOf ?? schema.oneOf
-  if (kinds !== undefined)
+function misfits(stated: Schema, value: unknown, at = ''): string[] {
+  const kinds = alternatives(api, stated)
+  const [schema = {}] = kinds
+  if (kinds.length > 1)
     return kinds.map(kind => misfits(kind, value, at)).toSorted((a, b) => a.length - b.length)[0] ?? []
   if (Array.isArray(value)) return value.flatMap(item => misfits(schema.items ?? {}, item, at))
   if (typeof value !== 'object' || value === null || schema.properties === undefined) return []
@@ -30,9 +23,8 @@ function misfits(schema: Schema, value: unknown, at = ''): string[] {
 }
 
 it('the commands of the manual match the API', () => {
-  const { paths }: { paths: Record<string, Record<string, Operation>> } = JSON.parse(textOf('mgmt/openapi.json'))
   const operations = new Map(
-    Object.entries(paths).flatMap(([path, methods]) =>
+    Object.entries(api.paths).flatMap(([path, methods]) =>
       Object.entries(methods).map(([method, operation]) => [
         `${method.toUpperCase()} ${path.replace(/\{\w+\}/g, '{}')}`,
         operation,
@@ -45,7 +37,7 @@ it('the commands of the manual match the API', () => {
   const wrong = requests.flatMap(({ page, method, path, body, command }) => {
     const operation = operations.get(`${method} ${path}`)
     if (operation === undefined) return [`${page}: there is no ${method} ${path}: ${command}`]
-    const schema = operation.requestBody?.content['application/json']?.schema
+    const schema = operation.requestBody?.content?.['application/json']?.schema
     return body === undefined ? [] : misfits(schema ?? {}, body).map(problem => `${page}: ${problem}: ${command}`)
   })
   expect(wrong).toEqual([])

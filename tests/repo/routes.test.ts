@@ -1,47 +1,24 @@
-import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import type { FastifyInstance, RouteOptions } from 'fastify'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { z } from 'zod'
 import { PERMISSIONS } from '../../mgmt/src/core/api/permissions.ts'
 import { servedBy } from '../../mgmt/src/core/api/serving.rules.ts'
-import { type TestApp, testApp } from '../../mgmt/src/testing/app.ts'
+import type { TestApp } from '../../mgmt/src/testing/app.ts'
+import { appWithRoutes, type Route } from '../../mgmt/src/testing/route-table.ts'
 
-interface Route {
-  name: string
-  method: string
-  url: string
-  options: RouteOptions
-}
-
-const routes: Route[] = []
+let routes: Route[]
 let built: TestApp
 
-/** fastify reports each new instance, so the table contains the registered routes, not a list of them. */
-function listen(message: unknown): void {
-  const { fastify } = message as { fastify: FastifyInstance }
-  fastify.addHook('onRoute', options => {
-    for (const method of [options.method].flat()) {
-      if (method !== 'HEAD') routes.push({ name: `${method} ${options.url}`, method, url: options.url, options })
-    }
-  })
-}
-
 beforeAll(async () => {
-  subscribe('fastify.initialization', listen)
-  built = await testApp()
-  unsubscribe('fastify.initialization', listen)
+  const app = await appWithRoutes()
+  built = app
+  routes = app.routes
 })
 afterAll(() => built.close())
 
 const namesOf = (list: Route[]) => list.map(({ name }) => name).sort()
 const changes = ({ method }: Route) => method !== 'GET'
-/** A console is a stream of bytes: a schema cannot describe its response. */
-const isConsole = ({ options }: Route) => 'websocket' in options && options.websocket === true
-/** So are pictures, archives, and streams, whose lines have a schema of their own (`ApiEvent`, `LogEntry`). */
-const isBytes = (route: Route) =>
-  isConsole(route) ||
-  /^\/api\/v1\/(events|hosts\/:id\/logs\/follow|hosts\/:id\/(support-bundles\/:bundleId|extensions\/:name|update\/bundle)\/content|(exports|images)\/:id\/content|vms\/:id\/(screenshot|guest\/file|console\/viewer))$/.test(
-    route.url,
-  )
+/** Consoles, pictures, archives and event streams are not JSON. */
+const isBytes = ({ options }: Route) => options.websocket === true || options.schema?.produces !== undefined
 
 describe('every route', () => {
   it('is found', () => {
@@ -75,6 +52,12 @@ describe('every route', () => {
       return schema?.summary === undefined || !(answers || isBytes(route))
     })
     expect(namesOf(bare)).toEqual([])
+  })
+
+  it('has an operation id of its own, in camel case', () => {
+    const ids = routes.map(({ options }) => options.schema?.operationId ?? '')
+    expect(namesOf(routes.filter((_, index) => !/^[a-z]+([A-Z][a-z0-9]+)+$/.test(ids[index] ?? '')))).toEqual([])
+    expect(ids.filter((id, index) => ids.indexOf(id) !== index)).toEqual([])
   })
 
   it('with parameters in its path has a schema for them', () => {
@@ -164,33 +147,13 @@ describe('without a login', () => {
   })
 })
 
-describe('the published description', () => {
-  const described = () => JSON.parse(JSON.stringify(built.app.swagger()))
-
-  it('describes every route', () => {
-    const { paths } = described()
-    const listed = Object.entries<Record<string, unknown>>(paths).flatMap(([url, methods]) =>
-      Object.keys(methods).map(method => `${method.toUpperCase()} ${url}`),
-    )
-    const expected = routes.filter(route => !isConsole(route)).map(({ name }) => name.replaceAll(/:(\w+)/g, '{$1}'))
-    const plain = (name: string) => name.replace(/(.)\/$/, '$1')
-    expect(listed.map(plain)).toEqual(expect.arrayContaining(expected.map(plain)))
-  })
-
-  it('allows no request body with unknown properties', () => {
-    const loose: string[] = []
-    const check = (schema: Record<string, unknown> | undefined, name: string): void => {
-      if (schema === undefined) return
-      const union = schema.anyOf ?? schema.oneOf
-      if (Array.isArray(union)) for (const each of union) check(each, name)
-      else if (schema.type === 'object' && schema.additionalProperties !== false) loose.push(name)
-    }
-    for (const [url, methods] of Object.entries<Record<string, never>>(described().paths)) {
-      for (const [method, operation] of Object.entries(methods)) {
-        const { requestBody } = operation as { requestBody?: { content: Record<string, { schema: never }> } }
-        check(requestBody?.content['application/json']?.schema, `${method} ${url}`)
-      }
-    }
-    expect(loose).toEqual([])
-  })
+it('no request body may have unknown properties', () => {
+  const isLoose = ({ anyOf, oneOf, type, additionalProperties }: z.core.JSONSchema.JSONSchema): boolean =>
+    (anyOf ?? oneOf)?.some(isLoose) ?? (type === 'object' && additionalProperties !== false)
+  const bodies = routes.flatMap(({ name, options: { schema } }) =>
+    schema?.body instanceof z.ZodType ? [{ name, body: schema.body }] : [],
+  )
+  expect(bodies.length).toBeGreaterThan(40)
+  const loose = bodies.filter(({ body }) => isLoose(z.toJSONSchema(body, { io: 'input', unrepresentable: 'any' })))
+  expect(loose.map(({ name }) => name)).toEqual([])
 })

@@ -14,6 +14,7 @@ export const prometheusRoutes =
           operationId: api.prefix === '' ? 'scrapeMetrics' : 'getPrometheusMetrics',
           tags: ['alerts'],
           summary: 'Get the metrics of this host and its VMs for Prometheus',
+          produces: ['text/plain'],
           response: { 200: z.string() },
         },
       },

@@ -35,11 +35,15 @@ const pack = (script: string) =>
   execFileSync('npm', ['run', '--silent', script], { cwd: ROOT, env: { ...process.env, NODE_ENV: 'production' } })
 
 async function packSources(): Promise<void> {
-  refresh(SERVICE, await inputsHash(ROOT, ['mgmt/{src,scripts}/**', 'installer/**', 'pxe/**']), into => {
-    pack('build:service')
-    mkdirSync(join(into, 'usr/lib/limiquantix'), { recursive: true })
-    copyFileSync(inRepo('build/service/limiquantixd'), join(into, 'usr/lib/limiquantix/limiquantixd'))
-  })
+  refresh(
+    SERVICE,
+    await inputsHash(ROOT, ['mgmt/{src,scripts}/**', 'mgmt/openapi.json', 'installer/**', 'pxe/**']),
+    into => {
+      pack('build:service')
+      mkdirSync(join(into, 'usr/lib/limiquantix'), { recursive: true })
+      copyFileSync(inRepo('build/service/limiquantixd'), join(into, 'usr/lib/limiquantix/limiquantixd'))
+    },
+  )
   refresh(UI, await inputsHash(ROOT, ['ui/*', 'ui/{src,public}/**']), into => {
     pack('build:ui')
     mkdirSync(join(into, 'usr/share/limiquantix'), { recursive: true })

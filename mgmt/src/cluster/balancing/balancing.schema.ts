@@ -19,9 +19,9 @@ export type BalancingConfig = z.infer<typeof BalancingConfig>
 export const Recommendation = z.strictObject({
   vmId: Id,
   vmName: z.string(),
-  fromId: Id,
+  fromId: Id.meta({ 'x-reference': 'hosts' }),
   fromName: z.string(),
-  toId: Id,
+  toId: Id.meta({ 'x-reference': 'hosts' }),
   toName: z.string(),
   reason: z.string(),
 })

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { type HostRecord, incompatibilities, type JoiningHost, recordPlan } from './join.plan.ts'
-import type { Inventory } from './join.schema.ts'
+import type { JoinInventory } from './join.schema.ts'
 
 const HOST = '0192d4f0-0000-7000-8000-0000000000aa'
-const EMPTY: Inventory = { hostIds: [], names: [], macs: {}, bridged: [] }
+const EMPTY: JoinInventory = { hostIds: [], names: [], macs: {}, bridged: [] }
 const idOf = (number: number) => `0192d4f0-0000-7000-8000-${number.toString(16).padStart(12, '0')}`
 const macOf = (number: number) => `52:54:00:00:00:${number.toString(16).padStart(2, '0')}`
 

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { isSameVlans } from '../../network/vlan.rules.ts'
 import { resourceOf } from '../records/settings.rules.ts'
-import type { Inventory } from './join.schema.ts'
+import type { JoinInventory } from './join.schema.ts'
 
 /** A record of the joining host, as it is stored. */
 export interface HostRecord {
@@ -83,7 +83,7 @@ function replaceIn(value: unknown, replacements: ReadonlyMap<string, string>): u
  * bridged networks of the same VLAN are merged, and a duplicate MAC address is replaced while its VM is off. Files are
  * not moved, so images stay with their host, also if another one has the same.
  */
-export function recordPlan(inventory: Inventory, host: JoiningHost): RecordPlan {
+export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordPlan {
   const changes: string[] = []
   const obstacles: string[] = []
   const taken = new Set(inventory.names)

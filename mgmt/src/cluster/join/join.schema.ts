@@ -32,7 +32,7 @@ export type PairingResponse = z.infer<typeof PairingResponse>
 export const Paired = z.strictObject({ token: z.string().max(64) })
 
 /** Values that must be unique, for the joining host to compare. */
-export const Inventory = z.object({
+export const JoinInventory = z.object({
   hostIds: z.array(Id),
   /** `vms/web-1`, in lower case. */
   names: z.array(z.string()),
@@ -40,7 +40,7 @@ export const Inventory = z.object({
   macs: z.record(z.string(), z.string()),
   bridged: z.array(z.object({ id: Id, name: z.string(), vlan: z.number().nullable(), trunk: z.string().optional() })),
 })
-export type Inventory = z.infer<typeof Inventory>
+export type JoinInventory = z.infer<typeof JoinInventory>
 
 export const Overview = z.object({
   hostId: Id,
@@ -54,7 +54,7 @@ export const Overview = z.object({
   levels: z.object({ current: z.number().int(), supported: z.number().int() }).default({ current: 1, supported: 1 }),
   version: z.string(),
   time: Timestamp,
-  inventory: Inventory,
+  inventory: JoinInventory,
 })
 export type Overview = z.infer<typeof Overview>
 

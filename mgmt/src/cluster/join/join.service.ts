@@ -13,8 +13,8 @@ import type { JoinCodes } from './codes.ts'
 import { type HostRecord, incompatibilities, type RecordPlan, recordPlan } from './join.plan.ts'
 import {
   Admission,
-  type Inventory,
   Joined,
+  type JoinInventory,
   Overview,
   type PairingRequest,
   type PairingResponse,
@@ -95,7 +95,7 @@ export function createJoinService(
       there.inventory.hostIds,
     )
     if (local.isMember()) obstacles.push(`${name} belongs to a cluster. Remove it there first, then add it here.`)
-    return (inventory: Inventory, records: readonly HostRecord[]): RecordPlan => {
+    return (inventory: JoinInventory, records: readonly HostRecord[]): RecordPlan => {
       const plan = recordPlan(inventory, { id: core.hostId, name, records, isOff: id => !running.has(id) })
       // Now, because a feature of a higher level may have been used since the first check.
       const own = { name, supported: level, confirmed: levels.confirmed.get(), used: levels.used() }

@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Entry, Operation, Store } from '../../core/store/store.ts'
 import type { HostRecord, RecordPlan } from '../join/join.plan.ts'
-import type { Admission, Inventory } from '../join/join.schema.ts'
+import type { Admission, JoinInventory } from '../join/join.schema.ts'
 import { commitInBatches } from '../records/batches.ts'
 import { becomeMember, openCurrentCopy } from '../records/current-copy.ts'
 import { deletesOf, inventoryOf, putsOf, readShared, recordsIn, withoutKnown } from '../records/shared-records.ts'
@@ -26,7 +26,7 @@ export async function enterCluster(
   local: LocalMember,
   admission: Admission,
   self: Self,
-  plan: (inventory: Inventory, own: HostRecord[]) => RecordPlan,
+  plan: (inventory: JoinInventory, own: HostRecord[]) => RecordPlan,
 ): Promise<RecordPlan> {
   const { hostId, files, addresses, store } = local
   const { clusterId, generation, authority, endpoints } = admission

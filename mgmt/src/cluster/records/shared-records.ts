@@ -3,7 +3,7 @@ import type { ResourceKind } from '../../core/api/common.schema.ts'
 import { ALL_RECORDS, nameKey, recordKey } from '../../core/store/keys.ts'
 import type { Entry, Operation, Store } from '../../core/store/store.ts'
 import type { HostRecord } from '../join/join.plan.ts'
-import type { Inventory } from '../join/join.schema.ts'
+import type { JoinInventory } from '../join/join.schema.ts'
 import { MEMBERS, MemberRecord } from '../membership/member.store.ts'
 import { isSharedSetting, resourceOf } from './settings.rules.ts'
 
@@ -126,7 +126,7 @@ const Vm = z.looseObject({
 })
 
 /** The records to compare with those of a joining host, without those of its earlier attempts. */
-export function inventoryOf(entries: readonly Entry[], joiningId: string): Inventory {
+export function inventoryOf(entries: readonly Entry[], joiningId: string): JoinInventory {
   const all = recordsIn(entries)
   const left = new Set(recordsOfHost(all, joiningId))
   const records = all.filter(record => !left.has(record))

@@ -1,9 +1,25 @@
 import type { ZodTypeProvider } from '@fastify/type-provider-zod'
 import type { FastifyInstance, FastifyPluginAsync, RawServerDefault } from 'fastify'
+import type { z } from 'zod'
 import type { Permission, Role } from './permissions.ts'
 import type { ServedBy } from './serving.rules.ts'
 
 declare module 'fastify' {
+  /** For the OpenAPI document (docs/adr/0052). */
+  interface FastifySchema {
+    /** Required, unique and never changed: verb and noun, such as `listVms`. Clients name their methods after it. */
+    operationId?: string
+    summary?: string
+    description?: string
+    tags?: readonly string[]
+    deprecated?: boolean
+    /** Content types of a request body that is not JSON. */
+    consumes?: readonly string[]
+    /** Content types of a response that is not JSON. */
+    produces?: readonly string[]
+    /** The `data` of each event in a response of the type `text/event-stream`. */
+    eventData?: z.ZodType
+  }
   interface FastifyContextConfig {
     /** Required on every route; a test checks it. Verified before the body is read. */
     permission?: Permission

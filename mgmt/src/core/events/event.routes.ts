@@ -3,7 +3,7 @@ import { ApiError } from '../api/errors.ts'
 import type { Routes } from '../api/http.ts'
 import { may, type Permission } from '../api/permissions.ts'
 import { forwardedBy } from '../http/forwarded.ts'
-import type { ApiEvent } from './event.schema.ts'
+import { ApiEvent } from './event.schema.ts'
 import { eventStream } from './event-stream.ts'
 import type { NumberedEventHub } from './hub.ts'
 
@@ -54,6 +54,7 @@ export const eventRoutes =
             'The first event is `ready`, or `lost` when the events after `Last-Event-ID` are gone: then fetch everything again.',
           tags: ['events'],
           produces: ['text/event-stream'],
+          eventData: ApiEvent,
           headers: Headers,
         },
       },

@@ -1,5 +1,11 @@
 import { createHash } from 'node:crypto'
-import type { FastifyInstance, FastifyRequest, onSendAsyncHookHandler, preHandlerAsyncHookHandler } from 'fastify'
+import type {
+  FastifyInstance,
+  FastifyRequest,
+  onSendAsyncHookHandler,
+  preHandlerAsyncHookHandler,
+  RouteOptions,
+} from 'fastify'
 import { ApiError } from '../api/errors.ts'
 import type { SqlDatabase } from '../store/database.ts'
 
@@ -23,6 +29,9 @@ declare module 'fastify' {
     idempotencyKey: string | undefined
   }
 }
+
+export const acceptsIdempotencyKey = ({ method, config }: Pick<RouteOptions, 'method' | 'config'>): boolean =>
+  [method].flat().includes('POST') && config?.idempotent !== false
 
 function keyOf(request: FastifyRequest): string | undefined {
   const header = request.headers['idempotency-key']
@@ -91,7 +100,7 @@ export function registerIdempotency(app: FastifyInstance, db: SqlDatabase, now: 
   }
 
   app.addHook('onRoute', route => {
-    if (![route.method].flat().includes('POST') || route.config?.idempotent === false) return
+    if (!acceptsIdempotencyKey(route)) return
     route.preHandler = [before, route.preHandler ?? []].flat()
     route.onSend = [send, route.onSend ?? []].flat()
   })

@@ -15,9 +15,10 @@ const isStream = ({ url }: Operation): boolean => /\/(events|logs\/follow)$/.tes
 const isPermission = (value: unknown): value is Permission => PERMISSIONS.some(permission => permission === value)
 
 /** Every route, read from the published description. */
-function operationsOf(t: TestApp): Operation[] {
-  return Object.entries(t.app.swagger().paths ?? {}).flatMap(([path, methods]) =>
-    Object.entries(methods ?? {}).map(([method, operation]) => {
+async function operationsOf(t: TestApp): Promise<Operation[]> {
+  const { paths } = (await t.send('GET', '/api/v1/openapi.json')).json()
+  return Object.entries<object>(paths).flatMap(([path, methods]) =>
+    Object.entries(methods).map(([method, operation]) => {
       const permission: unknown = (operation as Record<string, unknown>)['x-permission']
       if (!isPermission(permission)) throw new Error(`${method} ${path} publishes no permission`)
       const url = path.replaceAll(/\{[^}]+\}/g, '0198c0de-0000-7000-8000-000000000000')
@@ -32,7 +33,7 @@ describe('the route table', () => {
   beforeAll(async () => {
     t = await testApp()
     await t.logIn()
-    operations = operationsOf(t)
+    operations = await operationsOf(t)
   })
   afterAll(() => t.close())
 

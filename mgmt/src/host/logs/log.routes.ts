@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { IdParams } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Routes } from '../../core/api/http.ts'
-import { LogCursor, LogFollowQuery, LogPage, LogQuery, LogSources } from './log.schema.ts'
+import { LogCursor, LogEntry, LogFollowQuery, LogPage, LogQuery, LogSources } from './log.schema.ts'
 import type { LogService } from './log.service.ts'
 import { logStream } from './log.stream.ts'
 
@@ -67,6 +67,7 @@ export const logRoutes =
           description:
             'The first event is `ready`, then each entry comes as `entry` with its cursor as id. A client that is too slow is disconnected; with `Last-Event-ID` it resumes where it stopped.',
           produces: ['text/event-stream'],
+          eventData: LogEntry,
           params: IdParams,
           querystring: LogFollowQuery,
           headers: Headers,

@@ -3,7 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { ChangeExecutor, ChangePort } from '../changes/change.port.ts'
 import type { Change } from '../changes/change.schema.ts'
-import type { HostUpdate } from './host.schema.ts'
+import type { HostRename } from './host.schema.ts'
 import type { HostService } from './host.service.ts'
 
 const Wanted = z.strictObject({ hostName: z.string() })
@@ -13,7 +13,7 @@ export async function renameHost(
   hosts: Pick<HostService, 'get' | 'list'>,
   changes: ChangePort,
   hostId: string,
-  { hostName, confirmWithinSeconds }: HostUpdate,
+  { hostName, confirmWithinSeconds }: HostRename,
   requestor: Requestor,
 ): Promise<Change> {
   const { host } = hosts.get(hostId)

@@ -7,7 +7,7 @@ import { paginate } from '../../core/api/page.ts'
 import type { ChangePort } from '../changes/change.port.ts'
 import { Change } from '../changes/change.schema.ts'
 import { renameHost } from './host.name.ts'
-import { Host, HostAction, HostActionRequest, HostList, HostUpdate } from './host.schema.ts'
+import { Host, HostAction, HostActionRequest, HostList, HostRename } from './host.schema.ts'
 import type { HostService } from './host.service.ts'
 
 const ACTION_TEXT: Record<HostAction, string> = {
@@ -63,7 +63,7 @@ export function hostRoutes(service: HostService, ports: { readonly changes: Chan
           tags: ['hosts'],
           summary: 'Rename a host; the old name returns automatically unless the change is confirmed',
           params: IdParams,
-          body: HostUpdate,
+          body: HostRename,
           response: { 202: Change },
         },
         config: { permission: 'settings:write', audit: 'host.rename' },

@@ -4,7 +4,7 @@ import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
 import { DISK_SERIES } from '../../core/metrics/latency.rules.ts'
 import { ConfirmWithin } from '../changes/change.schema.ts'
 
-export const HostDisk = z.strictObject({
+export const HostDiskSummary = z.strictObject({
   name: z.string(),
   model: z.string(),
   serial: z.string(),
@@ -55,7 +55,7 @@ export const Host = z.strictObject({
       level: z.number().int().optional().meta({ description: 'highest x86-64 level that its VMs can have' }),
     }),
     memoryBytes: z.number(),
-    disks: z.array(HostDisk),
+    disks: z.array(HostDiskSummary),
     nics: z.array(HostNic),
     usage: z.strictObject({
       cpuPercent: z.number(),
@@ -71,8 +71,8 @@ export type Host = z.infer<typeof Host>
 export const HostList = listOf(Host)
 
 /** A new host name has to be confirmed, because clients may use it to reach the host. */
-export const HostUpdate = z.strictObject({ hostName: HostName, confirmWithinSeconds: ConfirmWithin })
-export type HostUpdate = z.infer<typeof HostUpdate>
+export const HostRename = z.strictObject({ hostName: HostName, confirmWithinSeconds: ConfirmWithin })
+export type HostRename = z.infer<typeof HostRename>
 
 export const HostAction = z.enum(['power-off', 'reboot'])
 export type HostAction = z.infer<typeof HostAction>

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 
-export const Volume = z.strictObject({
+export const SystemVolume = z.strictObject({
   name: z.enum(['state', 'local']),
   encrypted: z.boolean(),
   openedBy: z
@@ -43,7 +43,7 @@ export const HostSecurity = z.strictObject({
         .meta({ description: '4: boot loader; 7: Secure Boot and its keys; 11: parts of the kernel image' }),
     })
     .nullable(),
-  volumes: z.array(Volume),
+  volumes: z.array(SystemVolume),
   tpmBinding: z
     .enum(['none', 'working', 'broken'])
     .meta({ description: 'broken: the TPM did not unlock it at this boot; enroll the TPM again' }),

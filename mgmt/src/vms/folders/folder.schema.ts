@@ -9,7 +9,7 @@ export const FolderName = z
   .max(80)
   .regex(/^[^/\p{C}]+$/u, 'use any characters but "/"')
 
-const ParentId = Id.nullable().meta({ description: 'folder that it is in; null at the top' })
+const ParentId = Id.nullable().meta({ 'x-reference': 'folders', description: 'folder that it is in; null at the top' })
 
 export const Folder = z.strictObject({
   id: Id,

@@ -10,7 +10,10 @@ export const Snapshot = z.strictObject({
   name: SnapshotName,
   config: z.strictObject({
     description: Description,
-    parentId: Id.nullable().meta({ description: 'the snapshot that the VM was based on when this one was taken' }),
+    parentId: Id.nullable().meta({
+      'x-reference': 'snapshots',
+      description: 'the snapshot that the VM was based on when this one was taken',
+    }),
     memory: z.boolean().meta({ description: 'it holds the memory too: reverting continues where the guest was' }),
     scheduled: z.boolean().meta({ description: 'taken by the schedule, which also deletes it, unless it is renamed' }),
     beforeVirtio: z.boolean().optional().meta({ description: 'taken before the VM was switched to VirtIO' }),
@@ -27,7 +30,10 @@ export type Snapshot = z.infer<typeof Snapshot>
 
 /** In the order in which they were taken. */
 export const SnapshotList = listOf(Snapshot).extend({
-  currentId: Id.nullable().meta({ description: 'the snapshot that the VM is based on now' }),
+  currentId: Id.nullable().meta({
+    'x-reference': 'snapshots',
+    description: 'the snapshot that the VM is based on now',
+  }),
 })
 export type SnapshotList = z.infer<typeof SnapshotList>
 

@@ -1,0 +1,52 @@
+import { acceptsIdempotencyKey } from '../../src/core/http/idempotency.ts'
+import type { Route } from '../../src/testing/route-table.ts'
+import type { Parameter } from './model.ts'
+
+/** The response headers that matter to a client. */
+export const RESPONSE_HEADERS = {
+  ETag: 'Version of the resource; send it as `If-Match` to change or delete it',
+  Location: 'Path of the resource, task or pending change that the request created',
+  'Idempotency-Replayed': '`true` for the stored response to an earlier request with this key; it has no `ETag`',
+  'Upload-Offset': 'Number of bytes that the upload has on disk',
+  'Content-Disposition': 'Marks the response as a download, usually with a file name',
+  'Accept-Ranges': '`bytes`: the download can be resumed with `Range`',
+  'Content-Range': 'The part of the file in this response, and the size of the file',
+  'Set-Cookie': 'Starts, renews or ends a session or a login',
+  'Retry-After': 'Seconds to wait before the next attempt',
+} as const
+
+const header = (name: string, required: boolean, description: string): Parameter => ({
+  name,
+  in: 'header',
+  required,
+  description,
+  schema: { type: 'string' },
+})
+
+/**
+ * The headers of a route, read from the source of its handler, so that no route has to list them a second time. What a
+ * function that the handler calls does with the request or reply is not seen, except for the helpers named here.
+ * `tests/repo/openapi-served.test.ts` compares the result with real responses.
+ */
+export function headersOf({ options }: Route): { request: Parameter[]; response: string[] } {
+  const source = options.handler.toString()
+  // Test runners rewrite a call of an imported function to `(0, module.name)(…)`.
+  const calls = (helper: string) => new RegExp(`\\b${helper}\\)?\\(`).test(source)
+  const sets = (name: string) => new RegExp(`\\.header\\(\\s*['"]${name}['"]`, 'i').test(source)
+  const isIdempotent = acceptsIdempotencyKey(options)
+  const implied: Record<string, boolean> = { Location: calls('accepted'), 'Idempotency-Replayed': isIdempotent }
+  return {
+    request: [
+      calls('requireIfMatch') && header('If-Match', true, 'ETag of the version that was read, or `*` for any version'),
+      isIdempotent &&
+        header('Idempotency-Key', false, 'Makes it safe to repeat the request within 24 hours; 1 to 128 characters'),
+      /\bheaders\.range\b/.test(source) && header('Range', false, 'One range of bytes, for example `bytes=1024-`'),
+    ].filter(each => each !== false),
+    response: Object.keys(RESPONSE_HEADERS).filter(name => implied[name] || sets(name)),
+  }
+}
+
+export const headerReferences = (names: readonly string[]) =>
+  names.length > 0 && {
+    headers: Object.fromEntries(names.map(name => [name, { $ref: `#/components/headers/${name}` }])),
+  }

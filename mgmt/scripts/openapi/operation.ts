@@ -1,0 +1,105 @@
+import { STATUS_CODES } from 'node:http'
+import { z } from 'zod'
+import type { Route } from '../../src/testing/route-table.ts'
+import { referenceOf } from './annotations.ts'
+import type { Components } from './components.ts'
+import { errorsOf } from './errors.ts'
+import { headerReferences, headersOf } from './headers.ts'
+import { type Content, JSON_TYPE, mapValues, type Operation, type Parameter, type Response } from './model.ts'
+
+const capitalised = (word: string) => word.charAt(0).toUpperCase() + word.slice(1)
+
+/** Bodies that are not JSON. */
+const rawContent = (types: readonly string[]): Content =>
+  Object.fromEntries(
+    types.map(type => [type, { schema: { type: 'string', ...(!type.startsWith('text/') && { format: 'binary' }) } }]),
+  )
+
+function parametersOf({ url, options: { schema = {} } }: Route, components: Components): Parameter[] {
+  const places = [
+    ['path', schema.params],
+    ['query', schema.querystring],
+    ['header', schema.headers],
+  ] as const
+  // `/api/v1/vms/:id` refers to `vms`.
+  const collection = /^\/api\/v1\/([^/]+)\/:id\b/.exec(url)?.[1]
+  return places.flatMap(([place, object]) => {
+    if (!(object instanceof z.ZodType)) return []
+    const { properties = {}, required = [] } = components.parameters(object)
+    return Object.entries(properties).map(([name, { description, ...value }]) => ({
+      name: place === 'header' ? name.replace(/\w+/g, word => (word === 'id' ? 'ID' : capitalised(word))) : name,
+      in: place,
+      required: place === 'path' || required.includes(name),
+      ...(description !== undefined && { description }),
+      schema: { ...(place === 'path' && name === 'id' ? { 'x-reference': collection } : referenceOf(name)), ...value },
+    }))
+  })
+}
+
+function requestBodyOf({ options: { schema = {} } }: Route, components: Components, name: string) {
+  if (schema.consumes !== undefined) return { required: true, content: rawContent(schema.consumes) }
+  if (!(schema.body instanceof z.ZodType)) return undefined
+  return {
+    // fastify validates a missing body as null.
+    required: !schema.body.safeParse(null).success,
+    content: { [JSON_TYPE]: { schema: components.body(schema.body, 'input', `${name}Request`) } },
+  }
+}
+
+/** The responses that the route states, without their headers. */
+function resultsOf({ options }: Route, components: Components, name: string): Record<string, Response> {
+  const { produces, eventData, response = {} } = options.schema ?? {}
+  if (options.websocket) return { 101: { description: 'The connection continues as a WebSocket' } }
+  if (produces !== undefined) {
+    const items = eventData && { 'x-itemSchema': components.body(eventData, 'output', `${name}Event`) }
+    return { 200: { description: 'OK', content: mapValues(rawContent(produces), each => ({ ...each, ...items })) } }
+  }
+  return mapValues(response as Record<string, z.ZodType>, (body, status) => ({
+    description: STATUS_CODES[status] ?? status,
+    ...(status !== '204' && {
+      content: { [JSON_TYPE]: { schema: components.body(body, 'output', `${name}Response`) } },
+    }),
+  }))
+}
+
+/** Describes a route by its schemas, its configuration and its handler. */
+export function operationOf(route: Route, components: Components): Operation {
+  const { schema: { operationId, summary, description, tags, deprecated } = {}, config, websocket } = route.options
+  if (operationId === undefined) throw new Error(`${route.name} has no operationId`)
+  const name = capitalised(operationId)
+  const headers = headersOf(route)
+  const parameters = [...parametersOf(route, components), ...headers.request]
+  const takes = (parameter: string) => parameters.some(each => each.name === parameter)
+  const requestBody = requestBodyOf(route, components, name)
+  const isPublic = config?.permission === 'public'
+
+  const results = mapValues(resultsOf(route, components, name), result => ({
+    ...result,
+    ...headerReferences(headers.response),
+  }))
+  const ranges = takes('Range') && {
+    206: { ...results[200], description: 'The requested range' },
+    416: { description: 'The range is outside the file', ...headerReferences(['Content-Range']) },
+  }
+  const errors = errorsOf({
+    isPublic,
+    changes: route.method !== 'GET',
+    hasInput: parameters.length > 0 || requestBody !== undefined,
+    hasBody: requestBody !== undefined,
+    namesResource: route.url.includes(':') || takes('hostId'),
+    needsIfMatch: takes('If-Match'),
+  })
+  return {
+    operationId,
+    summary,
+    description,
+    tags,
+    ...(deprecated && { deprecated }),
+    ...(isPublic && { security: [] }),
+    'x-permission': config?.permission,
+    ...(websocket && { 'x-websocket': true }),
+    ...(parameters.length > 0 && { parameters }),
+    ...(requestBody && { requestBody }),
+    responses: { ...errors, ...results, ...ranges },
+  }
+}
