@@ -15,7 +15,11 @@ onContainers('hosts restart one after another', { name: 'rolling-restart' }, hos
   const untilLeaseWouldExpire = async (since: string) => {
     const journal = () =>
       hosts.machineOf(BRAVO).journal('--output=cat', `--since=${since}`, `--until=${secondsAgo(TIMES.endMs)}`)
-    await until('its renewals have failed', () => journal().includes('the lease of this host is not renewed'), soon)
+    await until(
+      'its renewals have failed',
+      () => journal().includes('the lease of this host could not be renewed'),
+      soon,
+    )
   }
 
   rollingRestartStage(hosts, {

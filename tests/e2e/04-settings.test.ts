@@ -146,7 +146,7 @@ describe('settings', () => {
     await until('it is created', async () => (await task()).status === 'succeeded', { deadlineMs: 10_000 })
     for (const path of ['/', '/volumes']) {
       await page.goto(path)
-      await page.getByText('Snapshots and volumes grow while VMs write', { exact: false }).waitFor()
+      await page.getByText('Snapshots and volumes grow as VMs write', { exact: false }).waitFor()
       expect(await at.visitor.accessibilityFindings()).toEqual([])
       await at.visitor.screenshot(`pool fills up ${path === '/' ? 'dashboard' : 'volumes'}`)
     }

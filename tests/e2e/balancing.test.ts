@@ -46,7 +46,7 @@ it('an affinity rule says how it is violated', async () => {
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('a new affinity rule')
   await dialog.getByRole('button', { name: 'Create' }).click()
-  await card.getByText('web-1 and web-2 are on the same host: alpha. Move them to different hosts.').waitFor()
+  await card.getByText('web-1 and web-2 are on the same host: alpha. Migrate them to different hosts.').waitFor()
   await at.visitor.screenshot('a violated affinity rule')
 }, 120_000)
 

@@ -75,7 +75,7 @@ it('a VM is created on another host, or on the one that has most room, with the 
   expect(await hostOf('named')).toBe('charlie')
   await create('placed', 'Automatic: least loaded host')
   const reasons = (await list<Task>('tasks')).flatMap(({ log }) => log.map(({ message }) => message))
-  const reason = `Placed on ${await hostOf('placed')}, the least used of 2 suitable hosts`
+  const reason = `Placed on ${await hostOf('placed')}, the least loaded of 2 suitable hosts`
   expect(reasons).toContainEqual(expect.stringContaining(reason))
 }, 120_000)
 

@@ -104,7 +104,7 @@ describe('encrypted pools', { timeout: 180_000 }, () => {
       .getByLabel(/^Passphrase/)
       .fill(FIRST)
     await submit('Unlock')
-    await dialog().getByText('This is not the passphrase of the pool.').waitFor()
+    await dialog().getByText('Incorrect passphrase.').waitFor()
     await dialog()
       .getByLabel(/^Passphrase/)
       .fill(SECOND)

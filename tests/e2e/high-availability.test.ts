@@ -46,7 +46,7 @@ it('high availability is switched on, and each VM says whether it is protected',
   await at.visitor.screenshot('high availability')
 
   await page.goto(`/vms/${(await find('archive')).id}`)
-  await page.getByText('Not protected. Only its host has the volume', { exact: false }).waitFor()
+  await page.getByText('Not protected. The volume', { exact: false }).waitFor()
   await page.goto('/vms')
   await page.getByRole('row', { name: /router.*Protected/ }).waitFor()
   await page.getByRole('row', { name: /archive.*Not protected/ }).waitFor()
@@ -84,5 +84,5 @@ it('the protected VM of a failed host starts on the other one', async () => {
   await card.getByRole('row', { name: /^alpha 1 –$/ }).waitFor()
   await at.visitor.screenshot('the cluster after a failover')
   await page.goto('/tasks')
-  await page.getByText('Start the VMs of bravo on other hosts').first().waitFor()
+  await page.getByText('Restart the VMs of bravo on other hosts').first().waitFor()
 }, 180_000)

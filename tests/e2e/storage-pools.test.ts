@@ -158,7 +158,7 @@ describe('storage pools', () => {
     await page.goto('/pools')
     await row('former').getByRole('button', { name: 'Import volumes into former' }).click()
     const dialog = page.getByRole('dialog', { name: 'Import volumes into former' })
-    await dialog.getByText('A running VM or another program of this host has it open.').waitFor()
+    await dialog.getByText('A running VM or another program on this host is using it.').waitFor()
     expect(await dialog.getByRole('checkbox', { name: 'vm-101-disk-0' }).isDisabled()).toBe(true)
     await dialog.getByRole('checkbox', { name: 'vm-100-disk-0' }).check()
     await at.visitor.screenshot('e2e import volumes')

@@ -64,7 +64,7 @@ export function poolContract(context: StageContext, { name, hasThick, stored }: 
 
   it(hasThick ? 'reserves the space of a thick volume' : 'refuses a thick volume', async () => {
     const body = { name: `${name}-thick`, sizeBytes: 32 * MIB, provisioning: 'thick' }
-    if (!hasThick) return await expect(create(body)).rejects.toThrow('has thin volumes only')
+    if (!hasThick) return await expect(create(body)).rejects.toThrow('supports only thin volumes')
     const id = await create(body)
     expect((await volume(id)).state.allocatedBytes).toBeGreaterThanOrEqual(32 * MIB)
     await remove(id)

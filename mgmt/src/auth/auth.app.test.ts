@@ -88,7 +88,7 @@ describe('setup, login and sessions', () => {
   it.each([
     ['https://hosts.example.org:8443', 'hosts.example.org', 'proxy_set_header Host'],
     ['http://192.0.2.7', '192.0.2.7', 'Open https://192.0.2.7 instead'],
-    ['null', '192.0.2.7', 'a page of another site'],
+    ['null', '192.0.2.7', 'Cross-site requests'],
   ])('says why a login from a page of %s at %s is refused', async (origin, host, reason) => {
     const body = { username: 'admin', password: TEST_PASSWORD }
     const login = await t.send('POST', '/api/v1/session', { origin, host }, body)

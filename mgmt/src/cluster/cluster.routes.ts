@@ -18,7 +18,7 @@ export const clusterRoutes =
         config: { permission: 'hosts:read' },
         schema: {
           operationId: 'listDiscoveredHosts',
-          summary: 'List hosts on the network that could be added',
+          summary: 'List hosts discovered on the network',
           tags,
           response: { 200: z.strictObject({ items: z.array(FoundHost) }) },
         },
@@ -78,7 +78,7 @@ export const clusterRoutes =
         config: { permission: 'settings:write', audit: 'cluster.leave', servedBy: 'host' },
         schema: {
           operationId: 'removeClusterMember',
-          summary: 'Remove a host from the cluster; it continues on its own with its VMs',
+          summary: 'Remove a host from the cluster; it becomes a standalone host and keeps its VMs',
           tags,
           params: IdParams,
           response: { 202: TaskAccepted },
@@ -93,7 +93,7 @@ export const clusterRoutes =
         config: { permission: 'settings:write', audit: 'cluster.declare-gone' },
         schema: {
           operationId: 'removeLostClusterMember',
-          summary: 'Remove a host that is lost permanently, with its VMs',
+          summary: 'Remove a permanently lost host, with its VMs',
           tags,
           params: IdParams,
           body: ConfirmName,
@@ -112,7 +112,7 @@ export const clusterRoutes =
         config: { permission: 'settings:write', audit: 'cluster.continue-alone' },
         schema: {
           operationId: 'continueWithoutQuorum',
-          summary: 'Continue without the majority of the hosts, with the configuration of this host',
+          summary: 'Recover from a permanent loss of quorum, with the configuration of this host',
           tags,
           body: ConfirmName,
           response: { 202: TaskAccepted },

@@ -24,7 +24,7 @@ const KNOWN_MS = 5_000
 /** Maximum age of this host's own store for continuing alone without a warning. */
 const KEEP_EVERY_MS = 5_000
 const CUT_OFF =
-  'This host was a member of a cluster, but its membership file is damaged. It continues alone with its VMs. To add it again, ' +
+  'This host was a member of a cluster, but its membership file is damaged. It now runs standalone with its VMs. To add it again, ' +
   'remove it first on the page of another host.'
 /** Timeout for transferring the vote of a leaving host. */
 const HAND_OVER_MS = 60_000
@@ -210,7 +210,7 @@ export function createClusterService(
       const { name } = require(hostId)
       const reasons = all().length > 1 ? await whyNeeded() : []
       if (reasons.length > 0)
-        throw new ApiError('illegal_state', `${name} has to stay in the cluster. ${reasons.join(' ')}`)
+        throw new ApiError('illegal_state', `${name} cannot leave the cluster. ${reasons.join(' ')}`)
       return await start(
         'cluster.leave',
         `Remove ${name} from the cluster`,
@@ -229,13 +229,13 @@ export function createClusterService(
               if (current !== undefined) await records.put(hostId, record, current.revision)
               throw new ApiError(
                 'unavailable',
-                'Its vote could not be transferred. Check that the other hosts respond.',
+                'Its vote could not be transferred. Check that the other hosts are online.',
               )
             }
             await delay(TICK_MS / 4, undefined, { signal: task.signal })
           }
         }
-        task.log('Moving the records of its VMs, images and networks')
+        task.log('Transferring the records of its VMs, images and networks')
         await local.leave()
       })
     },
@@ -244,20 +244,20 @@ export function createClusterService(
       const { name } = require(hostId)
       confirm(confirmName, name, 'host')
       if (hostId === core.hostId)
-        throw new ApiError('illegal_state', 'This host responds. Remove it from the cluster normally.')
+        throw new ApiError('illegal_state', 'This host is online. Remove it from the cluster normally.')
       if (contactOf(hostId).responds && require(hostId).state === 'active')
         throw new ApiError(
           'illegal_state',
-          `${name} responds. Remove it from the cluster normally, so that it keeps its VMs.`,
+          `${name} is online. Remove it from the cluster normally, so that it keeps its VMs.`,
         )
       return await start(
         'cluster.gone',
-        `Remove the lost host ${name}`,
+        `Remove lost host ${name}`,
         { id: hostId, name },
         requestor,
       )(async task => {
         const { lostVms, kept } = await local.removeHost(hostId)
-        if (kept.length > 0) task.log(`Kept in shared pools, and on this host now: ${kept.join(', ')}`)
+        if (kept.length > 0) task.log(`Kept in shared pools, and now assigned to this host: ${kept.join(', ')}`)
         if (lostVms.length > 0) task.log(`These VMs were on it: ${lostVms.join(', ')}`)
       })
     },
@@ -268,7 +268,7 @@ export function createClusterService(
       if (cluster.readOnlyReason === null)
         throw new ApiError(
           'illegal_state',
-          'The majority of the cluster responds. This is only possible while it does not.',
+          'The cluster has quorum. This action is only available after quorum is lost.',
         )
       const target = { id: core.hostId, name: cluster.name }
       return await start(

@@ -93,7 +93,7 @@ export function clusterFeature(
     guests: () => ports.guests,
     hosts: () => ports.hosts,
   })
-  const failed = (error: Error) => core.log.warn({ err: error }, 'hosts on the network cannot be looked for')
+  const failed = (error: Error) => core.log.warn({ err: error }, 'host discovery failed')
   const found = createFoundService(core, {
     discover: config.cluster.discovery ? () => createDiscovery(failed, isSim ? address : undefined) : undefined,
     async self() {

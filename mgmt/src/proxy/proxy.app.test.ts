@@ -70,7 +70,7 @@ it('an image and its checksum list are requested through the proxy', async () =>
   const { status, proxied, log } = await download(plain.url)
   expect(status).toBe('succeeded')
   expect(proxied).toEqual(expect.arrayContaining([`GET ${plain.url}/SHA256SUMS`, `GET ${plain.url}/a.iso`]))
-  expect(log.map(line => line.message)).toContain('Its checksum is in SHA256SUMS')
+  expect(log.map(line => line.message)).toContain('Found the checksum in SHA256SUMS')
 })
 
 it('HTTPS passes through a tunnel, and the certificate of the server is verified', async () => {

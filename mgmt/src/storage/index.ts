@@ -60,7 +60,9 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
   const start = async () => {
     settled ??= sim
       ? Promise.resolve()
-      : stopLeftBehind().catch(error => core.log.warn({ err: error }, 'tools of an earlier run cannot be stopped'))
+      : stopLeftBehind().catch(error =>
+          core.log.warn({ err: error }, 'cannot stop tools left over from an earlier run'),
+        )
     await settled
     await service.start()
   }

@@ -33,7 +33,7 @@ export function taskOn(context: StorageContext, id: string): string | null {
 export function refuseLocked(context: StorageContext, ref: ResourceRef): void {
   const holder = context.core.tasks.holder(ref.id)
   if (holder === undefined) return
-  throw new ApiError('locked', `A task works on "${ref.name}": ${holder.title}. Wait until it has ended.`, {
+  throw new ApiError('locked', `"${ref.name}" is locked by a task: ${holder.title}. Wait for it to finish.`, {
     details: { taskId: holder.id },
   })
 }

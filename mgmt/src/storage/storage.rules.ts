@@ -27,17 +27,17 @@ export function spareIn({ capacityBytes, availableBytes }: Space): number {
 export const UPLOAD_EXPIRY_MS = 7 * 24 * 3600 * 1000
 
 /** Refuses files that do not fit above the reserve. */
-export const noSpace = (neededBytes: number, availableBytes: number, advice = 'Delete something that is not needed.') =>
+export const noSpace = (neededBytes: number, availableBytes: number, advice = 'Free up space in the pool.') =>
   new ApiError(
     'no_space',
-    `This needs ${formatSize(neededBytes)}, and the pool has ${formatSize(availableBytes)} to spare beside its reserve for running VMs. ${advice}`,
+    `This needs ${formatSize(neededBytes)}, but the pool has only ${formatSize(availableBytes)} available, not counting the space reserved for running VMs. ${advice}`,
     { details: { neededBytes, availableBytes } },
   )
 
 export const reserveReached = () =>
   new ApiError(
     'no_space',
-    'The pool was filled up to its reserve for running VMs, so this was stopped, and what had arrived was deleted. Delete something that is not needed, then try again.',
+    'The transfer was stopped and its partial data deleted, because the pool has only the space reserved for running VMs left. Free up space, then try again.',
   )
 
 interface Source {
@@ -50,7 +50,7 @@ interface Source {
 
 /** For a volume or an image that cannot be used yet, or no longer. */
 export const notReady = (name: string): ApiError =>
-  new ApiError('illegal_state', `"${name}" is not ready: it is being created or deleted. Wait until that has ended.`)
+  new ApiError('illegal_state', `"${name}" is not ready: it is being created or deleted. Wait for that to finish.`)
 
 /** Refuses a volume that is smaller than its source, or whose initial content does not fit into the pool. */
 export function checkNewVolume(
@@ -62,14 +62,14 @@ export function checkNewVolume(
   if (source?.kind === 'iso') {
     throw new ApiError(
       'invalid_request',
-      `"${source.name}" is an ISO: put it into the VM's CD drive instead of copying it to a volume.`,
+      `"${source.name}" is an ISO: insert it into the VM's CD drive instead of copying it to a volume.`,
       { details: { imageId: 'is an ISO' } },
     )
   }
   if (source !== undefined && sizeBytes < source.virtualSizeBytes) {
     throw new ApiError(
       'invalid_request',
-      `The disk in "${source.name}" has ${source.virtualSizeBytes} bytes: choose at least that size.`,
+      `The disk in "${source.name}" is ${source.virtualSizeBytes} bytes: choose at least that size.`,
       { details: { sizeBytes: `at least ${source.virtualSizeBytes}` } },
     )
   }
@@ -88,7 +88,7 @@ export function refuseLarger(sizeBytes: number, space: Space): void {
 export function refuseThick(poolName: string): never {
   throw new ApiError(
     'invalid_request',
-    `The pool "${poolName}" has thin volumes only. Choose a pool on a disk or an NFS server for a thick one.`,
+    `The pool "${poolName}" supports only thin volumes. For a thick volume, choose a Disk or NFS pool.`,
     { details: { provisioning: 'thin only' } },
   )
 }
@@ -96,7 +96,7 @@ export function refuseThick(poolName: string): never {
 /** Refuses a copy that would lack the end of its original. */
 export function checkCloneSize(name: string, originalBytes: number, sizeBytes: number): void {
   if (sizeBytes >= originalBytes) return
-  throw new ApiError('invalid_request', `"${name}" has ${originalBytes} bytes: choose at least that size.`, {
+  throw new ApiError('invalid_request', `"${name}" is ${originalBytes} bytes: choose at least that size.`, {
     details: { sizeBytes: `at least ${originalBytes}` },
   })
 }
@@ -107,7 +107,7 @@ export function checkGrow(volume: { name: string; sizeBytes: number }, sizeBytes
   if (sizeBytes < volume.sizeBytes) {
     throw new ApiError(
       'invalid_request',
-      `A volume only grows: "${volume.name}" has ${volume.sizeBytes} bytes, less would cut off what the VM wrote.`,
+      `Volumes cannot be shrunk, because data would be lost: "${volume.name}" is ${volume.sizeBytes} bytes.`,
       { details: { sizeBytes: `at least ${volume.sizeBytes}` } },
     )
   }
@@ -118,7 +118,7 @@ export function checkGrow(volume: { name: string; sizeBytes: number }, sizeBytes
 export function checkDeclaredSize(sizeBytes: number, pendingBytes: readonly number[], space: Space): void {
   const promised = pendingBytes.reduce((sum, bytes) => sum + bytes, 0)
   const free = Math.max(0, spareIn(space) - promised)
-  if (sizeBytes > free) throw noSpace(sizeBytes, free, 'Delete something that is not needed, or unfinished uploads.')
+  if (sizeBytes > free) throw noSpace(sizeBytes, free, 'Free up space, or cancel unfinished uploads.')
 }
 
 /**
@@ -144,7 +144,7 @@ export function checkDisk(info: ImageInfo): { format: 'raw' | 'qcow2'; virtualSi
   if (info.refersToOtherFiles) {
     throw new ApiError(
       'verification_failed',
-      'This qcow2 file needs another file (a backing or data file). Flatten it with "qemu-img convert -O qcow2".',
+      'This qcow2 file depends on another file (a backing or data file). Flatten it with "qemu-img convert -O qcow2".',
     )
   }
   return { format: info.format, virtualSizeBytes: info.virtualSizeBytes }
@@ -155,14 +155,14 @@ export function missingFile(path: string | undefined): string | null {
   return path === undefined ? null : `Its file ${path} is missing. Restore it from a backup or delete the volume.`
 }
 
-const FREE_IT = 'Delete snapshots, images or volumes that are not needed.'
+const FREE_IT = 'Delete unused snapshots, images or volumes.'
 
 /** The problem of an online pool. */
 export function poolProblem(space: Space): { alert: PoolAlert; problem: string | null } {
   const { capacityBytes, availableBytes, isThick } = space
   // Its volumes do not grow: there is only no space for new ones.
   if (isThick || capacityBytes - availableBytes < capacityBytes * FILLING) return { alert: 'none', problem: null }
-  const left = `${formatSize(availableBytes)} left. Snapshots and volumes grow while VMs write`
+  const left = `${formatSize(availableBytes)} left. Snapshots and volumes grow as VMs write`
   if (spareIn(space) > 0) return { alert: 'warning', problem: `${left}. ${FREE_IT}` }
   return { alert: 'critical', problem: `Nearly full: ${left}, and VMs pause when no space is left. ${FREE_IT}` }
 }

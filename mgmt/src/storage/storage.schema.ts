@@ -17,11 +17,13 @@ export const Pool = z.strictObject({
       description:
         '`directory` is the pool on the system disk of a host; `unknown`, a type that only newer versions support',
     }),
-    hostId: Id.meta({ description: 'host that it belongs to, or that added it when it is shared' }),
-    shared: z.boolean().meta({ description: 'all hosts use it' }),
-    source: PoolSource.optional().meta({ description: 'what it is made of; absent for the pool on the system disk' }),
+    hostId: Id.meta({ description: 'the host that owns it or, for a shared pool, that added it' }),
+    shared: z.boolean().meta({ description: 'available to all hosts' }),
+    source: PoolSource.optional().meta({
+      description: 'the underlying storage; absent for the pool on the system disk',
+    }),
     description: Description.optional(),
-    maintenance: z.boolean().optional().meta({ description: 'nothing new is created in it' }),
+    maintenance: z.boolean().optional().meta({ description: 'in maintenance mode: nothing new can be created in it' }),
   }),
   state: z.strictObject({
     phase: z.enum(['creating', 'ready', 'deleting']).optional(),
@@ -30,23 +32,25 @@ export const Pool = z.strictObject({
     usedBytes: z.number(),
     availableBytes: z.number(),
     provisionedBytes: z.number().optional().meta({
-      description: 'sizes of all volumes together, which can be more than the capacity: they take space as they fill',
+      description: 'total provisioned size of all volumes; with thin volumes it can exceed the capacity',
     }),
     problem: z.string().nullable(),
     alert: PoolAlert.meta({
-      description:
-        'how serious `problem` is: `warning` from 80 % in use, `critical` when VMs may pause, or are cut off',
+      description: 'severity of `problem`: `warning` from 80 % used, `critical` when VMs may pause or have lost access',
     }),
-    content: z.array(z.enum(['volumes', 'images'])).meta({ description: 'what it can store' }),
+    content: z.array(z.enum(['volumes', 'images'])).meta({ description: 'the content types that it can store' }),
     default: z.boolean().meta({ description: 'used by default' }),
     taskId: Id.nullable().optional(),
-    encrypted: z.boolean().optional().meta({ description: 'with all of its volumes, snapshots and images' }),
-    locked: z.boolean().optional().meta({ description: 'it is offline until it is unlocked with its passphrase' }),
-    unlocksAutomatically: z.boolean().optional().meta({ description: 'its host keeps a key that unlocks it' }),
+    encrypted: z.boolean().optional().meta({ description: 'including all volumes, snapshots and images' }),
+    locked: z.boolean().optional().meta({ description: 'offline until it is unlocked with its passphrase' }),
+    unlocksAutomatically: z
+      .boolean()
+      .optional()
+      .meta({ description: 'its host stores a key that unlocks it automatically' }),
     hosts: z
       .array(z.strictObject({ hostId: Id, status: PoolStatus, problem: z.string().nullable() }))
       .optional()
-      .meta({ description: 'of a shared pool: its state on each host. Complete in the list of pools' }),
+      .meta({ description: 'for a shared pool: its state on each host. Only complete in the list of pools' }),
   }),
   createdAt: Timestamp,
   updatedAt: Timestamp,
@@ -59,7 +63,7 @@ const CephKey = z
   .regex(/^[A-Za-z0-9+/]{20,}={0,2}$/, 'copy the whole key, without its name')
   .max(255)
   .optional()
-  .meta({ description: 'of the user of an existing Ceph cluster; never shown again' })
+  .meta({ description: 'key of the user of an existing Ceph cluster; never returned' })
 
 export const PoolCreate = z.strictObject({
   name: Name,
@@ -69,7 +73,7 @@ export const PoolCreate = z.strictObject({
   key: CephKey,
   passphrase: NewPassphrase.optional(),
   unlockAutomatically: z.boolean().optional().meta({
-    description: 'the host keeps a second key of an encrypted pool; only on a host whose system disk is encrypted',
+    description: 'store a second key on the host, to unlock the pool automatically; requires an encrypted system disk',
   }),
 })
 export type PoolCreate = z.infer<typeof PoolCreate>
@@ -80,7 +84,7 @@ export const PoolUpdate = z.strictObject({
   maintenance: z.boolean().optional(),
   source: PoolSourceInput.optional().meta({
     description:
-      'another address of the same storage: the server and directory of an NFS pool, or the monitors of an existing Ceph cluster',
+      'new address of the same storage: the server and directory of an NFS pool, or the monitors of an existing Ceph cluster',
   }),
   key: CephKey,
 })
@@ -88,8 +92,7 @@ export type PoolUpdate = z.infer<typeof PoolUpdate>
 
 export const PoolRemoval = z.strictObject({
   forget: z.enum(['true', 'false']).default('false').meta({
-    description:
-      'removes a pool that is offline, with the records of its volumes and images; the data in the pool is kept',
+    description: 'remove an offline pool and the records of its volumes and images; the data in the pool is kept',
   }),
 })
 
@@ -125,11 +128,11 @@ export const Image = z.strictObject({
     poolIds: z.array(Id).optional().meta({ description: 'all pools that have it, including copies for other hosts' }),
     kind: ImageKind,
     format: z.enum(['iso', 'raw', 'qcow2']),
-    sizeBytes: z.number().meta({ description: 'of the file' }),
-    virtualSizeBytes: z.number().meta({ description: 'of the disk it holds' }),
-    sha256: z.string().meta({ description: 'of the file that was uploaded' }),
+    sizeBytes: z.number().meta({ description: 'size of the file' }),
+    virtualSizeBytes: z.number().meta({ description: 'size of the virtual disk' }),
+    sha256: z.string().meta({ description: 'checksum of the uploaded file' }),
     bootFirmware: BootFirmware.optional().meta({
-      description: 'firmware of a VM that can start from it; empty when none can, absent when that is not known',
+      description: 'firmware types that can boot it; empty when it is not bootable, absent when unknown',
     }),
     usedBy: z.array(ResourceRef),
     taskId: Id.nullable(),
@@ -156,7 +159,7 @@ export const Volume = z.strictObject({
     format: z.enum(['qcow2', 'raw']),
     allocatedBytes: z.number(),
     files: z.array(z.string()).meta({
-      description: 'the files it consists of: the VM writes to the first, and each is built on the next',
+      description: 'the backing chain: the VM writes to the first file, and each file is backed by the next',
     }),
     attachedTo: ResourceRef.nullable(),
     taskId: Id.nullable(),
@@ -168,7 +171,7 @@ export const Volume = z.strictObject({
 export type Volume = z.infer<typeof Volume>
 
 /** The pool for a new resource. */
-export const PoolChoice = Id.optional().meta({ description: 'the pool "local" of the responding host when absent' })
+export const PoolChoice = Id.optional().meta({ description: 'by default, the pool "local" of the responding host' })
 
 /** With `imageId`, it is a full copy of a disk image, enlarged to `sizeBytes`. */
 export const VolumeCreate = z.strictObject({
@@ -205,10 +208,12 @@ export const VolumeMove = z.strictObject({
 export type VolumeMove = z.infer<typeof VolumeMove>
 export const VolumeClone = z.strictObject({
   name: Name,
-  poolId: Id.optional().meta({ description: 'by default, the pool of the original' }),
-  sizeBytes: VolumeCreate.shape.sizeBytes.optional().meta({ description: 'by default, the size of the original' }),
+  poolId: Id.optional().meta({ description: 'by default, the pool of the source volume' }),
+  sizeBytes: VolumeCreate.shape.sizeBytes.optional().meta({ description: 'by default, the size of the source volume' }),
   description: Description.default(''),
-  provisioning: Provisioning.optional().meta({ description: 'by default as the original, if the pool supports it' }),
+  provisioning: Provisioning.optional().meta({
+    description: 'by default, that of the source volume, if the pool supports it',
+  }),
 })
 export type VolumeClone = z.infer<typeof VolumeClone>
 export const VolumeListQuery = ListQuery.extend({
@@ -222,7 +227,9 @@ const Sha256 = z.string().regex(/^[0-9a-f]{64}$/, 'use 64 lower-case hexadecimal
 /** Declares an upload; the bytes follow by PATCH, the end by `actions/complete`. */
 export const UploadCreate = z.strictObject({
   name: Name,
-  kind: ImageKind.default('disk').meta({ description: 'the expected type; its content decides' }),
+  kind: ImageKind.default('disk').meta({
+    description: 'the expected type; the actual type is detected from the content',
+  }),
   sizeBytes: z
     .number()
     .int()
@@ -249,11 +256,11 @@ export const Upload = z.strictObject({
   offset: z.number(),
   download: z
     .strictObject({
-      from: z.string().meta({ description: 'its address, without credentials' }),
-      taskId: Id.nullable().meta({ description: 'the task that downloads it; null when it failed and can be resumed' }),
+      from: z.string().meta({ description: 'its URL, without credentials' }),
+      taskId: Id.nullable().meta({ description: 'the download task; null when it failed and can be resumed' }),
     })
     .optional()
-    .meta({ description: 'of a file that the host downloads' }),
+    .meta({ description: 'present when the host downloads the file' }),
   createdAt: Timestamp,
   updatedAt: Timestamp,
 })

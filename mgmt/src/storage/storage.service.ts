@@ -117,7 +117,7 @@ export function createStorageService(
     await Promise.all(pools.ids().map(maintain))
     await exports.expire().catch(error => core.log.error({ err: error }, 'exports cannot be deleted'))
     detecting ??= noteBootFirmware(context, closing.signal).catch(error =>
-      core.log.error({ err: error }, 'images cannot be looked at'),
+      core.log.error({ err: error }, 'images cannot be inspected'),
     )
   }
 
@@ -159,7 +159,7 @@ export function createStorageService(
         const pool = id === undefined ? undefined : await records.pools.get(id)
         const source = PoolSource.safeParse(pool?.config.source).data
         if (source !== undefined && drivers.poolTypes[source.type]?.oneHostPerVolume)
-          return `the pool "${pool?.name}" lets only one host at a time use a volume`
+          return `the pool "${pool?.name}" allows only one host at a time to use a volume`
       }
       return undefined
     },
@@ -187,12 +187,12 @@ export function createStorageService(
       await pools.start()
       await maintain(pools.localId())
       // Requests for one of the others wait for it; the VMs on this one do not.
-      await withDeadline(tick(), OTHER_POOLS_MS, 'some pools take long').catch(error =>
-        core.log.warn({ err: error }, 'the host starts before all pools were looked through'),
+      await withDeadline(tick(), OTHER_POOLS_MS, 'some pools are slow to respond').catch(error =>
+        core.log.warn({ err: error }, 'starting before all pools were scanned'),
       )
       await downloads.start()
       timers.push(setInterval(() => void tick(), EXPIRY_CHECK_MS).unref())
-      const look = () => watchPools().catch(error => core.log.error({ err: error }, 'pools cannot be looked at'))
+      const look = () => watchPools().catch(error => core.log.error({ err: error }, 'pools cannot be scanned'))
       timers.push(setInterval(() => void look(), SPACE_CHECK_MS).unref())
       // Lists what is in a pool that was offline or locked at first. Why one is not usable is logged elsewhere.
       const catchUp = () => Promise.allSettled(pools.ids().map(pools.usable))
@@ -202,9 +202,9 @@ export function createStorageService(
       const settle = () =>
         poolClusters
           .settle()
-          .catch(error => core.log.warn({ err: error }, 'the part of this host in a cluster cannot be updated'))
+          .catch(error => core.log.warn({ err: error }, 'the Ceph configuration of this host cannot be updated'))
       timers.push(setInterval(() => void settle(), MOVES_CHECK_MS).unref())
-      const ask = () => pools.look().catch(error => core.log.error({ err: error }, 'pools cannot be asked'))
+      const ask = () => pools.look().catch(error => core.log.error({ err: error }, 'pools cannot be queried'))
       timers.push(setInterval(() => void ask(), POOL_LOOK_MS).unref())
     },
     async close() {

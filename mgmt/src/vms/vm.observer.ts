@@ -63,7 +63,7 @@ export function createObserver(driver: VmDriver, log: Logger, onChange: (id: str
   }
   const lost = (error: unknown) => {
     if (closing.signal.aborted) return
-    log.warn({ err: error }, 'the hypervisor does not respond')
+    log.warn({ err: error }, 'the hypervisor is not responding')
     if (!known) return
     known = false
     notify(undefined)
@@ -174,7 +174,7 @@ export function createObserver(driver: VmDriver, log: Logger, onChange: (id: str
     async start() {
       // The first refresh is awaited, but an unresponsive hypervisor must not prevent the service from starting.
       await readAll().catch(lost)
-      following = follow().catch(error => log.error({ err: error }, 'following the hypervisor ended'))
+      following = follow().catch(error => log.error({ err: error }, 'the event stream of the hypervisor ended'))
       refreshTimer = setInterval(() => void readAll().catch(recover), REFRESH_MS).unref()
     },
 

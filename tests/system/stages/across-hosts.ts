@@ -58,7 +58,7 @@ export function acrossHostsStage(hosts: ThreeHosts): void {
       const accepted = await onBravo.post<{ taskId: string }>('/api/v1/vms', wanted)
       const { log } = await taskDone(onBravo, accepted, BUSY_MS)
       const { hostName } = (await vmNamed('placed')).state
-      const why = `Placed on ${hostName}, the least used of 3 suitable hosts`
+      const why = `Placed on ${hostName}, the least loaded of 3 suitable hosts`
       expect(log.map(({ message }) => message)).toContainEqual(expect.stringContaining(why))
     }, 1_200_000)
 

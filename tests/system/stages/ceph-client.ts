@@ -70,10 +70,10 @@ export function cephClientStage(context: StageContext): void {
     it('is refused with the reason when something is wrong, and nothing is left of it', async () => {
       const wrongKey = `${key.slice(0, -8)}AAAAAA==`
       for (const [body, reason] of [
-        [request({}, wrongKey), 'its key is wrong'],
-        [request({ user: 'nobody' }), 'Ceph refuses the user'],
-        [request({ pool: 'none' }), 'no pool of this name'],
-        [request({ monitors: ['198.51.100.99'] }), 'Ceph does not respond'],
+        [request({}, wrongKey), 'the key is wrong'],
+        [request({ user: 'nobody' }), 'Ceph denied access'],
+        [request({ pool: 'none' }), 'no pool with this name'],
+        [request({ monitors: ['198.51.100.99'] }), 'Ceph is not responding'],
       ] as const) {
         const refused = await context.api.call('POST', '/api/v1/pools', { body, timeoutMs: TASK_MS })
         expect(refused.body).toMatchObject({ message: expect.stringContaining(reason) })

@@ -107,14 +107,14 @@ export function poolTypesStage(context: StageContext): void {
 
     it('refuses a wrong export, a wrong version, and the pool of another installation', async () => {
       await expectRefusal(source({ path: '/none' }), '/none')
-      if (version === '3') await expectRefusal(source({ version: '4' }), 'does not offer this version')
+      if (version === '3') await expectRefusal(source({ version: '4' }), 'does not offer this NFS version')
       const [poolId, hostId] = [newId(), newId()]
       const theirs = join(exported, 'theirs')
       mkdirSync(theirs)
       chmodSync(theirs, 0o777)
       writeFileSync(join(theirs, markName(poolId)), MARK)
       writeFileSync(join(theirs, hostMarkName(poolId, hostId)), hostMark(poolId, hostId, 'neighbour'))
-      await expectRefusal(source({ path: '/vms/theirs' }), 'another installation of LimiQuantix, "neighbour"')
+      await expectRefusal(source({ path: '/vms/theirs' }), 'another LimiQuantix installation, "neighbour"')
       expect(readdirSync(theirs)).toHaveLength(2)
       rmSync(theirs, { recursive: true })
     }, 300_000)

@@ -39,7 +39,7 @@ export function proxyStage(context: StageContext): void {
       const wanted = { name: 'through-proxy', url: `${server.url}/disk.qcow2` }
       const accepted = await context.api.post<{ taskId: string }>('/api/v1/images/actions/import', wanted)
       const { log } = await taskDone(context.api, accepted, TASK_MS)
-      expect(log.map(line => line.message)).toContain('Its checksum is in CHECKSUM')
+      expect(log.map(line => line.message)).toContain('Found the checksum in CHECKSUM')
       expect(new Set(await proxy.requests())).toEqual(new Set([`CONNECT 127.0.0.1:${server.port}`]))
       expect(await context.run('journalctl --no-pager --quiet --unit "limiquantix*"')).not.toContain(PASSWORD)
       await put('proxy', { url: null })

@@ -32,7 +32,7 @@ export function watchdogStage(context: StageContext): void {
 
     it.each([
       ['pause', 'paused', /^Paused by its watchdog/],
-      ['poweroff', 'crashed', /^Its watchdog turned it off/],
+      ['poweroff', 'crashed', /^It was powered off by its watchdog/],
     ] as const)(
       'can %s it instead',
       async (watchdog, power, problem) => {

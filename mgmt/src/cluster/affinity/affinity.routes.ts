@@ -20,7 +20,7 @@ export const affinityRoutes =
         schema: {
           operationId: 'listPlacementRules',
           tags,
-          summary: 'List placement rules, and how they are violated',
+          summary: 'List affinity rules and their violations',
           querystring: ListQuery,
           response: { 200: PlacementRuleList },
         },
@@ -34,7 +34,7 @@ export const affinityRoutes =
         schema: {
           operationId: 'createPlacementRule',
           tags,
-          summary: 'Create a placement rule',
+          summary: 'Create an affinity rule',
           body: RuleCreate,
           response: { 201: PlacementRule },
         },
@@ -52,7 +52,7 @@ export const affinityRoutes =
         schema: {
           operationId: 'getPlacementRule',
           tags,
-          summary: 'Get a placement rule',
+          summary: 'Get an affinity rule',
           params: IdParams,
           response: { 200: PlacementRule },
         },
@@ -70,7 +70,7 @@ export const affinityRoutes =
         schema: {
           operationId: 'updatePlacementRule',
           tags,
-          summary: 'Change a placement rule',
+          summary: 'Change an affinity rule',
           params: IdParams,
           body: RuleUpdate,
           response: { 200: PlacementRule },
@@ -92,7 +92,7 @@ export const affinityRoutes =
         schema: {
           operationId: 'deletePlacementRule',
           tags,
-          summary: 'Delete a placement rule',
+          summary: 'Delete an affinity rule',
           params: IdParams,
           response: { 204: z.null() },
         },

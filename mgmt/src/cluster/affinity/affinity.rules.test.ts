@@ -52,7 +52,7 @@ describe('a host for a VM', () => {
 
   it('is one that a rule names', () => {
     const only = rule('hosts', { tags: [], vmIds: ['db'], hostIds: ['b'] })
-    expect(judge([only], 'a', [], vm('db', 'a'))).toMatchObject({ refusal: 'is not a host of the rule "Rule hosts"' })
+    expect(judge([only], 'a', [], vm('db', 'a'))).toMatchObject({ refusal: 'is not allowed by the rule "Rule hosts"' })
     expect(judge([only], 'b', [], vm('db', 'a'))).toEqual({ broken: 0, later: 0 })
     expect(judge([only], 'a', [], vm('other', 'a'))).toEqual({ broken: 0, later: 0 })
   })
@@ -65,17 +65,17 @@ describe('a violated rule says why, and what to do', () => {
   it('for VMs that share a host', () => {
     const vms = [vm('web-2', 'a'), vm('web-1', 'a'), vm('web-3', 'b'), vm('web-4', 'b', { isOn: false })]
     expect(problems(rule('apart'), vms)).toEqual([
-      'web-1 and web-2 are on the same host: host-a. Move them to different hosts.',
+      'web-1 and web-2 are on the same host: host-a. Migrate them to different hosts.',
     ])
     expect(problems(rule('apart', { enabled: false }), vms)).toEqual([])
     expect(problems(rule('apart'), [...vms, vm('web-5', 'c')])).toEqual([
-      expect.stringContaining('The cluster has 3 hosts, which is too few.'),
+      expect.stringContaining('The cluster has only 3 hosts.'),
     ])
   })
 
   it('for VMs that do not share a host, or are on a wrong one', () => {
     expect(problems(rule('together'), [vm('x', 'a'), vm('y', 'b'), vm('z', 'b')])).toEqual([
-      'They are on different hosts: x on host-a; y and z on host-b. Move them to one host.',
+      'They are on different hosts: x on host-a; y and z on host-b. Migrate them to the same host.',
     ])
     expect(problems(rule('hosts', { hostIds: ['b', 'c', 'gone'] }), [vm('x', 'a'), vm('y', 'b')])).toEqual([
       'x is on host-a. Move to host-b or host-c.',
@@ -88,7 +88,7 @@ describe('a violated rule says why, and what to do', () => {
   it('for rules that contradict each other', () => {
     const vms = [vm('x', 'a'), vm('y', 'a')]
     expect(problems(rule('together'), vms, [rule('apart')])).toEqual([
-      'The rule "Rule apart" demands the opposite for x and y. Change or delete one of the two rules.',
+      'The rule "Rule apart" requires the opposite for x and y. Change or delete one of the two rules.',
     ])
     expect(problems(rule('together'), vms, [rule('apart', { enabled: false })])).toEqual([])
   })

@@ -42,7 +42,7 @@ function breach(
   peers: readonly LocatedVm[],
 ): { text: string; isNow: boolean } | undefined {
   if (config.type === 'hosts')
-    return config.hostIds.includes(hostId) ? undefined : { text: `is not a host of the rule "${name}"`, isNow: true }
+    return config.hostIds.includes(hostId) ? undefined : { text: `is not allowed by the rule "${name}"`, isNow: true }
   const onFirst = peers.toSorted((a, b) => Number(b.isOn) - Number(a.isOn))
   if (config.type === 'apart') {
     const other = onFirst.find(peer => peer.hostId === hostId)
@@ -93,7 +93,7 @@ function contradictions(rule: Rule, rules: readonly Rule[], own: readonly Locate
           common.length > 0 &&
           !other.config.hostIds.some(id => rule.config.hostIds.includes(id))
     if (!isOpposite) return []
-    const reason = `The rule "${other.name}" demands the opposite for ${namesOf(common)}.`
+    const reason = `The rule "${other.name}" requires the opposite for ${namesOf(common)}.`
     return [{ reason, advice: 'Change or delete one of the two rules.' }]
   })
 }
@@ -109,25 +109,28 @@ export function problemsOf(
   if (!config.enabled) return []
   const own = vms.filter(vm => concerns(rule, vm))
   const places = byHost(own)
-  const nameOf = (id: string) => hosts.get(id) ?? 'a host that has left'
+  const nameOf = (id: string) => hosts.get(id) ?? 'a removed host'
   const found = contradictions(rule, rules, own)
   if (config.type === 'apart') {
     const isTooFew = own.filter(({ isOn }) => isOn).length > hosts.size
     const advice = isTooFew
-      ? `The cluster has ${hosts.size} hosts, which is too few. Add a host, or remove virtual machines from the rule.`
-      : 'Move them to different hosts.'
+      ? `The cluster has only ${hosts.size} hosts. Add a host, or remove VMs from the rule.`
+      : 'Migrate them to different hosts.'
     for (const [id, each] of places)
       if (each.length > 1) found.push({ reason: `${namesOf(each)} are on the same host: ${nameOf(id)}.`, advice })
   }
   if (config.type === 'together' && places.length > 1) {
     const parts = places.map(([id, each]) => `${namesOf(each)} on ${nameOf(id)}`).sort()
-    found.push({ reason: `They are on different hosts: ${parts.join('; ')}.`, advice: 'Move them to one host.' })
+    found.push({
+      reason: `They are on different hosts: ${parts.join('; ')}.`,
+      advice: 'Migrate them to the same host.',
+    })
   }
   if (config.type === 'hosts') {
     const allowed = config.hostIds.flatMap(id => hosts.get(id) ?? []).sort()
     if (allowed.length === 0)
       return [...found, { reason: 'None of its hosts is in the cluster.', advice: 'Choose other hosts for it.' }]
-    const advice = `Move to ${allowed.join(' or ')}.`
+    const advice = `Migrate to ${allowed.join(' or ')}.`
     for (const [id, each] of places)
       if (!config.hostIds.includes(id))
         found.push({ reason: `${namesOf(each)} ${each.length > 1 ? 'are' : 'is'} on ${nameOf(id)}.`, advice })

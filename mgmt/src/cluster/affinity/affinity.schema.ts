@@ -19,17 +19,18 @@ export type RuleType = z.infer<typeof RuleType>
 const settings = {
   type: RuleType.meta({
     description:
-      'apart: each of its VMs on another host; together: all on one host; hosts: only on the hosts `hostIds`',
+      'apart (anti-affinity): each VM on a different host; together: all on the same host; hosts: only on the hosts in `hostIds`',
   }),
   strength: z.enum(['must', 'should']).meta({
-    description: 'must: a VM is neither started nor moved against it; should: only if no other host can take the VM',
+    description:
+      'must: VMs are never started or migrated in violation of the rule; should: it is violated only if no other host can run the VM',
   }),
   enabled: z.boolean(),
   vmIds: z.array(Id).max(RULE_LIMITS.vms),
   tags: z
     .array(z.string().min(1).max(LIMITS.tags.length))
     .max(LIMITS.tags.max)
-    .meta({ description: 'VMs that have one of these tags belong to it too' }),
+    .meta({ description: 'the rule also applies to VMs with any of these tags' }),
   hostIds: z.array(Id).max(RULE_LIMITS.hosts).meta({ description: 'only for the type `hosts`' }),
 }
 
@@ -38,7 +39,7 @@ export type RuleConfig = z.infer<typeof RuleConfig>
 
 export const RuleProblem = z.strictObject({
   reason: z.string().meta({ description: 'how the rule is violated' }),
-  advice: z.string().meta({ description: 'what to do about it' }),
+  advice: z.string().meta({ description: 'recommended action' }),
 })
 export type RuleProblem = z.infer<typeof RuleProblem>
 
@@ -48,8 +49,8 @@ export const PlacementRule = z.strictObject({
   name: RuleName,
   config: RuleConfig,
   state: z.strictObject({
-    vms: z.number().int().meta({ description: 'VMs that it applies to, also those that are off' }),
-    problems: z.array(RuleProblem).meta({ description: 'empty while the rule is fulfilled' }),
+    vms: z.number().int().meta({ description: 'VMs that it applies to, including those that are off' }),
+    problems: z.array(RuleProblem).meta({ description: 'empty while the rule is satisfied' }),
   }),
   createdAt: Timestamp,
   updatedAt: Timestamp,

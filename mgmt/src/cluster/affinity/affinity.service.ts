@@ -49,12 +49,12 @@ export function createAffinityService(
   }
   const view = async (stored: StoredRule): Promise<RuleWithRevision> => {
     const [rule] = await viewAll([stored], await store.list())
-    if (rule === undefined) throw notFound('placement rule', stored.id)
+    if (rule === undefined) throw notFound('affinity rule', stored.id)
     return { rule, revision: stored.revision }
   }
   const require = async (id: string, revision?: number) => {
     const rule = (await store.list()).find(each => each.id === id)
-    if (rule === undefined) throw notFound('placement rule', id)
+    if (rule === undefined) throw notFound('affinity rule', id)
     if (revision !== undefined && rule.revision !== revision)
       throw new ApiError('etag_mismatch', 'This rule was changed by someone else. Reload it and try again.')
     return rule
@@ -62,7 +62,7 @@ export function createAffinityService(
   /** `known` are VMs and hosts that the rule has already; they may be gone by now. */
   const check = async ({ type, vmIds, tags, hostIds }: RuleConfig, known?: RuleConfig) => {
     const members = cluster.hostIds()
-    if (members.length < 2) throw new ApiError('illegal_state', 'Placement rules need a cluster. Add a host first.')
+    if (members.length < 2) throw new ApiError('illegal_state', 'Affinity rules require a cluster. Add a host first.')
     if (vmIds.length + tags.length === 0) throw invalid('Choose virtual machines or tags.', 'vmIds')
     if (type !== 'hosts' && vmIds.length === 1 && tags.length === 0)
       throw invalid('Choose at least two virtual machines, or a tag.', 'vmIds')
@@ -90,7 +90,10 @@ export function createAffinityService(
     async create({ name, ...wanted }) {
       const all = await store.list()
       if (all.length >= RULE_LIMITS.rules)
-        throw new ApiError('illegal_state', `There can be ${RULE_LIMITS.rules} rules. Delete some, or use tags.`)
+        throw new ApiError(
+          'illegal_state',
+          `The limit of ${RULE_LIMITS.rules} rules has been reached. Delete some, or use tags.`,
+        )
       await check(wanted)
       checkName(name, all)
       const now = new Date().toISOString()

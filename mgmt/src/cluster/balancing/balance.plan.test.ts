@@ -85,7 +85,7 @@ describe('balancing', () => {
 
   it('moves one VM from a busy host, and says why', () => {
     expect(planMoves(situation([host('h1'), host('h2')], full))).toEqual([
-      { vmId: 'a', fromId: 'h1', toId: 'h2', reason: 'h1 uses 76 % of its processors, h2 1 %.' },
+      { vmId: 'a', fromId: 'h1', toId: 'h2', reason: 'h1 uses 76 % of its CPU, h2 1 %.' },
     ])
   })
 
@@ -118,7 +118,7 @@ describe('balancing', () => {
     const web = [vm('w1', 'h1', 0.1, { tags: ['web'] }), vm('w2', 'h1', 0.1, { tags: ['web'] })]
     const hosts = [host('h1'), host('h2')]
     const [move] = planMoves(situation(hosts, web, { rules: [rule('apart')] }))
-    expect(move).toMatchObject({ toId: 'h2', reason: 'This solves a violation of the rule "Rule apart".' })
+    expect(move).toMatchObject({ toId: 'h2', reason: 'This resolves a violation of the rule "Rule apart".' })
     const split = [web[0], { ...web[1], hostId: 'h2', isResting: true }] as LoadedVm[]
     expect(short(planMoves(situation(hosts, split, { rules: [rule('together')] })))).toEqual(['w1 to h2'])
     const leaving = web.map(each => ({ ...each, isBusy: each.id === 'w1' }))

@@ -175,7 +175,7 @@ function nextForLoad(draft: Draft, threshold: BalancingThreshold, share: number)
 }
 
 function whyBusy(from: LoadedHost, to: LoadedHost): string {
-  const [what, of] = cpuOf(from) >= memoryOf(from) ? ['processors', cpuOf] : ['memory', memoryOf]
+  const [what, of] = cpuOf(from) >= memoryOf(from) ? ['CPU', cpuOf] : ['memory', memoryOf]
   return `${from.name} uses ${percent(of(from))} of its ${what}, ${to.name} ${percent(of(to))}.`
 }
 
@@ -196,7 +196,7 @@ export function planMoves(situation: Situation): PlannedMove[] {
     const rule = draft.violations.helped(vm, to.id)
     if (from === undefined) break
     isBegun ||= rule === undefined
-    const reason = rule === undefined ? whyBusy(from, to) : `This solves a violation of the rule "${rule.name}".`
+    const reason = rule === undefined ? whyBusy(from, to) : `This resolves a violation of the rule "${rule.name}".`
     moves.push({ vmId: vm.id, fromId: from.id, toId: to.id, reason })
     draft.carryOut(next)
   }

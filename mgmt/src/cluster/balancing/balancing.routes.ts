@@ -19,7 +19,7 @@ export const balancingRoutes =
         schema: {
           operationId: 'getLoadBalancing',
           tags,
-          summary: 'Get how the load is balanced, and the recommended moves',
+          summary: 'Get the load balancing status and recommended migrations',
           response: { 200: Balancing },
         },
       },
@@ -36,7 +36,7 @@ export const balancingRoutes =
         schema: {
           operationId: 'updateLoadBalancing',
           tags,
-          summary: 'Change whether and when VMs move to balance the load',
+          summary: 'Change the load balancing settings',
           body: BalancingUpdate,
           response: { 200: Balancing },
         },
@@ -56,7 +56,7 @@ export const balancingRoutes =
         schema: {
           operationId: 'applyLoadBalancing',
           tags,
-          summary: 'Carry out recommended moves',
+          summary: 'Apply recommended migrations',
           body: BalancingApply,
           response: { 202: TaskAccepted },
         },

@@ -62,13 +62,20 @@ export function createBalancingService(
   const begin = async (moves: readonly Recommendation[], by: Requestor): Promise<Task> => {
     const [first] = moves
     const what = moves.length === 1 && first ? `${first.vmName} to ${first.toName}` : `${moves.length} VMs`
-    const spec = { kind: 'cluster.balance', title: `Balance the cluster: move ${what}`, targets: [], cancellable: true }
+    const spec = {
+      kind: 'cluster.balance',
+      title: `Balance the cluster: migrate ${what}`,
+      targets: [],
+      cancellable: true,
+    }
     return await core.tasks.start({ ...spec, requestor: by.name }, async task => {
       try {
         await mover.run(moves, by, task)
       } finally {
         // Otherwise the next plan is made later.
-        await release(moves).catch(error => core.log.warn({ err: error }, 'the end of moves could not be stored'))
+        await release(moves).catch(error =>
+          core.log.warn({ err: error }, 'the result of migrations could not be stored'),
+        )
       }
     })
   }
@@ -113,8 +120,7 @@ export function createBalancingService(
           return more
         },
         error => {
-          if (!signal.aborted && String(error) !== failure)
-            core.log.warn({ err: error }, 'the load is not balanced now')
+          if (!signal.aborted && String(error) !== failure) core.log.warn({ err: error }, 'load balancing was skipped')
           failure = String(error)
           return true
         },
@@ -152,7 +158,7 @@ export function createBalancingService(
       const { recommendations } = (await get()).balancing.state
       const moves = recommendations.filter(({ vmId }) => vmIds === undefined || vmIds.includes(vmId))
       if (plan === undefined || moves.length === 0)
-        throw new ApiError('illegal_state', 'There is no such recommendation any more.')
+        throw new ApiError('illegal_state', 'This recommendation no longer exists.')
       if (!(await claim(plan, revision, moves)))
         throw new ApiError('illegal_state', 'The recommendations have just changed. Review them, and try again.')
       return await begin(moves, by)

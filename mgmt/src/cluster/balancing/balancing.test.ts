@@ -41,7 +41,7 @@ test('recommended moves are shown with the reason, and carried out on request', 
   expect(await hostsOf(web)).toEqual(['alpha', 'alpha'])
 
   const { log } = await t.done(`${PATH}/actions/apply`, { vmIds: [first?.vmId] })
-  expect(log).toContain('This solves a violation of the rule "web".')
+  expect(log).toContain('This resolves a violation of the rule "web".')
   expect(await hostsOf(web)).toEqual(['alpha', 'bravo'])
   expect(await shown()).toEqual([])
 }, 90_000)
@@ -59,7 +59,7 @@ test('automatic moves are tasks with the reason, and leave out VMs that cannot m
   expect(await hostsOf(stuck)).toEqual(['alpha', 'alpha'])
   const tasks: Task[] = (await t.send('GET', '/tasks')).body.items
   const move = tasks.find(({ kind, title }) => kind === 'vm.migrate' && title.startsWith('Move db-'))
-  expect(move?.log.map(({ message }) => message)).toContain('This solves a violation of the rule "db".')
+  expect(move?.log.map(({ message }) => message)).toContain('This resolves a violation of the rule "db".')
   expect(tasks.find(({ kind }) => kind === 'cluster.balance')?.requestor).toBe('system')
   await set({ mode: 'off' })
   expect((await current()).state).toMatchObject({ plannerName: null, recommendations: [] })

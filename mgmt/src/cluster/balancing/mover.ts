@@ -51,9 +51,10 @@ export function createMover(core: Core, peers: MemberPort, moves: () => VmMovePo
       const failures: string[] = []
       for (const [index, { vmId, vmName, fromId, toId, toName, reason }] of wanted.entries()) {
         task.signal.throwIfAborted()
-        task.log(`Moving ${vmName} to ${toName}: ${reason}`)
+        task.log(`Migrating ${vmName} to ${toName}: ${reason}`)
         try {
-          if ((await ownerOf(vmId)) !== fromId) throw new ApiError('illegal_state', 'It has moved in the meantime.')
+          if ((await ownerOf(vmId)) !== fromId)
+            throw new ApiError('illegal_state', 'It has been migrated in the meantime.')
           const body = { hostId: toId, live: true, reason }
           if (core.owns({ hostId: fromId })) {
             const { error } = await core.tasks.wait((await moves().migrate(vmId, body, by)).id)

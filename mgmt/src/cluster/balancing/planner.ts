@@ -38,7 +38,7 @@ export function createPlanner(
     let isPossible = true
     for (const move of moves) {
       const reason = await mover.whyNot(move).catch(error => {
-        log.debug({ err: error, vm: move.vmId }, 'a host does not say whether a VM can move')
+        log.debug({ err: error, vm: move.vmId }, 'a host did not report whether a VM can be migrated')
         return 'there'
       })
       if (reason === undefined) continue

@@ -28,19 +28,19 @@ export function createDistribution(options: {
     const { hostId, turn } = lease
     const spec = {
       kind: 'cluster.failover',
-      title: `Start the VMs of ${name} on other hosts`,
+      title: `Restart the VMs of ${name} on other hosts`,
       requestor: 'system',
       targets: [{ kind: 'hosts' as const, id: hostId, name }],
       cancellable: true,
     }
     const { id } = await core.tasks.start(spec, async task => {
-      task.log(`${name} does not respond any more, and has ended its protected VMs`)
+      task.log(`${name} has stopped responding, and is fenced: its protected VMs are off`)
       const reasons = new Map<string, string>()
       for (;;) {
         for (const vm of vms().stillOn(hostId, lease.vmIds)) {
           task.signal.throwIfAborted()
           if ((await store.lease(hostId))?.turn !== turn)
-            return task.log(`${name} is back, and keeps the remaining VMs`)
+            return task.log(`${name} is back online, and keeps the remaining VMs`)
           try {
             const to = await vms().takeOver(vm.id, { id: hostId, name }, { key: leaseKey(hostId), revision })
             if (to !== undefined) task.log(`"${vm.name}" starts on ${to}`)
@@ -67,7 +67,9 @@ export function createDistribution(options: {
         const name = options.nameOf(hostId)
         const isGone = name === undefined && silenceOf(watch, hostId) >= times.takeOverMs
         if (isGone)
-          store.remove(hostId).catch(error => core.log.warn({ err: error }, 'the lease of a removed host is left'))
+          store
+            .remove(hostId)
+            .catch(error => core.log.warn({ err: error }, 'the lease of a removed host could not be deleted'))
         const mayTake = yields && generation === options.generation() && silenceOf(watch, hostId) >= times.takeOverMs
         if (!mayTake || name === undefined || hostId === core.hostId || known.has(turn)) continue
         if (vms().stillOn(hostId, vmIds).length === 0) continue
@@ -75,7 +77,7 @@ export function createDistribution(options: {
         distribute(stored, name).catch(error => {
           known.delete(turn)
           if (!options.signal.aborted)
-            core.log.error({ err: error, host: name }, 'its VMs could not be started elsewhere')
+            core.log.error({ err: error, host: name }, 'its VMs could not be restarted on other hosts')
         })
       }
     },

@@ -77,7 +77,10 @@ test('each VM says whether others start it when its host fails', async () => {
   const state = async (name: string) => (await find(name)).state.highAvailability
   await expect.poll(() => state('shared'), SOON).toEqual({ protected: true, reason: null })
   await expect.poll(() => state('stays'), SOON).toMatchObject({ protected: false })
-  expect(await state('local')).toEqual({ protected: false, reason: expect.stringContaining('Only its host has') })
+  expect(await state('local')).toEqual({
+    protected: false,
+    reason: expect.stringContaining('is only available on its current host'),
+  })
   const hosts = async () => (await get<FailoverState>(PATH)).hosts.map(({ name, vms, problem }) => [name, vms, problem])
   await expect.poll(hosts, SOON).toEqual(
     expect.arrayContaining([
@@ -97,7 +100,7 @@ test('the VM of a failed host starts on another one, and not again on the first 
     .poll(async () => (await find('shared')).state, SOON)
     .toMatchObject({ power: 'running', hostId: alpha.id })
   const tasks = (await get<{ items: Task[] }>('/tasks')).items.map(({ title }) => title)
-  expect(tasks).toContain('Start the VMs of bravo on other hosts')
+  expect(tasks).toContain('Restart the VMs of bravo on other hosts')
   expect(tasks).toContain('Take over shared from bravo')
   expect((await find('local')).state.hostId).toBe(bravo.id)
   expect((await find('stays')).state.hostId).toBe(bravo.id)

@@ -16,7 +16,7 @@ export const failoverRoutes =
         schema: {
           operationId: 'getHighAvailability',
           tags,
-          summary: 'Get whether the VMs of failed hosts start on others',
+          summary: 'Get the high availability status',
           response: { 200: FailoverState },
         },
       },
@@ -29,7 +29,7 @@ export const failoverRoutes =
         schema: {
           operationId: 'updateHighAvailability',
           tags,
-          summary: 'Switch high availability on or off',
+          summary: 'Enable or disable high availability',
           body: FailoverSettings,
           response: { 200: FailoverState },
         },

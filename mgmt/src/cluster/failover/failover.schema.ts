@@ -3,7 +3,7 @@ import { Id } from '../../core/api/common.schema.ts'
 
 /** The setting of the cluster. */
 export const FailoverSettings = z.strictObject({
-  enabled: z.boolean().meta({ description: 'Start the VMs of a failed host on others' }),
+  enabled: z.boolean().meta({ description: 'Restart the VMs of a failed host on other hosts' }),
 })
 export type FailoverSettings = z.infer<typeof FailoverSettings>
 
@@ -13,9 +13,12 @@ export const FailoverState = FailoverSettings.extend({
       id: Id,
       name: z.string(),
       responds: z.boolean(),
-      vms: z.number().int().meta({ description: 'Running VMs that other hosts start when this one fails' }),
-      awaitingRestart: z.number().int().meta({ description: 'Its protected VMs that a failure has interrupted' }),
-      problem: z.string().nullable().meta({ description: 'Why its VMs are not protected, or not started elsewhere' }),
+      vms: z.number().int().meta({ description: 'Running VMs that restart on other hosts if this host fails' }),
+      awaitingRestart: z.number().int().meta({ description: 'Its protected VMs that were interrupted by a failure' }),
+      problem: z
+        .string()
+        .nullable()
+        .meta({ description: 'Why its VMs are not protected, or were not restarted on other hosts' }),
     }),
   ),
 })

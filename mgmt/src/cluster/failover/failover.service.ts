@@ -88,7 +88,7 @@ export function createFailoverService(
     const own = leases.find(({ lease }) => lease.hostId === core.hostId)
     vms()
       .keepStates(own?.lease.vmIds ?? [])
-      .catch(error => core.log.warn({ err: error }, 'other hosts do not get the firmware of VMs'))
+      .catch(error => core.log.warn({ err: error }, 'the firmware state of VMs could not be replicated'))
   }
   const turn = async () => {
     if (isOn()) return await renew()
@@ -105,7 +105,7 @@ export function createFailoverService(
         await turn()
         failure = ''
       } catch (error) {
-        if (String(error) !== failure) core.log.warn({ err: error }, 'the lease of this host is not renewed')
+        if (String(error) !== failure) core.log.warn({ err: error }, 'the lease of this host could not be renewed')
         failure = String(error)
         pauseMs = times.renewMs / 5
       }
@@ -151,10 +151,10 @@ export function createFailoverService(
       const isOnlyHere = typeof protections.of(vmId) === 'string'
       if (!isOn() || (isOnlyHere && !(await fencing.covers(vmId)))) return undefined
       if (!fencing.holdsLease())
-        return 'Other hosts may have started it, because it is protected by high availability. It can start here when the majority of the cluster responds.'
+        return 'It is protected by high availability, and may have been restarted on another host. It can start here when quorum is restored.'
       const owner = (await core.store.get(recordKey('vms', vmId)))?.value
       const isOwn = owner === undefined || core.owns(owner as { hostId: string })
-      return isOwn ? undefined : 'Another host has taken it over.'
+      return isOwn ? undefined : 'It has failed over to another host.'
     },
 
     async start() {

@@ -12,7 +12,7 @@ export function createProtections(store: Store, { now, changed }: { now(): numbe
   const known = new Map<string, { revision: number; at: number; reason: string | null }>()
 
   const reasonOf = async (own: OwnVm): Promise<string | null> => {
-    if (own.staysOff) return 'It is switched off in its settings.'
+    if (own.staysOff) return 'High availability is disabled in its settings.'
     const { vm, bound } = own.describe()
     if (bound !== undefined) return sentence(bound)
     const { snapshots = [], config } = vm
@@ -25,7 +25,7 @@ export function createProtections(store: Store, { now, changed }: { now(): numbe
       ...nics.map(({ networkId }): Reference => ['networks', 'network', networkId]),
     ]
     const [found] = await onOneHost(store, references)
-    return found === undefined ? null : `Only its host has ${found.what}.`
+    return found === undefined ? null : sentence(`${found.what} is only available on its current host`)
   }
 
   return {

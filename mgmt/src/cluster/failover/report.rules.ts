@@ -41,7 +41,7 @@ export function hostReports(
     if (!responds) return interrupted(ofFailedHost(vmIds.length, remaining, hasQuorum && yields))
     if (!hasQuorum && yields && remaining > 0)
       return interrupted(`No quorum. It keeps ${counted(remaining)} off until quorum is restored.`)
-    const problem = lease === undefined ? 'It does not take part yet.' : lease.problem
+    const problem = lease === undefined ? 'High availability is not active on it yet.' : lease.problem
     return { id, name, responds, vms: remaining, awaitingRestart: 0, problem }
   })
 }

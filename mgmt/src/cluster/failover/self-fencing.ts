@@ -121,7 +121,7 @@ export function createSelfFencing(options: {
         () => {
           if (fencings === before) for (const id of ids) toResume.delete(id)
         },
-        error => log.warn({ err: error }, 'VMs that ran before this host failed are not continued yet'),
+        error => log.warn({ err: error }, 'VMs that were running before this host failed cannot be restarted yet'),
       )
       .finally(() => {
         isResuming = false
@@ -145,7 +145,7 @@ export function createSelfFencing(options: {
     if (!holdsLease() && !isWithinTerm()) for (const id of protectedIds) toResume.add(id)
     guardProblem = await guard.start().then(
       () => null,
-      error => `It cannot reset itself: ${error instanceof Error ? error.message : String(error)}`,
+      error => `It cannot fence itself: ${error instanceof Error ? error.message : String(error)}`,
     )
     const wanted = guardProblem === null ? union(protectedIds, toResume, await vms().arriving()) : []
     const canBeReplaced = hasQuorumWithout(hostId, await options.members())
@@ -222,7 +222,7 @@ export function createSelfFencing(options: {
     async fenceIfExpired() {
       await restore()
       if (term === undefined) return
-      guard.heartbeat().catch(error => log.warn({ err: error }, 'the guard gets no heartbeat'))
+      guard.heartbeat().catch(error => log.warn({ err: error }, 'the fencing guard is not receiving heartbeats'))
       if (!isExpired() || isFencing) return
       // At every check: one may have been starting at the last.
       const ids = running().filter(id => term?.vmIds.includes(id))

@@ -99,7 +99,7 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
         const onChange = () => void refresh().catch(() => {})
         await Promise.race([commands.follow(onChange, until), findOthers()])
       } catch (error) {
-        if (!signal.aborted && failures === WARN_AT) log.warn({ err: error }, 'there is no gossip with other hosts')
+        if (!signal.aborted && failures === WARN_AT) log.warn({ err: error }, 'gossip with other hosts is not running')
       }
       round.abort()
       await delay(Math.min(RETRY_MS * 2 ** failures, MAX_RETRY_MS), undefined, { signal, ref: false }).catch(() => {})

@@ -60,7 +60,7 @@ export const joinRoutes =
         config: { permission: 'settings:write', audit: 'cluster.add', idempotent: false },
         schema: {
           operationId: 'addClusterMember',
-          summary: 'Add a host to the cluster, which is created if there is none',
+          summary: 'Add a host to the cluster, creating the cluster if necessary',
           tags,
           body: HostAccess,
           response: { 202: TaskAccepted },

@@ -55,7 +55,7 @@ export const pairingRoutes =
         config: { ...config, audit: 'cluster.compare' },
         schema: {
           operationId: 'getPairingOverview',
-          summary: 'Used by other hosts: get what has to be unique',
+          summary: 'Used by other hosts: get the names and addresses that must be unique',
           tags,
           body: Paired,
           response: { 200: Overview },
@@ -71,7 +71,7 @@ export const pairingRoutes =
         config: { ...config, audit: 'cluster.admit' },
         schema: {
           operationId: 'getPairingAdmission',
-          summary: 'Used by other hosts: get what makes a member',
+          summary: 'Used by other hosts: get what a new member needs',
           tags,
           body: Paired,
           response: { 200: Admission },
@@ -87,7 +87,7 @@ export const pairingRoutes =
         config: { ...config, audit: 'cluster.plan' },
         schema: {
           operationId: 'getPairingPlan',
-          summary: 'Used by other hosts: get what this host would change',
+          summary: 'Used by other hosts: preview the changes to this host',
           tags,
           body: Paired,
           response: { 200: JoinPlan },
@@ -103,7 +103,7 @@ export const pairingRoutes =
         config: { ...config, audit: 'cluster.join' },
         schema: {
           operationId: 'joinPairedCluster',
-          summary: 'Used by other hosts: have this host join',
+          summary: 'Used by other hosts: make this host join',
           tags,
           body: Paired,
           response: { 200: Joined },

@@ -14,7 +14,7 @@ const HTTPS_PORT = 443
 const VALID_MS = 15 * 60_000
 const MOST = 20
 
-const WRONG = 'The code does not match the one that the other host shows. Each code works for one host.'
+const WRONG = 'The code does not match the one shown by the other host. Each code can be used for only one host.'
 
 /** Another host that knows the same code as this one. */
 export interface Partner {
@@ -97,7 +97,7 @@ export function createPairingService({ setup, codes, tell, self }: PairingOption
     require(token: string, joins: Partner['joins']): Partner {
       const found = partners.get(token)
       if (found === undefined || found.until < Date.now() || found.partner.joins !== joins)
-        throw new ApiError('forbidden', 'The pairing of the two hosts has ended. Enter the code again.')
+        throw new ApiError('forbidden', 'The pairing session has expired. Enter the code again.')
       return found.partner
     },
   }

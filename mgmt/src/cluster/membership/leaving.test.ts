@@ -25,7 +25,7 @@ test('a host with disks of a Ceph pool stays in the cluster while there are othe
     status: 409,
     body: {
       code: 'illegal_state',
-      message: expect.stringMatching(/^alpha has to stay in the cluster. The pool "safe" has data on its disks\./),
+      message: expect.stringMatching(/^alpha cannot leave the cluster. The pool "safe" has data on its disks\./),
     },
   })
   expect(await bravo.run('DELETE', `/cluster/members/${bravo.id}`)).toMatchObject({ error: null })

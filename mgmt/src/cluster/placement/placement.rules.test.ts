@@ -74,7 +74,7 @@ describe('placing a VM', () => {
     const text = (rooms: HostCapacity[], more: Partial<Needs> = {}, strategy: Strategy = 'spread') =>
       placeVm({ ...needs, ...more }, rooms, strategy)
     expect(text([room('a', { givenMemoryMiB: 9_000 }), room('b')])).toMatchObject({
-      because: 'Placed on b, the least used of 2 suitable hosts: 63 GiB of memory and 1000 GiB of storage were left.',
+      because: 'Placed on b, the least loaded of 2 suitable hosts: 63 GiB of memory and 1000 GiB of storage were free.',
     })
     expect(text([room('a'), room('b', { problem: 'does not respond' })])).toMatchObject({
       because: expect.stringContaining('the only suitable host'),
@@ -95,10 +95,10 @@ describe('placing a VM', () => {
     expect(placeVm({ ...needs, cpuLevel: 3 }, rooms, 'spread')).toEqual({
       hostId: undefined,
       refusals: [
-        'a has 2.4 GiB of memory left, 4 GiB are needed',
+        'a has 2.4 GiB of memory free, but 4 GiB are needed',
         'b does not respond',
-        'c has 3 GiB of storage left, 20 are needed',
-        'd has 0 CPUs, too few for 2',
+        'c has 3 GiB of storage free, but 20 GiB are needed',
+        'd has only 0 CPU threads, too few for 2 vCPUs',
         'e has a processor with x86-64-v2, x86-64-v3 is needed',
       ],
     })

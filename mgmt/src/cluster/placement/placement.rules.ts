@@ -57,10 +57,10 @@ export function whyNotOn(room: HostCapacity, { cpus, cpuLevel, memoryMiB, diskGi
   if (elsewhere !== undefined) return `does not have ${elsewhere.what}`
   const unsuitable = whyCpuUnsuitable(cpuLevel, room.cpuLevel)
   if (unsuitable !== undefined) return unsuitable
-  if (cpus > room.threads * CPUS_PER_THREAD) return `has ${room.threads} CPUs, too few for ${cpus}`
-  if (memoryMiB > freeMiB(room)) return `has ${gib(freeMiB(room))} of memory left, ${gib(memoryMiB)} are needed`
+  if (cpus > room.threads * CPUS_PER_THREAD) return `has only ${room.threads} CPU threads, too few for ${cpus} vCPUs`
+  if (memoryMiB > freeMiB(room)) return `has ${gib(freeMiB(room))} of memory free, but ${gib(memoryMiB)} are needed`
   if (diskGiB > room.freePoolGiB)
-    return `has ${Math.floor(room.freePoolGiB)} GiB of storage left, ${diskGiB} are needed`
+    return `has ${Math.floor(room.freePoolGiB)} GiB of storage free, but ${diskGiB} GiB are needed`
   return undefined
 }
 
@@ -91,16 +91,16 @@ export function placeVm(needs: Needs, rooms: readonly HostCapacity[], strategy: 
   const { id, name } = best.room
   const [bound] = needs.only
   if (bound !== undefined) return { hostId: id, because: `Placed on ${name}, which has ${bound.what}.` }
-  const left = `${gib(freeMiB(best.room))} of memory and ${Math.floor(best.room.freePoolGiB)} GiB of storage were left`
+  const left = `${gib(freeMiB(best.room))} of memory and ${Math.floor(best.room.freePoolGiB)} GiB of storage were free`
   const why =
     fitting.length === 1
       ? 'the only suitable host'
       : fitting.some(({ room }) => room.broken !== best.room.broken)
-        ? 'which suits the placement rules best'
+        ? 'which best satisfies the affinity rules'
         : best !== bestOf(() => 0)
-          ? 'which has the images already'
+          ? 'which already has the images'
           : strategy === 'spread'
-            ? `the least used of ${fitting.length} suitable hosts`
-            : `the fullest of ${fitting.length} suitable hosts`
+            ? `the least loaded of ${fitting.length} suitable hosts`
+            : `the most loaded of ${fitting.length} suitable hosts`
   return { hostId: id, because: `Placed on ${name}, ${why}: ${left}.` }
 }

@@ -28,7 +28,7 @@ describe('a new VM without a requested host', () => {
     const first = await create({ name: 'first', disks: [{ sizeGiB: 1 }] })
     expect(first.status).toBe(202)
     expect(await logOf(first.body.taskId)).toContainEqual(
-      expect.stringMatching(/^Placed on alpha, the least used of 2 suitable hosts/),
+      expect.stringMatching(/^Placed on alpha, the least loaded of 2 suitable hosts/),
     )
     await expect.poll(async () => (await alpha?.send('GET', '/api/v1/vms', headers))?.json().total).toBe(1)
     const second = await create({ name: 'second', disks: [{ sizeGiB: 1 }] })
@@ -56,7 +56,7 @@ describe('a new VM without a requested host', () => {
     const { status, body } = await create({ name: 'huge', memoryMiB: 900 * 1024 })
     expect([status, body.code]).toEqual([409, 'illegal_state'])
     expect(body.message).toMatch(
-      /^No host is suitable for "huge": alpha has .* of memory left, 900 GiB are needed; bravo has/,
+      /^No host is suitable for "huge": alpha has .* of memory free, but 900 GiB are needed; bravo has/,
     )
   })
 

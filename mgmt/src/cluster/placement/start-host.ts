@@ -22,9 +22,9 @@ export async function hostToStartOn(
   } catch (error) {
     if (!(error instanceof ApiError) || error.code !== 'illegal_state') throw error
     if (here.refusal === undefined) return undefined
-    const advice = 'Change the rule on the page of the cluster, or solve this first.'
+    const advice = 'Resolve this first, or change the affinity rule.'
     throw new ApiError('illegal_state', `Its host ${here.refusal}. ${error.message} ${advice}`)
   }
   if (here.refusal === undefined) return undefined
-  throw new ApiError('illegal_state', `Its host ${here.refusal}. Change the rule on the page of the cluster first.`)
+  throw new ApiError('illegal_state', `Its host ${here.refusal}. Change the affinity rule first.`)
 }

@@ -22,7 +22,7 @@ async function remember({ current, files, log, use }: LocalMember, endpoints: En
     await writeMembership(files, membership)
     use(membership, current.store)
   } catch (error) {
-    log.warn({ err: error }, 'the addresses of the cluster cannot be kept')
+    log.warn({ err: error }, 'the addresses of the cluster could not be stored')
   }
 }
 

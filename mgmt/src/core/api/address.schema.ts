@@ -31,5 +31,5 @@ export const hostOn = (port: number) =>
 const DNS_PORT = 53
 
 /** A name server has to be an address, because its name could not be resolved. */
-export const NameServer = hostOn(DNS_PORT).pipe(z.union([z.ipv4(), z.ipv6()], 'write an IP address'))
-export const NameServer4 = hostOn(DNS_PORT).pipe(z.ipv4('write an IPv4 address'))
+export const NameServer = hostOn(DNS_PORT).pipe(z.union([z.ipv4(), z.ipv6()], 'enter an IP address'))
+export const NameServer4 = hostOn(DNS_PORT).pipe(z.ipv4('enter an IPv4 address'))

@@ -25,7 +25,7 @@ export function requireIfMatch(request: Pick<FastifyRequest, 'headers'>, revisio
   if (header === undefined) {
     throw new ApiError(
       'precondition_required',
-      'Send the ETag of the resource as If-Match, so that changes of others are not overwritten.',
+      'Send the ETag of the resource as If-Match, so that concurrent changes are not overwritten.',
     )
   }
   const tags = header.split(',').map(plain)

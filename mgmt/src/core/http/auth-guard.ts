@@ -52,10 +52,10 @@ export function guardRoutes(app: FastifyInstance, { identify, setupDone, allowed
     if (websocket) sockets.add(url)
     const permission = config?.permission
     if (permission === undefined || !PERMISSIONS.includes(permission)) {
-      throw new Error(`route ${[method].flat().join(',')} ${url} states no permission`)
+      throw new Error(`route ${[method].flat().join(',')} ${url} declares no permission`)
     }
     const changes = [method].flat().some(one => !SAFE_METHODS.has(one))
-    if (changes && config?.audit === undefined) throw new Error(`route ${method} ${url} states no audit action`)
+    if (changes && config?.audit === undefined) throw new Error(`route ${method} ${url} declares no audit action`)
   })
 
   /** Throws when the request is not allowed; returns false when that depends on whether the host is set up. */
@@ -95,12 +95,12 @@ export function guardRoutes(app: FastifyInstance, { identify, setupDone, allowed
       if (!proven) {
         throw new ApiError(
           'csrf_failed',
-          'Send the csrfToken of your session as X-CSRF-Token. Reloading the page helps.',
+          'Send the csrfToken of your session as X-CSRF-Token. In the web UI, reload the page.',
         )
       }
     }
     if (!may(principal.role, permission)) {
-      throw new ApiError('forbidden', `Your role (${principal.role}) does not include this (${permission}).`, {
+      throw new ApiError('forbidden', `Your role (${principal.role}) lacks the required permission (${permission}).`, {
         details: { permission },
       })
     }
@@ -125,10 +125,10 @@ export function guardRoutes(app: FastifyInstance, { identify, setupDone, allowed
 /** Explains the likely cause: behind a proxy that changes `Host`, the service's own page appears to be another site. */
 function crossSite({ host, headers: { origin = '' } }: FastifyRequest): ApiError {
   const page = URL.canParse(origin) ? new URL(origin) : undefined
-  if (page === undefined) return new ApiError('csrf_failed', 'This request comes from a page of another site.')
+  if (page === undefined) return new ApiError('csrf_failed', 'Cross-site requests are not allowed.')
   const text =
     page.host === host
       ? `This page was opened without TLS. Open https://${host} instead.`
-      : `This request comes from a page of ${page.origin}, but was sent to ${host}. If there is a reverse proxy in between, configure it to pass on the Host header (nginx: proxy_set_header Host $http_host).`
+      : `This request comes from a page of ${page.origin}, but was sent to ${host}. If there is a reverse proxy in between, configure it to forward the Host header (nginx: proxy_set_header Host $http_host).`
   return new ApiError('csrf_failed', text)
 }

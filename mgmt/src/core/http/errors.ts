@@ -8,7 +8,7 @@ const BY_STATUS: Record<number, [ErrorCode, string]> = {
   400: ['invalid_request', 'The request is malformed.'],
   404: ['not_found', 'Not found. Check the URL.'],
   405: ['method_not_allowed', 'Method not allowed.'],
-  408: ['invalid_request', 'The request took too long to arrive.'],
+  408: ['invalid_request', 'The request timed out.'],
   413: ['too_large', 'The request is too large.'],
   414: ['invalid_request', 'The URL is too long.'],
   415: ['unsupported_media_type', 'Send the body as application/json.'],
@@ -53,10 +53,7 @@ export function errorBody(error: ApiError, requestId: string): ErrorBody {
   return error.details === undefined ? body : { ...body, details: error.details }
 }
 
-const INTERNAL = new ApiError(
-  'internal',
-  'Internal error. The reason is in the logs of the host, under this request id.',
-)
+const INTERNAL = new ApiError('internal', 'Internal error. For details, search the host log for this request id.')
 
 /**
  * Responds to a failed request with an `ErrorBody`; unexpected errors are logged with their cause and reveal nothing.

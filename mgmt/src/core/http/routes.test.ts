@@ -114,9 +114,9 @@ describe('the route table', () => {
     const { default: Fastify } = await import('fastify')
     const app = Fastify()
     guardRoutes(app, { identify: () => undefined, setupDone: async () => true, allowedOrigins: [] })
-    expect(() => app.get('/open', () => '')).toThrow('states no permission')
+    expect(() => app.get('/open', () => '')).toThrow('declares no permission')
     expect(() => app.post('/change', { config: { permission: 'vms:write' } }, () => '')).toThrow(
-      'states no audit action',
+      'declares no audit action',
     )
   })
 })

@@ -45,12 +45,12 @@ describe('certificates in a PEM text', () => {
   })
 
   it.each([
-    ['', 'holds no PEM block'],
-    [server.key, 'holds no PEM block'],
+    ['', 'contains no "CERTIFICATE" PEM block'],
+    [server.key, 'contains no "CERTIFICATE" PEM block'],
     [all.slice(0, -40), 'a block "CERTIFICATE" is cut off'],
     [`${server.certificate.slice(0, 300)}\n${issuing.certificate}`, 'a block "CERTIFICATE" is cut off'],
-    ['-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n', 'a part of it is damaged'],
-    [`-----BEGIN CERTIFICATE-----\n${'MIIB'.repeat(99)}\n-----END CERTIFICATE-----\n`, 'a part of it is damaged'],
+    ['-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n', 'part of it is damaged'],
+    [`-----BEGIN CERTIFICATE-----\n${'MIIB'.repeat(99)}\n-----END CERTIFICATE-----\n`, 'part of it is damaged'],
   ])('are told apart from %j', (text, reason) => {
     expect(() => readCertificates(text)).toThrow(reason)
   })

@@ -11,7 +11,7 @@ function certificatesIn({ pem }: PemBlock): X509Certificate[] {
     return [new X509Certificate(der)]
   } catch {
     const bundled = pkcs7Certificates(der)
-    if (bundled.length === 0) throw new Error('a part of it is damaged')
+    if (bundled.length === 0) throw new Error('part of it is damaged')
     return bundled.map(each => new X509Certificate(each))
   }
 }
@@ -21,13 +21,13 @@ function certificatesIn({ pem }: PemBlock): X509Certificate[] {
  */
 export function readCertificates(text: string): X509Certificate[] {
   const found = pemBlocks(text).filter(isCertificate).flatMap(certificatesIn)
-  if (found.length === 0) throw new Error('it holds no PEM block "CERTIFICATE"')
+  if (found.length === 0) throw new Error('it contains no "CERTIFICATE" PEM block')
   return [...new Map(found.map(each => [each.fingerprint256, each])).values()]
 }
 
 /** Throws a readable message when the text contains no usable CA certificate. */
 export function checkCaCertificates(text: string): void {
-  if (/PRIVATE KEY-----/.test(text)) throw new Error('it holds a private key: give the certificates only')
+  if (/PRIVATE KEY-----/.test(text)) throw new Error('it contains a private key: provide only the certificates')
   readCertificates(text)
 }
 
@@ -43,7 +43,7 @@ export function trusting(caCertificates: string | null): { ca?: string[]; allowP
 /** The private key in a PEM text. Throws a readable message that never contains a part of the key. */
 export function readPrivateKey(text: string): KeyObject {
   const block = pemBlocks(text).find(({ label }) => label.endsWith('PRIVATE KEY'))
-  if (block === undefined) throw new Error('it holds no PEM block "PRIVATE KEY"')
+  if (block === undefined) throw new Error('it contains no "PRIVATE KEY" PEM block')
   if (block.encrypted) throw new Error('it is protected by a passphrase; remove that first')
   try {
     return createPrivateKey(block.pem)

@@ -8,7 +8,7 @@ const SCHEME = /^[a-z][a-z0-9+.-]*:\/\//i
 const LABEL = /^[a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?$/i
 const IPV4 = /^((25[0-5]|2[0-4]\d|1?\d?\d)(\.(?!$)|$)){4}$/
 
-const NO_NAME = 'write the name of a host or its address'
+const NO_NAME = 'enter a host name or an IP address'
 
 /** An IPv6 address in its canonical form. `URL` is the parser that Node and browsers share. */
 function parseIpv6(text: string): string | undefined {
@@ -43,7 +43,7 @@ export function parseEndpoint(text: string): Endpoint | { problem: string } {
   if (host === undefined) return { problem: NO_NAME }
   if (digits === undefined) return { host, port: undefined }
   const port = /^\d{1,5}$/.test(digits) ? Number(digits) : 0
-  return port >= 1 && port <= 65_535 ? { host, port } : { problem: 'write a port from 1 to 65535' }
+  return port >= 1 && port <= 65_535 ? { host, port } : { problem: 'enter a port from 1 to 65535' }
 }
 
 /** The same for a protocol with a fixed port. */
@@ -52,5 +52,5 @@ export function parseHostOn(only: number, text: string): { host: string } | { pr
   if ('problem' in found) return found
   const { host, port } = found
   if (port === undefined || port === only) return { host }
-  return { problem: `leave out the port: it is always ${only} here` }
+  return { problem: `omit the port: it is always ${only} here` }
 }

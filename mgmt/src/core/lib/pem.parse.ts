@@ -23,7 +23,7 @@ export function pemBlocks(text: string): PemBlock[] {
     const [begin, word, label = ''] = mark
     if (word === 'END') return []
     const end = marks[index + 1]
-    if (end === undefined || end[1] !== 'END' || end[2] !== label) throw new Error(`a block "${label}" is cut off`)
+    if (end === undefined || end[1] !== 'END' || end[2] !== label) throw new Error(`a "${label}" block is truncated`)
     const body = text.slice(mark.index + begin.length, end.index)
     const lines =
       body

@@ -17,7 +17,7 @@ function elementsOf(der: Uint8Array): Element[] {
     const bytes = short < 0x80 ? 0 : short & 0x7f
     const length = bytes === 0 ? short : der.subarray(at + 2, at + 2 + bytes).reduce((sum, byte) => sum * 256 + byte, 0)
     const start = at + 2 + bytes
-    if (bytes > 4 || start + length > der.length) throw new Error('a part of it is damaged')
+    if (bytes > 4 || start + length > der.length) throw new Error('part of it is damaged')
     found.push({ tag, whole: der.subarray(at, start + length), content: der.subarray(start, start + length) })
     at = start + length
   }

@@ -18,7 +18,7 @@ export const clockFields = {
     .string()
     .regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'use hours and minutes, such as 02:30')
     .default('02:00')
-    .meta({ description: 'hours and minutes; of an hourly schedule only the minutes count' }),
+    .meta({ description: 'hours and minutes; an hourly schedule uses only the minutes' }),
   timeZone: z.string().max(64).refine(isTimeZone, 'use the name of a time zone, such as Europe/Berlin').default('UTC'),
 }
 
@@ -26,8 +26,8 @@ export const clockFields = {
 export const Schedule = z
   .strictObject({
     every: z.enum(['once', 'hour', 'day', 'week']),
-    date: z.iso.date().optional().meta({ description: 'the day of one that runs once, such as 2026-12-31' }),
-    weekdays: z.array(Weekday).min(1).max(7).default(['sunday']).meta({ description: 'of a weekly schedule' }),
+    date: z.iso.date().optional().meta({ description: 'date of a one-time schedule, such as 2026-12-31' }),
+    weekdays: z.array(Weekday).min(1).max(7).default(['sunday']).meta({ description: 'day of a weekly schedule' }),
     ...clockFields,
   })
   .refine(({ every, date }) => every !== 'once' || date !== undefined, { path: ['date'], error: 'choose a date' })

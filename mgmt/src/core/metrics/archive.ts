@@ -227,7 +227,7 @@ function openOrReplace(path: string, log: Logger): SqlDatabase {
     return openDatabase(path, METRICS_MIGRATIONS)
   } catch (error) {
     if (!isDamage(error)) return openInMemory(error, log)
-    log.warn({ err: error }, 'the metrics file is damaged; a new one is begun')
+    log.warn({ err: error }, 'the metrics file is damaged; starting a new one')
   }
   try {
     removeFiles(path)
@@ -239,7 +239,7 @@ function openOrReplace(path: string, log: Logger): SqlDatabase {
 
 /** The disk may be full, which must not keep the service from starting. */
 function openInMemory(error: unknown, log: Logger): SqlDatabase {
-  log.error({ err: error }, 'the metrics file cannot be opened: metrics are kept until the service ends')
+  log.error({ err: error }, 'the metrics file cannot be opened: metrics are kept in memory only')
   return openDatabase(':memory:', METRICS_MIGRATIONS)
 }
 

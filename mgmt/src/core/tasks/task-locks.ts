@@ -16,9 +16,13 @@ export function taskLocks(taskOf: (taskId: string) => Task | undefined) {
       for (const { id, name } of targets) {
         const task = holder(id)
         if (task === undefined) continue
-        throw new ApiError('locked', `"${name}" is busy with the task "${task.title}". Wait for it or cancel it.`, {
-          details: { taskId: task.id, title: task.title, requestor: task.requestor, target: id },
-        })
+        throw new ApiError(
+          'locked',
+          `"${name}" is busy with the task "${task.title}". Wait for it to finish, or cancel it.`,
+          {
+            details: { taskId: task.id, title: task.title, requestor: task.requestor, target: id },
+          },
+        )
       }
     },
     take(task: Task): void {

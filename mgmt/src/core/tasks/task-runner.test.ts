@@ -163,7 +163,7 @@ describe('task runner', () => {
     const task = await tasks.start(spec('a', { cancellable: true }), run)
     tasks.cancel(task.id)
     expect(await tasks.wait(task.id)).toMatchObject({ status: 'cancelled', error: null })
-    expect(() => tasks.cancel(task.id)).toThrow('the task has ended')
+    expect(() => tasks.cancel(task.id)).toThrow('the task has already finished')
     const firm = await tasks.start(spec('b'), run)
     expect(() => tasks.cancel(firm.id)).toThrow('cannot be cancelled')
     expect(() => tasks.cancel('0198c0de-0000-7000-8000-000000000000')).toThrow('no task')

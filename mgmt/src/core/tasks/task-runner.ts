@@ -157,7 +157,7 @@ export function createTaskRunner(
     cancel(id) {
       const task = get(id)
       const entry = running.get(id)
-      if (entry === undefined) throw new ApiError('illegal_state', 'Not possible: the task has ended')
+      if (entry === undefined) throw new ApiError('illegal_state', 'Not possible: the task has already finished')
       if (!task.cancellable) throw new ApiError('illegal_state', 'Not possible: this task cannot be cancelled')
       entry.why ??= 'cancel'
       entry.abort.abort(CANCELLED)

@@ -58,7 +58,7 @@ async function ask(url: URL, { proxies, signal, headers, guard }: WebGet): Promi
     signal.throwIfAborted()
     if (!late.signal.aborted) throw explained(error, url)
     const way = proxy === undefined ? '' : ` through the proxy ${proxy.url.host}`
-    throw new ApiError('unavailable', `${hostOf(url)} does not respond${way}.`, { cause: error })
+    throw new ApiError('unavailable', `${hostOf(url)} is not responding${way}.`, { cause: error })
   } finally {
     clearTimeout(timer)
   }
@@ -75,12 +75,12 @@ export async function webGet(address: string, options: WebGet): Promise<WebRespo
     const { headers, statusCode = 0 } = found.response
     if (![301, 302, 303, 307, 308].includes(statusCode) || headers.location === undefined) return found
     found.response.destroy()
-    if (!URL.canParse(headers.location, url)) throw refused(`${url.host} redirects to an address that does not exist.`)
+    if (!URL.canParse(headers.location, url)) throw refused(`${url.host} redirects to an invalid URL.`)
     const next = new URL(headers.location, url)
     if (!/^https?:$/.test(next.protocol))
-      throw refused(`${url.host} redirects to ${next.protocol} Use another address.`)
+      throw refused(`${url.host} redirects to an unsupported protocol (${next.protocol}). Use another URL.`)
     if (url.protocol === 'https:' && next.protocol === 'http:' && options.mayDowngrade !== true)
-      throw refused(`${url.host} redirects to an address without encryption, ${next.host}. Use another address.`)
+      throw refused(`${url.host} redirects to an unencrypted URL on ${next.host}. Use another URL.`)
     url = next
   }
   throw refused(`${url.host} redirects in a loop.`)

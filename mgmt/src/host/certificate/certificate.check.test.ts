@@ -41,7 +41,7 @@ describe('an uploaded certificate', () => {
     const { pem, fingerprint256 } = checkedPair(`text before\n${certificate}`, key, now)
     expect(pem.indexOf('PRIVATE KEY')).toBeLessThan(pem.indexOf('BEGIN CERTIFICATE'))
     expect(fingerprint256).toMatch(/^([0-9A-F]{2}:){31}[0-9A-F]{2}$/)
-    expect(reasonOf(rsa(2048).certificate, 'x')).toContain('no PEM block "PRIVATE KEY"')
+    expect(reasonOf(rsa(2048).certificate, 'x')).toContain('no "PRIVATE KEY" PEM block')
   })
 
   it('is refused with another key', async () => {
@@ -73,8 +73,8 @@ describe('an uploaded certificate', () => {
   })
 
   it.each([
-    ['', 'holds no PEM block'],
-    ['-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n', 'a part of it is damaged'],
+    ['', 'contains no "CERTIFICATE" PEM block'],
+    ['-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n', 'part of it is damaged'],
   ])('%j is none', async (certificate, reason) => {
     expect(reasonOf(certificate, (await pair()).key)).toContain(reason)
   })

@@ -48,7 +48,7 @@ export async function descriptorInHead(head: Buffer, driver: Pick<PoolDriver, 'd
     } catch (error) {
       const isCutOff = error instanceof ApiError && error.code === 'verification_failed'
       if (!isCutOff && !signal.aborted) throw error
-      throw new ApiError('invalid_request', `The beginning of this file is damaged, or holds no OVF. ${UNPACK_IT}`)
+      throw new ApiError('invalid_request', `The beginning of this file is damaged, or contains no OVF. ${UNPACK_IT}`)
     }
   }
   await using content = streamReader(untilItEnds())

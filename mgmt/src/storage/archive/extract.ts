@@ -53,7 +53,7 @@ async function filesInTar(driver: PoolDriver, poolId: string, fileId: string): P
   const members = await runInspection(inspectTar(), (position, length) => driver.readUpload(file, position, length))
   const end = await driver.sizeOfUpload(file)
   const isCutOff = members.some(({ position, sizeBytes }) => position + sizeBytes > end)
-  const refusal = isCutOff ? 'This archive was cut off. Copy it again.' : whyNotOneVm(members)?.refusal
+  const refusal = isCutOff ? 'This archive is truncated. Copy it again.' : whyNotOneVm(members)?.refusal
   if (refusal !== undefined) throw new ApiError('verification_failed', refusal)
   return besideOvf(members).map(({ name, ...part }) => ({ name, poolId, fileId, parts: [part] }))
 }

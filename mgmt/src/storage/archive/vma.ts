@@ -13,7 +13,7 @@ import type { Piece } from '../storage.driver.ts'
 import type { ReadForward } from './streams.ts'
 
 const damaged = () => new ApiError('verification_failed', 'This Proxmox backup is damaged. Copy it again.')
-const cutOff = () => new ApiError('verification_failed', 'This Proxmox backup was cut off. Copy it again.')
+const cutOff = () => new ApiError('verification_failed', 'This Proxmox backup is truncated. Copy it again.')
 
 /** A header has an MD5 of itself, computed with zeros in its place. The data of the disks has no checksum. */
 function isIntact(header: Buffer, at: number): boolean {

@@ -85,7 +85,7 @@ describe.runIf(hasQemuImg)('files created by qemu-img', () => {
   it('names one part of a split VMDK', async () => {
     await make('split.vmdk', '-f', 'vmdk', '-o', 'subformat=twoGbMaxExtentSparse')
     expect(await look(readFileSync(join(dir, 'split-s001.vmdk')))).toMatchObject({
-      refusal: expect.stringContaining('was split'),
+      refusal: expect.stringContaining('split VMware disk'),
     })
   })
 

@@ -86,7 +86,9 @@ export function* inspectFile(sizeBytes: number): Inspection<FileContent> {
     if (partitions.length > 0 && partitions.every(({ position }) => position < sizeBytes)) {
       return { kind: 'disk', format: 'raw', isKnown: true, needsPadding: true }
     }
-    return unusable('This is neither an ISO nor a disk image, or it was cut off: it does not consist of whole sectors.')
+    return unusable(
+      'This file is truncated, or is neither an ISO nor a disk image: its size is not a multiple of the sector size.',
+    )
   }
   const isKnown = hasBootSignature(head) || FILE_SYSTEMS.some(({ at, mark }) => head.has(at, mark))
   return { kind: 'disk', format: 'raw', isKnown }

@@ -51,36 +51,38 @@ export function besideOvf<T extends { name: string }>(members: readonly T[]): T[
 export function whyNotOneVm(members: readonly TarMember[]): Refused | undefined {
   const count = members.filter(isOvf).length
   if (count === 1) return undefined
-  if (count > 1) return unusable(`This archive holds ${count} OVF files. Import each VM separately.`)
+  if (count > 1) return unusable(`This archive contains ${count} OVF files. Import each VM separately.`)
   if (members.some(({ name }) => name === 'ova.xml')) return XVA
   return members.some(({ name }) => name.startsWith('etc/vzdump/'))
     ? unusable('This is a Proxmox backup of a container (LXC). Only backups of virtual machines can be imported.')
-    : unusable('This archive holds no exported VM: there is no OVF in it.')
+    : unusable('This archive is not an exported VM: it contains no OVF file.')
 }
 
 function whyNoArchive(head: Bytes): Refused {
   if (head.has(0, '\x89LZO\0')) {
-    return unusable('This file is compressed with lzop. Unpack it with "lzop -d", or back the VM up with ZSTD.')
+    return unusable('This file is compressed with lzop. Decompress it with "lzop -d", or back the VM up with ZSTD.')
   }
-  if (head.has(0, 'PK\x03\x04')) return unusable('This is a ZIP archive. Unpack it, and import the OVA or OVF inside.')
+  if (head.has(0, 'PK\x03\x04')) return unusable('This is a ZIP archive. Extract it, and import the OVA or OVF inside.')
   const known = refusedBy(head, head)
   if (known === WEB_PAGE) return unusable('This is a web page, not an exported VM. Check the address.')
   return known === OVF
-    ? unusable('This is an OVF without its disks. Choose it together with them in "Import VM", or pack them with tar.')
+    ? unusable(
+        'This is an OVF without its disks. Select it together with its disks in "Import VM", or pack them all with tar.',
+      )
     : unusable('This is not an exported VM (OVA) or a Proxmox backup (VMA). Upload disks and ISOs under Images.')
 }
 
 function* textOf({ name, position, sizeBytes }: TarMember): Inspection<string | Refused> {
   if (sizeBytes > MAX_DESCRIPTOR_BYTES) return unusable(tooLarge(name))
   const bytes = yield { position, length: sizeBytes }
-  return bytes.length < sizeBytes ? unusable('This archive was cut off. Copy it again.') : decodeDescriptor(bytes)
+  return bytes.length < sizeBytes ? unusable('This archive is truncated. Copy it again.') : decodeDescriptor(bytes)
 }
 
 function* inspectBackup(): Inspection<VmDescriptor | Refused> {
   const header = yield* inspectVma()
   if (header === undefined) return unusable('This Proxmox backup is damaged, or of an unknown version.')
   const config = header.files.find(({ name }) => name === 'qemu-server.conf')
-  if (config === undefined) return unusable('This Proxmox backup holds no configuration of a VM.')
+  if (config === undefined) return unusable('This Proxmox backup contains no VM configuration.')
   const text = yield* textOf(config)
   const files = [...header.devices, ...header.files.filter(file => file !== config)].map(({ name }) => name)
   return typeof text === 'string' ? { format: 'proxmox', text, files } : text
@@ -96,7 +98,7 @@ export function* inspectExportedVm(sizeBytes?: number): Inspection<VmDescriptor 
   if (!isTar(head)) return whyNoArchive(head)
   const members = yield* inspectTar(sizeBytes === undefined ? isOvf : undefined)
   if (sizeBytes !== undefined && members.some(member => member.position + member.sizeBytes > sizeBytes)) {
-    return unusable('This archive was cut off. Copy it again.')
+    return unusable('This archive is truncated. Copy it again.')
   }
   const refusal = whyNotOneVm(members)
   const ovf = members.find(isOvf)

@@ -12,12 +12,10 @@ const MAX_DESCRIPTOR_BYTES = 64 * 1024
 
 const needsOthers = (name: string) =>
   unusable(
-    `This ${name} is a snapshot and holds only what changed since. Merge it with the disk before it, or export the whole VM.`,
+    `This ${name} is a snapshot and contains only changes. Merge it into its parent disk, or export the whole VM.`,
   )
 
-const SPLIT = unusable(
-  'This is one part of a VMware disk (VMDK) that was split. Export the VM as OVA, or join the parts first.',
-)
+const SPLIT = unusable('This is one part of a split VMware disk (VMDK). Export the VM as OVA, or join the parts first.')
 
 /**
  * VMware's sparse extent (its "Virtual Disk Format 5.0"): its text names a parent if there is one. Without a capacity,
@@ -83,7 +81,7 @@ function vdi(head: Bytes, sizeBytes: number): ForeignDisk | Refused {
   // Offset, size and number of the blocks: QEMU does not notice when some are missing.
   const end = head.u32le(344) + head.u32le(376) * head.u32le(388)
   return end > sizeBytes
-    ? unusable('This VirtualBox disk (VDI) was cut off. Copy it again.')
+    ? unusable('This VirtualBox disk (VDI) is truncated. Copy it again.')
     : { kind: 'disk', format: 'vdi' }
 }
 

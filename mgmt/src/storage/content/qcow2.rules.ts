@@ -21,16 +21,17 @@ const MAX_VIRTUAL_BYTES = 2n ** 46n
 /** Parses the header; a refusal says why the file cannot be used. */
 export function parseQcow2(head: Bytes): Qcow2 | Refused {
   const version = head.u32be(4)
-  if (version === 1) return unknownDisk('QCOW disk of version 1')
-  if (version !== 2 && version !== 3) return unusable('This qcow2 file has a version that does not exist.')
-  if (head.length < (version === 3 ? V3_HEADER_BYTES : V2_HEADER_BYTES)) return unusable('This qcow2 file is cut off.')
+  if (version === 1) return unknownDisk('QCOW version 1 disk')
+  if (version !== 2 && version !== 3) return unusable('This qcow2 file has an unknown format version.')
+  if (head.length < (version === 3 ? V3_HEADER_BYTES : V2_HEADER_BYTES))
+    return unusable('This qcow2 file is truncated.')
   const size = head.u64be(24)
-  if (size === 0n || size > MAX_VIRTUAL_BYTES) return unusable('This qcow2 file claims an impossible disk size.')
+  if (size === 0n || size > MAX_VIRTUAL_BYTES) return unusable('This qcow2 file declares an invalid disk size.')
   if (head.u32be(32) !== 0) {
     return unusable('This qcow2 file is encrypted. Decrypt it with "qemu-img convert -O qcow2" and upload the result.')
   }
   const bits = version === 3 ? head.u64be(72) : 0n
-  if ((bits & ~KNOWN_BITS) !== 0n) return unusable('This qcow2 file uses a feature that is not supported here.')
+  if ((bits & ~KNOWN_BITS) !== 0n) return unusable('This qcow2 file uses an unsupported feature.')
   if ((bits & INCOMPATIBLE.corrupt) !== 0n) {
     return unusable(
       'This qcow2 file is marked as corrupt. Repair it with "qemu-img check -r all" and check its content.',

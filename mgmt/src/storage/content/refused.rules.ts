@@ -7,7 +7,7 @@ export interface Refused {
 }
 
 const CONVERT = 'Convert it with "qemu-img convert -O qcow2" and upload the result.'
-const UNPACK = 'Unpack it and upload the disk image or ISO inside.'
+const UNPACK = 'Extract it and upload the disk image or ISO inside.'
 
 export const unknownDisk = (name: string): Refused => ({
   kind: 'foreign-disk',
@@ -18,7 +18,7 @@ export const unusable = (refusal: string): Refused => ({ kind: 'other', refusal 
 
 export const OVA: Refused = {
   kind: 'ova',
-  refusal: 'This is an exported VM (OVA). Import it on the page of virtual machines, with "Import VM".',
+  refusal: 'This is an exported VM (OVA). Import it with "Import VM" on the Virtual machines page.',
 }
 export const TAR = archive('tar')
 export const XVA = unusable(
@@ -27,12 +27,14 @@ export const XVA = unusable(
 
 const PROXMOX: Refused = {
   kind: 'proxmox-backup',
-  refusal: 'This is a backup of Proxmox VE (VMA). Import it on the page of virtual machines, with "Import VM".',
+  refusal: 'This is a Proxmox VE backup (VMA). Import it with "Import VM" on the Virtual machines page.',
 }
 
 /** The first bytes of .nvram, and of .vmsn and .vmss in their four versions. */
 const VMWARE_STATE = ['MRVN', '\xd0\xbe\xd2\xbe', '\xd1\xba\xd1\xba', '\xd2\xbe\xd2\xbe', '\xd3\xbe\xd3\xbe']
-const NO_DISK = unusable('This file holds firmware settings or memory of a VMware VM, not its disk. Upload the VMDK.')
+const NO_DISK = unusable(
+  'This file contains the firmware settings or memory of a VMware VM, not its disk. Upload the VMDK.',
+)
 
 /** Signatures at a position in the first bytes; one character stands for each byte. */
 const MARKS: readonly { at: number; mark: string; is: Refused }[] = [
@@ -40,7 +42,7 @@ const MARKS: readonly { at: number; mark: string; is: Refused }[] = [
     at: 0,
     mark: '# Disk DescriptorFile',
     is: unusable(
-      'This only describes a VMware disk (VMDK). Upload the file with its content, mostly called "-flat.vmdk".',
+      'This is only the descriptor of a VMware disk (VMDK). Upload the data file, whose name usually ends in "-flat.vmdk".',
     ),
   },
   ...VMWARE_STATE.map(mark => ({ at: 0, mark, is: NO_DISK })),
@@ -55,17 +57,17 @@ const MARKS: readonly { at: number; mark: string; is: Refused }[] = [
   {
     at: 0,
     mark: 'MSWIM\0\0\0',
-    is: unusable('This is a Windows image (WIM), which no VM starts from. Upload the ISO.'),
+    is: unusable('This is a Windows image (WIM), which is not bootable. Upload the ISO.'),
   },
   {
     at: 0,
     mark: `\0${'\xff'.repeat(10)}\0`,
-    is: unusable('This is a CD in raw sectors (BIN). Convert it to an ISO, for example with "bchunk".'),
+    is: unusable('This is a raw CD image (BIN). Convert it to an ISO, for example with "bchunk".'),
   },
   {
     at: 0,
     mark: 'LQXUPDATE1\n',
-    is: unusable('This is an update of LimiQuantix. Install it on the page of the host.'),
+    is: unusable('This is a LimiQuantix update. Install it on the host page.'),
   },
 ]
 
@@ -73,10 +75,10 @@ const MARKS: readonly { at: number; mark: string; is: Refused }[] = [
 const DMG = 'koly'
 
 export const WEB_PAGE = unusable(
-  'This is a web page, not an image: the download led to a login or an error. Download it again.',
+  'This is a web page, not an image: the download returned a login or error page. Download it again.',
 )
 export const OVF = unusable(
-  'This only describes an exported VM (OVF). Import it together with its disks on the page of virtual machines, with "Import VM".',
+  'This is only the descriptor of an exported VM (OVF). Import it together with its disks with "Import VM" on the Virtual machines page.',
 )
 
 function textFile(head: Bytes): Refused | undefined {

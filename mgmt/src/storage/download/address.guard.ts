@@ -15,7 +15,7 @@ const refused = (what: string) =>
   )
 
 const privateAddress = (host: string, address: string) =>
-  refused(`${host} ${host === address ? 'is' : `leads to ${address},`} an address`)
+  refused(`${host} ${host === address ? 'is' : `resolves to ${address},`} an address`)
 
 /** Empty when the name cannot be resolved in time. */
 const addressesOf = (name: string, lookup: ListLookup) =>

@@ -40,7 +40,7 @@ export async function findPublishedChecksum(
     const results = await Promise.all(lists.slice(done, done + AT_ONCE).map(lookIn))
     const found = results.find(({ checksum }) => checksum !== undefined)
     if (found !== undefined) {
-      log(`Its checksum is in ${found.name}`)
+      log(`Found the checksum in ${found.name}`)
       return found.checksum
     }
     const failed = results.flatMap(({ name, error }) => (error ? [`${name} could not be read: ${error.message}`] : []))
@@ -48,8 +48,8 @@ export async function findPublishedChecksum(
     if (failed.length === results.length) break
   }
   if (checksumUrl !== null)
-    throw new ApiError('invalid_request', `${redactedUrl(checksumUrl)} holds no checksum of this file.`)
+    throw new ApiError('invalid_request', `${redactedUrl(checksumUrl)} contains no checksum for this file.`)
   if (failure !== undefined) log(failure)
-  log('No checksum was found beside the file: it is not compared')
+  log('No published checksum was found: the file will not be verified')
   return undefined
 }

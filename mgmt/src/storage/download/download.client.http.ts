@@ -13,10 +13,10 @@ function failure({ response, sender }: WebResponse): ApiError {
   response.destroy()
   const status = response.statusCode ?? 0
   if (TEMPORARY_STATUSES.includes(status))
-    return new ApiError('unavailable', `${sender} responds with ${status}. Try later.`)
+    return new ApiError('unavailable', `${sender} returned ${status}. Try again later.`)
   if (status === 404 || status === 410) return refused('The server has no such file. Check the URL.')
-  if (status === 401 || status === 403) return refused(`${sender} denies access to this file (${status}).`)
-  return refused(`${sender} responds with ${status} instead of the file.`)
+  if (status === 401 || status === 403) return refused(`${sender} denied access to this file (${status}).`)
+  return refused(`${sender} returned ${status} instead of the file.`)
 }
 
 /** A value that changes with the file; a weak tag does not guarantee equal bytes. */

@@ -64,7 +64,7 @@ it('an error at a guessed list does not end the download, but one at a named lis
 
 it('secrets in the URL of a list are not shown', async () => {
   const { ended } = await download('a.iso', {}, { checksumUrl: `${FOLDER}/SUMS?token=secret` })
-  expect(ended.error?.message).toBe(`${FOLDER}/SUMS holds no checksum of this file.`)
+  expect(ended.error?.message).toBe(`${FOLDER}/SUMS contains no checksum for this file.`)
 })
 
 it('the connection is closed when there is no space for the file', async () => {

@@ -96,8 +96,8 @@ export function createReceiver(
       failures = hasMore ? 0 : failures + 1
       const pause = PAUSES[failures]
       if (pause === undefined)
-        throw new ApiError('unavailable', `${problem} What has arrived is kept: resume it later.`)
-      task.log(`${problem} Trying again in ${pause} s`)
+        throw new ApiError('unavailable', `${problem} The partial download was kept: resume it later.`)
+      task.log(`${problem} Retrying in ${pause} s`)
       await delay(pause * 1000, undefined, { signal })
     }
   }

@@ -21,7 +21,7 @@ export function downloadRoutes(downloads: DownloadService): Routes {
           tags,
           summary: 'Download an image',
           description:
-            'It is listed with the uploads until the image is ready, and continues after a restart of the service.',
+            'The download is listed with the uploads until the image is ready, and continues after a service restart.',
           body: ImageImport,
           response: { 202: TaskAccepted },
         },
@@ -40,7 +40,7 @@ export function downloadRoutes(downloads: DownloadService): Routes {
         schema: {
           operationId: 'resumeUpload',
           tags: ['uploads'],
-          summary: 'Resume a download that failed',
+          summary: 'Resume a failed download',
           params: IdParams,
           response: { 202: TaskAccepted },
         },
@@ -59,7 +59,7 @@ export function downloadRoutes(downloads: DownloadService): Routes {
         schema: {
           operationId: 'listCloudImages',
           tags,
-          summary: 'List well-known cloud images, to be imported',
+          summary: 'List well-known cloud images that can be downloaded',
           response: { 200: z.strictObject({ items: z.array(CloudImage) }) },
         },
         config: { permission: 'storage:read' },
@@ -73,7 +73,7 @@ export function downloadRoutes(downloads: DownloadService): Routes {
         schema: {
           operationId: 'getDownloadSettings',
           tags: ['settings'],
-          summary: 'Get the settings of downloads',
+          summary: 'Get the download settings',
           response: { 200: DownloadSettings },
         },
         config: { permission: 'settings:read' },

@@ -9,7 +9,7 @@ export const WebAddress = z
   .string()
   .trim()
   .max(4000)
-  .refine(isWebUrl, 'write an address that begins with https:// or http://')
+  .refine(isWebUrl, 'enter a URL that begins with https:// or http://')
 
 export const Checksum = z
   .string()
@@ -20,12 +20,12 @@ export const ImageImport = z.strictObject({
   name: Name,
   url: WebAddress.meta({ description: 'HTTPS or HTTP' }),
   checksum: Checksum.optional().meta({
-    description: 'SHA-256 or SHA-512; when absent, it is looked for beside the file',
+    description: 'SHA-256 or SHA-512; by default, a checksum published next to the file is used',
   }),
   checksumUrl: WebAddress.optional().meta({
-    description: 'address of a checksum list that contains the file',
+    description: 'URL of a checksum list that includes the file',
   }),
-  poolId: Id.optional().meta({ description: 'the pool "local" of the responding host when absent' }),
+  poolId: Id.optional().meta({ description: 'by default, the pool "local" of the responding host' }),
   description: Description.default(''),
 })
 export type ImageImport = z.infer<typeof ImageImport>

@@ -126,7 +126,7 @@ export function createDownloadService(
         const { source } = record.config
         if (source === undefined) continue
         await follow(record, source.requestor, true).catch(error =>
-          core.log.error({ err: error, upload: record.id }, 'a download cannot be continued'),
+          core.log.error({ err: error, upload: record.id }, 'a download cannot be resumed'),
         )
       }
     },

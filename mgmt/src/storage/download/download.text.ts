@@ -10,7 +10,7 @@ const MAX_MS = 30_000
  * too long.
  */
 export async function readText(body: Readable): Promise<string | undefined> {
-  const timer = setTimeout(() => body.destroy(new Error('the text took too long')), MAX_MS)
+  const timer = setTimeout(() => body.destroy(new Error('reading the text timed out')), MAX_MS)
   const chunks: Buffer[] = []
   let length = 0
   try {
@@ -20,7 +20,7 @@ export async function readText(body: Readable): Promise<string | undefined> {
       chunks.push(chunk as Buffer)
     }
   } catch (cause) {
-    throw new ApiError('unavailable', 'The server did not send the whole list of checksums.', { cause })
+    throw new ApiError('unavailable', 'The server sent an incomplete checksum list.', { cause })
   } finally {
     clearTimeout(timer)
   }

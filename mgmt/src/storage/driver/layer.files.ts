@@ -134,7 +134,7 @@ export function createLayerFiles(
 
     async remove({ path }) {
       if (OWNER.test(basename(path))) return await files.remove(path)
-      throw new ApiError('invalid_request', `${path} is not a file of a volume.`)
+      throw new ApiError('invalid_request', `${path} is not a volume file.`)
     },
 
     removeUnfinished: volumeIds =>

@@ -14,7 +14,7 @@ const refused = (reason: string, cause?: unknown) => new ApiError('verification_
 
 /** The error for a tool that failed for a reason unrelated to the file: the file is kept for another attempt. */
 const notDone = (what: string, cause: unknown) =>
-  new ApiError('unavailable', `The file could not be ${what}, and is kept: try again. See the log of the host.`, {
+  new ApiError('unavailable', `The file could not be ${what}, but was kept. Check the host log, then try again.`, {
     cause,
   })
 
@@ -29,16 +29,16 @@ export async function checkIntegrity(
     if (qemuImg.ranOutOfSpace(cause)) throw cause
     throw notDone('checked', cause)
   })
-  if (!isSound) throw refused('This qcow2 file is damaged or was cut off.')
+  if (!isSound) throw refused('This qcow2 file is damaged or truncated.')
 }
 
 /** Why a disk of another product could not be read or converted, for the user who uploaded it. */
 function explained(cause: unknown, signal: AbortSignal): unknown {
   signal.throwIfAborted()
   if (cause instanceof ApiError || qemuImg.ranOutOfSpace(cause)) return cause
-  if (qemuImg.isCutOff(cause)) return refused('This disk was cut off: a part of it is missing. Copy it again.', cause)
+  if (qemuImg.isCutOff(cause)) return refused('This disk image is truncated. Copy it again.', cause)
   if (!qemuImg.isUnfinished(cause)) return notDone('converted', cause)
-  return refused('This disk was copied while its VM ran. Shut the VM down and copy it again.', cause)
+  return refused('This disk was copied while its VM was running. Shut the VM down and copy it again.', cause)
 }
 
 /** A disk to copy, if there is space for the copy. */
@@ -75,8 +75,8 @@ export async function* decompressed(packed: AsyncIterable<Buffer>, signal: Abort
     yield* unpack(packed, signal)
   } catch (cause) {
     signal.throwIfAborted()
-    if (cause instanceof DamagedData) throw refused('This compressed file is damaged or was cut off.', cause)
-    throw cause instanceof ApiError ? cause : notDone('unpacked', cause)
+    if (cause instanceof DamagedData) throw refused('This compressed file is damaged or truncated.', cause)
+    throw cause instanceof ApiError ? cause : notDone('decompressed', cause)
   }
 }
 
@@ -92,7 +92,7 @@ export async function writeFiles(
     throw cause
   })
   if (end === 'no-room') throw noSpace(room.writtenBytes + 1, room.writtenBytes)
-  if (end === 'too-large') throw refused('Unpacked, this file is larger than the whole pool.')
+  if (end === 'too-large') throw refused('When decompressed, this file is larger than the whole pool.')
 }
 
 async function unpackTo(from: string, to: string, { room, progress, signal }: ConvertOptions): Promise<void> {

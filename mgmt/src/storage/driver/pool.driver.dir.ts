@@ -29,7 +29,7 @@ export interface DirPoolOptions {
 const NOT_A_POOL = ['/', '/var', '/run']
 
 const noSpace = (cause: unknown) =>
-  new ApiError('no_space', 'The pool is full. Delete something that is not needed or choose a smaller size.', { cause })
+  new ApiError('no_space', 'The pool is full. Free up space, or choose a smaller size.', { cause })
 
 const refused = (reason: string) => new ApiError('verification_failed', reason)
 
@@ -164,7 +164,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
         await files.sync(path)
       } catch (error) {
         if (qemuImg.isLocked(error)) {
-          throw new ApiError('illegal_state', 'A running VM uses this volume. Shut the VM down to grow it.', {
+          throw new ApiError('illegal_state', 'A running VM uses this volume. Shut the VM down to expand it.', {
             cause: error,
           })
         }
@@ -181,7 +181,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       const { seen, sizeBytes } = await pool.recognise(path)
       // A raw disk may begin with any bytes: its guest wrote it.
       if (format === 'raw') return { virtualSizeBytes: sizeBytes, allocatedBytes, files: paths, missing }
-      if (!('format' in seen) || seen.format !== 'qcow2') throw refused('This is not the file of a volume.')
+      if (!('format' in seen) || seen.format !== 'qcow2') throw refused('This is not a volume file.')
       return { virtualSizeBytes: seen.virtualSizeBytes, allocatedBytes, files: paths, missing }
     },
 

@@ -30,12 +30,12 @@ const shareOf = (provisioning: Provisioning | undefined) => (provisioning === 't
 const PACKED_BYTES = 65_536
 const DEFAULT_CAPACITY = 2 * 1024 ** 4
 
-const noSpace = () => new ApiError('no_space', 'The pool is full. Delete something that is not needed.')
+const noSpace = () => new ApiError('no_space', 'The pool is full. Free up space in it.')
 
 /** Failures on request: a name that ends in one of these makes the step on it fail. */
 const FAILURES: Record<string, () => Error> = {
   'error-nospace': noSpace,
-  'error-503': () => new ApiError('unavailable', 'The pool does not respond. Try again later.'),
+  'error-503': () => new ApiError('unavailable', 'The pool is not responding. Try again later.'),
   'error-500': () => new Error('simulated fault of the pool'),
 }
 

@@ -77,7 +77,7 @@ export type FilePool = Omit<
  */
 export function poolPath(root: string, folder: Folder, id: string): string {
   const name = `${id}.${LAYOUT[folder].suffix}`
-  if (!OURS.test(name)) throw new ApiError('invalid_request', 'The pool has nothing with this id.')
+  if (!OURS.test(name)) throw new ApiError('invalid_request', 'The pool contains no file with this id.')
   return join(root, folder, name)
 }
 
@@ -93,7 +93,7 @@ export function createFilePool(options: FilePoolOptions): FilePool {
 
   const sizeOf = async (path: string) => {
     const size = await files.measure(path)
-    if (size === undefined) throw new ApiError('illegal_state', 'The file is missing in the pool.')
+    if (size === undefined) throw new ApiError('illegal_state', 'The file is missing from the pool.')
     return size
   }
 
@@ -133,7 +133,7 @@ export function createFilePool(options: FilePoolOptions): FilePool {
         return { format, virtualSizeBytes, allocatedBytes, refersToOtherFiles }
       }
       const isRaw = seen.kind === 'iso' || (seen.kind === 'disk' && seen.format === 'raw')
-      if (!isRaw) throw new ApiError('verification_failed', 'This file has to be converted before it can be used.')
+      if (!isRaw) throw new ApiError('verification_failed', 'This file must be converted before it can be used.')
       return { format: 'raw', virtualSizeBytes: sizeBytes, allocatedBytes, refersToOtherFiles: false }
     },
 
@@ -157,9 +157,9 @@ export function createFilePool(options: FilePoolOptions): FilePool {
     async appendUpload(uploadId: string, offset: number, maxBytes: number, body: Readable) {
       const file = path('uploads', uploadId)
       const current = await uploadOffset(uploadId)
-      if (receiving.has(uploadId)) throw new ApiError('locked', 'Another request is sending bytes of this upload.')
+      if (receiving.has(uploadId)) throw new ApiError('locked', 'Another request is writing to this upload.')
       if (current !== offset) {
-        throw new ApiError('offset_mismatch', `Continue this upload at byte ${current}.`, {
+        throw new ApiError('offset_mismatch', `Resume this upload at byte ${current}.`, {
           details: { offset: current },
         })
       }

@@ -22,7 +22,7 @@ export interface PoolKeys {
   unlockAutomatically(passphrase: string, isEnabled: boolean): Promise<void>
 }
 
-const missing = () => new ApiError('unavailable', 'A disk of this pool is missing. Connect it again.')
+const missing = () => new ApiError('unavailable', 'A disk of this pool is missing. Reconnect it.')
 /** Keyboards produce the same letter with an accent as one character or as two. */
 const typed = (passphrase: string) => passphrase.normalize('NFC')
 

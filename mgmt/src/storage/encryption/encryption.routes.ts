@@ -65,7 +65,7 @@ export const encryptionRoutes =
         schema: {
           operationId: 'setPoolAutomaticUnlock',
           tags,
-          summary: 'Choose whether its host unlocks an encrypted pool automatically',
+          summary: 'Enable or disable automatic unlocking of an encrypted pool',
           params: IdParams,
           body: AutomaticUnlock,
           response: { 202: TaskAccepted },

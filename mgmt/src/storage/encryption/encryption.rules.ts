@@ -19,17 +19,19 @@ export const poolLocked = () => new ApiError('unavailable', LOCKED)
 export const saysLocked = (problem: string | null): boolean => problem === LOCKED
 
 export const wrongPassphrase = () =>
-  new ApiError('verification_failed', 'This is not the passphrase of the pool.', {
+  new ApiError('verification_failed', 'Incorrect passphrase.', {
     details: { passphrase: 'is wrong' },
   })
 
 export const missingPassphrase = () =>
-  new ApiError('invalid_request', 'An encrypted pool needs its passphrase.', { details: { passphrase: 'is required' } })
+  new ApiError('invalid_request', 'An encrypted pool requires a passphrase.', {
+    details: { passphrase: 'is required' },
+  })
 
 export const hostNotEncrypted = () =>
   new ApiError(
     'illegal_state',
-    'The system disk of this host is not encrypted, so it cannot keep a key that unlocks the pool automatically.',
+    'The system disk of this host is not encrypted, so it cannot store a key to unlock the pool automatically.',
   )
 
 /** Who gives a passphrase expects encryption, and must not get a pool without it. */
@@ -38,6 +40,6 @@ export function refuseMismatch(source: PoolSource, passphrase: string | undefine
   if (!isEncrypted(source) && (passphrase !== undefined || isAutomatic))
     throw new ApiError(
       'invalid_request',
-      'Only an encrypted pool has a passphrase: one of the type Disk, or LVM-thin on blank disks, with "encrypted" in its source.',
+      'Only encrypted pools have a passphrase. Set "encrypted" in the source of a Disk pool, or of an LVM-thin pool on blank disks.',
     )
 }

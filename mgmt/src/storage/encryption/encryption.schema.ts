@@ -7,8 +7,8 @@ export const Passphrase = z
   .min(1)
   .max(256)
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what it refuses
-  .regex(/^[^\x00-\x1f\x7f]*$/, 'use no line breaks or other control characters')
-  .meta({ description: 'of an encrypted pool; never stored' })
+  .regex(/^[^\x00-\x1f\x7f]*$/, 'must not contain line breaks or other control characters')
+  .meta({ description: 'passphrase of an encrypted pool; never stored' })
 
 export const NewPassphrase = Passphrase.min(MIN_PASSPHRASE_LENGTH, `use at least ${MIN_PASSPHRASE_LENGTH} characters`)
 

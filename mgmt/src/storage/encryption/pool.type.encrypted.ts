@@ -47,7 +47,8 @@ export function withEncryption<Source extends OnDisks>(
     const other = named.find(path => !own.includes(path))
     if (other !== undefined) throw new ApiError('not_found', `This encrypted pool is not on ${other}.`)
     const omitted = own.find(path => !named.includes(path))
-    if (omitted !== undefined) throw new ApiError('invalid_request', `${omitted} belongs to this pool too. Name it.`)
+    if (omitted !== undefined)
+      throw new ApiError('invalid_request', `${omitted} also belongs to this pool. Include it.`)
     await encryptedDisks(encryption, { id, label }, async () => {}).verify(passphrase)
   }
 
@@ -94,7 +95,7 @@ export function withEncryption<Source extends OnDisks>(
       if (!source.encrypted) return await type.destroy(pool, source, task)
       // Also when its creation fails: the disks have the only copy of the data.
       if (formerPoolOf(source) !== undefined)
-        return task.log('What is on the disks stays. They can be erased on the page of the host.')
+        return task.log('The data on the disks was kept. You can erase them on the host page.')
       await type.destroy(pool, source, task)
       if (await type.hasRemains?.(pool, source)) return
       const disks = disksOf(pool, source)

@@ -19,7 +19,7 @@ export function exportRoutes(exports: ExportService): Routes {
         schema: {
           operationId: 'exportVolume',
           tags: ['volumes'],
-          summary: 'Copy a volume into a qcow2 file, to be downloaded from `/exports`',
+          summary: 'Export a volume as a qcow2 file, for download from `/exports`',
           params: IdParams,
           response: { 202: TaskAccepted },
         },

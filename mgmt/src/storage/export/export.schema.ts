@@ -5,10 +5,10 @@ import { Id, ResourceRef, Timestamp } from '../../core/api/common.schema.ts'
 export const Export = z.strictObject({
   id: Id,
   fileName: z.string(),
-  of: ResourceRef.meta({ description: 'the VM or volume that it is a copy of' }),
+  of: ResourceRef.meta({ description: 'the exported VM or volume' }),
   sizeBytes: z.number(),
   createdAt: Timestamp,
-  expiresAt: Timestamp.meta({ description: 'when it is deleted unless it is downloaded again' }),
+  expiresAt: Timestamp.meta({ description: 'when it expires, unless it is downloaded again' }),
 })
 export type Export = z.infer<typeof Export>
 export const ExportList = z.strictObject({ items: z.array(Export) })

@@ -85,7 +85,7 @@ export function createImageCopies(
       const arriving = counted(body, done => progress(done, sizeBytes))
       const { end, offset } = await files.appendUpload(fileId, 0, sizeBytes, arriving)
       signal.throwIfAborted()
-      if (end === 'no-space') throw new ApiError('no_space', 'The pool is full. Delete something that is not needed.')
+      if (end === 'no-space') throw new ApiError('no_space', 'The pool is full. Free up space in it.')
       if (end !== 'complete' || offset !== sizeBytes) throw new ApiError('unavailable', CUT_OFF)
       if ((await files.hashUpload({ folder: 'uploads', id: fileId }, () => {}, signal)) !== sha256())
         throw new ApiError(
@@ -139,7 +139,7 @@ export function createImageCopies(
 
   const start = async (image: StoredImage, poolId: string, requestor: Requestor): Promise<Task> => {
     const { name } = await records.pools.require(poolId)
-    const title = `Copy the image ${image.name} to ${name}`
+    const title = `Copy image ${image.name} to ${name}`
     const spec = { kind: 'image.copy', title, targets: [refOf('images', image)], requestor: requestor.name }
     return await core.tasks.start({ ...spec, cancellable: true }, async task => {
       await copyTo(image, poolId, task)
@@ -174,7 +174,7 @@ export function createImageCopies(
       const places = await placesNow(imageId)
       const [image] = places
       if (places.some(({ config }) => config.poolId === poolId))
-        throw new ApiError('illegal_state', `"${image.name}" is in this pool already.`)
+        throw new ApiError('illegal_state', `"${image.name}" is already in this pool.`)
       pools.filesOf(poolId)
       await pools.takesNew(poolId)
       return await start(image, poolId, requestor)

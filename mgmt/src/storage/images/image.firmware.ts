@@ -16,7 +16,7 @@ export async function noteBootFirmware(context: StorageContext, signal: AbortSig
       await records.images.update(image.id, current => ({ config: { ...current.config, bootFirmware } }))
       core.events.resource('images', image.id, 'updated')
     } catch (error) {
-      if (!signal.aborted) core.log.warn({ err: error, image: image.id }, 'cannot tell what firmware starts an image')
+      if (!signal.aborted) core.log.warn({ err: error, image: image.id }, 'cannot detect the boot firmware of an image')
     }
   }
 }

@@ -78,7 +78,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
         schema: {
           operationId: 'downloadImage',
           tags,
-          summary: 'Download the file of an image; its SHA-256 follows in the trailer `Repr-Digest`',
+          summary: 'Download an image file; its SHA-256 follows in the `Repr-Digest` trailer',
           produces: [BYTES],
           params: IdParams,
         },

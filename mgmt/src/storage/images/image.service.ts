@@ -97,7 +97,7 @@ export function createImageService(context: StorageContext): ImageService {
       // A VM that was given it at the same moment.
       if (context.usage().usersOfImage(copy.id).length > 0) continue
       await settle(copy).catch(error =>
-        core.log.warn({ err: error, image: copy.id }, 'a copy of an image is still here'),
+        core.log.warn({ err: error, image: copy.id }, 'a copy of an image could not be deleted'),
       )
     }
   }

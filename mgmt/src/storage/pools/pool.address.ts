@@ -20,7 +20,7 @@ export async function changeAddress(
   const type: PoolType<PoolSource> | undefined = current && types[current.type]
   const wanted = source ?? current
   if (current === undefined || wanted?.type !== current.type || type?.changeAddress === undefined)
-    throw new ApiError('invalid_request', `"${pool.name}" has no address that can be changed.`)
+    throw new ApiError('invalid_request', `"${pool.name}" has no address to change.`)
   const use = { signal: AbortSignal.timeout(CHECK_MS), secret: key }
   await type.changeAddress(pool, { current, wanted }, use)
   return wanted

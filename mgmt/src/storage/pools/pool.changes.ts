@@ -90,7 +90,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
     const type = typeOf(source)
     await pools.close(pool.id)
     await type.detach(pool, source)
-    if (pool.config.keepsData) task.log('What is stored there stays.')
+    if (pool.config.keepsData) task.log('The data stored there was kept.')
     else await type.destroy(pool, source, task)
     await type.forget?.(pool, source)
     await forgetContents(pool.id)
@@ -108,7 +108,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
         isInPlaceOf({ id }, PoolSource.safeParse(config.source).data, source) ||
         (former !== undefined && (id === former || formerPoolOf(PoolSource.safeParse(config.source).data) === former)),
     )
-    if (existing !== undefined) throw new ApiError('in_use', `The pool "${existing.name}" is made of the same storage.`)
+    if (existing !== undefined) throw new ApiError('in_use', `The pool "${existing.name}" already uses this storage.`)
     const named = all.map(({ name, config }) => ({ name, source: PoolSource.safeParse(config.source).data }))
     refuseDuplicateName(source, named)
   }
@@ -151,7 +151,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
         await records.pools.update(pool.id, { phase: 'creating' })
         await destroy(pool, source, uncancellable)
       } catch (cause) {
-        core.log.error({ err: cause, pool: pool.id }, 'an unfinished pool stays until the next start')
+        core.log.error({ err: cause, pool: pool.id }, 'an incomplete pool remains until the next start')
       }
       throw error
     }
@@ -177,9 +177,12 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
 
   const assertCanForget = async ({ id, name }: StoredPool, { isOnlineElsewhere = false }: PoolRemovalOptions) => {
     if (isOnlineElsewhere)
-      throw new ApiError('illegal_state', `"${name}" is online on another host. Check the network of this one.`)
+      throw new ApiError(
+        'illegal_state',
+        `"${name}" is online on another host. Check the network connection of this host.`,
+      )
     if ((await pools.get(id)).state.status === 'online')
-      throw new ApiError('illegal_state', `"${name}" is online. Delete what is stored in it, then remove it.`)
+      throw new ApiError('illegal_state', `"${name}" is online. Delete its contents, then remove it.`)
     const usage = context.usage()
     const users = (await contentsOf(id)).flatMap(({ kind, id: content }) =>
       kind === 'volumes'
@@ -234,7 +237,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       if (source === undefined)
         throw new ApiError(
           'illegal_state',
-          `"${existing.name}" is the pool on the system disk of its host, and cannot be removed.`,
+          `"${existing.name}" is on the system disk of its host, and cannot be removed.`,
         )
       refuseLocked(context, refOf('pools', existing))
       const { forget } = options

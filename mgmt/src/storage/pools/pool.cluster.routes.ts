@@ -21,7 +21,7 @@ export const poolClusterRoutes =
         schema: {
           operationId: 'getPoolCephCluster',
           tags,
-          summary: 'Get the health and the disks of a Ceph pool that LimiQuantix has created',
+          summary: 'Get the health and disks of a managed Ceph pool',
           params: IdParams,
           response: { 200: CephCluster },
         },
@@ -57,7 +57,7 @@ export const poolClusterRoutes =
         schema: {
           operationId: 'removeHostPoolDisk',
           tags,
-          summary: 'Take a disk of a host out of a Ceph pool when its data is on others',
+          summary: 'Drain a disk of a host and remove it from a Ceph pool',
           params: PoolOfHost,
           body: CephDiskRemoval,
           response: { 202: TaskAccepted },
@@ -77,7 +77,7 @@ export const poolClusterRoutes =
         schema: {
           operationId: 'removeAllHostPoolDisks',
           tags,
-          summary: 'Take all disks of a host out of a Ceph pool when their data is on others',
+          summary: 'Drain all disks of a host and remove them from a Ceph pool',
           params: PoolOfHost,
           response: { 202: TaskAccepted },
         },
@@ -96,7 +96,7 @@ export const poolClusterRoutes =
         schema: {
           operationId: 'increasePoolReplicas',
           tags,
-          summary: 'Keep more copies of all data in a Ceph pool',
+          summary: 'Increase the number of copies in a Ceph pool',
           params: IdParams,
           body: CephCopies,
           response: { 202: TaskAccepted },
@@ -116,7 +116,7 @@ export const poolClusterRoutes =
         schema: {
           operationId: 'removeLostPoolHost',
           tags,
-          summary: 'Remove a host that does not respond from a Ceph pool, with its disks and its monitor',
+          summary: 'Remove an unreachable host from a Ceph pool, with its disks and monitor',
           params: IdParams,
           body: CephHostRemoval,
           response: { 202: TaskAccepted },
@@ -136,7 +136,7 @@ export const poolClusterRoutes =
         schema: {
           operationId: 'removePoolDisk',
           tags,
-          summary: 'Take a disk out of a Ceph pool when its data is on others',
+          summary: 'Drain a disk and remove it from a Ceph pool',
           params: IdParams,
           body: CephDiskRemoval,
           response: { 202: TaskAccepted },

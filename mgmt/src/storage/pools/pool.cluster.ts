@@ -47,11 +47,14 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
     const source = PoolSource.safeParse(pool.config.source).data
     const type: PoolType<PoolSource> | undefined = source && types[source.type]
     if (source === undefined || !isClusterType(type))
-      throw new ApiError('illegal_state', `"${pool.name}" is not a cluster.`)
+      throw new ApiError('illegal_state', `"${pool.name}" is not a Ceph pool.`)
     if ('monitors' in source && source.monitors !== undefined)
-      throw new ApiError('illegal_state', `The cluster of "${pool.name}" is not managed here. Use its own tools.`)
+      throw new ApiError(
+        'illegal_state',
+        `"${pool.name}" is on an external Ceph cluster. Manage it with the tools of that cluster.`,
+      )
     if (pool.phase !== 'ready')
-      throw new ApiError('illegal_state', `"${pool.name}" is being created or removed. Wait until that has ended.`)
+      throw new ApiError('illegal_state', `"${pool.name}" is being created or removed. Wait for that to finish.`)
     return { name: pool.name, record: pool, source, type }
   }
   /** Starts a task that changes the cluster. */
@@ -119,7 +122,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
 
     async copies() {
       const found = (await managed()).map(async ({ pool, source, type }) => {
-        const problem = `The state of the pool "${pool.name}" is not known: it does not respond.`
+        const problem = `The status of the pool "${pool.name}" is unknown: it is not responding.`
         const state = await type.cluster?.(pool, source).catch(() => null)
         if (state === undefined) return { obstacle: undefined, warning: undefined }
         if (state === null) return { obstacle: problem, warning: undefined }

@@ -33,7 +33,7 @@ export interface PoolConnection {
 const asProblem = (error: unknown): ApiError =>
   error instanceof ApiError
     ? error
-    : new ApiError('unavailable', 'The pool does not respond. See the log of the host.', { cause: error })
+    : new ApiError('unavailable', 'The pool is not responding. Check the host log.', { cause: error })
 
 export function connectPool(
   log: Core['log'],
@@ -105,7 +105,7 @@ export function connectPool(
         await untilIdle()
         if (isClosed) return
         await inTurn(async () => {
-          note(new ApiError('unavailable', 'The pool is being connected to its new address.'))
+          note(new ApiError('unavailable', 'The pool is reconnecting at its new address.'))
           // A failure is repeated. The next look connects the pool again in any case.
           const problem = (error: unknown) => log.warn({ err: error, pool: pool.name }, 'a pool cannot be disconnected')
           await type.detach(pool, source).then(use, problem)
@@ -119,7 +119,7 @@ export function connectPool(
       isClosed = true
       note(new ApiError('unavailable', `The pool "${pool.name}" was removed.`))
       // A disk that hangs may never respond, so the pool is closed without waiting for it.
-      await withDeadline(looking ?? Promise.resolve(false), ATTACH_MS, 'the pool hangs').catch(() => {})
+      await withDeadline(looking ?? Promise.resolve(false), ATTACH_MS, 'the pool is hung').catch(() => {})
       await type.detach(pool, source)
     },
   }

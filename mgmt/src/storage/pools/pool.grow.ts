@@ -17,7 +17,10 @@ export const createPoolGrowth =
     const source = PoolSource.safeParse(pool.config.source).data
     const type: PoolType<PoolSource> | undefined = source && types[source.type]
     if (source === undefined || type?.addDisks === undefined)
-      throw new ApiError('illegal_state', `"${pool.name}" is a pool of a type that does not support adding disks.`)
+      throw new ApiError(
+        'illegal_state',
+        `Disks cannot be added to "${pool.name}": its pool type does not support that.`,
+      )
     refuseLocked(context, refOf('pools', pool))
     refuseMismatch(source, passphrase)
     if (passphrase !== undefined) {

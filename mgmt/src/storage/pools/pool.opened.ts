@@ -36,7 +36,7 @@ export function createOpenPools(core: Pick<Core, 'log' | 'events'>, { openPool, 
     const source = PoolSource.safeParse(pool.config.source).data
     const type = source && poolTypes[source.type]
     if (source === undefined || type === undefined)
-      return unavailable('This version of LimiQuantix cannot use this type of pool. Install the newer version again.')
+      return unavailable('This version of LimiQuantix does not support this type of pool. Reinstall the newer version.')
     const connection = connectPool(core.log, pool, type, source)
     return { pool, driver: connection.driver, connection }
   }
@@ -89,7 +89,7 @@ export function createOpenPools(core: Pick<Core, 'log' | 'events'>, { openPool, 
         const source = PoolSource.safeParse(pool.config.source).data
         if (source === undefined || connection === undefined) continue
         const following = connection.follow(source, () => isInUse(pool.id))
-        following.catch(error => core.log.warn({ err: error, pool: pool.id }, 'a pool cannot be connected again'))
+        following.catch(error => core.log.warn({ err: error, pool: pool.id }, 'a pool cannot be reconnected'))
       }
     },
 

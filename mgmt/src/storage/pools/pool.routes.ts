@@ -105,7 +105,7 @@ export function poolRoutes({
         schema: {
           operationId: 'addPoolDisks',
           tags,
-          summary: 'Add disks of its host to an LVM-thin pool',
+          summary: 'Add disks to an LVM-thin pool',
           params: IdParams,
           body: PoolDisks,
           response: { 202: TaskAccepted },
@@ -126,7 +126,7 @@ export function poolRoutes({
         schema: {
           operationId: 'listPoolForeignVolumes',
           tags,
-          summary: 'List the logical volumes of other tools in the volume group of an LVM-thin pool',
+          summary: 'List unmanaged logical volumes in the volume group of an LVM-thin pool',
           params: IdParams,
           response: { 200: OtherVolumeList },
         },
@@ -141,7 +141,7 @@ export function poolRoutes({
         schema: {
           operationId: 'importPoolVolumes',
           tags,
-          summary: 'Make logical volumes of other tools volumes of the pool, without copying them',
+          summary: 'Import unmanaged logical volumes into the pool, without copying them',
           params: IdParams,
           body: VolumeImport,
           response: { 202: TaskAccepted },
@@ -161,7 +161,7 @@ export function poolRoutes({
         schema: {
           operationId: 'recoverPool',
           tags,
-          summary: 'Recover volumes and images in a shared pool that are not listed',
+          summary: 'Recover orphaned volumes and images in a shared pool',
           params: IdParams,
           response: { 202: TaskAccepted },
         },
@@ -180,7 +180,7 @@ export function poolRoutes({
         schema: {
           operationId: 'deletePool',
           tags,
-          summary: 'Remove an empty pool, and erase the disks that it was made of',
+          summary: 'Remove an empty pool and erase its disks',
           params: IdParams,
           querystring: PoolRemoval,
           response: { 202: TaskAccepted },

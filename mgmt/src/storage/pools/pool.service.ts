@@ -84,8 +84,8 @@ export function createPoolService(
       const usedBytes = capacityBytes - availableBytes
       return { status: 'online', capacityBytes, availableBytes, usedBytes, ...poolProblem(space) }
     } catch (error) {
-      if (!(error instanceof ApiError)) core.log.error({ err: error }, 'pool does not answer')
-      const problem = error instanceof ApiError ? error.message : 'The pool does not respond. See the log of the host.'
+      if (!(error instanceof ApiError)) core.log.error({ err: error }, 'pool is not responding')
+      const problem = error instanceof ApiError ? error.message : 'The pool is not responding. Check the host log.'
       return { ...offline, problem, alert: 'critical' }
     }
   }
@@ -97,7 +97,7 @@ export function createPoolService(
     const type: PoolType<PoolSource> | undefined = source && drivers.poolTypes[source.type]
     if (source === undefined || type?.disks === undefined) return []
     return await type.disks(source, { id }).catch(error => {
-      core.log.warn({ err: error }, 'the disks of a pool are not known')
+      core.log.warn({ err: error }, 'cannot determine the disks of a pool')
       return []
     })
   }
@@ -172,8 +172,8 @@ export function createPoolService(
         ))
       opened.follow([...pools.filter(({ id }) => id !== own.id), own])
       local = own.id
-      await withDeadline(opened.look(), FIRST_LOOK_MS, 'some pools are not there yet').catch(error =>
-        core.log.warn({ err: error }, 'the host starts without all pools'),
+      await withDeadline(opened.look(), FIRST_LOOK_MS, 'some pools are not available yet').catch(error =>
+        core.log.warn({ err: error }, 'starting although some pools are not available'),
       )
     },
     localId,
@@ -181,7 +181,7 @@ export function createPoolService(
     filesOf(poolId) {
       const { pool, driver } = need(poolId)
       if (hasFiles(driver)) return driver
-      throw new ApiError('invalid_request', `The pool "${pool.name}" stores volumes only. Choose another one.`)
+      throw new ApiError('invalid_request', `The pool "${pool.name}" can store only volumes. Choose another one.`)
     },
     usable,
     async takesNew(poolId) {
@@ -189,7 +189,7 @@ export function createPoolService(
       if (config.maintenance)
         throw new ApiError(
           'illegal_state',
-          `The pool "${name}" is in maintenance mode. Choose another one, or end the maintenance.`,
+          `The pool "${name}" is in maintenance mode. Choose another pool, or exit maintenance mode.`,
         )
       await usable(poolId)
     },

@@ -90,7 +90,7 @@ it('what is in a pool that was removed while it was offline is listed again on r
   s.server.owner = new ApiError('in_use', 'The directory belongs to another installation.')
   await expect(s.recover(poolId)).rejects.toThrow('another installation')
   s.server.owner = undefined
-  for (const log of ['Recovered', 'All of them are listed']) {
+  for (const log of ['Recovered', 'Nothing to recover']) {
     const task = await s.recover(poolId)
     expect([task.error, JSON.stringify(task.log)]).toEqual([null, expect.stringContaining(log)])
     const all = [...(await volumes.list({})), ...(await images.list())]

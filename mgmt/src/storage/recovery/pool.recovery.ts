@@ -28,7 +28,7 @@ export function createPoolRecovery(context: StorageContext, types: PoolTypes, pe
       try {
         return (await peers?.contentsOf(hostId)) ?? []
       } catch (cause) {
-        const message = `"${peers?.hostName(hostId)}" does not respond, and may use volumes in this pool. Try again when all hosts respond.`
+        const message = `"${peers?.hostName(hostId)}" is not responding, and may be using volumes in this pool. Try again when all hosts are online.`
         throw new ApiError('unavailable', message, { cause })
       }
     })
@@ -40,7 +40,10 @@ export function createPoolRecovery(context: StorageContext, types: PoolTypes, pe
     const source = PoolSource.safeParse(pool.config.source).data
     const type: PoolType<PoolSource> | undefined = source && types[source.type]
     if (pool.config.shared !== true || source === undefined || type === undefined)
-      throw new ApiError('illegal_state', `"${pool.name}" belongs to one host, which recovers volumes when it starts.`)
+      throw new ApiError(
+        'illegal_state',
+        `"${pool.name}" is local storage: its host recovers volumes automatically at startup.`,
+      )
     refuseLocked(context, refOf('pools', pool))
     await pools.usable(id)
     const requireOwn = async () => await type.requireOwn?.(pool, source, { signal: AbortSignal.timeout(CHECK_MS) })
@@ -52,7 +55,7 @@ export function createPoolRecovery(context: StorageContext, types: PoolTypes, pe
       // The order matters: files, then the hosts that may have created them, then the records.
       const volumes = await driver.findVolumes()
       const images = hasFiles(driver) ? await driver.listImageIds() : []
-      task.log(`${volumes.length} volumes and ${images.length} images are in the pool`)
+      task.log(`Found ${volumes.length} volumes and ${images.length} images in the pool`)
       const elsewhere = await contentsElsewhere()
       // A host that has left the cluster since the first check was not asked.
       await requireOwn()
@@ -66,11 +69,11 @@ export function createPoolRecovery(context: StorageContext, types: PoolTypes, pe
           task,
         )),
       ]
-      if (kept.length === 0) return task.log('All of them are listed')
+      if (kept.length === 0) return task.log('Nothing to recover')
       for (const problem of kept) task.log(problem)
       throw new ApiError(
         'verification_failed',
-        `${kept.length} files in the pool cannot be used, and are kept. The log of this task says why.`,
+        `${kept.length} files in the pool cannot be used, and were left in place. See the task log for details.`,
       )
     })
   }

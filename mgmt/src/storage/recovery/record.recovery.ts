@@ -13,7 +13,7 @@ import { contentOf, hashUpload, verifyContent } from '../uploads/upload.verify.t
  * Files with unknown content are left alone.
  */
 
-const DESCRIPTION = 'Found in the pool. Recovered from the pool; original name unknown.'
+const DESCRIPTION = 'Recovered from the pool; original name unknown.'
 
 /** Ids end in random digits and begin with the time, which files created together share. */
 const nameFor = (id: string, label = '') => {
@@ -38,10 +38,7 @@ export async function setActiveFile(context: StorageContext, record: StoredVolum
   const sizeBytes = info.virtualSizeBytes
   await records.volumes.update(record.id, ({ config }) => ({ config: { ...config, file, sizeBytes } }))
   await driver.layers.lead(record.id, file)
-  core.log.warn(
-    { volume: record.id, file: file.path },
-    'the link to the current file of a volume was lost, and is back',
-  )
+  core.log.warn({ volume: record.id, file: file.path }, 'restored the missing link to the active file of a volume')
 }
 
 type Listener = Pick<TaskContext, 'log' | 'progress' | 'signal'>
@@ -74,8 +71,8 @@ export async function recoverVolumes(
       await driver.connect?.(file)
       await driver.layers.relocate?.(file)
       const info = await driver.volumeInfo(volume)
-      if (info === undefined) throw new Error('it is missing, and holds what was written last')
-      if (info.missing !== undefined) throw new Error(`it is built on ${info.missing}, which is missing`)
+      if (info === undefined) throw new Error('it is missing, and contains the most recent writes')
+      if (info.missing !== undefined) throw new Error(`its backing file ${info.missing} is missing`)
       const config = { poolId: pool.id, sizeBytes: info.virtualSizeBytes, description: DESCRIPTION }
       const withFile = file.path === driver.volumePath(id) ? config : { ...config, file }
       const name = nameFor(id)
@@ -110,7 +107,7 @@ export async function recreateVolumeRecords(
     for (const line of kept) task.log(line)
     throw new ApiError(
       'verification_failed',
-      `${kept.length} files in the pool cannot be used as volumes, and are kept. Copy what is missing, then restart the host.`,
+      `${kept.length} files in the pool cannot be used as volumes, and were left in place. Restore the missing files, then reboot the host.`,
     )
   })
   // It locks the pool.
@@ -169,7 +166,7 @@ export async function recoverImages(
     } catch (error) {
       task.signal.throwIfAborted()
       core.log.error({ err: error, image: id }, 'a file without a record cannot be recovered, and is kept')
-      failed.set(id, `${driver.imagePath(id)} cannot be recovered, and is kept: ${reasonOf(error)}`)
+      failed.set(id, `${driver.imagePath(id)} cannot be recovered, and was left in place: ${reasonOf(error)}`)
     }
   }
   const [current, recovered] = [await driver.listImageIds(), await idsOf(context, 'images')]

@@ -29,5 +29,5 @@ export async function refuseUnreachable(disks: readonly string[]): Promise<void>
   const isThere = await Promise.all(disks.map(disk => isReachable(disk)))
   const away = disks.filter((_, index) => !isThere[index])
   if (away.length > 0)
-    throw new ApiError('unavailable', `${away.join(', ')} does not respond. Check the storage system.`)
+    throw new ApiError('unavailable', `${away.join(', ')} is not responding. Check the storage system.`)
 }

@@ -8,10 +8,10 @@ import { scratchFiles } from './upload.scratch.ts'
 import { contentOf } from './upload.verify.ts'
 
 const LOG_TEXT: Record<Remedy['how'], string> = {
-  repair: 'It was copied while a VM used it, or after a power failure: repairing it',
-  unpack: 'Unpacking it',
-  pad: 'It ends within a sector: padding it with zeros',
-  convert: 'Converting it to qcow2',
+  repair: 'Repairing the image, which was copied while in use or after a power failure',
+  unpack: 'Decompressing the file',
+  pad: 'Padding the last sector with zeros',
+  convert: 'Converting to qcow2',
 }
 
 /**

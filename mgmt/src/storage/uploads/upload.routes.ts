@@ -15,7 +15,7 @@ const MAX_PIECE_BYTES = 2 ** 44
 
 const Offset = z
   .string()
-  .regex(/^\d{1,15}$/, 'use a number of bytes')
+  .regex(/^\d{1,15}$/, 'must be a number of bytes')
   .transform(Number)
 const AppendHeaders = z.looseObject({ 'upload-offset': Offset })
 /** Streamed, and only described for the API documentation. */
@@ -32,9 +32,9 @@ function appendRoute(uploads: UploadService): Routes {
         schema: {
           operationId: 'appendUpload',
           tags,
-          summary: 'Send bytes of an upload',
+          summary: 'Send data for an upload',
           description:
-            'Appends the body at `Upload-Offset`, which has to be the offset of the upload. The response contains the new one, which is on disk.',
+            'Appends the body at `Upload-Offset`, which must equal the current offset of the upload. The response contains the new offset; all data up to it is on disk.',
           params: IdParams,
           headers: AppendHeaders,
           consumes: [BYTES],
@@ -130,7 +130,7 @@ export function uploadRoutes(uploads: UploadService): Routes {
         schema: {
           operationId: 'completeUpload',
           tags,
-          summary: 'Verify an upload and make the image',
+          summary: 'Verify an upload and create the image',
           params: IdParams,
           response: { 202: TaskAccepted },
         },

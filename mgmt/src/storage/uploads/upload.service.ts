@@ -41,7 +41,7 @@ export function createUploadService(context: StorageContext, images: ImageServic
 
   const refuseSender = (record: StoredUpload) => {
     if (!senders.has(record.id)) return
-    throw new ApiError('locked', `Another request is sending bytes of "${record.name}". Wait until it has ended.`)
+    throw new ApiError('locked', `Another request is writing to "${record.name}". Wait for it to finish.`)
   }
 
   const receive = async (record: StoredUpload, offset: number, body: Readable): Promise<number> => {
@@ -59,7 +59,7 @@ export function createUploadService(context: StorageContext, images: ImageServic
         await forget(record)
         throw reserveReached()
       case 'broken':
-        throw new ApiError('invalid_request', 'The connection broke. Continue the upload where it stopped.', {
+        throw new ApiError('invalid_request', 'The connection was interrupted. Resume the upload.', {
           details,
         })
     }
@@ -154,7 +154,7 @@ export function createUploadService(context: StorageContext, images: ImageServic
       for (const record of ours) {
         const idle = context.now() - Date.parse(record.updatedAt)
         if (idle < UPLOAD_EXPIRY_MS || senders.has(record.id) || core.tasks.holder(record.id) !== undefined) continue
-        core.log.info({ upload: record.id, name: record.name }, 'upload was not continued for seven days, removing it')
+        core.log.info({ upload: record.id, name: record.name }, 'removing an upload that was idle for seven days')
         await forget(record)
       }
     },

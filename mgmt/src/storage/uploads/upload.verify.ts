@@ -32,7 +32,7 @@ export async function hashUpload(
   const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
   const differs = (name: string, digest: string) =>
     refused(
-      `The file that arrived is not the expected one: its ${name} is ${digest}. Try again, or check the checksum.`,
+      `Checksum mismatch: the ${name} of the received file is ${digest}. Check the expected checksum, or try again.`,
     )
   if (sha512 !== null) {
     const found = await driver.hashUpload(file, progress, task.signal, 'sha512')

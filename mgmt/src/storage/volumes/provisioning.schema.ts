@@ -1,6 +1,6 @@
 import { z } from 'zod'
 
 export const Provisioning = z.enum(['thin', 'thick']).meta({
-  description: '`thin` takes space as the guest writes; `thick` has all of its space from the start',
+  description: '`thin` allocates space as the guest writes; `thick` allocates all space up front',
 })
 export type Provisioning = z.infer<typeof Provisioning>

@@ -20,7 +20,7 @@ it('a logical volume of another product becomes a volume with its name and size,
     expect(await names()).toEqual(['backup', 'vm-100-disk-0', 'vm-101-disk-0'])
 
     const running = await call('POST', `${pool}/actions/import-volumes`, { names: ['vm-100-disk-0', 'vm-101-disk-0'] })
-    expect([running.code, running.message]).toEqual(['in_use', expect.stringContaining('has it open')])
+    expect([running.code, running.message]).toEqual(['in_use', expect.stringContaining('is using it')])
     await done(await call('POST', `${pool}/actions/import-volumes`, { names: ['vm-100-disk-0'] }))
     expect(await names()).toEqual(['backup', 'vm-101-disk-0'])
     const { items } = await call('GET', `volumes?poolId=${made.resourceId}`)

@@ -27,7 +27,7 @@ export function createVolumeImports(context: StorageContext, types: PoolTypes): 
     const type: PoolType<PoolSource> | undefined = source && types[source.type]
     const others = source && type?.others?.(pool, source)
     if (others === undefined)
-      throw new ApiError('illegal_state', `"${pool.name}" is not in a volume group of LVM, so it has no such volumes.`)
+      throw new ApiError('illegal_state', `"${pool.name}" is not an LVM pool, so it has no logical volumes to import.`)
     await pools.usable(poolId)
     return { pool, others }
   }

@@ -27,6 +27,6 @@ export async function refuseIncomplete(
     return
   refuse(
     last.path,
-    'The VM used it last. Restore it from a backup, or remove the disk from the VM and add it again to continue with an older state.',
+    'It contains the most recent writes of the VM. Restore it from a backup, or remove the disk from the VM and add it again to continue from an older state.',
   )
 }

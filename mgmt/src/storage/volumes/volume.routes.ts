@@ -88,7 +88,7 @@ export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'v
         schema: {
           operationId: 'updateVolume',
           tags,
-          summary: 'Rename, describe or grow a volume',
+          summary: 'Rename, describe or expand a volume',
           params: IdParams,
           body: VolumeUpdate,
           response: { 200: Volume },
@@ -111,7 +111,7 @@ export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'v
         schema: {
           operationId: 'moveVolume',
           tags,
-          summary: 'Move a volume to another pool, also while its VM runs',
+          summary: 'Move a volume to another pool, even while its VM is running',
           params: IdParams,
           body: VolumeMove,
           response: { 202: TaskAccepted },
@@ -131,7 +131,7 @@ export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'v
         schema: {
           operationId: 'cloneVolume',
           tags,
-          summary: 'Copy a volume, also while its VM runs',
+          summary: 'Clone a volume, even while its VM is running',
           params: IdParams,
           body: VolumeClone,
           response: { 202: TaskAccepted },

@@ -75,7 +75,7 @@ describe('volumes', () => {
     await t.core.tasks.wait(task.id)
     const { volumes } = t.storage
     const revision = async () => (await volumes.get(id)).revision
-    await expect(volumes.update(id, { sizeBytes: 4 * MIB }, await revision())).rejects.toThrow('only grows')
+    await expect(volumes.update(id, { sizeBytes: 4 * MIB }, await revision())).rejects.toThrow('cannot be shrunk')
     t.open.add(id)
     // Through the VM, which has the file open.
     await volumes.update(id, { sizeBytes: 12 * MIB }, await revision())
@@ -95,7 +95,9 @@ describe('volumes', () => {
     const record = await t.storage.volumes.get(id)
     await t.pool.growVolume(record, 32 * MIB)
     t.open.add(id)
-    await expect(t.storage.volumes.update(id, { sizeBytes: 16 * MIB }, record.revision)).rejects.toThrow('only grows')
+    await expect(t.storage.volumes.update(id, { sizeBytes: 16 * MIB }, record.revision)).rejects.toThrow(
+      'cannot be shrunk',
+    )
     expect(t.grown).toEqual([])
   })
 

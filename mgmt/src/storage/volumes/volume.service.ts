@@ -108,7 +108,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     if (context.usage().volumeIsOpen(id))
       throw new ApiError(
         'illegal_state',
-        `"${name}" is thick, and grows only while its VM is off. Shut the VM down first.`,
+        `"${name}" is thick, and can only be expanded while its VM is off. Shut the VM down first.`,
       )
     checkNewVolume(sizeBytes - config.sizeBytes, undefined, await pools.driverOf(config.poolId).space(), 'thick')
   }
@@ -152,7 +152,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     await pools.usable(record.config.poolId)
     // The caller has checked this; but other disks would be lost with these files.
     if (builtOn(await driverOf(record).layers.list(), id).length > 0)
-      throw new ApiError('in_use', `Linked clones are built on "${record.name}". Delete them first.`)
+      throw new ApiError('in_use', `Linked clones depend on "${record.name}". Delete them first.`)
     await forget(await volumes.update(id, { phase: 'deleting' }))
   }
 
@@ -247,7 +247,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       refuseUsed(
         existing.name,
         records.map(record => refOf('volumes', record)),
-        'These linked clones are built on it. Delete them first.',
+        'These linked clones depend on it. Delete them first.',
       )
       if (existing.revision !== revision)
         throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')

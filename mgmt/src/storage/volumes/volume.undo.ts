@@ -12,7 +12,7 @@ export async function undoVolume({ core, pools, records }: StorageContext, volum
     await records.volumes.update(volume.id, { phase: 'creating' })
   } catch (error) {
     if (!(error instanceof ApiError) || error.code !== 'unavailable') throw error
-    core.log.warn({ err: error, volume: volume.id }, 'an unfinished volume stays until the next start')
+    core.log.warn({ err: error, volume: volume.id }, 'an incomplete volume remains until the next start')
     return
   }
   await pools.driverOf(volume.config.poolId).deleteVolume(volume)

@@ -25,7 +25,7 @@ it('clones get addresses of their own, and keep the gateway', () => {
 it('no fixed address of any adapter is copied', () => {
   const networks = [network, null, { ...network, addresses: ['198.51.100.2/24'] }]
   const wanted = { addresses: ['192.0.2.20/24', '192.0.2.21/24'], count: 2 }
-  expect(() => adaptersOfClones(networks, wanted, taken)).toThrow('Network adapter 3 has a fixed IP address')
+  expect(() => adaptersOfClones(networks, wanted, taken)).toThrow('Network adapter 3 has a static IP address')
   const others: VmClone['otherAddresses'] = ['dhcp', ['198.51.100.3/24', '198.51.100.4/24']]
   const all = adaptersOfClones(networks, { ...wanted, otherAddresses: others }, taken)
   expect(all.map(clone => clone.map(each => each?.addresses))).toEqual([
@@ -34,14 +34,14 @@ it('no fixed address of any adapter is copied', () => {
   ])
   expect(adaptersOfClones(networks, { addresses: 'dhcp', count: 1 }, taken)).toEqual([[null, null, null]])
   const same: Parameters<typeof adaptersOfClones>[1] = { ...wanted, otherAddresses: ['dhcp', wanted.addresses] }
-  expect(() => adaptersOfClones(networks, same, taken)).toThrow('192.0.2.20 is already the address')
+  expect(() => adaptersOfClones(networks, same, taken)).toThrow('192.0.2.20 is already used by')
 })
 
 it.each([
   ['none is given', undefined, 1, 'give each clone its own'],
   ['there are too few', ['192.0.2.20/24'], 2, 'one address for each clone'],
-  ['it is that of the original', ['192.0.2.10/24'], 1, 'already the address'],
-  ['two are the same', ['192.0.2.20/24', '192.0.2.20/24'], 2, 'already the address'],
+  ['it is that of the original', ['192.0.2.10/24'], 1, 'already used by'],
+  ['two are the same', ['192.0.2.20/24', '192.0.2.20/24'], 2, 'already used by'],
 ])('the fixed address of a VM is never copied: refused when %s', (_, wanted, count, message) => {
   expect(() => networksOfClones(network, wanted, count, taken)).toThrow(message)
 })

@@ -37,13 +37,13 @@ export function networksOfClones(
   const field = adapter === 0 ? 'addresses' : `otherAddresses.${adapter - 1}`
   const owner = adapter === 0 ? 'The VM' : `Network adapter ${adapter + 1}`
   const refuse = (message: string) => new ApiError('invalid_request', message, { details: { [field]: message } })
-  if (network === null && Array.isArray(wanted)) throw refuse(`${owner} has no fixed address that could be replaced.`)
+  if (network === null && Array.isArray(wanted)) throw refuse(`${owner} has no static address to replace.`)
   if (network === null || wanted === 'dhcp') return Array<Network>(count).fill(null)
-  if (wanted === undefined) throw refuse(`${owner} has a fixed IP address: give each clone its own, or choose "dhcp".`)
-  if (wanted.length !== count) throw refuse(`Give one address for each clone: ${count}.`)
+  if (wanted === undefined) throw refuse(`${owner} has a static IP address: give each clone its own, or choose "dhcp".`)
+  if (wanted.length !== count) throw refuse(`Specify one address for each clone (${count}).`)
   const all = wanted.map(hostPart)
   const used = all.find((address, index) => taken.has(address) || all.indexOf(address) !== index)
-  if (used !== undefined) throw refuse(`${used} is already the address of another VM.`)
+  if (used !== undefined) throw refuse(`${used} is already used by another VM.`)
   return wanted.map(address => ({ ...network, addresses: [address] }))
 }
 

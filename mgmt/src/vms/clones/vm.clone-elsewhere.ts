@@ -36,14 +36,15 @@ export async function cloneTo(
     const problems: string[] = []
     for (const { id, name } of clones) {
       task.signal.throwIfAborted()
-      task.log(`Moving ${name} to ${hostName}`)
+      task.log(`Migrating ${name} to ${hostName}`)
       try {
         const move = await migration.migrate(id, { hostId, poolId, start }, by)
         const { error } = await context.core.tasks.wait(move.id)
-        if (error !== null) problems.push(`"${name}" is complete, but did not move to ${hostName}: ${error.message}`)
+        if (error !== null)
+          problems.push(`"${name}" was cloned, but could not be migrated to ${hostName}: ${error.message}`)
       } catch (error) {
         if (!(error instanceof ApiError)) throw error
-        problems.push(`"${name}" is complete, but did not move to ${hostName}: ${error.message}`)
+        problems.push(`"${name}" was cloned, but could not be migrated to ${hostName}: ${error.message}`)
       }
     }
     if (problems.length > 0) throw new ApiError('illegal_state', problems.join(' '))

@@ -40,17 +40,17 @@ export function consoleRoutes(service: VmService): Routes {
     } catch (error) {
       if (error instanceof ApiError) return socket.close(4000 + error.status, closeReason(error.message))
       if (!closed.signal.aborted) request.log.error({ err: error, reqId: request.id }, 'console failed')
-      socket.close(CLOSE.failed, 'The console could not be opened. See the logs of the host.')
+      socket.close(CLOSE.failed, 'The console could not be opened. Check the host log.')
     }
   }
 
   return api => {
     for (const [which, operationId, summary] of [
-      ['vnc', 'openVncConsole', 'Screen of a VM: RFB over a WebSocket'],
+      ['vnc', 'openVncConsole', 'Graphical console of a VM: RFB over a WebSocket'],
       [
         'serial',
         'openSerialConsole',
-        'Serial console of a VM: raw bytes over a WebSocket, beginning with the newest that were printed',
+        'Serial console of a VM: raw bytes over a WebSocket, starting with recent output',
       ],
     ] as const) {
       api.get(

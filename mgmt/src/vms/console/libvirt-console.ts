@@ -18,7 +18,7 @@ export async function openLibvirtConsole(
 ): Promise<Duplex> {
   const path = which === 'vnc' ? domain.vncSocket : domain.serialSocket
   if (path === null) {
-    const reason = which === 'vnc' ? 'it is off, or it has no screen' : 'it has no serial port that can be opened'
+    const reason = which === 'vnc' ? 'it is off, or it has no display' : 'it has no serial port that can be opened'
     throw new ApiError('illegal_state', `Not possible: ${reason}`)
   }
   const socket = await connectConsole(path, signal)

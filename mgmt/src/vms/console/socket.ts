@@ -11,7 +11,7 @@ export async function connectConsole(path: string, signal: AbortSignal): Promise
     await once(socket, 'connect', { signal: AbortSignal.any([signal, AbortSignal.timeout(CONNECT_MS)]) })
   } catch (cause) {
     socket.destroy()
-    throw new ApiError('unavailable', 'The console of this VM does not respond. Try again in a moment.', { cause })
+    throw new ApiError('unavailable', 'The console of this VM is not responding. Try again in a moment.', { cause })
   }
   // The listener is removed with the socket, because the signal may live as long as the service.
   const end = () => void socket.destroy()

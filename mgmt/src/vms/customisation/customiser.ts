@@ -75,20 +75,20 @@ export function createCustomiser(
     const isCurrent = () => attempts.get(id) === attempt && pending() !== undefined
     const assertOn = () => {
       if (pending() !== undefined && (!isCurrent() || isOff(observer.get(id))))
-        throw new ApiError('illegal_state', 'The VM was switched off. This continues when it is started again.')
+        throw new ApiError('illegal_state', 'The VM was powered off. Customisation resumes when it is started again.')
     }
     if (!pending()?.applied) {
       task.log('Waiting for the guest agent')
       await untilAgentResponds(id, isCurrent, task)
       assertOn()
       const wanted = pending()
-      if (wanted === undefined) return task.log('Not needed any more')
+      if (wanted === undefined) return task.log('No longer needed')
       task.log(`Setting the host name ${wanted.hostName}, a machine ID and SSH host keys`)
       const given = { command: ['/bin/sh'], input: customisationScript(wanted), timeoutSeconds: SCRIPT_SECONDS }
       const { exitCode, stderr } = await runInGuest(agentOf(id), given)
       if (exitCode !== 0) {
         const reason = stderr.trim().split('\n').at(-1)?.slice(0, 300) || `exit code ${exitCode}`
-        throw new ApiError('illegal_state', `The guest refused: ${reason}`)
+        throw new ApiError('illegal_state', `The guest reported an error: ${reason}`)
       }
       // The password is not needed any more.
       const { access: _, ...applied } = wanted
@@ -109,7 +109,7 @@ export function createCustomiser(
       await core.tasks.wait(holder.id)
     const vm = records.find(id)
     if (vm === undefined || attempts.get(id) !== attempt) return
-    const title = `Give ${vm.name} an identity of its own`
+    const title = `Customise the guest OS of ${vm.name}`
     const run = (task: TaskContext) => customise(id, attempt, task)
     const { error } = await core.tasks.wait((await context.task('vm.customise', title, vm, BY_THE_SERVICE, run)).id)
     if (error === null) return

@@ -25,10 +25,10 @@ export async function customisationOfClones(
   const isPossible = isLinux && (former !== undefined || hasAgent(original.id))
   if (!(customise ?? (wanted !== undefined || isPossible))) {
     if (wanted === undefined) return undefined
-    throw refuse('access', 'The users of a clone are those of its original, unless it gets an identity of its own.')
+    throw refuse('access', 'A clone keeps the users of its source VM, unless it gets a new identity.')
   }
   if (!isLinux)
-    throw refuse('customise', 'The guest agent can only give Linux guests another identity and other users.')
+    throw refuse('customise', 'Only Linux guests can be given a new identity and users through the guest agent.')
   let access = former?.access
   if (wanted !== undefined) {
     const { user, password, sshKeys = [] } = wanted

@@ -45,7 +45,7 @@ test('a VM that was moving while it ran is not started a second time', async () 
   // The record is that of a host that has failed just then, so nobody else works on it.
   const arrival = { hostId: b.core.hostId, from: 'alpha', start: false, sentTo: b.core.hostId }
   await arrivalStore(hosts.store).put(id, arrival)
-  await expect(a.service.failover.takeOver(id, host, fence)).rejects.toThrow('It may run there')
+  await expect(a.service.failover.takeOver(id, host, fence)).rejects.toThrow('It may be running there')
 })
 
 test('the next host gets the firmware as it was last kept', async () => {

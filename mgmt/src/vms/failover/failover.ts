@@ -13,7 +13,7 @@ import type { VmContext } from '../vm.context.ts'
 import type { FailoverPort } from './failover.port.ts'
 import { createFirmwareStates } from './firmware-states.ts'
 
-const unavailable = () => new ApiError('unavailable', 'The virtualisation service of the host does not respond.')
+const unavailable = () => new ApiError('unavailable', 'The virtualisation service of the host is not responding.')
 /** The new host of a VM does not count it yet. */
 const COMING_MS = 120_000
 
@@ -62,7 +62,8 @@ export function createFailover(
     },
 
     ownVms() {
-      if (!observer.known) throw new ApiError('unavailable', 'The virtualisation service of the host does not respond.')
+      if (!observer.known)
+        throw new ApiError('unavailable', 'The virtualisation service of the host is not responding.')
       const own = [...records.all()].filter(vm => core.owns(vm) && vm.phase === 'ready' && !vm.config.template)
       return inStartOrder(own).map(vm => ({
         id: vm.id,
@@ -114,7 +115,7 @@ export function createFailover(
       if (arrival?.sentTo !== undefined)
         throw new ApiError(
           'illegal_state',
-          `"${vm.name}" was moving to another host when ${failed.name} failed. It may run there, so it is not started again.`,
+          `"${vm.name}" was being migrated to another host when ${failed.name} failed. It may be running there, so it was not restarted.`,
         )
       const target = await parts.placement.otherHost(toMove(vm, parts.snapshotsOf(vmId)), {}, [...coming])
       const left = arrival?.left ?? (await states.of(vmId))

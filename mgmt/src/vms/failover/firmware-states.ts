@@ -54,7 +54,7 @@ export function createFirmwareStates(
   const keep = async (vm: StoredVm) => {
     const next = await read(vm)
     if ((next.variables?.length ?? 0) + (next.tpm?.length ?? 0) > MAX_BYTES)
-      throw new Error('the state of its firmware is too large')
+      throw new Error('its firmware state is too large')
     const key = keyOf(vm.id)
     const current = await store.get(key)
     if (isDeepStrictEqual(current?.value ?? {}, next)) return
@@ -69,7 +69,9 @@ export function createFirmwareStates(
         const isRecent = now() - (keptAt.get(id) ?? Number.NEGATIVE_INFINITY) < KEEP_EVERY_MS
         if (vm === undefined || isRecent) continue
         keptAt.set(id, now())
-        await keep(vm).catch(error => log.warn({ err: error, vm: vm.name }, 'its firmware is not kept for other hosts'))
+        await keep(vm).catch(error =>
+          log.warn({ err: error, vm: vm.name }, 'its firmware state is not replicated to other hosts'),
+        )
       }
     },
     async of(vmId) {

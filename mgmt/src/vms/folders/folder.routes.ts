@@ -17,7 +17,7 @@ export function folderRoutes(folders: FolderService): Routes {
         schema: {
           operationId: 'listFolders',
           tags,
-          summary: 'List folders of VMs',
+          summary: 'List VM folders',
           querystring: ListQuery,
           response: { 200: FolderList },
         },
@@ -32,7 +32,7 @@ export function folderRoutes(folders: FolderService): Routes {
         schema: {
           operationId: 'createFolder',
           tags,
-          summary: 'Create a folder for VMs',
+          summary: 'Create a VM folder',
           body: FolderCreate,
           response: { 201: Folder },
         },
@@ -70,7 +70,7 @@ export function folderRoutes(folders: FolderService): Routes {
         schema: {
           operationId: 'updateFolder',
           tags,
-          summary: 'Rename a folder, or move it with all that is in it',
+          summary: 'Rename a folder, or move it with its contents',
           params: IdParams,
           body: FolderUpdate,
           response: { 200: Folder },

@@ -58,7 +58,10 @@ export function createFolderService(
     async create(wanted) {
       const all = await store.list()
       if (all.length >= MAX_FOLDERS)
-        throw new ApiError('illegal_state', `There can be ${MAX_FOLDERS} folders. Delete empty ones, or use tags.`)
+        throw new ApiError(
+          'illegal_state',
+          `The limit of ${MAX_FOLDERS} folders has been reached. Delete empty ones, or use tags.`,
+        )
       const now = new Date().toISOString()
       const folder = { ...wanted, id: newId(), createdAt: now, updatedAt: now }
       const made = await store.put(folder, unchangedFolders(all, folder))

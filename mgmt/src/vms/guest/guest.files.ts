@@ -35,7 +35,7 @@ export async function readGuestFile(ask: Ask, path: string): Promise<Buffer> {
       if (parts.length === MAX_READS)
         throw new ApiError(
           'unavailable',
-          'The guest agent gives the file in too many pieces. Copy it over the network.',
+          'The guest agent returns the file in too many chunks. Copy it over the network.',
         )
     }
   })

@@ -31,7 +31,7 @@ const uploadRoute =
         schema: {
           operationId: 'writeGuestFile',
           tags,
-          summary: 'Write a file in the guest, of up to 16 MiB',
+          summary: 'Write a file of up to 16 MiB in the guest',
           params: IdParams,
           querystring: GuestFileQuery,
           consumes: [BYTES],
@@ -59,7 +59,7 @@ export function guestRoutes(guests: GuestService): Routes {
         schema: {
           operationId: 'getGuest',
           tags,
-          summary: 'Get what the guest agent reports about the system in a VM',
+          summary: 'Get guest information from the guest agent',
           params: IdParams,
           response: { 200: Guest },
         },
@@ -110,7 +110,7 @@ export function guestRoutes(guests: GuestService): Routes {
         schema: {
           operationId: 'addGuestSshKeys',
           tags,
-          summary: 'Add SSH keys of a user of the guest',
+          summary: 'Add SSH keys for a user in the guest',
           params: IdParams,
           body: GuestSshKeys,
           response: DONE,
@@ -129,7 +129,7 @@ export function guestRoutes(guests: GuestService): Routes {
         schema: {
           operationId: 'setGuestTime',
           tags,
-          summary: "Set the guest's clock to the time of the host",
+          summary: 'Synchronise the guest clock with the host',
           params: IdParams,
           response: DONE,
         },
@@ -147,7 +147,7 @@ export function guestRoutes(guests: GuestService): Routes {
         schema: {
           operationId: 'freezeGuest',
           tags,
-          summary: 'Freeze all file systems for some seconds',
+          summary: 'Freeze all guest file systems for a limited time',
           params: IdParams,
           body: GuestFreeze,
           response: DONE,
@@ -184,7 +184,7 @@ export function guestRoutes(guests: GuestService): Routes {
         schema: {
           operationId: 'readGuestFile',
           tags,
-          summary: 'Read a file of the guest, of up to 16 MiB',
+          summary: 'Read a file of up to 16 MiB from the guest',
           params: IdParams,
           querystring: GuestFileQuery,
           produces: [BYTES],

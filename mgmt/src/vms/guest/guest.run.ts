@@ -39,7 +39,7 @@ export async function runInGuest(ask: Ask, { command, input, timeoutSeconds }: G
     if (Date.now() > deadline)
       throw new ApiError(
         'illegal_state',
-        `The command still runs after ${timeoutSeconds} seconds. It continues in the guest; its output is lost.`,
+        `The command is still running after ${timeoutSeconds} seconds. It continues in the guest; its output is lost.`,
       )
     await delay(POLL_MS)
   }

@@ -13,12 +13,15 @@ export const Guest = z.strictObject({
   kernel: Reported,
   hostName: Reported,
   timeZone: Reported,
-  clockOffsetSeconds: z.number().nullable().meta({ description: "how far its clock is ahead of the host's" }),
+  clockOffsetSeconds: z
+    .number()
+    .nullable()
+    .meta({ description: 'offset of the guest clock from the host clock; positive when ahead' }),
   interfaces: z.array(z.strictObject({ name: z.string(), mac: Reported, addresses: z.array(z.string()) })),
   users: z.array(z.strictObject({ name: z.string(), since: Timestamp.nullable() })).meta({
-    description: 'who is logged in',
+    description: 'logged-in users',
   }),
-  frozen: z.boolean().meta({ description: 'its file systems take no writes, until they are thawed' }),
+  frozen: z.boolean().meta({ description: 'its file systems block writes until they are thawed' }),
   fileSystems: z.array(
     z.strictObject({
       mountPoint: z.string(),
@@ -31,13 +34,19 @@ export const Guest = z.strictObject({
 export type Guest = z.infer<typeof Guest>
 
 export const GuestFreeze = z.strictObject({
-  seconds: z.number().int().min(1).max(60).default(30).meta({ description: 'after which they are thawed in any case' }),
+  seconds: z
+    .number()
+    .int()
+    .min(1)
+    .max(60)
+    .default(30)
+    .meta({ description: 'time after which they are thawed automatically' }),
 })
 
 const Argument = z.string().max(LIMITS.argument)
 export const GuestCommand = z.strictObject({
   command: z.union([Argument.min(1), z.array(Argument).min(1).max(64)]).meta({
-    description: "a line for the guest's shell, or a program with its arguments; runs as root",
+    description: "a command line for the guest's shell, or a program with its arguments; runs as root",
   }),
   input: z.string().max(LIMITS.input).default('').meta({ description: 'standard input' }),
   timeoutSeconds: z.number().int().min(1).max(LIMITS.seconds).default(30),
@@ -45,10 +54,10 @@ export const GuestCommand = z.strictObject({
 export type GuestCommand = z.infer<typeof GuestCommand>
 
 export const GuestOutput = z.strictObject({
-  exitCode: z.number().nullable().meta({ description: 'null when a signal ended it' }),
+  exitCode: z.number().nullable().meta({ description: 'null when it was killed by a signal' }),
   stdout: z.string(),
   stderr: z.string(),
-  truncated: z.boolean().meta({ description: 'more was printed than is kept' }),
+  truncated: z.boolean().meta({ description: 'the output was truncated' }),
 })
 export type GuestOutput = z.infer<typeof GuestOutput>
 

@@ -95,7 +95,7 @@ test('reading a file in pieces of one byte is aborted', async () => {
     if (execute === 'guest-file-read' && ++reads > 5000) throw new Error('it reads on')
     return execute === 'guest-file-open' ? 1 : { 'buf-b64': 'YQ==', eof: false }
   })
-  await expect(t.guests.readFile(t.id, '/dev/zero')).rejects.toThrow('too many pieces')
+  await expect(t.guests.readFile(t.id, '/dev/zero')).rejects.toThrow('too many chunks')
 })
 
 test('an agent that hangs has a limited number of waiting requests', async () => {

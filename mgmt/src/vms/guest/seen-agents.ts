@@ -16,7 +16,7 @@ export function createSeenAgents({ hostStore, log }: Pick<Core, 'hostStore' | 'l
       ids.add(vmId)
       hostStore
         .commit([{ op: 'put', key: `${PREFIX}${vmId}`, value: {} }])
-        .catch(error => log.warn({ err: error, vm: vmId }, 'it could not be stored that the VM has a guest agent'))
+        .catch(error => log.warn({ err: error, vm: vmId }, 'could not record that the VM has a guest agent'))
     },
     async forget(vmId: string): Promise<void> {
       if (ids.delete(vmId)) await hostStore.commit([{ op: 'delete', key: `${PREFIX}${vmId}` }])

@@ -15,7 +15,7 @@ export function importRoutes(service: Pick<VmService, 'previewImport' | 'import'
       {
         action: 'preview-import',
         operationId: 'previewVmImport',
-        summary: 'Report what the import of a VM keeps and changes',
+        summary: 'Preview a VM import: what is kept and what changes',
         deprecated: false,
       },
       { action: 'read-ovf', operationId: 'readOvf', summary: 'Former name of `preview-import`', deprecated: true },
@@ -38,7 +38,7 @@ export function importRoutes(service: Pick<VmService, 'previewImport' | 'import'
         schema: {
           operationId: 'exportVm',
           tags,
-          summary: 'Export a VM that is off as OVA, to be downloaded from `/exports`',
+          summary: 'Export a powered-off VM as OVA, for download from `/exports`',
           params: IdParams,
           response: { 202: TaskAccepted },
         },
@@ -59,7 +59,7 @@ export function importRoutes(service: Pick<VmService, 'previewImport' | 'import'
           tags,
           summary: 'Create a VM from an OVA or a Proxmox backup',
           description:
-            'Upload the archive as an image is uploaded, but do not complete the upload: this takes it. An OVF with its disks is first packed with `tar`. With a `url` the host downloads it; the response then names no VM, and the task ends when there is one.',
+            'Upload the archive like an image, but do not complete the upload: this request consumes it. Pack an OVF and its disks with `tar` first. With `url`, the host downloads the archive; the response then contains no VM, and the task finishes when the VM is created.',
           body: VmImportRequest,
           response: { 202: TaskAccepted },
         },

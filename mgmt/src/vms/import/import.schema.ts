@@ -13,40 +13,45 @@ export const ImportChoices = z.strictObject({
     .string()
     .max(200)
     .optional()
-    .meta({ description: 'size of an appliance; its default when absent' }),
+    .meta({ description: 'deployment option (size) of an appliance; by default, its own default' }),
   cpus: Cpus.optional(),
   memoryMiB: MemoryMiB.optional(),
   firmware: Firmware.optional(),
   guestType: GuestType.optional(),
-  diskBus: DiskBus.optional().meta({ description: 'for all disks; when absent, one that the guest has a driver for' }),
+  diskBus: DiskBus.optional().meta({
+    description: 'bus of all disks; by default, one that the guest has a driver for',
+  }),
   nicModel: NicModel.optional().meta({
-    description: 'for all adapters; when absent, one that the guest has a driver for',
+    description: 'model of all adapters; by default, one that the guest has a driver for',
   }),
   networks: z
     .record(z.string(), Id)
     .default({})
-    .meta({ description: 'the network for each of those that the source names; adapters in others are left out' }),
-  keepMacAddresses: z.boolean().optional().meta({ description: 'refused when another VM has one of them' }),
+    .meta({ description: 'maps each source network to a network; adapters in unmapped networks are not imported' }),
+  keepMacAddresses: z
+    .boolean()
+    .optional()
+    .meta({ description: 'keep the MAC addresses; refused when another VM has one of them' }),
   keepBiosUuid: z.boolean().optional().meta({ description: 'keep the BIOS UUID and the serial number' }),
 })
 export type ImportChoices = z.infer<typeof ImportChoices>
 
 export const VmImport = ImportChoices.extend({
-  uploadId: Id.meta({ description: 'an upload with all its bytes, which holds an OVA or a Proxmox backup' }),
-  poolId: Id.optional().meta({ description: 'pool for the disks; the one of the host when absent' }),
+  uploadId: Id.meta({ description: 'a fully transferred upload that contains an OVA or a Proxmox backup' }),
+  poolId: Id.optional().meta({ description: 'pool for the disks; by default, the local pool of the host' }),
   verifyManifest: z.boolean().optional().meta({ description: 'false ignores the checksums in the OVA' }),
-  start: z.boolean().default(false).meta({ description: 'start it when it is created' }),
+  start: z.boolean().default(false).meta({ description: 'start the VM after the import' }),
 })
 export type VmImport = z.infer<typeof VmImport>
 
 /** The same with an archive that the host downloads first. */
 export const VmImportRequest = VmImport.extend({
   uploadId: VmImport.shape.uploadId.optional(),
-  url: WebAddress.optional().meta({ description: 'HTTPS or HTTP address of the archive, in place of an upload' }),
+  url: WebAddress.optional().meta({ description: 'HTTPS or HTTP URL of the archive, instead of an upload' }),
   checksum: Checksum.optional().meta({ description: 'SHA-256 or SHA-512 of the file at `url`' }),
 }).refine(({ uploadId, url }) => (uploadId === undefined) !== (url === undefined), {
   path: ['uploadId'],
-  message: 'give either an upload or a URL',
+  message: 'specify either an upload or a URL',
 })
 export type VmImportRequest = z.infer<typeof VmImportRequest>
 
@@ -59,30 +64,30 @@ export const Descriptor = z.strictObject({
     .array(z.string().max(MAX_NAME))
     .max(4096)
     .optional()
-    .meta({ description: 'names of the files beside it, so that the report can name missing ones' }),
+    .meta({ description: 'names of the accompanying files, so that the report can list missing ones' }),
 })
 export type Descriptor = z.infer<typeof Descriptor>
 
 export const ImportPreviewRequest = ImportChoices.extend({
   ...Descriptor.shape,
   uploadId: VmImport.shape.uploadId.optional(),
-  url: WebAddress.optional().meta({ description: 'address of an archive; it is read no further than its descriptor' }),
+  url: WebAddress.optional().meta({ description: 'URL of an archive; it is only read up to its descriptor' }),
   head: z
     .base64()
     .max(Math.ceil(COMPRESSED_HEAD_BYTES / 3) * 4)
     .optional()
-    .meta({ description: 'the first 2 MiB of an archive, also of a compressed one' }),
+    .meta({ description: 'the first 2 MiB of an archive, which may be compressed' }),
 }).refine(
   ({ ovf, proxmoxConfig, uploadId, url, head }) =>
     [ovf, proxmoxConfig, uploadId, url, head].filter(source => source !== undefined).length === 1,
-  'give exactly one of ovf, proxmoxConfig, uploadId, url and head',
+  'specify exactly one of ovf, proxmoxConfig, uploadId, url and head',
 )
 export type ImportPreviewRequest = z.infer<typeof ImportPreviewRequest>
 
 const Sentences = (description: string) => z.array(z.string()).meta({ description })
 
 export const ImportReport = z.strictObject({
-  kept: Sentences('what stays as it was'),
+  kept: Sentences('what is unchanged'),
   changed: Sentences('what changes, or is not imported'),
   actions: Sentences('what to do in the guest, before the export or after the import'),
   problems: Sentences('what prevents the import with these choices'),
@@ -96,7 +101,7 @@ const Availability = z.enum(['absent', 'free', 'in-use'])
 
 /** The VM that an import with the same choices creates. */
 export const ImportPreview = z.strictObject({
-  name: Name.meta({ description: 'with characters replaced that no name may have' }),
+  name: Name.meta({ description: 'with invalid characters replaced' }),
   description: Description,
   guestType: GuestType,
   cpus: z.number().int(),
@@ -122,11 +127,11 @@ export const ImportPreview = z.strictObject({
   deploymentOption: z.string().nullable().meta({ description: 'the selected one' }),
   identity: z
     .strictObject({ macAddresses: Availability, biosUuid: Availability })
-    .meta({ description: 'whether the source states them, and whether a VM here has them already' }),
+    .meta({ description: 'whether the source specifies them, and whether an existing VM already has them' }),
   neededFiles: z.array(z.string()).meta({ description: 'the files of its disks and CDs' }),
   report: ImportReport,
   descriptor: Descriptor.optional().meta({
-    description: 'when it was read from an archive: send it in place of that to preview other choices',
+    description: 'present when it was read from an archive: send it instead of the archive to preview other choices',
   }),
 })
 export type ImportPreview = z.infer<typeof ImportPreview>

@@ -61,7 +61,7 @@ export async function verifyManifest(
       if (!digests.has(key)) task.log(`Verifying ${short(name)}`)
       digests.set(key, digests.get(key) ?? (await archives.digest(file, algorithm, task)))
       if (digests.get(key) === digest) continue
-      const reason = `${short(name)} is not the file that the manifest describes: it was changed or damaged.`
+      const reason = `${short(name)} does not match its checksum in the manifest: it was modified or damaged.`
       throw file.name === ovf ? doubtful(reason) : refused(`${reason} Export or copy the VM again.`)
     }
     for (const each of names) unverified.delete(each)

@@ -30,7 +30,7 @@ function machine(plan: ImportPlan, { kept, changed, actions }: ImportReport): vo
     changed.push(
       source.memoryMiB > 0
         ? `${memory} instead of ${formatSize(source.memoryMiB * 2 ** 20)}.`
-        : `${memory}: the source states no size.`,
+        : `${memory}: the source specifies no size.`,
     )
 
   if (firmware === source.firmware)
@@ -56,7 +56,7 @@ function machine(plan: ImportPlan, { kept, changed, actions }: ImportReport): vo
     changed.push('The description is shortened to 2000 characters.')
   if (plan.tags.length > 0) kept.push(`Tags: ${listed(plan.tags)}`)
   const tags = source.tags.filter(tag => !plan.tags.includes(tag))
-  if (tags.length > 0) changed.push(`These tags exceed the limits, and are left out: ${listed(tags)}.`)
+  if (tags.length > 0) changed.push(`These tags exceed the limits, and are not imported: ${listed(tags)}.`)
 }
 
 function storage({ source, disks, cds, files, guest, firmware }: ImportPlan, report: ImportReport): void {
@@ -80,7 +80,7 @@ function storage({ source, disks, cds, files, guest, firmware }: ImportPlan, rep
     )
   ) {
     actions.push(
-      'Disks get other device names, such as /dev/vda. Refer to file systems by UUID or label in /etc/fstab.',
+      'Disks get different device names, such as /dev/vda. Refer to file systems by UUID or label in /etc/fstab.',
     )
   }
   if (guest.type === 'windows' && disks.length > 1)
@@ -94,7 +94,7 @@ function storage({ source, disks, cds, files, guest, firmware }: ImportPlan, rep
     else kept.push(`The CD ${short(name)}, which is added to the images`)
   }
   const more = source.cds.slice(cds.length).map(({ name }) => name)
-  if (more.length > 0) changed.push(`A VM has two CD drives. These CDs are left out: ${listed(more)}.`)
+  if (more.length > 0) changed.push(`A VM has only two CD drives. These CDs are not imported: ${listed(more)}.`)
   if (files.missingDisks.length > 0) problems.push(missingDisks(files.missingDisks))
   const unfit = whyNotTheseBuses(
     { firmware, bootOrder: source.bootOrder },
@@ -103,7 +103,8 @@ function storage({ source, disks, cds, files, guest, firmware }: ImportPlan, rep
   if (unfit !== undefined) problems.push(unfit)
 }
 
-export const missingDisks = (names: readonly string[]): string => `Disks are missing in this archive: ${listed(names)}.`
+export const missingDisks = (names: readonly string[]): string =>
+  `Disks are missing from this archive: ${listed(names)}.`
 
 function driverAdvice({ type, hasAllDrivers }: ImportPlan['guest'], bus: ImportPlan['disks'][number]['bus']): string[] {
   const label = busLabel(bus)
@@ -129,7 +130,7 @@ function network(
   for (const [index, { source, model, networkId, mac }] of nics.entries()) {
     const name = `Network adapter ${index + 1}`
     if (networkId === undefined) {
-      changed.push(`${name} is left out: no network was chosen for "${short(source.network)}".`)
+      changed.push(`${name} is not imported: no network was chosen for "${short(source.network)}".`)
       continue
     }
     const { label } = NIC_MODELS[model]
@@ -167,7 +168,8 @@ function identity(
   report: ImportReport,
 ): void {
   if (biosUuid !== undefined) report.kept.push(`BIOS UUID ${biosUuid}`)
-  else report.changed.push(`The VM gets a new BIOS UUID${source.identity.biosUuid ? '' : ': the source states none'}.`)
+  else
+    report.changed.push(`The VM gets a new BIOS UUID${source.identity.biosUuid ? '' : ': the source specifies none'}.`)
   if (serialNumber !== undefined) report.kept.push(`Serial number ${serialNumber}`)
   else if (source.identity.serialNumber !== undefined) report.changed.push('The serial number is not kept.')
   const owner = biosUuid && owners.ofUuid(biosUuid)

@@ -148,7 +148,7 @@ it('a VM that is created but cannot be started leaves no upload', async () => {
 it('an archive that cannot be imported is refused before anything is created', async () => {
   await using t = await testVms()
   const refusals = [
-    [tar({ 'web.ovf': VMWARE_OVF }), 'missing in this archive'],
+    [tar({ 'web.ovf': VMWARE_OVF }), 'missing from this archive'],
     [tar({ 'notes.txt': 'x' }), 'no OVF'],
     [tar({ ...WEB, 'db.ovf': VMWARE_OVF }), '2 OVF files'],
     [tar(WEB).subarray(0, 100_000), 'cut off'],

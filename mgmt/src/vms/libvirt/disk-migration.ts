@@ -37,7 +37,7 @@ export function libvirtMoves(virsh: Virsh): Pick<VmDriver, 'moveDisk' | 'usedFil
         if (disk !== undefined) return disk
         throw new ApiError(
           'illegal_state',
-          'The running VM has this disk in another file. Shut it down and start it again.',
+          'The running VM uses a different file for this disk. Shut it down and start it again.',
         )
       }
       const abort = async ({ target }: OpenDisk) => {

@@ -54,7 +54,10 @@ export function runningMoves(virsh: Virsh): RunningMoves {
     const moved = [...copies].map(([diskId, file]) => {
       const [disk, target] = [disks.find(each => each.id === diskId), names.get(alias.disk(diskId))]
       if (disk !== undefined && target !== undefined) return { disk: { ...disk, ...file }, target }
-      throw new ApiError('illegal_state', 'The running VM does not have one of its disks. Shut it down to move it.')
+      throw new ApiError(
+        'illegal_state',
+        'One of its disks is not attached to the running VM. Shut it down to migrate it.',
+      )
     })
     const hasOtherMedia =
       media !== undefined &&
@@ -113,7 +116,10 @@ export function runningMoves(virsh: Virsh): RunningMoves {
       } catch (error) {
         throw asApiError(error)
       }
-      throw new ApiError('unavailable', 'An interrupted move of this VM has not ended yet. Try again in a moment.')
+      throw new ApiError(
+        'unavailable',
+        'An interrupted migration of this VM is still being cleaned up. Try again in a moment.',
+      )
     },
 
     async expectVm(spec) {

@@ -25,7 +25,7 @@ describe('power states of libvirt', () => {
     expect(problemOf(state(3, 6))).toContain('watchdog')
     expect(problemOf(state(3, 1))).toBeNull()
     expect(problemOf(state(5, 3), 'poweroff')).toContain('watchdog')
-    expect(problemOf(state(5, 3), 'reset')).toContain('ended unexpectedly')
+    expect(problemOf(state(5, 3), 'reset')).toContain('stopped unexpectedly')
   })
 })
 

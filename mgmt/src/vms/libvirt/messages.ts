@@ -43,16 +43,16 @@ export function problemOf(
   const [state, reason] = [numberOf(stats, 'state.state'), numberOf(stats, 'state.reason')]
   if (hasIoError(stats)) {
     if (pausedFor === 'storage')
-      return 'Paused by an I/O error: the storage of one of its disks does not respond. No write is lost, and it resumes automatically when the storage is back.'
-    return 'Paused for lack of space: the pool of one of its disks is full. It continues automatically when there is space again.'
+      return 'Paused by an I/O error: the storage of one of its disks is not responding. No writes are lost, and it resumes automatically when the storage is available.'
+    return 'Paused for lack of space: the pool of one of its disks is full. It resumes automatically when space is available.'
   }
   if (state === PAUSED && reason === PAUSED_WATCHDOG)
     return 'Paused by its watchdog: the guest stopped responding. Resume the VM, and reset it if it still does not respond.'
   // QEMU ends in the same way.
   if (powerOf(stats) === 'crashed' && watchdog === 'poweroff')
-    return 'Its watchdog turned it off, because the guest stopped responding, or it ended unexpectedly. See the end of its serial console, and start it again.'
+    return 'It was powered off by its watchdog because the guest stopped responding, or it stopped unexpectedly. Check its serial console output, then start it again.'
   if (powerOf(stats) === 'crashed')
-    return 'It ended unexpectedly. See the end of its serial console, and start it again.'
+    return 'It stopped unexpectedly. Check its serial console output, then start it again.'
   return null
 }
 
@@ -83,30 +83,30 @@ const EXPLAINED: [RegExp, ConstructorParameters<typeof ApiError>[0], string][] =
   [
     /KVM is not available|domaintype=kvm|could not find capabilities.*kvm|Could not access KVM/i,
     'illegal_state',
-    'This host has no hardware virtualisation for VMs. Switch it on in the firmware of the host, or off for this VM.',
+    'Hardware virtualisation is not available on this host. Enable it in the host firmware, or disable it for this VM.',
   ],
   [
     /CPU is incompatible with host CPU/i,
     'illegal_state',
-    'The host’s processor lacks a part of the chosen processor model. Choose an older model.',
+    'The host CPU lacks features of the selected CPU model. Choose an older model.',
   ],
   [
     /Multiple USB devices for|USB device .* is in use/i,
     'in_use',
-    'The USB device is in use by another VM, or there are two of its kind in the host.',
+    'The USB device is in use by another VM, or the host has two identical devices.',
   ],
   [
     /group \d+ is not viable/i,
     'in_use',
-    'The host uses another device of the same IOMMU group. Give the VM all devices of the group.',
+    'The host uses another device of the same IOMMU group. Pass all devices of the group through to the VM.',
   ],
-  [/PCI device .* is in use/i, 'in_use', 'Another VM that is on has one of its PCI devices.'],
+  [/PCI device .* is in use/i, 'in_use', 'One of its PCI devices is in use by another VM.'],
   [
     /Cannot allocate memory|cannot set up guest memory/i,
     'illegal_state',
-    'The host has not enough free memory. Stop other VMs or give this one less.',
+    'The host does not have enough free memory. Stop other VMs, or reduce the memory of this one.',
   ],
-  [/No space left on device/i, 'no_space', 'The storage of the host is full. Delete something first.'],
+  [/No space left on device/i, 'no_space', 'The storage of the host is full. Free up space first.'],
   [
     /Failed to get ["']?write["']? lock|Failed to get shared/i,
     'in_use',
@@ -120,22 +120,22 @@ const EXPLAINED: [RegExp, ConstructorParameters<typeof ApiError>[0], string][] =
   [
     /already exists with uuid/i,
     'name_taken',
-    'The hypervisor has a VM of this name that LimiQuantix did not create. Choose another name, or remove that one.',
+    'The hypervisor has an unmanaged VM with this name. Choose another name, or remove that VM.',
   ],
   [
     /does not exist|No such device|Cannot get interface MTU/i,
     'illegal_state',
-    'The network or a file that it needs is missing on the host.',
+    'A network or file that the VM needs is missing on the host.',
   ],
   [
     /unable to find any.*firmware|Unable to find .*firmware/i,
     'illegal_state',
-    'The host has no firmware of this kind. Choose the other one.',
+    'The host does not have this type of firmware. Choose the other type.',
   ],
   [
     /cannot be hotplugged|is not hotpluggable|No more available PCI slots/i,
     'illegal_state',
-    'This cannot be added while the VM runs. Shut it down first.',
+    'This cannot be added while the VM is running. Shut it down first.',
   ],
 ]
 
@@ -147,8 +147,8 @@ export function agentError(error: unknown): unknown {
   const [, refusal] = REFUSED.exec(error.reason) ?? []
   const message =
     refusal === undefined
-      ? 'The guest agent does not respond. Install and start qemu-guest-agent in the guest.'
-      : `The guest refused: ${refusal.replace(/[\p{Cc}\p{Cf}]/gu, ' ').slice(0, 300)}`
+      ? 'The guest agent is not responding. Install and start qemu-guest-agent in the guest.'
+      : `The guest reported an error: ${refusal.replace(/[\p{Cc}\p{Cf}]/gu, ' ').slice(0, 300)}`
   return new ApiError('illegal_state', message, { cause: error })
 }
 
@@ -156,11 +156,11 @@ export function agentError(error: unknown): unknown {
 export function asApiError(error: unknown): unknown {
   if (!(error instanceof VirshError)) return error
   if (error.disconnected) {
-    return new ApiError('unavailable', 'The virtualisation service of the host does not respond. Try again.', {
+    return new ApiError('unavailable', 'The virtualisation service of the host is not responding. Try again.', {
       cause: error,
     })
   }
   const [, code, message] = EXPLAINED.find(([pattern]) => pattern.test(error.reason)) ?? []
   if (code !== undefined && message !== undefined) return new ApiError(code, message, { cause: error })
-  return new ApiError('unavailable', `The hypervisor refused: ${error.reason}`, { cause: error })
+  return new ApiError('unavailable', `The hypervisor reported an error: ${error.reason}`, { cause: error })
 }

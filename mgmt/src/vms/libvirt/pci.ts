@@ -13,8 +13,8 @@ export async function refuseNeededDevices(xml: string): Promise<void> {
     if (usedBy !== null)
       throw new ApiError('illegal_state', `The host uses PCI device ${address} for ${usedBy}. Remove it from the VM.`)
     if (iommuGroup === null) {
-      const reason = 'it is not there, or VT-d or AMD-Vi is off in the firmware of the host'
-      throw new ApiError('illegal_state', `The VM cannot have the PCI device ${address}: ${reason}.`)
+      const reason = 'it does not exist, or the IOMMU (VT-d or AMD-Vi) is disabled in the host firmware'
+      throw new ApiError('illegal_state', `The PCI device ${address} cannot be passed through: ${reason}.`)
     }
   }
 }

@@ -45,7 +45,7 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
       if (next.filter(({ path }) => path !== undefined).length < paths.size)
         throw new ApiError(
           'illegal_state',
-          'The running VM has its disks in other files. Shut it down and start it again.',
+          'The running VM uses different files for its disks. Shut it down and start it again.',
         )
       const abort = () => void disks.abortMemory(virsh, id).catch(() => {})
       signal.addEventListener('abort', abort)
@@ -54,7 +54,7 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
       } catch (error) {
         signal.throwIfAborted()
         if (!NO_AGENT.test(String(error))) throw asApiError(error)
-        throw new ApiError('illegal_state', 'The guest agent does not respond. Take the snapshot without it.', {
+        throw new ApiError('illegal_state', 'The guest agent is not responding. Take the snapshot without it.', {
           cause: error,
         })
       } finally {
@@ -100,7 +100,7 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
       }
       const abort = async ({ target }: OpenDisk) => await disks.endJob(virsh, id, target, '--abort').catch(() => {})
       const failure =
-        'The files could not be merged. The pool may be full: free some space, and delete the snapshot again.'
+        'The files could not be merged. The pool may be full: free up space, then delete the snapshot again.'
       await followJob(virsh, id, { first: disk, find, isDone, abort, failure, onMoved }, task)
     },
 

@@ -93,7 +93,9 @@ test('a VM does not start with an older state when its last file is missing', as
   const lost = other.t.pool.volumePath(other.disk.volumeId).replace('.qcow2', '.lost')
   other.t.driver.simulate.snapshot(other.id, other.disk.id, lost)
   const { error } = await other.t.ended(other.t.service.power(other.id, 'start', BY))
-  expect(error?.message).toMatch('The VM used it last')
+  expect(error?.message).toMatch(
+    'It contains the most recent writes of the VM. Restore it from a backup, or remove the disk from the VM and add it again to continue from an older state',
+  )
 })
 
 test('a VM does not write to the files of a snapshot', async () => {
@@ -104,5 +106,5 @@ test('a VM does not write to the files of a snapshot', async () => {
   await s.t.storage.layers.use(s.disk.volumeId, { path: before.path, format: before.format })
   const [disk] = (await s.t.driver.get(s.id))?.hardware.disks ?? []
   s.t.driver.simulate.snapshot(s.id, disk?.id ?? '', before.path)
-  expect((await s.t.ended(s.t.service.power(s.id, 'start', BY))).error?.message).toMatch('after the snapshot "monday"')
+  expect((await s.t.ended(s.t.service.power(s.id, 'start', BY))).error?.message).toMatch('since the snapshot "monday"')
 })

@@ -14,8 +14,8 @@ export const metricsMoveRoutes =
         schema: {
           operationId: 'receiveVmMetrics',
           tags: ['vms'],
-          summary: 'Add the metrics that a VM has had on another host',
-          description: 'Hosts of a cluster send this to each other. Existing values are kept.',
+          summary: 'Import the metrics history of a VM from another host',
+          description: 'Used between the hosts of a cluster. Existing values are kept.',
           params: IdParams,
           body: MovedMetrics,
           response: { 204: z.null() },

@@ -55,7 +55,8 @@ export function createMetricsMoves(
       // It may be back already.
       if (hostOf(vmId) !== undefined) metrics.forget(vmId)
     } catch (error) {
-      if (!closing.signal.aborted) log.info({ err: error, vm: vmId }, 'the metrics of a VM that moved are still here')
+      if (!closing.signal.aborted)
+        log.info({ err: error, vm: vmId }, 'the metrics of a migrated VM could not be transferred')
     }
   }
 

@@ -105,7 +105,7 @@ test('when a VM goes off while its disk is copied, the disk stays where it was',
 })
 
 test.each([
-  ['is full', async () => ({ capacityBytes: 1000, availableBytes: 10 }), 'reserve for running VMs'],
+  ['is full', async () => ({ capacityBytes: 1000, availableBytes: 10 }), 'reserved for running VMs'],
   ['is gone', () => Promise.reject(new ApiError('unavailable', 'The server is away.')), 'The server is away.'],
 ])('the VM keeps its file when the other pool %s', async (_, end, message) => {
   let isOver = false

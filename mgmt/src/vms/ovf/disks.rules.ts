@@ -70,7 +70,7 @@ function capacityOf(disk: El, properties: ReadonlyMap<string, string>): Pick<Sou
 }
 
 function checked(sizeBytes: number): number {
-  if (!(sizeBytes >= 0 && sizeBytes <= MAX_DISK_BYTES)) throw refused('A disk of this OVF has an impossible size.')
+  if (!(sizeBytes >= 0 && sizeBytes <= MAX_DISK_BYTES)) throw refused('A disk of this OVF has an invalid size.')
   return Math.ceil(sizeBytes / 512) * 512
 }
 
@@ -134,7 +134,7 @@ export function storageOf(
   if (drives.length > LIMITS.disks.max) throw refused(`This VM has more than ${LIMITS.disks.max} disks.`)
   const found = inOrder(drives, controllerOf).flatMap(item => {
     const [disk, { isFile, isGuess }] = [diskOf(item), referenceOf(item)]
-    if (disk === undefined && !isFile && !isGuess) throw refused('A disk of this OVF is not described.')
+    if (disk === undefined && !isFile && !isGuess) throw refused('This OVF refers to a disk that it does not define.')
     if (attribute(disk, 'parentRef')?.trim()) throw refused('A disk of this OVF is a snapshot. Merge it first.')
     const reserved = Number(item.values.get('reservation')) * unitBytes(item.values.get('allocationunits'), 1) || 0
     const size = disk ? capacityOf(disk, properties) : { sizeBytes: checked(reserved), unitBytes: 1 }

@@ -64,11 +64,11 @@ export function readEnvelope(source: string): El {
   // Some exporters pad the file with zero bytes. A byte order mark counts as white space.
   const xml = withoutLiterals(source.replaceAll('\0', '')).trim()
   const envelope = parsed(xml)
-  if (envelope.name !== 'Envelope') throw refused('This is not an OVF: it does not begin with an Envelope.')
+  if (envelope.name !== 'Envelope') throw refused('This is not an OVF: its root element is not an Envelope.')
   // The parser closes open elements at the end, so it does not notice that devices are missing.
   const isEmpty = envelope.children.length === 0
   if (!isEmpty && !/<\/([\w.-]{1,64}:)?Envelope\s{0,64}>/.test(xml))
-    throw refused('This OVF was cut off. Copy it again.')
+    throw refused('This OVF is truncated. Copy it again.')
   return envelope
 }
 

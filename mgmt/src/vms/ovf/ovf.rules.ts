@@ -21,7 +21,7 @@ import { isTpm, noteOmitted } from './omitted.rules.ts'
 function systemIn(envelope: El): El {
   const [system, ...others] = descendants(envelope, 'VirtualSystem')
   if (system === undefined) throw refused('This OVF describes no VM.')
-  if (others.length > 0) throw refused(`This OVF holds ${others.length + 1} VMs. Export each one separately.`)
+  if (others.length > 0) throw refused(`This OVF contains ${others.length + 1} VMs. Export each one separately.`)
   return system
 }
 

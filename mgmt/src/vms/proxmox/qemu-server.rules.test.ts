@@ -72,6 +72,6 @@ it('uses the defaults of Proxmox, and ignores the settings of snapshots', () => 
 })
 
 it.each([
-  ['<html>', 'not the configuration'],
+  ['<html>', 'not a Proxmox VM configuration'],
   ['arch: aarch64', 'x86-64'],
 ])('refuses %s', (text, reason) => expect(() => parseQemuServer(text)).toThrow(reason))

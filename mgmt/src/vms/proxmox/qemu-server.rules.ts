@@ -21,7 +21,7 @@ import {
 const MAX_LENGTH = 128 * 1024
 
 function parse(text: string) {
-  if (text.length > MAX_LENGTH) throw refused('This is too long for the configuration of a Proxmox VM.')
+  if (text.length > MAX_LENGTH) throw refused('This file is too large to be a Proxmox VM configuration.')
   const values = new Map<string, string>()
   const comments: string[] = []
   const backedUp = new Set<string>()
@@ -35,7 +35,7 @@ function parse(text: string) {
     else if (/^[a-z][\w-]*$/.test(line.slice(0, Math.max(0, colon))))
       values.set(line.slice(0, colon), line.slice(colon + 1).trim())
   }
-  if (values.size === 0) throw refused('This is not the configuration of a Proxmox VM.')
+  if (values.size === 0) throw refused('This is not a Proxmox VM configuration.')
   const unread = new Set(values.keys())
   return {
     description: comments.join('\n'),
@@ -101,7 +101,7 @@ function disksOf(config: Config, boots: readonly string[], notes: Notes): Source
     } else if (options.get('media') === 'cdrom') {
       if (volume !== 'none') notes.omitted.push(`the CD ${short(volume)}, which backups do not contain`)
     } else if (isOff(options.get('backup')) || (config.backedUp.size > 0 && !config.backedUp.has(key))) {
-      notes.changed.push(`The disk ${key} (${short(volume)}) was excluded from the backup, and is missing in the VM.`)
+      notes.changed.push(`The disk ${key} (${short(volume)}) was excluded from the backup, and is missing from the VM.`)
     } else {
       const lost = [...options.keys()].filter(name => /^(iops|mbps|bps|serial$|wwn$|ro$)/.test(name))
       if (lost.length > 0) notes.omitted.push(`options of ${key} (${listed(lost)})`)

@@ -60,7 +60,7 @@ export function scheduleRoutes(schedules: ScheduleService): Routes {
         schema: {
           operationId: 'deleteSnapshotSchedule',
           tags,
-          summary: 'Delete the snapshot schedule; existing snapshots stay',
+          summary: 'Delete the snapshot schedule; existing snapshots are kept',
           params: IdParams,
           response: { 204: z.null() },
         },

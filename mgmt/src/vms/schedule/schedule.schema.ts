@@ -7,13 +7,13 @@ export const SnapshotSchedule = z.strictObject({
   enabled: z.boolean().default(true),
   every: z.enum(['hour', 'day', 'week']),
   time: clockFields.time,
-  weekday: Weekday.default('sunday').meta({ description: 'of a weekly schedule' }),
+  weekday: Weekday.default('sunday').meta({ description: 'day of a weekly schedule' }),
   timeZone: clockFields.timeZone,
   keep: z.number().int().min(1).max(50).meta({ description: 'scheduled snapshots to keep; older ones are deleted' }),
   quiesce: z
     .boolean()
     .default(false)
-    .meta({ description: 'have the guest agent write all data to the disks before, while the VM runs' }),
+    .meta({ description: 'quiesce the file systems through the guest agent, if the VM is running' }),
 })
 export type SnapshotSchedule = z.infer<typeof SnapshotSchedule>
 

@@ -109,7 +109,7 @@ it('a busy VM gets its snapshot afterwards', async () => {
 it('a snapshot that cannot be taken is a failed task, and not retried until the next is due', async () => {
   const { t, id, at, runs } = await withSchedule({ disks: [] })
   await using _ = t
-  expect((await at('11:00'))?.error?.message).toContain('this VM has none')
+  expect((await at('11:00'))?.error?.message).toContain('has no disks')
   await at('11:10')
   expect(runs()).toHaveLength(1)
   await t.service.schedules.set(id, hourly({ enabled: false }), (await t.service.schedules.get(id)).revision)

@@ -2,7 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { AgentCommand, VmSpec } from '../vm.driver.ts'
 
 /** The driver's error when no agent runs in the guest. */
-export const noAgent = () => new ApiError('illegal_state', 'The guest agent does not respond.')
+export const noAgent = () => new ApiError('illegal_state', 'The guest agent is not responding.')
 
 const GIB = 2 ** 30
 
@@ -59,7 +59,7 @@ export function createSimAgent() {
         const path = String(given.path)
         if (given.mode === 'wb') files.set(`${spec.id} ${path}`, Buffer.alloc(0))
         else if (!files.has(`${spec.id} ${path}`))
-          throw new ApiError('illegal_state', `The guest refused: No such file or directory: ${path}`)
+          throw new ApiError('illegal_state', `The guest reported an error: No such file or directory: ${path}`)
         open.set(next, { path, at: 0 })
         return next++
       }

@@ -16,9 +16,9 @@ export type SimStep =
   | 'migrate'
 
 const CODES: Record<string, [ErrorCode, string]> = {
-  '503': ['unavailable', 'The simulated hypervisor does not respond. Try again.'],
+  '503': ['unavailable', 'The simulated hypervisor is not responding. Try again.'],
   '409': ['illegal_state', 'The simulated hypervisor refuses this.'],
-  nospace: ['no_space', 'The simulated storage is full. Delete something first.'],
+  nospace: ['no_space', 'The simulated storage is full. Free up space first.'],
   internal: ['internal', 'The simulated hypervisor has a bug.'],
 }
 

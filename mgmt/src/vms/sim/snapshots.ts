@@ -30,9 +30,10 @@ export function simSnapshots({ wait, fail, isOn, defined, start, moveDisk, merge
     async switchDisks(id, paths, { memoryPath, quiesce = false, signal }) {
       isOn(id)
       fail(id, 'snapshot')
-      if (quiesce) throw new ApiError('illegal_state', 'The guest agent does not respond.')
+      if (quiesce) throw new ApiError('illegal_state', 'The guest agent is not responding.')
       const disks = defined(id).filter(({ path }) => paths.has(path))
-      if (disks.length < paths.size) throw new ApiError('illegal_state', 'The running VM has its disks in other files.')
+      if (disks.length < paths.size)
+        throw new ApiError('illegal_state', 'The running VM uses different files for its disks.')
       await wait()
       signal.throwIfAborted()
       if (memoryPath !== undefined) await replaceFile(memoryPath, 'memory')

@@ -99,7 +99,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
     hardware: hardwareOf(vm.spec),
     live: vm.live === null ? null : structuredClone(vm.live),
     restartRequired: vm.live !== null && pendingChanges(vm.live, hardwareOf(vm.spec)).length > 0,
-    problem: vm.power === 'crashed' ? 'It ended unexpectedly. Start it again.' : null,
+    problem: vm.power === 'crashed' ? 'It stopped unexpectedly. Start it again.' : null,
     layout: vm.spec.layout,
   })
 
@@ -182,7 +182,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
       const vm = requireRunning(id)
       fail(vm.spec.name, 'attach')
       if (!BUSES[disk.bus].hotPlug)
-        throw new ApiError('illegal_state', 'This cannot be added while the VM runs. Shut it down first.')
+        throw new ApiError('illegal_state', 'This cannot be added while the VM is running. Shut it down first.')
       if (vm.live?.disks.every(each => each.id !== disk.id)) vm.live.disks = [...vm.live.disks, disk]
       changed(id)
     },

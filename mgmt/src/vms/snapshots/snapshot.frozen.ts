@@ -13,6 +13,6 @@ export function refuseFrozen(snapshots: Pick<SnapshotRecords, 'all'>, volumeId: 
   if (holder === undefined) return
   throw new ApiError(
     'illegal_state',
-    `The data that a disk of this VM received after the snapshot "${holder.config.title}" is missing. Restore its newest file from a backup, or revert to the snapshot to continue from there.`,
+    `The data written to a disk of this VM since the snapshot "${holder.config.title}" is missing. Restore the newest file of the disk from a backup, or revert to the snapshot.`,
   )
 }

@@ -48,14 +48,14 @@ async function settingsOf({ vms, storage }: SnapshotContext, { config: { vm } }:
 /** Refuses a snapshot that refers to something that is missing or used by another VM, before anything is changed. */
 export async function checkRevert(context: SnapshotContext, vm: StoredVm, snapshot: StoredSnapshot): Promise<void> {
   const { vms, storage } = context
-  if (snapshot.phase !== 'ready') throw new ApiError('illegal_state', 'This snapshot is not complete. Choose another.')
+  if (snapshot.phase !== 'ready') throw new ApiError('illegal_state', 'This snapshot is incomplete. Choose another.')
   const { memory, vmName = vm.name } = snapshot.config
   // libvirt would refuse to load it, which would be too late.
   const duplicate = [...vms.observer.all()].find(({ id, name }) => id !== vm.id && name === vmName)
   if (memory && duplicate !== undefined)
     throw new ApiError(
       'illegal_state',
-      `The memory in this snapshot can only be loaded under the name "${vmName}", which another VM on this host has now. Rename that one, and restart it if it runs.`,
+      `The memory in this snapshot can only be loaded under the name "${vmName}", which another VM on this host now has. Rename that VM, and restart it if it is running.`,
     )
   for (const { volumeId } of snapshot.config.disks) {
     const { name } = await storage.volumeForVm(volumeId)
@@ -63,7 +63,10 @@ export async function checkRevert(context: SnapshotContext, vm: StoredVm, snapsh
       each => each.id !== vm.id && each.config.disks.some(disk => disk.volumeId === volumeId),
     )
     if (other !== undefined)
-      throw new ApiError('in_use', `"${name}" is a disk of ${other.name} now. Remove it there before you revert.`)
+      throw new ApiError(
+        'in_use',
+        `"${name}" is now attached to ${other.name}. Detach it from that VM before you revert.`,
+      )
   }
   // Throws when an image or a network is missing.
   await vms.tools.specOf({ ...vm, config: configAfter(vm.config, await settingsOf(context, snapshot)) })
@@ -148,7 +151,7 @@ async function finishRevert(context: SnapshotContext, snapshot: StoredSnapshot, 
     // A full pool fails here, before anything is lost.
     for (const { volumeId, file, next } of revert.moves) await storage.layers.add(volumeId, file, next)
     if (isOn(await vms.driver.get(vmId))) {
-      task.log('Switching the VM off')
+      task.log('Powering off the VM')
       // Wherever the service ends from here on, the next one starts the VM again.
       await startNote.write()
       await vms.driver.act(vmId, 'stop')
@@ -165,7 +168,7 @@ async function finishRevert(context: SnapshotContext, snapshot: StoredSnapshot, 
     if (!memory) await vms.driver.restoreFirmware(vmId, context.firmwareFiles(snapshot))
     for (const { volumeId } of revert.moves) {
       await removeUnused(context, volumeId).catch(error =>
-        vms.core.log.warn({ err: error, volume: volumeId }, 'files from before a revert are still there'),
+        vms.core.log.warn({ err: error, volume: volumeId }, 'files from before a revert could not be deleted'),
       )
     }
     if (revert.start && !memory) await startNote.write()
@@ -175,7 +178,7 @@ async function finishRevert(context: SnapshotContext, snapshot: StoredSnapshot, 
     vms.moving.delete(vmId)
   }
   if (!revert.start) return
-  task.log(memory ? 'Loading the memory' : 'Starting the VM')
+  task.log(memory ? 'Restoring the memory' : 'Starting the VM')
   if (memory) await vms.driver.restore(vmId, context.memoryPath(snapshot)).finally(startNote.remove)
   else await startVm(vms, vmId).finally(startNote.remove)
 }

@@ -110,7 +110,7 @@ export function createSnapshotService(
       if (ids.size > 0)
         throw new ApiError(
           'in_use',
-          `Linked clones are built on this snapshot: ${names.map(vm => vm.name).join(', ')}. Delete them first.`,
+          `Linked clones depend on this snapshot: ${names.map(vm => vm.name).join(', ')}. Delete them first.`,
         )
     }
   }
@@ -123,17 +123,17 @@ export function createSnapshotService(
   const checkTake = (vm: StoredVm, { memory = false } = {}) => {
     vms.assertCan('snapshot', vm)
     if (vm.config.disks.length === 0)
-      throw new ApiError('illegal_state', 'A snapshot is of disks, and this VM has none. Add a disk first.')
+      throw new ApiError('illegal_state', 'This VM has no disks to snapshot. Add a disk first.')
     if (vm.config.disks.some(disk => disk.removal !== undefined))
       throw new ApiError('illegal_state', 'A disk is being removed. Wait until the guest has released it.')
     const reason = memory ? whyNoMemoryOf(vm) : undefined
     if (reason !== undefined)
       throw new ApiError(
         'illegal_state',
-        `Take it without memory: that of ${vm.name} cannot be saved, because ${reason}.`,
+        `The memory of ${vm.name} cannot be saved, because ${reason}. Take the snapshot without memory.`,
       )
     if (snapshots.ofVm(vm.id).length >= LIMITS.snapshots.max)
-      throw new ApiError('illegal_state', `A VM has at most ${LIMITS.snapshots.max} snapshots. Delete some first.`)
+      throw new ApiError('illegal_state', `A VM can have at most ${LIMITS.snapshots.max} snapshots. Delete some first.`)
   }
 
   const forget = async (vmId: string) => {
@@ -272,7 +272,7 @@ export function createSnapshotService(
 
     stateOf(vmId, id) {
       const { phase, config } = find(vmId, id)
-      if (phase !== 'ready') throw new ApiError('illegal_state', 'This snapshot is not complete. Choose another.')
+      if (phase !== 'ready') throw new ApiError('illegal_state', 'This snapshot is incomplete. Choose another.')
       return config
     },
     async templateSnapshot({ id }) {
@@ -301,7 +301,7 @@ export function createSnapshotService(
         if ((await storage.layers.room(volumeId)).spareBytes === 0)
           throw new ApiError(
             'no_space',
-            'The pool is nearly full, and a snapshot would fill it further. Delete something that is not needed.',
+            'The pool is nearly full, and a snapshot would fill it further. Free up space first.',
           )
       }
       const isRunning = vms.view(vm).state.power === 'running'

@@ -23,7 +23,7 @@ export async function requireSpaceForMerge({ storage }: SnapshotContext, snapsho
     if (needed <= availableBytes) continue
     throw new ApiError(
       'no_space',
-      `Merging the snapshot may take ${formatSize(needed)} for a while, and the pool has ${formatSize(availableBytes)} left. Delete something else first.`,
+      `Merging the snapshot may temporarily need ${formatSize(needed)}, but the pool has only ${formatSize(availableBytes)} free. Free up space first.`,
     )
   }
 }

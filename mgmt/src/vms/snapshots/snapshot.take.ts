@@ -105,7 +105,7 @@ async function hasEnded({ driver, core }: SnapshotContext['vms'], vmId: string):
     await driver.endSnapshot(vmId)
     return true
   } catch (error) {
-    core.log.warn({ err: error, vm: vmId }, 'a snapshot that was interrupted may still be taken')
+    core.log.warn({ err: error, vm: vmId }, 'an interrupted snapshot may still be in progress')
     return false
   }
 }

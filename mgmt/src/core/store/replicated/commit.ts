@@ -18,9 +18,9 @@ const RETRY_MS = 100
 const errorFor = (error: EtcdError): Error => {
   if (/lease not found/.test(error.message)) return new Error('there is no lease of this id', { cause: error })
   if (/too large/.test(error.message))
-    return new ApiError('too_large', 'The change is too large for the cluster.', { cause: error })
+    return new ApiError('too_large', 'The change is too large for the cluster database.', { cause: error })
   if (/space exceeded/.test(error.message))
-    return new ApiError('unavailable', 'The database of the cluster is full. Try again in a few minutes.', {
+    return new ApiError('unavailable', 'The cluster database is full. Try again in a few minutes.', {
       cause: error,
     })
   return error
@@ -78,7 +78,7 @@ export function committer(connection: Connection, hostId: string, isOurs: (clust
         isUndecided ||= error.outcome === 'undecided'
         if (connection.closed.aborted || performance.now() > end) {
           if (isUndecided) throw new OutcomeUnknownError(error)
-          throw new ApiError('unavailable', 'No voter of the cluster responds. Nothing was changed.', { cause: error })
+          throw new ApiError('unavailable', 'No voting host is responding. Nothing was changed.', { cause: error })
         }
         await delay(RETRY_MS)
         await connection.check()

@@ -12,10 +12,10 @@ const ELECTION_MS = 4_000
 /** How often the file of this host's own member is checked. */
 const UPKEEP_EVERY_MS = 60_000
 
-const NO_VOTER = 'No voter of the cluster responds. Changes are possible again when the majority is back.'
+const NO_VOTER = 'No voting host is responding. The cluster is read-only until quorum is restored.'
 const NO_MAJORITY =
-  'The majority of the cluster’s voters does not respond. Changes are possible again when they are back.'
-const NO_SPACE = 'The database of the cluster is full. It is cleaned up automatically; try again in a few minutes.'
+  'The cluster has no quorum: a majority of its voting hosts is not responding. It is read-only until quorum is restored.'
+const NO_SPACE = 'The cluster database is full. It is cleaned up automatically; try again in a few minutes.'
 
 interface Finding {
   /** Whether the endpoint can be used at all. */

@@ -56,8 +56,8 @@ export function feed(options: {
     const request = { key: toBase64(ORIGIN), serializable: true }
     const { header, kvs } = await connection.call('kv/range', request, RangeResponse)
     const [found] = kvs
-    if (found === undefined) throw new Error('the cluster has not been filled yet')
-    if (!isOurs(header.cluster_id)) throw new Error('others have continued without this host')
+    if (found === undefined) throw new Error('the cluster database has not been initialised yet')
+    if (!isOurs(header.cluster_id)) throw new Error('other hosts have recovered the cluster without this host')
     const from = { cluster: header.cluster_id, offset: Number(found.value) }
     const own = copy.origin()
     if (own?.cluster !== from.cluster || own.offset !== from.offset) await copyAll(from)
@@ -95,7 +95,7 @@ export function feed(options: {
         failure = ''
       } catch (error) {
         if (connection.closed.aborted) return
-        if (String(error) !== failure) log.warn({ err: error }, 'the cluster cannot be followed; trying again')
+        if (String(error) !== failure) log.warn({ err: error }, 'cannot watch the cluster database; retrying')
         failure = String(error)
         await delay(RETRY_MS, undefined, { signal: connection.closed }).catch(() => {})
       }

@@ -45,7 +45,7 @@ export function openReplicatedStore(options: ReplicatedStoreOptions): Replicated
     const writable = connection.writable() === true || (await connection.check())
     if (writable !== true) throw new ApiError('unavailable', writable)
     await reached(() => origin() !== undefined, AbortSignal.timeout(CATCH_UP_MS)).catch(cause => {
-      throw new ApiError('unavailable', 'This host is still reading the settings of the cluster.', { cause })
+      throw new ApiError('unavailable', 'This host is still loading the cluster configuration.', { cause })
     })
     return origin()?.offset ?? 0
   }

@@ -29,7 +29,7 @@ export function voterChanges(client: EtcdClient, endpoint: Endpoint, peers: read
       const known = (await members()).find(member => member.hostId === hostId)
       if (verb === 'add' && known === undefined) {
         const peer = peers.find(each => each.hostId === hostId)
-        if (peer === undefined) throw new Error(`${hostId} is no host of the cluster`)
+        if (peer === undefined) throw new Error(`${hostId} is not a host of the cluster`)
         await addLearner(client, endpoint, peer.peerUrl)
       }
       if (verb === 'promote' && known?.isLearner) await promoteMember(client, endpoint, known.id)

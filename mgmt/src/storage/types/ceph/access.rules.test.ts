@@ -31,12 +31,12 @@ it.each(['client.vms', ' vms ', '[client.vms]'])('reads the user %j', user => {
 })
 
 it.each([
-  [{ monitors: ['192.0.2.500'] }, '"192.0.2.500" is not the address of a monitor'],
-  [{ monitors: ['https://ceph.example:8443/'] }, 'is not the address'],
-  [{ monitors: ['192.0.2.5\nfsid = x'] }, 'is not the address'],
-  [{ monitors: ['192.0.2.5\nfsid=x'] }, 'is not the address'],
-  [{ monitors: ['192.0.2.0/24'] }, 'is not the address'],
-  [{ monitors: ['192.0.2.5:99999'] }, 'is not the address'],
+  [{ monitors: ['192.0.2.500'] }, '"192.0.2.500" is not a monitor address of a monitor'],
+  [{ monitors: ['https://ceph.example:8443/'] }, 'is not a monitor address'],
+  [{ monitors: ['192.0.2.5\nfsid = x'] }, 'is not a monitor address'],
+  [{ monitors: ['192.0.2.5\nfsid=x'] }, 'is not a monitor address'],
+  [{ monitors: ['192.0.2.0/24'] }, 'is not a monitor address'],
+  [{ monitors: ['192.0.2.5:99999'] }, 'is not a monitor address'],
   [{ monitors: ['mon_host ='] }, 'enter the address of a monitor'],
   [{ monitors: [] }, 'enter the address of a monitor'],
   [{ user: 'a b' }, 'enter the name of the user'],
@@ -56,7 +56,7 @@ it('reads stored monitors as they are', () => {
 it.each([
   [22, 'server name not found: nas (Name or service not known)', 'Ceph reports "server name not found'],
   [122, 'rbd: create error: (122) Disk quota exceeded', 'raise its quota'],
-  [1, '[errno 1] RADOS permission error (error connecting to the cluster)', 'Ceph refuses the user'],
+  [1, '[errno 1] RADOS permission error (error connecting to the cluster)', 'Ceph denied access'],
 ])('explains error %d of the first check', (exitCode, stderr, said) => {
   const error = explainAccess(new ExecError({ command: 'rbd', reason: 'failed', exitCode, stderr }))
   expect(error).toMatchObject({ code: 'unavailable', message: expect.stringContaining(said) })

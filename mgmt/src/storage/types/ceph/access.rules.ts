@@ -42,12 +42,12 @@ export function parseMonitors(text: string): string[] | Problem {
     const monitor = parseEntry(entry)
     if (monitor === undefined || monitor.length > 255)
       return {
-        problem: `"${entry.slice(0, 60)}" is not the address of a monitor, such as 192.0.2.5 or mon1.example:3300`,
+        problem: `"${entry.slice(0, 60)}" is not a monitor address, such as 192.0.2.5 or mon1.example:3300`,
       }
     monitors.add(monitor)
   }
   if (monitors.size === 0) return { problem: 'enter the address of a monitor' }
-  return monitors.size > MOST_MONITORS ? { problem: `enter ${MOST_MONITORS} monitors at most` } : [...monitors]
+  return monitors.size > MOST_MONITORS ? { problem: `enter at most ${MOST_MONITORS} monitors` } : [...monitors]
 }
 
 /** Characters that Ceph accepts in the name of a pool or a user, without those that have a meaning in a path. */
@@ -71,7 +71,7 @@ export const parseUser = (text: string): string | Problem =>
     'user',
   )
 
-export const NO_NAMESPACES = 'RADOS namespaces are not supported: enter a pool that these hosts use alone'
+export const NO_NAMESPACES = 'RADOS namespaces are not supported: enter a pool that is dedicated to these hosts'
 export const NO_DATA_POOL = 'separate data pools and erasure coding are not supported: enter one replicated pool'
 
 export const parsePool = (text: string): string | Problem =>

@@ -34,7 +34,7 @@ it('a pool belongs to the installation that used it first, until that releases i
   await claimsOf(bravo, [alpha, bravo]).requireOwn(at, pool)
   expect(ceph.tags).toHaveLength(2)
   const other = { id: newId(), name: 'mine' }
-  await expect(claimsOf(otherHost).refuseTaken(at)).rejects.toThrow('belongs to another installation of LimiQuantix')
+  await expect(claimsOf(otherHost).refuseTaken(at)).rejects.toThrow('belongs to another LimiQuantix installation')
   await expect(claimsOf(otherHost).claim(at, other)).rejects.toMatchObject({ code: 'in_use' })
   expect(ceph.tags).toHaveLength(2)
   await claimsOf(bravo, [alpha, bravo]).release(at, pool)
@@ -59,7 +59,7 @@ it('a pool is recognised at another address', async () => {
   await expect(claimsOf(alpha).requireSame(at, pool)).rejects.toMatchObject({ code: 'illegal_state' })
   await claimsOf(alpha).claim(at, pool)
   await claimsOf(alpha).requireSame(at, pool)
-  await expect(claimsOf(alpha).requireSame(at, { id: newId(), name: 'b' })).rejects.toThrow('than that of "b"')
+  await expect(claimsOf(alpha).requireSame(at, { id: newId(), name: 'b' })).rejects.toThrow('not the one that "b" uses')
 })
 
 it('a host that has left the cluster continues to use its pools, and volumes there may be its own', async () => {

@@ -25,8 +25,8 @@ export interface CephClaims {
 const taken = (pool: string, who: string, release: string) =>
   new ApiError(
     'in_use',
-    `The Ceph pool "${pool}" belongs to another installation of LimiQuantix${who}. Create another pool in Ceph, and use that. ` +
-      `If that installation is gone, run "rados --pool ${pool} ${release}" on a host of the Ceph cluster, then try again.`,
+    `The Ceph pool "${pool}" belongs to another LimiQuantix installation${who}. Create another pool in Ceph, and use that. ` +
+      `If that installation no longer exists, run "rados --pool ${pool} ${release}" on a host of the Ceph cluster, then try again.`,
   )
 
 export interface Installation {
@@ -86,7 +86,10 @@ export function cephClaims({ hostId, hostIds, isKnownVolume }: Installation): Ce
 
     async requireSame(at, { id, name }) {
       if ((await rados.readTags(at, OWNER))?.some(tag => tag.includes(`/${id}/`))) return
-      throw new ApiError('illegal_state', `The Ceph pool "${at.pool}" there is another one than that of "${name}".`)
+      throw new ApiError(
+        'illegal_state',
+        `The Ceph pool "${at.pool}" at that address is not the one that "${name}" uses.`,
+      )
     },
 
     async release(at, pool) {

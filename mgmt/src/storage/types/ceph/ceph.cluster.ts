@@ -63,7 +63,7 @@ export async function untilClean(disks: number, { signal, progress }: Omit<PoolT
     return osdmap.num_up_osds >= disks && pgmap.num_pgs > 0 && ready === pgmap.num_pgs
   }
   if (await poll(isClean, READY_MS, signal)) return
-  throw new ApiError('unavailable', 'Ceph did not get ready in time. The journal of the host has the reason.')
+  throw new ApiError('unavailable', 'Ceph did not become ready in time. Check the host log.')
 }
 
 /** A pool for volumes. The first volume does everything else that `rbd pool init` would do. */
@@ -107,7 +107,7 @@ export async function createCluster(
   log('Creating the pool')
   await ceph.commands(administration, newPool(access.pool, others?.rule), { signal })
   progress(3, STEPS)
-  log('Waiting until all disks respond')
+  log('Waiting for all disks to come online')
   await untilClean(disks.length + (others?.disks ?? 0), { signal, progress: () => {} })
   progress(STEPS, STEPS)
 }

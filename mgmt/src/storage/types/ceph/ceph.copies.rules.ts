@@ -12,7 +12,7 @@ export function whyIncomplete(name: string, { disks, completePercent, problems }
   const serious = problems.find(({ code }) => SERIOUS.has(code))
   if (serious !== undefined) return `The pool "${name}" has a problem: ${serious.problem}`
   const isComplete = completePercent === 100 && disks.every(({ status }) => status === 'working')
-  return isComplete ? undefined : `Some data in the pool "${name}" does not have all of its copies yet.`
+  return isComplete ? undefined : `The pool "${name}" is degraded: some data does not have all of its copies yet.`
 }
 
 /** Throws unless the number of copies can be changed to `wanted` now. */
@@ -26,7 +26,7 @@ export function refuseCopies(name: string, cluster: CephCluster, wanted: number)
   if (disks.length < wanted)
     throw new ApiError(
       'illegal_state',
-      `${wanted} copies need ${wanted} disks, and "${name}" has ${disks.length}. Add disks first.`,
+      `${wanted} copies require ${wanted} disks, but "${name}" has ${disks.length}. Add disks first.`,
     )
   const incomplete = whyIncomplete(name, cluster)
   if (incomplete !== undefined) throw new ApiError('illegal_state', `${incomplete} Try again when it is healthy.`)
@@ -37,5 +37,5 @@ export function outageWarning(name: string, { disks }: CephCluster): string | un
   const hosts = new Set(disks.map(({ hostId }) => hostId)).size
   if (disks.length === 0 || hosts > 2) return undefined
   const where = hosts === 1 ? 'one host' : 'two hosts'
-  return `VMs with disks in the pool "${name}" may wait while a host restarts, because it is on ${where} only.`
+  return `VMs with disks in the pool "${name}" may stall while a host reboots, because the pool is on only ${where}.`
 }

@@ -47,7 +47,7 @@ export async function untilUsed(pool: PoolRef, { signal }: Pick<PoolTask, 'signa
     return own.every(id => up.includes(id))
   }
   if (await poll(areUp, STARTS_MS, signal)) return
-  throw new ApiError('unavailable', 'A disk was added, but does not respond yet. See the health of the pool.')
+  throw new ApiError('unavailable', 'A disk was added, but is not online yet. Check the health of the pool.')
 }
 
 /** One that Ceph can format. */

@@ -4,48 +4,63 @@ import type { CephProblem } from './cluster.schema.ts'
 
 type Words = readonly [problem: string, advice: string]
 
-const COPIES = 'Nothing has to be done: Ceph makes new copies on other disks after ten minutes.'
+const COPIES = 'No action is needed: after ten minutes, Ceph rebuilds the copies on other disks.'
 
 /** By the names of Ceph's health checks. */
 const WORDS: Readonly<Record<string, Words>> = {
-  OSD_DOWN: ['A disk does not respond.', 'Check the disk and its host. If it has failed, remove it from the pool.'],
+  OSD_DOWN: ['A disk is not responding.', 'Check the disk and its host. If it has failed, remove it from the pool.'],
   OSD_HOST_DOWN: [
-    'A host with disks of the pool does not respond.',
-    'Check the host and its network. If it is lost for good, remove it from the pool under "Hosts" below.',
+    'A host with disks in the pool is not responding.',
+    'Check the host and its network. If it is permanently lost, remove it from the pool under "Hosts" below.',
   ],
   OSD_FLAGS: [
-    'The disks of a host are expected back soon.',
-    'Nothing has to be done: their copies are replaced when the host has not returned after its restart.',
+    'The disks of a host are temporarily offline.',
+    'No action is needed: if the host does not return after its reboot, Ceph rebuilds the copies on other disks.',
   ],
-  PG_DEGRADED: ['Some data has fewer copies than it should have.', COPIES],
+  PG_DEGRADED: ['Some data has fewer copies than configured.', COPIES],
   PG_AVAILABILITY: [
-    'Some data cannot be reached: VMs that need it wait.',
-    'Connect the missing disks again, or start their hosts. If they are lost, remove them and add others.',
+    'Some data is unavailable: VMs that access it stall.',
+    'Reconnect the missing disks, or start their hosts. If they are lost, remove them and add new ones.',
   ],
-  PG_DAMAGED: ['Copies of some data differ.', 'A disk may be failing: see the health of the disks of each host.'],
-  OSD_SCRUB_ERRORS: ['A disk returned wrong data.', 'See the health of the disks of each host, and replace that disk.'],
-  OBJECT_UNFOUND: ['The newest copy of some data is missing.', 'Connect the missing disks again before you do more.'],
-  OSD_NEARFULL: ['A disk is nearly full.', 'Delete what is not needed, or add disks.'],
-  OSD_BACKFILLFULL: ['A disk is too full for further copies.', 'Delete what is not needed, or add disks.'],
-  OSD_FULL: ['A disk is full: VMs that write wait.', 'Add disks, or delete volumes.'],
-  POOL_NEARFULL: ['The pool is nearly full.', 'Delete what is not needed, or add disks.'],
-  POOL_FULL: ['The pool is full: VMs that write wait.', 'Add disks, or delete volumes.'],
-  PG_BACKFILL_FULL: ['There is no room for all copies.', 'Add disks, or delete volumes.'],
-  MON_DOWN: ['A monitor of the cluster does not respond.', 'Check its host. Without most of them, all VMs wait.'],
-  MON_CLOCK_SKEW: ['The clocks of the hosts differ.', 'Give all hosts the same NTP servers.'],
-  MON_DISK_LOW: ['A host has little space left for its own data.', 'Delete old logs and support bundles there.'],
-  MON_DISK_CRIT: ['A host has no space left for its own data.', 'Delete old logs and support bundles there.'],
-  MGR_DOWN: ['No manager responds.', 'VMs are not affected. Restart a host of the pool if this lasts.'],
-  SLOW_OPS: ['Some writes take very long.', 'A disk may be failing, or the network is overloaded.'],
+  PG_DAMAGED: [
+    'The copies of some data are inconsistent.',
+    'A disk may be failing: check the disk health of each host.',
+  ],
+  OSD_SCRUB_ERRORS: [
+    'A disk returned corrupt data.',
+    'Check the disk health of each host, and replace the faulty disk.',
+  ],
+  OBJECT_UNFOUND: [
+    'The newest copy of some data is missing.',
+    'Reconnect the missing disks before you make other changes.',
+  ],
+  OSD_NEARFULL: ['A disk is nearly full.', 'Free up space, or add disks.'],
+  OSD_BACKFILLFULL: ['A disk is too full for rebalancing or recovery.', 'Free up space, or add disks.'],
+  OSD_FULL: ['A disk is full: writes are blocked.', 'Add disks, or delete volumes.'],
+  POOL_NEARFULL: ['The pool is nearly full.', 'Free up space, or add disks.'],
+  POOL_FULL: ['The pool is full: writes are blocked.', 'Add disks, or delete volumes.'],
+  PG_BACKFILL_FULL: ['There is not enough space for all copies.', 'Add disks, or delete volumes.'],
+  MON_DOWN: [
+    'A Ceph monitor is not responding.',
+    'Check its host. If the monitors lose quorum, all VMs in the pool stall.',
+  ],
+  MON_CLOCK_SKEW: ['The host clocks are out of sync.', 'Configure the same NTP servers on all hosts.'],
+  MON_DISK_LOW: ['A host is low on system disk space.', 'Delete old logs and support bundles on that host.'],
+  MON_DISK_CRIT: ['A host has run out of system disk space.', 'Delete old logs and support bundles on that host.'],
+  MGR_DOWN: [
+    'No Ceph manager is responding.',
+    'VMs are not affected. If this persists, reboot one of the hosts of the pool.',
+  ],
+  SLOW_OPS: ['Some writes are very slow.', 'A disk may be failing, or the network is overloaded.'],
   TOO_FEW_OSDS: ['There are fewer disks than copies.', 'Add disks.'],
 }
 
 /** Ceph does not check this itself. */
 export const UNSPREAD: CephProblem = {
   code: 'COPIES_ON_ONE_HOST',
-  problem: 'Some data can have all of its copies on one host.',
+  problem: 'All copies of some data may be on the same host.',
   advice:
-    'This is corrected automatically when the pool is healthy, and each host has space for its copies. If it stays, add disks to the smaller host.',
+    'This is corrected automatically once the pool is healthy and each host has space for its copies. If it persists, add disks to the smaller host.',
   severity: 'warning',
 }
 
@@ -68,7 +83,10 @@ export interface Check {
 export function problemsIn(checks: Readonly<Record<string, Check>>): CephProblem[] {
   const all = Object.entries(checks).flatMap(([code, { summary }]): CephProblem[] => {
     if (SILENT.has(code)) return []
-    const [problem, advice] = WORDS[code] ?? [`Ceph reports: ${summary.message}.`, `Ceph's manual explains ${code}.`]
+    const [problem, advice] = WORDS[code] ?? [
+      `Ceph reports: ${summary.message}.`,
+      `See ${code} in the Ceph documentation.`,
+    ]
     return [{ code, problem, advice, severity: CRITICAL.has(code) ? 'critical' : 'warning' }]
   })
   return all.sort((a, b) => a.severity.localeCompare(b.severity))

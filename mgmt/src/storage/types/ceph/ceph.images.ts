@@ -19,25 +19,29 @@ const inUse = (cause?: unknown) =>
   new ApiError('illegal_state', 'A running VM uses this volume. Shut the VM down first.', { cause })
 
 const silent = (cause: unknown) =>
-  new ApiError('unavailable', 'Ceph does not respond. See the health of the pool, and the network.', { cause })
+  new ApiError('unavailable', 'Ceph is not responding. Check the health of the pool, and the network.', { cause })
 
 /** The meaning of an error for a user who wants to use a pool. */
 export function explainAccess(error: unknown): unknown {
   if (rbd.isDenied(error))
-    return new ApiError('unavailable', 'Ceph refuses the user: its key is wrong, or it may not use this pool.', {
-      cause: error,
-    })
+    return new ApiError(
+      'unavailable',
+      'Ceph denied access: the key is wrong, or the user has no permission for this pool.',
+      {
+        cause: error,
+      },
+    )
   if (rbd.isMissing(error))
     return new ApiError(
       'unavailable',
-      'Ceph has no pool of this name. Check the name, or create the pool there first.',
+      'Ceph has no pool with this name. Check the name, or create the pool in Ceph first.',
       { cause: error },
     )
   if (rbd.isSilent(error)) return silent(error)
   const reason = rbd.reasonOf(error)
   if (reason === undefined) return error
   const advice = rbd.hasNoSpace(error)
-    ? 'Free space in the pool, or raise its quota.'
+    ? 'Free up space in the pool, or raise its quota.'
     : 'Check the monitors and the pool.'
   return new ApiError('unavailable', `Ceph reports "${reason}". ${advice}`, { cause: error })
 }
@@ -115,7 +119,7 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>): Volumes 
     const read = given ?? (await reader())
     const seen = await runInspection(inspectFile(sizeBytes), (from, length) => read(path, from, length))
     if ('format' in seen && seen.format === 'qcow2') return seen.virtualSizeBytes
-    throw new ApiError('verification_failed', `${path} is damaged: it does not begin like a qcow2 disk.`)
+    throw new ApiError('verification_failed', `${path} is damaged: it has no qcow2 header.`)
   }
   const connect = async (file: DiskFile) => {
     for (let next: DiskFile | undefined = file; next !== undefined; ) {

@@ -103,15 +103,15 @@ it('nothing is removed while a copy exists only there, unless the loss is accept
 
 it('a host whose disks respond stays', async () => {
   cluster.isUp = true
-  await expect(remove(true)).rejects.toThrow('The disks or the monitor of charlie still respond')
+  await expect(remove(true)).rejects.toThrow('The disks or the monitor of charlie are still online')
   Object.assign(cluster, { isUp: false, quorum: ['a', 'c'] })
-  await expect(remove(true)).rejects.toThrow('still respond')
+  await expect(remove(true)).rejects.toThrow('still online')
   expect(cluster.commands).toEqual([])
 })
 
 it('the monitor of this host continues alone when the hosts of the others are lost too', async () => {
   Object.assign(cluster, { isSilent: true, responds: 'b' })
-  await expect(remove()).rejects.toThrow('a host of one does')
+  await expect(remove()).rejects.toThrow('missing monitors is online')
   expect(cluster.commands).toEqual([])
   cluster.responds = ''
   await remove()

@@ -41,7 +41,7 @@ export async function requireLost(
   if (confirmName.trim().toLowerCase() !== label.toLowerCase())
     throw new ApiError('invalid_request', `Type the name of the host, ${label}, to confirm.`)
   if (id !== undefined && (await responds(id)))
-    throw new ApiError('illegal_state', `${label} responds. Remove all of its disks normally, so that no copy is lost.`)
+    throw new ApiError('illegal_state', `${label} is online. Remove its disks normally, so that no copy is lost.`)
   return label
 }
 
@@ -64,7 +64,10 @@ async function lostGroups(at: ceph.Administration, signal: AbortSignal): Promise
       if (lost.length === 0 || isOver || Date.now() - seen.since > SETTLED_MS) return lost
     }
     if (isOver)
-      throw new ApiError('unavailable', 'No manager of the pool responds. Check the hosts that have its disks.')
+      throw new ApiError(
+        'unavailable',
+        'No Ceph manager of the pool is responding. Check the hosts that have its disks.',
+      )
     await delay(POLL_MS, undefined, { signal })
   }
 }
@@ -78,14 +81,14 @@ export async function continueAlone(hostId: string, { hostIds, responds }: Membe
   if (!(await daemons.daemonsHere()).includes(`mon.${name}`))
     throw new ApiError(
       'unavailable',
-      'Most monitors of the pool do not respond. Start one more of their hosts, or do this on the page of a host that has one.',
+      'The monitors of the pool have no quorum. Start another host that runs a monitor, or do this on the page of such a host.',
     )
   await daemons.keepOnlyMonitor(name, async others => {
     for (const id of hostIds().filter(each => others.includes(nameOfHost(each))))
       if (await responds(id))
         throw new ApiError(
           'unavailable',
-          'Most monitors of the pool do not respond, but a host of one does. Restart it.',
+          'The monitors of the pool have no quorum, but a host that runs one of the missing monitors is online. Reboot it.',
         )
   })
 }
@@ -103,7 +106,7 @@ export async function removeLostHost(
   const look = () => Promise.all([ceph.osdsByMonitors(at), ceph.statusAndMonitors(at)])
   const [osds, { monitors, quorum_names: responding }] = await look().catch(async error => {
     if (!ceph.isSilent(error)) throw error
-    log('Most monitors are lost: continuing with the one of this host')
+    log('Monitor quorum is lost: continuing with the monitor of this host')
     await lost.continueAlone()
     return await look()
   })
@@ -113,7 +116,7 @@ export async function removeLostHost(
   if (own.some(({ isUp }) => isUp) || responding.includes(name))
     throw new ApiError(
       'illegal_state',
-      `The disks or the monitor of ${label} still respond. If it is to leave the pool for good, shut it down first.`,
+      `The disks or the monitor of ${label} are still online. To remove the host from the pool permanently, shut it down first.`,
     )
 
   // When it was the active one, the others would wait for it.
@@ -123,7 +126,7 @@ export async function removeLostHost(
   if (groups.length > 0 && !acceptLoss)
     throw new ApiError(
       'illegal_state',
-      `Some data is only on disks that do not respond. Start ${label} again, or accept the loss of that data.`,
+      `Some data exists only on offline disks. Start ${label} again, or accept the loss of that data.`,
     )
   signal.throwIfAborted()
 
@@ -152,7 +155,7 @@ export async function removeLostHost(
 async function createEmpty(at: ceph.Administration, { signal, log }: Pick<PoolTask, 'signal' | 'log'>): Promise<void> {
   const groups = await lostGroups(at, signal)
   if (groups.length === 0) return
-  log('Replacing the lost data by zeros')
+  log('Replacing the lost data with zeros')
   const create = groups.map(pgid => ({ prefix: 'osd force-create-pg', pgid, yes_i_really_mean_it: true }))
   await ceph.commands(at, create, { signal })
 }

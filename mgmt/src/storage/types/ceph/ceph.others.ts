@@ -17,10 +17,10 @@ export function requireBlankDisk(disks: readonly HostDisk[], id: string, host: s
   if (disk === undefined)
     throw new ApiError('not_found', `There is no disk "${id}" on ${host}. Check that it is connected.`)
   if (disk.usedBy !== null)
-    throw new ApiError('in_use', `${disk.path} of ${host} cannot be used: ${disk.usedBy.problem}`)
+    throw new ApiError('in_use', `${disk.path} on ${host} cannot be used: ${disk.usedBy.problem}`)
   if (disk.contents === null) return
-  const advice = `Erase it first, on the page of the host under "Disks".`
-  throw new ApiError('in_use', `${disk.path} of ${host} is not blank: ${disk.contents}. ${advice}`)
+  const advice = 'Erase it first, under "Disks" on the host page.'
+  throw new ApiError('in_use', `${disk.path} on ${host} is not blank: ${disk.contents}. ${advice}`)
 }
 
 /** Throws the reason when the disks of the other hosts cannot be used. */
@@ -29,7 +29,7 @@ export async function checkOtherHosts(
   { hostId: own, peers, keys }: { hostId: string; peers: PoolPeers; keys: Pick<CephStore, 'get'> },
 ): Promise<void> {
   const ids = [own, ...otherHosts.map(({ hostId }) => hostId)]
-  if (new Set(ids).size < ids.length) throw new ApiError('invalid_request', 'Name each host once.')
+  if (new Set(ids).size < ids.length) throw new ApiError('invalid_request', 'Specify each host only once.')
   for (const { hostId, disks: wanted } of otherHosts) {
     if (!peers.hostIds().includes(hostId))
       throw new ApiError('invalid_request', `No host of this cluster has the id ${hostId}.`)
@@ -38,7 +38,7 @@ export async function checkOtherHosts(
     for (const id of wanted) requireBlankDisk(disks, id, host)
     for (const { usedBy } of disks) {
       const isCeph = usedBy?.pool != null && (await keys.get(usedBy.pool.id))?.own !== undefined
-      if (isCeph) throw new ApiError('in_use', `${host} has disks in another Ceph pool, and can be part of one only.`)
+      if (isCeph) throw new ApiError('in_use', `${host} has disks in another Ceph pool. A host can belong to only one.`)
     }
   }
 }

@@ -14,18 +14,21 @@ const MAX_USED = 0.8
 /** Throws when the other disks have no space for the data of these. */
 export function refuseRemoval(osds: readonly ceph.OsdUse[], ids: readonly number[], copies: number): void {
   const others = osds.filter(osd => !ids.includes(osd.id) && osd.isUp && osd.isIn)
-  const [these, one] = ids.length === 1 ? ['this one', 'one'] : ['these', 'disks']
+  const [these, one] = ids.length === 1 ? ['this disk', 'a disk'] : ['these disks', 'more disks']
   if (others.length < copies)
     throw new ApiError(
       'illegal_state',
-      `The pool keeps ${copies} copies, each on another disk: with ${these} removed there would be ${others.length} disks. Add ${one} first.`,
+      `The pool keeps ${copies} copies, each on a different disk: without ${these}, only ${others.length} would remain. Add ${one} first.`,
     )
   const used = osds.reduce((sum, { usedBytes }) => sum + usedBytes, 0)
   const room = others.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
   // The total can suffice while one host is too small for its copies.
   const isKnown = others.every(({ weightBytes }) => weightBytes !== undefined)
   if (used > room * MAX_USED || (isKnown && !fits(used / copies, copies, others)))
-    throw new ApiError('no_space', `The other disks have too little space for what is on ${these}. Add a disk first.`)
+    throw new ApiError(
+      'no_space',
+      `The other disks do not have enough space for the data on ${these}. Add a disk first.`,
+    )
 }
 
 /** The numbers of all disks that this host has in the cluster, also of those that were disconnected. */

@@ -39,7 +39,7 @@ describe('a cluster', () => {
     }
     expect(firstRedundancy({ ...source, failureDomain: 'host' })).toEqual({ copies: 3, failureDomain: 'host' })
     expect(sourceAfterCreation(source)).toEqual({ type: 'ceph', disks: ['a'], copies: 3 })
-    expect(() => firstRedundancy({ ...source, disks: [] })).toThrow('Choose a disk')
+    expect(() => firstRedundancy({ ...source, disks: [] })).toThrow('at least one disk')
     expect([1, 2, 3].map(minDownReporters)).toEqual([1, 1, 2])
   })
 
@@ -95,7 +95,7 @@ it('no two pools have the same names for the disks of their volumes', () => {
     { name: 'own', source: own },
   ]
   expect(() => refuseDuplicateName(far('rbd', '192.0.2.9'), present)).toThrow(
-    /"old" uses a Ceph pool that is called "rbd"/,
+    /"old" already uses a Ceph pool named "rbd"/,
   )
   expect(() => refuseDuplicateName(far('vms', '192.0.2.1'), present)).not.toThrow()
   expect(() => refuseDuplicateName(own, present)).not.toThrow()
@@ -113,7 +113,7 @@ it('keys have the form of Ceph', () => {
 it('a disk is removed only when the others have space for its data', () => {
   const osd = (id: number, usedBytes: number) => ({ id, host: 'h', isUp: true, isIn: true, sizeBytes: 100, usedBytes })
   expect(() => refuseRemoval([osd(0, 10), osd(1, 10), osd(2, 10)], [0], 3)).toThrow(/3 copies/)
-  expect(() => refuseRemoval([osd(0, 60), osd(1, 60), osd(2, 60)], [0], 2)).toThrow(/too little space/)
+  expect(() => refuseRemoval([osd(0, 60), osd(1, 60), osd(2, 60)], [0], 2)).toThrow(/not have enough space/)
   expect(() => refuseRemoval([osd(0, 40), osd(1, 40), osd(2, 40)], [0], 2)).not.toThrow()
   expect(() => refuseRemoval([osd(0, 10), osd(1, 10), osd(2, 10)], [0, 1], 2)).toThrow(/these removed .* 1 disks/)
 })

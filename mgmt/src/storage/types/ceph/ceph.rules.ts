@@ -22,7 +22,7 @@ export function refuseDuplicateName(
   if (wanted.type !== 'ceph' || wanted.pool === undefined) return
   const other = current.find(({ source }) => source?.type === 'ceph' && source.pool === wanted.pool)
   if (other === undefined) return
-  const message = `"${other.name}" uses a Ceph pool that is called "${wanted.pool}" too. Create one with another name in Ceph, and use that.`
+  const message = `"${other.name}" already uses a Ceph pool named "${wanted.pool}". Create a pool with a different name in Ceph, and use that.`
   throw new ApiError('in_use', message)
 }
 
@@ -52,10 +52,10 @@ export function redundancyOf({ copies, failureDomain = 'disk' }: CephSource, dis
   const places = failureDomain === 'host' ? hosts : disks
   const wanted = copies ?? Math.min(3, places)
   if (wanted <= places) return { copies: wanted, failureDomain }
-  const what = failureDomain === 'host' ? 'hosts with disks for it' : 'disks'
+  const what = failureDomain === 'host' ? 'hosts with disks' : 'disks'
   throw new ApiError(
     'invalid_request',
-    `${wanted} copies need ${wanted} ${what}, and there ${places === 1 ? 'is one' : `are ${places}`}. Choose more, or fewer copies.`,
+    `${wanted} copies require ${wanted} ${what}, but there ${places === 1 ? 'is only one' : `are only ${places}`}. Select more, or reduce the number of copies.`,
   )
 }
 
@@ -67,7 +67,8 @@ export const placesOf = ({ disks = [], otherHosts = [] }: CephSource) => ({
 
 /** Throws `invalid_request` when there are too few disks or hosts for the request. */
 export function firstRedundancy(source: CephSource): Redundancy {
-  if (source.disks?.length === 0) throw new ApiError('invalid_request', 'Choose a disk of the host that creates it.')
+  if (source.disks?.length === 0)
+    throw new ApiError('invalid_request', 'Select at least one disk of the host that creates the pool.')
   const { disks, hosts } = placesOf(source)
   return redundancyOf(source, disks, hosts)
 }
@@ -110,8 +111,8 @@ export const isSpareMonitor = (name: string, hosts: readonly string[], monitors:
 /** Why a host with a part of a pool has to stay with the others, and what to do. */
 export const whyNeeded = (pool: string, hasDisks: boolean): string =>
   hasDisks
-    ? `The pool "${pool}" has data on its disks. Remove them first, on the page "Storage pools" under "Health and disks".`
-    : `It runs the only monitor of the pool "${pool}". Another host gets one within a few minutes: try again then.`
+    ? `The pool "${pool}" has data on its disks. Remove them first, under "Health and disks" on the Storage pools page.`
+    : `It runs the only monitor of the pool "${pool}". Try again in a few minutes, when another host runs one too.`
 
 /**
  * Number of hosts that have to report a disk before it counts as failed: with two hosts, the only other one. Otherwise

@@ -11,11 +11,11 @@ export type CephProblem = z.infer<typeof CephProblem>
 
 /** A disk that a cluster stores data on. */
 export const CephClusterDisk = z.strictObject({
-  number: z.number().int().meta({ description: 'in the cluster: `osd.0` is 0' }),
+  number: z.number().int().meta({ description: 'OSD number: `osd.0` is 0' }),
   hostId: Id.nullable().meta({ description: 'null when the host is unknown' }),
   device: z.string().optional().meta({ description: 'model and serial number of the disk, or else its path' }),
   status: z.enum(['working', 'missing', 'leaving']).meta({
-    description: '`leaving`: its data is being copied to the others',
+    description: '`leaving`: its data is being drained to other disks',
   }),
   sizeBytes: z.number(),
   usedBytes: z.number(),
@@ -24,8 +24,8 @@ export type CephClusterDisk = z.infer<typeof CephClusterDisk>
 
 /** A host with disks of a cluster, or with a monitor. */
 export const CephClusterHost = z.strictObject({
-  name: z.string().meta({ description: 'in Ceph, where it stays when the host is renamed' }),
-  hostId: Id.nullable().meta({ description: 'null when it is not a member of the cluster of hosts any more' }),
+  name: z.string().meta({ description: 'its name in Ceph, which does not change when the host is renamed' }),
+  hostId: Id.nullable().meta({ description: 'null when it is no longer a member of the host cluster' }),
   status: z.enum(['working', 'missing']).meta({ description: '`missing`: neither the host nor its disks respond' }),
   hasMonitor: z.boolean(),
 })
@@ -36,22 +36,22 @@ export const CephCluster = z.strictObject({
   health: z.enum(['good', 'warning', 'critical']),
   problems: z.array(CephProblem),
   copies: z.number().int(),
-  completePercent: z.number().meta({ description: 'of the data that has all of its copies in the right places' }),
+  completePercent: z.number().meta({ description: 'share of the data that is fully replicated and correctly placed' }),
   disks: z.array(CephClusterDisk),
   hosts: z.array(CephClusterHost),
-  onlyMissingPercent: z.number().meta({ description: 'of the data that is only on disks that do not respond' }),
+  onlyMissingPercent: z.number().meta({ description: 'share of the data that exists only on offline disks' }),
   monitors: z.strictObject({ total: z.number().int(), responding: z.number().int() }).meta({
-    description: 'they store the map of the cluster: without a majority of them, all VMs wait',
+    description: 'the monitors, which store the cluster map: without their quorum, all VMs in the pool stall',
   }),
 })
 export type CephCluster = z.infer<typeof CephCluster>
 
 export const CephDiskRemoval = z.strictObject({
-  disk: z.number().int().min(0).meta({ description: 'its number in the cluster' }),
+  disk: z.number().int().min(0).meta({ description: 'its OSD number' }),
 })
 
 export const CephCopies = z.strictObject({
-  copies: z.number().int().min(2).max(3).meta({ description: 'more than the pool has' }),
+  copies: z.number().int().min(2).max(3).meta({ description: 'must exceed the current number of copies' }),
 })
 
 export const CephHostRemoval = z.strictObject({
@@ -59,10 +59,10 @@ export const CephHostRemoval = z.strictObject({
   confirmName: z
     .string()
     .max(255)
-    .meta({ description: 'name of the host; the one in Ceph when it is no member any more' }),
+    .meta({ description: 'name of the host, as confirmation; its name in Ceph if it is no longer a member' }),
   acceptLoss: z
     .boolean()
     .optional()
-    .meta({ description: 'also when data is only on disks that do not respond, which is then lost' }),
+    .meta({ description: 'proceed even if data exists only on offline disks; that data is lost' }),
 })
 export type CephHostRemoval = z.infer<typeof CephHostRemoval>

@@ -95,7 +95,7 @@ describe('more copies', () => {
 })
 
 it('a host is not removed when one of the others is too small for its copies', () => {
-  expect(() => refuseRemoval(disksOf([...UNEQUAL, [1000]], 0.25), [3], 3)).toThrow('too little space')
+  expect(() => refuseRemoval(disksOf([...UNEQUAL, [1000]], 0.25), [3], 3)).toThrow('not have enough space')
   refuseRemoval(disksOf([...EQUAL, [600]], 0.25), [4], 3)
 })
 

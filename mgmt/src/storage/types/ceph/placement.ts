@@ -58,7 +58,7 @@ export async function repairPlacement(at = administration): Promise<void> {
 export async function raiseCopies(at: ceph.Administration, copies: number): Promise<void> {
   const [pools, disks] = [await crush.readPools(at), await ceph.osds(at)]
   if (!fits(storedOn(disks, copiesIn(pools)), copies, disks))
-    throw new ApiError('no_space', `The disks have too little space for ${copies} copies. Add disks first.`)
+    throw new ApiError('no_space', `The disks do not have enough space for ${copies} copies. Add disks first.`)
   await settleCopies(copies, byHost(disks).length, at)
   // Ceph resets the minimum with the size. VMs would wait for copies that do not exist yet: `repairPlacement` raises it.
   const resized = pools.flatMap(pool => [

@@ -41,7 +41,7 @@ vi.mock('../../../system/disks/lvm.ts', () => ({
   async createGroup(name: string, [path]: string[], tag: string) {
     host.groups.push({ name, tags: [tag], disks: [{ path }] })
   },
-  createWholeVolume: () => Promise.reject(new Error('the disk does not respond')),
+  createWholeVolume: () => Promise.reject(new Error('the disk is not responding')),
   async removeGroup() {
     host.groups = []
     host.done.push('erased')
@@ -162,7 +162,7 @@ it('a host that only used a pool needs the programs no longer than that', async 
 })
 
 it('a cluster that cannot be used leaves no programs on the host', async () => {
-  await expect(typeOn().check(far, { signal, others: [], secret: 'wrong' })).rejects.toThrow('Ceph refuses the user')
+  await expect(typeOn().check(far, { signal, others: [], secret: 'wrong' })).rejects.toThrow('Ceph denied access')
   expect(host.done).toEqual(['activated', 'deactivated'])
   expect(host.clients.size).toBe(0)
 })
@@ -192,7 +192,7 @@ it('every host reports the health of the cluster, also one that is not part of i
 })
 
 it('a disk that cannot be added is blank again, and its host unchanged', async () => {
-  await expect(typeOn(known()).addDisks?.(pool, own, ['a'], task)).rejects.toThrow('does not respond')
+  await expect(typeOn(known()).addDisks?.(pool, own, ['a'], task)).rejects.toThrow('is not responding')
   expect(host.done.slice(-2)).toEqual(['erased', 'removed'])
   expect(host.owner).toBeUndefined()
 })
@@ -252,7 +252,7 @@ it('a pool on several hosts needs a blank disk in each, before anything is writt
   await check(2)
   await expect(check(3)).rejects.toThrow('3 copies need 3 disks')
   await expect(check(2, { id: 'c' })).rejects.toThrow('There is no disk "b" on bravo')
-  await expect(check(2, { contents: 'ext4' })).rejects.toThrow('/dev/b of bravo is not blank: ext4')
+  await expect(check(2, { contents: 'ext4' })).rejects.toThrow('/dev/b on bravo is not blank: ext4')
   await expect(check(2, { usedBy: { problem: 'It is mounted.' } })).rejects.toThrow('cannot be used: It is mounted.')
   expect(host.done).toEqual([])
 })
@@ -260,7 +260,7 @@ it('a pool on several hosts needs a blank disk in each, before anything is writt
 it('a second cluster on the same host is refused, and the message says what to do about the first', async () => {
   host.owner = pool.id
   const check = (values: Map<string, unknown>) => typeOn(values).check(own, { signal, others: [] })
-  await expect(check(new Map([[recordKey('pools', pool.id), {}]]))).rejects.toThrow('Add the new ones to that')
+  await expect(check(new Map([[recordKey('pools', pool.id), {}]]))).rejects.toThrow('Add the new disks to that pool')
   await expect(check(new Map())).rejects.toThrow('removed while offline')
 })
 

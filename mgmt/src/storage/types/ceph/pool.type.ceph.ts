@@ -91,7 +91,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
   const ownAddress = (): string => {
     const address = preferredAddress(addresses())
     if (address !== undefined) return address
-    throw new ApiError('unavailable', 'This host has no address yet. Check its network.')
+    throw new ApiError('unavailable', 'This host has no IP address yet. Check its network.')
   }
 
   /** For pools that this host does not use, or not yet. */
@@ -171,7 +171,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
   const refuseOther = async ({ id }: Pick<PoolRef, 'id'>) => {
     const owner = await daemons.ownerHere()
     if (owner !== undefined && owner !== id)
-      throw new ApiError('in_use', 'This host has disks in another Ceph pool, and can be part of one only.')
+      throw new ApiError('in_use', 'This host has disks in another Ceph pool. A host can belong to only one.')
   }
   /** The disk is blank again; disks that were added before are kept. */
   const undoAdding = async (pool: PoolRef, isNew: boolean) => {
@@ -202,14 +202,14 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
         }
       }
       if (new Set(source.disks).size < source.disks.length)
-        throw new ApiError('invalid_request', 'Name each disk once.')
+        throw new ApiError('invalid_request', 'Specify each disk only once.')
       rules.firstRedundancy(source)
       await blankDisks(source.disks, others)
       await checkOtherHosts(source, { hostId, peers, keys })
       const owner = await daemons.ownerHere()
       if (owner !== undefined) {
         const isKnown = (await store.get(recordKey('pools', owner))) !== undefined
-        const own = 'This host has disks in a Ceph pool already. Add the new ones to that.'
+        const own = 'This host already has disks in a Ceph pool. Add the new disks to that pool.'
         const left = 'This host still runs Ceph for a pool that was removed while offline. See "Ceph" in the help.'
         throw new ApiError('in_use', isKnown ? own : left)
       }
@@ -219,7 +219,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
     },
 
     async create(pool, source, task) {
-      task.log('Activating the Ceph programs')
+      task.log('Activating the Ceph extension')
       await extensions().activate('ceph')
       if (source.disks === undefined) return await keys.put(pool.id, existing(source, task.secret))
       const address = ownAddress()
@@ -258,7 +258,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
     async changeAddress(pool, { current, wanted }, { secret }) {
       const access = await keys.get(pool.id)
       if (access === undefined || current.monitors === undefined || wanted.monitors === undefined)
-        throw new ApiError('invalid_request', 'The hosts manage the monitors and keys of this cluster themselves.')
+        throw new ApiError('invalid_request', 'The monitors and keys of this Ceph cluster are managed automatically.')
       if (wanted.user !== current.user || wanted.pool !== current.pool)
         throw new ApiError('invalid_request', 'Only the monitors and the key of an existing cluster can be changed.')
       const next = { ...access, monitors: wanted.monitors, key: secret ?? access.key }
@@ -284,7 +284,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
         await extensions()
           .activate('ceph')
           .then(() => asUser(access, at => claims.release(at, pool)))
-          .catch(error => log(`The pool in Ceph stays marked as used: ${error.message}`))
+          .catch(error => log(`The Ceph pool remains marked as in use: ${error.message}`))
       await inTurn(() => removeCluster(pool))
       await keys.remove(pool.id)
       await deactivate()
@@ -307,7 +307,10 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
 
     async addDisks(pool, source, ids, task) {
       if (source.disks === undefined)
-        throw new ApiError('illegal_state', 'This cluster is not managed here. Add disks to it with its own tools.')
+        throw new ApiError(
+          'illegal_state',
+          'This is an external Ceph cluster. Add disks with the tools of that cluster.',
+        )
       const paths = await disksToAdd(pool, ids)
       const access = await keys.get(pool.id)
       if (access?.own === undefined) throw new ApiError('unavailable', 'The keys of this pool are missing.')
@@ -320,7 +323,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
         const how = { copies, failureDomain: 'disk' } as const
         try {
           if (isNew) await joinHost(pool, { ...how, hostId, address: ownAddress(), access: own, disks: paths })
-          task.log(paths.length > 0 ? `Adding ${paths.join(', ')}` : 'The disks are in the pool already')
+          task.log(paths.length > 0 ? `Adding ${paths.join(', ')}` : 'The disks are already in the pool')
           await useDisks(await prepareDisks(pool, paths), task.signal)
         } catch (error) {
           // A cleanup that fails now is repeated when the host uses the pool next time.
@@ -329,7 +332,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
         }
         await untilUsed(pool, task)
         if ((await daemons.joiningWith()) === undefined) return
-        task.log('Spreading the copies over the hosts')
+        task.log('Distributing the copies across the hosts')
         await completeJoin(hostId, own, copies)
         await keepMonitors(pool.id, await monitorAddresses())
       })

@@ -46,7 +46,7 @@ export function createSimCephType(
     },
     async reach({ monitors = [] }) {
       if (monitors.some(address => address.includes('error')))
-        throw new ApiError('unavailable', 'Ceph does not respond. See the health of the pool, and the network.')
+        throw new ApiError('unavailable', 'Ceph is not responding. Check the health of the pool, and the network.')
     },
     occupy: (source, isTaken) => fill(idsOf(source), isTaken),
   })
@@ -54,7 +54,10 @@ export function createSimCephType(
   const empty = async (source: CephSource, removed: readonly string[], { signal, progress }: PoolTask) => {
     const { disks: ids = [], copies = 3 } = source
     if (ids.length - removed.length < copies)
-      throw new ApiError('illegal_state', `The pool keeps ${copies} copies, each on another disk. Add a disk first.`)
+      throw new ApiError(
+        'illegal_state',
+        `The pool keeps ${copies} copies, each on a different disk. Add a disk first.`,
+      )
     for (let step = 1; step <= 5; step++) {
       await delay(options.stepMs ?? 0, undefined, { signal })
       progress(step, 5)
@@ -110,12 +113,12 @@ export function createSimCephType(
     async checkLostHost({ host, confirmName }) {
       const { name = host, responds = false } = (await hosts()).find(({ id }) => nameOfHost(id) === host) ?? {}
       if (confirmName !== name) throw new ApiError('invalid_request', `Type the name of the host, ${name}, to confirm.`)
-      if (responds) throw new ApiError('illegal_state', `${name} responds.`)
+      if (responds) throw new ApiError('illegal_state', `${name} is online.`)
     },
     async removeLostHost(pool, source, { host, acceptLoss }) {
       const { disks: ids = [], copies = 3 } = source
       if (copies === 1 && acceptLoss !== true)
-        throw new ApiError('illegal_state', 'Some data is only on disks that do not respond.')
+        throw new ApiError('illegal_state', 'Some data exists only on offline disks.')
       return { ...source, disks: ids.filter(id => nameOfHost(hostOf(pool, id)) !== host) }
     },
     async addDisks(_pool, source, ids) {

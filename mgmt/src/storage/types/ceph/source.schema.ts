@@ -10,7 +10,7 @@ const DiskId = z
 const CephName = z.string().regex(CEPH_NAME).max(100)
 
 export const FailureDomain = z.enum(['disk', 'host']).meta({
-  description: 'what may fail as a whole: `disk` has the copies on different disks, `host` on different hosts',
+  description: 'failure domain: `disk` keeps the copies on different disks, `host` on different hosts',
 })
 export type FailureDomain = z.infer<typeof FailureDomain>
 
@@ -35,31 +35,36 @@ const sourceWith = (Monitors: z.ZodType<string[], string[]>, User: z.ZodString, 
           .min(1)
           .max(63)
           .optional()
-          .meta({ description: 'further hosts with blank disks, when it is created on several' }),
+          .meta({ description: 'additional hosts with blank disks, to create the pool on several hosts' }),
         copies: z
           .number()
           .int()
           .min(1)
           .max(3)
           .optional()
-          .meta({ description: 'of all data; by default 3, or the number of disks if there are fewer' }),
+          .meta({
+            description: 'number of copies of all data; by default 3, or the number of disks if there are fewer',
+          }),
         failureDomain: FailureDomain.optional(),
         monitors: Monitors.optional().meta({
           description: 'addresses of the monitors of an existing cluster, instead of disks',
         }),
-        user: User.optional().meta({ description: 'of an existing cluster; stored without `client.`' }),
+        user: User.optional().meta({ description: 'user of an existing cluster; stored without `client.`' }),
         pool: Pool.optional().meta({ description: 'replicated pool of an existing cluster' }),
       },
       { error: unsupported },
     )
     .refine(
       ({ disks, monitors }) => (disks === undefined) !== (monitors === undefined),
-      'name either disks or monitors',
+      'specify either disks or monitors',
     )
-    .refine(({ disks, otherHosts }) => disks !== undefined || otherHosts === undefined, 'name disks of this host too')
+    .refine(
+      ({ disks, otherHosts }) => disks !== undefined || otherHosts === undefined,
+      'specify disks of this host too',
+    )
     .refine(
       ({ monitors, user, pool }) => monitors === undefined || (user !== undefined && pool !== undefined),
-      'an existing cluster needs a user and a pool',
+      'an existing cluster requires a user and a pool',
     )
 
 /** Ceph storage: on disks of hosts, or in an existing cluster. Earlier versions stored monitors as they were entered. */

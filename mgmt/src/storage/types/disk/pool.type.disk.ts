@@ -24,8 +24,7 @@ const deviceOf = ({ id }: PoolRef, { fileSystem = id }: DiskSource) => join('/de
 const isThere = async (pool: PoolRef, source: DiskSource) =>
   (await files.linkTarget(deviceOf(pool, source))) !== undefined
 
-const missing = (disk: string) =>
-  new ApiError('unavailable', `The disk "${disk}" is missing. Check that it is connected, and its cable or slot.`)
+const missing = (disk: string) => new ApiError('unavailable', `The disk "${disk}" is missing. Check its cable or slot.`)
 
 /** A pool on one disk of the host `hostId`, with an XFS file system. */
 export function createDiskType(hostId: string): PoolType<DiskSource> {
@@ -68,7 +67,7 @@ export function createDiskType(hostId: string): PoolType<DiskSource> {
     async create(pool, { disk, fileSystem }, task) {
       const [unlocked] = task.devices ?? []
       if (fileSystem !== undefined) {
-        task.log(`Using the pool that is on ${disk}`)
+        task.log(`Using the existing pool on ${disk}`)
         // An encrypted pool cannot be released beforehand, because its label is hidden: the passphrase is the confirmation.
         if (unlocked !== undefined && (await mayBeShared(disk))) await labelUnmounted(unlocked, ownLabel)
         return
@@ -100,8 +99,8 @@ export function createDiskType(hostId: string): PoolType<DiskSource> {
       if (fileSystem !== undefined) {
         const device = deviceOf(pool, source)
         const isOwn = (await isThere(pool, source)) && (await readXfsLabel(device)).label === ownLabel
-        if (isOwn) await labelUnmounted(device, POOL_LABEL).catch(() => task.log('The disk stays marked as used.'))
-        return task.log(`What is on the disk ${disk} stays. It can be erased on the page of the host.`)
+        if (isOwn) await labelUnmounted(device, POOL_LABEL).catch(() => task.log('The disk remains marked as in use.'))
+        return task.log(`The data on the disk ${disk} was kept. You can erase the disk on the host page.`)
       }
       const found = diskWithId(await disks(), disk)
       if (found === undefined) {
@@ -122,7 +121,7 @@ export function createDiskType(hostId: string): PoolType<DiskSource> {
       const path = pathOf(pool)
       if (!(await isMounted(path))) throw new ApiError('unavailable', `The disk "${disk}" is not mounted.`)
       if (!(await responds(path)))
-        throw new ApiError('unavailable', `The disk "${disk}" reports errors. See its health, and the log of the host.`)
+        throw new ApiError('unavailable', `The disk "${disk}" reports errors. Check its health and the host log.`)
       // A failure only means that the pool is as large as before.
       if (await sizes.isNew(deviceOf(pool, source)).catch(() => false)) growXfs(path).catch(() => {})
       return await files.spaceOf(path)

@@ -10,7 +10,7 @@ export const DiskSource = z.strictObject({
     .max(255)
     .meta({ description: 'name of the disk in /dev/disk/by-id' }),
   fileSystem: z.uuid().optional().meta({
-    description: 'file system of a pool that is on the disk already, to use it with all that is stored there',
+    description: 'file system of an existing pool on the disk, to reuse it with its contents',
   }),
   encrypted: Encrypted,
 })

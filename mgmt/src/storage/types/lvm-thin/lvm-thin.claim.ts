@@ -9,8 +9,8 @@ function claimed(group: string, tag: string): ApiError {
   const name = ownersIn([tag], '')[0]?.hostName
   return new ApiError(
     'in_use',
-    `The volume group "${group}" belongs to ${name ? `the host "${name}"` : 'another host'}, and two would destroy it. ` +
-      'If that one does not use it any more, release it under "Create pool", "LVM-thin", "Existing".',
+    `The volume group "${group}" belongs to ${name ? `the host "${name}"` : 'another host'}, and using it from two hosts would corrupt it. ` +
+      'If that host no longer uses it, release it under "Create pool", "LVM-thin", "Existing".',
   )
 }
 

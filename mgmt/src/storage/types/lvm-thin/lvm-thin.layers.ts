@@ -89,7 +89,7 @@ export function createLvmLayers(
 
     async remove(file) {
       if (partOf(file.path.slice(file.path.lastIndexOf('/') + 1)) === undefined)
-        throw new ApiError('invalid_request', `${file.path} is not a file of a volume.`)
+        throw new ApiError('invalid_request', `${file.path} is not a volume file.`)
       await volumes.remove(file)
     },
 

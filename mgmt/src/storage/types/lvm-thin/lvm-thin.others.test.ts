@@ -15,8 +15,8 @@ test('names what stands against importing a volume, and leaves out our own', () 
   expect(found.map(({ name, problem }) => [name, problem])).toEqual([
     ['vm-1-disk-0', null],
     ['root', 'It is mounted at /mnt. Unmount it first.'],
-    ['vm-2-disk-0', 'A running VM or another program of this host has it open. Shut that down first.'],
-    ['x', 'It is in the thin pool "fast". Create a storage pool with that one first.'],
+    ['vm-2-disk-0', 'A running VM or another program on this host is using it. Stop that first.'],
+    ['x', 'It is in the thin pool "fast". Create a storage pool from that thin pool first.'],
     ['thick', null],
   ])
 })

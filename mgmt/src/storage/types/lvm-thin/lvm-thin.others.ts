@@ -27,8 +27,10 @@ export const describeOthers = (
       const [mount] = mountsOf(name)
       const problem =
         (mount && `It is mounted at ${mount}. Unmount it first.`) ??
-        (isOpen ? 'A running VM or another program of this host has it open. Shut that down first.' : null) ??
-        (pool === thinPool ? null : `It is in the thin pool "${pool}". Create a storage pool with that one first.`)
+        (isOpen ? 'A running VM or another program on this host is using it. Stop that first.' : null) ??
+        (pool === thinPool
+          ? null
+          : `It is in the thin pool "${pool}". Create a storage pool from that thin pool first.`)
       return { name, sizeBytes, problem }
     })
 

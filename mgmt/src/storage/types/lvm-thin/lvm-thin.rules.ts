@@ -82,7 +82,7 @@ export function partOf(name: string): Part | undefined {
 }
 
 export function nameOf({ volumeId, number, format }: Part): string {
-  if (!ID.test(volumeId)) throw new ApiError('invalid_request', 'Nothing in this pool has this id.')
+  if (!ID.test(volumeId)) throw new ApiError('invalid_request', 'The pool contains no volume with this id.')
   return `${volumeId}.${number}.${format}`
 }
 

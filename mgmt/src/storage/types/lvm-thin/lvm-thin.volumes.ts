@@ -12,7 +12,7 @@ import { nameOf, type Part, partOf } from './lvm-thin.rules.ts'
 export type Found = Part & DiskFile & { sizeBytes: number; allocatedBytes: number; isOpen: boolean }
 
 export const poolFull = (cause?: unknown) =>
-  new ApiError('no_space', 'The pool is full. Delete something that is not needed, or add a disk to the pool.', {
+  new ApiError('no_space', 'The pool is full. Free up space, or add a disk to the pool.', {
     cause,
   })
 
@@ -88,7 +88,7 @@ export function volumesIn({ group, thinPool }: { group: string; thinPool: string
     const found = (await lvm.readGroups(how)).find(each => each.name === group)
     if (found !== undefined && found.missingDisks === 0) return found
     const what = found === undefined ? 'The disks of this pool are missing' : 'A disk of this pool is missing'
-    throw new ApiError('unavailable', `${what}. Connect what was removed.`)
+    throw new ApiError('unavailable', `${what}. Check the disk connections.`)
   }
 
   const list = async (how?: Age): Promise<Found[]> =>
@@ -110,7 +110,7 @@ export function volumesIn({ group, thinPool }: { group: string; thinPool: string
     if (format === 'raw') return sizeBytes
     const seen = await runInspection(inspectFile(sizeBytes), (at, length) => read(path, at, length))
     if ('format' in seen && seen.format === 'qcow2') return seen.virtualSizeBytes
-    throw new ApiError('verification_failed', `${path} is damaged: it does not begin like a qcow2 disk.`)
+    throw new ApiError('verification_failed', `${path} is damaged: it has no qcow2 header.`)
   }
 
   const changing = async (change: Promise<void>) => {
@@ -133,12 +133,12 @@ export function volumesIn({ group, thinPool }: { group: string; thinPool: string
       if (pool?.dataPercent === undefined)
         throw new ApiError(
           'unavailable',
-          'The thin pool of LVM is not active. Check that all of its disks are connected, then restart the host.',
+          'The LVM thin pool is not active. Check that all of its disks are connected, then reboot the host.',
         )
       if (/failed|read_only/.test(pool.health))
         throw new ApiError(
           'unavailable',
-          'LVM reports damage in this pool, and nothing can be written. See "Troubleshooting" in the help.',
+          'LVM reports that this pool is damaged, and it cannot be written to. See "Troubleshooting" in the help.',
         )
       // Without space for metadata nothing can be written either; LVM uses some of it from the start.
       const { dataPercent, metadataPercent = 0 } = pool

@@ -63,14 +63,17 @@ async function findGroup(name: string): Promise<lvm.VolumeGroup> {
   if (group === undefined)
     throw new ApiError('not_found', `There is no volume group "${name}" on the disks of this host.`)
   if (group.missingDisks > 0)
-    throw new ApiError('unavailable', `A disk of the volume group "${name}" is missing. Connect it again.`)
+    throw new ApiError('unavailable', `A disk of the volume group "${name}" is missing. Reconnect it.`)
   return group
 }
 
 async function checkGroup(name: string, thinPool: string | undefined, claims: GroupClaims): Promise<void> {
   const group = await findGroup(name)
   if (isSharedDisk(group))
-    throw new ApiError('in_use', `The volume group "${name}" is that of a shared disk. Choose that type.`)
+    throw new ApiError(
+      'in_use',
+      `The volume group "${name}" belongs to a shared disk. Choose the pool type Shared disk.`,
+    )
   await claims.refuseClaimed(group)
   const isThere = group.volumes.some(volume => volume.name === thinPool && volume.isThinPool)
   if (thinPool === undefined) layoutOf(group.freeBytes, group.extentBytes)
@@ -103,7 +106,7 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
     shared: false,
 
     async check({ disks = [], group, thinPool }, { others }) {
-      if (new Set(disks).size < disks.length) throw new ApiError('invalid_request', 'Name each disk once.')
+      if (new Set(disks).size < disks.length) throw new ApiError('invalid_request', 'Specify each disk only once.')
       if (disks.length > 0) await blankDisks(disks, others)
       if (group !== undefined) await checkGroup(group, thinPool, claims)
     },
@@ -128,7 +131,7 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
       if (source.disks === undefined)
         throw new ApiError(
           'illegal_state',
-          'This pool is in a volume group that was not made for it. Extend that with LVM.',
+          'This pool is in a volume group that LimiQuantix did not create. Extend the group with LVM.',
         )
       const { group: name, thinPool } = placeOf(pool, source)
       const current = (await groupNamed(name))?.disks.map(disk => disk.path) ?? []
@@ -153,7 +156,7 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
       await refuseUnreachable(disksOf.get(group) ?? [])
       const found = await groupNamed(group)
       if (found === undefined || found.missingDisks > 0)
-        throw new ApiError('unavailable', 'A disk of this pool is missing. Connect it again.')
+        throw new ApiError('unavailable', 'A disk of this pool is missing. Reconnect it.')
       await claims.claim(found, pool)
       await lvm.activateGroup(group)
       // Existing volumes stay available when this fails. New ones are refused with the reason.
@@ -184,7 +187,7 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
         )
       if (ownsGroup)
         task.log(
-          `The volume group "${name}" stays: it has other volumes (${foreign.map(each => each.name).join(', ')}).`,
+          `The volume group "${name}" was kept: it contains other volumes (${foreign.map(each => each.name).join(', ')}).`,
         )
       const isThere = group.volumes.some(volume => volume.name === thinPool)
       if (ownsThinPool && isThere) await lvm.removeVolume(name, thinPool)

@@ -36,7 +36,7 @@ export function createSimLvmThinType(
     },
     async reach({ disks: ids = [] }) {
       if (ids.some(id => diskWithId(disks.now(), id) === undefined))
-        throw new ApiError('unavailable', 'A disk of this pool is missing. Connect it again.')
+        throw new ApiError('unavailable', 'A disk of this pool is missing. Reconnect it.')
     },
     occupy(source, isTaken) {
       if (!source.encrypted) for (const id of source.disks ?? []) disks.fill(id, isTaken ? 'LVM2_member' : null)

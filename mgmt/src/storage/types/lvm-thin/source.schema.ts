@@ -31,11 +31,14 @@ export const LvmThinSource = z
     }),
     encrypted: Encrypted,
     formerPool: z.uuid().optional().meta({
-      description: 'encrypted pool that is on the disks already, to use it with all that is stored there',
+      description: 'an existing encrypted pool on the disks, to reuse it with its contents',
     }),
   })
   .refine(({ group, encrypted }) => !encrypted || group === undefined, 'an existing group cannot be encrypted')
-  .refine(({ formerPool, encrypted }) => formerPool === undefined || encrypted, 'name the group of an unencrypted pool')
-  .refine(({ disks, group }) => (disks === undefined) !== (group === undefined), 'name either disks or a group')
-  .refine(({ group, thinPool }) => thinPool === undefined || group !== undefined, 'a thin pool is in a group')
+  .refine(
+    ({ formerPool, encrypted }) => formerPool === undefined || encrypted,
+    'specify the group of an unencrypted pool',
+  )
+  .refine(({ disks, group }) => (disks === undefined) !== (group === undefined), 'specify either disks or a group')
+  .refine(({ group, thinPool }) => thinPool === undefined || group !== undefined, 'a thin pool requires a group')
 export type LvmThinSource = z.infer<typeof LvmThinSource>

@@ -17,7 +17,7 @@ export const volumeGroupRoutes =
         schema: {
           operationId: 'listVolumeGroups',
           tags,
-          summary: 'List the volume groups on the disks of a host that no pool was made with',
+          summary: 'List the volume groups of a host that were not created for a pool',
           params: IdParams,
           response: { 200: HostVolumeGroups },
         },
@@ -32,7 +32,7 @@ export const volumeGroupRoutes =
         schema: {
           operationId: 'releaseVolumeGroup',
           tags,
-          summary: 'Let a host use a volume group that belonged to another one',
+          summary: 'Release a volume group from its previous host',
           params: VolumeGroupParams,
           body: ReleaseVolumeGroup,
           response: { 202: TaskAccepted },

@@ -17,7 +17,7 @@ function problemOf({ missingDisks }: FoundGroup, owner: HostVolumeGroup['owner']
   const name = owner.hostName === null ? 'another host' : `the host "${owner.hostName}"`
   return owner.isRunning
     ? `It belongs to ${name}, which is running. Remove the pool there first.`
-    : `It was last used by ${name}. Release it if that host does not use it any more.`
+    : `It was last used by ${name}. Release it if that host no longer uses it.`
 }
 
 /** The view of a volume group for the host `hostId`. */

@@ -11,20 +11,20 @@ export const HostVolumeGroup = z.strictObject({
     z.strictObject({
       name: z.string(),
       sizeBytes: z.number(),
-      volumes: z.number().int().meta({ description: 'how many are in it' }),
+      volumes: z.number().int().meta({ description: 'number of thin volumes in it' }),
     }),
   ),
-  otherVolumes: z.number().int().meta({ description: 'how many volumes it has beside its thin pools' }),
-  isSharedDisk: z.boolean().optional().meta({ description: 'it is that of a pool of the type `shared-disk`' }),
+  otherVolumes: z.number().int().meta({ description: 'number of volumes, not counting thin pools' }),
+  isSharedDisk: z.boolean().optional().meta({ description: 'it belongs to a pool of the type `shared-disk`' }),
   owner: z
     .strictObject({
       hostId: Id,
-      hostName: z.string().nullable().meta({ description: 'null when it is not known' }),
-      isRunning: z.boolean().meta({ description: 'it responds, and the group cannot be released' }),
+      hostName: z.string().nullable().meta({ description: 'null when unknown' }),
+      isRunning: z.boolean().meta({ description: 'it is online, so the group cannot be released' }),
     })
     .nullable()
     .meta({
-      description: 'another host, which used the group last: no pool can be created in it until it is released',
+      description: 'the other host that last used the group; no pool can be created in it until it is released',
     }),
   problem: z.string().nullable().meta({ description: 'why no pool can be created in it' }),
 })

@@ -53,10 +53,10 @@ export function createVolumeGroupService(
         throw new ApiError(
           'invalid_request',
           `If another host still uses "${name}", all volumes in it will be lost. Confirm with its name: ${name}`,
-          { details: { confirm: 'is not the name of the volume group' } },
+          { details: { confirm: 'does not match the name of the volume group' } },
         )
       const host = { kind: 'hosts', id: hostId, name: ports.hosts.hostName(hostId) } as const
-      const spec = { kind: 'host.release-volume-group', title: `Release the volume group ${name}`, targets: [host] }
+      const spec = { kind: 'host.release-volume-group', title: `Release volume group ${name}`, targets: [host] }
       return await core.tasks.start({ ...spec, requestor: requestor.name }, async () => {
         // Its host may have been started between the check and the lock.
         await driver.release(name, await tagsOf(hostId, name))

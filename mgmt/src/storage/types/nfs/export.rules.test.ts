@@ -26,15 +26,15 @@ it('keeps a port', () => {
 })
 
 it.each([
-  ['nas', undefined, 'write the exported directory'],
-  ['', '/srv', 'write the name of a host'],
+  ['nas', undefined, 'include the exported directory'],
+  ['', '/srv', 'enter a host name'],
   ['nas:/srv', '/srv', 'given twice'],
   ['\\\\nas\\vms', undefined, 'Windows share'],
-  ['nas:/srv/../etc', undefined, 'without ".."'],
-  ['na s', '/srv', 'write the name of a host'],
-  ['nas:/srv\nx', undefined, 'no path has'],
-  ['nfs://nas/srv%0Ax', undefined, 'no path has'],
-  ['nfs://nas/srv/%2e%2e/etc', undefined, 'without ".."'],
+  ['nas:/srv/../etc', undefined, 'must not contain ".."'],
+  ['na s', '/srv', 'enter a host name'],
+  ['nas:/srv\nx', undefined, 'invalid character'],
+  ['nfs://nas/srv%0Ax', undefined, 'invalid character'],
+  ['nfs://nas/srv/%2e%2e/etc', undefined, 'must not contain ".."'],
   ['nfs://nas/100%', undefined, 'not encoded correctly'],
   ['nfs://nas.example:/backups?nfsOptions=vers=4.1', undefined, 'mount options'],
   ['nfs://nas/srv?uid=0', undefined, 'mount options'],
@@ -49,7 +49,7 @@ it.each([
   ['nas', 'other:/srv', 'two servers'],
   ['nas', 'D:\\vms', 'Windows path'],
   ['nas', '\\\\nas\\vms', 'Windows share'],
-  ['https://nas/srv', undefined, 'no address of an NFS server'],
+  ['https://nas/srv', undefined, 'not an NFS server address'],
 ])('refuses %s %s', (server, path, problem) => {
   expect(readExport(server, path)).toMatchObject({ problem: expect.stringContaining(problem) })
 })

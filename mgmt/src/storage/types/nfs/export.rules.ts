@@ -9,7 +9,7 @@ export interface NfsExport {
 }
 
 const SCHEME = /^nfs4?:\/\//i
-const NO_PATH = 'write the exported directory too, such as nas.example:/srv/vms'
+const NO_PATH = 'include the exported directory, such as nas.example:/srv/vms'
 
 /** Splits `host:/path`, `host:port/path`, `host/path`; only the first slash can belong to both. */
 function split(text: string): { host: string; path: string | undefined } {
@@ -24,8 +24,8 @@ const withColons = (host: string): string => (/[^:]:$/.test(host) ? `${host}:` :
 function cleanPath(text: string): string | { problem: string } {
   const path = `/${text.trim()}`.replace(/\/{2,}/g, '/').replace(/(?<=.)\/$/, '')
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
-  if (/[\x00-\x1f\x7f]/.test(path)) return { problem: 'the exported directory has a character that no path has' }
-  if (path.split('/').includes('..')) return { problem: 'write the exported directory without ".."' }
+  if (/[\x00-\x1f\x7f]/.test(path)) return { problem: 'the exported directory contains an invalid character' }
+  if (path.split('/').includes('..')) return { problem: 'the exported directory must not contain ".."' }
   return path
 }
 
@@ -36,12 +36,12 @@ function cleanPath(text: string): string | { problem: string } {
 export function parseExport(server: string, path?: string): NfsExport | { problem: string } {
   const written = server.trim()
   if (written.startsWith('\\\\') || /^(smb|cifs):/i.test(written)) {
-    return { problem: 'this is a Windows share; export the directory by NFS to use it' }
+    return { problem: 'this is a Windows share; export the directory over NFS to use it' }
   }
   const { host, path: inServer } = split(written.replace(SCHEME, ''))
   const named = path?.trim() || inServer
   if (path?.trim() && inServer !== undefined && inServer !== '/') {
-    return { problem: 'the exported directory is given twice: write only the server here' }
+    return { problem: 'the exported directory is given twice: enter only the server here' }
   }
   const endpoint = parseEndpoint(withColons(host))
   if ('problem' in endpoint) return endpoint
@@ -58,19 +58,22 @@ const unquoted = (text: string) => text.trim().replace(/^(["'])(.*)\1$/, '$2')
 
 /** What is pasted with an export, and would become a part of its directory. The first match counts. */
 const NO_EXPORT: readonly [RegExp, string][] = [
-  [/^(?!nfs4?:|smb:|cifs:)[a-z][a-z0-9+.-]*:\/\/./i, 'this is no address of an NFS server: write nas.example:/srv/vms'],
-  [/^(sudo\s+)?mount(\.nfs4?)?\s/, 'this is a command: write only its export, such as nas.example:/srv/vms'],
+  [
+    /^(?!nfs4?:|smb:|cifs:)[a-z][a-z0-9+.-]*:\/\/./i,
+    'this is not an NFS server address: use the form nas.example:/srv/vms',
+  ],
+  [/^(sudo\s+)?mount(\.nfs4?)?\s/, 'this is a command: enter only its export, such as nas.example:/srv/vms'],
   [
     /\s\S+\s+nfs4?(\s|$)/,
-    'this is a line of fstab or mount: write only its first column, such as nas.example:/srv/vms',
+    'this is a line of fstab or mount: enter only its first column, such as nas.example:/srv/vms',
   ],
   [
     /\s(\S*\((\w+,)*(rw|ro|a?sync|\w+_squash|\w+_check)[,)]|\(everyone\)|\*|[\d.]{7,15}(\/\d+)?(,|$))/,
-    'this is a line of an export list: write only the directory, without its clients',
+    'this is a line of an export list: enter only the directory, without its clients',
   ],
   [
     /^nfs4?:\/\/[^?]*\?|[?,\s](-o\s|\w*(vers|version|options|proto|size|timeo)=)/i,
-    'mount options cannot be set: write the export without them, and choose the version of NFS separately',
+    'mount options cannot be set: enter the export without them, and choose the NFS version separately',
   ],
 ]
 
@@ -100,7 +103,7 @@ export function readExport(server: string, path = ''): NfsExport | { problem: st
     return { problem: 'the exported directory is not encoded correctly' }
   if (directory.startsWith('\\\\')) return parseExport(directory)
   if (/^[a-z]:[\\/]|\\/i.test(directory))
-    return { problem: 'this is a Windows path: write the name under which it is exported, such as /vms' }
+    return { problem: 'this is a Windows path: enter the name under which it is exported, such as /vms' }
   if (!SCHEME.test(directory) && !/^[^/]+:\//.test(directory)) return parseExport(host, directory)
 
   const whole = parseExport(directory)
@@ -109,6 +112,6 @@ export function readExport(server: string, path = ''): NfsExport | { problem: st
   if ('problem' in named) return named
   if (named.server.toLowerCase() === whole.server.toLowerCase()) return { ...whole, port: whole.port ?? named.port }
   return {
-    problem: `two servers are named, ${named.server} and ${whole.server}: write only the directory in its field`,
+    problem: `two servers are given, ${named.server} and ${whole.server}: enter only the directory in its field`,
   }
 }

@@ -41,7 +41,7 @@ export function taken({ server, path }: NfsExport, mark: PoolMark, others: reado
   const files = isTheirs ? `${markName(poolId)}*` : others.map(({ hostId }) => hostMarkName(poolId, hostId)).join(', ')
   return new ApiError(
     'in_use',
-    `${path} on ${server} belongs to another installation of LimiQuantix${name ? `, "${name}"` : ''}. Export another directory, ` +
-      `and use that. If that installation is gone, delete ${files} in this directory, then try again.`,
+    `${path} on ${server} belongs to another LimiQuantix installation${name ? `, "${name}"` : ''}. Export another directory, ` +
+      `and use that. If that installation no longer exists, delete ${files} in this directory, then try again.`,
   )
 }

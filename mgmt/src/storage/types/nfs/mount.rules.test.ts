@@ -8,14 +8,14 @@ const failure = (message: string) =>
   new Error(`/usr/lib/limiquantix/nfs-check nas:${source.path} vers=4: failed (exit code 32)\n${message}`)
 
 it.each([
-  ['mount.nfs: access denied by server while mounting nas:/x', 'refuses this host access'],
+  ['mount.nfs: access denied by server while mounting nas:/x', 'denies this host access'],
   ['mount.nfs: mounting nas:/x failed, reason given by server: No such file or directory', 'does not export'],
   ['mount.nfs: requested NFS version or transport protocol is not supported for /mnt', 'Choose the other version'],
-  ['mount.nfs: Connection refused for nas:/x on /mnt', 'No NFS service responds'],
-  ['mount.nfs: Connection timed out for nas:/x on /mnt', 'does not respond'],
+  ['mount.nfs: Connection refused for nas:/x on /mnt', 'No NFS service is responding'],
+  ['mount.nfs: Connection timed out for nas:/x on /mnt', 'is not responding'],
   ['read-only', 'exported read-only'],
   ['not-writable', 'no_root_squash'],
-  ["dd: failed to open '/mnt/x': Permission denied\nnot-for-guests", 'VMs may not open files'],
+  ["dd: failed to open '/mnt/x': Permission denied\nnot-for-guests", 'VMs have no permission to open files'],
   ["dd: error reading '/mnt/x': Input/output error\nnot-readable", 'but not read'],
   ['something new', 'cannot be mounted: something new'],
 ])('explains %s', (message, said) => {

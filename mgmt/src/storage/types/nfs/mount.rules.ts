@@ -39,29 +39,29 @@ const STALE = /stale file handle/i
 
 /** The meaning of messages of mount.nfs and of the check. The first match counts. */
 const PROBLEMS: readonly [RegExp, (names: { server: string; path: string }) => string][] = [
-  [/^read-only$/m, ({ path }) => `${path} is exported read-only. Export it for writing (rw) to this host.`],
-  [/^not-writable$/m, ({ path }) => `This host may not write to ${path}. ${HOW_TO_SHARE}`],
-  [/^not-for-guests$/m, ({ path }) => `VMs may not open files in ${path}. ${HOW_TO_SHARE}`],
-  [/^not-readable$/m, ({ path }) => `This host can write to ${path}, but not read from it. See the log of the server.`],
+  [/^read-only$/m, ({ path }) => `${path} is exported read-only. Export it read-write (rw) to this host.`],
+  [/^not-writable$/m, ({ path }) => `This host has no write permission for ${path}. ${HOW_TO_SHARE}`],
+  [/^not-for-guests$/m, ({ path }) => `VMs have no permission to open files in ${path}. ${HOW_TO_SHARE}`],
+  [/^not-readable$/m, ({ path }) => `This host can write to ${path}, but not read from it. Check the server log.`],
   [/^full$/m, ({ path }) => `There is no space left in ${path}.`],
   [
     /protocol not supported|requested NFS version|version or transport/i,
-    () => 'The server does not offer this version of NFS. Choose the other version, or turn it on on the server.',
+    () => 'The server does not offer this NFS version. Choose the other version, or enable this one on the server.',
   ],
   [
     /no such file or directory/i,
     ({ server, path }) =>
-      `${server} does not export ${path}. Check the directory in the export list of the server${/%[0-9a-f]{2}/i.test(path) ? ', and write it without codes such as %20' : ''}.`,
+      `${server} does not export ${path}. Check the directory in the export list of the server${/%[0-9a-f]{2}/i.test(path) ? ', and enter it without URL encoding such as %20' : ''}.`,
   ],
   [
     /access denied|permission denied|operation not permitted/i,
     ({ server, path }) =>
-      `${server} refuses this host access to ${path}. Check that the directory is exported to the address of this host.`,
+      `${server} denies this host access to ${path}. Check that the directory is exported to the address of this host.`,
   ],
-  [/connection refused/i, ({ server }) => `No NFS service responds on ${server}.`],
+  [/connection refused/i, ({ server }) => `No NFS service is responding on ${server}.`],
   [
     /timed out|timeout|took too long|no route|unreachable|input\/output error/i,
-    ({ server }) => `${server} does not respond. Check the network, the server and its firewall (TCP port 2049).`,
+    ({ server }) => `${server} is not responding. Check the network, the server and its firewall (TCP port 2049).`,
   ],
   [STALE, ({ path }) => `${path} was replaced on the server.`],
 ]

@@ -27,7 +27,7 @@ describe('a pool on an NFS server', () => {
 
   it('is refused with the reason, before anything is stored', async () => {
     for (const [source, code, reason] of [
-      [{ server: 'error.example:/srv' }, 'unavailable', 'does not respond'],
+      [{ server: 'error.example:/srv' }, 'unavailable', 'is not responding'],
       [{ server: 'nas.example:/private' }, 'unavailable', 'is not exported'],
       [{ server: 'nas.example' }, 'invalid_request', ''],
     ] as const) {

@@ -23,7 +23,7 @@ const mark = (poolId: string) => replaceFile(markOf(poolId), MARK, 0o644)
 
 function exportOf({ server, path }: NfsSource): NfsExport {
   const found = parseExport(server, path)
-  if ('problem' in found) throw new ApiError('invalid_request', `Check the address of the server: ${found.problem}.`)
+  if ('problem' in found) throw new ApiError('invalid_request', `Check the server address: ${found.problem}.`)
   return found
 }
 
@@ -101,7 +101,7 @@ export function nfsPoolType({ hostId, store, peers }: Installation): PoolType<Nf
     const { server, path } = exportOf(source)
     throw new ApiError(
       'unavailable',
-      `${path} on ${server} is not the directory that this pool was made in. Check that the server has mounted its disk there.`,
+      `${path} on ${server} is not the directory that this pool was created in. Check that the server has mounted its disk there.`,
     )
   }
 
@@ -154,7 +154,9 @@ export function nfsPoolType({ hostId, store, peers }: Installation): PoolType<Nf
         for (const folder of isUsed ? [] : POOL_FOLDERS) await removeIfEmpty(join(mountPointOf(pool.id), folder))
       } catch (error) {
         signal.throwIfAborted()
-        log(`The directories of the pool stay on the server: ${error instanceof Error ? error.message : String(error)}`)
+        log(
+          `The directories of the pool remain on the server: ${error instanceof Error ? error.message : String(error)}`,
+        )
       }
       await unmountAt(mountPointOf(pool.id))
     },

@@ -17,7 +17,7 @@ export function createSimNfsType(
 ): PoolType<NfsSource> {
   const reach = async (source: NfsSource) => {
     if (source.server.includes('error') || source.server.includes(`not-${hostName}.`)) {
-      throw new ApiError('unavailable', `${source.server} does not respond. Check the network and the server.`)
+      throw new ApiError('unavailable', `${source.server} is not responding. Check the network and the server.`)
     }
     if (source.path?.includes('private')) {
       throw new ApiError('unavailable', `${exportName(source)} is not exported to this host.`)

@@ -10,7 +10,7 @@ const sourceBy = (parse: typeof parseExport) =>
       server: z.string().max(300).meta({
         description: 'Name or address of the server, or the whole export as in `nas.example:/srv/vms`',
       }),
-      path: z.string().max(1000).optional().meta({ description: 'Exported directory, unless `server` has it' }),
+      path: z.string().max(1000).optional().meta({ description: 'Exported directory, unless `server` includes it' }),
       version: z
         .enum(['4', '3'])
         .optional()

@@ -137,7 +137,7 @@ export function sharedDiskType(
       if (found === undefined) return
       for (const { path } of found.disks) await lvm.useDisk(path)
       await group.change(async ({ name, volumes, disks }) => {
-        if (volumes.length > 0) return task.log(`The volume group "${name}" stays: it contains volumes.`)
+        if (volumes.length > 0) return task.log(`The volume group "${name}" was kept: it contains volumes.`)
         await lvm.removeGroup(
           name,
           disks.map(({ path }) => path),

@@ -23,7 +23,7 @@ export function createSimSharedDiskType(
     },
     async reach({ disk = '' }) {
       if (diskWithId(disks.now(), disk) === undefined)
-        throw new ApiError('unavailable', 'This host does not see the disk. Connect it to the storage system.')
+        throw new ApiError('unavailable', 'This host cannot see the disk. Connect the host to the storage system.')
     },
     occupy: ({ disk = '' }, isTaken) => disks.fill(disk, isTaken ? 'LVM2_member' : null),
   })

@@ -18,7 +18,7 @@ it('a disk of a storage system becomes a pool that both hosts of a cluster use',
     }
     expect(await create('DATA1')).toMatchObject({
       code: 'invalid_request',
-      message: expect.stringContaining('a disk of this host alone'),
+      message: expect.stringContaining('is a local disk'),
     })
     const { taskId, resourceId } = await create('LUN1')
     expect((await alpha.deps.core.tasks.wait(taskId)).error).toBeNull()

@@ -55,7 +55,7 @@ export function sharedGroup(name: string, poolId: string, membership: Membership
     const found = (await lvm.readGroups(how)).find(each => each.name === name)
     if (found !== undefined) disks = found.disks.map(({ path }) => path)
     if (found !== undefined && found.missingDisks === 0) return found
-    throw new ApiError('unavailable', 'This host does not see the disk. Connect it to the storage system.')
+    throw new ApiError('unavailable', 'This host cannot see the disk. Connect the host to the storage system.')
   }
   const review = async (group: lvm.VolumeGroup) => reviewGroup(group.tags, poolId, await known())
 

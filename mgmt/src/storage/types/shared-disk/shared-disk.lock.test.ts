@@ -40,7 +40,7 @@ test('a host that was cut off during a change holds the lock until it is back, o
   await lockOf('alpha', { store: cutOff }).hold(async () => {
     cutOff.commit = () => Promise.reject(new Error('no majority'))
   })
-  await expect(lockOf('bravo').hold(nothing)).rejects.toThrow('"alpha" is changing this disk')
+  await expect(lockOf('bravo').hold(nothing)).rejects.toThrow('"alpha" holds the lock on this disk')
   members.delete('alpha')
   await lockOf('bravo').hold(nothing)
 })
@@ -49,7 +49,7 @@ test('a change that may still reach the disk keeps the lock, also after a restar
   const { working, lockOf } = cluster()
   working.add('alpha')
   await lockOf('alpha').hold(nothing)
-  await expect(lockOf('alpha').hold(nothing)).rejects.toThrow('An earlier change of this disk has not ended')
+  await expect(lockOf('alpha').hold(nothing)).rejects.toThrow('An earlier operation on this disk has not finished')
   await expect(lockOf('bravo').hold(nothing)).rejects.toThrow('"alpha"')
   working.clear()
   await lockOf('alpha').tidy()

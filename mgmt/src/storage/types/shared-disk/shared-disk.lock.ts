@@ -62,8 +62,8 @@ export function groupLock(options: LockOptions): GroupLock {
         throw new ApiError(
           'unavailable',
           existing?.by === hostId
-            ? 'An earlier change of this disk has not ended. Check the storage system.'
-            : `"${nameOf(existing?.by ?? '')}" is changing this disk, and has not finished. If that host is lost, remove it from the cluster.`,
+            ? 'An earlier operation on this disk has not finished. Check the storage system.'
+            : `"${nameOf(existing?.by ?? '')}" holds the lock on this disk. If that host is lost, remove it from the cluster.`,
         )
     }
   }

@@ -33,7 +33,7 @@ test('a host that is named in the group adds the other members, and they do not 
     add: [tagOf(bravo), 'limiquantix.generation=1'],
     remove: [],
   })
-  expect(review(created, seenBy(bravo, [alpha, bravo], 1))).toContain('being added')
+  expect(review(created, seenBy(bravo, [alpha, bravo], 1))).toContain('being granted access')
 })
 
 test('a host that was removed from the cluster may change nothing any more', () => {
@@ -47,7 +47,7 @@ test('a host that was removed from the cluster may change nothing any more', () 
 test('hosts without which the cluster was continued wait until they follow it', () => {
   const tags = [...created, tagOf(bravo), 'limiquantix.generation=2']
   const members = [alpha, bravo]
-  expect(review(tags, seenBy(bravo, members, 1))).toContain('continued the cluster without this one')
+  expect(review(tags, seenBy(bravo, members, 1))).toContain('recovered the cluster without this host')
   expect(review(tags, seenBy(alpha, members, 2))).toEqual({ add: [], remove: [] })
   expect(review(tags, seenBy(alpha, members, 3))).toEqual({
     add: ['limiquantix.generation=3'],
@@ -91,7 +91,7 @@ test('a group of an earlier installation can be used again, unless other hosts s
   const group = { tags: created }
   expect(requireFormer('san', group, [alpha])).toBe(group)
   expect(() => requireFormer('san', group, [bravo])).toThrow('belongs to the host "alpha"')
-  expect(() => requireFormer('san', { tags: ['limiquantix.pool=1'] }, [])).toThrow('sees no disk')
+  expect(() => requireFormer('san', { tags: ['limiquantix.pool=1'] }, [])).toThrow('cannot see a disk')
 })
 
 test('a host with volumes in the pool is told why it has to stay', () => {

@@ -46,12 +46,12 @@ export function requireFormer<T extends { tags: readonly string[] }>(
   ours: readonly string[],
 ): T {
   if (group === undefined || !isSharedDisk(group))
-    throw new ApiError('not_found', `This host sees no disk with the volume group "${name}" of a shared pool.`)
+    throw new ApiError('not_found', `This host cannot see a disk with the shared volume group "${name}".`)
   const owner = ownersIn(group.tags, '').find(({ hostId }) => !ours.includes(hostId))
   if (owner === undefined) return group
   throw new ApiError(
     'in_use',
-    `The volume group "${name}" belongs to the host "${owner.hostName ?? owner.hostId}". If it is gone, release the group first.`,
+    `The volume group "${name}" belongs to the host "${owner.hostName ?? owner.hostId}". If that host no longer exists, release the group first.`,
   )
 }
 
@@ -71,7 +71,7 @@ export function reviewGroup(tags: readonly string[], poolId: string, known: Know
     hosts.map(({ hostId: id, hostName }) => `"${members.get(id) ?? hostName ?? id}"`).join(', ')
   if (!isNamed(tags, hostId))
     return others.some(({ hostId: id }) => members.has(id))
-      ? `This host is being added to those that use the disk. That takes up to a minute while one of them is online: ${namesOf(others)}.`
+      ? `This host is being granted access to the disk. That takes up to a minute, provided that one of these hosts is online: ${namesOf(others)}.`
       : `The disk belongs to other hosts${others.length === 0 ? '' : `: ${namesOf(others)}`}. This host is not in their cluster.`
   const strangers = others.filter(({ hostId: id }) => !members.has(id))
   if (strangers.length > 0 && !members.has(hostId))
@@ -79,7 +79,7 @@ export function reviewGroup(tags: readonly string[], poolId: string, known: Know
   const current = tags.filter(tag => tag.startsWith(GENERATION))
   const latest = Math.max(0, ...current.map(tag => Number(tag.slice(GENERATION.length)) || 0))
   if (others.length > 0 && latest > generation)
-    return 'Other hosts have continued the cluster without this one. It may change the disk again when it has followed them.'
+    return 'Other hosts have recovered the cluster without this host. It can modify the disk again after it has rejoined them.'
   const wanted = `${GENERATION}${generation}`
   const missing = [...members].filter(([id]) => !named.some(each => each.hostId === id))
   return {
@@ -150,8 +150,8 @@ export function refuseLocal(disk: Disk): void {
   if (isSeenByOthers(disk)) return
   throw new ApiError(
     'invalid_request',
-    `${disk.path} is a disk of this host alone. Choose one of a storage system (iSCSI, Fibre Channel, SAS), or the type Disk or LVM-thin.`,
-    { details: { 'source.disk': 'is no disk of a storage system' } },
+    `${disk.path} is a local disk. Choose a SAN disk (iSCSI, Fibre Channel, SAS), or the pool type Disk or LVM-thin.`,
+    { details: { 'source.disk': 'is not a SAN disk' } },
   )
 }
 
@@ -166,4 +166,4 @@ export const volumesOf = (records: readonly Pick<Entry, 'value'>[], poolId: stri
 
 /** Why a host with these volumes cannot leave the cluster. */
 export const whyCannotLeave = (pool: string, volumes: readonly string[]): string =>
-  `Only hosts of the cluster can use the pool "${pool}", and this host has volumes there: ${volumes.map(name => `"${name}"`).join(', ')}. Move their VMs to another host first.`
+  `Only cluster members can use the pool "${pool}", and this host has volumes there: ${volumes.map(name => `"${name}"`).join(', ')}. Migrate their VMs to another host first.`

@@ -9,7 +9,7 @@ import { metadataFull, type Volumes, volumesIn } from '../lvm-thin/lvm-thin.volu
 import type { SharedGroup } from './shared-disk.group.ts'
 import { baseIn, baseTag, baseTagsIn, devicesToChange, ownerIn, ownerTag, ownerTagsIn } from './shared-disk.rules.ts'
 
-const ADVICE = 'Delete something that is not needed, or enlarge the disk on the storage system.'
+const ADVICE = 'Free up space, or expand the disk on the storage system.'
 
 const nameOf = (path: string) => path.slice(path.lastIndexOf('/') + 1)
 const volumeIdOf = (name: string) => partOf(name)?.volumeId

@@ -14,7 +14,7 @@ export const SharedDiskSource = z
       .string()
       .regex(/^limiquantix-[0-9a-f]{12}$/)
       .optional()
-      .meta({ description: 'instead of a disk: the volume group of such a pool from an earlier installation' }),
+      .meta({ description: 'instead of a disk: the volume group of a shared-disk pool from an earlier installation' }),
   })
-  .refine(({ disk, group }) => (disk === undefined) !== (group === undefined), 'name either a disk or a group')
+  .refine(({ disk, group }) => (disk === undefined) !== (group === undefined), 'specify either a disk or a group')
 export type SharedDiskSource = z.infer<typeof SharedDiskSource>

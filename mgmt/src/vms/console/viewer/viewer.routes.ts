@@ -15,7 +15,7 @@ export function viewerRoutes(service: Pick<VmService, 'get'>, viewers: Viewers):
         schema: {
           operationId: 'createVmViewerFile',
           tags: ['vms'],
-          summary: 'Connection file for remote-viewer: opens the screen of a VM once, within two minutes',
+          summary: 'Connection file for remote-viewer: valid for one connection within two minutes',
           params: IdParams,
           produces: ['application/x-virt-viewer'],
         },

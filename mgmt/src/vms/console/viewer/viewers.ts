@@ -77,7 +77,8 @@ export function createViewers(
     const deadline = AbortSignal.any([signal, AbortSignal.timeout(LOGIN_MS)])
     const { secured, username, password } = await readLogin(socket, deadline, identity())
     const ticket = redeem(username, password)
-    if (ticket === undefined) return sendResult(secured, 'This file was used or has expired. Download a new one.')
+    if (ticket === undefined)
+      return sendResult(secured, 'This connection file has expired or was already used. Download a new one.')
     let screen: Duplex
     try {
       screen = await ticket.open(signal)
@@ -101,7 +102,7 @@ export function createViewers(
     try {
       await connect(socket, AbortSignal.any([closed.signal, closing.signal]))
     } catch (error) {
-      log.debug({ err: error }, 'a VNC client has gone')
+      log.debug({ err: error }, 'a VNC client disconnected')
       socket.destroy()
     }
   }
