@@ -4,7 +4,7 @@ import type { Cluster } from './cluster.schema.ts'
 /** This host's cluster. */
 export interface ClusterPort {
   get(): Promise<Cluster>
-  /** Whether changes are possible, and this host votes on them if it is a voting host. */
+  /** Whether the cluster has quorum and, on a voting host, this host takes part in it. */
   takesPart(): Promise<boolean>
 }
 
@@ -15,11 +15,11 @@ export interface NeighbourPort {
 
 /** The other hosts of the cluster. */
 export interface PeerPort {
-  /** Sends `length` bytes with PUT, as this host. Gives the response, and throws the error that the other host names. */
+  /** Sends `length` bytes with PUT, as this host. Returns the response, or throws the error of the other host. */
   send(hostId: string, path: string, body: Readable, length: number, signal: AbortSignal): Promise<unknown>
 }
 
-/** Where a stream of another host wants to go. Its certificate has proved which host that is. */
+/** The destination of a stream from another host, which is authenticated by its certificate. */
 export interface PeerStream {
   readonly hostId: string
   readonly path: string

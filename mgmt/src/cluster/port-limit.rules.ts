@@ -3,7 +3,7 @@ import type { ClusterPorts } from './tcp-ports.ts'
 /** Name of the table that only contains these rules. */
 export const TABLE = 'limiquantix_cluster'
 
-/** Open connections per sender that is not a member: more than a host needs that joins, or has a new address. */
+/** Open connections per sender that is not a member: more than a joining host, or one with a new address, needs. */
 export const CONNECTIONS_MAX = 32
 
 const setOf = (name: string, type: string, addresses: readonly string[]): string => {

@@ -3,7 +3,7 @@ import type { Member } from './membership/member.store.ts'
 import { renderPortLimit } from './port-limit.rules.ts'
 import { CLUSTER_PORTS } from './tcp-ports.ts'
 
-/** Prevents other senders than members from using up all connections of the cluster's ports. */
+/** Prevents non-members from using up all connections of the cluster's ports. */
 export interface PortLimit {
   /** Call this every few seconds, with undefined on a host without a cluster. Never rejects. */
   update(members: readonly Member[] | undefined): Promise<void>

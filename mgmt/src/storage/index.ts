@@ -53,8 +53,8 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
     storageRecords(core).pools.list(),
   )
   /**
-   * Tools that a killed service had started would interfere with the cleanup at the start. Only once: later ones belong
-   * to this service.
+   * Tools started by a killed service would interfere with the cleanup at startup. Runs only once: later ones belong to
+   * this service.
    */
   let settled: Promise<void> | undefined
   const start = async () => {

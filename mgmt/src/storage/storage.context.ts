@@ -17,7 +17,7 @@ export interface StorageContext {
   readonly now: () => number
 }
 
-/** A volume as this host has it: while its running VM moves here, that is the copy in its new pool. */
+/** This host's view of a volume: during an incoming live migration, that is the copy in the target pool. */
 export function localVolume({ core, pools }: StorageContext, record: StoredVolume): StoredVolume {
   const { leftIn, file: _, ...config } = record.config
   const isComing = !core.owns(record) && leftIn?.next !== undefined && pools.ids().includes(leftIn.poolId)

@@ -10,7 +10,7 @@ import type { Provisioning } from './volumes/provisioning.schema.ts'
 export interface Space {
   capacityBytes: number
   availableBytes: number
-  /** All volumes have all of their space: none needs more while its VM writes. */
+  /** All volumes are fully allocated, so none needs more space while its VM writes. */
   isThick?: boolean
 }
 
@@ -58,7 +58,7 @@ export interface FilePart {
   sizeBytes: number
 }
 
-/** Bytes for the file with the index `file`. Without any, it only makes the file at least `position` long. */
+/** Bytes for the file with the index `file`. Without data, it only extends the file to `position`. */
 export interface Piece {
   file: number
   position: number
@@ -83,7 +83,7 @@ export interface ConvertOptions {
 /** How streaming to an upload ended; only `complete` consumed the whole body. */
 export type AppendEnd = 'complete' | 'broken' | 'too-large' | 'no-space'
 
-/** A disk to copy from, also one in a format of another product or in an archive. */
+/** A disk to copy from, possibly in a foreign format or in an archive. */
 export interface DiskImage {
   path: string
   format: DiskFile['format'] | ForeignDisk['format']
@@ -96,7 +96,7 @@ export interface DiskImage {
  * is reported as written is on disk. Running out of space throws `no_space`.
  */
 export interface VolumeDriver {
-  /** The copy that a running VM writes there uses its full size: only the service's own copies omit empty blocks. */
+  /** A live move into this pool allocates the full size of the volume: only offline copies skip empty blocks. */
   readonly storesZeros?: boolean
   /** Throws `unavailable` with the reason when the pool is not available (its file system is not mounted). */
   space(): Promise<Space>
@@ -121,13 +121,13 @@ export interface VolumeDriver {
   growVolume(volume: VolumeRef, sizeBytes: number): Promise<void>
   /** To be called before a running VM enlarges a volume itself; returns the size to request from the VM. */
   makeRoom(volume: VolumeRef, sizeBytes: number): Promise<number>
-  /** Deletes all of its files. A missing volume is no error. */
+  /** Deletes all of its files. A missing volume is not an error. */
   deleteVolume(volume: VolumeRef): Promise<void>
   /** Undefined when its current file is missing. */
   volumeInfo(volume: VolumeRef): Promise<VolumeInfo | undefined>
   listVolumeIds(): Promise<string[]>
   readonly layers: LayerDriver
-  /** The existing volumes with their current files, as far as the files themselves tell; used when records are lost. */
+  /** The existing volumes with their current files, inferred from the files; used when records are lost. */
   findVolumes(): Promise<VolumeRef[]>
 }
 
@@ -166,11 +166,11 @@ export interface PoolDriver extends VolumeDriver {
    * to other files; `no_space` when the copy would need more than the limits allow.
    */
   foreignDisk(file: UploadedFile, options: ConvertOptions): Promise<DiskImage>
-  /** An upload as a raw disk to copy from, whatever it begins with. */
+  /** An upload as a raw disk to copy from, without probing its format. */
   rawDisk(fileId: string): Promise<DiskImage>
   /** The content of a compressed stream. Reading it throws `verification_failed` when the data is damaged. */
   decompress(packed: AsyncIterable<Buffer>, signal: AbortSignal): Promise<AsyncIterable<Buffer>>
-  /** Creates sparse uploads, which the caller deletes, also after a failure. Throws `no_space` beyond `room`. */
+  /** Creates sparse uploads, which the caller deletes, even after a failure. Throws `no_space` beyond `room`. */
   writeUploads(fileIds: string[], pieces: AsyncIterable<Piece>, room: FreeSpace, signal: AbortSignal): Promise<void>
   /**
    * Copies an unused disk into the new upload `fileId`, as one file. Throws `no_space` when it would need more than the
@@ -193,7 +193,7 @@ export interface PoolDriver extends VolumeDriver {
    * its content is unusable, `no_space` when there is no space for the new one.
    */
   convertUpload(uploadId: string, targetId: string, remedy: Remedy, options: ConvertOptions): Promise<void>
-  /** Turns a verified upload into an image (rename). Repeating it is no error. */
+  /** Turns a verified upload into an image (rename). Idempotent. */
   promoteUpload(uploadId: string, imageId: string): Promise<void>
   /** Bytes of the file. */
   sizeOfUpload(file: UploadedFile): Promise<number>

@@ -8,7 +8,7 @@ import type { Provisioning } from './volumes/provisioning.schema.ts'
 
 const MIB = 1024 * 1024
 
-/** Metadata of an empty qcow2 volume, generously. */
+/** Upper bound for the metadata of an empty qcow2 volume. */
 const EMPTY_VOLUME_BYTES = MIB
 
 /**
@@ -16,7 +16,7 @@ const EMPTY_VOLUME_BYTES = MIB
  * imports, exports and copies have to fit above it, and are aborted when they reach it.
  */
 const RESERVE = { share: 0.05, maxBytes: 100 * 1024 ** 3 }
-/** Share in use from which a filling pool is reported. */
+/** Usage at which a pool gets a warning. */
 const FILLING = 0.8
 
 /** Space that new files may use in a pool. */
@@ -79,7 +79,7 @@ export function checkNewVolume(
   if (needed > spareIn(space)) throw noSpace(needed, spareIn(space))
 }
 
-/** Refuses a volume that gets all of its space at once, when that does not fit. */
+/** Refuses a thick volume that does not fit. */
 export function refuseLarger(sizeBytes: number, space: Space): void {
   if (sizeBytes > spareIn(space)) throw noSpace(sizeBytes, spareIn(space))
 }
@@ -93,7 +93,7 @@ export function refuseThick(poolName: string): never {
   )
 }
 
-/** Refuses a copy that would lack the end of its original. */
+/** Refuses a clone that is smaller than its source. */
 export function checkCloneSize(name: string, originalBytes: number, sizeBytes: number): void {
   if (sizeBytes >= originalBytes) return
   throw new ApiError('invalid_request', `"${name}" is ${originalBytes} bytes: choose at least that size.`, {
@@ -122,8 +122,7 @@ export function checkDeclaredSize(sizeBytes: number, pendingBytes: readonly numb
 }
 
 /**
- * Limits for files created from an upload: none may be larger than the pool, because only a file meant to fill it would
- * be.
+ * Limits for files created from an upload: none may be larger than the pool, which guards against decompression bombs.
  */
 export function freeSpaceIn(space: Space): FreeSpace {
   return { sizeBytes: space.capacityBytes, writtenBytes: spareIn(space) }
@@ -160,7 +159,7 @@ const FREE_IT = 'Delete unused snapshots, images or volumes.'
 /** The problem of an online pool. */
 export function poolProblem(space: Space): { alert: PoolAlert; problem: string | null } {
   const { capacityBytes, availableBytes, isThick } = space
-  // Its volumes do not grow: there is only no space for new ones.
+  // Its volumes are fully allocated, so a full pool only prevents new ones.
   if (isThick || capacityBytes - availableBytes < capacityBytes * FILLING) return { alert: 'none', problem: null }
   const left = `${formatSize(availableBytes)} left. Snapshots and volumes grow as VMs write`
   if (spareIn(space) > 0) return { alert: 'warning', problem: `${left}. ${FREE_IT}` }

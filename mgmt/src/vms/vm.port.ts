@@ -42,8 +42,8 @@ export interface StorageUsagePort {
    */
   powerForMove(volumeId: string): 'off' | 'running' | 'paused'
   /**
-   * Whether its VM may run on another host already, with a copy of the volume there: this host has not recorded yet how a
-   * move ended.
+   * Whether its VM may already be running on another host, with a copy of the volume: this host has not yet recorded
+   * the outcome of a migration.
    */
   mayHaveLeft(volumeId: string): Promise<boolean>
   /**
@@ -51,7 +51,7 @@ export interface StorageUsagePort {
    * cancelled, the VM continues in the old file. Calling it again resumes an interrupted copy.
    */
   moveOpenVolume(volumeId: string, move: OpenMove, task: CopyTask): Promise<void>
-  /** Calls `copy` with a file that has the content of a volume at one moment, while its VM continues to write. */
+  /** Calls `copy` with a file that is a point-in-time image of a volume, while its VM continues to write. */
   copyFrozen(
     volumeId: string,
     copy: (file: DiskFile) => Promise<void>,
@@ -93,14 +93,14 @@ export interface GuestPort {
    * failures are in their tasks. Throws `unavailable` while the hypervisor does not respond.
    */
   startAgain(vmIds: readonly string[], signal: AbortSignal): Promise<void>
-  /** What would happen to the VMs of a host that are on, or to those in `vmIds` that it has, if they were moved now. */
+  /** Previews the evacuation of a host: what would happen to its running VMs, or to those in `vmIds`. */
   outlook(
     hostId: string,
     options?: { vmIds?: readonly string[] | undefined; copyDisks?: boolean },
   ): Promise<VmOutlook[]>
   /**
-   * Moves the running VMs of a host to other hosts without interrupting them, as far as possible. The log contains the
-   * new host of each, or the reason why it stays.
+   * Live migrates the running VMs of a host to other hosts, where possible. The log contains the new host of each, or
+   * the reason why it stays.
    */
   moveRunning(
     hostId: string,
@@ -108,8 +108,8 @@ export interface GuestPort {
     task: Pick<TaskContext, 'signal' | 'log'>,
   ): Promise<void>
   /**
-   * Moves the VMs of a host that are off to other hosts, as far as possible, and starts those in `start` there. The log
-   * contains the new host of each VM, or the reason why it was not moved.
+   * Migrates the powered-off VMs of a host to other hosts, where possible, and starts those in `start` there. The log
+   * contains the new host of each VM, or the reason why it was not migrated.
    */
   moveAway(
     hostId: string,

@@ -33,7 +33,7 @@ export function usageOf(
     usersOfNetwork: id =>
       [...records.complete()].flatMap(vm => vm.config.nics.filter(nic => nic.networkId === id).map(() => ref(vm))),
     vmsOnHost(hostId) {
-      // Hosts are shown from the start, and no decision depends on this.
+      // Hosts are listed before the VMs are loaded, and no decision depends on this count.
       const own = [...records.all()].filter(vm => vm.hostId === hostId)
       return {
         total: own.length,
@@ -43,7 +43,7 @@ export function usageOf(
   }
 }
 
-/** Defines the VMs again that use a volume and are off, because it is in another file now. */
+/** Redefines the powered-off VMs that use a volume, because its file has changed. */
 export async function followVolume(
   { records, view, driver, tools, observer }: VmContext,
   volumeId: string,

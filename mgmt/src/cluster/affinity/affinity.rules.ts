@@ -1,6 +1,6 @@
 import type { RuleConfig, RuleProblem } from './affinity.schema.ts'
 
-/** What placement rules say about VMs and hosts. Pure. */
+/** Evaluates affinity rules for VMs and hosts. Pure. */
 
 export interface Rule {
   readonly id: string
@@ -14,27 +14,30 @@ export interface LocatedVm {
   readonly name: string
   readonly tags: readonly string[]
   readonly hostId: string
-  /** False too while its host does not respond. */
+  /** Also false while its host is not responding. */
   readonly isOn: boolean
 }
 
-/** A VM that a host is chosen for. A new one has neither an id nor a host. */
+/** A VM to be placed. A new one has neither an id nor a host. */
 export type Candidate = Pick<LocatedVm, 'tags'> & { readonly id?: string | undefined; readonly hostId?: string }
 
 export const concerns = ({ config }: Pick<Rule, 'config'>, { id, tags }: Pick<Candidate, 'id' | 'tags'>): boolean =>
   config.enabled && ((id !== undefined && config.vmIds.includes(id)) || tags.some(tag => config.tags.includes(tag)))
 
-/** How well a host suits the rules of a VM. */
+/** How well a host satisfies the rules of a VM. */
 export interface Verdict {
   /** The rule that forbids it, as text that follows the name of the host. */
   readonly refusal?: string
   /** Rules that would be violated now. */
   readonly broken: number
-  /** Rules that would be violated when VMs start that are off. */
+  /** Rules that would be violated once powered-off VMs start. */
   readonly later: number
 }
 
-/** Why a VM does not belong on a host, as text that follows its name; `isNow` when no other VM has to start before. */
+/**
+ * Why a VM does not belong on a host, as text that follows its name; `isNow` when the violation does not depend on
+ * another VM starting.
+ */
 function breach(
   { name, config }: Rule,
   vm: Candidate,
@@ -48,14 +51,14 @@ function breach(
     const other = onFirst.find(peer => peer.hostId === hostId)
     return other && { text: `has "${other.name}", and the rule "${name}" keeps them apart`, isNow: other.isOn }
   }
-  // Those that it leaves behind can follow it.
+  // The VMs on its current host can be migrated after it.
   const others = onFirst.filter(peer => peer.hostId === hostId || peer.hostId !== vm.hostId)
   const [first] = others
   if (first === undefined || others.some(peer => peer.hostId === hostId && peer.isOn === first.isOn)) return undefined
   return { text: `does not have "${first.name}", and the rule "${name}" keeps them together`, isNow: first.isOn }
 }
 
-/** What the rules say about a VM on this host. `vms` may contain the VM itself. */
+/** Evaluates the rules for a VM on this host. `vms` may contain the VM itself. */
 export function judgeHost(vm: Candidate, hostId: string, rules: readonly Rule[], vms: readonly LocatedVm[]): Verdict {
   const breaches = rules.flatMap(rule => {
     if (!concerns(rule, vm)) return []
@@ -81,7 +84,7 @@ const byHost = (vms: readonly LocatedVm[]): [string, LocatedVm[]][] => {
   return [...hosts]
 }
 
-/** Rules that demand the opposite for the same VMs. */
+/** Rules that conflict for the same VMs. */
 function contradictions(rule: Rule, rules: readonly Rule[], own: readonly LocatedVm[]): RuleProblem[] {
   return rules.flatMap(other => {
     const common = own.filter(vm => concerns(other, vm))

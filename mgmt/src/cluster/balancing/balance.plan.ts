@@ -2,7 +2,7 @@ import { concerns, type LocatedVm, type Rule } from '../affinity/affinity.rules.
 import type { BalancingThreshold } from './balancing.schema.ts'
 import { type Violations, violationsOf } from './violations.rules.ts'
 
-/** Which running VMs should move to other hosts. Pure and deterministic. */
+/** Plans live migrations that balance the load. Pure and deterministic. */
 
 /** A host with its measured load. */
 export interface LoadedHost {
@@ -25,9 +25,9 @@ export interface LoadedVm extends LocatedVm {
   readonly memoryMiB: number
   readonly cpuUse: number
   readonly memoryUse: number
-  /** It has moved or started recently, and stays. */
+  /** It was migrated or started recently, so it is not migrated now. */
   readonly isResting: boolean
-  /** A task works on it, which may be moving it. */
+  /** It is locked by a task, which may be migrating it. */
   readonly isBusy: boolean
 }
 
@@ -50,17 +50,20 @@ export interface Situation {
 
 export const moveKey = (vmId: string, hostId: string): string => `${vmId} ${hostId}`
 
-/** `busy`: a host with less load is left alone. `apart`: how much busier than the least busy host it has to be. */
+/** `busy`: hosts below this load are left alone. `apart`: the minimum difference from the least busy host. */
 const THRESHOLDS: Record<BalancingThreshold, { busy: number; apart: number }> = {
   full: { busy: 0.9, apart: 0.2 },
   clear: { busy: 0.5, apart: 0.3 },
   small: { busy: 0.3, apart: 0.15 },
 }
-/** VMs move until the difference is this share of the threshold, so that the next small change moves none. */
+/**
+ * Hysteresis: VMs are migrated until the difference is this share of the threshold, so that small changes trigger
+ * nothing.
+ */
 const GOAL = 0.8
-/** What the busier of two hosts has to win by a move. */
+/** The minimum gain of a migration for the busier of the two hosts. */
 const GAIN = 0.04
-/** A rule that should be followed is no reason to fill a host further than this. */
+/** A "should" rule does not justify filling a host beyond this. */
 const FULL = 0.95
 const HOST_MEMORY_MIB = 1_024
 const CPUS_PER_THREAD = 4
@@ -80,7 +83,7 @@ const withVm = (host: LoadedHost, vm: LoadedVm, sign: 1 | -1): LoadedHost => ({
 
 const percent = (share: number) => `${Math.round(100 * share)} %`
 
-/** The hosts that are too busy, the busiest first. `share` is that of the threshold. */
+/** The hosts that are too busy, the busiest first. `share` scales the threshold. */
 export function busyHosts(
   hosts: readonly LoadedHost[],
   threshold: BalancingThreshold,
@@ -96,7 +99,7 @@ export function busyHosts(
 interface Candidate {
   vm: LoadedVm
   to: LoadedHost
-  /** The change of violated rules. */
+  /** The change in the violation score. */
   rules: number
   /** The load of the busier of the two hosts afterwards. */
   after: number
@@ -107,7 +110,7 @@ class Draft {
   readonly hosts: Map<string, LoadedHost>
   readonly vms: Map<string, LoadedVm>
   readonly violations: Violations
-  /** Rules whose VMs may be about to move already. */
+  /** Rules whose VMs may already be migrating. */
   readonly unsettled: ReadonlySet<Rule>
   readonly #barred: ReadonlySet<string>
 
@@ -180,8 +183,8 @@ function whyBusy(from: LoadedHost, to: LoadedHost): string {
 }
 
 /**
- * Each move fulfils rules better, or makes the busier of two hosts less busy without violating more rules. With the same
- * load this comes to an end, so no VM moves back and forth.
+ * Each migration reduces rule violations, or relieves the busier of two hosts without adding violations. Under constant
+ * load this converges, so no VM is migrated back and forth.
  */
 export function planMoves(situation: Situation): PlannedMove[] {
   const { threshold, most } = situation

@@ -7,7 +7,7 @@ import type { BalancingService } from './balancing.service.ts'
 
 const tags = ['cluster']
 
-/** `/cluster/balancing`: moves running VMs from busy hosts to others. */
+/** `/cluster/balancing`: live migrates VMs away from busy hosts. */
 export const balancingRoutes =
   (service: BalancingService): Routes =>
   api => {

@@ -12,7 +12,7 @@ export interface BalancingService extends Service {
   get(): Promise<{ balancing: Balancing; revision: number }>
   /** Changes the settings that the client has seen, at `revision`. Throws `etag_mismatch`. */
   update(change: BalancingUpdate, revision: number): Promise<{ balancing: Balancing; revision: number }>
-  /** Carries out the recommendations, or those for `vmIds`. Throws `illegal_state` when there are none. */
+  /** Applies the recommendations, or those for `vmIds`. Throws `illegal_state` when there are none. */
   apply(vmIds: readonly string[] | undefined, by: Requestor): Promise<Task>
 }
 
@@ -39,8 +39,8 @@ export function createBalancingService(
 
   const isRecent = (at: string) => Date.now() - Date.parse(at) < restMs
   /**
-   * Marks VMs as moved before they move. Of two hosts that want to move them, only one succeeds, and without a majority
-   * none does.
+   * Marks VMs as migrated before the migration starts. If two hosts try, only one succeeds, and without quorum none
+   * does.
    */
   const claim = async (plan: BalancingPlan, revision: number, moves: readonly Recommendation[]): Promise<boolean> => {
     const at = new Date().toISOString()
@@ -88,7 +88,7 @@ export function createBalancingService(
       return mode !== 'off'
     }
     const { value: before, revision } = await store.plan()
-    // Until they arrive, the load and the rules look as if others had to move too.
+    // Until the migrations finish, load and rules would suggest that more VMs need to be migrated.
     if (Object.values(before?.moving ?? {}).some(until => Date.parse(until) > Date.now())) {
       planner.forget()
       return true
@@ -102,12 +102,12 @@ export function createBalancingService(
       if (!isSame) await store.putPlan(plan, revision)
       return true
     }
-    // What moves is measured anew, so the next plan is made much later.
+    // The load is measured again after a migration, so the next plan comes much later.
     if (await claim(plan, revision, moves)) await core.tasks.wait((await begin(moves, AUTOMATIC)).id)
     return true
   }
   const run = async () => {
-    // The end of the service does not wait for hosts that may be going down too. Each step is one commit.
+    // A stopping service does not wait for hosts that may be going down too. Each step is one commit.
     const ended = new Promise<boolean>(resolve => {
       signal.addEventListener('abort', () => resolve(false), { once: true })
     })

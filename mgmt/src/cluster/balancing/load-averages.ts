@@ -15,8 +15,8 @@ const mean = (samples: readonly Sample[], of: (sample: Sample) => number): numbe
 const isOn = ({ state }: Vm) => state.phase === 'creating' || !['off', 'crashed', 'unknown'].includes(state.power)
 
 /**
- * Averages the load of hosts and VMs over the last `most` samples, so that a peak moves no VM. After a VM has moved,
- * the load of all hosts is measured again from the beginning.
+ * Averages the load of hosts and VMs over the last `most` samples, so that a peak triggers no migration. After a
+ * migration, the averages of all hosts are reset.
  */
 export function createLoadAverages({ most, restMs }: { most: number; restMs: number }) {
   const hostSamples = new Map<string, Sample[]>()
@@ -66,7 +66,7 @@ export function createLoadAverages({ most, restMs }: { most: number; restMs: num
         }),
         vms: on.map(({ id, name, config, state }) => {
           const { samples = [], restsUntil = 0 } = vmSamples.get(id) ?? {}
-          // Only running VMs can move without an interruption, and one that has just started is not known yet.
+          // Only running VMs can be live migrated, and the load of one that has just started is not known yet.
           const isResting = state.power !== 'running' || samples.length < most || now < restsUntil
           return {
             id,

@@ -21,7 +21,7 @@ const Options = z.object({
   copies: z.array(z.unknown()),
 })
 
-/** Moves VMs of all hosts. The host that a VM is on checks and carries out its move. */
+/** Migrates VMs of any host. The source host validates and runs each migration. */
 export function createMover(core: Core, peers: MemberPort, moves: () => VmMovePort) {
   const ownerOf = async (vmId: string) =>
     Owned.safeParse((await core.store.get(recordKey('vms', vmId)))?.value).data?.hostId
@@ -39,14 +39,17 @@ export function createMover(core: Core, peers: MemberPort, moves: () => VmMovePo
   return {
     ownerOf,
 
-    /** Whether a running VM can move without an interruption and without copying disks: to no host, or not to this one. */
+    /**
+     * Whether a VM can be live migrated without copying disks; if not, whether that applies to all hosts or only to
+     * this one.
+     */
     async whyNot({ vmId, fromId, toId }: Pick<Recommendation, 'vmId' | 'fromId' | 'toId'>) {
       const { problem, liveProblem, hosts, copies } = await optionsOf(vmId, fromId)
       if (problem !== null || liveProblem !== null || copies.length > 0) return 'anywhere'
       return hosts.find(({ id }) => id === toId)?.liveProblem === null ? undefined : 'there'
     },
 
-    /** Moves VMs one after another. One that cannot move does not keep the others. */
+    /** Migrates VMs one at a time. A failure does not stop the others. */
     async run(wanted: readonly Recommendation[], by: Requestor, task: TaskContext): Promise<void> {
       const failures: string[] = []
       for (const [index, { vmId, vmName, fromId, toId, toName, reason }] of wanted.entries()) {

@@ -9,7 +9,7 @@ import type { Mover } from './mover.ts'
 
 /** Moves that are planned at once. */
 const MOST = 5
-/** How often a plan is made again without the moves that turned out to be impossible. */
+/** How often a plan is recomputed without the migrations that turned out to be impossible. */
 const ATTEMPTS = 20
 
 export interface PlannerLimits {
@@ -17,12 +17,12 @@ export interface PlannerLimits {
   lookMs: number
   /** Measurements that are averaged. */
   samples: number
-  /** How long a VM stays after it has moved. */
+  /** Cool-down of a VM after a migration. */
   restMs: number
 }
 export const PLANNER_LIMITS: PlannerLimits = { lookMs: 30_000, samples: 10, restMs: 3_600_000 }
 
-/** Measures the load of all hosts, and plans moves that their hosts agree to. */
+/** Measures the load of all hosts, and plans migrations that the source hosts confirm as possible. */
 export function createPlanner(
   all: () => AllHosts,
   rules: () => Promise<readonly Rule[]>,

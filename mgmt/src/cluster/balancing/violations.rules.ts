@@ -1,8 +1,8 @@
 import { concerns, type LocatedVm, type Rule } from '../affinity/affinity.rules.ts'
 
-/** How much placement rules are violated, as a number that each move changes by a known amount. Pure. */
+/** A score for violations of affinity rules, which each migration changes by a known amount. Pure. */
 
-/** A rule that must be followed counts more than any number of others. */
+/** A "must" rule outweighs any number of "should" rules. */
 const weightOf = ({ config }: Rule): number => (config.strength === 'must' ? 1_000 : 1)
 
 const costOf = ({ config }: Rule, perHost: ReadonlyMap<string, number>): number => {
@@ -20,15 +20,15 @@ const costOf = ({ config }: Rule, perHost: ReadonlyMap<string, number>): number 
 
 export interface Violations {
   total(): number
-  /** The change when a VM moves; less than zero when rules are then better fulfilled. */
+  /** The change in the score if a VM is migrated; negative is an improvement. */
   change(vm: LocatedVm, hostId: string): number
-  /** The first rule that a move fulfils better. */
+  /** The first rule whose violation a migration reduces. */
   helped(vm: LocatedVm, hostId: string): Rule | undefined
-  /** Notes that a VM has moved. */
+  /** Records that a VM was migrated. */
   move(vm: LocatedVm, hostId: string): void
 }
 
-/** `vms` are those that run. */
+/** `vms` are the running VMs. */
 export function violationsOf(rules: readonly Rule[], vms: readonly LocatedVm[]): Violations {
   const groups = rules
     .filter(({ config }) => config.enabled)

@@ -6,11 +6,11 @@ import { distributorOf, silenceOf, type Times, type Watch } from './failover.rul
 import { type FailoverStore, leaseKey, type StoredLease } from './failover.store.ts'
 
 export interface Distribution {
-  /** Starts the VMs of failed hosts on others, if that is the task of this host. To be called after each renewal. */
+  /** Restarts the VMs of failed hosts on others, if this host is responsible for that. Call it after each renewal. */
   look(watch: Watch, leases: readonly StoredLease[]): void
 }
 
-/** Gives the VMs of hosts that have failed to others. Each step is one commit, so another host can continue at any time. */
+/** Fails over the VMs of failed hosts. Each step is one commit, so another host can take over at any time. */
 export function createDistribution(options: {
   core: Pick<Core, 'hostId' | 'log' | 'tasks'>
   store: FailoverStore
@@ -21,7 +21,7 @@ export function createDistribution(options: {
   signal: AbortSignal
 }): Distribution {
   const { core, store, times, vms } = options
-  /** Leases whose VMs are being distributed, or were until a user has cancelled that. */
+  /** Leases whose VMs are being failed over, or whose failover a user has cancelled. */
   const known = new Set<string>()
 
   const distribute = async ({ lease, revision }: StoredLease, name: string): Promise<void> => {
@@ -46,7 +46,7 @@ export function createDistribution(options: {
             if (to !== undefined) task.log(`"${vm.name}" starts on ${to}`)
           } catch (error) {
             if (!(error instanceof ApiError)) throw error
-            // Another host may get room for it, or reach its pool again.
+            // Retried: another host may gain capacity for it, or regain access to its pool.
             if (reasons.get(vm.id) !== error.message) task.log(error.message)
             reasons.set(vm.id, error.message)
           }

@@ -8,8 +8,8 @@ import { memberStore } from '../membership/member.store.ts'
 import { type FailoverStore, SETTINGS_KEY } from './failover.store.ts'
 
 /**
- * Planned downtime of the voting host of two, while one of them runs an earlier version. Such a host neither announces
- * a shutdown nor reacts to one, and its lease has no `shuttingDown`.
+ * Planned downtime of the voting host in a two-host cluster, while one host runs an earlier version. Such a host
+ * neither announces a shutdown nor reacts to one, and its lease has no `shuttingDown`.
  */
 
 /** A host reports that it is shutting down for at least a second. */

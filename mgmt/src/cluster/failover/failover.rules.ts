@@ -1,6 +1,6 @@
 /**
- * When a host ends its VMs, and when others start them. All times are milliseconds of a clock that never goes back and
- * counts suspensions of the host. Clocks of two hosts are never compared. Pure.
+ * The timing of self-fencing and failover. All times are milliseconds of a monotonic clock that includes time in
+ * suspend. Clocks of two hosts are never compared. Pure.
  */
 
 export interface Times {
@@ -8,7 +8,7 @@ export interface Times {
   renewMs: number
   /** A VM only starts while the last renewal is not older than this. */
   startMs: number
-  /** Without a renewal for this time, a host ends its protected VMs. */
+  /** Without a renewal for this time, a host fences itself: it forces its protected VMs off. */
   endMs: number
   /** The guard kills those that still run ten seconds before this time, and resets the host now if one survives. */
   resetMs: number
@@ -24,8 +24,7 @@ export const TIMES: Times = { renewMs: 10_000, startMs: 25_000, endMs: 40_000, r
 export const SIM_TIMES: Times = { renewMs: 1_000, startMs: 8_000, endMs: 10_000, resetMs: 15_000, takeOverMs: 20_000 }
 
 /**
- * Whether the others can have a majority without this host. While they cannot, nobody takes over its VMs, so it need not
- * end them.
+ * Whether the others have quorum without this host. If not, no host can take over its VMs, so it need not fence itself.
  */
 export function hasQuorumWithout(hostId: string, members: readonly { id: string; voter: boolean }[]): boolean {
   const voters = members.filter(({ voter }) => voter)
@@ -44,8 +43,8 @@ export function losesQuorum(
 }
 
 /**
- * When a host fences itself whose last confirmed renewal was sent at `since`. A service that has just started first gets
- * the chance to renew the lease, as far as the guard leaves time for that.
+ * The time at which a host fences itself, if its last confirmed renewal was sent at `since`. A service that has just
+ * started first gets a chance to renew the lease, as far as the guard's deadline allows.
  */
 export function expiryOf(since: number, serviceStart: number | undefined, { renewMs, endMs, resetMs }: Times): number {
   const latest = since + (endMs + resetMs) / 2
@@ -67,9 +66,9 @@ export interface Watch {
 }
 
 /**
- * Notes the leases as they are after this host has renewed its own, which took from `sentAt` to `at`. Only then does it
- * know what the majority has stored. Time during which it did not know is not held against the others: nobody may have
- * been able to renew anything.
+ * Records the leases as they are after this host has renewed its own, which took from `sentAt` to `at`. Only then is
+ * its view known to be current. Time without a current view does not count against other hosts: they may have been
+ * unable to renew too.
  */
 export function watchLeases(
   before: Watch | undefined,
@@ -88,6 +87,6 @@ export function watchLeases(
 /** For how long a host has not renewed its lease, as far as this one knows. */
 export const silenceOf = ({ at, seen }: Watch, hostId: string): number => at - (seen.get(hostId)?.since ?? at)
 
-/** The host that distributes the VMs of failed ones: the first whose lease is renewed. Any other one could do it too. */
+/** The host that coordinates failover: the first one with a live lease. Any other host could do it too. */
 export const distributorOf = (watch: Watch, { endMs }: Pick<Times, 'endMs'>): string | undefined =>
   [...watch.seen.keys()].filter(id => silenceOf(watch, id) < endMs).sort()[0]

@@ -28,15 +28,17 @@ export type FailoverState = z.infer<typeof FailoverState>
 export const Lease = z.strictObject({
   format: z.literal(1),
   hostId: Id,
-  /** Another one in each renewal. */
+  /** Changes with each renewal. */
   turn: z.string(),
-  /** A cluster that some hosts have continued does not know what the others have promised each other since. */
+  /**
+   * A cluster that was recovered from a loss of quorum does not know the leases that the other hosts have stored since.
+   */
   generation: z.number().int(),
-  /** Whether the host ends these VMs when it cannot renew the lease. Only then may others start them. */
+  /** Whether the host forces these VMs off when it cannot renew the lease. Only then may other hosts restart them. */
   yields: z.boolean(),
-  /** Its protected VMs that run, in the order in which they start. */
+  /** Its running protected VMs, in start order. */
   vmIds: z.array(Id),
-  /** Why it protects none. */
+  /** Why it protects no VMs. */
   problem: z.string().nullable(),
   /** The host reboots or powers off as planned. Earlier versions do not report it. */
   shuttingDown: z.boolean().optional(),

@@ -79,7 +79,7 @@ export function createFailoverService(
   const renew = async () => {
     const heldLease = fencing.holdsLease()
     const renewed = await fencing.renew()
-    // VMs that start with the host wait for this.
+    // Autostart waits for this.
     if (!heldLease) core.events.resource('hosts', core.hostId, 'updated')
     const leases = await store.leases()
     const seen = leases.map(({ lease: { hostId, turn } }) => ({ hostId, turn }))
@@ -117,7 +117,7 @@ export function createFailoverService(
   }
   const lookNow = () => wake.resolve()
   let isDue = false
-  /** The others soon know which VMs run. */
+  /** Renew soon, so that the other hosts know which VMs are running. */
   const lookSoon = () => {
     if (isDue || signal.aborted || !enabled || !isMember()) return
     isDue = true

@@ -1,4 +1,4 @@
-/** What the guard enforces, unless it is armed again before. */
+/** What the guard enforces unless it is re-armed in time. */
 export interface GuardOrder {
   /** By this time of `now`, the VMs are off or the host is reset. */
   readonly deadline: number
@@ -10,7 +10,7 @@ export interface GuardOrder {
  * kills the VMs shortly before their deadline, and resets the host if one of them survives that.
  */
 export interface GuardDriver {
-  /** Milliseconds since the boot, with those in which the host was suspended. */
+  /** Milliseconds since boot, including time in suspend. */
   now(): number
   /** Starts the guard, if it does not run. Throws with the reason when this host cannot have one. */
   start(): Promise<void>
@@ -18,7 +18,7 @@ export interface GuardDriver {
   arm(order: GuardOrder | undefined): Promise<void>
   /** The current order, which outlasts the service, but not a reboot. */
   order(): Promise<GuardOrder | undefined>
-  /** Tells the guard that the service does not hang. To be called often while it is armed. */
+  /** Heartbeat: tells the guard that the service is not hung. Call it often while the guard is armed. */
   heartbeat(): Promise<void>
   stop(): Promise<void>
 }

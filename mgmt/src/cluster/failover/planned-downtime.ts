@@ -13,16 +13,18 @@ import { type FailoverStore, LEASES } from './failover.store.ts'
 const POLL_MS = 100
 
 /**
- * A planned reboot or shutdown can cost the cluster its quorum, as that of the voting host of two always does. The other
- * hosts could not renew their leases and would fence themselves, so they suspend self-fencing before: they store a lease
- * that lets nobody take over their VMs.
+ * A planned reboot or shutdown can cost the cluster its quorum, as it always does for the voting host in a two-host
+ * cluster. The other hosts could not renew their leases and would fence themselves, so they suspend self-fencing first:
+ * they store a lease that forbids taking over their VMs.
  */
 export interface PlannedDowntime {
   /** Why this host suspends self-fencing, as a sentence for operators. */
   whySuspended(): Promise<string | undefined>
   /** Calls `changed` when that may have changed, until `signal` is aborted. */
   watch(changed: () => void, signal: AbortSignal): Promise<void>
-  /** For a host that has announced its shutdown: resolves when the others can do without it. */
+  /**
+   * For a host that has announced its shutdown: resolves when the others have suspended self-fencing, if they need to.
+   */
   untilOthersSuspend(signal: AbortSignal): Promise<void>
 }
 

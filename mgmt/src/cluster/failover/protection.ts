@@ -2,12 +2,12 @@ import type { Store } from '../../core/store/store.ts'
 import type { OwnVm } from '../../vms/failover/failover.port.ts'
 import { onOneHost, type Reference } from '../placement/placement.ts'
 
-/** Something else than the VM itself may have changed: a pool, an image, a snapshot. */
+/** Expires because something other than the VM may have changed: a pool, an image, a snapshot. */
 const KEEP_MS = 60_000
 
 const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`
 
-/** Why others cannot start the VMs of this host, for those that only this host can run. */
+/** Why VMs of this host cannot fail over to other hosts. */
 export function createProtections(store: Store, { now, changed }: { now(): number; changed(vmId: string): void }) {
   const known = new Map<string, { revision: number; at: number; reason: string | null }>()
 

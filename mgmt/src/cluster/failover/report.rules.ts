@@ -22,7 +22,7 @@ function ofFailedHost(listed: number, remaining: number, canRestart: boolean): s
 
 /**
  * The state of high availability on each host. A lease is only as current as its last renewal: that of a failed host
- * still lists the VMs that others have taken over. `countOn` tells how many of these VMs still belong to a host.
+ * still lists the VMs that others have taken over. `countOn` returns how many of these VMs still belong to a host.
  */
 export function hostReports(
   members: readonly Member[],

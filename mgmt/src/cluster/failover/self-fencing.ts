@@ -22,9 +22,9 @@ export interface SelfFencing {
   withdraw(): Promise<void>
   /** Whether VMs may start here: others have not taken them over. */
   holdsLease(): boolean
-  /** Whether others may start this VM when they do not hear of this host. */
+  /** Whether other hosts may restart this VM when this host goes silent. */
   covers(vmId: string): Promise<boolean>
-  /** Whether other VMs run than the others know. */
+  /** Whether the set of running VMs differs from the one in the lease. */
   isOutdated(): boolean
 }
 
@@ -55,7 +55,7 @@ export function createSelfFencing(options: {
   let held: { lease: Lease; at: number } | undefined
   /** Only a confirmed renewal extends or ends it. */
   let term: Term | undefined
-  /** VMs that ran here before the host failed, or was cut off. */
+  /** VMs that ran here before the host failed, or was isolated. */
   const toResume = new Set<string>()
   /** The VMs of all leases that the others may know. */
   const leased = new Set<string>()
@@ -99,7 +99,7 @@ export function createSelfFencing(options: {
       toResume.add(id)
       leased.add(id)
     }
-    // Any other host may have stored a later lease than its copy has.
+    // On any other host, a later lease may be stored than its copy of the store shows.
     if (lease?.yields === false && !hasQuorumWithout(hostId, await options.members())) held = { lease, at: 0 }
   }
   const restore = () => {
@@ -196,7 +196,7 @@ export function createSelfFencing(options: {
       const binds = lease.yields && vmIds.length > 0
       const sentAt = guard.now()
       const before = term
-      // The guard is armed for a VM before others can know of it.
+      // The guard is armed for a VM before the VM appears in the lease.
       if (binds && vmIds.some(id => !before?.vmIds.includes(id)))
         await setTerm({ since: before?.since ?? sentAt, vmIds: union(before?.vmIds ?? [], vmIds) })
       for (const id of vmIds) leased.add(id)
@@ -224,7 +224,7 @@ export function createSelfFencing(options: {
       if (term === undefined) return
       guard.heartbeat().catch(error => log.warn({ err: error }, 'the fencing guard is not receiving heartbeats'))
       if (!isExpired() || isFencing) return
-      // At every check: one may have been starting at the last.
+      // Repeated at every check: a VM may have been starting during the previous one.
       const ids = running().filter(id => term?.vmIds.includes(id))
       if (ids.length === 0) return
       isFencing = true

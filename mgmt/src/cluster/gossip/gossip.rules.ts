@@ -1,6 +1,6 @@
 import type { Member } from '../membership/member.store.ts'
 
-/** The information of gossip about a host. */
+/** What gossip knows about a host. */
 export interface GossipHost {
   isAlive: boolean
   /** Its current addresses. */

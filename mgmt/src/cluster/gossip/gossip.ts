@@ -11,10 +11,10 @@ import type { Members } from '../membership/members.ts'
 import { endpointsToJoin, type GossipHosts, gossipHosts, hostsToCheck, locate } from './gossip.rules.ts'
 import { gossipKey } from './gossip.store.ts'
 
-/** How often hosts are searched that gossip does not know: at first more often, because they may be starting too. */
+/** How often to look for hosts that gossip does not know: more often at first, because they may be starting too. */
 const JOIN_EVERY_MS = 30_000
 const JOIN_FIRST_MS = 1_000
-/** In case that a change was missed. */
+/** In case a change was missed. */
 const REFRESH_EVERY_MS = 300_000
 const RETRY_MS = 500
 const MAX_RETRY_MS = 60_000

@@ -21,7 +21,7 @@ export function joinCodes(setup: Pick<SetupPort, 'code' | 'newCode'>, now: () =>
       made = { code: setup.newCode(), until: now() + VALID_MS }
       return { code: made.code, validUntil: new Date(made.until).toISOString() }
     },
-    /** It has added a host, and is not valid for another one. */
+    /** A code is invalidated once it has added a host. */
     spend(): void {
       made = undefined
     },

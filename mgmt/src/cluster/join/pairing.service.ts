@@ -73,7 +73,7 @@ export function createPairingService({ setup, codes, tell, self }: PairingOption
           },
         },
       )
-      // An attacker in between was refused by the host, and could only hide that.
+      // A man in the middle would have been refused by the host, and could only hide that.
       if (!sameText(proof, proofOf('receiver', code, said, theirs))) throw new ApiError('forbidden', WRONG)
       if (other.id === id) throw new ApiError('invalid_request', 'This is the address of this host itself.')
       return remember(token, { host, port, fingerprint: theirs }, { ...other, joins: intent === 'add' ? 'they' : 'we' })

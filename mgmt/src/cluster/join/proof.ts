@@ -13,8 +13,8 @@ export const sameCode = (typed: string, code: string): boolean => sameText(norma
 export const newNonce = (): string => randomBytes(16).toString('base64url')
 
 /**
- * Proves that `side` knows the code, on exactly this connection: an attacker in between has another certificate, so
- * relayed messages are refused. A code has 72 random bits, which cannot be found by trying.
+ * Proves that `side` knows the code, on exactly this connection: a man in the middle has another certificate, so
+ * relayed messages are refused. A code has 72 random bits, which cannot be brute-forced.
  */
 export function proofOf(
   side: 'sender' | 'receiver',

@@ -1,6 +1,6 @@
 import type { VmConfig } from '../../vms/vm.schema.ts'
 
-/** A VM that is to move to another host. */
+/** A VM to be migrated. */
 export interface MovingVm {
   readonly id?: string
   readonly name: string
@@ -8,34 +8,34 @@ export interface MovingVm {
   readonly config: VmConfig
   /** The settings and volumes that its snapshots contain. */
   readonly snapshots?: readonly { readonly config: VmConfig; readonly volumeIds: readonly string[] }[]
-  /** Set when it moves while it runs: its guest continues with the processor that it knows. */
+  /** Set for a live migration: the guest keeps its current CPU model. */
   readonly running?: { readonly needsSameCpu: boolean } | undefined
 }
 
 export interface MoveTo {
-  /** The host; the least used one when absent. */
+  /** The target host; the least loaded one when absent. */
   readonly hostId?: string | undefined
-  /** Where disks go that are in pools of its host alone. Without it, these keep the VM where it is. */
+  /** The target pool for disks on local storage. Without it, such disks prevent the migration. */
   readonly poolId?: string | undefined
 }
 
-/** A host beside the one that a VM is on. */
+/** A possible target host. */
 export interface OtherHost {
   id: string
   name: string
   /** Why it cannot take the VM, as a sentence. */
   problem: string | null
-  /** The same for a VM that moves while it runs. */
+  /** The same for a live migration. */
   liveProblem: string | null
   /** Ids of the pools that can take the VM's disks. */
   poolIds: string[]
 }
 
 export interface MoveChoices {
-  /** What keeps the VM on its host, whatever the others are like: a sentence. */
+  /** Why the VM cannot be migrated to any host, as a sentence. */
   bound: string | null
   hosts: OtherHost[]
-  /** The one that is chosen when nobody names one. */
+  /** The host that is chosen by default. */
   bestId: string | null
   /** Volumes that have to be copied to another pool. */
   copied: string[]
@@ -49,9 +49,12 @@ export interface ComingVm {
   readonly memoryMiB: number
 }
 
-/** Chooses hosts, for other features. `coming` are VMs that are on their way to a host, and count as if they ran there. */
+/**
+ * Chooses hosts, for other features. `coming` are incoming migrations, which count against the capacity of their
+ * target.
+ */
 export interface PlacementPort {
-  /** Another host that can take a VM of this one. Throws `illegal_state` with what stands against it. */
+  /** Another host that can take a VM of this one. Throws `illegal_state` with the reasons when there is none. */
   otherHost(
     vm: MovingVm,
     to: MoveTo,
@@ -60,19 +63,19 @@ export interface PlacementPort {
     id: string
     name: string
     because: string
-    /** Volumes that have to be copied, and whether the pool that they go to is one of the other host alone. */
+    /** Volumes that have to be copied, and whether the pool that they go to is local storage of the target host. */
     copied: string[]
     isItsPool: boolean
     /** Whether it does not have all images that are in the CD drives of the VM. */
     needsImages?: boolean
   }>
-  /** All other hosts, with what stands against each. */
+  /** All other hosts, each with the reason why it is unsuitable, if any. */
   otherHosts(vm: MovingVm, coming: readonly ComingVm[]): Promise<MoveChoices>
   /**
-   * The host to which a VM of this one that is off has to move before it starts, because of a placement rule. Throws
-   * `illegal_state` when it can start nowhere.
+   * The host to which a powered-off VM must be migrated before it starts, because of an affinity rule. Throws
+   * `illegal_state` when it cannot start on any host.
    */
   hostToStartOn(vm: MovingVm): Promise<string | undefined>
-  /** The x86-64 level that the processors of all hosts have; undefined on a single host, or while it is unknown. */
+  /** The CPU baseline of the cluster as an x86-64 level; undefined on a single host, or while it is unknown. */
   commonCpuLevel(): number | undefined
 }

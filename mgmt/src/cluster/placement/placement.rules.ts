@@ -3,7 +3,7 @@ import { whyCpuUnsuitable } from '../../vms/hardware/cpu-level.rules.ts'
 /** The requirements of a new VM. */
 export interface Needs {
   readonly cpus: number
-  /** The x86-64 level of its processor; 0 for any. */
+  /** The x86-64 level of its CPU; 0 for any. */
   readonly cpuLevel: number
   readonly memoryMiB: number
   readonly diskGiB: number
@@ -11,14 +11,14 @@ export interface Needs {
   readonly only: readonly { readonly hostId: string; readonly what: string }[]
 }
 
-/** A host with its free resources. Those of a VM count as used while the VM is on. */
+/** A host with its free capacity. A VM's resources count as used while it is on. */
 export interface HostCapacity {
   readonly id: string
   readonly name: string
   /** Why it accepts no VMs now, if so. */
   readonly problem: string | null
   readonly threads: number
-  /** The x86-64 level of its processor, if known. */
+  /** The x86-64 level of its CPU, if known. */
   readonly cpuLevel?: number | undefined
   readonly givenCpus: number
   readonly memoryMiB: number
@@ -29,7 +29,7 @@ export interface HostCapacity {
   readonly vms: number
   /** Images that it would have to copy from another host. */
   readonly copies?: number
-  /** Grows with the placement rules that the VM would violate there. */
+  /** Score of the affinity rules that the VM would violate there. */
   readonly broken?: number
 }
 

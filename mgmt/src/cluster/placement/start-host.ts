@@ -6,8 +6,9 @@ import type { MovingVm } from './placement.port.ts'
 import type { AllHosts } from './placement.ts'
 
 /**
- * The host to which a VM that is off has to move before it starts, because a placement rule keeps it from running where
- * it is. Undefined when it can start there. Throws `illegal_state` when a rule forbids that, and no other host can take it.
+ * The host to which a powered-off VM must be migrated before it starts, because an affinity rule keeps it from running
+ * on its current host. Undefined when it can start there. Throws `illegal_state` when a rule forbids that, and no other
+ * host can take it.
  */
 export async function hostToStartOn(
   vm: MovingVm,

@@ -14,7 +14,7 @@ interface Search {
   listAt(endpoint: Endpoint): Promise<ListedVoter[]>
 }
 
-/** Stores the endpoints, so that this host finds the others after a restart, also without its copy. */
+/** Stores the endpoints, so that this host finds the others after a restart, even without its copy. */
 async function remember({ current, files, log, use }: LocalMember, endpoints: Endpoint[]): Promise<void> {
   if (current === undefined || isDeepStrictEqual(current.membership.endpoints, endpoints)) return
   const membership = { ...current.membership, endpoints }
@@ -29,7 +29,7 @@ async function remember({ current, files, log, use }: LocalMember, endpoints: En
 /**
  * Finds the current endpoints of etcd for this host, and returns etcd's members. The copy of this host may only name
  * former voters, and is not corrected until it finds a current one, so all others are tried when none of those
- * responds. Undefined without a majority.
+ * responds. Undefined without quorum.
  */
 export async function findVoters(
   local: LocalMember,

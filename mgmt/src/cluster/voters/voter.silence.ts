@@ -8,8 +8,8 @@ const ASK_EVERY_MS = 10_000
 const FORGET_MS = 3 * ASK_EVERY_MS
 
 /**
- * For how many milliseconds the members of etcd on these hosts have not responded, by the ids of the hosts. A host
- * whose API responds may have one that has ended, has damaged data, or reaches no other.
+ * How many milliseconds the etcd member of each host has been unresponsive, by host id. Even if a host's API responds,
+ * its member may have exited, have damaged data, or be isolated.
  */
 export type VoterSilence = (hosts: readonly Member[]) => Promise<ReadonlyMap<string, number>>
 

@@ -5,7 +5,7 @@ import { unitMember } from '../../system/etcd/member.unit.ts'
 import type { LocalMemberOptions } from '../membership/local-member.ts'
 import { membershipFiles } from '../membership/membership.ts'
 
-/** The member of etcd that this host may run, with its certificate files. */
+/** The etcd member that this host may run, with its certificate files. */
 export function voterOf(config: Config): Pick<LocalMemberOptions, 'files' | 'addresses' | 'voter' | 'votesAlone'> {
   const files = membershipFiles(config.stateDir)
   const { ports, tools } = config.cluster

@@ -8,7 +8,7 @@ import { type Member, memberStore } from '../membership/member.store.ts'
 import { findVoters } from './voter.search.ts'
 import type { VoterSilence } from './voter.silence.ts'
 
-/** How long a host, or its member of etcd, may be unavailable until another one votes in its place. */
+/** How long a host, or its etcd member, may be unavailable before another host replaces it as a voter. */
 const LOST_MS = 10 * 60_000
 /** After this time the member of etcd of a voter counts as unavailable. */
 const SILENT_MS = 30_000
@@ -32,10 +32,9 @@ export interface ClusterConditions {
 }
 
 /**
- * Brings etcd one step nearer to the voters that the cluster should have. Every host calls it regularly: it starts and
- * stops its own member, and the one with etcd's leader changes the voters. Each step can be repeated; resolves with
- * whether there may be another one. `client` is that of the caller, so that an idle cluster does not open new
- * connections each time.
+ * Reconciles etcd's voters by one step. Every host calls it periodically: it starts and stops its own member, and the
+ * host with the etcd leader changes the voters. Each step is idempotent; resolves with whether there may be another
+ * one. `client` belongs to the caller, so that an idle cluster does not open new connections each time.
  */
 export async function settleVoters(
   local: LocalMember,
@@ -78,7 +77,7 @@ interface Leadership extends Pick<ClusterConditions, 'contactOf' | 'silence'> {
   store: LocalMember['store']
 }
 
-/** The task of the host with etcd's leader, so that two hosts never change the voters at once. */
+/** Only the host with the etcd leader does this, so that two hosts never change the voters at once. */
 async function lead(
   changes: ReturnType<typeof voterChanges>,
   { members, contactOf, silence, store }: Leadership,
@@ -97,10 +96,10 @@ async function lead(
       const isLost = isAway || isSilentFor(id, LOST_MS)
       return { hostId: id, isAlive: responds, isSilent: isSilent(id), isLeaving: state === 'leaving', isLost }
     })
-  // etcd may not start on a host that responds: every ten minutes another host is the first one to be added.
+  // etcd may fail to start on a host that is online, so the first candidate rotates every ten minutes.
   const first = Math.floor(Date.now() / LOST_MS) % Math.max(1, hosts.length)
-  // The newest host is the first to stop voting: one that was away for long knows the others, and only through a voter
-  // does it find the cluster again.
+  // The newest host is the first to stop voting: a host that was offline for a long time knows only the older ones, and
+  // needs a voter to find the cluster again.
   const joinedAt = (hostId: string) => members.find(({ id }) => id === hostId)?.joinedAt ?? ''
   const newestFirst = listed.toSorted((a, b) => (joinedAt(a.hostId) < joinedAt(b.hostId) ? 1 : -1))
   const step = votersPlan([...hosts.slice(first), ...hosts.slice(0, first)], newestFirst)

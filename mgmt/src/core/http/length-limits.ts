@@ -9,8 +9,8 @@ function partsOf(definition: object): unknown[] {
 }
 
 /**
- * Makes every maximum length in a schema end the checks of its value. By default zod goes on after a failed check, so a
- * pattern or a parser that is only meant for short input would get the whole body of a request.
+ * Makes every maximum length in a schema abort the checks of its value. By default zod continues after a failed check,
+ * so a pattern or a parser that is only meant for short input would get the whole body of a request.
  */
 export function abortAtMaxLength(schema: unknown): void {
   if (!(schema instanceof z.core.$ZodType) || visited.has(schema)) return

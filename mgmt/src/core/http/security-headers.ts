@@ -29,7 +29,7 @@ export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
   'x-frame-options': 'DENY',
 }
 
-/** Headers of the API's responses, which are no pages, and are sent often (OWASP REST Security Cheat Sheet). */
+/** Headers of the API's responses, which are not pages, and are sent often (OWASP REST Security Cheat Sheet). */
 export const API_HEADERS: Readonly<Record<string, string>> = {
   'cache-control': 'no-store',
   'content-security-policy': "default-src 'none'; frame-ancestors 'none'",

@@ -69,7 +69,7 @@ function duplicateKeys(document: Document.Parsed): YAMLParseError[] {
   return errors
 }
 
-/** The cause of a syntax error at `offset`, if its line has something that comes with text copied from a web page. */
+/** The cause of a syntax error at `offset`, if its line contains an artefact of copying from a web page. */
 export function pasteDamage(text: string, offset: number): string | undefined {
   const line = text.slice(text.lastIndexOf('\n', offset - 1) + 1).split('\n', 1)[0] ?? ''
   if (line.startsWith('```')) return 'this line belongs to Markdown; remove it'

@@ -47,8 +47,8 @@ describe('certificates in a PEM text', () => {
   it.each([
     ['', 'contains no "CERTIFICATE" PEM block'],
     [server.key, 'contains no "CERTIFICATE" PEM block'],
-    [all.slice(0, -40), 'a block "CERTIFICATE" is cut off'],
-    [`${server.certificate.slice(0, 300)}\n${issuing.certificate}`, 'a block "CERTIFICATE" is cut off'],
+    [all.slice(0, -40), 'a "CERTIFICATE" block is truncated'],
+    [`${server.certificate.slice(0, 300)}\n${issuing.certificate}`, 'a "CERTIFICATE" block is truncated'],
     ['-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n', 'part of it is damaged'],
     [`-----BEGIN CERTIFICATE-----\n${'MIIB'.repeat(99)}\n-----END CERTIFICATE-----\n`, 'part of it is damaged'],
   ])('are told apart from %j', (text, reason) => {
@@ -57,7 +57,7 @@ describe('certificates in a PEM text', () => {
 
   it('are parsed in linear time', () => {
     const began = performance.now()
-    expect(() => readCertificates('-----BEGIN CERTIFICATE-----'.repeat(100_000))).toThrow('cut off')
+    expect(() => readCertificates('-----BEGIN CERTIFICATE-----'.repeat(100_000))).toThrow('truncated')
     expect(performance.now() - began).toBeLessThan(2_000)
   })
 })

@@ -22,7 +22,10 @@ function shownAt(moment: number, timeZone: string): number {
   return Date.UTC(year, month - 1, day, hour, minute, second)
 }
 
-/** The moment of a local time in this zone. A time skipped in spring is an hour later; of a repeated one, the first. */
+/**
+ * The moment of a local time in this zone. A time skipped by daylight saving becomes an hour later; a repeated one
+ * resolves to the first.
+ */
 function momentOf(shown: number, timeZone: string): number {
   const withOffsetAt = (moment: number) => shown - (shownAt(moment, timeZone) - moment)
   const [before, after] = [withOffsetAt(shown - DAY), withOffsetAt(shown + DAY)]
@@ -58,8 +61,8 @@ export function dueAround(schedule: Schedule, now: number): { last: number; next
 }
 
 /**
- * Whether it has to be done now: it was due since `doneAt`, the last time that it was done or the schedule changed.
- * After more than `lateMs` a missed time is left out. A `doneAt` in the future means that the clock was ahead: store `now`.
+ * Whether it is due now: it became due after `doneAt`, the last time that it ran or the schedule changed. A run missed
+ * by more than `lateMs` is skipped. A `doneAt` in the future means that the clock was ahead: store `now`.
  */
 export function isDue(
   schedule: Schedule,

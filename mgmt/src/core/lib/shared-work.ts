@@ -1,4 +1,4 @@
-/** What a caller of shared work gives. */
+/** What each caller of shared work provides. */
 export interface Participant {
   readonly signal: AbortSignal
   progress(done: number, total: number): void
@@ -39,7 +39,7 @@ export function sharedWork<T>() {
     const leave = () => {
       joined.participants.delete(by)
       if (joined.participants.size > 0) return left.reject(by.signal.reason)
-      // The last one waits until everything is undone. Others begin anew.
+      // The last caller waits until the work is rolled back. Later callers start it again.
       if (running.get(key) === joined) running.delete(key)
       joined.abort.abort(by.signal.reason)
     }

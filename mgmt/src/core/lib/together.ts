@@ -1,6 +1,6 @@
 /**
- * Waits for all of these. Rejects with the first error, but not before every one has ended: the caller may remove at
- * once what they were working on.
+ * Waits for all of these. Rejects with the first error, but only after all have settled, so the caller can safely
+ * remove what they were working on.
  */
 export async function together<const T extends readonly Promise<unknown>[]>(
   works: T,

@@ -85,12 +85,12 @@ export function openMetricsArchive(path: string, log: Logger): MetricsArchive {
     })
   }
 
-  /** Condenses what is older than 30 days, and removes what is older than a year. */
+  /** Downsamples data older than 30 days, and removes data older than a year. */
   const age = (subject: string, now: number) => {
     const limit = Math.floor((now - KEEP_HOURS) / DAY) * DAY
     const halves = Map.groupBy(select.all(subject, HOUR, 0, limit), ({ start }) => start - (start % HALF_DAY))
     for (const [start, rows] of halves) {
-      // Another host may have condensed its part of this half day.
+      // Another host may have downsampled its part of this half day.
       const all = [...rows, ...select.all(subject, HALF_DAY, start - 1, start + 1)]
       const series = Math.max(...all.map(row => fromBytes(row.averages).length / SLOTS))
       const slots = new Slots(SLOTS, series)
@@ -103,7 +103,7 @@ export function openMetricsArchive(path: string, log: Logger): MetricsArchive {
 
   const write = db.transaction((start: number, rows: typeof pending) => {
     for (const [subject, slots] of rows) {
-      // Of the same hour before the service was restarted.
+      // Values for the same hour from before the service restarted.
       const [before] = select.all(subject, HOUR, start - 1, start + 1)
       const known = before === undefined ? new Float32Array() : fromBytes(before.averages)
       upsert.run(subject, HOUR, start, toBytes(completed(slots.averages(), known)))
@@ -126,7 +126,7 @@ export function openMetricsArchive(path: string, log: Logger): MetricsArchive {
   })
 
   let failure = ''
-  /** Without its metrics, the rest continues. A damaged file is replaced at the next start. */
+  /** The service continues without metrics. A damaged file is replaced at the next start. */
   const failed = (error: unknown) => {
     // Charts ask every few seconds.
     if (String(error) !== failure) log.warn({ err: error }, 'metrics could not be read or written')

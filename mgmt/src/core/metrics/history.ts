@@ -12,15 +12,15 @@ const SLOT_SECONDS = 300
 export type Point<Series extends string> = Record<Series, number>
 
 /**
- * The load of hosts or VMs: every five seconds for the last hour, in memory (about 30 KiB each), and averages for a year
- * in the archive. A ring buffer of times that all share, and one for each of them and each series.
+ * The load of hosts or VMs: every five seconds for the last hour, in memory (about 30 KiB each), and averages for a
+ * year in the archive. One shared ring buffer holds the timestamps, and one per subject and series holds the values.
  */
 export class History<Series extends string> {
   readonly #series: readonly Series[]
   readonly #archive: MetricsArchive
   readonly #times = new Float64Array(CAPACITY)
   readonly #columns = new Map<string, Float32Array>()
-  /** Of the first point of each in memory. */
+  /** The time of the first point in memory, by subject. */
   readonly #since = new Map<string, number>()
   #next = 0
   #length = 0

@@ -3,8 +3,8 @@ import { CompactedError, type Store } from './store.ts'
 /** A store that can be exchanged for another one while it is in use. */
 export interface ExchangeableStore extends Store {
   /**
-   * Holds back new commits, waits for those under way, calls `prepare`, and continues with the store that it returns. The
-   * previous one is left open. When `prepare` throws, nothing changes. Watches end with a `CompactedError`, so that
+   * Holds back new commits, waits for those in progress, calls `prepare`, and continues with the store that it returns.
+   * The previous one is left open. When `prepare` throws, nothing changes. Watches end with a `CompactedError`, so that
    * their readers list again.
    */
   exchange(prepare: (current: Store) => Promise<Store>): Promise<void>
@@ -21,7 +21,7 @@ export function exchangeableStore(first: Store): ExchangeableStore {
   let exchanging: Promise<void> = Promise.resolve()
   const running = new Set<Promise<unknown>>()
 
-  /** Starts `change` when no exchange is under way. */
+  /** Starts `change` when no exchange is in progress. */
   const changing = async <T>(change: (store: Store) => Promise<T>): Promise<T> => {
     let awaited: Promise<void>
     do {

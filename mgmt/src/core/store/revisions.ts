@@ -2,7 +2,7 @@
 const PER_SECOND = 2 ** 20
 
 /**
- * The first revision of a store that takes over from one at revision `present`. Revisions are ETags, and caches compare
+ * The first revision of a store that takes over from one at revision `current`. Revisions are ETags, and caches compare
  * them, so they must never repeat or decrease when a host joins or leaves a cluster. A value derived from the time is
  * higher than all earlier ones of either store, and stays exact in a double until the year 2242.
  */

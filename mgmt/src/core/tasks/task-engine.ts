@@ -25,7 +25,7 @@ export interface TaskSpec {
   /** User or token that requested it; `system` for tasks of the service itself. */
   requestor: string
   cancellable?: boolean
-  /** Id of a task that the end of this service would interrupt: the same one goes on. */
+  /** Id of an interrupted task that this one resumes, under the same id. */
   continues?: string
 }
 

@@ -29,7 +29,7 @@ interface Running {
   ended: Promise<Task>
 }
 
-/** What a task keeps when another service continues it. */
+/** What a task keeps when it is resumed after a service restart. */
 const partOf = ({ log, createdAt, startedAt }: Task) => ({ log, createdAt, startedAt })
 
 /** Runs tasks and stores them in `host.db`. Tasks that were interrupted by a crash are marked as such here. */

@@ -12,15 +12,15 @@ export interface ArchivedFile {
   fileId: string
   /** Where its content is in that file: several parts when it is stored in chunks. */
   parts: { position: number; sizeBytes: number }[]
-  /** The sectors of a disk, whatever they begin with. */
+  /** Treat the content as a raw disk, without probing its format. */
   isRawDisk?: boolean
-  /** The size that the descriptor declares for the disk in it, and the unit that this may be rounded to. */
+  /** The capacity that the descriptor declares for the disk, and the unit that it may be rounded to. */
   capacity?: { bytes: number; unitBytes: number }
 }
 
 /** Uploads that hold an exported VM: an OVA or a Proxmox backup, compressed or not. */
 export interface ArchivePort {
-  /** Throws `illegal_state` until the upload is complete, `verification_failed` when it is no such archive. */
+  /** Throws `illegal_state` until the upload is complete, `verification_failed` when it is not such an archive. */
   open(uploadId: string): Promise<{ ref: ResourceRef; descriptor: VmDescriptor }>
   /** The descriptor in the first bytes of an archive. */
   describeHead(head: Buffer): Promise<VmDescriptor>
@@ -40,7 +40,7 @@ export interface ArchivePort {
     volume: { name: string; owner: ResourceRef; poolId?: string | undefined },
     task: TaskContext,
   ): Promise<{ id: string }>
-  /** Creates an image from an ISO in the archive, under a free name; undefined when the file is no ISO. */
+  /** Creates an image from an ISO in the archive, under a free name; undefined when the file is not an ISO. */
   toImage(
     file: ArchivedFile,
     image: { name: string; description: string },

@@ -28,7 +28,7 @@ export function createArchiveCopies(
   const isPacked = (file: ArchivedFile) =>
     isCompressed((position, length) => pools.filesOf(file.poolId).readUpload(inPlace(file), position, length))
 
-  /** Writes a file by itself, with its chunks joined, and decompressed. */
+  /** Extracts a single file, with its chunks joined and decompressed. */
   const extract = async (file: ArchivedFile, temporary: Temporary, task: TaskContext): Promise<UploadedFile> => {
     task.log(`Extracting ${file.name}`)
     const driver = pools.filesOf(file.poolId)
@@ -41,7 +41,7 @@ export function createArchiveCopies(
 
   const diskIn = async (file: ArchivedFile, temporary: Temporary, poolId: string, task: TaskContext) => {
     const source = pools.filesOf(file.poolId)
-    // A guest wrote its first bytes, so they must not choose a format.
+    // The guest controls the first bytes, so the format must not be probed.
     if (file.isRawDisk) return await source.rawDisk(file.fileId)
     const needsExtracting = file.parts.length > 1 || (await isPacked(file))
     const whole = needsExtracting ? await extract(file, temporary, task) : inPlace(file)
@@ -49,7 +49,7 @@ export function createArchiveCopies(
     return await source.foreignDisk(whole, { room, progress: () => {}, signal: task.signal })
   }
 
-  /** The declared capacity counts where the file has less; a difference below its unit comes from rounding. */
+  /** The declared capacity applies if the file is smaller; a difference below its unit comes from rounding. */
   const capacityOf = ({ virtualSizeBytes }: DiskImage, { bytes = 0, unitBytes = 1 } = {}) =>
     bytes - virtualSizeBytes >= Math.max(SECTOR, unitBytes) ? Math.ceil(bytes / SECTOR) * SECTOR : virtualSizeBytes
 

@@ -18,7 +18,7 @@ export const outOfReach = (advice: string) =>
 
 export const UNPACK_IT = 'Decompress the file, and import the OVA inside.'
 
-/** The descriptor in an uncompressed archive; `sizeBytes` only when `read` can go back. */
+/** The descriptor in an uncompressed archive; `sizeBytes` only when `read` can seek backwards. */
 export async function descriptorIn(read: ReadForward, sizeBytes?: number): Promise<VmDescriptor> {
   const found = await runInspection(inspectExportedVm(sizeBytes), read)
   if ('refusal' in found) throw new ApiError('verification_failed', found.refusal)

@@ -51,7 +51,7 @@ export function streamReader(
   }
 }
 
-/** The rest of a stream from its beginning, after `read` has looked at that. */
+/** The whole stream from its beginning, including the bytes that `read` has already consumed. */
 export async function* chunksOf(read: ReadForward): AsyncGenerator<Buffer> {
   for (let position = 0; ; ) {
     const chunk = await read(position, 64 * 1024)

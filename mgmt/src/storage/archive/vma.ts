@@ -57,7 +57,7 @@ export async function* piecesOfVma(
       const target = targets.get(deviceId)
       if (target === undefined) continue
       if (position + length > Math.ceil(target.sizeBytes / CLUSTER_BYTES) * CLUSTER_BYTES) throw damaged()
-      // The last cluster is stored whole, also where the disk ends within it.
+      // The last cluster is stored whole, even if the disk ends within it.
       const inside = Math.min(length, target.sizeBytes - position)
       if (inside > 0) yield { file: target.file, position, bytes: data.subarray(offset, offset + inside) }
     }

@@ -76,7 +76,7 @@ describe.runIf(hasQemuImg)('files created by qemu-img', () => {
     vmdk.writeBigUInt64LE(0n, 12)
     expect(await look(vmdk)).toEqual({ kind: 'other', refusal: expect.stringContaining('one part') })
     const vdi = await make('short.vdi', '-f', 'vdi', '-o', 'static=on')
-    expect(await look(vdi.subarray(0, -4096))).toEqual({ kind: 'other', refusal: expect.stringContaining('cut off') })
+    expect(await look(vdi.subarray(0, -4096))).toEqual({ kind: 'other', refusal: expect.stringContaining('truncated') })
     const vhd = await make('differencing.vhd', '-f', 'vpc')
     vhd.writeUInt32BE(4, 60)
     expect(await look(vhd)).toEqual({ kind: 'other', refusal: expect.stringContaining('snapshot') })
@@ -152,7 +152,7 @@ describe('other files', () => {
     ['a login page', begins('\n<!DOCTYPE html><title>Log in'), 'other', 'web page'],
     ['an OVF without its disks', begins('<?xml version="1.0"?>\n<ovf:Envelope'), 'other', 'OVF'],
     ['an update of this product', begins('LQXUPDATE1\n'), 'other', 'update'],
-    ['something that is cut off', Buffer.alloc(4097), 'other', 'cut off'],
+    ['something that is cut off', Buffer.alloc(4097), 'other', 'truncated'],
     ['nothing', Buffer.alloc(0), 'other', 'empty'],
   ])('%s is refused by its name', async (_, bytes, kind, word) => {
     expect(await look(bytes)).toEqual({ kind, refusal: expect.stringContaining(word) })
@@ -175,7 +175,7 @@ describe('other files', () => {
     mbr[446 + 4] = 0x83
     mbr.writeUInt32LE(2048, 446 + 8)
     expect(await look(mbr, 2 ** 21 + 297)).toEqual({ kind: 'disk', format: 'raw', isKnown: true, needsPadding: true })
-    expect(await look(mbr, 2 ** 19 + 297)).toMatchObject({ refusal: expect.stringContaining('cut off') })
+    expect(await look(mbr, 2 ** 19 + 297)).toMatchObject({ refusal: expect.stringContaining('truncated') })
   })
 
   it('does not follow an endless archive', async () => {

@@ -56,8 +56,8 @@ function* isLeftover(cd: Cd, head: Bytes, sizeBytes: number): Inspection<boolean
 }
 
 /**
- * Detects the type of a file of this size. The result depends on the content alone, so a later check has the same
- * result: a file accepted as raw can never become one that is interpreted.
+ * Detects the type of a file of this size. The result depends on the content alone, so a file accepted as raw is never
+ * later interpreted as another format.
  */
 export function* inspectFile(sizeBytes: number): Inspection<FileContent> {
   if (sizeBytes === 0) return unusable('This file is empty.')

@@ -11,7 +11,7 @@ export const MAX_DESCRIPTOR_BYTES = 4 * 1024 * 1024
 /** The part of a compressed file that holds the descriptor, if that comes first: more than any block of bzip2. */
 export const COMPRESSED_HEAD_BYTES = 2 * 1024 * 1024
 
-/** Longer names of files are cut: no descriptor can refer to them. */
+/** Longer file names are truncated: no descriptor can refer to them. */
 export const MAX_NAME = 1024
 
 export interface VmDescriptor {

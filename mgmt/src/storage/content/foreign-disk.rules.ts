@@ -18,8 +18,8 @@ const needsOthers = (name: string) =>
 const SPLIT = unusable('This is one part of a split VMware disk (VMDK). Export the VM as OVA, or join the parts first.')
 
 /**
- * VMware's sparse extent (its "Virtual Disk Format 5.0"): its text names a parent if there is one. Without a capacity,
- * QEMU would open the files that the text names.
+ * VMware's sparse extent ("Virtual Disk Format 5.0"): the embedded descriptor names the parent, if any. Without a
+ * capacity, QEMU would open the files that the descriptor names.
  */
 function* inspectVmdk(head: Bytes): Inspection<ForeignDisk | Refused> {
   const [position, length] = [Number(head.u64le(28)) * SECTOR, Number(head.u64le(36)) * SECTOR]

@@ -46,13 +46,13 @@ export function parseQcow2(head: Bytes): Qcow2 | Refused {
 
 const CLUSTER_BITS = 16
 const CLUSTER_BYTES = 2 ** CLUSTER_BITS
-/** One entry of the first table of a disk stands for a table of its own, with 8 bytes for each cluster. */
+/** Each L1 entry points to an L2 table, which has 8 bytes per cluster. */
 const BYTES_PER_ENTRY = (CLUSTER_BYTES / 8) * CLUSTER_BYTES
 
 /** A complete qcow2 file without any data, for a disk of this size. */
 export function emptyQcow2(virtualSizeBytes: number): Buffer {
   const entries = Math.ceil(virtualSizeBytes / BYTES_PER_ENTRY)
-  // Header, table of reference counts, reference counts, and the first table of the disk.
+  // Header, refcount table, refcount block and L1 table.
   const clusters = 3 + Math.ceil((entries * 8) / CLUSTER_BYTES)
   const file = Buffer.alloc(clusters * CLUSTER_BYTES)
   file.write(QCOW_MARK, 'latin1')

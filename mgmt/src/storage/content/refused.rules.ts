@@ -1,6 +1,6 @@
 import type { Bytes } from './bytes.rules.ts'
 
-/** A file that cannot become an image, and what to do instead, in a sentence for the user who chose it. */
+/** A file that cannot become an image, with a message that tells the user what to do instead. */
 export interface Refused {
   kind: 'foreign-disk' | 'ova' | 'proxmox-backup' | 'compressed' | 'archive' | 'other'
   refusal: string

@@ -1,7 +1,7 @@
 import { type Bytes, type Inspection, read } from './bytes.rules.ts'
 
 const BLOCK = 512
-/** Enough for 8 TB of disks in chunks of 2 GB; the limit also ends an endless file. */
+/** Enough for 8 TB of disks in chunks of 2 GB; the limit also stops an endless stream. */
 const MAX_MEMBERS = 4096
 
 export interface TarMember {

@@ -16,8 +16,8 @@ function pathOf(url: string): string {
 }
 
 /**
- * The checksum that was published for a file: in the list that the user named, which must have it, or in one beside the
- * file. Those are only guessed, so a server's error for one of them is no reason to give up the file.
+ * The published checksum of a file: from the list that the user specified, which must contain it, or from a list next
+ * to the file. The names of those are guessed, so a server error for one of them does not fail the download.
  */
 export async function findPublishedChecksum(
   { url, checksumUrl }: { url: string; checksumUrl: string | null },

@@ -30,7 +30,7 @@ function parseLine(line: string): Line | undefined {
   return checksum && { path: (bsdName ?? name).replace(/\\+/g, '/').replace(/^(\.\/)+/, ''), checksum }
 }
 
-/** Parses a checksum that a user entered: digits, also with the name of the algorithm or of the file. */
+/** Parses a checksum that a user entered: digits, optionally with the name of the algorithm or of the file. */
 export function parseChecksum(text: string): Checksum | undefined {
   const plain = text.trim().replace(/^sha-?(256|512)\s*[:=]\s*/i, '')
   return parseLine(plain)?.checksum ?? checksumOf(plain.replace(/[\s:-]/g, ''))
@@ -40,9 +40,8 @@ const nameIn = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 const folderOf = (path: string): string => path.slice(0, path.lastIndexOf('/') + 1)
 
 /**
- * The checksum of a file in a list. `path` is that of the file's URL, and `listPath` that of the list's.
- *
- * A list with a single checksum counts whatever name it has: such files often name the build behind a link called
+ * The checksum of a file in a list. `path` is that of the file's URL, and `listPath` that of the list's.  A list with a
+ * single checksum applies regardless of the file name in it: such files often name the build behind a link called
  * "latest". This does not apply to the list of a `folder`, which may lack the file.
  */
 export function checksumFor(
@@ -57,7 +56,7 @@ export function checksumFor(
   const [closest] = namesakes
     .filter(line => `/${path}`.endsWith(`/${line.path}`))
     .sort((a, b) => b.path.length - a.path.length)
-  // Lines that all have the same folder name the one in which the files were built.
+  // If all lines have the same folder, it is the one in which the files were built.
   const isOneFolder = new Set((of === 'file' ? namesakes : lines).map(line => folderOf(line.path))).size === 1
   const [only, ...others] = lines
   const isOnlyMeant = others.length === 0 && (of === 'file' || only?.path === '')

@@ -84,7 +84,7 @@ export function createReceiver(
         try {
           if (await take(record, opened, task)) return await uploads.update(uploadId, await sizeNow(uploadId))
         } finally {
-          // A body that is not read to its end would keep its connection.
+          // An unread body would keep its connection open.
           opened.body.destroy()
         }
       } catch (error) {

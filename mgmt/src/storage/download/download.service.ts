@@ -20,10 +20,10 @@ import { downloadStore } from './download.store.ts'
 export interface DownloadService {
   describeUrl: ArchivePort['describeUrl']
   archive: ArchivePort['download']
-  /** Continues the downloads that were running when the service ended. */
+  /** Resumes the downloads that were running when the service stopped. */
   start(): Promise<void>
   begin(input: ImageImport, requestor: Requestor): Promise<{ task: Task; imageId: string }>
-  /** Continues a failed download. */
+  /** Resumes a failed download. */
   resume(uploadId: string, requestor: Requestor): Promise<{ task: Task; imageId: string }>
   settings(): Promise<{ settings: DownloadSettings; revision: number }>
   /** Throws `etag_mismatch`. */
@@ -75,7 +75,7 @@ export function createDownloadService(
     }
   }
 
-  /** `isPatient`: it has worked before, so a server that does not respond now may do so later. */
+  /** `isPatient`: the download has worked before, so an unresponsive server is retried. */
   const follow = async (record: StoredUpload, requestor: string, isPatient: boolean) => {
     const { source } = record.config
     if (source === undefined) throw new ApiError('illegal_state', `"${record.name}" is an upload, not a download.`)

@@ -7,15 +7,15 @@ export const STATES = ['memory', 'firmware', 'tpm'] as const
 type Progress = (done: number, total: number) => void
 
 /**
- * The files that volumes consist of. A VM writes to the current one; its backing files never change, except by a merge.
- * `volumePath` is a link to the current file, because versions that do not know layers open, grow and delete that path:
- * so they continue with the latest data, and files that others need survive. All data is on disk when a promise
- * resolves, and all methods are idempotent.
+ * The backing chains of volumes. A VM writes to the current file; its backing files only change in a merge.
+ * `volumePath` is a link to the current file, because versions without layers open, grow and delete that path: this way
+ * they use the latest data, and shared backing files survive. All data is on disk when a promise resolves, and all
+ * methods are idempotent.
  */
 export interface LayerDriver {
   /**
-   * Gives the current file of an unused volume a name that it keeps when `volumePath` refers to another one. With
-   * `isNew`, nothing else can refer to its file yet.
+   * Gives the current file of an unused volume a permanent name, which stays valid when `volumePath` is repointed. With
+   * `isNew`, nothing else can refer to the file yet.
    */
   settle(volume: VolumeRef, options?: { isNew?: boolean }): Promise<DiskFile>
   /** The target of a link such as `volumePath`; any other file itself. */
@@ -24,7 +24,7 @@ export interface LayerDriver {
   lead(volumeId: string, file: DiskFile): Promise<void>
   /** An unused path for a new file of the volume. */
   nextFile(volumeId: string): Promise<DiskFile>
-  /** Creates `file` on top of `base`, with the same content. */
+  /** Creates `file` as an empty overlay of `base`. */
   add(base: DiskFile, file: DiskFile, sizeBytes?: number): Promise<void>
   /**
    * Enlarges `lower` so that it can hold everything in `upper`; files grow automatically. To be called before a running
@@ -32,13 +32,13 @@ export interface LayerDriver {
    */
   fit(upper: DiskFile, lower: DiskFile): Promise<void>
   /**
-   * Enlarges the device of a file that has reached its end, also while a paused VM has it open. Without this method,
-   * files grow automatically.
+   * Enlarges the device of a file that is full, even while a paused VM has it open. Without this method, files grow
+   * automatically.
    */
   extendIfFull?(file: DiskFile): Promise<void>
   /** Merges `upper` into its backing file `lower`. No running VM may use either. */
   merge(upper: DiskFile, lower: DiskFile, progress: Progress, signal: AbortSignal): Promise<void>
-  /** Changes the backing file of `file` to `base`, or to none, and copies the data that it would lack. */
+  /** Rebases `file` onto `base`, or onto nothing, and copies the data that it would lack. */
   rebase(file: DiskFile, base: DiskFile | undefined, progress: Progress, signal: AbortSignal): Promise<void>
   /** Records that the backing file of `file` is named `base` now. */
   renameBase(file: DiskFile, base: DiskFile): Promise<void>
@@ -48,15 +48,15 @@ export interface LayerDriver {
    */
   relocate?(file: DiskFile): Promise<void>
   remove(file: DiskFile): Promise<void>
-  /** Deletes what a killed service was about to rename into files and links of these volumes. */
+  /** Deletes the temporary files and links of these volumes that a killed service left behind. */
   removeUnfinished?(volumeIds: ReadonlySet<string>): Promise<void>
   /** All files of all volumes. */
   list(): Promise<VolumeLayer[]>
 }
 
-/** The files of snapshots that are no disks, in pools that store files. */
+/** The snapshot files that are not disks, in pools that store files. */
 export interface StateDriver {
-  /** A file that belongs to a snapshot and is no disk: the memory of a VM, the state of its firmware. */
+  /** A snapshot file that is not a disk: the memory of a VM, or its firmware state. */
   statePath(snapshotId: string, what: (typeof STATES)[number]): string
   /** Space that they use. */
   stateBytes(snapshotId: string): Promise<number>

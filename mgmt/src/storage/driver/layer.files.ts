@@ -28,7 +28,7 @@ export function createLayerFiles(
   const directory = join(root, 'volumes')
   const statePath: StateDriver['statePath'] = (snapshotId, what) => join(root, 'snapshots', `${snapshotId}.${what}`)
 
-  /** One after another: several callers may notice at once that a volume uses another file. */
+  /** Serialised: several callers may notice at once that a volume uses another file. */
   let pointing: Promise<unknown> = Promise.resolve()
   const inTurn = (change: () => Promise<void>) => {
     const next = pointing.then(change)

@@ -19,7 +19,7 @@ async function read(path: string): Promise<Content> {
 }
 
 /**
- * Creates files that are equal, byte for byte, when `of` is: a tool creates the first, and the next ones need no
+ * Creates identical files for the same `of`: a tool creates the first one, and the others are copies that need no
  * process.
  */
 export function identicalFiles() {
@@ -33,7 +33,7 @@ export function identicalFiles() {
   }
 }
 
-/** Creates empty files on top of others. Clones need many with the same backing file. */
+/** Creates empty overlays. Linked clones need many with the same backing file. */
 export function overlayCreator(make = createOverlay) {
   const create = identicalFiles()
   return async (path: string, base: DiskFile, sizeBytes: number): Promise<void> =>

@@ -69,7 +69,7 @@ describe.runIf(hasTools)('files from users', async () => {
     expect((await readFile(to)).equals(content)).toBe(true)
     expect(seen.at(-1)).toBe(packed.stdoutBytes.length)
     await writeFile(from, packed.stdoutBytes.subarray(0, MIB / 2))
-    await expect(applyRemedy(from, at(`half-${tool}`), { how: 'unpack' }, options())).rejects.toThrow('cut off')
+    await expect(applyRemedy(from, at(`half-${tool}`), { how: 'unpack' }, options())).rejects.toThrow('truncated')
   })
 
   it('files that unpack to more than the allowed size are refused', async () => {

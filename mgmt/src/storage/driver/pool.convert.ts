@@ -41,7 +41,7 @@ function explained(cause: unknown, signal: AbortSignal): unknown {
   return refused('This disk was copied while its VM was running. Shut the VM down and copy it again.', cause)
 }
 
-/** A disk to copy, if there is space for the copy. */
+/** Returns the disk to copy, after checking that the copy fits. */
 export async function measured(source: qemuImg.DiskSource, options: ConvertOptions): Promise<DiskImage> {
   const { virtualSizeBytes, neededBytes } = await qemuImg.measure(source, options.signal)
   if (neededBytes > options.room.writtenBytes) throw noSpace(neededBytes, options.room.writtenBytes)
@@ -110,7 +110,7 @@ async function pad(from: string, to: string, { room }: ConvertOptions): Promise<
   await files.setLength(to, Math.ceil(sizeBytes / SECTOR) * SECTOR, 'r+')
 }
 
-/** Creates the new file `to` from `from`, which is not changed. The caller deletes `to`, also after a failure. */
+/** Creates the new file `to` from `from`, which is not changed. The caller deletes `to`, even after a failure. */
 export async function applyRemedy(from: string, to: string, remedy: Remedy, options: ConvertOptions): Promise<void> {
   if (remedy.how === 'convert') return await convert({ path: from, format: remedy.format }, to, options)
   if (remedy.how === 'unpack') return await unpackTo(from, to, options)

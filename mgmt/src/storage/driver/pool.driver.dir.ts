@@ -23,8 +23,8 @@ export interface DirPoolOptions {
 }
 
 /**
- * File systems that a pool must not share when it has its own: the root file system, the state, and the one of mount
- * points.
+ * File systems that a pool must not share when it has its own: the root file system, the state, and the one that
+ * contains the mount points.
  */
 const NOT_A_POOL = ['/', '/var', '/run']
 
@@ -123,7 +123,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       const isThick = provisioning === 'thick'
       const path = pool.volumePath(volumeId)
       const make = (until: AbortSignal) => qemuImg.createQcow2(path, sizeBytes, until, { isThick })
-      // All of it has to be written, and others may need the space in the meantime.
+      // The whole size must be written, and other writers may use up the space in the meantime.
       if (isThick) return await fill(path, signal, make)
       await online()
       signal.throwIfAborted()
@@ -179,7 +179,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       const { paths, missing, allocatedBytes } = await chainOf(current)
       if (missing === path) return undefined
       const { seen, sizeBytes } = await pool.recognise(path)
-      // A raw disk may begin with any bytes: its guest wrote it.
+      // The guest controls the content of a raw disk, so its format must not be probed.
       if (format === 'raw') return { virtualSizeBytes: sizeBytes, allocatedBytes, files: paths, missing }
       if (!('format' in seen) || seen.format !== 'qcow2') throw refused('This is not a volume file.')
       return { virtualSizeBytes: seen.virtualSizeBytes, allocatedBytes, files: paths, missing }
@@ -194,7 +194,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       const path = pool.uploadedPath(file)
       const own = await pool.diskIn(path)
       if (own.format === 'raw' || own.refersToOtherFiles) return own
-      // Its header names no other file, so the tool that will copy it may read it, and has to agree.
+      // The header refers to no other file, so the copy tool may safely read it, and must report the same.
       await checkIntegrity(path, signal)
       const told = await qemuImg.info(path, 'qcow2')
       if (told.corrupt || told.virtualSizeBytes !== own.virtualSizeBytes) throw refused('This qcow2 file is damaged.')

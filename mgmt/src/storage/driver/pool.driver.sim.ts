@@ -32,7 +32,7 @@ const DEFAULT_CAPACITY = 2 * 1024 ** 4
 
 const noSpace = () => new ApiError('no_space', 'The pool is full. Free up space in it.')
 
-/** Failures on request: a name that ends in one of these makes the step on it fail. */
+/** Fault injection: an operation fails if the name of its resource ends in one of these. */
 const FAILURES: Record<string, () => Error> = {
   'error-nospace': noSpace,
   'error-503': () => new ApiError('unavailable', 'The pool is not responding. Try again later.'),
@@ -65,7 +65,7 @@ export function createSimPool(options: SimPoolOptions): SimPool {
       throw new ApiError('unavailable', 'Simulated chaos. Try again.')
   }
 
-  /** Size that each file counts for; measured once, because a thousand volumes are not measured at every request. */
+  /** The size accounted for each file; cached, so that a thousand volumes are not measured on every request. */
   const counted = new Map<string, number>()
   let measured: Promise<void> | undefined
   const count = async (path: string, share = 1) => {
@@ -181,7 +181,7 @@ export function createSimPool(options: SimPoolOptions): SimPool {
         await applyRemedy(from, to, remedy, convertOptions)
       } else {
         await files.copy(from, to)
-        // The lowest byte of the features that a reader has to support; the first bit marks outdated reference counts.
+        // The lowest byte of the incompatible features; bit 0 is the dirty flag.
         await files.writeAt(to, 79, Buffer.alloc(1))
       }
       await count(to)

@@ -21,7 +21,7 @@ const LAYOUT = {
   uploads: { suffix: 'part', mode: 0o700 },
 } as const
 export type Folder = keyof typeof LAYOUT
-/** Files that belong to snapshots and are no disks. libvirt writes the memory of guests there. */
+/** Snapshot files that are not disks. libvirt saves the memory of guests there. */
 const STATES = { name: 'snapshots', mode: 0o711 }
 /** All folders that a pool creates in its directory. */
 export const POOL_FOLDERS: readonly string[] = [...Object.keys(LAYOUT), STATES.name]
@@ -83,7 +83,7 @@ export function poolPath(root: string, folder: Folder, id: string): string {
 
 export function createFilePool(options: FilePoolOptions): FilePool {
   const path = (folder: Folder, id: string) => poolPath(options.root, folder, id)
-  /** Offsets on disk of active uploads: the length of the file is ahead of them. */
+  /** Synced offsets of active uploads; the file may be longer. */
   const receiving = new Map<string, number>()
 
   const list = async (folder: Folder) => {

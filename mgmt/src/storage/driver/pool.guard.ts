@@ -10,7 +10,7 @@ const READS: ReadonlySet<PropertyKey> = new Set([
   ...['diskImage', 'list', 'behind', 'stateBytes'],
 ])
 
-/** Whether a pool is online, and who waits for it. */
+/** Tracks whether a pool is online, and the calls that are waiting on it. */
 export class Availability {
   #problem: ApiError | undefined = new ApiError(
     'unavailable',

@@ -5,11 +5,11 @@ import { runInspection } from '../content/inspection.ts'
 import type { DiskFile } from '../storage.driver.ts'
 
 /**
- * The files of a volume. A VM writes to one of them, its current file; a snapshot, by any tool, leaves that one as it
- * is and continues in a new file on top. So a volume is a chain, and only the complete chain is the disk.
+ * The backing chain of a volume. A VM writes to the current file; a snapshot, by any tool, freezes that file and adds
+ * an overlay on top. Only the complete chain is the disk.
  */
 
-/** No tool creates longer ones; the limit also ends a circular chain. */
+/** No tool creates longer chains; the limit also stops a circular chain. */
 const LONGEST_CHAIN = 200
 
 /** Reads a part of a file; fewer bytes at its end. */
@@ -33,8 +33,9 @@ export async function baseOf(path: string, read?: ReadAt): Promise<DiskFile | un
 }
 
 /**
- * The file in `directory` that `base` means there: its name is absolute, and the pool may have been mounted elsewhere when
- * it was written. Names contain the id of their volume, so one name is one file. Undefined when `base` is right.
+ * Resolves `base` to a file in `directory`: backing file names are absolute, and the pool may have been mounted
+ * elsewhere when they were written. File names contain the volume id, so they are unique. Undefined when `base` is
+ * already correct.
  */
 export function movedWith(directory: string, base: string, names: readonly string[]): string | undefined {
   const name = basename(base)
@@ -42,7 +43,7 @@ export function movedWith(directory: string, base: string, names: readonly strin
 }
 
 export interface Chain {
-  /** The existing ones; each is the backing file of the one before. */
+  /** The existing files, top first; each is backed by the next. */
   paths: string[]
   /** The missing file below them. */
   missing: string | undefined
@@ -65,19 +66,19 @@ export async function chainOf(
     if (size === undefined) return { ...chain, missing: file.path }
     chain.paths.push(file.path)
     chain.allocatedBytes += size.allocatedBytes
-    // A raw disk may begin with any bytes: its guest wrote it.
+    // The guest controls the content of a raw disk, so its format must not be probed.
     file = file.format === 'qcow2' ? await backingOf(file.path, read) : undefined
   }
   return chain
 }
 
-/** The volume that a file with this name was created for, also when libvirt derived the name: `<uuid>.<anything>`. */
+/** The volume that a file with this name was created for, even if libvirt derived the name: `<uuid>.<anything>`. */
 export const OWNER = /^([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\./
 
 /**
- * All files in the directory of `made`, the volume's first file, that belong to the volume alone: its chain as far as
- * it is there, and leftover files with its name. In the order in which they may be deleted: a chain can still be
- * followed when its last files are missing, but not without its beginning.
+ * All files in the directory of `made`, the volume's first file, that belong only to this volume: the existing part of
+ * its chain, and leftover files with its name. In deletion order: a chain can still be followed without its last files,
+ * but not without its first.
  */
 export async function filesToDelete(volumeId: string, made: string, current: DiskFile): Promise<string[]> {
   const directory = dirname(made)
@@ -86,8 +87,8 @@ export async function filesToDelete(volumeId: string, made: string, current: Dis
   const { paths } = await chainOf(current)
   const end = paths.findIndex(path => !isOurs(path))
   const ours = paths.slice(0, end === -1 ? undefined : end)
-  // A file with another name, such as a snapshot by virsh, is ours when it is above one with our name. Below, clones
-  // may share it.
+  // A file with a foreign name, such as a virsh snapshot, is ours if it is above one of ours in the chain. Files below
+  // may be shared with clones.
   const last = ours.findLastIndex(path => basename(path).startsWith(`${volumeId}.`))
   const chain = ours.slice(0, Math.max(0, last) + 1)
   const named = (await files.listNames(directory)).filter(name => name.startsWith(`${volumeId}.`))

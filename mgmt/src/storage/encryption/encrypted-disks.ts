@@ -6,13 +6,13 @@ import { hostNotEncrypted, poolLocked, wrongPassphrase } from './encryption.rule
 import type { HostKeys } from './host-keys.ts'
 import { HOST_SLOT, replaceHostKey, replacePassphrase, verify } from './key-slots.ts'
 
-/** What encrypted pools need of their host. */
+/** The host functions that encrypted pools depend on. */
 export interface Encryption {
   driver: EncryptionDriver
   keys: HostKeys
 }
 
-/** What users do with the keys of a pool. A wrong passphrase is `verification_failed`. */
+/** Key management for a pool. A wrong passphrase throws `verification_failed`. */
 export interface PoolKeys {
   verify(passphrase: string): Promise<void>
   unlock(passphrase: string): Promise<void>
@@ -23,7 +23,7 @@ export interface PoolKeys {
 }
 
 const missing = () => new ApiError('unavailable', 'A disk of this pool is missing. Reconnect it.')
-/** Keyboards produce the same letter with an accent as one character or as two. */
+/** Unicode normalisation: keyboards produce an accented letter as one character or as two. */
 const typed = (passphrase: string) => passphrase.normalize('NFC')
 
 /** The disks with the `label` of a pool. `disconnect` ends the use of their devices. */
@@ -32,7 +32,7 @@ export function encryptedDisks(
   { id, label }: { id: string; label: string },
   disconnect: () => Promise<void>,
 ) {
-  /** Those of the last successful connection. */
+  /** The devices of the last successful connection. */
   let connected: LuksDisk[] = []
   const all = async () => (await driver.list()).filter(disk => disk.label === label)
   const current = async () => {
@@ -75,7 +75,7 @@ export function encryptedDisks(
   const poolKeys: PoolKeys = {
     verify: passphrase => inTurn(async () => await verify(driver, await current(), typed(passphrase))),
     async unlock(passphrase) {
-      // A user who checks a passphrase must not take a wrong one for the right one.
+      // Verified even when the pool is unlocked: a user who tests a wrong passphrase must get an error.
       if ((await current()).every(({ isUnlocked }) => isUnlocked)) return await poolKeys.verify(passphrase)
       if (!(await unlockWith(typed(passphrase)))) throw wrongPassphrase()
     },
@@ -126,7 +126,9 @@ export function encryptedDisks(
       connected = disks
     },
 
-    /** Throws `unavailable` for a disk that was disconnected: its device stays, so the pool would not notice. */
+    /**
+     * Throws `unavailable` for a disk that was disconnected: its mapped device remains, so the pool would not notice.
+     */
     async look(): Promise<void> {
       for (const disk of connected) if (!(await driver.look(disk))) throw missing()
     },

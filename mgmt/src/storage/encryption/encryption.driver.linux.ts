@@ -10,7 +10,7 @@ import { isSame, linkTarget } from '../../system/files/files.ts'
 import { diskSizes } from '../types/disk-growth.ts'
 import type { EncryptionDriver, LuksDisk } from './encryption.driver.ts'
 
-/** The header takes 16 MiB: a disk that exceeds its device by less than this has no new space. */
+/** The header takes 16 MiB: a disk that exceeds its device by less than this has not grown. */
 const NOT_LARGER_BYTES = 32 * 1024 ** 2
 
 const nameOf = ({ uuid }: LuksDisk) => `lqx-${uuid}`

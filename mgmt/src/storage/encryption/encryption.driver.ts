@@ -6,7 +6,7 @@ export type { LuksDisk }
 
 /** The encrypted disks of a host. */
 export interface EncryptionDriver {
-  /** All disks, also those without encryption. */
+  /** All disks, including unencrypted ones. */
   disks(): Promise<readonly Disk[]>
   list(): Promise<LuksDisk[]>
   /** Whether a partition of the system disk is encrypted. */
@@ -17,7 +17,7 @@ export interface EncryptionDriver {
   deviceOf(disk: LuksDisk): string
   /** False for a wrong secret. With `slot`, no other one is tried. */
   unlock(disk: LuksDisk, secret: string, slot?: number): Promise<boolean>
-  /** Whether its device is left from before the disk was disconnected. That one only reports errors. */
+  /** Whether its mapped device is stale, from before the disk was disconnected. A stale device only returns errors. */
   isStale(disk: LuksDisk): Promise<boolean>
   /** Does nothing when it is locked. Fails while it is in use, unless it may be locked `later`. */
   lock(disk: LuksDisk, when: 'now' | 'later'): Promise<void>

@@ -3,7 +3,7 @@ import type { PoolSource } from '../types/source.schema.ts'
 import { EncryptedPool } from './encryption.schema.ts'
 import { isEncrypted } from './source.rules.ts'
 
-/** Names and refusals of encrypted pools. */
+/** Labels and errors of encrypted pools. */
 
 /** Each disk has its pool in the label of its header, which identifies it wherever it is connected. */
 export const labelOf = ({ type, id }: EncryptedPool): string => `lqx-${type === 'disk' ? 'disk' : 'thin'}-${id}`
@@ -34,7 +34,7 @@ export const hostNotEncrypted = () =>
     'The system disk of this host is not encrypted, so it cannot store a key to unlock the pool automatically.',
   )
 
-/** Who gives a passphrase expects encryption, and must not get a pool without it. */
+/** A user who enters a passphrase expects encryption, and must not get an unencrypted pool. */
 export function refuseMismatch(source: PoolSource, passphrase: string | undefined, isAutomatic = false): void {
   if (isEncrypted(source) && passphrase === undefined) throw missingPassphrase()
   if (!isEncrypted(source) && (passphrase !== undefined || isAutomatic))

@@ -9,7 +9,7 @@ import { keysOf } from './pool-keys.ts'
 
 /** All throw `illegal_state` for a pool that is not encrypted, and `verification_failed` for a wrong passphrase. */
 export interface EncryptionService {
-  /** No task: the user waits to learn whether the passphrase was right. An unlocked pool only verifies it. */
+  /** Not a task: the user waits to learn whether the passphrase was right. For an unlocked pool it is only verified. */
   unlock(poolId: string, passphrase: string): Promise<void>
   changePassphrase(poolId: string, change: PassphraseChange, requestor: Requestor): Promise<Task>
   setAutomaticUnlock(poolId: string, change: AutomaticUnlock, requestor: Requestor): Promise<Task>
@@ -48,7 +48,7 @@ export function createEncryptionService(context: StorageContext, types: PoolType
   return {
     async unlock(id, passphrase) {
       await (await find(id)).keys.unlock(passphrase)
-      // The first may be a check that began while the pool was locked.
+      // The first result may come from a check that began while the pool was locked.
       await pools.look(id)
       await pools.look(id)
     },

@@ -8,7 +8,7 @@ export interface HostKeys {
   remove(poolId: string): Promise<void>
 }
 
-/** Files of this host. They are not in the store, of which every host of a cluster has a copy. */
+/** Stored in local files, not in the store, which is replicated to every host of a cluster. */
 export const hostKeysIn = (directory: string): HostKeys => ({
   read: poolId => files.readText(join(directory, poolId)),
   async write(poolId, key) {

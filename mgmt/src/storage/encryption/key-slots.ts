@@ -11,7 +11,10 @@ export async function verify(driver: EncryptionDriver, disks: readonly LuksDisk[
   for (const disk of disks) if ((await driver.slotOf(disk, passphrase)) === undefined) throw wrongPassphrase()
 }
 
-/** Every disk gets the new one before any loses the previous one: at each moment, one of them unlocks all disks. */
+/**
+ * The new passphrase is added to every disk before the old one is removed from any, so one of them always unlocks all
+ * disks.
+ */
 export async function replacePassphrase(
   driver: EncryptionDriver,
   disks: readonly LuksDisk[],

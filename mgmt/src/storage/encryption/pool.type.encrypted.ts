@@ -9,9 +9,9 @@ import { formerPoolOf } from './source.rules.ts'
 
 type OnDisks = DiskSource | LvmThinSource
 
-/** What a type of pool does before the devices below it are locked. */
+/** Hooks that a pool type runs before its devices are locked. */
 export interface OnDevices<Source> {
-  /** Whether `destroy` has left data of others on them. */
+  /** Whether `destroy` left foreign data on the devices. */
   hasRemains?(pool: PoolRef, source: Source): Promise<boolean>
   /** Makes the host stop using them. */
   release?(devices: readonly string[]): Promise<void>
@@ -93,7 +93,7 @@ export function withEncryption<Source extends OnDisks>(
 
     async destroy(pool, source, task) {
       if (!source.encrypted) return await type.destroy(pool, source, task)
-      // Also when its creation fails: the disks have the only copy of the data.
+      // Even when its creation fails: the disks hold the only copy of the data.
       if (formerPoolOf(source) !== undefined)
         return task.log('The data on the disks was kept. You can erase them on the host page.')
       await type.destroy(pool, source, task)

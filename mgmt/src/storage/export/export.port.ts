@@ -17,8 +17,8 @@ export interface ExportPort {
   pack(volumeId: string, format: 'qcow2' | 'vmdk', task: TaskContext): Promise<PackedDisk>
   /** SHA-256 of a packed disk. */
   digest(disk: PackedDisk, task: TaskContext): Promise<string>
-  /** Lets the parts be downloaded together, as the export `id`. */
+  /** Publishes the parts as one download, the export `id`. */
   offer(id: string, of: ResourceRef, fileName: string, parts: readonly ExportPart[]): void
-  /** Deletes disks that are not offered. */
+  /** Deletes disks that were not published. */
   discard(parts: readonly ExportPart[]): Promise<void>
 }

@@ -56,7 +56,7 @@ export function exportRoutes(exports: ExportService): Routes {
     api.get(
       '/exports/:id/content',
       {
-        // A HEAD request would read the file in vain.
+        // A HEAD request would read the whole file needlessly.
         exposeHeadRoute: false,
         schema: {
           operationId: 'downloadExport',

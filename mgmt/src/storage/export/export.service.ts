@@ -11,7 +11,7 @@ import type { ExportPart, ExportPort, PackedDisk } from './export.port.ts'
 import type { Export } from './export.schema.ts'
 import type { Range } from './range.rules.ts'
 
-/** After its last use; a download that is interrupted can be resumed until then. */
+/** Counted from the last use; an interrupted download can be resumed until then. */
 const KEEP_MS = 24 * 3600 * 1000
 /** After the last byte was sent: download managers request several parts at a time, in any order. */
 const KEEP_SENT_MS = 10 * 60 * 1000

@@ -5,7 +5,7 @@ export interface Range {
 }
 
 /**
- * The single range in a `Range` header: undefined for the whole file, also when there are several or the header is
+ * The single range in a `Range` header: undefined for the whole file, and when there are several or the header is
  * invalid; `outside` when the file has no such bytes.
  */
 export function parseRange(header: string | undefined, sizeBytes: number): Range | undefined | 'outside' {

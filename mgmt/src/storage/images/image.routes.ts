@@ -73,7 +73,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
     api.get(
       '/images/:id/content',
       {
-        // A HEAD request would read the file in vain.
+        // A HEAD request would read the whole file needlessly.
         exposeHeadRoute: false,
         schema: {
           operationId: 'downloadImage',

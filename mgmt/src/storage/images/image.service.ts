@@ -23,7 +23,7 @@ export interface Verified {
 }
 
 export interface ImageService extends Pick<ImagePort, 'imageForVm' | 'describeImage' | 'shownImage' | 'imageHere'> {
-  /** Those of this host, without the copies of others. */
+  /** The images of this host, except copies of other images. */
   list(): Promise<StoredImage[]>
   get(id: string): Promise<StoredImage>
   view(record: StoredImage): Image
@@ -94,7 +94,7 @@ export function createImageService(context: StorageContext): ImageService {
   const finishDeleted = async () => {
     for (const copy of [...images.all()].filter(core.owns)) {
       if (copy.config.copyOf === undefined || copy.phase !== 'deleting') continue
-      // A VM that was given it at the same moment.
+      // A VM may have had it inserted concurrently.
       if (context.usage().usersOfImage(copy.id).length > 0) continue
       await settle(copy).catch(error =>
         core.log.warn({ err: error, image: copy.id }, 'a copy of an image could not be deleted'),
@@ -177,7 +177,7 @@ export function createImageService(context: StorageContext): ImageService {
       try {
         await pools.filesOf(poolId).promoteUpload(fileId, imageId)
       } finally {
-        // In any case, the existing files decide about the record.
+        // In any case, the record is reconciled with the existing files.
         await settle(record)
       }
     },

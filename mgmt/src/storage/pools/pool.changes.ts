@@ -19,16 +19,16 @@ import { createPoolGrowth } from './pool.grow.ts'
 import type { PoolPeers } from './pool.peers.ts'
 
 export interface PoolChanges {
-  /** Throws the reason before anything is written when the pool cannot be created. */
+  /** Validates first: throws before anything is written if the pool cannot be created. */
   create(input: PoolCreate, requestor: Requestor): Promise<{ task: Task; poolId: string }>
   update(id: string, change: PoolUpdate, revision: number): Promise<StoredPool>
   /** Refuses a type of pool that cannot grow, and disks that are not blank. */
   addDisks: ReturnType<typeof createPoolGrowth>
-  /** Lists volumes and images in a shared pool again that have no record. */
+  /** Recovers the volumes and images in a shared pool that have no record. */
   recover: ReturnType<typeof createPoolRecovery>
   /**
-   * Refuses while anything is stored in it. `forget` removes one that is permanently offline, with the records of its
-   * content, unless VMs use that, or the pool is online on another host.
+   * Refuses a pool that is not empty. `forget` removes a permanently offline pool with the records of its content,
+   * unless VMs use that content or the pool is online on another host.
    */
   remove(id: string, revision: number, requestor: Requestor, options: PoolRemovalOptions): Promise<Task>
   /** Undoes creations that were interrupted when the service ended, and completes removals. */
@@ -113,7 +113,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
     refuseDuplicateName(source, named)
   }
 
-  /** One after another, so that two requests cannot get the same disk. */
+  /** Serialised, so that two requests cannot get the same disk. */
   let last: Promise<unknown> = Promise.resolve()
   const announce = (input: PoolCreate): Promise<StoredPool> => {
     const { name, description, source } = input

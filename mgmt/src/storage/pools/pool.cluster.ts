@@ -11,17 +11,19 @@ import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
 import { PoolSource } from '../types/source.schema.ts'
 
 export interface PoolClusters extends CopiesPort {
-  /** Throws `illegal_state` for a pool whose cluster was not created here. */
+  /** Throws `illegal_state` for a pool on an external cluster. */
   get(poolId: string): Promise<CephCluster>
-  /** Throws `invalid_request` unless these are more copies, and `illegal_state` for too few disks or an unhealthy pool. */
+  /**
+   * Throws `invalid_request` unless this is an increase, and `illegal_state` for too few disks or an unhealthy pool.
+   */
   raiseCopies(poolId: string, copies: number, requestor: Requestor): Promise<Task>
-  /** Removes a disk when its data is on others. When cancelled, the disk is used as before. */
+  /** Drains a disk, then removes it. When cancelled, the disk returns to service. */
   removeDisk(poolId: string, disk: number, requestor: Requestor): Promise<Task>
   /** The same for all disks of a host, which serves this request. */
   removeHost(poolId: string, hostId: string, requestor: Requestor): Promise<Task>
   /**
-   * Removes a host that does not respond. Throws `invalid_request` without its name, and `illegal_state` when it
-   * responds.
+   * Removes an unreachable host. Throws `invalid_request` without its name as confirmation, and `illegal_state` when it
+   * is online.
    */
   removeLostHost(poolId: string, request: CephHostRemoval, requestor: Requestor): Promise<Task>
   /** Completes on this host a removal that was started on another. */
@@ -39,7 +41,7 @@ interface OpenCluster {
   type: ClusterType
 }
 
-/** Pools that are clusters of disks. */
+/** Manages Ceph pools. */
 export function createPoolClusters(context: StorageContext, types: PoolTypes): PoolClusters {
   const { core, pools, records } = context
   const open = async (id: string): Promise<OpenCluster> => {
@@ -83,7 +85,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
       core.events.resource('pools', ref.id, 'updated')
     })
   }
-  /** Pools whose clusters were created here. */
+  /** Pools on managed Ceph clusters, as opposed to external ones. */
   const managed = async () =>
     (await records.pools.list()).flatMap(pool => {
       const source = PoolSource.safeParse(pool.config.source).data
@@ -103,7 +105,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
       return await type.cluster(record, source)
     },
 
-    // It waits for a change that takes minutes, and would then run as often as it was called meanwhile.
+    // Not queued: it may wait minutes for a change, and would then run once for each call in the meantime.
     settle: () => {
       settling ??= settle().finally(() => {
         settling = undefined

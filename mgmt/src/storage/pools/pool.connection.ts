@@ -10,8 +10,8 @@ import type { PoolSource } from '../types/source.schema.ts'
 /** An online pool that does not respond within this time is offline. */
 const RESPONSE_MS = 6_000
 /**
- * How long connecting it may take, and so may its first response, for which nothing is cached yet. Other pools and
- * requests do not wait for that.
+ * Timeout for connecting, and for the first response, for which nothing is cached yet. Other pools and requests do not
+ * wait for it.
  */
 const ATTACH_MS = 40_000
 
@@ -22,8 +22,8 @@ export interface PoolConnection {
   /** Checks the pool once, and connects it when it is offline. One check at a time. True when something changed. */
   look(): Promise<boolean>
   /**
-   * Uses another address of the same storage, as soon as nothing on this host uses the current one. To be called
-   * regularly; waits for a pool that hangs.
+   * Switches to the new address of the storage as soon as nothing on this host uses the current one. Call it
+   * periodically; it blocks while the pool hangs.
    */
   follow(source: PoolSource, isInUse: () => Promise<boolean>): Promise<void>
   /** Disconnects it from this host, and ends the checks. */
@@ -69,7 +69,7 @@ export function connectPool(
     }
   }
 
-  /** One at a time: others get the result of the one that runs. */
+  /** Concurrent callers share the result of the running check. */
   const inTurn = (work: () => Promise<boolean>): Promise<boolean> => {
     const turn: Promise<boolean> = work().finally(() => {
       if (looking === turn) looking = undefined
@@ -106,7 +106,7 @@ export function connectPool(
         if (isClosed) return
         await inTurn(async () => {
           note(new ApiError('unavailable', 'The pool is reconnecting at its new address.'))
-          // A failure is repeated. The next look connects the pool again in any case.
+          // Retried after a failure. The next check reconnects the pool in any case.
           const problem = (error: unknown) => log.warn({ err: error, pool: pool.name }, 'a pool cannot be disconnected')
           await type.detach(pool, source).then(use, problem)
           return true

@@ -101,7 +101,7 @@ it('a pool whose first response is slow is online, without being offline in betw
     await asked.promise
     await vi.advanceTimersByTimeAsync(15_000)
     const problems = (await s.t.storage.pools.list()).map(({ state }) => state.problem)
-    expect(problems.join()).not.toContain('does not respond')
+    expect(problems.join()).not.toContain('not responding')
     first.resolve()
     const { poolId } = await making
     expect((await s.t.storage.pools.get(poolId)).state).toMatchObject({ status: 'online', problem: null })

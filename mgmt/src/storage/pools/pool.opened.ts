@@ -77,13 +77,13 @@ export function createOpenPools(core: Pick<Core, 'log' | 'events'>, { openPool, 
         else opened.set(pool.id, found)
       }
       const known = new Set(pools.filter(({ phase }) => phase === 'ready').map(({ id }) => id))
-      // The host's own pool stays open, also while the host receives the records of a cluster.
+      // The host's own pool stays open, even while the host receives the records of a cluster.
       for (const [id, { connection }] of opened)
         if (connection !== undefined && !known.has(id))
           void close(id).catch(error => core.log.warn({ err: error, pool: id }, 'a pool cannot be disconnected'))
     },
 
-    /** Lets connections follow addresses that were changed, without waiting for them. */
+    /** Switches connections to changed addresses, without waiting for them. */
     followAddresses(isInUse: (poolId: string) => Promise<boolean>): void {
       for (const { pool, connection } of opened.values()) {
         const source = PoolSource.safeParse(pool.config.source).data

@@ -13,9 +13,9 @@ export interface PoolPeers {
   /** Whether the service of a host responds now. */
   responds(hostId: string): Promise<boolean>
   disksOf(hostId: string): Promise<HostDisk[]>
-  /** The ids of all volumes and images that a host has, as it says itself. Throws `unavailable`. */
+  /** The ids of all volumes and images that a host reports. Throws `unavailable`. */
   contentsOf(hostId: string): Promise<string[]>
-  /** Lets another host add its own disks. */
+  /** Asks another host to add its own disks. */
   addDisks(hostId: string, poolId: string, disks: readonly string[], task: PoolTask): Promise<void>
 }
 

@@ -5,8 +5,8 @@ import { reserveReached, spareIn } from '../storage.rules.ts'
 const LOOK_MS = 500
 
 /**
- * Runs work that fills a pool, and aborts it when only the reserve for running VMs is left: others may need more than
- * at its start. Throws `no_space` then. With `mayHang`, it is also aborted with the reason when the pool goes offline.
+ * Runs work that fills a pool, and aborts it with `no_space` when only the reserve for running VMs is left, since other
+ * writers may have used space since it started. With `mayHang`, it is also aborted when the pool goes offline.
  */
 export async function aboveReserve<T>(
   space: () => Promise<Space>,

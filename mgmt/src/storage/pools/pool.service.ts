@@ -207,7 +207,7 @@ export function createPoolService(
     },
     async list() {
       const pools = await mine()
-      // Another host may have shared one since, or this one has joined its cluster.
+      // Another host may have added a shared pool since, or this host has joined a cluster.
       opened.follow(pools)
       const sizes = await provisioned()
       return await Promise.all(pools.map(pool => view(pool, sizes)))

@@ -141,7 +141,7 @@ it('volumes that another host says it has are left alone, and while one does not
   const poolId = await s.create()
   const lost = newId()
   for (const id of [leaving.id, lost]) await s.t.storage.pools.driverOf(poolId).createVolume(id, MIB, never)
-  expect((await s.recover(poolId)).error?.message).toContain('"bravo" does not respond')
+  expect((await s.recover(poolId)).error?.message).toContain('"bravo" is not responding')
   expect(await s.t.records.volumes.list()).toEqual([])
   leaving.responds = true
   expect((await s.recover(poolId)).error).toBeNull()

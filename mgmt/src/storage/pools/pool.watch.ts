@@ -4,8 +4,8 @@ import type { PoolAlert } from '../storage.schema.ts'
 const ORDER: readonly PoolAlert[] = ['none', 'warning', 'critical']
 
 /**
- * Detects pools that snapshots and growing volumes are filling up. Each change is an event for clients that show the
- * pool, and a worse state a warning in the journal. Users are told by an alert.
+ * Detects pools that snapshots and thin volumes are filling up. Each change emits an event, and a deterioration logs a
+ * warning. Users are notified by an alert.
  */
 export function createPoolWatch({ core, pools }: Pick<StorageContext, 'core' | 'pools'>) {
   const known = new Map<string, PoolAlert>()

@@ -46,13 +46,11 @@ async function read(directory: string) {
 }
 
 /**
- * For each volume in `directory` the file that it continues in, by id: as far as the files themselves tell, for volumes
- * whose records or links are lost.
- *
- * The link `<id>.qcow2` names it, also when it is missing: no VM may continue in an older one, as if that were the newest.
- * Where the link was not copied with the files, it is the newest one that nothing is built on:
- * what others are built on is never written to again. On top of it may be files of other tools, of which the one that was
- * written last counts: a file that was merged into the one below it is older than that.
+ * The current file of each volume in `directory`, by id, inferred from the files alone; for volumes whose records or
+ * links are lost. The link `<id>.qcow2` decides, even if its target is missing: a VM must never run from an older file.
+ * Without the link, it is the newest file that is not a backing file, since those are never written to again. Other
+ * tools may have added overlays on top; then the most recently written one is current, because an overlay that was
+ * merged is older than its backing file.
  */
 export async function currentFiles(directory: string): Promise<Map<string, string>> {
   const { found, links, unreadable } = await read(directory)
@@ -63,7 +61,7 @@ export async function currentFiles(directory: string): Promise<Map<string, strin
     return chain
   }
   const volumes = new Map<string, { own: Found[]; others: { file: Found; chain: Found[] }[] }>()
-  /** By the path of a file, the volumes with a file of ours on top of it. */
+  /** Maps each file to the volumes that have an overlay of ours on it. */
   const above = new Map<string, Set<string>>()
   for (const file of found.values()) {
     const chain = chainOf(file.path)
@@ -90,7 +88,7 @@ export async function currentFiles(directory: string): Promise<Map<string, strin
     }
     const linked = found.get(target ?? '')
     const made = linked ?? latest(own.filter(({ path }) => above.get(path)?.has(id) !== true))
-    // Linked clones are based on it: it is a part of them, and must not be written to.
+    // It backs linked clones, so it must not be written to.
     if (made === undefined || [...(above.get(made.path) ?? [])].some(other => other !== id)) continue
     const onTop = others.filter(({ chain }) => chain.includes(made)).sort((a, b) => a.chain.length - b.chain.length)
     current.set(id, latest([made, ...onTop.map(({ file }) => file)])?.path ?? made.path)

@@ -12,15 +12,15 @@ const CHECK_MS = 60_000
 
 /**
  * Recovers volumes and images in a shared pool that have no record: the pool was removed while it was offline, or the
- * records were lost. They belong to this host then. Only on request, because their owner may be another installation.
+ * records were lost. They are assigned to this host. Only on request, because their owner may be another installation.
  * Incomplete uploads are left alone: each host knows only its own.
  */
 export function createPoolRecovery(context: StorageContext, types: PoolTypes, peers?: PoolPeers) {
   const { core, pools, records } = context
 
   /**
-   * Everything that the other hosts have. One that is leaving the cluster has no records here any more, and one that was
-   * separated from it may have created volumes since.
+   * The inventory of the other hosts. A host that is leaving the cluster no longer has records here, and one that was
+   * partitioned may have created volumes since.
    */
   const contentsElsewhere = async (): Promise<Set<string>> => {
     const others = peers?.hostIds().filter(hostId => hostId !== core.hostId) ?? []

@@ -15,7 +15,7 @@ import { contentOf, hashUpload, verifyContent } from '../uploads/upload.verify.t
 
 const DESCRIPTION = 'Recovered from the pool; original name unknown.'
 
-/** Ids end in random digits and begin with the time, which files created together share. */
+/** Uses the random end of the id: it begins with a timestamp, which files created together share. */
 const nameFor = (id: string, label = '') => {
   const words = label.replace(/[^A-Za-z0-9._]+/g, '-').replace(/^[^A-Za-z0-9]+|[^A-Za-z0-9]+$/g, '')
   return `${words || 'found'}-${id.slice(-12)}`
@@ -23,13 +23,13 @@ const nameFor = (id: string, label = '') => {
 
 const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error))
 
-/** The ids of all records of a kind, also of those that only a newer version can read. */
+/** The ids of all records of a kind, including those that only a newer version can read. */
 async function idsOf({ core }: StorageContext, kind: 'volumes' | 'images'): Promise<Set<string>> {
   const prefix = kindPrefix(kind)
   return new Set((await core.store.list(prefix)).entries.map(({ key }) => key.slice(prefix.length)))
 }
 
-/** Continues a volume in a recovered file, and creates its link again. */
+/** Makes a recovered file the current file of a volume, and recreates its link. */
 export async function setActiveFile(context: StorageContext, record: StoredVolume, file: DiskFile): Promise<void> {
   const { core, pools, records } = context
   const driver = pools.driverOf(record.config.poolId)
@@ -44,11 +44,10 @@ export async function setActiveFile(context: StorageContext, record: StoredVolum
 type Listener = Pick<TaskContext, 'log' | 'progress' | 'signal'>
 
 /**
- * Creates records for volumes without one, and returns what is wrong with those that cannot be used, which are kept.
- *
- * Other hosts may create and delete volumes in the pool at the same time. A record is created before its files, and
- * deleted after them. So a volume in `found`, which was read before, that has no record now is nobody's, or its files are
- * gone. Of two hosts that find the same volume, only one can create its record, and only that one changes the link.
+ * Creates records for volumes without one, and returns the problems of unusable ones, which are left in place. Other
+ * hosts may create and delete volumes in the pool concurrently. A record is created before its files and deleted after
+ * them, so a volume in `found` (read earlier) that has no record now is either orphaned or deleted. If two hosts find
+ * the same volume, only one can create its record, and only that one changes the link.
  */
 export async function recoverVolumes(
   context: StorageContext,

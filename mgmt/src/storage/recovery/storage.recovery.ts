@@ -7,12 +7,11 @@ import { scratchFiles } from '../uploads/upload.scratch.ts'
 import { recreateImageRecords, recreateUploadRecords, recreateVolumeRecords, setActiveFile } from './record.recovery.ts'
 
 /**
- * Makes files and records agree after the service ended at any moment. Runs before anything else is done to the pool.
- *
- * **It removes only what a record of this host's own unfinished work names**: a volume or an image in the phase `creating`
- * or `deleting`, or a scratch file. Each of these records is durable before its file exists, and goes after it, so no crash
- * leaves a file without one. A file without a record is therefore all that is left of a user's data: the records were
- * lost, or the pool was copied here. It gets a record, or stays as it is, and a task says why.
+ * Reconciles files and records after a crash. Runs before any other operation on the pool. **It deletes only what a
+ * record of this host marks as unfinished work**: a volume or an image in the phase `creating` or `deleting`, or a
+ * scratch file. Each such record is durable before its file exists and is deleted after it, so no crash leaves a file
+ * without one. A file without a record is therefore all that is left of a user's data: the records were lost, or the
+ * pool was copied here. It gets a record, or is left in place, and a task reports why.
  */
 export async function recoverStorage(context: StorageContext, images: ImageService, pool: StoredPool): Promise<void> {
   const { core, pools, records } = context
@@ -66,7 +65,7 @@ export async function recoverStorage(context: StorageContext, images: ImageServi
     found.filter(({ id }) => !removed.has(id)),
   )
   if (!hasFiles(driver)) return
-  // Not before the cleanup: what that has deleted is not lost.
+  // After the cleanup, so that what it deleted is not reported as lost.
   await recreateUploadRecords(context, pool, await withoutRecord('uploads', await driver.listUploadIds()))
   await recreateImageRecords(context, pool, await withoutRecord('images', await driver.listImageIds()))
 }

@@ -1,8 +1,8 @@
 import { lengthOf } from '../../system/disks/extents.ts'
 
 /**
- * Finds disks that were enlarged, as on a storage system. `isNew` is true once for each size of a device, also for the
- * first one after a start: the disk may have grown while the service did not run.
+ * Finds disks that were enlarged, for example on a SAN. `isNew` is true once for each size of a device, including the
+ * first one after startup: the disk may have grown while the service did not run.
  */
 export function diskSizes(measure: (path: string) => Promise<number> = lengthOf) {
   const known = new Map<string, number>()

@@ -3,10 +3,10 @@ import { ApiError } from '../../core/api/errors.ts'
 import { isReachable } from '../../system/disks/reachable.ts'
 import type { Space } from '../storage.driver.ts'
 
-/** LVM runs one command at a time: while it is busy, its last reply counts for a while. */
+/** LVM runs one command at a time: while it is busy, its last reply is reused for a while. */
 const BUSY = { waitMs: 3_000, lastsMs: 90_000 }
 
-/** The space of pools of LVM, by their ids. */
+/** Caches the space of LVM pools, by id. */
 export function lvmSpaceCache() {
   const latest = new Map<string, { space: Space; at: number }>()
   return async (poolId: string, ask: () => Promise<Space>): Promise<Space> => {
@@ -24,7 +24,7 @@ export function lvmSpaceCache() {
   }
 }
 
-/** Throws `unavailable` for disks that do not respond, for which all of LVM would wait. */
+/** Throws `unavailable` for unresponsive disks, which would block all LVM commands. */
 export async function refuseUnreachable(disks: readonly string[]): Promise<void> {
   const isThere = await Promise.all(disks.map(disk => isReachable(disk)))
   const away = disks.filter((_, index) => !isThere[index])

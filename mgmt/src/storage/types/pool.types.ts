@@ -33,7 +33,7 @@ export type PoolTask = Pick<TaskContext, 'signal' | 'progress' | 'log'> &
 export interface PoolType<Source> {
   /** All hosts of a cluster use such a pool. */
   readonly shared: boolean
-  /** Two hosts never have the same volume open, not even while its VM moves. */
+  /** Two hosts never have the same volume open, not even during a live migration. */
   readonly oneHostPerVolume?: boolean
   /**
    * Throws an `ApiError` with the reason, before anything is written: a disk in use, a missing export. `others` are the
@@ -42,7 +42,7 @@ export interface PoolType<Source> {
   check(source: Source, use: { signal: AbortSignal; others: readonly PoolOnDisks[] } & PoolSecret): Promise<void>
   /**
    * Throws `in_use` when another installation uses the same storage, or may do so: volumes without a record here can be
-   * its own. Every type of shared pools has this.
+   * its own. Every shared pool type implements this.
    */
   requireOwn?(pool: PoolRef, source: Source, use: { signal: AbortSignal }): Promise<void>
   /** Creates the pool; `detach` and `destroy` undo it when it fails or is interrupted. */
@@ -58,7 +58,10 @@ export interface PoolType<Source> {
     change: { current: Source; wanted: Source },
     use: { signal: AbortSignal; secret?: string | undefined },
   ): Promise<void>
-  /** Whether this host does not use another address of the storage. Without it, connections follow automatically. */
+  /**
+   * Whether this host is connected at the current address of the storage. Without this method, connections follow
+   * automatically.
+   */
   isCurrent?(pool: PoolRef, source: Source): Promise<boolean>
   /** Connects the pool to this host: mounts, activates. Called at every start and while it is offline; idempotent. */
   attach(pool: PoolRef, source: Source, use: { signal: AbortSignal }): Promise<void>
@@ -66,19 +69,19 @@ export interface PoolType<Source> {
   detach(pool: PoolRef, source: Source): Promise<void>
   /** Deletes what `create` created, as far as that got. On storage that others use too, only the pool's own data. */
   destroy(pool: PoolRef, source: Source, task: PoolTask): Promise<void>
-  /** The last step of a removal, also when the data stays: locks its disks. */
+  /** The last step of a removal, even when the data is kept: locks its disks. */
   forget?(pool: PoolRef, source: Source): Promise<void>
   /** Undefined for a pool that is not encrypted. */
   keys?(pool: PoolRef, source: Source): PoolKeys | undefined
   /** Adds more disks of its host to a pool, by their ids; returns its new source. Idempotent. */
   addDisks?(pool: PoolRef, source: Source, disks: readonly string[], task: PoolTask): Promise<Source>
-  /** Volumes that other tools created in its place. */
+  /** Unmanaged volumes in its storage. */
   others?(pool: PoolRef, source: Source): OtherVolumes
   /** The state of the cluster that was created for it. */
   cluster?(pool: PoolRef, source: Source): Promise<CephCluster>
   /** Why the other hosts need this one for the pool, with what to do; undefined when they do not. */
   whyNeeded?(pool: PoolRef, source: Source): Promise<string | undefined>
-  /** Has the cluster expect the disks of this host back soon, or not any more. Does nothing when it has none in the pool. */
+  /** Starts or ends a planned downtime of this host's disks. Does nothing when it has none in the pool. */
   expectAbsence?(pool: PoolRef, isAbsent: boolean): Promise<void>
   /** Completes on this host what was started on another; called regularly. */
   settle?(): Promise<void>
@@ -86,7 +89,7 @@ export interface PoolType<Source> {
   raiseCopies?(pool: PoolRef, source: Source, copies: number): Promise<Source>
   /** Removes a disk by its number, when all data is safe without it. Returns the new source of the pool. */
   removeDisk?(pool: PoolRef, source: Source, disk: number, task: PoolTask): Promise<Source>
-  /** The same for all disks of this host, whose id this is: then it is no part of the cluster any more. */
+  /** The same for all disks of this host, which then leaves the Ceph cluster. */
   removeHost?(pool: PoolRef, source: Source, hostId: string, task: PoolTask): Promise<Source>
   /** Throws when a host of the cluster was not confirmed as lost, or responds. */
   checkLostHost?(request: CephHostRemoval): Promise<void>
@@ -113,7 +116,7 @@ export interface PoolTypeOptions {
   extensions(): Pick<ExtensionPort, 'status' | 'activate' | 'deactivate'>
   addresses(): readonly string[]
   peers: PoolPeers
-  /** Increases when hosts continue the cluster without others; undefined without a cluster. */
+  /** Increases each time the cluster is recovered from a loss of quorum. */
   generation?(): number | undefined
 }
 

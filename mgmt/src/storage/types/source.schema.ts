@@ -5,7 +5,7 @@ import { LvmThinSource } from './lvm-thin/source.schema.ts'
 import { NfsSource, NfsSourceInput } from './nfs/source.schema.ts'
 import { SharedDiskSource } from './shared-disk/source.schema.ts'
 
-/** The storage of a pool. Free of secrets, which are in records of their own. One line per type of pool. */
+/** The storage of a pool. Contains no secrets, which have their own records. One line per type of pool. */
 export const PoolSource = z.discriminatedUnion('type', [
   CephSource,
   DiskSource,

@@ -37,7 +37,7 @@ export async function withUsableFile(
       const file = { folder: 'uploads', id } as const
       const remedy = remedyFor(await contentOf(driver, file, await driver.sizeOfUpload(file)))
       if (remedy === undefined) return await use(id)
-      // Deeply nested archives are made to overload hosts.
+      // Deeply nested archives are a denial-of-service attack.
       if (done.has(remedy.how)) throw new ApiError('verification_failed', 'This file was compressed more than once.')
       done.add(remedy.how)
       task.log(LOG_TEXT[remedy.how])

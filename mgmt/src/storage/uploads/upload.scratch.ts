@@ -8,9 +8,8 @@ import type { StorageContext } from '../storage.context.ts'
 const Scratch = z.strictObject({ poolId: Id })
 
 /**
- * Files beside the uploads that are useless once the service has ended: converted disks, exports. Each is recorded
- * before it exists, so the next start removes the remaining ones, and nothing else. The records stay with the host when
- * it joins or leaves a cluster.
+ * Temporary files next to the uploads: converted disks, exports. Each is recorded before it exists, so the next start
+ * removes exactly the leftover ones. The records stay with the host when it joins or leaves a cluster.
  */
 export function scratchFiles({ core, pools }: Pick<StorageContext, 'core' | 'pools'>) {
   const prefix = `${kindPrefix('settings')}scratch-${core.hostId}-`
@@ -27,7 +26,7 @@ export function scratchFiles({ core, pools }: Pick<StorageContext, 'core' | 'poo
       await core.hostStore.commit([{ op: 'put', key: `${prefix}${fileId}`, value: Scratch.parse({ poolId }) }])
       return fileId
     },
-    /** Deletes it; one that became an image, or never existed, is no error. */
+    /** Deletes it; one that became an image, or never existed, is not an error. */
     discard,
     /** Deletes the files that an earlier service left behind. */
     async discardAll(poolId: string): Promise<void> {

@@ -18,13 +18,16 @@ export type CopyTask = Pick<TaskContext, 'signal' | 'progress'>
 export interface LayerPort {
   /** Prepares a volume that is not in use for snapshots. True when its current file has a new name. */
   settle(volumeId: string): Promise<boolean>
-  /** Makes the devices of a volume available to a VM that arrives here while it runs. */
+  /** Activates the devices of a volume for an incoming live migration. */
   connect(volumeId: string): Promise<void>
   /** A file name that the volume does not use yet. */
   nextFile(volumeId: string): Promise<DiskFile>
-  /** Creates `file`, which has the same content as `base` until it is written to. */
+  /** Creates `file` as an empty overlay of `base`. */
   add(volumeId: string, base: DiskFile, file: DiskFile): Promise<void>
-  /** Makes `file` the current one of the volume, whatever its size, also for versions without snapshots. */
+  /**
+   * Makes `file` the current file of the volume, regardless of its size, in a way that versions without snapshots
+   * understand.
+   */
   use(volumeId: string, file: DiskFile): Promise<void>
   /** All files in the pool of a volume, each with its backing file. */
   list(volumeId: string): Promise<VolumeLayer[]>
@@ -37,8 +40,8 @@ export interface LayerPort {
   /** Size of the volume, and the free space of its pool: in total, and above the reserve for running VMs. */
   room(volumeId: string): Promise<{ sizeBytes: number; availableBytes: number; spareBytes: number }>
   /**
-   * For a VM that paused for lack of space: enlarges the device of the volume if that is full. False while its pool is.
-   * Throws `no_space` when the device cannot be enlarged.
+   * For a VM that paused for lack of space: enlarges the device of the volume if that is full. False while its pool is
+   * full. Throws `no_space` when the device cannot be enlarged.
    */
   makeRoomToWrite(volumeId: string): Promise<boolean>
   /** Other volumes that are based on files of this one. */
@@ -47,7 +50,7 @@ export interface LayerPort {
   fit(volumeId: string, upper: DiskFile, lower: DiskFile): Promise<void>
   /** Writes the content of `upper` into `lower`, its backing file. No running VM may use either. */
   merge(volumeId: string, upper: DiskFile, lower: DiskFile, task: CopyTask): Promise<void>
-  /** Makes `base` the backing file of `file`, or removes it, and copies the data that would be missing. */
+  /** Rebases `file` onto `base`, or onto nothing, and copies the data that would be missing. */
   rebase(volumeId: string, file: DiskFile, base: DiskFile | undefined, task: CopyTask): Promise<void>
   /** Records that the backing file of `file` is now named `base`. */
   renameBase(volumeId: string, file: DiskFile, base: DiskFile): Promise<void>

@@ -23,7 +23,7 @@ export function createLayerService(context: StorageContext): LayerPort {
     const driver = pools.driverOf(record.config.poolId)
     return { record, driver, layers: driver.layers }
   }
-  /** LVM and Ceph change one volume after the other. Their tools would wait for each other until they time out. */
+  /** LVM and Ceph change one volume at a time; concurrent commands would block each other until they time out. */
   let previous: Promise<unknown> = Promise.resolve()
   const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
     const next = previous.then(work)
@@ -65,7 +65,7 @@ export function createLayerService(context: StorageContext): LayerPort {
       const poolId = (linked ? undefined : wantedId) ?? original.config.poolId
       if (poolId !== original.config.poolId) await pools.takesNew(poolId)
       const target = pools.driverOf(poolId)
-      // A linked clone allocates space as it is written to, whatever its original does.
+      // A linked clone is always thin, even if its source is thick.
       const isThick = provisioning === 'thick' && !linked && hasFiles(target)
       if (isThick) checkNewVolume(sizeBytes, undefined, await target.space(), provisioning)
       const config = { poolId, sizeBytes, description: '', ...(isThick && { provisioning }) }

@@ -9,7 +9,7 @@ import type { VolumeClone } from '../storage.schema.ts'
 import { undoVolume } from './volume.undo.ts'
 
 export interface VolumeClones {
-  /** Copies a volume. While its VM is on, the copy has the content of one moment, and the VM continues. */
+  /** Clones a volume. While its VM is running, the clone is a point-in-time copy, and the VM keeps running. */
   clone(id: string, wanted: VolumeClone, requestor: Requestor): Promise<{ task: Task; volumeId: string }>
 }
 

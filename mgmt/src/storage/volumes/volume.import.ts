@@ -9,7 +9,7 @@ import type { OtherVolumes } from '../types/lvm-thin/lvm-thin.others.ts'
 import type { PoolType, PoolTypes } from '../types/pool.types.ts'
 import { PoolSource } from '../types/source.schema.ts'
 
-/** Volumes that other tools created where a pool is, which become volumes of the pool without a copy. */
+/** Imports unmanaged volumes into a pool, without copying them. */
 export interface VolumeImports {
   list(poolId: string): Promise<OtherVolume[]>
   run(poolId: string, names: readonly string[], requestor: Requestor): Promise<Task>

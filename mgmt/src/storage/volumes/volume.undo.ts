@@ -3,9 +3,9 @@ import type { StorageContext } from '../storage.context.ts'
 import type { StoredVolume } from '../storage.store.ts'
 
 /**
- * Undoes a volume that could not be created. Its record is set to `creating` before the file is deleted: when a cluster
- * stopped responding, it may say `ready`. While that cannot be written, record and file stay as they are: a volume that
- * is not ready can be deleted by the user, and the next start of the service does it.
+ * Rolls back a volume that could not be created. Its record is set to `creating` before the file is deleted, because
+ * after a commit with an unknown outcome it may say `ready`. If that write fails, record and file are left in place:
+ * the user can delete a volume that is not ready, and so does the next start of the service.
  */
 export async function undoVolume({ core, pools, records }: StorageContext, volume: StoredVolume): Promise<void> {
   try {

@@ -24,8 +24,8 @@ export function consecutiveAddresses(first: string, count: number): string[] | u
 type Wanted = 'dhcp' | readonly string[] | undefined
 
 /**
- * The network settings of an adapter in each clone of a VM. Two guests with one address disturb each other, so a fixed
- * one is never copied. `taken` are those of other VMs.
+ * The network settings of an adapter in each clone of a VM. A static address is never copied, because it would
+ * conflict. `taken` are the addresses of other VMs.
  */
 export function networksOfClones(
   network: Network,
@@ -63,6 +63,6 @@ export function adaptersOfClones(
   return Array.from({ length: count }, (_, clone) => adapters.map(each => each[clone] ?? null))
 }
 
-/** Fixed addresses that VMs were given through cloud-init. */
+/** Static addresses that VMs were given through cloud-init. */
 export const fixedAddresses = (networks: Iterable<Network | undefined>): Set<string> =>
   new Set([...networks].flatMap(network => network?.addresses.map(hostPart) ?? []))

@@ -10,8 +10,8 @@ import type { StoredVm } from '../vm.store.ts'
 import { cloneVm } from './vm.clone.ts'
 
 /**
- * Clones a VM, also to another host of the cluster: this host has the disks, so the clones are created here, and move when
- * they are complete. Throws `illegal_state` before anything is changed when the other host cannot take them.
+ * Clones a VM, optionally to another host: this host has the disks, so the clones are created here, then migrated.
+ * Throws `illegal_state` before anything is changed when the other host cannot run them.
  */
 export async function cloneTo(
   context: VmContext,
@@ -30,7 +30,7 @@ export async function cloneTo(
   const config = snapshotId === undefined ? original.config : snapshots.stateOf(original.id, snapshotId).vm
   const clone = { name: wanted.name, hostId: original.hostId, config }
   const { name: hostName, isItsPool } = await placement.otherHost(clone, { hostId, poolId }, [])
-  // This host cannot write to a pool of the other one: the disks are copied there by the move.
+  // This host cannot write to a local pool of the other one: the migration copies the disks there.
   const here = { ...wanted, start: false, poolId: isItsPool ? undefined : poolId }
   return await cloneVm(context, snapshots, original, here, by, async (clones, task) => {
     const problems: string[] = []

@@ -20,10 +20,10 @@ import type { VmClone, VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { adaptersOfClones, fixedAddresses } from './clone.rules.ts'
 
-/** Linked clones that are created together. The complete ones are kept when the task is cancelled. */
+/** Batch size for linked clones. Completed batches are kept when the task is cancelled. */
 const AT_ONCE = 16
 
-/** The parts that each clone has of its own: addresses, host name, SSH host keys; disks follow. */
+/** The settings that are unique to each clone: addresses, host name, SSH host keys. Disks are added later. */
 function configOf(
   source: VmConfig,
   name: string,
@@ -45,9 +45,9 @@ function configOf(
 }
 
 /**
- * Copies a VM, as many times as requested, in one task. Clones are created from a snapshot, which does not change while
- * the VM runs. One that is taken for them is kept as long as linked clones need it. `onReady` continues the task with the
- * complete clones, which other tasks can use by then.
+ * Clones a VM any number of times, in one task. Clones are created from a snapshot, so the source can keep running. A
+ * snapshot taken for them is kept as long as linked clones need it. `onReady` continues the task with the finished
+ * clones, which are unlocked by then.
  */
 export async function cloneVm(
   context: VmContext,
@@ -100,7 +100,7 @@ export async function cloneVm(
     } finally {
       for (const { id } of clones) {
         await undoCreate(context, id, task)
-        // Events have reported most by now, and a VM that is off stays as it was defined.
+        // Events have already reported most of them, and the definition of a VM that is off does not change.
         const isKnown = !wanted.start && records.find(id) !== undefined && context.observer.get(id) !== undefined
         if (!isKnown) await context.observer.refresh(id).catch(() => {})
       }

@@ -3,7 +3,7 @@ import type { VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 
-/** For a missing volume; any other failure must not pass for "no clones". */
+/** Only a missing volume means "no clones"; any other failure must propagate. */
 export const emptyIfNotFound = (error: unknown): [] => {
   if (error instanceof ApiError && error.code === 'not_found') return []
   throw error

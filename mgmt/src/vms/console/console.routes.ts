@@ -13,8 +13,8 @@ const Params = z.strictObject({ id: Id })
 const MAX_EARLY = 64 * 1024
 
 /**
- * Consoles as WebSockets. A console that cannot be opened is accepted and closed with a reason, because a browser
- * does not show its scripts the answer to a refused upgrade.
+ * Consoles as WebSockets. A console that cannot be opened is accepted and closed with a reason, because a browser does
+ * not expose the response to a refused upgrade to scripts.
  */
 export function consoleRoutes(service: VmService): Routes {
   const connect = async (socket: WebSocket, request: FastifyRequest, which: 'vnc' | 'serial') => {

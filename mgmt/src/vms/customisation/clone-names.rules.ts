@@ -17,6 +17,9 @@ export function cloneNames(name: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${stem}-${index + 1}${domain}`)
 }
 
-/** Dots that begin no domain are replaced, or the clones of `ubuntu-24.04` would all be the host `ubuntu-24`. */
+/**
+ * Dots that do not start a domain are replaced; otherwise all clones of `ubuntu-24.04` would have the host name
+ * `ubuntu-24`.
+ */
 export const hostNameOfClone = (name: string): string =>
   hostNameFrom(hasDomain(name) ? name : name.replaceAll('.', '-'))

@@ -2,19 +2,19 @@ import { z } from 'zod'
 import { UnicastMac } from '../../core/api/address.schema.ts'
 import { GuestUser, StoredSshKeys } from '../cloud-init/cloud-init.schema.ts'
 
-/** What the guest agent still has to set in a clone. It never leaves the service as it is: see `Customisation`. */
+/** Pending guest customisation of a clone. Internal: the API shows only `Customisation`. */
 export const StoredCustomisation = z.strictObject({
   hostName: z.string(),
-  /** MAC addresses of the original, which settings of the guest may contain, and of the clone. */
+  /** MAC addresses of the source VM, which the guest's configuration may contain, and of the clone. */
   macs: z.array(z.strictObject({ from: UnicastMac, to: UnicastMac })),
   /** A user to create or to change; the password is for the guest's /etc/shadow. */
   access: StoredSshKeys.extend({ user: GuestUser, passwordHash: z.string().nullable() }).optional(),
-  /** The guest has all of it, and uses it from its next start. */
+  /** Everything has been applied, and takes effect at the next start of the guest. */
   applied: z.literal(true).optional(),
 })
 export type StoredCustomisation = z.infer<typeof StoredCustomisation>
 
-/** The part that everyone who may see the VM can see. */
+/** The part that is visible to everyone who may view the VM. */
 export const Customisation = z.strictObject({ hostName: z.string(), user: GuestUser.optional() })
 export type Customisation = z.infer<typeof Customisation>
 

@@ -11,7 +11,7 @@ import type { VmConfig } from '../vm.schema.ts'
 import { customisationScript } from './script.rules.ts'
 
 const BY_THE_SERVICE = { name: 'system' }
-/** A guest boots within this time, also one that waits for its disconnected network, or on an emulated processor. */
+/** A guest boots within this time, even if it waits for its disconnected network or runs on an emulated CPU. */
 const AGENT_MS = 15 * 60_000
 const POLL_MS = 3_000
 /** New SSH host keys take a while on a slow processor. */
@@ -20,9 +20,9 @@ const SCRIPT_SECONDS = 600
 const RETRY_MS = 1_000
 
 /**
- * Gives clones of Linux VMs without cloud-init an identity of their own, through the guest agent at their first start.
- * Until then `specResolver` keeps their network adapters disconnected, because the guest would appear on the network as
- * its original.
+ * Customises clones of Linux VMs without cloud-init, through the guest agent at their first start. Until then
+ * `specResolver` keeps their network adapters disconnected, because the guest would appear on the network with the
+ * identity of the source VM.
  */
 export interface Customiser {
   /** Before this, `look` does nothing. */
@@ -43,7 +43,7 @@ export function createCustomiser(
   { agentMs = AGENT_MS, shutdownMs = 5 * SHUTDOWN_MS } = {},
 ): Customiser {
   const { core, records, observer } = context
-  /** One for each run of a VM: the next start tries again. */
+  /** One attempt per run of a VM: the next start tries again. */
   const attempts = new Map<string, { problem?: string }>()
   let isStarted = false
 

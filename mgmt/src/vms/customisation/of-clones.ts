@@ -8,10 +8,10 @@ import type { StoredCustomisation } from './customisation.schema.ts'
 /** What the guest agent has to set in one clone. */
 export type Customise = (hostName: string, nics: VmConfig['nics']) => StoredCustomisation
 
-/** A host name of `hostNameOfClone` without its domain: the guest stays in that of the original. */
+/** A host name of `hostNameOfClone` without its domain: the guest keeps the domain of the source VM. */
 const shortName = (hostName: string): string => hostName.replace(/\..*/, '')
 
-/** Undefined when the clones keep the identity of the original, or get one from cloud-init. */
+/** Undefined when the clones keep the identity of the source VM, or get one from cloud-init. */
 export async function customisationOfClones(
   { driver, hasAgent }: VmContext,
   original: StoredVm,
@@ -21,7 +21,7 @@ export async function customisationOfClones(
   if (cloudInit !== undefined) return undefined
   const refuse = (field: string, message: string) => new ApiError('invalid_request', message, { details: { field } })
   const isLinux = guestType === 'linux'
-  // The original may be a clone itself that has not been customised yet.
+  // The source VM may itself be a clone that has not been customised yet.
   const isPossible = isLinux && (former !== undefined || hasAgent(original.id))
   if (!(customise ?? (wanted !== undefined || isPossible))) {
     if (wanted === undefined) return undefined

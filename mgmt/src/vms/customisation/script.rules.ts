@@ -4,7 +4,7 @@ import type { StoredCustomisation } from './customisation.schema.ts'
 
 const quoted = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`
 
-/** The domain stays that of the original. */
+/** The domain of the source VM is kept. */
 const hostNameScript = (hostName: string) => String.raw`new=${quoted(hostName)}
 full=$(cat /etc/hostname 2>/dev/null || uname -n)
 old=$(printf %s "$full" | cut -d. -f1)
@@ -43,7 +43,7 @@ const NETWORK_SETTINGS = [
   '/etc/udev/rules.d/70-persistent-net.rules',
 ]
 
-/** Without its leases, a DHCP client does not request the address of the original. */
+/** Without its leases, a DHCP client does not request the address of the source VM. */
 const networkScript = (macs: StoredCustomisation['macs']) => `for file in ${NETWORK_SETTINGS.join(' ')}; do
   [ -f "$file" ] || continue
   settings=$(sed ${macs.map(({ from, to }) => `-e s/${from}/${to}/gI`).join(' ') || '-n p'} "$file")
@@ -51,7 +51,7 @@ const networkScript = (macs: StoredCustomisation['macs']) => `for file in ${NETW
 done
 rm -f /var/lib/dhcp/*.lease* /var/lib/dhclient/*.lease* /var/lib/dhcpcd/*.lease* /var/lib/NetworkManager/*.lease`
 
-/** Each key is replaced at once: an interruption leaves no guest without keys. */
+/** Each key is replaced atomically, so an interruption never leaves the guest without keys. */
 const SSH_HOST_KEYS = `for key in /etc/ssh/ssh_host_*_key; do
   [ -e "$key" ] || continue
   type=\${key##*/ssh_host_}
@@ -61,7 +61,7 @@ const SSH_HOST_KEYS = `for key in /etc/ssh/ssh_host_*_key; do
   mv "$key.new" "$key"
 done`
 
-/** A new user may become root, as one that cloud-init creates. */
+/** A new user gets sudo rights, like one that cloud-init creates. */
 const accessScript = ({ user, passwordHash, ...keys }: NonNullable<StoredCustomisation['access']>) => `user=${user}
 hash=${quoted(passwordHash ?? '')}
 if ! getent passwd "$user" >/dev/null; then

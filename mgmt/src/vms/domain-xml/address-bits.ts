@@ -1,11 +1,16 @@
 import { attribute, type El, el, find, put } from './el.ts'
 import { memoryOf } from './parse.ts'
 
-/** QEMU's default for all processor models but the host's own. */
+/** QEMU's default for all CPU models except host passthrough. */
 const DEFAULT_BITS = 40
-/** Beside its memory, a VM has the hole below 4 GiB, the slots for more memory, and 32 GiB for PCI devices. */
+/**
+ * Besides its memory, a VM's address space contains the hole below 4 GiB, the hot-plug slots, and 32 GiB for PCI
+ * devices.
+ */
 const OTHER_GIB = 48
-/** AMD reserves the addresses from here to 1 TiB. QEMU puts the memory of a VM that would reach them above them. */
+/**
+ * AMD reserves the addresses from here to 1 TiB. If the memory of a VM would reach them, QEMU relocates it above 1 TiB.
+ */
 const RESERVED_FROM_GIB = 1012
 
 /**

@@ -94,7 +94,7 @@ function deviceElements({ id: vmId, layout }: VmSpec, hardware: Hardware): El[] 
     el('channel', { type: 'unix' }, el('target', { type: 'virtio', name: 'org.qemu.guest_agent.0' })),
     // Absolute positions: without a tablet device, the pointers of browser and guest drift apart.
     el('input', { type: 'tablet', bus: 'usb' }),
-    // A socket in a directory of root's: no TCP port is opened, whatever else runs on the host.
+    // A Unix socket in a root-only directory, so that no TCP port is opened.
     el('graphics', { type: 'vnc', sharePolicy: 'force-shared' }, el('listen', { type: 'socket' })),
     // Every firmware, boot loader and system supports it.
     el('video', {}, el('model', { type: 'vga', vram: 16384, heads: 1, primary: 'yes' }, resolutionElement(options))),

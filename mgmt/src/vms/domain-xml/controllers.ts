@@ -10,7 +10,7 @@ type Kind = keyof typeof MODELS
 const KINDS = Object.keys(MODELS) as Kind[]
 const isKind = (bus: DiskBus): bus is Kind => bus in MODELS
 
-/** Parallel SCSI has no more, and the BIOS looks no further on SAS. */
+/** The limit of parallel SCSI; on SAS, the BIOS scans no further. */
 const DISKS_PER_CONTROLLER = 7
 
 /** By alias, not by model: libvirt adds LSI controllers itself, for disks that earlier versions gave no address. */
@@ -71,7 +71,7 @@ function addressOn(devices: El, kind: Kind): El {
       each => kindOf(each) === kind && disksOn(devices, each).length < DISKS_PER_CONTROLLER,
     ) ?? addController(devices, kind)
   const index = Number(attribute(controller, 'index'))
-  // On the parallel bus, libvirt takes the unit for the SCSI ID. On the others it is the LUN, and they have only one.
+  // On the parallel bus, libvirt uses the unit as the SCSI ID. On the others it is the LUN, and they support only one.
   const part = kind === 'lsi-parallel' ? 'unit' : 'target'
   const scsiId = firstFree(disksOn(devices, controller).map(disk => numberIn(disk, part)))
   return part === 'unit' ? driveAddress(index, 0, scsiId) : driveAddress(index, scsiId, 0)

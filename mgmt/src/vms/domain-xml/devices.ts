@@ -22,10 +22,7 @@ const bootElement = (order: number | undefined): El | null => (order === undefin
 /** The VM pauses when its storage fails. Given the error, a guest would remount read-only, or crash its database. */
 export const ERROR_POLICY = 'stop'
 
-/**
- * Raw caching with native I/O: writes that the guest was told are complete are on the disk, and memory is not used
- * twice.
- */
+/** No host cache, and native I/O: acknowledged writes are on the disk, and data is not cached twice. */
 export function diskElement(disk: Disk, target: string, boot?: number): El {
   return el(
     'disk',

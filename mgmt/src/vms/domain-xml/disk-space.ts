@@ -4,11 +4,11 @@ import type { Disk } from './spec.ts'
 type Attributes = Readonly<Record<string, string>>
 
 /**
- * Allocates no space for blocks that the guest has not written, or has discarded. Zeros are detected, because a copy
- * that a running VM makes of a disk without a file system would otherwise allocate them all.
+ * Thin provisioning: blocks that the guest has not written, or has discarded, take no space. Zeros are detected,
+ * because a live copy of a disk without a file system would otherwise allocate them all.
  */
 const THIN = { discard: 'unmap', detect_zeroes: 'unmap' }
-/** Keeps all of its space, also when the guest discards blocks. */
+/** Thick provisioning: keeps all of its space, even when the guest discards blocks. */
 export const THICK = { discard: 'ignore', detect_zeroes: 'off' }
 
 /** Attributes of a disk's driver in libvirt. */

@@ -1,8 +1,8 @@
 import { attribute, type El, el, elements, find, text } from './el.ts'
 
 /**
- * Virtio disks share a thread of their own. Otherwise each request goes through QEMU's main loop, which also serves the
- * display, the monitor and all other devices.
+ * Virtio disks share a dedicated I/O thread. Otherwise each request goes through QEMU's main loop, which also serves
+ * the display, the monitor and all other devices.
  */
 const THREAD = '1'
 

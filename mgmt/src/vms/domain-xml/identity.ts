@@ -4,7 +4,7 @@ import { putQemuElement, qemuElements } from './qemu-namespace.ts'
 
 const UUID_OPTION = 'type=1,uuid='
 
-/** Sets what the config has. The rest stays: an earlier version may have dropped it from the record. */
+/** Sets the values that the config has. Others are kept: an earlier version may have dropped them from the record. */
 export function setIdentity(root: El, { biosUuid, serialNumber, generationId }: VmConfig): void {
   if (generationId !== undefined) put(root, el('genid', {}, generationId))
   if (serialNumber !== undefined) setSerialNumber(root, serialNumber)

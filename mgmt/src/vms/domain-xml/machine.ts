@@ -42,7 +42,7 @@ export const clockElement = (hardware: Hardware): El =>
     isEnlightened(hardware) ? el('timer', { name: 'hypervclock', present: 'yes' }) : null,
   )
 
-/** Enlightenments that KVM supports on every processor. */
+/** Hyper-V enlightenments that KVM supports on every CPU. */
 const ENLIGHTENMENTS = ['relaxed', 'vapic', 'vpindex', 'runtime', 'synic', 'stimer', 'frequencies', 'reset']
 
 export function enlightenmentsElement(hardware: Hardware): El | null {
@@ -74,7 +74,7 @@ export const memoryElements = (hardware: Hardware): El[] => [
 export const cpuCountElement = ({ cpus, maxCpus }: Hardware): El =>
   el('vcpu', { placement: 'static', current: cpus < maxCpus ? cpus : null }, String(maxCpus))
 
-/** Memory that the guest receives and returns while it runs. */
+/** A device for memory hot-plug and hot-unplug. */
 export const memoryDeviceElement = (sizeMiB: number, requestedMiB: number): El =>
   el(
     'memory',

@@ -3,7 +3,7 @@ import { memoryOf, ownMetadata } from './parse.ts'
 import type { Hardware } from './spec.ts'
 
 /**
- * Growing memory requires a NUMA node with all CPUs, and earlier versions of the service could not change the CPUs of
+ * Memory hot-plug requires a NUMA node with all CPUs, and earlier versions of the service could not change the CPUs of
  * such a definition. So only the running VM has it, and our metadata stores the maximum.
  */
 export const MAX_MEMORY = 'max-memory'

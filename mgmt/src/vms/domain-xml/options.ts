@@ -5,24 +5,21 @@ import type { VmConfig } from '../vm.schema.ts'
 import { attribute, type El, el, elements, find, put, remove, text } from './el.ts'
 import { isOwnPci, pciElement, pciOf } from './pci.ts'
 
-/**
- * libvirt's CPU models for baselines, with AES. The disabled features are missing in processors of the other
- * manufacturer.
- */
+/** libvirt's CPU models for baselines, with AES. The disabled features are missing in CPUs of the other vendor. */
 const MODELS: Record<Exclude<Options['cpuModel'], 'host'>, { name: string; without: string[] }> = {
   'x86-64-v2': { name: 'Westmere', without: [] },
   'x86-64-v3': { name: 'Haswell-noTSX', without: ['pcid', 'invpcid', 'erms'] },
 }
 /**
- * Microcode features, which these models lack. Guests need them to protect themselves from Spectre and MDS; they have
- * those that their host has.
+ * Microcode features, which these models lack. Guests need them to protect themselves from Spectre and MDS; each is
+ * enabled if the host has it.
  */
 const PROTECTION = ['spec-ctrl', 'stibp', 'ssbd', 'md-clear']
-/** On a busy host, VMs get processor time in these proportions. */
+/** CPU shares: on a busy host, VMs get CPU time in these proportions. */
 const SHARES: Record<Options['cpuPriority'], number> = { low: 25, normal: 100, high: 400 }
 const PERIOD_US = 100_000
 
-/** A CPU model that different hosts have in common; null when the guest may use all features of its host. */
+/** The CPU baseline model; null when the guest may use all features of its host. */
 export function cpuModelElement({ cpuModel }: Pick<Options, 'cpuModel'>, ...parts: (El | null)[]): El | null {
   if (cpuModel === 'host') return null
   const { name, without } = MODELS[cpuModel]
@@ -60,7 +57,7 @@ export function resolutionElement({ resolution }: Pick<Options, 'resolution'>): 
 
 export const tpmElement = (): El => el('tpm', { model: 'tpm-crb' }, el('backend', { type: 'emulator', version: '2.0' }))
 
-/** QEMU itself talks to the agent of the guest's desktop, and exchanges text with the users who see the screen. */
+/** QEMU itself talks to the clipboard agent in the guest, and exchanges text with console users. */
 export const clipboardElement = (): El =>
   el(
     'channel',

@@ -59,9 +59,7 @@ function addedMiB(target: El | undefined): number {
   return current > requested && current - requested <= KEPT_MIB ? requested : current
 }
 
-/**
- * Memory of a domain. Memory that was added while it runs is in devices, which libvirt counts completely, used or not.
- */
+/** Memory of a domain. Hot-plugged memory is in devices, which libvirt counts at their full size, used or not. */
 export function memoryOf(root: El): Record<'bootMiB' | 'memoryMiB' | 'maxMemoryMiB', number> {
   const added = elements(find(root, 'devices'), 'memory').map(device => find(device, 'target'))
   const sum = (sizes: number[]) => sizes.reduce((total, size) => total + size, 0)

@@ -2,7 +2,7 @@ import { isOwnController } from './controllers.ts'
 import { attribute, type El, el, elements, find } from './el.ts'
 import { alias, aliasOf, type Hardware } from './spec.ts'
 
-/** PCI Express root ports: each device needs one of its own, also one that is added while the VM runs. */
+/** PCI Express root ports: each device needs its own, including hot-plugged ones. */
 
 const SPARE_PORTS = 6
 const FIXED_DEVICES = 5

@@ -36,7 +36,7 @@ export function hardwareOf(spec: VmSpec): Hardware {
   // BIOS firmware does not support Secure Boot, whatever was chosen for UEFI.
   const options = chosenOptions({ ...spec.config, ...(firmware === 'bios' && { secureBoot: false }) })
   const { sockets, threads } = withPresets(options)
-  /** Every socket and every core is complete. */
+  /** The topology has no partial sockets or cores. */
   const step = sockets * threads
   const has: Record<Boot, boolean> = { disk: spec.disks.length > 0, cdrom: true, network: spec.nics.length > 0 }
   return {
@@ -57,7 +57,7 @@ export function hardwareOf(spec: VmSpec): Hardware {
   }
 }
 
-/** The name of a domain while another one has its own. */
+/** A substitute name for a domain whose name is still used by another one. */
 export const uniqueName = ({ id, name }: Pick<VmSpec, 'id' | 'name'>): string => `${name}-${id.slice(-8)}`
 
 /** Namespace of our element in a domain's metadata; a domain that has it was defined by us. */
@@ -91,7 +91,7 @@ export const files = {
   /** CD for cloud-init. It is generated from the record together with each definition. */
   seed: (vmId: string) => `/var/lib/limiquantix/seeds/${vmId}.iso`,
   tpmState: (vmId: string) => `/var/lib/libvirt/swtpm/${vmId}/tpm2/tpm2-00.permall`,
-  /** For a running VM that moves to another host. QEMU may open sockets there (share/limiquantix/apparmor/guest). */
+  /** For live migration. QEMU may open sockets there (share/limiquantix/apparmor/guest). */
   moveSockets: (vmId: string) => `/run/limiquantix/migrate/libvirt-${vmId}`,
   uefiVariables: (vmId: string) => `/var/lib/libvirt/qemu/nvram/${vmId}_VARS.fd`,
 }

@@ -16,9 +16,9 @@ export interface OpenDisk {
   target: string
   /** Each is the backing file of the one before. */
   files: string[]
-  /** The file that a job copies the disk to, or merges the first file into. */
+  /** The target of a block job that copies the disk, or commits its top file. */
   mirror: string | undefined
-  /** That job has caught up, and waits for the pivot. */
+  /** The job is ready, and waits for the pivot. */
   hasCaughtUp: boolean
 }
 

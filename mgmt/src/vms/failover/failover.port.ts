@@ -1,37 +1,40 @@
 import type { MovingVm } from '../../cluster/placement/placement.port.ts'
 import type { Condition } from '../../core/store/store.ts'
 
-/** A VM of this host that is complete. */
+/** A fully created VM of this host. */
 export interface OwnVm {
   readonly id: string
   readonly revision: number
   readonly isOn: boolean
-  /** Its user does not want it on another host. */
+  /** High availability is disabled for it. */
   readonly staysOff: boolean
-  /** What it needs to run, and what keeps it on this host, apart from disks, images and networks: as text after "because". */
+  /**
+   * Its requirements, and what ties it to this host apart from disks, images and networks, as text that follows
+   * "because".
+   */
   describe(): { vm: MovingVm; bound: string | undefined }
 }
 
 export interface FailoverPort {
   /** In the order in which they start. Throws `unavailable` while the hypervisor does not respond. */
   ownVms(): OwnVm[]
-  /** VMs that have to be started here, because another host has handed them over. */
+  /** VMs that have failed over to this host, and must be started here. */
   arriving(): Promise<string[]>
-  /** Stores what other hosts need to start these VMs and only this one has. */
+  /** Replicates the local state (firmware, TPM) that other hosts need to start these VMs. */
   keepStates(vmIds: readonly string[]): Promise<void>
   /** The VMs among these that still belong to a host. */
   stillOn(hostId: string, vmIds: readonly string[]): { id: string; name: string }[]
   /** Forces a VM off. */
   end(vmId: string): Promise<void>
   /**
-   * Continues with VMs that this host ran before it failed or was cut off: starts them again, or removes what is left of
-   * those that another host has taken over. Throws `unavailable` when it has to be tried again.
+   * Recovers the VMs that this host ran before it failed or was isolated: restarts them, or cleans up after those that
+   * have failed over to another host. Throws `unavailable` when it must be retried.
    */
   resume(vmIds: readonly string[]): Promise<void>
   /**
-   * Gives a VM of a failed host to another one, which starts it. `fence` holds while the failed host has not returned.
-   * Resolves with the name of the new host, or undefined when another one has taken it over. Throws `illegal_state`
-   * with what stands against it.
+   * Reassigns a VM of a failed host to another host, which starts it. `fence` holds as long as the failed host has not
+   * returned. Resolves with the name of the new host, or undefined when the VM was already reassigned. Throws
+   * `illegal_state` with the reason when that is not possible.
    */
   takeOver(vmId: string, failed: { id: string; name: string }, fence: Condition): Promise<string | undefined>
 }

@@ -3,7 +3,7 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { startVm } from '../power/vm.power.ts'
 import type { VmContext } from '../vm.context.ts'
 
-/** A server forgets the locks of a failed host within this time. */
+/** A storage server releases the locks of a failed host within this time. */
 const PATIENCE_MS = 5 * 60_000
 const RETRY_MS = 10_000
 

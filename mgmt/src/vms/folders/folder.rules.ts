@@ -6,7 +6,7 @@ export interface FolderNode {
   readonly parentId: string | null
 }
 
-/** A folder and its parents, from the inside out. One whose parent was deleted is at the top. */
+/** A folder and its ancestors, innermost first. One whose parent was deleted is at the top level. */
 export function withParents<F extends FolderNode>(folders: readonly F[], id: string | null | undefined): F[] {
   const byId = new Map(folders.map(folder => [folder.id, folder]))
   const line = new Set<F>()

@@ -5,7 +5,7 @@ import type { AgentCommand, VmDriver } from '../vm.driver.ts'
 /** Sends one command to the agent of a VM and returns its validated reply. */
 export type Ask = <T>(execute: string, reply: z.ZodType<T>, given?: AgentCommand['arguments']) => Promise<T>
 
-/** Seconds for one reply: a working agent needs less than one, also on an emulated processor. */
+/** Seconds for one reply: a working agent needs less than one, even on an emulated CPU. */
 const REPLY_SECONDS = 10
 /** Commands that write to the guest's disks take as long as these need. */
 const SLOW_SECONDS = 60

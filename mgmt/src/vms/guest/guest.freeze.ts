@@ -7,14 +7,14 @@ import type { Ask } from './agent.ts'
 
 const KEY = recordKey('settings', 'frozen-guests')
 const Frozen = z.strictObject({ vmIds: z.array(Id) })
-/** Time between attempts to thaw a guest whose agent does not obey, and their number. */
+/** Time between attempts to thaw a guest whose agent does not comply, and their number. */
 const AGAIN_MS = 5_000
 const ATTEMPTS = 12
 const done = z.unknown()
 
 /**
- * Freezes the file systems of guests, and thaws them again whatever happens: a guest that stays frozen hangs. The
- * frozen ones are stored first, so that a service that was killed thaws them when it starts.
+ * Freezes the file systems of guests, and thaws them again whatever happens: a guest that stays frozen hangs. Frozen
+ * guests are recorded first, so that a service that was killed thaws them when it starts.
  */
 export function createFreezer(
   { hostStore: store, log }: Pick<Core, 'hostStore' | 'log'>,
@@ -57,7 +57,7 @@ export function createFreezer(
   return {
     async freeze(vmId: string, seconds: number): Promise<void> {
       await write(vmIds => [...new Set([...vmIds, vmId])])
-      // Before the request, because it may be carried out without a reply.
+      // Recorded before the request, which may take effect without a reply.
       clearTimeout(timers.get(vmId))
       thawLater(vmId, seconds * 1000)
       try {

@@ -5,7 +5,7 @@ import { GUEST_LIMITS as LIMITS } from './guest.rules.ts'
 
 const Reported = z.string().nullable()
 
-/** What the system in a VM reports through its guest agent. It may report anything. */
+/** What the system in a VM reports through its guest agent. The values are untrusted. */
 export const Guest = z.strictObject({
   agent: z.boolean().meta({ description: 'false when no guest agent responds; then nothing else is known' }),
   agentVersion: Reported,

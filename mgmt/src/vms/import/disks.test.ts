@@ -108,8 +108,8 @@ describe.runIf(hasTools)('a Proxmox backup', () => {
   const [header = Buffer.alloc(0), first = header, ...rest] = vmaParts(config, disks)
   const flipped = (part: Buffer, at: number) => Buffer.from(part).fill(part.readUInt8(at) ^ 1, at, at + 1)
   it.each([
-    ['that ends after an extent', [header, first], 'cut off'],
-    ['that ends within an extent', [header, first.subarray(0, 9000)], 'cut off'],
+    ['that ends after an extent', [header, first], 'truncated'],
+    ['that ends within an extent', [header, first.subarray(0, 9000)], 'truncated'],
     ['with a damaged extent header', [header, flipped(first, 47), ...rest], 'damaged'],
     ['with a damaged header', [flipped(header, 100), first, ...rest], 'damaged'],
   ])('%s is refused, and leaves no file', async (_, parts, reason) => {

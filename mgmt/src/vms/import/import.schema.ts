@@ -6,7 +6,9 @@ import { DiskBus, NicModel } from '../devices/devices.schema.ts'
 import { Cpus, MemoryMiB } from '../hardware/hardware.schema.ts'
 import { Firmware, GuestType } from '../vm.schema.ts'
 
-/** What is omitted follows from the source. The options have no defaults: earlier versions read stored downloads. */
+/**
+ * Omitted options are derived from the source. They have no defaults, because earlier versions read stored downloads.
+ */
 export const ImportChoices = z.strictObject({
   name: Name.optional(),
   deploymentOption: z

@@ -11,14 +11,16 @@ export type SourceModel = NicModel | 'other' | 'unknown'
 
 export interface SourceFile {
   name: string
-  /** It is stored as `name.000000000`, `name.000000001` …; 0 when the descriptor does not tell how many. */
+  /**
+   * It is stored as `name.000000000`, `name.000000001` …; 0 when the descriptor does not specify the number of chunks.
+   */
   chunks?: number
 }
 
 export interface SourceDisk {
   /** Null for an empty disk. */
   file: SourceFile | null
-  /** 0 when only the file tells. */
+  /** 0 when only the file has the size. */
   sizeBytes: number
   /** What `sizeBytes` may be rounded to. */
   unitBytes: number
@@ -65,7 +67,7 @@ export interface SourceVm {
   notes: Notes
 }
 
-/** What a reader has to tell the user. */
+/** Notes that a parser collects for the user. */
 export interface Notes {
   /** Names of devices and settings that are not imported. */
   omitted: string[]
@@ -81,7 +83,7 @@ export const short = (text: string, length = 80): string =>
 
 const MAX_LISTED = 20
 
-/** Names without repetitions, and no more than can be read. */
+/** Unique names, truncated to a readable number. */
 export function listed(names: readonly string[], length?: number): string {
   const all = [...new Set(names)]
   const shown = all.slice(0, MAX_LISTED).map(name => short(name, length))

@@ -151,7 +151,7 @@ it('an archive that cannot be imported is refused before anything is created', a
     [tar({ 'web.ovf': VMWARE_OVF }), 'missing from this archive'],
     [tar({ 'notes.txt': 'x' }), 'no OVF'],
     [tar({ ...WEB, 'db.ovf': VMWARE_OVF }), '2 OVF files'],
-    [tar(WEB).subarray(0, 100_000), 'cut off'],
+    [tar(WEB).subarray(0, 100_000), 'truncated'],
     [gzipSync(tar({ './etc/vzdump/pct.conf': 'arch: amd64' })), 'container'],
     [Buffer.from('\x89LZO\0\r\n\x1a\n', 'latin1'), 'lzop -d'],
   ] as const

@@ -50,7 +50,7 @@ async function configFor(context: VmContext, plan: ImportPlan): Promise<VmConfig
     cpus,
     memoryMiB,
     ...presetGrowth({ guestType, cpus, memoryMiB }),
-    // Room for more CPUs would add cores to each socket, and the guest would find its CPUs in fewer sockets.
+    // CPU hot-plug would add cores to each socket, and the guest would find its CPUs in fewer sockets.
     ...(sockets * threads > 1 && { sockets, threads, maxCpus: cpus }),
     ...presetCpuModel(context.commonCpuLevel(), platform),
     ...platform,
@@ -102,7 +102,7 @@ async function insertCds(
   }
 }
 
-/** No other choice, and no second attempt, makes a damaged archive usable. */
+/** A damaged archive cannot be imported with other options, or on a retry. */
 const isDamaged = (error: unknown) =>
   error instanceof ApiError && error.code === 'verification_failed' && error.details?.field === undefined
 
@@ -153,7 +153,7 @@ export async function importVm(
       await runSteps(tools, record.id, finish, task)
     } catch (error) {
       await undoCreate(context, record.id, task)
-      // A VM that failed only to start exists.
+      // If only the start failed, the VM exists.
       const exists = records.find(record.id) !== undefined
       if (!exists) for (const id of imageIds) await archives.removeImage(id)
       if (exists || isDamaged(error)) await archives.remove(uploadId)

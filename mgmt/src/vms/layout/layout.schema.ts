@@ -20,7 +20,7 @@ const Controller = Place.extend({
   alias: z.string().optional(),
 })
 
-/** What the hypervisor chose when it defined a VM and its devices, and would choose differently another time. */
+/** The machine type and device addresses that the hypervisor assigned, which could differ in a new definition. */
 export const Layout = z.strictObject({
   /** With its version: `pc-q35-10.0`. */
   machine: z.string(),

@@ -10,17 +10,18 @@ const PREFIX = `${kindPrefix('settings')}layout-of-vm-`
 const RETRY_MS = 5_000
 
 /**
- * The layouts of VMs, for the host that has to define one from its record: after a failover or a cold migration, or when
- * the definition was lost. They are not part of the record, whose revision would change under a client's hands.
+ * The layouts of VMs, for the host that has to define one from its record: after a failover or a cold migration, or
+ * when the definition was lost. They are not part of the record, because its ETag would then change unexpectedly for
+ * clients.
  */
 export interface Layouts {
   of(vmId: string): Promise<Layout | undefined>
-  /** Stores that of the VM's definition on this host, if it differs. */
+  /** Stores the layout of the VM's definition on this host, if it differs. */
   save(vmId: string): Promise<void>
   /** The same in the background, until it has succeeded. */
   follow(vmId: string): void
   forget(vmId: string): Promise<void>
-  /** Deletes those of VMs that an earlier version has deleted. */
+  /** Deletes the layouts of VMs that an earlier version has deleted. */
   removeOrphans(): Promise<void>
 }
 

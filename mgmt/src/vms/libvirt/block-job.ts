@@ -24,8 +24,8 @@ export interface BlockJob {
 }
 
 /**
- * Switches a guest to the file that a job has copied its disk to, or merged it into. The guest is paused until
- * `onMoved` has recorded that, so that no write is in only one of the two files.
+ * Pivots a guest to the file that a job has copied or merged its disk into. The guest is paused until `onMoved` has
+ * recorded that, so that no write reaches only one of the two files.
  */
 async function pivot(virsh: Virsh, id: string, { target }: OpenDisk, onMoved: () => Promise<void>): Promise<void> {
   const [state] = await virsh.states(id)

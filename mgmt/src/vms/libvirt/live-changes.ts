@@ -16,10 +16,10 @@ import type { VmSpec } from '../vm.driver.ts'
 import { asApiError } from './messages.ts'
 import { cancelPlug, plugWhenReleased } from './replug.ts'
 
-/** A guest receives and returns memory in blocks. */
+/** Memory is hot-plugged and unplugged in blocks. */
 const BLOCK_MIB = 2
 const AGENT_SECONDS = 3
-/** How long a guest may take to detect a new processor. */
+/** How long a guest may take to detect a hot-plugged CPU. */
 const CPU_POLLS = 40
 const POLL_MS = 500
 /** How long a guest may take to release an adapter that is then plugged in again. */
@@ -96,7 +96,7 @@ export async function adjustLive(virsh: Virsh, spec: VmSpec): Promise<unknown[]>
   return refused
 }
 
-/** Linux does not use new processors until it is told to: the guest agent does that, if there is one. */
+/** Linux does not bring hot-plugged CPUs online automatically: the guest agent does that, if there is one. */
 async function useCpus(virsh: Virsh, id: string, count: number): Promise<void> {
   for (let poll = 0; poll < CPU_POLLS; poll++) {
     const seen = await virsh.askAgent(id, { execute: 'guest-get-vcpus' }, AGENT_SECONDS).catch(() => undefined)

@@ -19,12 +19,12 @@ const POLL_MS = 1_000
 const END_POLLS = 90
 
 const LIBVIRTD = '/run/libvirt/libvirt-sock'
-/** The same on both hosts: here this service listens on them, there QEMU does. */
+/** The same paths on both hosts: this service listens on them on the source, QEMU on the target. */
 const memorySocket = (id: string) => `${files.moveSockets(id)}/qemu`
 const controlSocket = (id: string) => `${files.moveSockets(id)}/control`
 const disksSocket = (id: string) => `${files.moveSockets(id)}/disks`
 
-/** The part of the driver that moves running VMs between hosts. */
+/** The part of the driver that does live migration. */
 export function runningMoves(virsh: Virsh): RunningMoves {
   /** Reports the progress, and aborts a cancelled migration, which may not have begun when it is cancelled. */
   const follow = async (
@@ -38,13 +38,13 @@ export function runningMoves(virsh: Virsh): RunningMoves {
         const job = await migrationJob(virsh, id)
         if (job !== undefined && job.totalBytes > 0) progress(job.totalBytes - job.remainingBytes, job.totalBytes)
       } catch {
-        // It may have left just now.
+        // The VM may have just finished migrating.
       }
       await delay(POLL_MS)
     }
   }
 
-  /** What is different on the other host; undefined when nothing is. */
+  /** The definition for the target host; undefined when it needs no changes. */
   const differencesOf = (
     xml: string,
     { copies, media }: Pick<Parameters<RunningMoves['sendVm']>[1], 'copies' | 'media'>,
@@ -108,7 +108,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
         for (let poll = 0; poll < END_POLLS; poll++) {
           const isHere = async () => (await virsh.findXml(id, 'inactive')) !== undefined
           if (!(await isHere())) return false
-          // It may have left at the end of the migration.
+          // The migration may have completed after all.
           if ((await migrationJob(virsh, id)) === undefined) return await isHere()
           await abortMigration(virsh, id)
           await delay(POLL_MS)

@@ -34,7 +34,7 @@ export const hasIoError = (stats: DomainStats): boolean =>
 export const ioErrorOf = (diskErrors: string): 'space' | 'storage' =>
   /: no space/.test(diskErrors) && !/: unspecified error/.test(diskErrors) ? 'space' : 'storage'
 
-/** The problem that `domstats --state` reports. `watchdog` is what the VM's does when its guest stops responding. */
+/** The problem that `domstats --state` reports. `watchdog` is the action of the VM's watchdog. */
 export function problemOf(
   stats: DomainStats,
   watchdog?: string,
@@ -48,7 +48,7 @@ export function problemOf(
   }
   if (state === PAUSED && reason === PAUSED_WATCHDOG)
     return 'Paused by its watchdog: the guest stopped responding. Resume the VM, and reset it if it still does not respond.'
-  // QEMU ends in the same way.
+  // A crash of QEMU looks the same.
   if (powerOf(stats) === 'crashed' && watchdog === 'poweroff')
     return 'It was powered off by its watchdog because the guest stopped responding, or it stopped unexpectedly. Check its serial console output, then start it again.'
   if (powerOf(stats) === 'crashed')

@@ -18,7 +18,7 @@ const DEFAULTS = { polls: 900, pollMs: 2000 }
 
 /**
  * Plugs an adapter in when the guest has released it; if that is requested again in the meantime, the last request
- * counts.
+ * wins.
  */
 export async function plugWhenReleased(
   virsh: Pick<Virsh, 'dumpXml' | 'attachDevice'>,

@@ -75,7 +75,7 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
       const { hardware, name } = parseDomain(await virsh.dumpXml(id, 'inactive'))
       try {
         const saved = await disks.savedXml(virsh, memoryPath)
-        // libvirt only loads memory into a domain of the same name. The next start gives it the present one again.
+        // libvirt only loads memory into a domain of the same name. The next start gives it its current name again.
         const { name: former } = parseDomain(saved)
         if (former !== name) await virsh.rename(id, former)
         await disks.restoreMemory(virsh, memoryPath, withKeptClusters(withFiles(saved, hardware.disks)))

@@ -4,7 +4,7 @@ import type { Routes } from '../../core/api/http.ts'
 import type { VmService } from '../vm.service.ts'
 import { MAX_BYTES, MovedMetrics } from './moves.ts'
 
-/** Receives the metrics of VMs that have moved from other hosts. */
+/** Receives the metrics of VMs that were migrated from other hosts. */
 export const metricsMoveRoutes =
   (service: Pick<VmService, 'receiveMetrics'>): Routes =>
   api => {

@@ -6,7 +6,7 @@ import type { VmRecords } from '../vm.store.ts'
 import type { Sampler } from './sampler.ts'
 import { VM_SERIES } from './series.ts'
 
-/** Those of a year have about 1500 rows and 1 MB. */
+/** A year of metrics has about 1500 rows and 1 MB. */
 const MAX_ROWS = 4_000
 export const MAX_BYTES = 2 * 1024 ** 2
 
@@ -21,9 +21,9 @@ export const MovedMetrics = z.strictObject({
 })
 export type MovedMetrics = z.infer<typeof MovedMetrics>
 
-/** The metrics of VMs that move to other hosts: a move neither waits for them nor fails with them. */
+/** Transfers the metrics of migrated VMs. A migration neither waits for that nor fails because of it. */
 export interface MetricsMoves {
-  /** Deletes the metrics of a deleted VM, and sends those of one that has moved to its host. */
+  /** Deletes the metrics of a deleted VM, and sends those of a migrated VM to its new host. */
   forget(vmId: string): void
   receive(vmId: string, metrics: MovedMetrics): void
   start(): void
@@ -52,7 +52,7 @@ export function createMetricsMoves(
     const request = { method: 'PUT', path: `/api/v1/vms/${vmId}/metrics`, body: { rows: texts }, signal }
     try {
       await askPeer(members, hostId, request)
-      // It may be back already.
+      // It may already have migrated back.
       if (hostOf(vmId) !== undefined) metrics.forget(vmId)
     } catch (error) {
       if (!closing.signal.aborted)

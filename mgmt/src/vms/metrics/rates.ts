@@ -64,7 +64,7 @@ export function filled(point: VmPoint, earlier: VmPoint | undefined): VmPoint {
   return { ...earlier, ...Object.fromEntries(known) }
 }
 
-/** The known counters, with processor time in seconds. */
+/** The known counters, with CPU time in seconds. */
 export function countersOf({ cpuTimeNs, ...readings }: Readings): VmCounters {
   const { diskReadBytes, diskWriteBytes, diskReadOps, diskWriteOps, netRxBytes, netTxBytes } = readings
   const others = { diskReadBytes, diskWriteBytes, diskReadOps, diskWriteOps, netRxBytes, netTxBytes }

@@ -15,7 +15,7 @@ export interface Sampler {
   /** The `seconds` before `end`, in Unix seconds, by default now. */
   read(id: string, seconds: number, end?: number): Metrics
   forget(id: string): void
-  /** Drops the precise values of the last hour; the archive keeps its own. */
+  /** Drops the high-resolution values of the last hour; the archive is not affected. */
   release(id: string): void
   start(): void
   close(): void

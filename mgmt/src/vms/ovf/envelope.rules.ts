@@ -27,7 +27,7 @@ function plain({ name, attributes, children }: El): El {
 
 const ENDS = { '<!--': '-->', '<![CDATA[': ']]>' } as const
 
-/** Licence texts and comments hold anything, also what looks like an entity or a DOCTYPE. */
+/** Licence texts and comments may contain anything, including text that looks like an entity or a DOCTYPE. */
 function withoutLiterals(xml: string): string {
   const start = /<!--|<!\[CDATA\[/g
   const parts: string[] = []

@@ -83,7 +83,7 @@ export function itemFrom(element: El): Item {
   return { type: Number(values.get('resourcetype')), values, attributes: element.attributes }
 }
 
-/** An item for certain options refines the general one with its InstanceID; ranges (min, max) are no devices. */
+/** An item for certain options refines the general one with its InstanceID; ranges (min, max) are not devices. */
 export function itemsOf(hardware: El | undefined, option: string | null): Item[] {
   const items = elements(hardware)
     .filter(each => isItem(each) && appliesTo(option, each) && !/^m(in|ax)$/.test(attribute(each, 'bound') ?? ''))

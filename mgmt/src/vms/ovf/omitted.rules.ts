@@ -3,7 +3,7 @@ import { listed, type Notes, short } from '../import/source.rules.ts'
 import { isCdDrive, isController, isDiskDrive } from './disks.rules.ts'
 import { type Item, TYPES } from './items.rules.ts'
 
-/** Names what an OVF describes and the import does not take. */
+/** Lists what an OVF describes but the import does not support. */
 
 export const isTpm = ({ values }: Item): boolean =>
   /tpm/i.test(values.get('resourcesubtype') ?? values.get('type') ?? '')

@@ -241,7 +241,7 @@ it.each([
   ['defines entities', VMWARE_OVF.replace('<Envelope', '<!DOCTYPE x [<!ENTITY a "aaaa">]><Envelope'), 'DOCTYPE'],
   ['uses unknown entities', VMWARE_OVF.replace('The shop', '&xxe;'), 'entity'],
   ['is something else', '<html><body/></html>', 'not an OVF'],
-  ['is cut off', VMWARE_OVF.slice(0, VMWARE_OVF.indexOf('<Item><rasd:Connection')), 'cut off'],
+  ['is cut off', VMWARE_OVF.slice(0, VMWARE_OVF.indexOf('<Item><rasd:Connection')), 'truncated'],
   ['is too long', ovf({ name: 'x'.repeat(4 * MIB) }), '4 MiB'],
   ['has too many tags', ovf({ system: '<a/>'.repeat(100_000) }), 'too many'],
   ['names a path as its disk', VMWARE_OVF.replace('web 1-disk1.vmdk', '../../etc/shadow'), 'not among its files'],

@@ -42,7 +42,7 @@ function settingsOf(hardware: El | undefined, option: string | null) {
       used.add(key)
       return all.get(key)?.value
     },
-    /** What is switched off is not lost. */
+    /** Disabled settings are not reported as lost. */
     unused: () => [...all].flatMap(([id, { key, value }]) => (used.has(id) || /^(false|0|)$/i.test(value) ? [] : key)),
   }
 }

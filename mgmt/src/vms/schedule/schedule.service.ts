@@ -23,8 +23,8 @@ const BY_THE_SERVICE = { name: 'system' }
 const isBusy = (error: unknown) => error instanceof ApiError && error.code === 'locked'
 
 /**
- * Takes snapshots by schedule. Those missed while the host was off or the VM was busy are made up for by a single one.
- * A VM has one task at a time, so no two are taken at once.
+ * Takes snapshots by schedule. Runs missed while the host was off or the VM was busy are replaced by a single one. A VM
+ * has one task at a time, so no two are taken at once.
  */
 export function createScheduleService(
   context: VmContext,

@@ -3,7 +3,7 @@ import type { VmDriver, VmSpec } from '../vm.driver.ts'
 /** The parts of a simulated hypervisor that moves of disks use. */
 interface Machines {
   wait(): Promise<unknown>
-  /** Throws when the VM's name requests it. */
+  /** Throws when the VM's name requests an injected failure. */
   fail(id: string): void
   /** The disks that a running VM was started with. */
   disks(id: string): VmSpec['disks']

@@ -4,17 +4,17 @@ import { readLine } from '../../core/lib/read-line.ts'
 import { type Hardware, hardwareOf } from '../domain-xml/spec.ts'
 import type { MoveChannel, RunningMoves, VmSpec } from '../vm.driver.ts'
 
-/** What arrives with the memory of a simulated VM. */
+/** The state that a live migration transfers for a simulated VM. */
 export interface MigratedState {
   spec: VmSpec
   live: Hardware | null
   startedAt: number | null
 }
 
-/** The parts of a simulated hypervisor that moves of running VMs use. */
+/** The parts of a simulated hypervisor that live migration uses. */
 interface Machines {
   wait(): Promise<unknown>
-  /** Throws when the VM's name requests it. */
+  /** Throws when the VM's name requests an injected failure. */
   fail(id: string): void
   /** Throws when the VM is off. */
   running(id: string): MigratedState
@@ -35,7 +35,7 @@ interface TravellingDisk {
   to: string
 }
 
-/** Steps of a move, so that its progress is visible. */
+/** Steps of a migration, so that its progress is visible. */
 const STEPS = 10
 const MIB = 1024 ** 2
 const ARRIVED = 'arrived'

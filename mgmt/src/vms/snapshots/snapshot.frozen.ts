@@ -2,8 +2,8 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { SnapshotRecords } from './snapshot.store.ts'
 
 /**
- * Refuses a volume whose current file belongs to a snapshot: nothing writes to such a file, so the VM's later data is
- * missing, and using it would destroy the snapshot too.
+ * Refuses a volume whose current file belongs to a snapshot. Such files are frozen, so the VM's later data is missing,
+ * and writing to it would also destroy the snapshot.
  */
 export function refuseFrozen(snapshots: Pick<SnapshotRecords, 'all'>, volumeId: string, path: string): void {
   const holder = [...snapshots.all()].find(

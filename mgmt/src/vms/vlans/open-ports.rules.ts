@@ -14,6 +14,6 @@ const wantedFor = (nic: Nic, wanted: readonly Nic[]) =>
 export const hasOpenPort = (found: readonly Nic[], wanted: readonly Nic[]): boolean =>
   found.some(nic => nic.vlan === null && (wantedFor(nic, wanted)?.vlan ?? null) !== null)
 
-/** The adapters as this version would have defined them: the difference is not the work of another tool. */
+/** The adapters as this version would have defined them: the difference must not be reported as an external change. */
 export const withCurrentDefaults = <T extends Nic>(found: readonly T[], wanted: readonly Nic[]): T[] =>
   found.map(nic => (nic.vlan === null && wantedFor(nic, wanted)?.vlan === 0 ? { ...nic, vlan: 0 } : nic))

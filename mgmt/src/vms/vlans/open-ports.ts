@@ -4,7 +4,7 @@ import type { NetworkPort } from '../../network/network.port.ts'
 import type { VmContext } from '../vm.context.ts'
 import { hasOpenPort } from './open-ports.rules.ts'
 
-/** A VM is usually busy for a moment only: with the task that has started or moved it. */
+/** A VM is usually locked only briefly, by the task that started or migrated it. */
 const BUSY_MS = 500
 const RETRY_MS = 30_000
 
@@ -37,7 +37,7 @@ export function openPortCloser(context: VmContext, networks: NetworkPort, signal
       try {
         if (!context.moving.has(id)) return await context.exclusively(id, () => close(id))
       } catch (error) {
-        // It is also not this host's to change while it is still arriving.
+        // This host must not change a VM that is still migrating to it.
         const isBusy = error instanceof ApiError && (error.code === 'locked' || !core.owns(context.require(id)))
         if (!isBusy) {
           core.log.warn({ err: error, vm: id }, 'a network adapter still carries all VLANs; trying again')

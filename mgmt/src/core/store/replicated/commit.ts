@@ -7,11 +7,11 @@ import type { Connection } from './connection.ts'
 import { TxnResponse } from './messages.ts'
 import { conflictsOf, type Mark, toTxn } from './transaction.ts'
 
-/** Time in which a cluster elects another leader several times. */
+/** Long enough for several leader elections. */
 const GIVE_UP_MS = 10_000
 /** Requests to a leader that died get no response, so they are repeated soon. */
 const ATTEMPT_MS = 2_000
-/** Time that large commits get in addition: 1 MiB takes half a second on a slow network. */
+/** Extra time for large commits: 1 MiB takes half a second on a slow network. */
 const BYTES_PER_MS = 2_000
 const RETRY_MS = 100
 
@@ -28,7 +28,7 @@ const errorFor = (error: EtcdError): Error => {
 
 /** Commits of this host, each of which happens exactly once or not at all, whatever is lost in transit. */
 export function committer(connection: Connection, hostId: string, isOurs: (cluster: bigint) => boolean) {
-  /** Marks that no commit is using. One whose commit has an unknown outcome does not return. */
+  /** Idle marks. A mark whose commit has an unknown outcome is not reused. */
   const free: Mark[] = []
   let marks = 0
 

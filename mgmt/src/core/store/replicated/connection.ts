@@ -7,12 +7,13 @@ import type { ReplicatedStoreOptions } from './replicated.ts'
 import { maintainDatabase } from './upkeep.ts'
 
 const LOOK_EVERY_MS = 2_000
-/** So long, a missing majority may only be the election of another leader: commits wait for that. */
+/** For this long, a loss of quorum may only be a leader election, so commits wait. */
 const ELECTION_MS = 4_000
 /** How often the file of this host's own member is checked. */
 const UPKEEP_EVERY_MS = 60_000
 
-const NO_VOTER = 'No voting host is responding. The cluster is read-only until quorum is restored.'
+const NO_VOTER =
+  'The cluster has no quorum: no voting host is responding. It is read-only until a majority of them is back.'
 const NO_MAJORITY =
   'The cluster has no quorum: a majority of its voting hosts is not responding. It is read-only until quorum is restored.'
 const NO_SPACE = 'The cluster database is full. It is cleaned up automatically; try again in a few minutes.'
@@ -24,12 +25,15 @@ interface Finding {
 }
 
 /**
- * The member of etcd that this host uses, and whether the cluster has a majority. Checked every two seconds, so that a
- * lost majority is known before a request waits for it.
+ * The etcd member that this host uses, and whether the cluster has quorum. Checked every two seconds, so that a loss of
+ * quorum is known before a request waits for it.
  */
 export function connection(
   options: Pick<ReplicatedStoreOptions, 'endpoints' | 'hostId' | 'tls' | 'onWritable'> & {
-    /** Whether a cluster of etcd is the one that this host has a copy of: other hosts may have continued without it. */
+    /**
+     * Whether an etcd cluster is the one that this host has a copy of: other hosts may have recovered the cluster
+     * without it.
+     */
     isOurs(cluster: bigint): boolean
   },
 ) {
@@ -41,7 +45,7 @@ export function connection(
   let missingSince: number | undefined
   /** Aborted when another endpoint is used, or the same one again. */
   let used = new AbortController()
-  /** Streams to a machine that lost its power stay open, and nothing comes through them any more. */
+  /** Streams to a machine that lost power stay open, but deliver nothing. */
   let isCutOff = false
   let looking: Promise<void> | undefined
 
@@ -71,7 +75,7 @@ export function connection(
     options.onWritable?.(now)
   }
   const look = async () => {
-    // The nearest is enough while it is well.
+    // The nearest member is enough while it is healthy.
     const known = endpoints
     const [nearest, ...others] = known
     if (nearest === undefined) return conclude(NO_VOTER)

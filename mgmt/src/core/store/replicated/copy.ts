@@ -22,8 +22,8 @@ const isRecord = (key: string): boolean => key.startsWith('/')
 
 /** This host's copy of a cluster's store: a SQLite file like that of a single host. */
 export function openCopy(path: string, keepRevisions: number) {
-  // It waits for the disk like a single host: after a power failure, the host cleans up according to this copy,
-  // possibly before etcd responds, and would mistake a complete volume for an incomplete one.
+  // It syncs to disk like the store of a single host: after a power failure, the host cleans up according to this copy,
+  // possibly before etcd responds, and a stale copy would make a complete volume look incomplete.
   const db = openDatabase(path, STATE_MIGRATIONS)
   const sql = statements(db)
   const put = db.prepare<[string, string, number, number]>(

@@ -8,12 +8,12 @@ import { ORIGIN, RangeResponse, rangeAfter, toRemote, WatchResponse } from './me
 const PAGE = 500
 const RETRY_MS = 100
 
-/** Keeps this host's copy up to date. Needs one member that responds, but no majority. */
+/** Keeps this host's copy up to date. Needs one member that responds, but no quorum. */
 export function feed(options: {
   connection: Connection
   copy: Copy
   isOurs(cluster: bigint): boolean
-  /** The copy ends before a deletion of this, so that the host never sees its own records disappear. */
+  /** The copy stops before a deletion of this record, so that the host never sees its own records disappear. */
   isOwn(key: string): boolean
   /** Called when the copy has advanced. */
   advance: () => void
@@ -23,7 +23,7 @@ export function feed(options: {
   let isRemoved = false
   let origin: Origin | undefined
 
-  /** Where a member of this cluster was a moment ago, there may be one of a cluster that others have continued. */
+  /** The endpoint may by now belong to a cluster that other hosts have recovered. */
   const refuseOther = (cluster: bigint, from: Origin) => {
     if (cluster !== from.cluster) throw new Error('this member of etcd belongs to another cluster now')
   }

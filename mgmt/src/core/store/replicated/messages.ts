@@ -7,7 +7,7 @@ import type { Remote } from './copy.ts'
  * this engine do not.
  */
 export const ORIGIN = 'origin'
-/** Written at the same time: grows when some hosts continue a cluster without the others. */
+/** Written at the same time: increases each time the cluster is recovered from a loss of quorum. */
 export const GENERATION = 'generation'
 
 /** etcd omits zero values, and writes 64-bit numbers as text. */

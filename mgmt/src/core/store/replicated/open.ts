@@ -11,7 +11,7 @@ import { feed } from './feed.ts'
 import { GENERATION, HeaderResponse, KeepAliveResponse, LeaseResponse, ORIGIN, RangeResponse } from './messages.ts'
 import type { ReplicatedStore, ReplicatedStoreOptions } from './replicated.ts'
 
-/** How long a commit that was decided waits for this host's copy. */
+/** How long a commit that etcd has accepted waits for this host's copy. */
 const CATCH_UP_MS = 10_000
 const RETRY_MS = 250
 
@@ -39,7 +39,7 @@ export function openReplicatedStore(options: ReplicatedStoreOptions): Replicated
     })
     if (!isThere()) throw new OutcomeUnknownError()
   }
-  /** Throws `unavailable` at once while the cluster cannot decide anything. */
+  /** Throws `unavailable` immediately while the cluster has no quorum. */
   const ready = async () => {
     if (isRemoved()) throw new ApiError('unavailable', 'This host was removed from the cluster, and is leaving it.')
     const writable = connection.writable() === true || (await connection.check())

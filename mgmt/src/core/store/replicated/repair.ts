@@ -32,7 +32,7 @@ export async function repairCopy(
   if (existsSync(path)) renameSync(path, `${path}.damaged`)
   for (const rest of ['-wal', '-shm']) rmSync(`${path}${rest}`, { force: true })
   const copy = openCopy(path, 0)
-  // No cluster has this number, so the first one that responds is copied.
+  // No cluster has this id, so the first one that responds is copied.
   const none = { cluster: 0n, offset: 0 }
   copy.replace(
     none,

@@ -3,19 +3,21 @@ import type { Endpoint, TlsFiles } from '../../../system/etcd/client.ts'
 import type { Store } from '../store.ts'
 
 /**
- * The store of a cluster. etcd decides commits; reads, lists and watches come from this host's copy, and need neither
- * the network nor a majority. Revisions are the same on all hosts and never go back.
- *
- * `commit` resolves when the own copy has the commit too. It throws `unavailable` at once, with the reason, while the
- * cluster cannot decide anything, and `OutcomeUnknownError` when it stopped to respond in the middle. That is a
- * `CopyBehindError` when only the copy lacks the commit.
+ * The store of a cluster. etcd orders commits; reads, lists and watches are served from this host's copy, and need
+ * neither the network nor quorum. Revisions are the same on all hosts and never decrease. `commit` resolves when the
+ * local copy has the commit too. It throws `unavailable` immediately, with the reason, while the cluster has no quorum,
+ * and `OutcomeUnknownError` when the cluster stopped responding during the commit. That is a `CopyBehindError` when
+ * only the copy lacks the commit.
  */
 export interface ReplicatedStore extends Store {
   /** True when changes can be made, otherwise why not, as a sentence for operators. */
   writable(): true | string
-  /** etcd's number of the cluster that the copy is of, as soon as there is one. */
+  /** The etcd cluster id of the copy, once there is one. */
   cluster(): bigint | undefined
-  /** Grows when some hosts continue the cluster without the others. Undefined when they just did, and the copy is of the one before. */
+  /**
+   * Increases each time the cluster is recovered from a loss of quorum. Undefined right after a recovery, while the
+   * copy is still of the previous cluster.
+   */
   generation(): Promise<number | undefined>
   /** Whether another host has deleted what `isOwn` names. The copy then stays at the state before that. */
   isRemoved(): boolean
@@ -23,7 +25,7 @@ export interface ReplicatedStore extends Store {
    * Resolves when this host's copy has everything that was committed before the call. Rejects when `signal` is aborted.
    */
   synced(signal: AbortSignal): Promise<void>
-  /** Members that decide, the nearest first. The store continues with the next one when one does not respond. */
+  /** The voting members, nearest first. The store fails over to the next one when one does not respond. */
   setEndpoints(endpoints: readonly Endpoint[]): void
 }
 

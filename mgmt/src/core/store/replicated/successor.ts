@@ -4,16 +4,15 @@ import { GENERATION, RangeResponse } from './messages.ts'
 const PATIENCE_MS = 2_000
 
 /**
- * The generation of the cluster that a member of etcd belongs to, if it supersedes this host's own: some hosts have
- * continued without the others, at the request of an administrator. Of two clusters with the same generation, the
- * higher number counts.
+ * The generation of an etcd member's cluster, if it supersedes this host's own: an administrator has recovered the
+ * cluster from a loss of quorum. Of two clusters with the same generation, the higher cluster id wins.
  */
 export async function findSuccessor(
   client: EtcdClient,
   endpoint: Endpoint,
   own: { cluster: bigint; generation: number },
 ): Promise<number | undefined> {
-  // Only a voter with a majority responds, so that hosts do not follow one without it.
+  // Only a voter with quorum responds, so hosts never follow a cluster without it.
   const request = { key: toBase64(GENERATION) }
   const { header, kvs } = await client.call(endpoint, 'kv/range', request, RangeResponse, { timeoutMs: PATIENCE_MS })
   const [found] = kvs

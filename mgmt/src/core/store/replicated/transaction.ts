@@ -20,7 +20,7 @@ export interface Transaction {
   mark: Mark | undefined
   /** The value that is written to the key. */
   token: string
-  /** Set when the transaction was sent before: without success now, the earlier one must not have any later. */
+  /** Set on a retry: if this attempt fails, the earlier one must not succeed later. */
   isRepeated: boolean
 }
 
@@ -50,7 +50,7 @@ export function toTxn({ operations, conditions, offset, mark, token, isRepeated 
     mod_revision: revision,
   })
   const read = (key: string) => ({ request_range: { key: toBase64(key) } })
-  // At the address of a member of this cluster there may be one of another cluster by now.
+  // The endpoint may by now belong to another cluster.
   const isOurs = { key: toBase64(ORIGIN), target: 'VALUE', result: 'EQUAL', value: toBase64(`${offset}`) }
   const compare = [isOurs, ...conditions.map(({ key, revision }) => unchanged(key, toEtcd(revision, offset)))]
   const failure = conditions.map(({ key }) => read(key))

@@ -1,5 +1,5 @@
 const MIB = 1024 * 1024
-/** Below this size, unused space is not worth a pause. */
+/** Below this size, unused space is not worth the pause of a defragmentation. */
 const WORTH_BYTES = 64 * MIB
 
 export interface Occupancy {
@@ -13,8 +13,8 @@ export interface Occupancy {
 export type UpkeepStep = 'compact' | 'defragment' | 'clear'
 
 /**
- * The next step that keeps a member's file small. etcd deletes old history automatically; a full database also loses
- * the rest, so hosts that were disconnected copy everything again. `limit` is the size at which etcd stops.
+ * The next maintenance step for a member's database. etcd compacts old history automatically; a full database loses the
+ * rest too, so hosts that were disconnected copy everything again. `limit` is etcd's space quota.
  */
 export function upkeepPlan(
   { bytes, usedBytes, isFull }: Occupancy,

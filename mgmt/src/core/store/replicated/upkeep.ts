@@ -5,7 +5,7 @@ import { upkeepPlan } from './upkeep.plan.ts'
 /** More steps than a member ever needs at once. */
 const STEPS = 6
 
-/** Keeps the file of a member small, and frees a full one. `limit` is the size at which etcd stops. */
+/** Compacts and defragments the database of a member, and recovers a full one. `limit` is etcd's space quota. */
 export async function maintainDatabase(client: EtcdClient, endpoint: Endpoint, limit: number): Promise<void> {
   let isCompacted = false
   for (let count = 0; count < STEPS; count++) {

@@ -5,26 +5,32 @@ export interface ClusterHost {
   isAlive: boolean
   /** It is a voter whose member of etcd does not respond, or has no leader. */
   isSilent?: boolean
-  /** It is being taken out. */
+  /** It is being removed from the cluster. */
   isLeaving?: boolean
-  /** It, or its member of etcd, was silent for so long that another host has to vote in its place, when there is one. */
+  /**
+   * It, or its etcd member, has been unresponsive for so long that another host must replace it as a voter, if there is
+   * one.
+   */
   isLost?: boolean
 }
 
 /** A member of etcd. */
 export interface Voter {
   hostId: string
-  /** Copies everything, but does not vote yet. */
+  /** A learner replicates everything, but does not vote yet. */
   isLearner: boolean
 }
 
 export type VoterStep =
   | { do: 'add'; hostId: string }
-  /** etcd refuses it until the learner has copied everything, and adding another until all voters were there for 5 s. */
+  /**
+   * etcd refuses this until the learner has caught up, and refuses adding another until all voters have been online for
+   * 5 s.
+   */
   | { do: 'promote'; hostId: string }
   | { do: 'remove'; hostId: string }
 
-/** Voters for so many hosts. Of two hosts one votes: with two voters, neither could fail. */
+/** The number of voters for a number of hosts. Of two hosts only one votes: with two voters, quorum would need both. */
 export function votersWanted(hosts: number, atMost: 3 | 5 = 3): number {
   if (hosts < 3) return 1
   return hosts < 5 ? 3 : atMost
@@ -33,8 +39,8 @@ export function votersWanted(hosts: number, atMost: 3 | 5 = 3): number {
 const majorityOf = (count: number): number => Math.floor(count / 2) + 1
 
 /**
- * The next step towards the right voters, or undefined when nothing has to be done, or can be done. Each step leaves a
- * majority that responds, and can be repeated. Call it again after the step. Of the eligible hosts, the first is added.
+ * The next step towards the right voters, or undefined when nothing has to be done, or can be done. Each step preserves
+ * quorum, and is idempotent. Call it again after the step. Of the eligible hosts, the first is added.
  */
 export function votersPlan(
   hosts: readonly ClusterHost[],
@@ -46,7 +52,7 @@ export function votersPlan(
   const working = new Set(hosts.flatMap(host => (host.isAlive && !host.isSilent ? [host.hostId] : [])))
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ hostId }) => hostId)
   const responding = voters.filter(id => working.has(id)).length
-  // Without a majority etcd changes nothing.
+  // etcd changes nothing without quorum.
   if (responding < majorityOf(voters.length)) return undefined
 
   const isSound = (id: string) => current.has(id) && current.get(id)?.isLost !== true
@@ -74,7 +80,7 @@ export function votersPlan(
   }
   const leaving = voters.filter(id => !current.has(id))
   const lost = sound.length < wanted ? [] : voters.filter(id => current.has(id) && !isSound(id))
-  // If there are too many, those that do not respond are removed: they only make the majority harder to reach.
+  // If there are too many, unresponsive ones are removed: they only make quorum harder to reach.
   const surplus = sound.length > wanted ? sound.toSorted((a, b) => Number(working.has(a)) - Number(working.has(b))) : []
   const next = [...leaving, ...lost, ...surplus].find(canGo)
   return next === undefined ? undefined : { do: 'remove', hostId: next }

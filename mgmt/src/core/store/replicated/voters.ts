@@ -8,7 +8,7 @@ export type ListedVoter = Voter & Member
 
 /**
  * The current voters, and the next step according to `votersPlan`. `peers` are all hosts of the cluster, including
- * former ones. Every request fails when the endpoint belongs to another cluster than `expected`, by etcd's number.
+ * former ones. Every request fails when the endpoint has a cluster id other than `expected`.
  */
 export function voterChanges(client: EtcdClient, endpoint: Endpoint, peers: readonly Peer[], expected?: bigint) {
   const hostOf = (url: string) => peers.find(({ peerUrl }) => peerUrl === url)?.hostId ?? new URL(url).hostname

@@ -31,7 +31,7 @@ it.each(['client.vms', ' vms ', '[client.vms]'])('reads the user %j', user => {
 })
 
 it.each([
-  [{ monitors: ['192.0.2.500'] }, '"192.0.2.500" is not a monitor address of a monitor'],
+  [{ monitors: ['192.0.2.500'] }, '"192.0.2.500" is not a monitor address'],
   [{ monitors: ['https://ceph.example:8443/'] }, 'is not a monitor address'],
   [{ monitors: ['192.0.2.5\nfsid = x'] }, 'is not a monitor address'],
   [{ monitors: ['192.0.2.5\nfsid=x'] }, 'is not a monitor address'],

@@ -1,6 +1,6 @@
 import { parseEndpoint } from '../../../core/lib/endpoint.ts'
 
-/** How users name an existing cluster: copied from its settings, or from the output of its tools. Pure. */
+/** Parses the details of an external cluster, as users paste them from its configuration or its tools. Pure. */
 
 type Problem = { problem: string }
 

@@ -8,7 +8,7 @@ import { ADMIN, clientSettings } from './ceph.rules.ts'
 import type { CephStore } from './ceph.store.ts'
 import { keyring } from './config.rules.ts'
 
-/** Works as the administrator of a cluster that was created here, also on a host that is not part of it. */
+/** Acts as `client.admin` of a managed cluster, even on a host that is not part of it. */
 export const cephAdministrator =
   (keys: Pick<CephStore, 'get'>, extensions: () => Pick<ExtensionPort, 'activate'>) =>
   async <T>(pool: Pick<PoolRef, 'id'>, work: (at: Administration) => Promise<T>): Promise<T> => {

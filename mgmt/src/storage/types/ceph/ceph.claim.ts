@@ -9,13 +9,13 @@ import type { PoolRef } from '../pool.types.ts'
 const OWNER = 'limiquantix.owner'
 
 export interface CephClaims {
-  /** Throws `in_use` when a new pool would be in that of another installation. */
+  /** Throws `in_use` when the Ceph pool belongs to another installation. */
   refuseTaken(at: rbd.RbdPool): Promise<void>
   /** Assigns a Ceph pool to this installation. Throws `in_use`. */
   claim(at: rbd.RbdPool, pool: PoolRef): Promise<void>
   /** Throws `in_use` unless only hosts of this installation use the Ceph pool. */
   requireOwn(at: rbd.RbdPool, pool: PoolRef): Promise<void>
-  /** Throws `illegal_state` unless this is the Ceph pool that `pool` is in. */
+  /** Throws `illegal_state` unless this Ceph pool is the one that `pool` uses. */
   requireSame(at: rbd.RbdPool, pool: PoolRef): Promise<void>
   /** Allows others to use it. */
   release(at: rbd.RbdPool, pool: PoolRef): Promise<void>
@@ -36,8 +36,8 @@ export interface Installation {
 }
 
 /**
- * Two installations that use the same Ceph pool do not know each other: one would find volumes there without records,
- * or remove the pool with those of the other in it. So the pool itself names its owner.
+ * Two installations that share a Ceph pool do not know of each other: one would treat the other's volumes as orphans,
+ * or delete them with the pool. So the owner is recorded in the pool itself.
  */
 export function cephClaims({ hostId, hostIds, isKnownVolume }: Installation): CephClaims {
   const othersIn = (tags: readonly string[], pool?: PoolRef): GroupOwner[] =>
@@ -56,11 +56,11 @@ export function cephClaims({ hostId, hostIds, isKnownVolume }: Installation): Ce
     const tags = await rados.readTags(at, OWNER)
     refuse(at, othersIn(tags ?? [], pool))
     if (tags !== undefined && hostTagIn(tags, hostId, pool.id) !== undefined) return
-    // It is used as before: the volumes of this installation are there too.
+    // It stays in use: it also contains the volumes of this installation.
     if (tags === undefined && (await hasVolumesOfOthers(at))) return
     const own = hostTag(hostId, pool.id, hostname())
     await rados.addTag(at, OWNER, own)
-    // Another installation may have done the same at this moment: then neither gets it.
+    // Another installation may have claimed it concurrently: then neither gets it.
     const others = othersIn((await rados.readTags(at, OWNER)) ?? [], pool)
     if (others.length > 0) await rados.removeTag(at, OWNER, own)
     refuse(at, others)
@@ -78,7 +78,7 @@ export function cephClaims({ hostId, hostIds, isKnownVolume }: Installation): Ce
       await claim(at, pool)
       const tags = await rados.readTags(at, OWNER)
       if (tags === undefined) throw taken(at.pool, '', `create ${OWNER}`)
-      // Also one that has left the cluster: it continues to use the same pool.
+      // Including a host that has left the cluster: it continues to use the same pool.
       const [other] = othersIn(tags)
       const tag = other && hostTagIn(tags, other.hostId, other.poolId)
       refuse(at, other ? [other] : [], `rmomapkey ${OWNER} ${tag}`)

@@ -10,7 +10,7 @@ export async function writeClient(id: string, { monitors, user, key }: CephAcces
   await daemons.writeClient(id, clientSettings({ monitors }, daemons.clientKeyring(id)), keys)
 }
 
-/** The files with which Ceph's programs on this host reach the pools that it uses. */
+/** The configuration and keyrings that Ceph clients on this host use. */
 export function cephClients(keys: Pick<CephStore, 'get'>) {
   const written = new Map<string, CephAccess>()
   return {
@@ -31,8 +31,8 @@ export function cephClients(keys: Pick<CephStore, 'get'>) {
         const now = await keys.get(poolId)
         if (now === undefined || now.isRemoved === true || isDeepStrictEqual(now, before)) continue
         await writeClient(poolId, now)
-        // The kernel knows neither a new key nor monitors that all have new addresses. Disks that no VM uses are connected
-        // again when they are needed.
+        // The kernel client does not pick up a new key, or monitors that all changed their addresses. Unused images are
+        // mapped again on demand.
         const isStale = now.key !== before.key || !now.monitors.some(each => before.monitors.includes(each))
         if (isStale) await rbd.disconnectAll(now.pool)
         written.set(poolId, now)

@@ -12,7 +12,7 @@ import * as rules from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
 import { keyring } from './config.rules.ts'
 
-/** A cluster that is created on this host. */
+/** Creates and removes a managed Ceph cluster on this host. */
 
 const administration = { configFile: daemons.CONFIG }
 /** A healthy cluster needs seconds; an emulated one with a busy host, minutes. */
@@ -53,7 +53,7 @@ export async function writeHostSettings(cluster: NewCluster): Promise<void> {
   await daemons.writeSecret(daemons.CONFIG, text)
 }
 
-/** Waits until every piece of data has all of its copies. */
+/** Waits until all placement groups are clean. */
 export async function untilClean(disks: number, { signal, progress }: Omit<PoolTask, 'log'>): Promise<void> {
   const isClean = async () => {
     const { osdmap, pgmap } = await ceph.status(administration, signal)

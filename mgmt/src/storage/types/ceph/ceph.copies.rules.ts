@@ -1,7 +1,7 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import type { CephCluster } from './cluster.schema.ts'
 
-/** Problems of Ceph during which no further host with disks may go down. */
+/** Health checks that forbid taking another host with disks down. */
 const SERIOUS = new Set([
   ...['PG_DEGRADED', 'PG_AVAILABILITY', 'PG_DAMAGED', 'OBJECT_UNFOUND', 'PG_BACKFILL_FULL'],
   ...['OSD_DOWN', 'OSD_HOST_DOWN', 'OSD_FULL', 'POOL_FULL', 'MON_DOWN'],

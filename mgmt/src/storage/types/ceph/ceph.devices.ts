@@ -4,14 +4,17 @@ import { backingOf } from '../../driver/volume.files.ts'
 import { partOf } from '../lvm-thin/lvm-thin.rules.ts'
 
 /**
- * Disconnects images whose volumes have moved to other hosts, which cannot delete them until then. `isOwn` tells whether
- * this host has a volume.
+ * Unmaps the images of volumes that have moved to other hosts, which cannot delete them while they are mapped. `isOwn`
+ * tells whether a volume belongs to this host.
  */
 export function createReleases(isOwn: (volumeId: string) => Promise<boolean>) {
-  /** Images that were of no use here the last time, by their devices: a VM may be about to arrive with one. */
+  /**
+   * Images that were unused at the last check, by device. They get one more round, because an incoming VM may need
+   * them.
+   */
   let before = new Set<string>()
 
-  /** Connected images that no volume of this host consists of, or is based on. */
+  /** Mapped images that are not in the backing chain of any volume of this host. */
   const uselessIn = async (at: rbd.RbdPool): Promise<string[]> => {
     // The others are partitions on them.
     const connected = (await rbd.connectedImages(at.pool)).filter(name => partOf(name) !== undefined)
@@ -22,7 +25,7 @@ export function createReleases(isOwn: (volumeId: string) => Promise<boolean>) {
       connected.map(async (name, index) => {
         const head = heads[index] ?? Buffer.alloc(0)
         const read = async (_path: string, from: number, length: number) => head.subarray(from, from + length)
-        // A raw disk may begin with any bytes: its guest wrote it.
+        // The guest controls the content of a raw disk, so its format must not be probed.
         return partOf(name)?.format === 'qcow2' ? await backingOf(rbd.devicePath(at.pool, name), read) : undefined
       }),
     )
@@ -44,7 +47,7 @@ export function createReleases(isOwn: (volumeId: string) => Promise<boolean>) {
       for (const name of await uselessIn(at)) {
         const device = rbd.devicePath(at.pool, name)
         now.add(device)
-        // One that a VM uses stays.
+        // An image that a VM uses stays mapped.
         if (before.has(device)) await rbd.disconnectImage(at, name).catch(() => {})
       }
     }

@@ -11,9 +11,8 @@ import { poll } from './ceph.poll.ts'
 import { keyring } from './config.rules.ts'
 
 /**
- * Disks of this host that Ceph stores data on. Each has a volume group of its own, whose tags name the pool and, as
- * soon as it may contain data, the number of the disk in the cluster: a group without that number is incomplete, and
- * can be deleted.
+ * The OSD disks of this host. Each has its own volume group, whose tags record the pool and, as soon as it may contain
+ * data, the OSD number: a group without that number is incomplete, and can be deleted.
  */
 
 const tagOf = ({ id }: Pick<PoolRef, 'id'>) => `limiquantix.pool=${id}`
@@ -25,7 +24,7 @@ const STARTS_MS = 10 * 60_000
 export interface CephDisk {
   group: lvm.VolumeGroup
   uuid: string
-  /** Its number in the cluster; undefined while it is being added. */
+  /** Its OSD number; undefined while it is being added. */
   osd: number | undefined
 }
 
@@ -90,7 +89,7 @@ export async function useDisks(disks: readonly PreparedDisk[], signal: AbortSign
 
 const Dump = z.object({ osds: z.array(z.object({ osd: z.number(), uuid: z.string() })) })
 
-/** All disks of the cluster, with their numbers. */
+/** All OSDs of the cluster. */
 export const knownDisks = async () => Dump.parse(await ceph.command(administration, { prefix: 'osd dump' })).osds
 
 /** The tags by which a pool finds its disk. */
@@ -99,7 +98,7 @@ export const tagsOf = (pool: Pick<PoolRef, 'id'>, { osd }: CephDisk): string[] =
   tagOf(pool),
 ]
 
-/** Removes the entry of an unused disk from the cluster. */
+/** Removes an unused OSD from the cluster. */
 export async function purgeOsd(id: number): Promise<void> {
   await daemons.removeDaemon(`osd.${id}`)
   // Without `-actual`, a manager would first check whether that is safe: the caller has done so, or the disk has no
@@ -112,7 +111,7 @@ async function forget({ uuid }: CephDisk): Promise<void> {
   if (id !== undefined) await purgeOsd(id)
 }
 
-/** Makes a disk blank again. */
+/** Erases a disk. */
 export const eraseDisk = async ({ group }: CephDisk): Promise<void> =>
   await lvm.removeGroup(
     group.name,

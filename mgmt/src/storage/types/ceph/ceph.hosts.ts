@@ -10,7 +10,7 @@ import type { OwnAccess } from './ceph.store.ts'
 import { addressIn, keyring, monitorsIn, withAddress, withMonitors } from './config.rules.ts'
 import { settleCopies } from './placement.ts'
 
-/** Further hosts of a cluster: each stores data on its own disks, and some of them run monitors. */
+/** Additional hosts of a Ceph cluster: each runs OSDs on its own disks, and some run monitors. */
 
 const administration = { configFile: daemons.CONFIG }
 
@@ -38,8 +38,8 @@ export async function followMonitors({ monitors }: Pick<OwnAccess, 'monitors'>):
 }
 
 /**
- * Follows a changed address of this host. Monitors are known by theirs: the only one is told, and one of three is
- * removed, and then created again by `settleHost`.
+ * Handles a changed address of this host. Monitors are identified by their address: a sole monitor is reconfigured, and
+ * one of three is removed, then recreated by `settleHost`.
  */
 export async function moveHost(hostId: string, address: string, { monitors }: OwnAccess): Promise<void> {
   const name = nameOfHost(hostId)
@@ -51,7 +51,7 @@ export async function moveHost(hostId: string, address: string, { monitors }: Ow
     await ceph.command(administration, { prefix: 'mon remove', name })
     await daemons.removeDaemon(`mon.${name}`)
   }
-  // Last: an interrupted call is repeated until the address is known here.
+  // Done last, so that an interrupted call is repeated until the new address is stored.
   await daemons.writeSecret(daemons.CONFIG, withAddress(isOnly ? withMonitors(text, [address]) : text, address))
   await daemons.restartAll()
 }
@@ -59,10 +59,10 @@ export async function moveHost(hostId: string, address: string, { monitors }: Ow
 const JOINS_MS = 2 * 60_000
 
 /**
- * Until then the others do not count it, and clients cannot learn of it. When it takes longer, a later check continues.
+ * Until then it is not in the quorum, and clients cannot discover it. If that takes longer, a later check continues.
  */
 async function untilMonitor(name: string): Promise<void> {
-  // The cluster does not respond while the monitors agree on the new one.
+  // The cluster does not respond during the monitor election.
   const known = async () => (await ceph.monitorMap(administration).catch(() => undefined))?.monitors ?? []
   await poll(async () => (await known()).includes(name), JOINS_MS)
 }
@@ -113,7 +113,7 @@ export async function leaveHost(hostId: string, note: (monitors: string[]) => Pr
   await daemons.removeAll()
 }
 
-/** Ends what `joinHost` began, once a disk of this host is up. */
+/** Completes `joinHost`, once an OSD of this host is up. */
 export async function completeJoin(hostId: string, access: OwnAccess, copies: number): Promise<void> {
   await settleCopies(copies, (await settleHost(hostId, access)).length)
   await daemons.noteJoined()

@@ -9,7 +9,7 @@ import type { DiskFile, Space } from '../../storage.driver.ts'
 import { nameOf, partOf } from '../lvm-thin/lvm-thin.rules.ts'
 import { type Age, type Found, poolFull, type Volumes } from '../lvm-thin/lvm-thin.volumes.ts'
 
-/** Pages request many volumes at once. */
+/** Cached, because lists request many volumes at once. */
 const FRESH_MS = 5_000
 /** A program that reads a device that was just written, such as udev, has it open for a moment. */
 const RELEASE = { polls: 10, ms: 300 }
@@ -21,7 +21,7 @@ const inUse = (cause?: unknown) =>
 const silent = (cause: unknown) =>
   new ApiError('unavailable', 'Ceph is not responding. Check the health of the pool, and the network.', { cause })
 
-/** The meaning of an error for a user who wants to use a pool. */
+/** Translates an error when connecting to a pool into a message for the user. */
 export function explainAccess(error: unknown): unknown {
   if (rbd.isDenied(error))
     return new ApiError(
@@ -46,7 +46,7 @@ export function explainAccess(error: unknown): unknown {
   return new ApiError('unavailable', `Ceph reports "${reason}". ${advice}`, { cause: error })
 }
 
-/** The meaning of an error for a user who wants to change a volume. */
+/** Translates an error when changing a volume into a message for the user. */
 export function explainChange(error: unknown): unknown {
   if (rbd.hasNoSpace(error)) return poolFull(error)
   if (rbd.isBusy(error)) return inUse(error)
@@ -54,7 +54,7 @@ export function explainChange(error: unknown): unknown {
 }
 
 /**
- * Disk images in a Ceph pool, as block devices: each is connected when this host first needs it. QEMU and its tools use
+ * RBD images in a Ceph pool, as block devices: each is mapped when this host first needs it. QEMU and its tools use
  * them like logical volumes.
  */
 export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>): Volumes {
@@ -128,7 +128,7 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>): Volumes 
     }
   }
 
-  /** A host that had the volume before disconnects it within a minute. */
+  /** A host that had the volume before unmaps it within a minute. */
   const removeWhenFree = async (name: string) => {
     for (let poll = 1; ; poll++) {
       try {
@@ -155,7 +155,7 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>): Volumes 
       const [found, read] = [await list(), await reader()]
       return await Promise.all(
         found.map(async ({ path, format, volumeId, allocatedBytes }) => {
-          // A raw disk may begin with any bytes: its guest wrote it.
+          // The guest controls the content of a raw disk, so its format must not be probed.
           const base = format === 'qcow2' ? await baseOf(path, read) : undefined
           return { path, format, volumeId, base, allocatedBytes }
         }),
@@ -192,7 +192,7 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>): Volumes 
       await changing(removeWhenFree(name))
     },
 
-    /** A device that is open stays connected; disconnecting it also drops the kernel's cache of its content. */
+    /** An open device stays mapped; unmapping also drops the kernel's cache of its content. */
     async refuseOpen(file) {
       const name = nameIn(file.path)
       for (let poll = 1; ; poll++) {

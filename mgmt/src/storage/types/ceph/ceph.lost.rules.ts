@@ -1,4 +1,4 @@
-/** Data whose copies are all on disks that do not respond. Pure. */
+/** Placement groups whose copies are all on offline disks. Pure. */
 
 const MISSING = ['down', 'incomplete', 'stale', 'unknown']
 
@@ -7,5 +7,5 @@ export const isOnlyMissing = (state: string): boolean => state.split('+').some(e
 
 const CHANGING = ['creating', 'peering', 'activating']
 
-/** Whether the disks still agree on who has the newest copy. */
+/** Whether the placement group is still peering. */
 export const isUndecided = (state: string): boolean => state.split('+').some(each => CHANGING.includes(each))

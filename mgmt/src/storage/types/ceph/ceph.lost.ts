@@ -13,23 +13,23 @@ import { settleCopies } from './placement.ts'
 /** Removes the disks, the monitor and the manager of a host that does not respond, from any other host. */
 
 const POLL_MS = 3_000
-/** After the loss of a manager, another one needs a moment until it has heard of all disks. */
+/** After a manager fails, its successor needs a moment to collect the state of all OSDs. */
 const KNOWN_MS = 3 * 60_000
 const SETTLED_MS = 20_000
 
 export interface LostHost {
-  /** Its name in the cluster, and that for users. */
+  /** Its name in Ceph, and its display name. */
   name: string
   label: string
   copies: number
   acceptLoss: boolean
-  /** Ends the wait for a majority of the monitors that is lost. */
+  /** Timeout for commands, which hang without monitor quorum. */
   continueAlone(): Promise<void>
 }
 
 /**
- * Returns the name of a lost host for users. Throws `invalid_request` when it was not confirmed, and `illegal_state`
- * when it responds.
+ * Returns the display name of a lost host. Throws `invalid_request` without confirmation, and `illegal_state` when it
+ * is online.
  */
 export async function requireLost(
   { host, confirmName }: CephHostRemoval,
@@ -45,10 +45,7 @@ export async function requireLost(
   return label
 }
 
-/**
- * Placement groups with data that is only on missing disks. Others can look the same for a moment, until the remaining
- * disks have agreed on who has the newest copy.
- */
+/** Placement groups whose data is only on missing disks. Others can look the same until they have finished peering. */
 async function lostGroups(at: ceph.Administration, signal: AbortSignal): Promise<string[]> {
   const deadline = Date.now() + KNOWN_MS
   let seen = { lost: '', since: 0 }
@@ -73,8 +70,8 @@ async function lostGroups(at: ceph.Administration, signal: AbortSignal): Promise
 }
 
 /**
- * Lets the monitor of this host decide alone, when the hosts of all others are lost. The user has continued the cluster of
- * hosts in the same way before: without a majority there, no task starts.
+ * Restores quorum with the monitor of this host alone, when all other monitor hosts are lost. The user has already
+ * recovered the host cluster in the same way: no task starts without quorum there.
  */
 export async function continueAlone(hostId: string, { hostIds, responds }: Members): Promise<void> {
   const name = nameOfHost(hostId)
@@ -94,8 +91,8 @@ export async function continueAlone(hostId: string, { hostIds, responds }: Membe
 }
 
 /**
- * Every step can be repeated, the monitor is removed last: after an interruption the host is still listed, and can be
- * removed again. Its daemons cannot take part any more when it returns, because their keys are deleted.
+ * Every step is idempotent, and the monitor is removed last: after an interruption the host is still listed, and can be
+ * removed again. If it returns, its daemons cannot rejoin, because their keys are deleted.
  */
 export async function removeLostHost(
   at: ceph.Administration,
@@ -119,7 +116,7 @@ export async function removeLostHost(
       `The disks or the monitor of ${label} are still online. To remove the host from the pool permanently, shut it down first.`,
     )
 
-  // When it was the active one, the others would wait for it.
+  // If its manager was the active one, the standbys would wait for it.
   await ceph.command(at, { prefix: 'mgr fail', who: name })
   log('Checking that all data is on other disks')
   const groups = own.length === 0 ? [] : await lostGroups(at, signal)
@@ -143,7 +140,7 @@ export async function removeLostHost(
   ])
   const hosts = new Set(osds.flatMap(({ host }) => (host === name ? [] : (host ?? []))))
   await settleCopies(copies, hosts.size, at)
-  // Another disk that is missing may still return with it.
+  // Another missing disk may still return with the data.
   const others = osds.filter(({ host }) => host !== name)
   if (groups.length > 0 && others.every(({ isUp }) => isUp)) await createEmpty(at, { signal, log })
   if (!isMonitor) return
@@ -151,7 +148,7 @@ export async function removeLostHost(
   await ceph.command(at, { prefix: 'mon remove', name })
 }
 
-/** VMs would wait forever for data that no disk has: now they read zeros. */
+/** I/O to lost data would block forever: now it reads zeros. */
 async function createEmpty(at: ceph.Administration, { signal, log }: Pick<PoolTask, 'signal' | 'log'>): Promise<void> {
   const groups = await lostGroups(at, signal)
   if (groups.length === 0) return

@@ -43,7 +43,7 @@ export async function checkOtherHosts(
   }
 }
 
-/** One after another: each of them changes how the copies are distributed. */
+/** One host at a time: each changes how the copies are distributed. */
 export function otherHostsOf(
   pool: PoolRef,
   source: CephSource,

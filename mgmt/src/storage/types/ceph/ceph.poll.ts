@@ -3,8 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 const POLL_MS = 2_000
 
 /**
- * Asks the cluster until `isDone`; resolves with false when the time is over. On a slow host the pauses are longer,
- * because asking takes processor time from the daemons that are starting.
+ * Polls the cluster until `isDone`; resolves with false on timeout. On a slow host the pauses are longer, because
+ * polling takes CPU time from the daemons that are starting.
  */
 export async function poll(isDone: () => Promise<boolean>, deadlineMs: number, signal?: AbortSignal): Promise<boolean> {
   const deadline = Date.now() + deadlineMs

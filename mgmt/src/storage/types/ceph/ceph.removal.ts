@@ -31,7 +31,7 @@ export function refuseRemoval(osds: readonly ceph.OsdUse[], ids: readonly number
     )
 }
 
-/** The numbers of all disks that this host has in the cluster, also of those that were disconnected. */
+/** The OSD numbers of this host, including those of disconnected disks. */
 export async function localOsdIds(pool: Pick<PoolRef, 'id'>): Promise<number[]> {
   const ofDaemons = (await daemons.daemonsHere()).flatMap(name =>
     name.startsWith('osd.') ? Number(name.slice(4)) : [],
@@ -39,12 +39,9 @@ export async function localOsdIds(pool: Pick<PoolRef, 'id'>): Promise<number[]> 
   return [...new Set([...(await localDisks(pool)).flatMap(({ osd }) => osd ?? []), ...ofDaemons])].sort((a, b) => a - b)
 }
 
-/**
- * Makes the cluster copy the data of disks to the others, then makes them blank. When cancelled, they are used as
- * before.
- */
+/** Drains disks, then erases them. When cancelled, they return to service. */
 export async function drainDisks(pool: PoolRef, ids: readonly number[], copies: number, task: PoolTask): Promise<void> {
-  // When one was disconnected, or does not respond at all, this host still has its daemon.
+  // The OSD daemon of a disconnected or unresponsive disk still exists on this host.
   const here = await localOsdIds(pool)
   const missing = ids.find(id => !here.includes(id))
   if (missing !== undefined) throw notFound('disk', String(missing))

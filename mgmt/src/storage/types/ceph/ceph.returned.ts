@@ -6,13 +6,13 @@ import { knownDisks, localDisks, tagsOf } from './ceph.disks.ts'
 import { nameOfHost } from './ceph.rules.ts'
 
 /**
- * Ends the part of this host in a cluster that has removed it while it did not respond. Its daemons are refused by the
- * others, and would start again and again. The content of the disks is kept until the user erases them: it may be the
- * only copy of data whose loss was accepted.
+ * Cleans up after a cluster removed this host while it was offline: its daemons are rejected by the others, and would
+ * restart endlessly. The content of the disks is kept until the user erases them: it may be the only copy of data whose
+ * loss was accepted.
  */
 export async function cleanUpAfterRemoval(hostId: string, pool: Pick<PoolRef, 'id'>): Promise<void> {
   const at = { configFile: daemons.CONFIG }
-  // First: those that are added at this moment are known before they are found here.
+  // Read first: disks that are being added are registered in the cluster before they appear here.
   const here = await localDisks(pool)
   const [known, { monitors }] = [await knownDisks(), await ceph.monitorMap(at)]
   const removed = here.filter(({ osd, uuid }) => osd !== undefined && !known.some(disk => disk.uuid === uuid))
@@ -20,7 +20,7 @@ export async function cleanUpAfterRemoval(hostId: string, pool: Pick<PoolRef, 'i
     await daemons.removeDaemon(`osd.${disk.osd}`)
     await lvm.deactivateGroup(disk.group.name)
     await lvm.ignoreDisks(disk.group.disks.map(({ path }) => path))
-    // Last: it belongs to the pool until then, so that an interrupted call is repeated.
+    // Done last: the host belongs to the pool until then, so an interrupted call is repeated.
     await lvm.removeTag(disk.group.name, ...tagsOf(pool, disk))
   }
   const name = nameOfHost(hostId)

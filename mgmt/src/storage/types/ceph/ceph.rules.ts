@@ -6,7 +6,7 @@ import type { CephSource, FailureDomain } from './source.schema.ts'
 
 /** How clusters are set up. Pure. */
 
-/** User of a cluster that is created here. */
+/** The Ceph user of a managed cluster. */
 export const USER = 'limiquantix'
 /**
  * Ceph's pool in such a cluster. Its name is unique: the kernel names disks by pool and volume, and a volume may move
@@ -26,7 +26,7 @@ export function refuseDuplicateName(
   throw new ApiError('in_use', message)
 }
 
-/** Such a pool cannot store the headers of disk images. */
+/** An erasure-coded pool cannot store the headers of RBD images. */
 export const erasureCoded = (pool: string, cause?: unknown): ApiError =>
   new ApiError(
     'invalid_request',
@@ -35,11 +35,11 @@ export const erasureCoded = (pool: string, cause?: unknown): ApiError =>
   )
 
 const GIB = 1024 ** 3
-/** The minimum that a disk's daemon accepts. */
+/** The minimum that an OSD accepts. */
 const MIN_MEMORY = 939_524_096
 const MAX_MEMORY = 4 * GIB
 
-/** Name of a host in the cluster: users may change its real name. */
+/** The name of a host in Ceph, derived from its id because users can rename hosts. */
 export const nameOfHost = (hostId: string): string => hostId.slice(-12)
 
 export interface Redundancy {
@@ -83,8 +83,8 @@ export function sourceAfterCreation(source: CephSource): CephSource {
 }
 
 /**
- * Whether a host gets a monitor. A majority of them has to respond: two are worse than one, so there is one until a
- * third host has disks, and then three. `up` are the hosts whose disks respond: every one of them decides for itself, and
+ * Whether a host should run a monitor. Quorum needs a majority, so two are worse than one: there is one monitor until a
+ * third host has disks, and then three. `up` are the hosts with online disks: each decides independently, and together
  * they must not create too many.
  */
 export function wantsMonitor(
@@ -100,30 +100,30 @@ export function wantsMonitor(
 }
 
 /**
- * Whether a monitor has to be removed, because a third host left: of two, both would have to respond. A host without
- * disks had the only one.
+ * Whether a monitor must be removed because the third host left: with two, quorum needs both. A host without disks may
+ * have had the only one.
  */
 export const isSpareMonitor = (name: string, hosts: readonly string[], monitors: readonly string[]): boolean =>
   hosts.length < 3 &&
   monitors.length === 2 &&
   name === (monitors.find(each => !hosts.includes(each)) ?? monitors.toSorted()[1])
 
-/** Why a host with a part of a pool has to stay with the others, and what to do. */
+/** Why a host that holds part of a pool cannot leave the cluster, and what to do. */
 export const whyNeeded = (pool: string, hasDisks: boolean): string =>
   hasDisks
     ? `The pool "${pool}" has data on its disks. Remove them first, under "Health and disks" on the Storage pools page.`
     : `It runs the only monitor of the pool "${pool}". Try again in a few minutes, when another host runs one too.`
 
 /**
- * Number of hosts that have to report a disk before it counts as failed: with two hosts, the only other one. Otherwise
- * all VMs would wait for a quarter of an hour.
+ * Number of hosts that must report an OSD before it is marked down: with two hosts, the only other one. Otherwise all
+ * VMs would stall for 15 minutes.
  */
 export const minDownReporters = (hosts: number): number => (hosts < 3 ? 1 : 2)
 
-/** Writes continue while this many copies are available. */
+/** Ceph's `min_size`: writes continue while this many copies are available. */
 export const minCopies = (copies: number): number => Math.max(1, copies - 1)
 
-/** Memory of the daemon of each disk: a fifth of the host for all of them. */
+/** Memory target of each OSD: together they get a fifth of the host's memory. */
 export const memoryPerDisk = (hostBytes: number, disks: number): number =>
   Math.round(Math.min(MAX_MEMORY, Math.max(MIN_MEMORY, hostBytes / 5 / disks)))
 
@@ -207,7 +207,7 @@ export function firstKeys(access: OwnAccess, manager: KeyOf): KeyOf[] {
   ]
 }
 
-/** How long after a reply the free space is requested again: on a slow host, that must not keep a processor busy. */
+/** Interval between queries for free space; longer on a slow host, so that they do not keep a CPU busy. */
 export const spacePollInterval = (tookMs: number): number => Math.min(30_000, Math.max(10_000, tookMs * 10))
 
 /**

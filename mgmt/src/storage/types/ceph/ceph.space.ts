@@ -11,7 +11,7 @@ interface Seen {
   tookMs: number
 }
 
-/** The free space of clusters. The last reply counts for a while, since Ceph takes seconds to respond on a busy host. */
+/** Caches the free space of clusters, since Ceph takes seconds to respond on a busy host. */
 export function spaceCache() {
   const seen = new Map<string, Seen>()
   const asking = new Map<string, Promise<Space>>()

@@ -9,7 +9,7 @@ import { isUnspread } from './placement.ts'
 
 const HEALTH = { HEALTH_OK: 'good', HEALTH_WARN: 'warning', HEALTH_ERR: 'critical' } as const
 
-/** A user who checks it because a host has failed must not wait until another one manages the cluster. */
+/** A user who checks the state after a host failure must not have to wait for the manager to fail over. */
 const MANAGER_MS = 15_000
 
 /** The hosts that may be part of a cluster. */

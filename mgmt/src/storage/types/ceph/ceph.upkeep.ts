@@ -30,9 +30,9 @@ interface UpkeepOptions {
   keepMonitors(poolId: string, monitors: string[]): Promise<void>
 }
 
-/** What a host does regularly for its part of a cluster: returns a function that is never called twice at once. */
+/** Periodic maintenance of this host's Ceph daemons. The returned function is never called concurrently. */
 export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
-  /** Others may have removed this host while it did not respond. Then its daemons end again and again. */
+  /** Other hosts may have removed this one while it was offline. Its daemons then keep exiting. */
   let isKnownThere = false
   const leaveIfRemoved = async (poolId: string) => {
     if (isKnownThere && (await daemons.areRunning())) return
@@ -42,7 +42,7 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
     isKnownThere = true
   }
 
-  /** The new address the last time: a change that is not confirmed is reverted. */
+  /** The new address seen at the last check: an unconfirmed change is reverted. */
   let seen: string | undefined
   const followAddress = async (access: OwnAccess) => {
     const [known, all] = [await localAddress(), addresses()]
@@ -74,7 +74,7 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
   /** Completes the addition of this host's first disks after an interruption, or undoes it when none was added. */
   const continueJoin = async (poolId: string, access: OwnAccess, copies: number) => {
     await removeUnfinished({ id: poolId })
-    // By the daemons, not by the disks: one that is disconnected may have data.
+    // Decided by the daemons, not the disks: a disconnected disk may hold data.
     if ((await daemons.daemonsHere()).length === 0) return await daemons.removeAll()
     const osds = await ceph.osdsByMonitors({ configFile: daemons.CONFIG })
     if (!osds.some(({ host, isUp }) => isUp && host === nameOfHost(hostId))) return
@@ -94,7 +94,7 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
     // A join was interrupted before its settings were written, or a removal after they were deleted.
     if (here.length === 0 && (await localAddress()) === undefined) return await daemons.removeAll()
     const hasMonitor = here.some(each => each.startsWith('mon.'))
-    // The only monitor tells the others where it is.
+    // A sole monitor publishes its address to the other hosts.
     if (!hasMonitor || access.monitors.length > 1) await followMonitors(access)
     await leaveIfRemoved(poolId)
     if ((await daemons.ownerHere()) !== poolId) return

@@ -1,4 +1,4 @@
-/** Files for Ceph's programs: settings, and keys of users and daemons. Pure. */
+/** Ceph configuration files and keyrings. Pure. */
 
 /** A user or a daemon. Without capabilities, the file is only for the client that uses the key. */
 export interface KeyOf {
@@ -22,7 +22,7 @@ export const withMonitors = (text: string, monitors: readonly string[]): string 
 
 const ADDRESS = /^public addr = (.*)$/m
 
-/** The monitors, and the address of the host, that settings name. */
+/** The monitors and the host address in a configuration file. */
 export const monitorsIn = (text: string): string[] => /^mon host = (.*)$/m.exec(text)?.[1]?.split(',') ?? []
 export const addressIn = (text: string): string | undefined => ADDRESS.exec(text)?.[1]
 

@@ -21,7 +21,7 @@ export function ruleFor(copies: number, hosts: number): Rule {
   return hosts >= copies ? BY_HOST : TWO_HOSTS
 }
 
-/** Ceph accepts no more writes when a disk is as full as this. */
+/** Ceph's full ratio: writes are blocked when a disk reaches it. */
 const FULL = 0.95
 /** A change of the placement must leave the disks below this share. */
 const MAX_USED = 0.8
@@ -78,8 +78,8 @@ export interface Usage {
 }
 
 /**
- * The space of a pool. Ceph's figure follows the fullest disk, but assumes that all fill at the same rate. In a cluster
- * that was created here, the rule tells in advance when they will not.
+ * The space of a pool. Ceph's figure follows the fullest disk, but assumes that all fill at the same rate. In a managed
+ * cluster, the CRUSH rule predicts when they will not.
  */
 export function spaceOf({ raw, pool, copies, rule, isShortOfSpace, disks }: Usage, isManaged: boolean): Space {
   // Ceph also reports no free space until its manager has calculated that for a new pool or rule.

@@ -5,7 +5,7 @@ import * as daemons from '../../../system/ceph/daemons.ts'
 import { minCopies, minDownReporters } from './ceph.rules.ts'
 import { byHost, fits, ruleFor, TWO_HOSTS } from './placement.rules.ts'
 
-/** The number of copies in a cluster that was created here, and the rule that keeps them apart. */
+/** The number of copies in a managed cluster, and the CRUSH rule that keeps them apart. */
 
 const administration = { configFile: daemons.CONFIG }
 
@@ -16,7 +16,7 @@ const setting = (pools: readonly crush.PoolPlacement[], name: string, value: str
 const storedOn = (disks: readonly ceph.OsdUse[], copies: number) =>
   disks.reduce((sum, { usedBytes }) => sum + usedBytes, 0) / copies
 
-/** Ceph's number counts: the record of a pool is behind it when an increase was interrupted. */
+/** Ceph's value is authoritative: the pool record lags behind when an increase was interrupted. */
 const copiesIn = (pools: readonly crush.PoolPlacement[], recorded = 1) =>
   Math.max(recorded, ...pools.map(({ copies }) => copies))
 
@@ -39,8 +39,8 @@ export const isUnspread = (pools: readonly crush.PoolPlacement[], disks: readonl
   pools.some(({ copies, rule }) => ruleFor(copies, byHost(disks).length) === TWO_HOSTS && rule !== TWO_HOSTS.name)
 
 /**
- * Corrects the rule of a pool on two hosts that an earlier version created, if the data fits. After an increase of the
- * copies, requires more of them for writes. Both wait until all data has all of its copies.
+ * Corrects the rule that an earlier version created for a pool on two hosts, if the data fits. Raises `min_size` after
+ * the number of copies was increased. Both wait until the pool is clean.
  */
 export async function repairPlacement(at = administration): Promise<void> {
   const pools = await crush.readPools(at)
@@ -54,7 +54,7 @@ export async function repairPlacement(at = administration): Promise<void> {
   if (isUnspread(pools, disks) && fits(storedOn(disks, copies), copies, disks)) await settleCopies(copies, 2, at)
 }
 
-/** Has Ceph create more copies of everything, while VMs run. Can be repeated. */
+/** Increases the number of copies while VMs run. Idempotent. */
 export async function raiseCopies(at: ceph.Administration, copies: number): Promise<void> {
   const [pools, disks] = [await crush.readPools(at), await ceph.osds(at)]
   if (!fits(storedOn(disks, copiesIn(pools)), copies, disks))

@@ -62,7 +62,7 @@ async function idOfDisk(pool: PoolRef, osd: number, ids: readonly string[]): Pro
   return ids.find(id => paths.includes(diskWithId(disks, id)?.path ?? ''))
 }
 
-/** Ceph storage, which every host of a cluster uses. Its programs are a system extension. */
+/** Ceph storage, which every host of a cluster uses. Its software is a system extension. */
 export function cephType({ hostId, store, extensions, addresses, peers }: PoolTypeOptions): PoolType<CephSource> {
   const keys = cephStore(store)
   const isKnownVolume = async (id: string) => (await store.get(recordKey('volumes', id))) !== undefined
@@ -121,7 +121,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
       await claims.refuseTaken(at)
     })
 
-  /** Nothing needs the programs by now: if they stay until the next start, nothing is lost. */
+  /** The extension is no longer needed; it does no harm if it stays active until the next boot. */
   const deactivate = async () => {
     // Without them the devices of running VMs would lose their names.
     if ((await daemons.isUsed()) || (await rbd.hasDevices())) return
@@ -135,7 +135,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
     throw new ApiError('invalid_request', `Enter the key of the user "${user}": "ceph auth get-key client.${user}".`)
   }
 
-  /** Changes of the daemons and disks of this host: one after another. */
+  /** Serialises changes to the daemons and disks of this host. */
   let last: Promise<unknown> = Promise.resolve()
   let isTidying = false
   const inTurn = (work: () => Promise<void>): Promise<void> => {
@@ -150,7 +150,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
     if (now === undefined || now.isRemoved === true || isDeepStrictEqual(now.monitors, monitors)) return
     await keys.put(poolId, { ...now, monitors })
   }
-  /** Empties disks of this host, or all of them. Without any, it needs no daemons. */
+  /** Drains the given disks of this host, or all of them. A host without disks needs no daemons. */
   const drain = (pool: PoolRef, source: CephSource, task: PoolTask, ids?: readonly number[]) =>
     inTurn(async () => {
       await drainDisks(pool, ids ?? (await localOsdIds(pool)), rules.copiesOf(source), task)

@@ -14,7 +14,7 @@ export const FailureDomain = z.enum(['disk', 'host']).meta({
 })
 export type FailureDomain = z.infer<typeof FailureDomain>
 
-/** Names the limit for options that other products have. */
+/** Rejects options of other products with a message that explains the limitation. */
 function unsupported(issue: z.core.$ZodRawIssue): string | undefined {
   const keys = issue.code === 'unrecognized_keys' ? issue.keys.join() : ''
   if (/namespace/i.test(keys)) return NO_NAMESPACES
@@ -36,15 +36,9 @@ const sourceWith = (Monitors: z.ZodType<string[], string[]>, User: z.ZodString, 
           .max(63)
           .optional()
           .meta({ description: 'additional hosts with blank disks, to create the pool on several hosts' }),
-        copies: z
-          .number()
-          .int()
-          .min(1)
-          .max(3)
-          .optional()
-          .meta({
-            description: 'number of copies of all data; by default 3, or the number of disks if there are fewer',
-          }),
+        copies: z.number().int().min(1).max(3).optional().meta({
+          description: 'number of copies of all data; by default 3, or the number of disks if there are fewer',
+        }),
         failureDomain: FailureDomain.optional(),
         monitors: Monitors.optional().meta({
           description: 'addresses of the monitors of an existing cluster, instead of disks',
@@ -71,7 +65,7 @@ const sourceWith = (Monitors: z.ZodType<string[], string[]>, User: z.ZodString, 
 export const CephSource = sourceWith(z.array(z.string().min(1).max(255)).min(1).max(16), CephName, CephName)
 export type CephSource = z.infer<typeof CephSource>
 
-/** Replaces a value by its usual form, or reports why it has none. */
+/** Normalises a value, or reports why it is invalid. */
 const normalising =
   <T extends string | string[]>(parse: (value: T) => T | { problem: string }) =>
   (context: z.core.ParsePayload<T>) => {

@@ -31,8 +31,8 @@ export interface GroupClaims {
 }
 
 /**
- * Two hosts that use the same volume group destroy LVM's metadata, and with it all volumes. Hosts that see a disk of a
- * storage system need not know each other, so the group itself names its owner: the first one.
+ * Two hosts that use the same volume group corrupt LVM's metadata, and with it all volumes. Hosts that see the same SAN
+ * disk need not know each other, so the owner, the first host, is recorded in the group itself.
  */
 export function groupClaims(hostId: string, disksNow: () => Promise<readonly Disk[]>): GroupClaims {
   /**
@@ -64,7 +64,7 @@ export function groupClaims(hostId: string, disksNow: () => Promise<readonly Dis
       if (!(await isWithinReach(group))) return
       const own = hostTag(hostId, pool.id, hostname())
       await lvm.addTag(group.name, own)
-      // Another host may have done the same at this moment: then neither gets it.
+      // Another host may have claimed it concurrently: then neither gets it.
       const { tags = [] } = (await lvm.readAllGroups()).find(({ name }) => name === group.name) ?? {}
       const [other] = tagsOfOtherHosts(tags, hostId)
       if (other !== undefined || !tags.includes(own)) {

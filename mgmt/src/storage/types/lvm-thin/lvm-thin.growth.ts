@@ -6,7 +6,7 @@ import { grownBy } from './lvm-thin.rules.ts'
 export const groupNamed = async (name: string): Promise<lvm.VolumeGroup | undefined> =>
   (await lvm.readGroups({ maxAgeMs: 0 })).find(group => group.name === name)
 
-/** Gives the free space of a group to its thin pool, also while that is in use. */
+/** Gives the free space of a group to its thin pool, even while that is in use. */
 export async function growIntoGroup(name: string, thinPool: string): Promise<void> {
   const group = await groupNamed(name)
   const pool = group?.volumes.find(volume => volume.name === thinPool)
@@ -17,7 +17,7 @@ export async function growIntoGroup(name: string, thinPool: string): Promise<voi
   await lvm.growVolume(name, thinPool, pool.sizeBytes + more.dataBytes)
 }
 
-/** LVM never uses the last part of a disk: fewer units than this are no new space. */
+/** LVM never uses the last part of a disk: fewer extents than this do not count as new space. */
 const LEAST_EXTENTS = 16
 
 /** Gives the new space of disks that were enlarged to the thin pool. */

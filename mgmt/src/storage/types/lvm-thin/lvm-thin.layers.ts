@@ -10,8 +10,8 @@ import { poolFull, type Volumes } from './lvm-thin.volumes.ts'
 import { writeOutside } from './write-outside.ts'
 
 /**
- * Volumes of several logical volumes: the first is raw, and each of the others a qcow2 disk on the one below. No link is
- * needed to the current one, because no earlier version knows this kind of pool.
+ * Backing chains of logical volumes: the first is raw, and each of the others is a qcow2 overlay. No link to the
+ * current one is needed, because no earlier version knows this pool type.
  */
 export function createLvmLayers(
   volumes: Volumes,
@@ -49,7 +49,7 @@ export function createLvmLayers(
     },
 
     async add(base, file, sizeBytes) {
-      // An interrupted one has an empty logical volume.
+      // An interrupted attempt left an empty logical volume.
       if ((await volumes.find(file.path)) !== undefined) {
         await volumes.connect?.(file)
         if ((await baseOf(file.path))?.path === base.path) return
@@ -97,7 +97,7 @@ export function createLvmLayers(
       if (volumes.layers !== undefined) return await volumes.layers()
       return await Promise.all(
         (await volumes.list()).map(async ({ path, format, volumeId, allocatedBytes }) => {
-          // A raw disk may begin with any bytes: its guest wrote it.
+          // The guest controls the content of a raw disk, so its format must not be probed.
           const base = format === 'qcow2' ? await baseOf(path) : undefined
           return { path, format, volumeId, base, allocatedBytes }
         }),

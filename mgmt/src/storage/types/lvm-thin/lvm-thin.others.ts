@@ -4,12 +4,12 @@ import * as lvm from '../../../system/disks/lvm.ts'
 import type { OtherVolume } from '../../storage.schema.ts'
 import { nameOf, type Place, partOf } from './lvm-thin.rules.ts'
 
-/** Volumes of other tools, and the way to make them volumes of the pool without copying anything. */
+/** Lists unmanaged logical volumes, and imports them into the pool without copying. */
 export interface OtherVolumes {
   list(): Promise<OtherVolume[]>
   /** Renames one, so that it is the raw disk of the volume with this id. Throws when it is in use. */
   take(name: string, volumeId: string): Promise<void>
-  /** Gives it its old name again. */
+  /** Restores its previous name. */
   giveBack(name: string, volumeId: string): Promise<void>
 }
 

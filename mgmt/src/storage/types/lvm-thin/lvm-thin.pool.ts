@@ -11,7 +11,7 @@ import { logicalVolumeSize, type Place } from './lvm-thin.rules.ts'
 import { poolFull, type Volumes, volumesIn } from './lvm-thin.volumes.ts'
 import { writeOutside } from './write-outside.ts'
 
-/** Pages show many volumes at once. */
+/** Cached, because lists request many volumes at once. */
 const SHOWN_MS = 5_000
 
 /** Volumes in a thin pool of LVM. */
@@ -83,7 +83,7 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
       await make(volumeId, Math.max(sizeBytes, virtualSizeBytes), cancelled, async (path, signal) => {
         if (!isThick) await measured(source, { room: freeSpaceIn(await volumes.space()), progress, signal })
         await qemuImg.convertToDevice(source, { path, format }, percent, signal, run)
-        // qemu-img leaves that to the kernel, and does not see its errors. A move deletes the original next.
+        // qemu-img leaves flushing to the kernel, and does not see its errors. A move deletes the source next.
         await sync(path)
       })
     },

@@ -18,7 +18,7 @@ export interface Place {
 }
 
 export function placeOf({ id }: { id: string }, { group, thinPool, formerPool }: LvmThinSource): Place {
-  // Ids begin with the time, which pools created together share.
+  // Uses the end of the id: it begins with a timestamp, which pools created together share.
   const name = `limiquantix-${(formerPool ?? id).slice(-12)}`
   return {
     group: group ?? name,
@@ -29,8 +29,8 @@ export function placeOf({ id }: { id: string }, { group, thinPool, formerPool }:
 }
 
 /**
- * Whether `wanted` names the volume group or the thin pool that was created for `pool`. Also for one of another host:
- * several hosts see the disks of a storage system, and a thin pool that two of them use is lost.
+ * Whether `wanted` names the volume group or the thin pool that was created for `pool`. This includes pools of other
+ * hosts: several hosts can see a SAN disk, and a thin pool that two of them use is corrupted.
  */
 export function isInPlaceOf(pool: { id: string }, source: PoolSource | undefined, wanted: PoolSource): boolean {
   if (source?.type !== 'lvm-thin' || wanted.type !== 'lvm-thin' || wanted.group === undefined) return false
@@ -86,7 +86,7 @@ export function nameOf({ volumeId, number, format }: Part): string {
   return `${volumeId}.${number}.${format}`
 }
 
-/** Additional space that a full qcow2 disk needs: less than a third of this. */
+/** Overhead allowed for a full qcow2 disk; it needs less than a third of this. */
 const TABLES = { share: 1 / 2048, leastBytes: 16 * MIB }
 
 /** LVM accepts only whole sectors. */
@@ -95,7 +95,7 @@ const SECTOR = 512
 export const logicalVolumeSize = (format: DiskFile['format'], sizeBytes: number): number =>
   format === 'raw' ? sizeBytes : Math.ceil((sizeBytes * (1 + TABLES.share) + TABLES.leastBytes) / SECTOR) * SECTOR
 
-/** One write of a guest needs less than this in one piece. */
+/** A single guest write needs less contiguous space than this. */
 const LARGEST_WRITE = 64 * MIB
 
 /**

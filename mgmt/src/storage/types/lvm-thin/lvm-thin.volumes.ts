@@ -24,8 +24,8 @@ export const metadataFull = (cause: unknown) =>
   )
 
 /**
- * Without zeroing, a volume has the data of deleted ones wherever a chunk was written in part: its guest could read
- * that, and copies would have it in place of zeros. Thin pools of other tools may be set up so.
+ * Without zeroing, a partly written chunk exposes data of deleted volumes: the guest could read it, and copies would
+ * contain it instead of zeros. Thin pools of other tools may be configured this way.
  */
 export async function ensureZeroing(group: lvm.VolumeGroup, thinPool: string): Promise<void> {
   if (group.volumes.some(({ name, skipsZeroing }) => name === thinPool && skipsZeroing))
@@ -43,7 +43,7 @@ export type Age = { maxAgeMs: number }
 
 /** Our block devices in one pool: logical volumes, or images in Ceph. */
 export interface Volumes {
-  /** They have all of their space from the start, with data of deleted ones in it. Otherwise they read as zeros. */
+  /** Volumes are fully allocated, and may contain data of deleted ones. Otherwise they read as zeros. */
   readonly isThick?: boolean
   /** Throws `unavailable` with the reason when the pool cannot be used. */
   space(how?: Age): Promise<Space>
@@ -56,11 +56,11 @@ export interface Volumes {
   virtualSizeOf(file: DiskFile): Promise<number>
   virtualSizeIn(found: Found, read?: ReadAt): Promise<number>
   /**
-   * Reads the beginning of disks without opening them, where other hosts could not delete an open one. Without this
-   * method, devices are read.
+   * Reads disk headers without opening the devices, for storage where an open disk cannot be deleted by other hosts.
+   * Without this method, the devices are read.
    */
   reader?(how?: Age): Promise<ReadAt>
-  /** An existing one is kept. `base` is what it will be built on. */
+  /** An existing one is kept. `base` is its future backing file. */
   make(file: DiskFile, sizeBytes: number, base?: DiskFile): Promise<void>
   /** Enlarges one to at least this size; a larger one is not changed. */
   grow(file: DiskFile, sizeBytes: number): Promise<void>
@@ -70,9 +70,9 @@ export interface Volumes {
    * its own.
    */
   refuseOpen(file: DiskFile): Promise<void>
-  /** All of them with what they are built on, if some cannot be read on this host. */
+  /** All volumes with their backing files, for pools where this host cannot read some of them. */
   layers?(): Promise<VolumeLayer[]>
-  /** To be called when a file is built on another one than before. */
+  /** Call this when the backing file of a file changes. */
   noteBase?(file: DiskFile): Promise<void>
 }
 
@@ -94,7 +94,7 @@ export function volumesIn({ group, thinPool }: { group: string; thinPool: string
   const list = async (how?: Age): Promise<Found[]> =>
     (await groupNow(how)).volumes.flatMap(({ name, pool, sizeBytes, dataPercent = pool ? 0 : 100, isOpen }) => {
       const part = partOf(name)
-      // Imported ones may be in no thin pool.
+      // Imported volumes may be outside the thin pool.
       if (part === undefined || (pool ?? thinPool) !== thinPool) return []
       return {
         ...part,

@@ -18,7 +18,7 @@ import type { LvmThinSource } from './source.schema.ts'
 /** Pools are checked every few seconds, and LVM reads all of its disks for a reply. */
 const SPACE_MS = 15_000
 const replies = lvmSpaceCache()
-/** The disks of each group, for when LVM waits for one that does not respond. */
+/** The disks of each group, to check them when LVM hangs on an unresponsive one. */
 const disksOf = new Map<string, readonly string[]>()
 const growWithDisks = groupGrowth()
 
@@ -31,7 +31,7 @@ async function spaceOf(pool: PoolRef, place: Place, claims: GroupClaims): Promis
     const paths = group.disks.map(({ path }) => path)
     disksOf.set(place.group, paths)
     await claims.keep(group, pool)
-    // Other groups are managed with LVM. A failure only means that the pool is as large as before.
+    // Foreign groups are managed with LVM. A failure only means that the pool is as large as before.
     if (place.ownsGroup) growWithDisks(group, place.thinPool).catch(() => {})
     return space
   })
@@ -175,7 +175,7 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
     async destroy(pool, source, task) {
       const { group: name, thinPool, ownsGroup, ownsThinPool } = placeOf(pool, source)
       const group = await groupNamed(name)
-      // The service may have ended between the group and its disks.
+      // The service may have stopped between removing the group and erasing its disks.
       if (group === undefined) return await lvm.removeLabels(await labelledDisks(source.disks ?? []))
       // This host has released it before: if that was interrupted, another one may use it by now.
       if (await claims.isOthers(group)) return
@@ -195,7 +195,7 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
 
     hasRemains: async (pool, source) => (await groupNamed(placeOf(pool, source).group)) !== undefined,
     async release(devices) {
-      // LVM refuses those that it has forgotten already.
+      // LVM rejects disks that it has already removed.
       for (const device of devices) await lvm.forgetDisk(device).catch(() => {})
     },
 

@@ -7,7 +7,7 @@ const FORMER = { hostId: '0198c0de-0000-7000-8000-0000000000f1', poolId: '0198c0
 const thinPool = (name: string, sizeBytes: number) => ({ name, sizeBytes, pool: undefined, isThinPool: true })
 const volume = (name: string, pool?: string) => ({ name, sizeBytes: 20 * GB, pool, isThinPool: false })
 
-/** Of the product that the host had before. */
+/** Left by the product that was previously installed on the host. */
 const GUESTS = [volume('vm-100-disk-0', 'data'), { ...volume('vm-101-disk-0', 'data'), isOpen: true }]
 
 export interface SimVolumeGroups extends VolumeGroupDriver {

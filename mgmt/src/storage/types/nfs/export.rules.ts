@@ -56,7 +56,10 @@ export const deviceOf = ({ server, path }: NfsExport): string =>
 
 const unquoted = (text: string) => text.trim().replace(/^(["'])(.*)\1$/, '$2')
 
-/** What is pasted with an export, and would become a part of its directory. The first match counts. */
+/**
+ * Text that users paste along with an export, and that would otherwise become part of its path. The first match
+ * applies.
+ */
 const NO_EXPORT: readonly [RegExp, string][] = [
   [
     /^(?!nfs4?:|smb:|cifs:)[a-z][a-z0-9+.-]*:\/\/./i,

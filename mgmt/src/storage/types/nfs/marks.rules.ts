@@ -3,7 +3,7 @@ import { type GroupOwner, hostTag, ownersIn } from '../lvm-thin/lvm-thin.rules.t
 import type { NfsExport } from './export.rules.ts'
 
 /**
- * A file marks a directory on a server as the one of a pool, and each host that uses the pool has another one there.
+ * One marker file identifies the directory of a pool on the server, and each host that uses the pool adds its own.
  * Pure.
  */
 

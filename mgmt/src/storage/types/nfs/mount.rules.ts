@@ -14,7 +14,7 @@ const SAFE = ['noatime', 'nosuid', 'nodev', 'noexec']
 export const versionsToTry = (version: NfsSource['version'] = '4'): readonly ('4' | '4.1' | '3')[] =>
   version === '4' ? ['4', '4.1'] : [version]
 
-/** A disk that waits is better than one with errors: guests continue when the server is back. Pure. */
+/** A hard mount: blocking I/O is better than I/O errors, since guests continue when the server is back. Pure. */
 export function mountOptions(
   { port }: Pick<NfsExport, 'port'>,
   version: '4' | '4.1' | '3',
@@ -27,7 +27,7 @@ export function mountOptions(
   return [...spoken, ...options, ...(port === undefined ? [] : [`port=${port}`])]
 }
 
-/** For the first check: a server that stops responding ends it with an error. Pure. */
+/** A soft mount for the initial check, so that an unresponsive server causes an error. Pure. */
 export const checkOptions = (options: readonly string[]): string[] =>
   options.map(option => (option === 'hard' ? 'softerr,timeo=50,retrans=1' : option))
 

@@ -33,7 +33,10 @@ export function nfsPoolType({ hostId, store, peers }: Installation): PoolType<Nf
   const hostMarkOf = (poolId: string, id = hostId) => join(mountPointOf(poolId), hostMarkName(poolId, id))
   /** Pools whose directories name this host. */
   const signed = new Set<string>()
-  /** Tells other installations that this host uses the pool. A full server prevents nothing: retried regularly. */
+  /**
+   * Tells other installations that this host uses the pool. A full server is not an error: this is retried
+   * periodically.
+   */
   const sign = async (poolId: string) => {
     if (signed.has(poolId)) return
     await replaceFile(hostMarkOf(poolId), hostMark(poolId, hostId, hostname()), 0o644).then(
@@ -79,8 +82,7 @@ export function nfsPoolType({ hostId, store, peers }: Installation): PoolType<Nf
         (error: unknown) => explainMount(error, from),
       )
       if (problem === undefined) return
-      // When an unreachable server returns, the same mount works again. When the directory was replaced on it, it never
-      // does.
+      // A mount recovers when an unreachable server returns, but stays stale if the directory was replaced.
       if (!isStale(problem)) throw problem
       await unmountAt(at)
     }
@@ -142,7 +144,7 @@ export function nfsPoolType({ hostId, store, peers }: Installation): PoolType<Nf
       await unmountAt(mountPointOf(id))
     },
 
-    /** Others may have files there, and an unreachable server keeps some empty directories at most. */
+    /** Others may have files there; on an unreachable server, at most some empty directories remain. */
     async destroy(pool, source, { signal, log }) {
       try {
         await mount(pool, source, { signal })

@@ -17,7 +17,7 @@ import type { SharedDiskSource } from './source.schema.ts'
 
 /** Pools are checked every few seconds, and LVM reads all of its disks for a reply. */
 const SPACE_MS = 15_000
-/** LVM never uses the last part of a disk: less than this is no new space. */
+/** LVM never uses the last part of a disk: less than this does not count as new space. */
 const LEAST_BYTES = 64 * 1024 ** 2
 
 /** Also finds one that this host does not use yet. */
@@ -26,7 +26,7 @@ const findGroup = async (wanted: string) => (await lvm.readAllGroups()).find(({ 
 interface Opened {
   group: SharedGroup
   volumes: SharedVolumes
-  /** Its disk, for when LVM waits for it. */
+  /** Its disk, to check it when LVM hangs. */
   disks: readonly string[]
   settling?: Promise<void> | undefined
 }
@@ -57,7 +57,7 @@ export function sharedDiskType(
       else if (existing - sizeBytes > LEAST_BYTES) await group.change(async () => lvm.resizeDisk(path))
     }
   }
-  /** What other hosts changed, and what this one has to change. The pool stays online when that fails. */
+  /** Picks up the changes of other hosts, and applies those of this host. The pool stays online when that fails. */
   const settle = (at: Opened) => {
     at.settling ??= (async () => {
       await at.group.settle()
@@ -80,7 +80,7 @@ export function sharedDiskType(
       throw new ApiError('in_use', `A pool uses the volume group "${name}".`)
     return requireFormer(name, await findGroup(name), [hostId, ...members])
   }
-  /** Makes the group of an earlier installation the one of this pool, with the volumes in it. */
+  /** Adopts the group of an earlier installation for this pool, with its volumes. */
   const adopt = async (name: string, pool: PoolRef) => {
     const { disks, tags } = await findFormer(name, pool.id)
     for (const { path } of disks) await lvm.useDisk(path)

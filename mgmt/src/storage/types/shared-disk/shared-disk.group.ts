@@ -21,15 +21,15 @@ export interface SharedGroup {
   readonly name: string
   /** Throws `unavailable` with the reason. */
   read(how?: Age): Promise<lvm.VolumeGroup>
-  /** Runs `work`, which may write to the group: no other host does at the same time. */
+  /** Runs `work` under the cluster-wide lock of the group, so it may write to it. */
   change<T>(work: (group: lvm.VolumeGroup) => Promise<T>): Promise<T>
   /** The same before the group exists. */
   create(work: () => Promise<void>): Promise<void>
-  /** Throws `unavailable` on a host that the group does not name: its volumes may belong to others by now. */
+  /** Throws `unavailable` on a host that is not listed in the group's tags: its volumes may belong to others by now. */
   requireNamed(group: lvm.VolumeGroup): Promise<void>
   /** Throws `in_use` while hosts outside of the cluster use the group. */
   requireOwn(): Promise<void>
-  /** Names the hosts in the group that are in the cluster, and releases a lock that was left behind. */
+  /** Updates the host tags of the group to match the cluster, and releases a stale lock. */
   settle(): Promise<void>
   /** The host that a volume belongs to, by its record. */
   ownerOf(volumeId: string): Promise<string | undefined>
@@ -61,7 +61,7 @@ export function sharedGroup(name: string, poolId: string, membership: Membership
 
   const change: SharedGroup['change'] = work =>
     lock.hold(async () => {
-      // What other hosts have written counts, not what this one remembers.
+      // Re-read: other hosts may have changed the metadata.
       const group = await read({ maxAgeMs: 0 })
       const found = await review(group)
       if (typeof found === 'string') throw new ApiError('unavailable', found)

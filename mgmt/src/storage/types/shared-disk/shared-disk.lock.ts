@@ -13,7 +13,7 @@ export interface LockOptions {
   store: Store
   hostId: string
   poolId: string
-  /** Whether a host may still be working: those that were removed from the cluster do not. */
+  /** Whether a host may still be writing; hosts that were removed from the cluster are not. */
   isMember(hostId: string): Promise<boolean>
   nameOf(hostId: string): string
   /** Whether a change by this host may still reach the disk. */
@@ -29,9 +29,9 @@ export interface GroupLock {
 }
 
 /**
- * One host at a time changes a volume group. The lock is a record that all hosts of the cluster share, and never expires:
- * a host that was cut off in the middle of a change may complete it at any time. It is released by that host, or
- * void when the host was removed from the cluster.
+ * One host at a time changes a volume group. The lock is a record in the cluster store, and never expires: a host that
+ * was partitioned in the middle of a change may still complete it. Only that host releases it; it becomes void when the
+ * host is removed from the cluster.
  */
 export function groupLock(options: LockOptions): GroupLock {
   const { store, hostId, poolId, isMember, nameOf, isAtWork, waitMs = WAIT_MS } = options
@@ -40,7 +40,7 @@ export function groupLock(options: LockOptions): GroupLock {
     const entry = await store.get(key)
     return entry && { revision: entry.revision, by: Holder.parse(entry.value).hostId }
   }
-  /** One after another on this host: a lock of its own that is found was left by an earlier run, or after a failure. */
+  /** Serialised on this host, so an existing lock of its own is stale: left by an earlier run, or by a failure. */
   let last: Promise<unknown> = Promise.resolve()
   const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
     const next = last.then(work)
@@ -78,7 +78,7 @@ export function groupLock(options: LockOptions): GroupLock {
         try {
           return await work()
         } finally {
-          // Without a response from the cluster it stays, and is released later.
+          // If the cluster does not respond, the lock remains, and is released later.
           await release(revision).catch(() => {})
         }
       }),

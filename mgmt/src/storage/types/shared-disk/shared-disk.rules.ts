@@ -5,8 +5,8 @@ import { type Disk, isSeenByOthers } from '../../../host/disks/disk.rules.ts'
 import { hostTag, ownersIn, partOf } from '../lvm-thin/lvm-thin.rules.ts'
 
 /**
- * Who may change a volume group on a disk that several hosts use, and who may write to its volumes. The group says so
- * itself, in tags, because hosts that lost contact with their cluster still reach the disk. Pure.
+ * Who may change a volume group on a disk that several hosts use, and who may write to its volumes. This is recorded in
+ * the group's tags, because hosts that lost contact with their cluster still reach the disk. Pure.
  */
 
 const GENERATION = 'limiquantix.generation='
@@ -18,7 +18,7 @@ export interface KnownHosts {
   hostId: string
   /** Ids and names of its members; empty on a host that is in no cluster. */
   members: ReadonlyMap<string, string>
-  /** Increases when hosts continue a cluster without others. */
+  /** Increases each time the cluster is recovered from a loss of quorum. */
   generation: number
 }
 
@@ -36,7 +36,7 @@ export const firstTags = (poolId: string, hostId: string, hostName: string): str
   hostTag(hostId, poolId, hostName),
 ]
 
-/** Whether a group is that of a shared disk, also when no host uses it any more. */
+/** Whether a group belongs to a shared disk, even if no host uses it any more. */
 export const isSharedDisk = ({ tags }: { tags: readonly string[] }): boolean => tags.includes(KIND)
 
 /** Throws unless a group is one of an earlier installation. `ours` are the hosts of this one. */
@@ -61,7 +61,7 @@ export const isNamed = (tags: readonly string[], hostId: string): boolean =>
 
 /**
  * The changes that make the tags of a group match the cluster, or why this host may change nothing in it. Only a host
- * that is named in the group adds others: so one that was removed from the cluster cannot return without them.
+ * that is already tagged can add others, so a removed host cannot add itself back.
  */
 export function reviewGroup(tags: readonly string[], poolId: string, known: KnownHosts): TagChange | string {
   const { hostId, members, generation } = known
@@ -102,7 +102,7 @@ export const ownerIn = (tags: readonly string[]): string | undefined =>
   tags.find(tag => tag.startsWith(OWNER))?.slice(OWNER.length)
 export const ownerTagsIn = (tags: readonly string[]): string[] => tags.filter(tag => tag.startsWith(OWNER))
 
-/** The volume below one with a backing file, for hosts that cannot read it because another host uses it. */
+/** The backing volume of a volume, for hosts that cannot read its header because another host uses it. */
 export const baseTag = (name: string): string => `${BASE}${name}`
 export const baseIn = (tags: readonly string[]): string | undefined =>
   tags.find(tag => tag.startsWith(BASE))?.slice(BASE.length)
@@ -116,8 +116,9 @@ interface Found {
 }
 
 /**
- * What a host has to do so that it has devices for its own volumes and what they are built on, and for no others.
- * `ownerOf` is the host that a volume belongs to by its record. One without a record stays as it is.
+ * The devices that a host must activate or deactivate, so that it has exactly those of its own volumes and their
+ * backing files. `ownerOf` is the owner of a volume according to its record. Volumes without a record are left
+ * unchanged.
  */
 export function devicesToChange(
   volumes: readonly Found[],

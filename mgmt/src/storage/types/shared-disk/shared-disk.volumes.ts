@@ -15,7 +15,7 @@ const nameOf = (path: string) => path.slice(path.lastIndexOf('/') + 1)
 const volumeIdOf = (name: string) => partOf(name)?.volumeId
 
 export interface SharedVolumes extends Volumes {
-  /** Gives this host the devices that it needs, and no others. */
+  /** Activates the devices that this host needs, and deactivates the others. */
   settle(): Promise<void>
 }
 
@@ -39,7 +39,7 @@ export function sharedVolumes(group: SharedGroup, hostId: string): SharedVolumes
     throw new ApiError('illegal_state', 'This volume belongs to another host, which may be writing to it.')
   }
 
-  /** Makes a volume that another host had the one of this host. The records have decided that before. */
+  /** Takes over a volume from another host. Its record has already been reassigned. */
   const take = async (volumeId: string) =>
     await group.change(async ({ volumes }) => {
       const own = volumes.filter(({ name }) => volumeIdOf(name) === volumeId)
@@ -47,7 +47,7 @@ export function sharedVolumes(group: SharedGroup, hostId: string): SharedVolumes
       if (former.length === 0) return
       await refuseOthers(volumeId)
       const names = former.map(({ name }) => name)
-      // A device from before may have the size of that time.
+      // A stale device may still have the old size.
       const old = former.filter(({ isActive, isOpen }) => isActive && !isOpen).map(({ name }) => name)
       if (old.length > 0) await lvm.deactivateVolumes(group.name, old)
       const remove = [...new Set(former.flatMap(({ tags }) => ownerTagsIn(tags)))]
@@ -140,7 +140,7 @@ export function sharedVolumes(group: SharedGroup, hostId: string): SharedVolumes
         const found = volumes.find(each => each.name === name)
         if (found === undefined) return
         await refuseOthers(volumeId)
-        // Other hosts know by its tag what a volume above it is built on.
+        // The tag tells other hosts the backing file of this volume.
         for (const each of volumes) if (each.isActive && baseIn(each.tags) === name) await correctBase(each)
         try {
           await lvm.removeVolume(group.name, name)

@@ -76,10 +76,7 @@ export function sendResult(secured: Duplex, refusal?: string): void {
   secured.end(Buffer.concat([u32(1), u32(reason.length), reason])).once('finish', () => secured.destroy())
 }
 
-/**
- * Acts as a viewer of a VM's screen until the connection has reached the state in which `sendResult` leaves the other
- * side.
- */
+/** Acts as a VNC client of the VM until the handshake reaches the point at which `sendResult` leaves the viewer. */
 export async function enterScreen(screen: Duplex, signal: AbortSignal): Promise<void> {
   await expectBytes(screen, Buffer.from(VERSION), signal)
   screen.write(VERSION)

@@ -19,7 +19,7 @@ export function viewerRoutes(service: Pick<VmService, 'get'>, viewers: Viewers):
           params: IdParams,
           produces: ['application/x-virt-viewer'],
         },
-        // Also for VMs of other hosts: this host knows when the session ends, and the viewer knows its name and
+        // Also serves VMs of other hosts: this host knows when the session ends, and the viewer knows its name and
         // certificate.
         config: { permission: 'vms:console', audit: 'vm.console.viewer', idempotent: false, servedBy: 'any' },
       },

@@ -13,7 +13,7 @@ export const VIEWER_PORT = 5900
 const TICKET_MS = 120_000
 const LOGIN_MS = 20_000
 const CHECK_MS = 10_000
-/** More than users open at the same time. */
+/** Upper limit for pending connections, well above normal use. */
 const MAX_TICKETS = 256
 const MAX_CONNECTIONS = 256
 
