@@ -3,13 +3,13 @@ import { z } from 'zod'
 import { Id, Timestamp } from '../core/api/common.schema.ts'
 import { ApiError, notFound } from '../core/api/errors.ts'
 import type { Role } from '../core/api/permissions.ts'
+import { nameTaken } from '../core/kinds/names.ts'
 import { newId } from '../core/lib/id.ts'
 import { parseStored } from '../core/lib/parse-stored.ts'
 import { hexHashOf, randomSecret } from '../core/lib/secrets.ts'
 import type { SqlDatabase } from '../core/store/database.ts'
 import { follow } from '../core/store/follow.ts'
 import { kindPrefix, recordKey } from '../core/store/keys.ts'
-import { nameTaken } from '../core/store/records.ts'
 import type { Store } from '../core/store/store.ts'
 import { type ApiToken, type ApiTokenCreate, Role as RoleSchema } from './auth.schema.ts'
 
@@ -92,7 +92,7 @@ export function tokenStore(store: Store, db: SqlDatabase, now: () => number = Da
      * its name.
      */
     async create({ name, role, expiresInDays }: z.output<typeof ApiTokenCreate>) {
-      if ([...tokens.values()].some(token => token.name === name)) throw nameTaken('tokens', name)
+      if ([...tokens.values()].some(token => token.name === name)) throw nameTaken({ noun: 'token' }, name)
       if (tokens.size >= MAX_TOKENS)
         throw new ApiError('illegal_state', 'The limit of API tokens is reached. Delete unused ones.')
       const id = newId()

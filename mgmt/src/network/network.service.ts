@@ -2,21 +2,21 @@ import type { ClusterPort } from '../cluster/cluster.port.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core, Service } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
+import { readKind } from '../core/kinds/kind-reader.ts'
 import { newId } from '../core/lib/id.ts'
-import { follow } from '../core/store/follow.ts'
 import { withFreeName } from '../core/store/own.ts'
 import type { NetworkUsagePort } from '../vms/vm.port.ts'
 import { createGuard } from './guard/guard.ts'
 import { limitedRate } from './limited-rate.ts'
 import { natOf, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
+import { overlayNetworkKind } from './network.kind.ts'
 import type { NetworkPort } from './network.port.ts'
 import { bridgeOf, checkChange, checkConfig, freeNatConfig } from './network.rules.ts'
 import type { Lease, Network, NetworkConfig, NetworkCreate, NetworkUpdate } from './network.schema.ts'
 import { networkRecords, type StoredNetwork } from './network.store.ts'
 import { createNetworkWatch } from './network.watch.ts'
 import type { OverlayDriver } from './overlay/overlay.driver.ts'
-import { OVERLAY_NETWORKS } from './overlay/overlay.records.ts'
 import { INTEGRATION_BRIDGE } from './overlay/overlay.rules.ts'
 import { createOverlayService } from './overlay/overlay.service.ts'
 import { portVlanOf } from './vlan.rules.ts'
@@ -238,7 +238,10 @@ export function createNetworkService(
       await attempt('hosts and storage servers cannot be followed', guard.follow)
       await attempt('changes of overlay networks cannot be followed', overlay.start)
       await attempt('overlay networks cannot be followed', () =>
-        follow(core.store, OVERLAY_NETWORKS, () => void followOverlays(), { signal: ended.signal, log: core.log }),
+        readKind(core.store, overlayNetworkKind).follow(() => void followOverlays(), {
+          signal: ended.signal,
+          log: core.log,
+        }),
       )
       await attempt('the packet filter cannot be set', async () => driver.filter(await readySpecs()))
       await check()

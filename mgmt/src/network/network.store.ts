@@ -1,46 +1,45 @@
-import { z } from 'zod'
-import { type RecordKeeper, type RecordStore, recordStore, type StoredRecord } from '../core/store/records.ts'
-import { NetworkConfig } from './network.schema.ts'
-import { overlayRecords } from './overlay/overlay.records.ts'
+import type { z } from 'zod'
+import type { Resource, StoredRecord } from '../core/kinds/declarations.ts'
+import { type KindStore, openKind, type RecordKeeper } from '../core/kinds/kind-store.ts'
+import { networkKind, overlayNetworkKind } from './network.kind.ts'
 
-const NetworkRecord = z.strictObject({
-  network: NetworkConfig,
-  /** Created on the first start: it can be changed, but not deleted. */
-  builtIn: z.boolean(),
-})
-export type StoredNetwork = StoredRecord<z.infer<typeof NetworkRecord>>
-export type NetworkRecords = Pick<
-  RecordStore<z.infer<typeof NetworkRecord>>,
-  'get' | 'require' | 'list' | 'create' | 'update' | 'delete'
->
+type Config = z.infer<typeof networkKind.config>
+type Overlay = Resource<z.infer<typeof overlayNetworkKind.config>>
 
-/** The records of all networks. Those of overlay networks belong to no host, and are stored elsewhere. */
+export type StoredNetwork = StoredRecord<Config>
+export type NetworkRecords = Pick<KindStore<Config>, 'get' | 'require' | 'list' | 'create' | 'update' | 'delete'>
+
+/** The records of all networks. Any host may change an overlay network, so each sees it as its own. */
 export function networkRecords(core: RecordKeeper & { readonly hostId: string }): NetworkRecords {
-  const others = recordStore(core, 'networks', NetworkRecord)
-  const overlays = overlayRecords(core)
-  const get: NetworkRecords['get'] = async id => (await overlays.get(id)) ?? (await others.get(id))
+  const others = openKind(core, networkKind)
+  const overlays = openKind(core, overlayNetworkKind)
+  /** An overlay network has no phases: what is missing on a host is repaired at any time. */
+  const asNetwork = ({ config, ...overlay }: Overlay): StoredNetwork => ({
+    ...overlay,
+    config: { network: config, builtIn: false },
+    phase: 'ready',
+    hostId: core.hostId,
+  })
+  const getOverlay = async (id: string) => {
+    const overlay = await overlays.get(id)
+    return overlay && asNetwork(overlay)
+  }
   return {
-    get,
-    require: async id => (await overlays.get(id)) ?? (await others.require(id)),
-    list: async () => [...(await others.list()), ...(await overlays.list())],
+    get: async id => (await getOverlay(id)) ?? (await others.get(id)),
+    require: async id => (await getOverlay(id)) ?? (await others.require(id)),
+    list: async () => [...(await others.list()), ...(await overlays.list()).map(asNetwork)],
     async create(record) {
-      if (record.config.network.type === 'overlay') return await overlays.create(record)
-      await overlays.checkName(record.name)
-      return await others.create(record)
+      const { id, name, config } = record
+      if (config.network.type !== 'overlay') return await others.create(record)
+      return asNetwork(await overlays.create({ ...(id && { id }), name, config: config.network }))
     },
     async update(id, change, ifRevision, options) {
-      const overlay = await overlays.get(id)
-      if (overlay === undefined) {
-        if (typeof change === 'object' && change.name !== undefined) await overlays.checkName(change.name)
-        return await others.update(id, change, ifRevision, options)
-      }
-      const wanted = typeof change === 'function' ? change(overlay) : change
-      return await overlays.update({ ...overlay, revision: ifRevision ?? overlay.revision }, wanted)
+      const overlay = await getOverlay(id)
+      if (overlay === undefined) return await others.update(id, change, ifRevision, options)
+      const { name, config } = typeof change === 'function' ? change(overlay) : change
+      const network = config && overlayNetworkKind.config.parse(config.network)
+      return asNetwork(await overlays.update(id, { name, config: network }, ifRevision ?? overlay.revision))
     },
-    async delete(id, ...more) {
-      const overlay = await overlays.get(id)
-      if (overlay === undefined) await others.delete(id, ...more)
-      else await overlays.delete(overlay)
-    },
+    delete: async (id, ...more) => await ((await overlays.has(id)) ? overlays : others).delete(id, ...more),
   }
 }

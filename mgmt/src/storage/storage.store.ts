@@ -1,108 +1,29 @@
-import { z } from 'zod'
-import { Description, Id } from '../core/api/common.schema.ts'
+import type { z } from 'zod'
 import type { Core } from '../core/api/ports.ts'
-import { type CachedRecords, cachedRecords } from '../core/store/cached-records.ts'
-import { type RecordKeeper, type RecordStore, recordStore, type StoredRecord } from '../core/store/records.ts'
-import { DiskLimits } from '../vms/hardware/hardware.schema.ts'
-import { DownloadSource } from './download/download.schema.ts'
-import { BootFirmware, ImageKind } from './storage.schema.ts'
-import { StoredSource } from './types/source.schema.ts'
-import { Provisioning } from './volumes/provisioning.schema.ts'
+import { type CachedRecords, cachedRecords } from '../core/kinds/cached-records.ts'
+import type { StoredRecord } from '../core/kinds/declarations.ts'
+import { type KindStore, openKind, type RecordKeeper } from '../core/kinds/kind-store.ts'
+import { imageKind, poolKind, uploadKind, volumeKind } from './storage.kind.ts'
 
-/** The stored part of each kind; detected values (hash, format) never change afterwards. */
-
-const PoolRecord = z.strictObject({
-  /**
-   * Set for every pool, because versions without `source` accept nothing else; those show such a pool incorrectly, and
-   * keep its data.
-   */
-  type: z.literal('directory'),
-  /** Other hosts write to it too. */
-  shared: z.boolean().optional(),
-  /** Absent in the record of a host's own pool. */
-  source: StoredSource.optional(),
-  description: Description.optional(),
-  /** Accepts nothing new. */
-  maintenance: z.boolean().optional(),
-  /** Set during the removal: the content is kept in any case. */
-  keepsData: z.boolean().optional(),
-})
-
-export const VolumeFile = z.strictObject({ path: z.string(), format: z.enum(['qcow2', 'raw']) })
-
-const VolumeRecord = z.strictObject({
-  poolId: Id,
-  sizeBytes: z.number().int(),
-  description: Description,
-  /** Absent for thin volumes. */
-  provisioning: Provisioning.optional(),
-  /** Limits of the last disk that it was, for the next one. */
-  limits: DiskLimits.optional(),
-  /** The current file, when it is not the one that the volume was created with. */
-  file: VolumeFile.optional(),
-  /** Another pool that may contain files of it, during a move and until they are deleted. */
-  leftIn: z
-    .strictObject({
-      poolId: Id,
-      /** The current file there, if that is known. */
-      file: VolumeFile.optional(),
-      /** The running VM copies the volume to this file, and switches to it when the copy is complete. */
-      next: VolumeFile.optional(),
-      /**
-       * Set for a VM that was running: it is paused for a moment, and must not stay paused when the service ends there.
-       */
-      wasRunning: z.boolean().optional(),
-    })
-    .optional(),
-})
-
-const ImageRecord = z.strictObject({
-  poolId: Id,
-  description: Description,
-  kind: ImageKind,
-  format: z.enum(['iso', 'raw', 'qcow2']),
-  sizeBytes: z.number(),
-  virtualSizeBytes: z.number(),
-  sha256: z.string(),
-  /** Absent in records of versions that did not detect it. */
-  bootFirmware: BootFirmware.optional(),
-  /** The upload it was created from, which a recovery after a crash needs. */
-  uploadId: Id,
-  /** The image that it is a copy of, for another pool. Versions that do not know this list the copy as an image. */
-  copyOf: Id.optional(),
-})
-
-const UploadRecord = z.strictObject({
-  poolId: Id,
-  description: Description,
-  kind: ImageKind,
-  /** 0 while the size of a download is not known. */
-  sizeBytes: z.number(),
-  sha256: z.string().nullable(),
-  /** The URL from which the service downloads it. */
-  source: DownloadSource.optional(),
-})
-
-export type StoredPool = StoredRecord<z.infer<typeof PoolRecord>>
-export type StoredVolume = StoredRecord<z.infer<typeof VolumeRecord>>
-export type StoredImage = StoredRecord<z.infer<typeof ImageRecord>>
-export type StoredUpload = StoredRecord<z.infer<typeof UploadRecord>>
+export type StoredPool = StoredRecord<z.infer<typeof poolKind.config>>
+export type StoredVolume = StoredRecord<z.infer<typeof volumeKind.config>>
+export type StoredImage = StoredRecord<z.infer<typeof imageKind.config>>
+export type StoredUpload = StoredRecord<z.infer<typeof uploadKind.config>>
 
 export interface StorageRecords {
-  pools: RecordStore<z.infer<typeof PoolRecord>>
-  volumes: RecordStore<z.infer<typeof VolumeRecord>>
+  pools: KindStore<z.infer<typeof poolKind.config>>
+  volumes: KindStore<z.infer<typeof volumeKind.config>>
   /** The cache is for the uses that do not wait; it is empty until it is loaded. */
-  images: RecordStore<z.infer<typeof ImageRecord>> & CachedRecords<z.infer<typeof ImageRecord>>
-  uploads: RecordStore<z.infer<typeof UploadRecord>>
+  images: KindStore<z.infer<typeof imageKind.config>> & CachedRecords<z.infer<typeof imageKind.config>>
+  uploads: KindStore<z.infer<typeof uploadKind.config>>
 }
 
 export function storageRecords(core: RecordKeeper & Pick<Core, 'hostStore'>): StorageRecords {
-  const images = recordStore(core, 'images', ImageRecord)
+  const images = openKind(core, imageKind)
   return {
-    pools: recordStore(core, 'pools', PoolRecord),
-    volumes: recordStore(core, 'volumes', VolumeRecord),
-    images: { ...images, ...cachedRecords(core, 'images', images) },
-    // An upload is sent to one host, and other hosts cannot use it.
-    uploads: recordStore({ ...core, store: core.hostStore }, 'uploads', UploadRecord),
+    pools: openKind(core, poolKind),
+    volumes: openKind(core, volumeKind),
+    images: { ...images, ...cachedRecords(core, imageKind, images) },
+    uploads: openKind(core, uploadKind),
   }
 }

@@ -9,10 +9,11 @@ import { leaveCluster } from '../cluster/membership/leaving.ts'
 import { type LocalMember, openLocalMember } from '../cluster/membership/local-member.ts'
 import { peerOfMember } from '../cluster/membership/member.addresses.ts'
 import { membershipFiles } from '../cluster/membership/membership.ts'
+import { type KindStore, openKind } from '../core/kinds/kind-store.ts'
 import { exchangeableStore } from '../core/store/exchangeable.ts'
-import { type RecordStore, recordStore } from '../core/store/records.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import { processMember } from '../system/etcd/member.process.ts'
+import { vmKind } from '../vms/vm.kind.ts'
 import { VmConfig } from '../vms/vm.schema.ts'
 
 const log = pino({ level: process.env.LOG_LEVEL ?? 'silent' })
@@ -33,7 +34,7 @@ export interface LocalHost {
   readonly self: Self
   vmNames(): Promise<string[]>
   createVm(name: string): Promise<{ id: string; revision: number }>
-  vms: RecordStore<VmConfig>
+  vms: KindStore<VmConfig>
   form(): Promise<void>
   admission(): Promise<Admission>
   enter(admission: Admission): Promise<string[]>
@@ -72,7 +73,7 @@ export async function startHost(settings: HostSettings, change = (local: LocalMe
     await openLocalMember({ files, hostId, addresses, store, hostStore, voter, votesAlone: false, log }),
   )
   const self: Self = { name, addresses, port: 443, version: '1', level: 1, ports }
-  const vms = recordStore({ store, log, owns: record => record.hostId === hostId }, 'vms', VmConfig)
+  const vms = openKind({ store, log, owns: record => record.hostId === hostId }, vmKind)
   if (local.current !== undefined) {
     const own = { id: hostId, ...self }
     if (local.current.membership.endpoints.some(endpoint => endpoint.hostId === hostId))

@@ -147,8 +147,7 @@ export function createVmService(
   const sampler = createSampler(driver, core, anyRuns, id => records.find(id)?.config.cpus)
   const metricsMoves = createMetricsMoves(core, records, sampler, () => options.peers?.())
   const { storage, networks, hosts, maintenance } = ports
-  const vmsIn = (folderId: string) => [...records.complete()].filter(vm => vm.config.folderId === folderId).length
-  const folders = createFolderService(core, vmsIn)
+  const folders = createFolderService(core)
   const checks = createChecks(records, storage, networks, hosts, folders, maintenance)
   const seenAgents = createSeenAgents(core)
   const agentOf = createAgents(driver, seenAgents.note)

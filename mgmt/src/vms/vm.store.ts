@@ -1,7 +1,9 @@
 import { ApiError, notFound } from '../core/api/errors.ts'
-import { type CachedRecords, cachedRecords } from '../core/store/cached-records.ts'
-import { type RecordKeeper, recordStore, type StoredRecord } from '../core/store/records.ts'
-import { VmConfig } from './vm.schema.ts'
+import { type CachedRecords, cachedRecords } from '../core/kinds/cached-records.ts'
+import type { StoredRecord } from '../core/kinds/declarations.ts'
+import { openKind, type RecordKeeper } from '../core/kinds/kind-store.ts'
+import { vmKind } from './vm.kind.ts'
+import type { VmConfig } from './vm.schema.ts'
 
 export type StoredVm = StoredRecord<VmConfig>
 
@@ -13,7 +15,7 @@ export interface VmRecords extends CachedRecords<VmConfig> {
 }
 
 export function vmRecords(core: RecordKeeper): VmRecords {
-  const records = cachedRecords(core, 'vms', recordStore(core, 'vms', VmConfig))
+  const records = cachedRecords(core, vmKind, openKind(core, vmKind))
   let isLoaded = false
   const stillLoading = () => new ApiError('unavailable', 'The service is still reading its VMs. Try again in a moment.')
   return {

@@ -1,12 +1,12 @@
 import { z } from 'zod'
-import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
+import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { LIMITS } from '../../vms/hardware/limits.rules.ts'
 import { TagsInput } from '../../vms/vm.schema.ts'
 
 export const RULE_LIMITS = { rules: 200, vms: 200, hosts: 64 } as const
 
 /** Like that of a folder, it may contain spaces: no tool uses it. */
-const RuleName = z
+export const RuleName = z
   .string()
   .trim()
   .min(1)
@@ -56,7 +56,6 @@ export const PlacementRule = z.strictObject({
   updatedAt: Timestamp,
 })
 export type PlacementRule = z.infer<typeof PlacementRule>
-export const PlacementRuleList = listOf(PlacementRule)
 
 const RuleTags = TagsInput.meta({ description: settings.tags.description })
 

@@ -1,5 +1,6 @@
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
-import { ruleStore } from '../affinity/affinity.store.ts'
+import { affinityRuleKind } from '../affinity/affinity.kind.ts'
 import type { Peers } from '../peers/index.ts'
 import { balancingRoutes } from './balancing.routes.ts'
 import { type BalancingService, createBalancingService } from './balancing.service.ts'
@@ -12,7 +13,10 @@ const SIM_LIMITS = { lookMs: 500, samples: 3, restMs: 60_000 }
 export function balancing({ core, sim }: FeatureContext, ports: Ports, peers: Peers) {
   const limits = sim === undefined ? PLANNER_LIMITS : SIM_LIMITS
   const mover = createMover(core, peers, () => ports.vmMoves)
-  const planner = createPlanner(peers.all, ruleStore(core.store).list, mover, { ...limits, log: core.log })
+  const planner = createPlanner(peers.all, readKind(core.store, affinityRuleKind).list, mover, {
+    ...limits,
+    log: core.log,
+  })
   /** All hosts choose the same one while they agree on who responds. If they do not, the store lets one of them act. */
   const plannerId = () => {
     const ids = peers.hostIds()

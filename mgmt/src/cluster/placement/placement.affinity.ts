@@ -1,7 +1,9 @@
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
+import { affinityRuleKind } from '../affinity/affinity.kind.ts'
 import { type Candidate, concerns, judgeHost, type Verdict } from '../affinity/affinity.rules.ts'
-import { locatedVms, ruleStore } from '../affinity/affinity.store.ts'
+import { locatedVms } from '../affinity/located-vms.ts'
 import type { MovingVm } from './placement.port.ts'
 import type { HostCapacity } from './placement.rules.ts'
 
@@ -11,7 +13,7 @@ export async function verdictsFor(
   vm: Candidate,
   views: () => Promise<readonly Vm[]>,
 ): Promise<((hostId: string) => Verdict) | undefined> {
-  const rules = (await ruleStore(store).list()).filter(rule => concerns(rule, vm))
+  const rules = (await readKind(store, affinityRuleKind).list()).filter(rule => concerns(rule, vm))
   if (rules.length === 0) return undefined
   const vms = await locatedVms(store, await views())
   return hostId => judgeHost(vm, hostId, rules, vms)

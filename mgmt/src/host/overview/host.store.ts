@@ -1,15 +1,15 @@
-import { z } from 'zod'
+import type { z } from 'zod'
 import { HostName } from '../../auth/auth.schema.ts'
-import { type RecordKeeper, type RecordStore, recordStore, type StoredRecord } from '../../core/store/records.ts'
+import type { StoredRecord } from '../../core/kinds/declarations.ts'
+import { type KindStore, openKind, type RecordKeeper } from '../../core/kinds/kind-store.ts'
+import { hostKind } from './host.kind.ts'
 
-/** The stored part of a host. */
-const HostConfig = z.strictObject({ hostName: HostName })
-export type HostConfig = z.infer<typeof HostConfig>
+type HostConfig = z.infer<typeof hostKind.config>
 export type HostRecord = StoredRecord<HostConfig>
-export type HostStore = RecordStore<HostConfig>
+export type HostStore = KindStore<HostConfig>
 
 export function hostStore(core: RecordKeeper): HostStore {
-  return recordStore(core, 'hosts', HostConfig)
+  return openKind(core, hostKind)
 }
 
 /** Derives a valid name from the machine's current one, which may contain dots, upper case or invalid characters. */

@@ -3,7 +3,8 @@ import { Id } from '../../core/api/common.schema.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { kindPrefix } from '../../core/store/keys.ts'
 import type { StorageContext } from '../storage.context.ts'
-import { type StoredVolume, VolumeFile } from '../storage.store.ts'
+import { VolumeFile } from '../storage.kind.ts'
+import type { StoredVolume } from '../storage.store.ts'
 
 /**
  * Files that a move left in another pool, of volumes that have been deleted since. That pool may be offline, or belong

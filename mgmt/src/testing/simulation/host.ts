@@ -11,9 +11,10 @@ import { membershipFiles } from '../../cluster/membership/membership.ts'
 import { noPortLimit } from '../../cluster/port-limit.ts'
 import { CLUSTER_PORTS } from '../../cluster/tcp-ports.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { defineKind } from '../../core/kinds/declarations.ts'
+import { type KindStore, openKind } from '../../core/kinds/kind-store.ts'
 import { newId } from '../../core/lib/id.ts'
 import { exchangeableStore } from '../../core/store/exchangeable.ts'
-import { type RecordStore, recordStore } from '../../core/store/records.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
@@ -25,12 +26,20 @@ const log = pino({ level: process.env.LOG_LEVEL ?? 'silent' })
 /** The only stored setting of a simulated VM: the number of its last change. */
 const Config = z.object({ change: z.number() })
 export type Config = z.infer<typeof Config>
+const simulatedVmKind = defineKind({
+  name: 'simulated-vms',
+  noun: 'simulated VM',
+  scope: 'owner',
+  config: Config,
+  permissions: { read: 'vms:read', write: 'vms:write' },
+  events: 'manual',
+})
 /** Time after which a host notices the failure of another one. */
 const NOTICED_MS = 10_000
 
 /** The part of the service that forms clusters, on a simulated machine. */
 export interface SimulatedService {
-  readonly vms: RecordStore<Config>
+  readonly vms: KindStore<Config>
   readonly cluster: ClusterService
   readonly actions: LocalActions
   /** The number of its cluster in etcd. */
@@ -108,7 +117,7 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
     whyNeeded: async () => [],
     sinceWhen: () => '',
   })
-  const vms = recordStore(core, 'vms', Config)
+  const vms = openKind(core, simulatedVmKind)
   machine.service = { clusterId: actions.clusterId, group, isMember: cluster.isMember }
   await cluster.start()
   return {

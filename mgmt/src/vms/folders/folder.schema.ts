@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
+import { Id, Timestamp } from '../../core/api/common.schema.ts'
 
 /** Unlike the names of other resources, that of a folder may contain spaces: no tool uses it. */
 export const FolderName = z
@@ -25,5 +25,3 @@ export type FolderCreate = z.infer<typeof FolderCreate>
 
 export const FolderUpdate = z.strictObject({ name: FolderName.optional(), parentId: ParentId.optional() })
 export type FolderUpdate = z.infer<typeof FolderUpdate>
-
-export const FolderList = listOf(Folder)

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { RecordChange } from '../../core/store/records.ts'
+import type { RecordChange } from '../../core/kinds/kind-store.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
 import { busOf } from '../devices/devices.rules.ts'
 import { DRIVES, type Drive, isImageHere, mediaHere } from '../devices/vm.media.ts'

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { recordStore } from '../../core/store/records.ts'
+import { openKind } from '../../core/kinds/kind-store.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import { testCore } from '../../testing/core.ts'
 import { BY, testVms, wanted } from '../../testing/vms.ts'
-import { VmConfig } from '../vm.schema.ts'
+import { vmKind } from '../vm.kind.ts'
 
 /** Two hosts with the same records, each with its own hypervisor and pool. */
 
@@ -17,7 +17,7 @@ test('a host that boots starts its own VMs, not those of another host', async ()
     core: testCore(a.core.store),
     async prepare({ core }) {
       const { cloudInit: _, customisation: __, ...config } = { ...a.service.get(id).vm.config, disks: [], nics: [] }
-      const records = recordStore(core, 'vms', VmConfig)
+      const records = openKind(core, vmKind)
       own = (await records.create({ name: 'own', config, phase: 'ready', hostId: core.hostId })).id
     },
   })

@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
+import { openKind } from '../../core/kinds/kind-store.ts'
 import { newId } from '../../core/lib/id.ts'
-import { recordStore } from '../../core/store/records.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import { BY, testVms, wanted } from '../../testing/vms.ts'
 import { waitingVms } from '../power/vm.waiting.ts'
 import type { VmDriver } from '../vm.driver.ts'
+import { vmKind } from '../vm.kind.ts'
 import { VmConfig } from '../vm.schema.ts'
 
 /** Calls that hang as if the process had been killed in them, until the test is over. */
@@ -136,7 +137,7 @@ describe('autostart', () => {
     const config = { ...VmConfig.parse(bare), autostart: true }
     await using t = await testVms({
       async prepare({ core }) {
-        const records = recordStore(core, 'vms', VmConfig)
+        const records = openKind(core, vmKind)
         await records.create({ name: 'with-host', config, phase: 'ready', hostId: core.hostId })
         await records.create({
           name: 'by-hand',
@@ -160,7 +161,7 @@ describe('autostart', () => {
     const positions = { late: 7, any: undefined, first: 1, second: 1, other: undefined }
     await using t = await testVms({
       async prepare({ core }) {
-        const records = recordStore(core, 'vms', VmConfig)
+        const records = openKind(core, vmKind)
         for (const [name, position] of Object.entries(positions)) {
           const startOrder = position === undefined ? null : { position, delaySeconds: 0 }
           const config = { ...VmConfig.parse(bare), autostart: true, startOrder }
@@ -186,7 +187,7 @@ describe('autostart', () => {
       async prepare({ core }) {
         const disks = [{ id: newId(), volumeId: newId(), bus: 'virtio' }]
         const config = VmConfig.parse({ ...bare, autostart: true, disks })
-        await recordStore(core, 'vms', VmConfig).create({ name: 'nas', config, phase: 'ready', hostId: core.hostId })
+        await openKind(core, vmKind).create({ name: 'nas', config, phase: 'ready', hostId: core.hostId })
       },
       wrapStorage: storage => ({
         ...storage,
@@ -215,7 +216,7 @@ describe('autostart', () => {
     const started: string[] = []
     await using t = await testVms({
       async prepare({ core }) {
-        const records = recordStore(core, 'vms', VmConfig)
+        const records = openKind(core, vmKind)
         const make = async (name: string, position?: number, disks: object[] = []) => {
           const startOrder = position === undefined ? null : { position, delaySeconds: 0 }
           const config = VmConfig.parse({ ...bare, autostart: true, startOrder, disks })
@@ -256,7 +257,7 @@ describe('autostart', () => {
   test('lets the next service wait for pools that are not online yet', async () => {
     await using t = await testVms({
       async prepare({ core, ports }) {
-        const records = recordStore(core, 'vms', VmConfig)
+        const records = openKind(core, vmKind)
         const make = { kind: 'test', title: 'Make a VM', targets: [], requestor: 'system' }
         const { id } = await core.tasks.start(make, async task => {
           const owner = { kind: 'vms', id: newId(), name: 'nas' } as const
@@ -287,7 +288,7 @@ describe('autostart', () => {
       async prepare({ core }) {
         const disks = [{ id: newId(), volumeId: newId(), bus: 'virtio' }]
         const config = VmConfig.parse({ ...bare, autostart: true, disks })
-        await recordStore(core, 'vms', VmConfig).create({ name: 'nas', config, phase: 'ready', hostId: core.hostId })
+        await openKind(core, vmKind).create({ name: 'nas', config, phase: 'ready', hostId: core.hostId })
       },
       wrapStorage: storage => ({
         ...storage,
@@ -324,7 +325,7 @@ describe('autostart', () => {
   test('continues after a reboot with VMs that waited before, also without autostart', async () => {
     await using t = await testVms({
       async prepare({ core }) {
-        const records = recordStore(core, 'vms', VmConfig)
+        const records = openKind(core, vmKind)
         const config = VmConfig.parse(bare)
         const { id } = await records.create({ name: 'waited', config, phase: 'ready', hostId: core.hostId })
         await waitingVms(core).add([id, newId()])
@@ -348,7 +349,7 @@ describe('autostart', () => {
     const [begun, proceed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     await using t = await testVms({
       async prepare({ core }) {
-        const records = recordStore(core, 'vms', VmConfig)
+        const records = openKind(core, vmKind)
         const config = { ...VmConfig.parse(bare), autostart: true }
         for (const name of ['one', 'two']) {
           await records.create({ name, config, phase: 'ready', hostId: core.hostId })

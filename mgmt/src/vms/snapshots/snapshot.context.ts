@@ -4,7 +4,8 @@ import type { VolumeLayer } from '../../storage/volumes/layer.port.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { FirmwareFiles, ObservedVm } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
-import type { SnapshotConfig, SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
+import type { SnapshotConfig } from './snapshot.kind.ts'
+import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 
 /** Shared by taking, reverting and deleting snapshots. */
 export interface SnapshotContext {

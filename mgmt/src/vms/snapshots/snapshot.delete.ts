@@ -1,7 +1,8 @@
 import type { DiskFile } from '../../storage/storage.port.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
-import type { Move, StoredSnapshot } from './snapshot.store.ts'
+import type { Move } from './snapshot.kind.ts'
+import type { StoredSnapshot } from './snapshot.store.ts'
 
 /**
  * Deletes a snapshot. Files that others are based on are merged with the file above: so they are marked first, and a

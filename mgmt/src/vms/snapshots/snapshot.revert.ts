@@ -8,7 +8,8 @@ import { rebootNote } from '../power/vm.reboot.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
-import type { Move, StoredSnapshot } from './snapshot.store.ts'
+import type { Move } from './snapshot.kind.ts'
+import type { StoredSnapshot } from './snapshot.store.ts'
 
 /** Settings of a VM after a revert: the hardware of the snapshot, the current notes. */
 function configAfter(now: VmConfig, then: VmConfig): VmConfig {

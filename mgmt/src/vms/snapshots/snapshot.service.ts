@@ -10,10 +10,11 @@ import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { chainIn, createSnapshotContext, type Work } from './snapshot.context.ts'
 import { deleteSnapshot } from './snapshot.delete.ts'
+import type { SnapshotConfig } from './snapshot.kind.ts'
 import { checkRevert, recoverRevert, removeUnused, revertTo } from './snapshot.revert.ts'
 import type { Snapshot, SnapshotCreate, SnapshotOfVm, SnapshotRevert, SnapshotUpdate } from './snapshot.schema.ts'
 import { requireSpaceForMerge } from './snapshot.space.ts'
-import type { SnapshotConfig, SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
+import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 import { currentSnapshot, recoverTake, takeSnapshot } from './snapshot.take.ts'
 
 /** Use cases of snapshots. All throw `ApiError` for what the user can correct. */

@@ -1,8 +1,9 @@
 import { remainingDisks } from '../lifecycle/vm.spec.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, type Work } from './snapshot.context.ts'
+import type { Move } from './snapshot.kind.ts'
 import type { SnapshotCreate } from './snapshot.schema.ts'
-import type { Move, StoredSnapshot } from './snapshot.store.ts'
+import type { StoredSnapshot } from './snapshot.store.ts'
 
 /** The snapshot that a VM is based on now, according to its files, whichever tool changed them. */
 export async function currentSnapshot({ snapshots, storage }: SnapshotContext, vm: StoredVm): Promise<string | null> {

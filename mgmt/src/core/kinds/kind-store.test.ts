@@ -2,12 +2,17 @@ import { pino } from 'pino'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { newId } from '../lib/id.ts'
-import { recordKey } from './keys.ts'
-import { recordStore } from './records.ts'
-import { openSqliteStore } from './sqlite.ts'
-import type { Store } from './store.ts'
+import { openSqliteStore } from '../store/sqlite.ts'
+import type { Store } from '../store/store.ts'
+import { defineKind } from './declarations.ts'
+import { keyOf } from './keys.ts'
+import { openKind } from './kind-store.ts'
 
 const Config = z.strictObject({ cpus: z.number() })
+const permissions = { read: 'vms:read', write: 'vms:write' } as const
+const common = { scope: 'owner', config: Config, permissions, events: 'manual' } as const
+const machines = defineKind({ ...common, name: 'machines', noun: 'machine' })
+const disks = defineKind({ ...common, name: 'disks', noun: 'disk' })
 const hostId = newId()
 const keeperOf = (store: Store, id = hostId, log = pino({ level: 'silent' })) => ({
   store,
@@ -18,10 +23,10 @@ const fresh = (name: string, cpus = 1) => ({ name, config: { cpus }, phase: 'rea
 
 describe('records', () => {
   let store = openSqliteStore(':memory:')
-  let vms = recordStore(keeperOf(store), 'vms', Config)
+  let vms = openKind(keeperOf(store), machines)
   beforeEach(() => {
     store = openSqliteStore(':memory:')
-    vms = recordStore(keeperOf(store), 'vms', Config)
+    vms = openKind(keeperOf(store), machines)
   })
   afterEach(() => store.close())
 
@@ -29,19 +34,19 @@ describe('records', () => {
     const made = await vms.create({ ...fresh('Web-1'), owner: { kind: 'tasks', id: 't', name: 'x' } })
     const { entries } = await store.list('')
     expect(entries.map(entry => [entry.key, entry.revision])).toEqual([
-      ['/limiquantix/v1/names/vms/web-1', 1],
-      [`/limiquantix/v1/vms/${made.id}`, 1],
+      ['/limiquantix/v1/names/machines/web-1', 1],
+      [`/limiquantix/v1/machines/${made.id}`, 1],
     ])
     expect(entries[1]?.value).toMatchObject({ format: 1, name: 'Web-1', config: { cpus: 1 }, phase: 'ready', hostId })
     expect(await vms.get(made.id)).toEqual(made)
     expect(await vms.findByName('WEB-1')).toEqual(made)
-    expect(await recordStore(keeperOf(store), 'vms', Config).list()).toEqual([made])
+    expect(await openKind(keeperOf(store), machines).list()).toEqual([made])
   })
 
   it('have unique names per type, ignoring case', async () => {
     const made = await vms.create(fresh('web'))
     await expect(vms.create(fresh('WEB'))).rejects.toMatchObject({ code: 'name_taken' })
-    await recordStore(keeperOf(store), 'volumes', Config).create(fresh('web'))
+    await openKind(keeperOf(store), disks).create(fresh('web'))
     expect(await vms.list()).toEqual([made])
     const both = await Promise.allSettled([vms.create(fresh('db')), vms.create(fresh('db'))])
     expect(both.map(result => result.status).sort()).toEqual(['fulfilled', 'rejected'])
@@ -50,11 +55,11 @@ describe('records', () => {
   it('release their name when they are renamed or deleted', async () => {
     const web = await vms.create(fresh('web'))
     const db = await vms.create(fresh('db'))
-    await expect(vms.rename(db.id, 'web')).rejects.toMatchObject({ code: 'name_taken' })
-    const renamed = await vms.rename(web.id, 'www')
+    await expect(vms.update(db.id, { name: 'web' })).rejects.toMatchObject({ code: 'name_taken' })
+    const renamed = await vms.update(web.id, { name: 'www' })
     expect([renamed.name, renamed.revision > web.revision]).toEqual(['www', true])
-    expect((await vms.rename(db.id, 'web')).name).toBe('web')
-    expect((await vms.rename(db.id, 'Web')).name).toBe('Web')
+    expect((await vms.update(db.id, { name: 'web' })).name).toBe('web')
+    expect((await vms.update(db.id, { name: 'Web' })).name).toBe('Web')
     await vms.delete(renamed.id)
     await vms.delete(renamed.id)
     expect((await vms.create(fresh('www'))).name).toBe('www')
@@ -84,7 +89,7 @@ describe('records', () => {
     const made = await vms.create({ ...fresh('disk'), owner })
     expect((await vms.update(made.id, { phase: 'ready' })).owner).toEqual(owner)
     expect((await vms.update(made.id, { owner: null })).owner).toBeUndefined()
-    expect((await recordStore(keeperOf(store), 'vms', Config).require(made.id)).owner).toBeUndefined()
+    expect((await openKind(keeperOf(store), machines).require(made.id)).owner).toBeUndefined()
   })
 
   it('are never written in an unreadable form', async () => {
@@ -95,7 +100,7 @@ describe('records', () => {
   })
 
   describe('of another host', () => {
-    const theirs = () => recordStore(keeperOf(store, newId()), 'vms', Config)
+    const theirs = () => openKind(keeperOf(store, newId()), machines)
 
     it('are readable, and changed only on explicit request', async () => {
       const made = await vms.create(fresh('web'))
@@ -103,7 +108,7 @@ describe('records', () => {
       expect(await other.list()).toEqual([made])
       const refused = { code: 'illegal_state', message: expect.stringContaining('"web" belongs to another host') }
       await expect(other.update(made.id, { phase: 'deleting' })).rejects.toMatchObject(refused)
-      await expect(other.rename(made.id, 'www')).rejects.toMatchObject(refused)
+      await expect(other.update(made.id, { name: 'www' })).rejects.toMatchObject(refused)
       await expect(other.delete(made.id)).rejects.toMatchObject(refused)
       expect(await vms.list()).toEqual([made])
       const anyHost = { ofAnyHost: true }
@@ -117,11 +122,11 @@ describe('records', () => {
     it('are skipped when a newer version wrote them, and logged once', async () => {
       const made = await vms.create(fresh('web'))
       const newer = { ...fresh('db'), format: 2, config: { cpus: 'as many as there are' } }
-      const key = recordKey('vms', newId())
+      const key = keyOf(machines, newId())
       await store.commit([{ op: 'put', key, value: newer }])
       const lines: string[] = []
       const log = pino({}, { write: (line: string) => void lines.push(line) })
-      const other = recordStore(keeperOf(store, newId(), log), 'vms', Config)
+      const other = openKind(keeperOf(store, newId(), log), machines)
       expect([await other.list(), await other.list()]).toEqual([[made], [made]])
       expect(lines.map(line => JSON.parse(line))).toEqual([expect.objectContaining({ level: 40, key })])
       // Without its own records, a host would delete their files as leftovers.

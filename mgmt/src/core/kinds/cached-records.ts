@@ -1,11 +1,9 @@
-import type { ResourceKind } from '../api/common.schema.ts'
-import { follow } from './follow.ts'
-import { kindPrefix } from './keys.ts'
-import type { RecordKeeper, RecordStore, StoredRecord } from './records.ts'
-import { isLater } from './revisions.ts'
+import { isLater } from '../store/revisions.ts'
+import type { Kind, StoredRecord } from './declarations.ts'
+import type { KindStore, RecordKeeper } from './kind-store.ts'
 
 /** The records of one kind of all hosts, in memory: for lists, and for finding the users of a resource. */
-export interface CachedRecords<C> extends Pick<RecordStore<C>, 'create' | 'update' | 'delete'> {
+export interface CachedRecords<C> extends Pick<KindStore<C>, 'create' | 'update' | 'delete'> {
   /** Reads all records, and follows what other hosts change until `signal` is aborted; to be called first. */
   load(signal: AbortSignal): Promise<void>
   find(id: string): StoredRecord<C> | undefined
@@ -14,9 +12,9 @@ export interface CachedRecords<C> extends Pick<RecordStore<C>, 'create' | 'updat
 
 /** `onKeep` and `onForget` let the caller keep an index of the records. */
 export function cachedRecords<C>(
-  { store, log, owns }: RecordKeeper,
-  kind: ResourceKind,
-  records: RecordStore<C>,
+  { log, owns }: RecordKeeper,
+  kind: Kind<C, 'owner'>,
+  records: KindStore<C>,
   { onKeep, onForget }: { onKeep?(record: StoredRecord<C>): void; onForget?(record: StoredRecord<C>): void } = {},
 ): CachedRecords<C> {
   const cache = new Map<string, StoredRecord<C>>()
@@ -42,20 +40,18 @@ export function cachedRecords<C>(
     } catch (error) {
       const known = cache.get(id)
       const isOwn = known !== undefined && owns(known)
-      log[isOwn ? 'error' : 'warn']({ err: error, kind, id }, 'a changed record cannot be read')
+      log[isOwn ? 'error' : 'warn']({ err: error, kind: kind.name, id }, 'a changed record cannot be read')
     }
   }
   return {
     async load(signal) {
       for (const record of await records.list()) keep(record)
-      const prefix = kindPrefix(kind)
-      const note = (key: string, value: unknown, revision?: number) => {
-        const id = key.slice(prefix.length)
-        if (value === undefined) forget(id)
+      const note = (id: string, revision: number | undefined) => {
+        if (revision === undefined) forget(id)
         // At first, all are as they were just read.
-        else if (revision === undefined || cache.get(id)?.revision !== revision) void reread(id)
+        else if (cache.get(id)?.revision !== revision) void reread(id)
       }
-      await follow(store, prefix, note, { signal, log })
+      await records.follow(note, { signal, log })
     },
     find: id => cache.get(id),
     all: () => cache.values(),

@@ -1,0 +1,13 @@
+import { defineKind } from '../../core/kinds/declarations.ts'
+import { RuleConfig, RuleName } from './affinity.schema.ts'
+
+export const affinityRuleKind = defineKind({
+  name: 'placement-rules',
+  noun: 'affinity rule',
+  scope: 'cluster',
+  key: 'settings/placement-rule-',
+  nameSchema: RuleName,
+  config: RuleConfig,
+  permissions: { read: 'hosts:read', write: 'settings:write' },
+  references: { vmIds: { to: 'vms', ids: config => config.vmIds, weak: true } },
+})

@@ -1,0 +1,29 @@
+import { ALL_RECORDS } from '../store/keys.ts'
+import type { Entry, Store } from '../store/store.ts'
+import { type Declaration, declarationOf } from './registry.ts'
+
+type Keyed = Pick<Declaration, 'key'>
+
+export const keyOf = ({ key }: Keyed, id = ''): string => `${ALL_RECORDS}${key}${id}`
+
+export const idOf = (declaration: Keyed, key: string): string => key.slice(ALL_RECORDS.length + declaration.key.length)
+
+/** False for the key of another declaration that starts with the same prefix. */
+export const isKeyOf = (declaration: Keyed, key: string): boolean =>
+  declarationOf(key.slice(ALL_RECORDS.length))?.key === declaration.key
+
+/** The entries of a declaration whose ids start with `idPrefix`, in the order of their ids. */
+export const entriesOf = async (store: Store, declaration: Keyed, idPrefix = ''): Promise<Entry[]> =>
+  (await store.list(keyOf(declaration, idPrefix))).entries.filter(({ key }) => isKeyOf(declaration, key))
+
+export const NAMES = `${ALL_RECORDS}names/`
+
+/** Holds the id of the resource with this name. */
+export const nameKey = (kind: string, name: string): string => `${NAMES}${kind}/${name.toLowerCase()}`
+
+/**
+ * A commit can only require that single keys are unchanged, not a range. So whatever adds a name of a kind, or a
+ * reference to one of its resources, also writes this key, and whatever relies on having seen all of them requires it to
+ * be unchanged. It is among the names, where earlier versions ignore it.
+ */
+export const guardKey = (what: 'names' | 'references', kind: string): string => `${NAMES}.${what}/${kind}`

@@ -1,0 +1,134 @@
+import { z } from 'zod'
+import { parseStored, tryParseStored } from '../lib/parse-stored.ts'
+import { follow } from '../store/follow.ts'
+import type { Entry, Store } from '../store/store.ts'
+import type { Kind, Resource, ResourceOf, Scope } from './declarations.ts'
+import { entriesOf, idOf, isKeyOf, keyOf, nameKey } from './keys.ts'
+import type { FollowOptions } from './record-store.ts'
+import { kindsNamed } from './registry.ts'
+
+/** The part of a resource that every version can read. */
+const Header = z.object({ name: z.string().default(''), hostId: z.string().optional() })
+export type Header = z.infer<typeof Header>
+
+export const headerOf = (value: unknown): Header | undefined => Header.safeParse(value).data
+
+/** The config in a stored value; undefined when only a newer version can read it. */
+export function configOf<C>(kind: Kind<C>, value: unknown): C | undefined {
+  const config = kind.flat ? value : (value as { config?: unknown } | undefined)?.config
+  return tryParseStored(kind.config, config)
+}
+
+/** Parsed resources by revision, shared by all readers of a store: several features read all VMs. */
+const caches = new WeakMap<Store, Map<string, Map<string, Resource<unknown>>>>()
+
+function cacheOf(store: Store, { key }: Kind): Map<string, Resource<unknown>> {
+  const kinds = caches.get(store) ?? new Map()
+  const cache = kinds.get(key) ?? new Map()
+  caches.set(store, kinds.set(key, cache))
+  return cache
+}
+
+/** Converts between stored values and resources. `intern` may replace a config with an equal one, to save memory. */
+export function codecOf<C, S extends Scope>(store: Store, kind: Kind<C, S>, intern = (config: C) => config) {
+  type R = ResourceOf<C, S>
+  // The envelope is built from the declaration, so the compiler cannot check these types.
+  const cache = cacheOf(store, kind) as Map<string, R>
+
+  /** Throws for a record that this version cannot read. */
+  const decode = ({ key, value, revision }: Entry): R => {
+    const id = idOf(kind, key)
+    const known = cache.get(id)
+    if (known?.revision === revision) return known
+    const { format: _, name, createdAt, updatedAt, ...rest } = parseStored(kind.schema, value)
+    const { config, ...ownership } = kind.flat ? { config: rest } : rest
+    const record = { id, revision, name, config: intern(config as C), ...ownership, createdAt, updatedAt } as R
+    cache.set(id, record)
+    return record
+  }
+
+  return {
+    decode,
+    encode({ id: _, revision: _revision, config, ...fields }: Resource<C>): Record<string, unknown> {
+      return { format: 1, ...fields, ...(kind.flat ? config : { config }) }
+    },
+    forget: (id: string) => void cache.delete(id),
+    /** All resources in order of creation. `unreadable` is called for each that is left out, and may throw. */
+    async list(unreadable: (entry: Entry, error: unknown) => void): Promise<R[]> {
+      const records = (await entriesOf(store, kind)).flatMap(entry => {
+        try {
+          return [decode(entry)]
+        } catch (error) {
+          unreadable(entry, error)
+          return []
+        }
+      })
+      if (cache.size > records.length) {
+        const alive = new Set(records.map(record => record.id))
+        for (const id of cache.keys()) if (!alive.has(id)) cache.delete(id)
+      }
+      return records
+    },
+  }
+}
+
+/** Read access to the resources of a kind on all hosts, for any feature. */
+export interface KindReader<R> {
+  /** Undefined also for one that only a newer version can read. */
+  get(id: string): Promise<R | undefined>
+  /** In order of creation, without those that only a newer version can read. */
+  list(): Promise<R[]>
+  /** These three include those that only a newer version can read. */
+  has(id: string): Promise<boolean>
+  ids(): Promise<string[]>
+  header(id: string): Promise<(Header & { revision: number }) | undefined>
+  /** Reports every id, and again whenever any host changes or deletes (no revision) a resource. */
+  follow(tell: (id: string, revision: number | undefined) => void, options: FollowOptions): Promise<void>
+}
+
+export function readKind<C, S extends Scope>(store: Store, kind: Kind<C, S>): KindReader<ResourceOf<C, S>> {
+  const codec = codecOf(store, kind)
+  return {
+    async get(id) {
+      const entry = await store.get(keyOf(kind, id))
+      if (entry === undefined) return codec.forget(id)
+      try {
+        return codec.decode(entry)
+      } catch {
+        return undefined
+      }
+    },
+    list: () => codec.list(() => {}),
+    has: async id => (await store.get(keyOf(kind, id))) !== undefined,
+    ids: async () => (await entriesOf(store, kind)).map(({ key }) => idOf(kind, key)),
+    async header(id) {
+      const entry = await store.get(keyOf(kind, id))
+      const header = headerOf(entry?.value)
+      return entry && header && { ...header, revision: entry.revision }
+    },
+    async follow(tell, options) {
+      const note = (key: string, _value: unknown, revision?: number) => {
+        if (!isKeyOf(kind, key)) return
+        if (revision === undefined) codec.forget(idOf(kind, key))
+        tell(idOf(kind, key), revision)
+      }
+      await follow(store, keyOf(kind), note, options)
+    },
+  }
+}
+
+/** Whether each name has a key of its own. The names of other kinds are found by reading all of their records. */
+export const hasNameKeys = (kind: Kind): boolean => kind.isOwned && kind.uniqueNames !== false
+
+/**
+ * The ids of the resources of a collection that have this name, ignoring case. There can be several only if the names
+ * are not unique per kind, as with folders.
+ */
+export async function idsByName(store: Store, collection: string, name: string): Promise<string[]> {
+  const found = kindsNamed(collection).map(async kind => {
+    if (hasNameKeys(kind)) return z.string().safeParse((await store.get(nameKey(collection, name)))?.value).data ?? []
+    const all = await readKind(store, kind).list()
+    return all.filter(each => each.name.toLowerCase() === name.toLowerCase()).map(({ id }) => id)
+  })
+  return (await Promise.all(found)).flat()
+}

@@ -1,0 +1,66 @@
+import { ApiError } from '../api/errors.ts'
+import type { Store } from '../store/store.ts'
+import type { Collection, Kind, Resource } from './declarations.ts'
+import { guardKey, nameKey } from './keys.ts'
+import { hasNameKeys, readKind } from './kind-reader.ts'
+import { kindsNamed } from './registry.ts'
+import { asItIs, type Write } from './transaction.ts'
+
+export const withArticle = (noun: string): string => `${/^[aeiou]/i.test(noun) ? 'an' : 'a'} ${noun}`
+
+export const nameTaken = ({ noun }: Pick<Collection, 'noun'>, name: string) =>
+  new ApiError('name_taken', `There is already ${withArticle(noun)} named "${name}". Choose another name.`, {
+    details: { name },
+  })
+
+/** The prefix of the names that a resource's name must differ from; undefined if names need not be unique. */
+export function namespaceOf<C>({ name, uniqueNames }: Kind<C>, config: C): string | undefined {
+  if (uniqueNames === false) return undefined
+  return uniqueNames === undefined ? `${name}/` : `${name}/${uniqueNames.within(config) ?? ''}/`
+}
+
+function qualifiedName<C>(kind: Kind<C>, { name, config }: Resource<C>): string | undefined {
+  const namespace = namespaceOf(kind, config)
+  return namespace && namespace + name.toLowerCase()
+}
+
+/**
+ * The part of a commit that keeps a new or changed name unique. Throws `name_taken`. Kinds without an owner have no name
+ * keys: earlier versions also write their records, and would not maintain them.
+ */
+export async function claimName<C>(
+  store: Store,
+  kind: Kind<C>,
+  next: Resource<C>,
+  before?: Resource<C>,
+): Promise<Write> {
+  const wanted = qualifiedName(kind, next)
+  if (wanted === undefined || (before !== undefined && wanted === qualifiedName(kind, before))) return {}
+  const { indexed = [], scanned = [] } = Object.groupBy(kindsNamed(kind.name), each =>
+    hasNameKeys(each) ? 'indexed' : 'scanned',
+  )
+  const [key, guard] = [nameKey(kind.name, next.name), guardKey('names', kind.name)]
+  // Before the records, so that a name that is added in between fails the commit.
+  const reads = scanned.length > 0 ? [await asItIs(store, guard)] : []
+  for (const other of scanned) {
+    const all = await readKind(store, other).list()
+    if (all.some(each => each.id !== next.id && qualifiedName(other, each) === wanted)) throw nameTaken(kind, next.name)
+  }
+  if (indexed.length > 0) {
+    // The copy of this host may not know yet that the name was released.
+    const isFree = (await store.get(key)) === undefined || (await store.commit([], [{ key, revision: 0 }])).ok
+    if (!isFree) throw nameTaken(kind, next.name)
+    reads.push({ key, revision: 0 })
+  }
+  return {
+    reads,
+    operations: [
+      ...(scanned.length > 0 ? [{ op: 'put', key: guard, value: {} } as const] : []),
+      ...((before && releaseName(kind, before).operations) ?? []),
+      ...(hasNameKeys(kind) ? [{ op: 'put', key, value: next.id } as const] : []),
+    ],
+  }
+}
+
+export const releaseName = (kind: Kind, { name }: Resource<unknown>): Write =>
+  hasNameKeys(kind) ? { operations: [{ op: 'delete', key: nameKey(kind.name, name) }] } : {}

@@ -1,0 +1,113 @@
+import { z } from 'zod'
+import { Description, Id } from '../core/api/common.schema.ts'
+import { defineKind } from '../core/kinds/declarations.ts'
+import { DiskLimits } from '../vms/hardware/hardware.schema.ts'
+import { DownloadSource } from './download/download.schema.ts'
+import { BootFirmware, ImageKind } from './storage.schema.ts'
+import { StoredSource } from './types/source.schema.ts'
+import { Provisioning } from './volumes/provisioning.schema.ts'
+
+/** The stored part of each kind; detected values (hash, format) never change afterwards. */
+
+const PoolRecord = z.strictObject({
+  /**
+   * Set for every pool, because versions without `source` accept nothing else; those show such a pool incorrectly, and
+   * keep its data.
+   */
+  type: z.literal('directory'),
+  /** Other hosts write to it too. */
+  shared: z.boolean().optional(),
+  /** Absent in the record of a host's own pool. */
+  source: StoredSource.optional(),
+  description: Description.optional(),
+  /** Accepts nothing new. */
+  maintenance: z.boolean().optional(),
+  /** Set during the removal: the content is kept in any case. */
+  keepsData: z.boolean().optional(),
+})
+
+export const VolumeFile = z.strictObject({ path: z.string(), format: z.enum(['qcow2', 'raw']) })
+
+const VolumeRecord = z.strictObject({
+  poolId: Id,
+  sizeBytes: z.number().int(),
+  description: Description,
+  /** Absent for thin volumes. */
+  provisioning: Provisioning.optional(),
+  /** Limits of the last disk that it was, for the next one. */
+  limits: DiskLimits.optional(),
+  /** The current file, when it is not the one that the volume was created with. */
+  file: VolumeFile.optional(),
+  /** Another pool that may contain files of it, during a move and until they are deleted. */
+  leftIn: z
+    .strictObject({
+      poolId: Id,
+      /** The current file there, if that is known. */
+      file: VolumeFile.optional(),
+      /** The running VM copies the volume to this file, and switches to it when the copy is complete. */
+      next: VolumeFile.optional(),
+      /**
+       * Set for a VM that was running: it is paused for a moment, and must not stay paused when the service ends there.
+       */
+      wasRunning: z.boolean().optional(),
+    })
+    .optional(),
+})
+
+const ImageRecord = z.strictObject({
+  poolId: Id,
+  description: Description,
+  kind: ImageKind,
+  format: z.enum(['iso', 'raw', 'qcow2']),
+  sizeBytes: z.number(),
+  virtualSizeBytes: z.number(),
+  sha256: z.string(),
+  /** Absent in records of versions that did not detect it. */
+  bootFirmware: BootFirmware.optional(),
+  /** The upload it was created from, which a recovery after a crash needs. */
+  uploadId: Id,
+  /** The image that it is a copy of, for another pool. Versions that do not know this list the copy as an image. */
+  copyOf: Id.optional(),
+})
+
+const UploadRecord = z.strictObject({
+  poolId: Id,
+  description: Description,
+  kind: ImageKind,
+  /** 0 while the size of a download is not known. */
+  sizeBytes: z.number(),
+  sha256: z.string().nullable(),
+  /** The URL from which the service downloads it. */
+  source: DownloadSource.optional(),
+})
+
+const common = { permissions: { read: 'storage:read', write: 'storage:write' }, events: 'manual' } as const
+
+export const poolKind = defineKind({
+  ...common,
+  name: 'pools',
+  noun: 'pool',
+  scope: 'owner',
+  config: PoolRecord,
+  sharedIf: { shared: true },
+  anyHostManagesShared: true,
+})
+
+export const volumeKind = defineKind({
+  ...common,
+  name: 'volumes',
+  noun: 'volume',
+  scope: 'owner',
+  config: VolumeRecord,
+})
+
+export const imageKind = defineKind({ ...common, name: 'images', noun: 'image', scope: 'owner', config: ImageRecord })
+
+/** An upload is sent to one host, and other hosts cannot use it. */
+export const uploadKind = defineKind({
+  ...common,
+  name: 'uploads',
+  noun: 'upload',
+  scope: 'host',
+  config: UploadRecord,
+})

@@ -1,0 +1,50 @@
+import { z } from 'zod'
+import { Description, Id } from '../../core/api/common.schema.ts'
+import { defineKind } from '../../core/kinds/declarations.ts'
+import { VmConfig } from '../vm.schema.ts'
+import { SnapshotName } from './snapshot.schema.ts'
+
+const DiskFile = z.strictObject({ path: z.string(), format: z.enum(['qcow2', 'raw']) })
+
+/** A disk that switches from one file to another. */
+const Move = z.strictObject({ volumeId: Id, file: DiskFile, next: DiskFile })
+export type Move = z.infer<typeof Move>
+
+const SnapshotRecord = z.strictObject({
+  vmId: Id,
+  title: SnapshotName,
+  description: Description,
+  parentId: Id.nullable(),
+  memory: z.boolean(),
+  scheduled: z.boolean(),
+  /** Taken for clones that are being created. The next start deletes it, unless one is based on it. */
+  forClones: z.boolean().optional(),
+  beforeVirtio: z.boolean().optional(),
+  /** Name of the VM in the hypervisor at that time. */
+  vmName: z.string().optional(),
+  /** The VM's settings at that time. */
+  vm: VmConfig,
+  /** The files that contain its disks of that time. */
+  disks: z.array(z.strictObject({ volumeId: Id, file: DiskFile })),
+  /**
+   * The current operation, recorded before it begins, so that the next start of the service completes it. `take`: the
+   * VM switches to new files. `revert`: it returns to this snapshot. `merge`: `next` is written into `file`.
+   */
+  take: z.array(Move).optional(),
+  revert: z.strictObject({ moves: z.array(Move), start: z.boolean() }).optional(),
+  merge: Move.extend({ wasRunning: z.boolean() }).optional(),
+})
+export type SnapshotConfig = z.infer<typeof SnapshotRecord>
+
+export const snapshotKind = defineKind({
+  name: 'snapshots',
+  noun: 'snapshot',
+  scope: 'owner',
+  config: SnapshotRecord,
+  permissions: { read: 'vms:read', write: 'vms:write' },
+  uniqueNames: false,
+  events: 'manual',
+  // They are addressed below their VM.
+  servedBy: 'any',
+  isFollowed: false,
+})

@@ -1,0 +1,13 @@
+import { defineKind } from '../core/kinds/declarations.ts'
+import { VmConfig } from './vm.schema.ts'
+
+export const vmKind = defineKind({
+  name: 'vms',
+  noun: 'virtual machine',
+  abbreviation: 'VM',
+  scope: 'owner',
+  config: VmConfig,
+  permissions: { read: 'vms:read', write: 'vms:write' },
+  references: { folderId: { to: 'folders', ids: config => [config.folderId] } },
+  events: 'manual',
+})
