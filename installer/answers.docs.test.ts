@@ -15,5 +15,5 @@ it('the example of the documentation is valid and complete', () => {
 })
 
 it('the documentation states the disk size that the planner requires', () => {
-  expect(page).toContain(`needs ${formatSize(MINIMUM_BYTES)}, a mirror as much`)
+  expect(page).toContain(`A system disk needs ${formatSize(MINIMUM_BYTES)}`)
 })

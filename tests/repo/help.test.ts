@@ -50,3 +50,32 @@ it('no current address is redirected', () => {
   })
   expect(redirected).toEqual([])
 })
+
+it('the README links to every page of the manual', () => {
+  expect(pages.filter(path => !textOf('README.md').includes(`](${path})`))).toEqual([])
+})
+
+/** What a page sets in italics, with a path such as `Hosts → Cluster` taken apart. */
+function labelsOf(markdown: string): string[] {
+  const prose = markdown.replace(/^ *```[\s\S]*?^ *```|`[^`\n]*`|\*\*/gm, '').replace(/\s+/g, ' ')
+  return [...prose.matchAll(/\*([^*]+)\*/g)].flatMap(([, path = '']) => path.split(' → '))
+}
+
+/** Whether a text in the source is the label, or begins with it and goes on with a value or an explanation. */
+function hasLabel(source: string, label: string): boolean {
+  for (let at = source.indexOf(label); at !== -1; at = source.indexOf(label, at + 1)) {
+    const after = source.slice(at + label.length, at + label.length + 10)
+    if (/(['"`>]| {2})$/.test(source.slice(at - 2, at)) && /^(…?['"`<\n]|: |,? (\w+ )?[$({])/.test(after)) return true
+  }
+  return false
+}
+
+it('the labels that the manual quotes in italics exist in the UI, the console menu or the boot menu', () => {
+  const isShown = (path: string) => /^(ui\/src\/|mgmt\/src\/host\/menu\/|image\/iso\.ts)/.test(path) && !isTest(path)
+  const source = someOf(repoFiles().filter(isShown), 'sources').map(textOf).join('\n')
+  const quoted = pages.flatMap(path => [...new Set(labelsOf(textOf(path)))].map(label => ({ path, label })))
+  expect(quoted.length).toBeGreaterThan(100)
+  expect(hasLabel(source, 'Create a virtual')).toBe(false)
+  const missing = quoted.filter(({ label }) => label !== 'your host' && !hasLabel(source, label))
+  expect(missing.map(({ path, label }) => `${path}: ${label}`)).toEqual([])
+})

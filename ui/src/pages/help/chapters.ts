@@ -1,6 +1,9 @@
 /** The contents of the manual: every page of `mgmt/docs/`, by file name, in reading order. */
 export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = [
-  { title: 'First steps', pages: ['getting-started', 'coming-from-vmware', 'hardware', 'tested'] },
+  {
+    title: 'First steps',
+    pages: ['getting-started', 'three-host-cluster', 'coming-from-vmware', 'hardware', 'tested'],
+  },
   { title: 'Installation', pages: ['installation', 'answers', 'network-boot', 'mirror', 'encryption', 'secure-boot'] },
   {
     title: 'Virtual machines',
@@ -35,7 +38,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
   { title: 'Clusters', pages: ['clusters', 'quorum', 'high-availability', 'live-migration', 'placement'] },
   {
     title: 'Administration',
-    pages: ['accounts', 'single-sign-on', 'maintenance', 'updates', 'time', 'console', 'api'],
+    pages: ['accounts', 'single-sign-on', 'maintenance', 'updates', 'upgrade-notes', 'time', 'console', 'api'],
   },
   { title: 'Monitoring', pages: ['alerts', 'monitoring', 'logs', 'hardware-health', 'troubleshooting'] },
 ]
