@@ -1,7 +1,7 @@
-import type { Levels } from './cluster/level/levels.ts'
 import type { SetupPort } from './auth/setup.port.ts'
 import type { ClusterPort, NeighbourPort, PeerPort, StreamPort } from './cluster/cluster.port.ts'
 import type { ProtectionPort } from './cluster/failover/protection.port.ts'
+import type { Levels } from './cluster/level/levels.ts'
 import type { LocalMember } from './cluster/membership/local-member.ts'
 import type { PlacementPort } from './cluster/placement/placement.port.ts'
 import type { Config } from './config.ts'

@@ -1,6 +1,6 @@
-import { FeatureLevel, LevelObstacle } from '../core/level/level.schema.ts'
 import { z } from 'zod'
 import { Id, Name, Timestamp } from '../core/api/common.schema.ts'
+import { FeatureLevel, LevelObstacle } from '../core/level/level.schema.ts'
 
 /** The state of another host as seen by this one. `unreachable`: it does not respond; its VMs may still be running. */
 export const MemberStatus = z.enum(['joining', 'online', 'unreachable', 'leaving'])

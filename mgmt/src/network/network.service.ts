@@ -97,6 +97,12 @@ export function createNetworkService(
     return [...networks, ...own]
   }
 
+  /** Hosts of level 1 let every VLAN through a trunk, which is only right for `all`. */
+  const requireLevelFor = (config: NetworkConfig) => {
+    if (config.type === 'bridged' && config.trunk !== undefined && config.trunk !== 'all')
+      core.level.require(2, 'A trunk of selected VLANs')
+  }
+
   const removeHere = async (spec: NetworkSpec) => {
     await driver.remove(spec)
     await driver.filter((await readySpecs()).filter(({ id }) => id !== spec.id))
@@ -276,11 +282,16 @@ export function createNetworkService(
 
     view,
 
-    create: ({ name, config }) => inTurn(() => make(name, config, false)),
+    create: ({ name, config }) =>
+      inTurn(async () => {
+        requireLevelFor(config)
+        return await make(name, config, false)
+      }),
 
     update: (id, { name, config }, revision) =>
       inTurn(async () => {
         const before = await records.require(id)
+        if (config !== undefined) requireLevelFor(config)
         const network = config ?? before.config.network
         checkChange(before.name, before.config.network, network, usedBy(id))
         if (config !== undefined) checkConfig(config, await used(config.type, id))

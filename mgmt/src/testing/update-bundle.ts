@@ -1,5 +1,5 @@
-import { FIRST_LEVEL, SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
 import { createHash, generateKeyPairSync, type KeyObject } from 'node:crypto'
+import { FIRST_LEVEL, SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
 import { encodeHead, type Manifest } from '../host/updates/bundle.format.ts'
 
 /** Small updates for tests: the real format with dummy content. */

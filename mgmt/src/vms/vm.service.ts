@@ -29,6 +29,7 @@ import { createChecks } from './lifecycle/vm.checks.ts'
 import { createVm, deleteVm } from './lifecycle/vm.create.ts'
 import { finishChanges } from './lifecycle/vm.defining.ts'
 import { adjust, updateVm } from './lifecycle/vm.edit.ts'
+import { requireLevelFor } from './lifecycle/vm.level.ts'
 import { repairInterrupted } from './lifecycle/vm.recovery.ts'
 import { createMetricsMoves, type MovedMetrics } from './metrics/moves.ts'
 import { createSampler } from './metrics/sampler.ts'
@@ -290,6 +291,7 @@ export function createVmService(
     create: (wanted, by) => createVm(context, wanted, by),
     import: (wanted, by) => importVm(context, wanted, by),
     async importFrom({ url, checksum }, wanted, by) {
+      requireLevelFor(core.level, { disks: [{ bus: wanted.diskBus }], nics: [{ model: wanted.nicModel }] })
       const { name = (await previewImport(context, { ...wanted, url })).name, poolId } = wanted
       const source = { name: `${name.slice(0, 59)}.ova`, url, checksum, poolId }
       return await storage.archives.download(source, { ...wanted, name }, by)

@@ -5,8 +5,8 @@ import type { Core } from '../../core/api/ports.ts'
 import { remedyFor } from '../../core/level/level.rules.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { UpdatePort } from '../../host/updates/update.port.ts'
-import type { Levels } from './levels.ts'
 import { LEVEL_KEY } from './level.store.ts'
+import type { Levels } from './levels.ts'
 
 const Versions = z.object({ level: z.object({ obstacle: z.string().optional() }) })
 

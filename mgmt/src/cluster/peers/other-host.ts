@@ -1,6 +1,5 @@
-import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
-import { memberStore } from '../membership/member.store.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import { compareVersions } from '../../host/updates/version.rules.ts'
@@ -8,6 +7,7 @@ import type { Pool } from '../../storage/storage.schema.ts'
 import { neededCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
 import { whyHostCannotRun } from '../../vms/hardware/presets.rules.ts'
 import type { Vm, VmConfig } from '../../vms/vm.schema.ts'
+import { memberStore } from '../membership/member.store.ts'
 import { withRules } from '../placement/placement.affinity.ts'
 import { imagesMissingOn, neededImages } from '../placement/placement.images.ts'
 import type { ComingVm, MoveChoices, MoveTo, MovingVm, PlacementPort } from '../placement/placement.port.ts'
@@ -229,6 +229,7 @@ export async function judgeOtherHosts(
       pool =>
         pool.id === poolId && pool.state.hosts?.some(({ hostId, status }) => hostId === id && status === 'online'),
     )
+  const hostOf = (id: string) => lists.hosts.find(host => host.id === id)
   const hasLowerLevel = await lowerLevelThan(store, vm.hostId)
   const takes = (id: string, { id: poolId, config, state }: Pool) =>
     config.shared

@@ -50,6 +50,7 @@ export function imagesMissingOn(
   hosts: readonly Host[],
 ): { copies: number; stuck: NeededImage | undefined } {
   const missing = images.filter(({ isShared, hostIds }) => !isShared && !hostIds.has(host?.id ?? ''))
-  const canCopy = ({ hostIds }: NeededImage) => hosts.some(({ id, state }) => hostIds.has(id) && state.status === 'online')
+  const canCopy = ({ hostIds }: NeededImage) =>
+    hosts.some(({ id, state }) => hostIds.has(id) && state.status === 'online')
   return { copies: missing.length, stuck: missing.find(image => !canCopy(image)) }
 }

@@ -1,5 +1,5 @@
-import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
 import type { Cluster } from '../cluster.schema.ts'
@@ -75,7 +75,8 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
       const { obstacles, warnings } =
         missing.length > 0 ? { obstacles: [], warnings: [] } : await ports.storage.copies()
       const target = staged && (await ports.updates.get(id)).staged
-      const asMember = (host: (typeof hosts)[number]) => withLevel({ ...members.find(({ id }) => id === host.id), ...host })
+      const asMember = (host: (typeof hosts)[number]) =>
+        withLevel({ ...members.find(({ id }) => id === host.id), ...host })
       return {
         version: staged?.version ?? null,
         hosts,

@@ -1,6 +1,6 @@
-import type { Level } from '../level/level.ts'
-import { FeatureLevel } from '../level/level.schema.ts'
 import { z } from 'zod'
+import { FeatureLevel } from '../level/level.schema.ts'
+import type { Level } from '../level/level.ts'
 import type { Routes } from './http.ts'
 
 /**

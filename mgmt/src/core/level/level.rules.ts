@@ -13,7 +13,8 @@ const list = new Intl.ListFormat('en-GB')
 
 /** What an administrator has to do for the level to rise. */
 export function remedyFor(obstacles: readonly LevelObstacle[]): string {
-  const names = (needs: LevelObstacle['needs']) => obstacles.filter(each => each.needs === needs).map(({ name }) => name)
+  const names = (needs: LevelObstacle['needs']) =>
+    obstacles.filter(each => each.needs === needs).map(({ name }) => name)
   const [outdated, unconfirmed] = [names('update'), names('confirmation')]
   if (outdated.length > 0) return `Update ${list.format(outdated)} first.`
   if (unconfirmed.length > 0) return `Confirm the update of ${list.format(unconfirmed)} first.`

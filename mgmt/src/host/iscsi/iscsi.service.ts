@@ -5,6 +5,7 @@ import type { Task } from '../../core/tasks/task.schema.ts'
 import type { PoolPort } from '../../storage/storage.port.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import type { IscsiDriver, Session } from './iscsi.driver.ts'
+import { requireLevelFor } from './iscsi.level.ts'
 import { keepConnected } from './iscsi.reconnect.ts'
 import { connectionState, parsePortal, poolOn, portalText, usablePortals, usedText } from './iscsi.rules.ts'
 import type {
@@ -63,7 +64,7 @@ function viewOf({ id, config }: StoredTarget, sessions: readonly Session[], prob
 }
 
 export function createIscsiService(
-  core: Pick<Core, 'hostStore' | 'tasks' | 'log'>,
+  core: Pick<Core, 'hostStore' | 'level' | 'tasks' | 'log'>,
   driver: IscsiDriver,
   hosts: HostPort,
   storage: () => Pick<PoolPort, 'poolsOnDisks'>,
@@ -128,6 +129,7 @@ export function createIscsiService(
 
     async connect(hostId, { target, portals, chap }, requestor, { keep = false } = {}) {
       known(hostId)
+      requireLevelFor(core.level, target)
       const before = (await store.list(hostId)).find(({ config }) => config.target === target)
       const id = before?.id ?? newId()
       const config: TargetConfig = {

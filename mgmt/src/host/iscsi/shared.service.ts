@@ -8,6 +8,7 @@ import { askPeer, runOnPeer } from '../../core/tasks/run-on-peer.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireLevelFor } from './iscsi.level.ts'
 import { type ClusterIscsi, type ConnectTarget, DisconnectCheck, HostIscsi, type SharedTarget } from './iscsi.schema.ts'
 import type { IscsiService } from './iscsi.service.ts'
 import { followedStore, SHARED, sharedStore } from './shared.store.ts'
@@ -36,7 +37,7 @@ async function succeeded(core: Pick<Core, 'tasks'>, { id }: Task): Promise<void>
 }
 
 export function createSharedTargets(
-  core: Pick<Core, 'store' | 'hostStore' | 'tasks' | 'log' | 'hostId'>,
+  core: Pick<Core, 'store' | 'hostStore' | 'level' | 'tasks' | 'log' | 'hostId'>,
   own: Pick<IscsiService, 'get' | 'connect' | 'disconnect' | 'whyInUse'>,
   hosts: HostPort,
   peers: () => MemberPort,
@@ -174,6 +175,7 @@ export function createSharedTargets(
 
     async connect(wanted, requestor) {
       const { target, portals, chap } = wanted
+      requireLevelFor(core.level, target)
       const before = (await store.list()).find(({ config }) => config.target === target)
       const id = before?.id ?? newId()
       const spec = { kind: 'cluster.connect-iscsi', title: `Connect all hosts to ${target}`, requestor: requestor.name }

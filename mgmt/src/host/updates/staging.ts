@@ -1,4 +1,3 @@
-import { levelIn } from './staged-level.ts'
 import type { KeyObject } from 'node:crypto'
 import { createHash } from 'node:crypto'
 import { createWriteStream } from 'node:fs'
@@ -10,6 +9,7 @@ import { isNoSpace, modifiedAt, readText, replaceFile, spaceOf, stream, sync } f
 import { SilentSenderError, untilSilent } from '../../system/until-silent.ts'
 import { HEAD_REASONS, Manifest, PART_NAMES, type PartName, readHead, totalBytes } from './bundle.format.ts'
 import { extensionsIn } from './staged-extensions.ts'
+import { levelIn } from './staged-level.ts'
 import type { StageOptions, StagingArea } from './update.driver.ts'
 
 /**

@@ -1,6 +1,6 @@
-import { FeatureLevel } from '../../core/level/level.schema.ts'
 import { z } from 'zod'
 import { Timestamp } from '../../core/api/common.schema.ts'
+import { FeatureLevel } from '../../core/level/level.schema.ts'
 import { Version } from './bundle.format.ts'
 
 /** The version in the other slot. */

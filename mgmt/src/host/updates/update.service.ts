@@ -1,10 +1,9 @@
-import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
-import type { ConfirmedLevel } from '../../core/level/level.ts'
-import { updateView } from './update.view.ts'
 import type { KeyObject } from 'node:crypto'
 import type { Readable } from 'node:stream'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
+import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
+import type { ConfirmedLevel } from '../../core/level/level.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { ExtensionPort } from '../extensions/extension.port.ts'
 import type { HostPort } from '../overview/host.port.ts'
@@ -15,6 +14,7 @@ import type { UpdatePort } from './update.port.ts'
 import { isOnTrial, outcomeOf, type SlotFacts } from './update.rules.ts'
 import type { HostUpdate, InspectedUpdate } from './update.schema.ts'
 import { type StoredUpdate, updateStore, versionLevelStore } from './update.store.ts'
+import { updateView } from './update.view.ts'
 import { compareVersions } from './version.rules.ts'
 
 export interface UpdateService extends Service, UpdatePort {
@@ -222,35 +222,35 @@ export function createUpdateService(
   }
 
   const install: UpdateService['install'] = async (hostId, allowOlder, requestor) => {
-      requireHost(hostId)
-      requireFree(hostId)
-      const staged = await driver.area(hostId).staged()
-      if (staged === undefined) {
-        throw new ApiError('illegal_state', 'There is no update to install. Upload or download one.')
-      }
-      const { version } = staged.manifest
-      const facts = await driver.read(hostId)
-      const { running } = facts
-      if (isOnTrial(facts)) {
-        throw new ApiError(
-          'illegal_state',
-          `Version ${running} has not passed its health check, and an update would overwrite the version to roll back to. Wait until ${running} is healthy, or go to the other version, restart, and install the update there.`,
-        )
-      }
-      refuse((await view(hostId)).staged?.obstacle)
-      const isOlder = compareVersions(version, running) < 0
-      if (isOlder && !allowOlder) {
-        throw new ApiError(
-          'illegal_state',
-          `Version ${version} is older than ${running}, which is running. Confirm the downgrade (allowOlder).`,
-        )
-      }
-      await extensions().requireFor(version, staged.extensions, hostId)
-      return await write(hostId, staged, requestor.name, async () => {
-        const before = await records.get(hostId)
-        await attempt(hostId, facts, { version, level: staged.level }, requestor)
-        return before
-      })
+    requireHost(hostId)
+    requireFree(hostId)
+    const staged = await driver.area(hostId).staged()
+    if (staged === undefined) {
+      throw new ApiError('illegal_state', 'There is no update to install. Upload or download one.')
+    }
+    const { version } = staged.manifest
+    const facts = await driver.read(hostId)
+    const { running } = facts
+    if (isOnTrial(facts)) {
+      throw new ApiError(
+        'illegal_state',
+        `Version ${running} has not passed its health check, and an update would overwrite the version to roll back to. Wait until ${running} is healthy, or go to the other version, restart, and install the update there.`,
+      )
+    }
+    refuse((await view(hostId)).staged?.obstacle)
+    const isOlder = compareVersions(version, running) < 0
+    if (isOlder && !allowOlder) {
+      throw new ApiError(
+        'illegal_state',
+        `Version ${version} is older than ${running}, which is running. Confirm the downgrade (allowOlder).`,
+      )
+    }
+    await extensions().requireFor(version, staged.extensions, hostId)
+    return await write(hostId, staged, requestor.name, async () => {
+      const before = await records.get(hostId)
+      await attempt(hostId, facts, { version, level: staged.level }, requestor)
+      return before
+    })
   }
 
   return {

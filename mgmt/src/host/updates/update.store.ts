@@ -1,10 +1,10 @@
-import type { VersionLevels } from './rollback.rules.ts'
 import { z } from 'zod'
 import { Timestamp } from '../../core/api/common.schema.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { recordKey } from '../../core/store/keys.ts'
 import type { Store } from '../../core/store/store.ts'
 import { Version } from './bundle.format.ts'
+import type { VersionLevels } from './rollback.rules.ts'
 
 const Stored = z.strictObject({
   format: z.literal(1),

@@ -107,7 +107,11 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
       .filter(({ id }) => !cluster.isMember(id))
       .map(({ id, address }) => ({ hostId: id, url: `https://${address}:${CLUSTER_PORTS.store}` }))
   }
-  const levels = { view: () => ({ current: 1, supported: 1, obstacles: [] }), notice: () => undefined, async reconcile() {} }
+  const levels = {
+    view: () => ({ current: 1, supported: 1, obstacles: [] }),
+    notice: () => undefined,
+    async reconcile() {},
+  }
   const cluster = createClusterService(core, {
     levels,
     local: actions,

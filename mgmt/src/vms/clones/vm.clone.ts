@@ -12,6 +12,7 @@ import { type Customise, customisationOfClones } from '../customisation/of-clone
 import { withOwnIdentity } from '../devices/identity.ts'
 import { newMac } from '../lifecycle/vm.checks.ts'
 import { undoCreate } from '../lifecycle/vm.create.ts'
+import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { planClone } from '../lifecycle/vm.plan.ts'
 import { runAlike } from '../lifecycle/vm.steps.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
@@ -72,6 +73,7 @@ export async function cloneVm(
     )
   await context.checks.pool(wanted.poolId)
   const { access } = wanted
+  requireLevelFor(context.core.level, { cloudInit: access })
   const cloudInit = source.cloudInit && access && (await withAccess(context.driver, source.cloudInit, access))
   const customise = await customisationOfClones(context, original, source, wanted)
   const { name, count } = wanted

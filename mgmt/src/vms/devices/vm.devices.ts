@@ -10,6 +10,7 @@ import { burstProblem } from '../hardware/hardware.rules.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { newMac } from '../lifecycle/vm.checks.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
+import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { planAddDisk, planRemoveDisk, type Step, volumeName } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import type { VmContext } from '../vm.context.ts'
@@ -38,6 +39,7 @@ export async function addDisk(
   if (record.config.disks.length >= LIMITS.disks.max)
     throw new ApiError('illegal_state', `A VM has at most ${LIMITS.disks.max} disks.`)
   const on = isOn(context, record)
+  requireLevelFor(context.core.level, { disks: [wanted] })
   if (on) refuseHotPlug(wanted.bus)
   context.checks.disks(record.config, [...record.config.disks.map(busOf), wanted.bus])
   const disk = await diskStep(context, record, wanted)
@@ -110,6 +112,7 @@ export async function updateDisk(
     disks.map(disk => (disk.id === diskId ? { ...withBus(disk, bus ?? busOf(disk)), ...(limits && { limits }) } : disk))
   context.assertCan('editHardware', record)
   if (bus !== undefined && bus !== busOf(present)) {
+    requireLevelFor(context.core.level, { disks: [{ bus }] })
     context.assertCan('changeBus', record)
     context.checks.disks(record.config, changed(record.config.disks).map(busOf))
   }
@@ -138,6 +141,7 @@ export async function addNic(context: VmContext, record: StoredVm, wanted: z.inf
   context.assertCan('editHardware', record)
   if (record.config.nics.length >= LIMITS.nics.max)
     throw new ApiError('illegal_state', `A VM has at most ${LIMITS.nics.max} network adapters.`)
+  requireLevelFor(context.core.level, { nics: [wanted] })
   const { networkId, model, mac = newMac() } = wanted
   await context.checks.network(networkId)
   context.checks.mac(mac, [])
@@ -157,6 +161,7 @@ export async function updateNic(
   if (!record.config.nics.some(nic => nic.id === nicId)) throw notFound('network adapter', nicId)
   context.assertCan('editHardware', record)
   if (change.networkId !== undefined) await context.checks.network(change.networkId)
+  requireLevelFor(context.core.level, { nics: [change] })
   const { networkId, connected, model } = change
   const changed = (nic: VmConfig['nics'][number]): VmConfig['nics'][number] => ({
     ...(model === undefined ? nic : withModel(nic, model)),

@@ -1,5 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
+import { storedBus, storedModel } from '../devices/devices.rules.ts'
 import type { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { parseOvf } from '../ovf/ovf.rules.ts'
@@ -102,7 +104,8 @@ function read({ format, text }: VmDescriptor, deploymentOption: string | undefin
   })
 }
 
-export function planImport(descriptor: VmDescriptor, choices: ImportChoices): ImportPlan {
+/** At feature level 1, the devices that it chooses are those that every host knows. */
+export function planImport(descriptor: VmDescriptor, choices: ImportChoices, level = SUPPORTED_LEVEL): ImportPlan {
   const source = read(descriptor, choices.deploymentOption)
   const { guestType = source.guest.type, firmware = source.firmware } = choices
   const guest = guestType === source.guest.type ? source.guest : { type: guestType, hasAllDrivers: false }
@@ -110,7 +113,11 @@ export function planImport(descriptor: VmDescriptor, choices: ImportChoices): Im
   const buses = busesFor(
     { ...source, guest, firmware },
     source.disks.map(({ bus }) => bus),
-  )
+  ).map(bus => (level < 2 && storedBus(bus).controller ? 'sata' : bus))
+  const modelOf = (nic: SourceNic): NicModel => {
+    const model = modelFor(nic.model, guest, source.isOwnExport)
+    return level < 2 ? storedModel(model).model : model
+  }
   const networks = new Map(Object.entries(choices.networks))
   const macs = new Set<string | undefined>()
   const cds = source.cds.slice(0, CD_DRIVES)
@@ -132,7 +139,7 @@ export function planImport(descriptor: VmDescriptor, choices: ImportChoices): Im
       const networkId = networks.get(nic.network)
       const mac = choices.keepMacAddresses && networkId !== undefined && !macs.has(nic.mac) ? nic.mac : undefined
       macs.add(mac)
-      return { source: nic, model: choices.nicModel ?? modelFor(nic.model, guest, source.isOwnExport), networkId, mac }
+      return { source: nic, model: choices.nicModel ?? modelOf(nic), networkId, mac }
     }),
     files: filesOf(source, cds, descriptor.files),
   }

@@ -31,7 +31,7 @@ function availability(values: readonly (string | undefined)[], ownerOf: (value: 
 /** What an import would do; nothing is changed. */
 export async function previewImport(context: VmContext, request: ImportPreviewRequest): Promise<ImportPreview> {
   const descriptor = await descriptorOf(context, request)
-  const plan = planImport(descriptor, request)
+  const plan = planImport(descriptor, request, context.core.level.current())
   const { source, name, description, cpus, sockets, memoryMiB, firmware, secureBoot } = plan
   const { format, text, files } = descriptor
   const owners = ownersIn(context)

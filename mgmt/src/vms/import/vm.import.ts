@@ -11,6 +11,7 @@ import { presetCpuModel } from '../hardware/cpu-level.rules.ts'
 import { presetGrowth, presetPlatform } from '../hardware/presets.rules.ts'
 import { newMac } from '../lifecycle/vm.checks.ts'
 import { undoCreate } from '../lifecycle/vm.create.ts'
+import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { type Step, volumeName } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import type { VmContext } from '../vm.context.ts'
@@ -28,6 +29,7 @@ async function configFor(context: VmContext, plan: ImportPlan): Promise<VmConfig
   const { source, description, cpus, sockets, threads, memoryMiB, firmware, tags } = plan
   const guestType = plan.guest.type
   const platform = presetPlatform({ firmware }, { guestType, virtualisation: context.virtualisation(core.hostId) })
+  requireLevelFor(core.level, { ...plan.identity, disks: plan.disks, nics: plan.nics.filter(nic => nic.networkId) })
   checks.host(core.hostId)
   checks.platform({ ...platform, guestType }, core.hostId)
   checks.disks(
@@ -119,7 +121,8 @@ export async function importVm(
   const { archives } = tools.storage
   const { uploadId, poolId } = wanted
   const { ref, descriptor } = await archives.open(uploadId)
-  const plan = planImport(descriptor, wanted)
+  const level = core.level.current()
+  const plan = planImport(descriptor, wanted, level)
   if (plan.files.missingDisks.length > 0) throw refused(missingDisks(plan.files.missingDisks))
   await checks.pool(poolId)
   const config = await configFor(context, plan)
@@ -131,7 +134,11 @@ export async function importVm(
     // The files of a compressed OVA are only known now.
     const whole = descriptor.files
       ? plan
-      : planImport({ ...descriptor, files: files.flatMap(({ name }) => (/\.ovf$/i.test(name) ? [] : name)) }, wanted)
+      : planImport(
+          { ...descriptor, files: files.flatMap(({ name }) => (/\.ovf$/i.test(name) ? [] : name)) },
+          wanted,
+          level,
+        )
     const { changed, actions, problems } = reportOf(whole, ownersIn(context, record.id))
     for (const line of [...changed, ...actions]) task.log(line)
     const steps = volumeSteps(whole, files, poolId)

@@ -14,6 +14,7 @@ import type { VmContext } from '../vm.context.ts'
 import type { VmConfig, VmCreate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type Medium, newMac } from './vm.checks.ts'
+import { requireLevelFor } from './vm.level.ts'
 import { planCreate, planDelete, planFinishDelete, planUndoCreate } from './vm.plan.ts'
 import { runSteps } from './vm.steps.ts'
 
@@ -40,6 +41,7 @@ export async function createVm(
     },
   )
   checks.platform({ ...platform, guestType: wanted.guestType }, hostId)
+  requireLevelFor(core.level, wanted)
   checks.disks({ ...wanted, ...platform }, buses)
   const nics = await chooseNics(context, wanted)
   if (wanted.folderId) await checks.folder(wanted.folderId)

@@ -10,6 +10,7 @@ import type { VmVerb } from '../vm.rules.ts'
 import type { VmConfig, VmUpdate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { notingChange } from './vm.defining.ts'
+import { requireLevelFor } from './vm.level.ts'
 
 const HARDWARE = [
   ...Object.keys(HardwareOptions.shape),
@@ -32,7 +33,7 @@ interface Changes {
 }
 
 /** The fields of `update` that differ from the record. */
-async function changesOf({ driver, tools }: VmContext, record: StoredVm, wantedHere: VmUpdate): Promise<Changes> {
+async function changesOf({ core, driver, tools }: VmContext, record: StoredVm, wantedHere: VmUpdate): Promise<Changes> {
   const update = mediaHere(wantedHere, tools.storage)
   const {
     name = record.name,
@@ -42,6 +43,7 @@ async function changesOf({ driver, tools }: VmContext, record: StoredVm, wantedH
   } = { ...newRoom(record.config, update), ...update }
   const present = Object.entries(given).filter(([, value]) => value !== undefined)
   const config: VmConfig = { ...record.config, ...Object.fromEntries(present) }
+  requireLevelFor(core.level, { cloudInit: wanted })
   if (customisation === null) delete config.customisation
   if (wanted !== undefined)
     config.cloudInit = await storedCloudInit(driver, wanted, { name, isNew: false }, record.config.cloudInit)

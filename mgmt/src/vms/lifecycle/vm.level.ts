@@ -1,0 +1,32 @@
+import type { Level } from '../../core/level/level.ts'
+import { storedSshKeys } from '../cloud-init/ssh-key.rules.ts'
+import { BUSES, NIC_MODELS, storedBus, storedModel } from '../devices/devices.rules.ts'
+import type { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
+
+/** The settings that a request gives a VM. */
+export interface VmSettings extends Identity {
+  disks?: readonly { bus?: DiskBus | undefined }[]
+  nics?: readonly { model?: NicModel | undefined }[]
+  cloudInit?: { sshKeys?: readonly string[] | undefined; userData?: string | undefined } | undefined
+}
+
+/** Versions of level 1 take all user data but scripts for plain cloud-config, and rewrite it as such. */
+const OTHER_USER_DATA =
+  /^(## *template:|#(include|include-once|cloud-boothook|cloud-config-archive|part-handler)\s|(content-type|mime-version):)/i
+
+/** The first of these settings that a version of level 1 would drop or misread, as the subject of a sentence. */
+function ofLevel2({ disks = [], nics = [], biosUuid, serialNumber, cloudInit = {} }: VmSettings): string | undefined {
+  for (const { bus } of disks) if (bus && storedBus(bus).controller) return `The disk bus ${BUSES[bus].label}`
+  for (const { model } of nics)
+    if (model && storedModel(model).emulates) return `The adapter model ${NIC_MODELS[model].label}`
+  if (biosUuid !== undefined) return 'A custom BIOS UUID'
+  if (serialNumber !== undefined) return 'A custom serial number'
+  if (storedSshKeys(cloudInit.sshKeys ?? []).sshKeysWithOptions) return 'An SSH key with options'
+  return OTHER_USER_DATA.test(cloudInit.userData ?? '') ? 'User data other than cloud-config or a script' : undefined
+}
+
+/** Throws `illegal_state` for settings that the feature level does not allow yet. */
+export function requireLevelFor(level: Level, settings: VmSettings): void {
+  const what = ofLevel2(settings)
+  if (what !== undefined) level.require(2, what)
+}
