@@ -1,7 +1,7 @@
 import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { LEVEL_KEY, NO_RECORD } from '../cluster/level/level.store.ts'
+import { levelStore, NO_RECORD } from '../cluster/level/level.store.ts'
 import { memberStore } from '../cluster/membership/member.store.ts'
 import { followMembers } from '../cluster/membership/members.ts'
 import { membershipFiles } from '../cluster/membership/membership.ts'
@@ -55,7 +55,7 @@ export async function testCluster(
 ) {
   const shared = openSqliteStore(':memory:')
   const store: Store = { ...shared, close: async () => {} }
-  await store.commit([{ op: 'put', key: LEVEL_KEY, value: { ...NO_RECORD, level: SUPPORTED_LEVEL } }])
+  await levelStore(store).put({ ...NO_RECORD, level: SUPPORTED_LEVEL })
   const authority = await clusterAuthority()
   const ports = await freePorts(names.length)
   const hosts: TestHost[] = []

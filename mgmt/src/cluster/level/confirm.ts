@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
@@ -5,8 +6,10 @@ import type { Core } from '../../core/api/ports.ts'
 import { remedyFor } from '../../core/level/level.rules.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { UpdatePort } from '../../host/updates/update.port.ts'
-import { LEVEL_KEY } from './level.store.ts'
 import type { Levels } from './levels.ts'
+
+const RISE_MS = 15_000
+const POLL_MS = 50
 
 const Versions = z.object({ level: z.object({ obstacle: z.string().optional() }) })
 
@@ -15,11 +18,11 @@ const Versions = z.object({ level: z.object({ obstacle: z.string().optional() })
  * nothing. Throws `illegal_state`, and `unavailable` for a host that does not respond; it can be repeated.
  */
 export async function confirmOnAllHosts(
-  { hostId: self, store }: Pick<Core, 'hostId' | 'store'>,
-  levels: Pick<Levels, 'view' | 'reconcile'>,
+  { hostId: self }: Pick<Core, 'hostId'>,
+  levels: Pick<Levels, 'view' | 'reconcile' | 'current'>,
   { peers, updates }: { peers: MemberPort; updates: Pick<UpdatePort, 'get' | 'confirm'> },
 ): Promise<void> {
-  const { obstacles } = levels.view()
+  const { obstacles, supported } = levels.view()
   const others = obstacles.filter(({ needs }) => needs !== 'confirmation')
   if (others.length > 0) throw new ApiError('illegal_state', `The update cannot be confirmed yet. ${remedyFor(others)}`)
   const pathOf = (hostId: string) => `/api/v1/hosts/${hostId}/update`
@@ -32,7 +35,12 @@ export async function confirmOnAllHosts(
     if (hostId === self) await updates.confirm(self)
     else await askPeer(peers, hostId, { method: 'POST', path: `${pathOf(hostId)}/actions/confirm` })
   }
-  // An empty commit brings this host's copy up to date, so that the response has the new level.
-  await store.commit([], [{ key: LEVEL_KEY, revision: 0 }])
-  await levels.reconcile()
+  // The last host raises the level, and this host's copy follows a moment later.
+  const end = performance.now() + RISE_MS
+  while (levels.current() < supported) {
+    if (performance.now() > end)
+      throw new ApiError('unavailable', 'The update is confirmed. The feature level rises when the cluster has quorum.')
+    void levels.reconcile()
+    await delay(POLL_MS)
+  }
 }

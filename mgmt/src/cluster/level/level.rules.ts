@@ -13,32 +13,37 @@ export interface HostLevels {
   readonly state?: string
 }
 
-export type Admitted = Readonly<Record<string, { name: string; until: string }>>
+export interface Admitted {
+  id: string
+  name: string
+  until: string
+}
 
 /** The admissions that still count: neither expired, nor followed by a completed join. */
-export const stillJoining = (admitted: Admitted, hosts: readonly HostLevels[], nowMs: number): Admitted =>
-  Object.fromEntries(
-    Object.entries(admitted).filter(
-      ([hostId, { until }]) =>
-        Date.parse(until) > nowMs && !hosts.some(({ id, state }) => id === hostId && state !== 'joining'),
-    ),
+export const stillJoining = (admitted: readonly Admitted[], hosts: readonly HostLevels[], nowMs: number): Admitted[] =>
+  admitted.filter(
+    ({ id, until }) => Date.parse(until) > nowMs && !hosts.some(host => host.id === id && host.state !== 'joining'),
   )
 
 /** The hosts that keep the level below `level`. One that is down counts as it last described itself. */
-export function obstaclesTo(level: number, hosts: readonly HostLevels[], joining: Admitted): LevelObstacle[] {
+export function obstaclesTo(
+  level: number,
+  hosts: readonly HostLevels[],
+  joining: readonly Admitted[],
+): LevelObstacle[] {
   const members = hosts.flatMap(({ id: hostId, name, confirmedLevel = FIRST_LEVEL, ...host }): LevelObstacle[] => {
     if (host.level < level) return [{ hostId, name, needs: 'update' }]
     if (host.state === 'joining') return [{ hostId, name, needs: 'join' }]
     return confirmedLevel < level ? [{ hostId, name, needs: 'confirmation' }] : []
   })
-  const admitted = Object.entries(joining)
-    .filter(([hostId]) => !hosts.some(({ id }) => id === hostId))
-    .map(([hostId, { name }]): LevelObstacle => ({ hostId, name, needs: 'join' }))
+  const admitted = joining
+    .filter(({ id }) => !hosts.some(host => host.id === id))
+    .map(({ id: hostId, name }): LevelObstacle => ({ hostId, name, needs: 'join' }))
   return [...members, ...admitted].sort((a, b) => a.name.localeCompare(b.name))
 }
 
 /** The highest level that nothing stands against; never lower than `current`. */
-export function reachableLevel(current: number, hosts: readonly HostLevels[], joining: Admitted): number {
+export function reachableLevel(current: number, hosts: readonly HostLevels[], joining: readonly Admitted[]): number {
   let level = current
   while (hosts.length > 0 && obstaclesTo(level + 1, hosts, joining).length === 0) level++
   return level

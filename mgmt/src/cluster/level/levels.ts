@@ -1,16 +1,15 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from 'pino'
 import { ApiError } from '../../core/api/errors.ts'
 import { FIRST_LEVEL, SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import { type ConfirmedLevel, type Level, levelOf } from '../../core/level/level.ts'
-import { follow } from '../../core/store/follow.ts'
-import { ALL_RECORDS } from '../../core/store/keys.ts'
-import type { Condition, Store } from '../../core/store/store.ts'
+import type { Store } from '../../core/store/store.ts'
 import type { ClusterLevel } from '../cluster.schema.ts'
 import type { LocalMember } from '../membership/local-member.ts'
-import { MEMBERS, type Member, memberKey, memberStore, toMember } from '../membership/member.store.ts'
+import { type Member, memberStore } from '../membership/member.store.ts'
 import { followMembers } from '../membership/members.ts'
 import { type HostLevels, noticeOfOutdated, obstaclesTo, reachableLevel, stillJoining } from './level.rules.ts'
-import { CONFIRMED_KEY, ConfirmedRecord, LEVEL_KEY, LevelRecord, NO_RECORD } from './level.store.ts'
+import { confirmedStore, initialiseIfNew, type LevelRecord, levelStore, NO_RECORD } from './level.store.ts'
 
 /** Retries when other hosts change the record at the same moment. */
 const ATTEMPTS = 5
@@ -49,40 +48,29 @@ export interface LevelOptions {
   signal: AbortSignal
 }
 
-/** A new installation has neither older data nor a version to roll back to. */
-async function initialise({ hostStore, local }: LevelOptions): Promise<void> {
-  if (local.current !== undefined || (await hostStore.list(ALL_RECORDS, { limit: 1 })).entries.length > 0) return
-  await hostStore.commit([
-    { op: 'put', key: LEVEL_KEY, value: { ...NO_RECORD, level: SUPPORTED_LEVEL } },
-    { op: 'put', key: CONFIRMED_KEY, value: { format: 1, level: SUPPORTED_LEVEL } },
-  ])
-}
-
 /** Has to be called before anything else writes to the store. */
 export async function openLevels(options: LevelOptions): Promise<Levels> {
   const { store, hostStore, hostId, local, log, signal } = options
-  await initialise(options)
-  const stored = await hostStore.get(CONFIRMED_KEY)
-  let confirmed = stored === undefined ? FIRST_LEVEL : ConfirmedRecord.parse(stored.value).level
+  if (local.current === undefined) await initialiseIfNew(hostStore)
+  const [records, confirmation] = [levelStore(store), confirmedStore(hostStore)]
+  let confirmed = (await confirmation.get())?.value.level ?? FIRST_LEVEL
   let known = { record: NO_RECORD, revision: 0 }
   let used = FIRST_LEVEL
   let limit = Number.POSITIVE_INFINITY
   let isOpen = false
 
-  const keep = (value: unknown, revision = 0) => {
+  const keep = (found: { value: LevelRecord; revision: number } | undefined) => {
     const before = known.record.level
-    known = { record: value === undefined ? NO_RECORD : LevelRecord.parse(value), revision }
+    known = { record: found?.value ?? NO_RECORD, revision: found?.revision ?? 0 }
     used = Math.max(used, known.record.used)
     if (isOpen && known.record.level !== before) options.onChange()
   }
   const read = async () => {
-    const entry = await store.get(LEVEL_KEY)
-    keep(entry?.value, entry?.revision)
+    keep(await records.get())
     return known
   }
-  const write = async (value: LevelRecord, revision: number, also: readonly Condition[] = []) =>
-    (await store.commit([{ op: 'put', key: LEVEL_KEY, value }], [{ key: LEVEL_KEY, revision }, ...also])).ok
-  await follow(store, LEVEL_KEY, (key, value, revision) => key === LEVEL_KEY && keep(value, revision), { signal, log })
+  const write = async (value: LevelRecord, revision: number) => (await records.put(value, revision)) !== undefined
+  await records.follow(keep, { signal, log })
   const members = await followMembers(store, { signal, log })
   isOpen = true
 
@@ -98,7 +86,7 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
     return obstaclesTo(level, hosts, stillJoining(known.record.admitted, hosts, Date.now()))
   }
   const confirm = async (level: number) => {
-    await hostStore.commit([{ op: 'put', key: CONFIRMED_KEY, value: { format: 1, level } }])
+    await confirmation.put({ format: 1, level })
     confirmed = level
   }
 
@@ -112,17 +100,15 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
   }
   const raise = async () => {
     const { record, revision } = await read()
-    const { entries } = await store.list(MEMBERS)
+    // After the record, which every admission changes: the write below fails if a host is missing here.
+    const all = await memberStore(store).list()
     // An incomplete copy lacks other members too.
-    if (local.current !== undefined && !entries.some(({ key }) => key === memberKey(hostId))) return
-    const hosts = hostsOf(entries.map(({ key, value }) => toMember(key, value)))
+    if (local.current !== undefined && !all.some(({ id }) => id === hostId)) return
+    const hosts = hostsOf(all)
     const admitted = stillJoining(record.admitted, hosts, Date.now())
     const level = reachableLevel(record.level, hosts, admitted)
     const next = { ...record, level, used: Math.min(used, level), admitted }
-    const isSame = Object.keys(admitted).length === Object.keys(record.admitted).length
-    if (isSame && level === record.level && next.used === record.used) return
-    const unchanged = entries.map(({ key, revision }) => ({ key, revision }))
-    if (!(await write(next, revision, unchanged))) return
+    if (isDeepStrictEqual(next, record) || !(await write(next, revision))) return
     await read()
     if (level > record.level) log.info({ featureLevel: level }, 'the feature level has risen')
   }
@@ -159,7 +145,7 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
       checked.require(level, what)
       if (level <= used) return
       used = level
-      // Queued before the write that it announces. If it fails, `reconcile` repeats it.
+      // Started before the write that it announces. If it fails, `reconcile` repeats it.
       write({ ...known.record, used }, known.revision).catch(() => {})
     },
     confirmed: {
@@ -183,7 +169,8 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
           throw new ApiError('illegal_state', `The cluster has just reached feature level ${record.level}. Try again.`)
         // It cannot rise before this host was updated, which takes longer than a join.
         if (record.level >= SUPPORTED_LEVEL) return
-        const admitted = { ...record.admitted, [id]: { name, until: new Date(Date.now() + forMs).toISOString() } }
+        const until = new Date(Date.now() + forMs).toISOString()
+        const admitted = [...record.admitted.filter(each => each.id !== id), { id, name, until }]
         if (await write({ ...record, admitted }, revision)) return
       }
       throw new ApiError('unavailable', 'The cluster is changing too fast. Try again.')

@@ -112,6 +112,20 @@ describe('an update from a USB drive', () => {
     expect(screen).toContain('Nothing was installed')
   })
 
+  it('that is below the confirmed feature level is discarded, with the reason', async () => {
+    const sent: string[] = []
+    const { updates } = testUsbDrives(sent)
+    const obstacle = 'Version 0.9.0 supports only feature level 1.'
+    const staged = { ...NEWER, version: '0.9.0', isOlder: true, stagedAt: '', obstacle }
+    const send = async () => ({ ...(await updates.get()), staged })
+    const { screen, result } = await dialogue('update', ['1', 'older'], {
+      found: [older],
+      ports: { updates: { ...updates, find: async () => [older], send } },
+    })
+    expect([sent, result]).toEqual([['discard'], false])
+    expect(screen).toContain(`${obstacle} Nothing was installed.`)
+  })
+
   it('reports when there is no drive, or no update on it', async () => {
     const none = { list: async () => ({ drives: [], reason: 'no drive here' }) }
     expect((await dialogue('update', [], { ports: none })).screen).toContain('no drive here')

@@ -33,7 +33,7 @@ describe('an upload of an update', () => {
       'root_1.2.3_abababab-abab-abab-abab-abababababab.raw',
       'verity_1.2.3_abababab-abab-abab-abab-abababababab.raw',
     ])
-    expect(await readFile(join(directory, 'staged/limiquantix_1.2.3.efi'), 'utf8')).toBe('kernel 1.2.3')
+    expect(await readFile(join(directory, 'staged/limiquantix_1.2.3.efi'), 'utf8')).toContain('IMAGE_VERSION="1.2.3"')
     expect(await stagingArea(directory).staged()).toMatchObject({ manifest: { version: '1.2.3' } })
   })
 
