@@ -9,17 +9,20 @@ export type Names = Map<z.core.$ZodType, string>
 /** The schemas that `*.schema.ts` and `*.kind.ts` files export, with the names of their constants. */
 export async function exportedSchemas(): Promise<Names> {
   const names: Names = new Map()
+  const aliases: Names = new Map()
   for (const file of globSync('**/*.{schema,kind}.ts', { cwd: SOURCES }).sort()) {
     const exported: Record<string, unknown> = await import(join(SOURCES, file))
     const source = readFileSync(join(SOURCES, file), 'utf8')
     for (const name of Object.keys(exported).sort()) {
       const value = exported[name]
-      // `const ConsoleUpdate = HostUpdate` does not rename the schema.
+      if (!(value instanceof z.core.$ZodType)) continue
+      // `const ConsoleUpdate = HostUpdate` only names a schema that has no other name.
       const isAlias = new RegExp(`const ${name} = [A-Z]\\w*$`, 'm').test(source)
-      if (value instanceof z.core.$ZodType && !isAlias && !names.has(value)) names.set(value, name)
+      const found = isAlias ? aliases : names
+      if (!found.has(value)) found.set(value, name)
     }
   }
-  return names
+  return new Map([...aliases, ...names])
 }
 
 /**

@@ -43,11 +43,14 @@ export function typeOf(schema: Schema): string {
 
 const bodyType = (content: Content) => (content[JSON_TYPE] ? typeOf(content[JSON_TYPE].schema) : 'Blob')
 
+/** The client writes a boolean into a query as `true` or `false`. */
+const asParameter = (schema: Schema): Schema => (schema.enum?.join() === 'true,false' ? { type: 'boolean' } : schema)
+
 function operationType({ parameters = [], requestBody, responses }: Operation): string {
   const group = (name: string, place: string) => {
     const members = parameters.filter(each => each.in === place)
     const required = members.filter(each => each.required).map(each => each.name)
-    const properties = Object.fromEntries(members.map(each => [each.name, each.schema]))
+    const properties = Object.fromEntries(members.map(each => [each.name, asParameter(each.schema)]))
     return members.length === 0
       ? []
       : [`${name}${required.length > 0 ? '' : '?'}: ${objectType({ properties, required })}`]

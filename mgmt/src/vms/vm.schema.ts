@@ -119,7 +119,7 @@ export const VmShownConfig = VmConfig.extend({
     description:
       'identity that the guest agent gives this clone at its first start; its network adapters are disconnected until then',
   }),
-})
+}).meta({ title: 'VmConfig' })
 export type VmShownConfig = z.infer<typeof VmShownConfig>
 
 export const PowerState = z.enum(['off', 'running', 'paused', 'shutting-down', 'crashed', 'unknown'])

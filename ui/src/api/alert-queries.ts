@@ -14,8 +14,7 @@ const byUrgency = (a: Alert, b: Alert) =>
 export const activeAlerts = () =>
   queryOptions({
     queryKey: [...ALERTS_KEY, 'active'],
-    queryFn: async ({ signal }) =>
-      (await listAll<Alert>('/alerts', { signal, query: { present: 'true' } })).sort(byUrgency),
+    queryFn: async ({ signal }) => (await listAll('/alerts', { signal, query: { present: true } })).sort(byUrgency),
   })
 
 /** Those of the last 30 days, the one that ended last first. */
@@ -23,7 +22,7 @@ export const endedAlerts = () =>
   queryOptions({
     queryKey: [...ALERTS_KEY, 'ended'],
     queryFn: async ({ signal }) =>
-      (await listAll<Alert>('/alerts', { signal, query: { present: 'false' } })).sort((a, b) =>
+      (await listAll('/alerts', { signal, query: { present: false } })).sort((a, b) =>
         (b.endedAt ?? '').localeCompare(a.endedAt ?? ''),
       ),
   })

@@ -1,7 +1,8 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Permission } from '../../../mgmt/src/core/api/permissions.ts'
 import { may } from '../../../mgmt/src/core/api/permissions.ts'
 import { queries } from './queries.ts'
-import type { Permission, Session } from './types.ts'
+import type { Session } from './types.ts'
 
 /** The current session; undefined until it is known. */
 export function useSession(): Session | undefined {

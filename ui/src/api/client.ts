@@ -1,14 +1,25 @@
 import { failureOf, networkFailure } from './errors.ts'
+import type {
+  ItemOf,
+  Last,
+  Method,
+  Options,
+  PagedPath,
+  Path,
+  PathWith,
+  ResponseOf,
+  TaggedPath,
+  UrlParts,
+} from './operations.ts'
 
-export type Method = 'GET' | 'POST' | 'PATCH' | 'PUT' | 'DELETE'
-
-export type RequestOptions = {
+/** The options of any operation. */
+type AnyOptions = {
+  params?: Record<string, string>
+  query?: Record<string, unknown>
+  /** Sent as JSON; a file is sent unchanged. */
   body?: unknown
-  /** A file, sent unchanged instead of `body`. */
-  bytes?: Blob
-  query?: Record<string, string | number | boolean | undefined>
   /** The ETag of the version that the user saw when deciding on the change. */
-  ifMatch?: string | undefined
+  ifMatch?: string
   /** Makes it safe to repeat a creation. One key per intention, kept over retries. */
   idempotencyKey?: string
   signal?: AbortSignal
@@ -36,26 +47,33 @@ export function setUnauthenticatedHandler(handler: () => void): void {
   onUnauthenticated = handler
 }
 
-/** The URL of an API path with its query. */
-export function apiUrl(path: string, query: RequestOptions['query'] = {}): string {
+/** Fills in the parameters of a path, and appends the query. */
+export function urlOf(path: string, { params = {}, query = {} }: Pick<AnyOptions, 'params' | 'query'> = {}): string {
+  const filled = path.replace(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(params[name] ?? ''))
   const search = new URLSearchParams()
-  for (const [name, value] of Object.entries(query)) if (value !== undefined) search.set(name, String(value))
+  for (const [name, values] of Object.entries(query)) {
+    for (const value of [values].flat()) if (value !== undefined) search.append(name, String(value))
+  }
   const text = search.toString()
-  return `${BASE}${path}${text ? `?${text}` : ''}`
+  return `${BASE}${filled}${text ? `?${text}` : ''}`
 }
 
-async function send(method: Method, path: string, options: RequestOptions): Promise<Response> {
+/** The URL for a link, an image, an event stream or a WebSocket. */
+export const apiUrl = <P extends Path<'GET'>>(path: P, ...[parts]: Last<UrlParts<'GET', P>>): string =>
+  urlOf(path, parts)
+
+async function send(method: Method, path: string, options: AnyOptions = {}): Promise<Response> {
+  const { body } = options
+  const isFile = body instanceof Blob
   const headers: Record<string, string> = { Accept: 'application/json', ...(method === 'GET' ? {} : csrfHeaders()) }
-  if (options.body !== undefined) headers['Content-Type'] = 'application/json'
-  if (options.bytes !== undefined) headers['Content-Type'] = 'application/octet-stream'
+  if (body !== undefined) headers['Content-Type'] = isFile ? 'application/octet-stream' : 'application/json'
   if (options.ifMatch !== undefined) headers['If-Match'] = options.ifMatch
   if (options.idempotencyKey !== undefined) headers['Idempotency-Key'] = options.idempotencyKey
-  const response = await fetch(apiUrl(path, options.query), {
+  const response = await fetch(urlOf(path, options), {
     method,
     headers,
     credentials: 'same-origin',
-    ...(options.body === undefined ? {} : { body: JSON.stringify(options.body) }),
-    ...(options.bytes === undefined ? {} : { body: options.bytes }),
+    ...(body === undefined ? {} : { body: isFile ? body : JSON.stringify(body) }),
     ...(options.signal ? { signal: options.signal } : {}),
   }).catch((error: unknown) => {
     if (error instanceof DOMException && error.name === 'AbortError') throw error
@@ -67,30 +85,33 @@ async function send(method: Method, path: string, options: RequestOptions): Prom
   throw failure
 }
 
-/**
- * One request to the API. `T` is the type that the route's schema states; the service checks every answer against
- * that schema, so it is not checked again here.
- * @throws ApiFailure
- */
-export async function api<T>(method: Method, path: string, options: RequestOptions = {}): Promise<T> {
-  const response = await send(method, path, options)
-  // 204 and empty bodies belong to routes whose T is void.
+/** The body of a response; undefined if it has none. The service is tested against the types, so they are not checked. */
+async function bodyOf<T>(response: Response): Promise<T> {
   const text = await response.text()
   return (text === '' ? undefined : JSON.parse(text)) as T
 }
 
-/** Reads a file. @throws ApiFailure */
-export const getBlob = async (path: string, options: RequestOptions = {}): Promise<Blob> =>
-  await (await send('GET', path, options)).blob()
+/** One request to the API. @throws ApiFailure */
+export const api = async <M extends Method, P extends Path<M>>(
+  method: M,
+  path: P,
+  ...[options]: Options<M, P>
+): Promise<ResponseOf<M, P>> => await bodyOf(await send(method, path, options))
 
-/** Requests a file that the service creates and deletes after the first download. @throws ApiFailure */
-export const makeBlob = async (path: string): Promise<Blob> => await (await send('POST', path, {})).blob()
+/** A request whose response is a file. @throws ApiFailure */
+export const fetchBlob = async <M extends Method, P extends PathWith<M, { response: Blob }>>(
+  method: M,
+  path: P,
+  ...[options]: Options<M, P>
+): Promise<Blob> => await (await send(method, path, options)).blob()
 
 /** Reads one resource with the ETag that a later change requires. @throws ApiFailure */
-export async function getTagged<T extends object>(path: string, options: RequestOptions = {}): Promise<Tagged<T>> {
+export async function getTagged<P extends TaggedPath>(
+  path: P,
+  ...[options]: Options<'GET', P>
+): Promise<Tagged<ResponseOf<'GET', P>>> {
   const response = await send('GET', path, options)
-  const body = (await response.json()) as T
-  return { ...body, etag: response.headers.get('ETag') ?? '*' }
+  return { ...(await response.json()), etag: response.headers.get('ETag') ?? '*' }
 }
 
 export type Page<T> = { items: T[]; total: number; nextPage?: string | undefined }
@@ -99,17 +120,13 @@ export type Page<T> = { items: T[]; total: number; nextPage?: string | undefined
 const FIRST_PAGE = 100
 const NEXT_PAGES = 1000
 
-/** Reads a whole list, page by page. `onFirst` gets the first page while there are more. @throws ApiFailure */
-export async function listAll<T>(
-  path: string,
-  options: RequestOptions = {},
-  onFirst?: (first: Page<T>) => void,
-): Promise<T[]> {
+/** What `listAll` and the query `list` share. `onFirst` gets the first page while there are more. */
+export async function readPages<T>(path: string, options: AnyOptions = {}, onFirst?: (first: Page<T>) => void) {
   const items: T[] = []
   let pageToken: string | undefined
   do {
     const query = { ...options.query, limit: pageToken === undefined ? FIRST_PAGE : NEXT_PAGES, pageToken }
-    const page = await api<Page<T>>('GET', path, { ...options, query })
+    const page = await bodyOf<Page<T>>(await send('GET', path, { ...options, query }))
     if (pageToken === undefined && page.nextPage !== undefined) onFirst?.(page)
     items.push(...page.items)
     pageToken = page.nextPage
@@ -117,7 +134,6 @@ export async function listAll<T>(
   return items
 }
 
-/** Reads the first page of a list that only grows. @throws ApiFailure */
-export function listSome<T>(path: string, limit: number, options: RequestOptions = {}): Promise<Page<T>> {
-  return api<Page<T>>('GET', path, { ...options, query: { ...options.query, limit } })
-}
+/** Reads a whole list, page by page. @throws ApiFailure */
+export const listAll = <P extends PagedPath>(path: P, ...[options]: Options<'GET', P>): Promise<ItemOf<P>[]> =>
+  readPages(path, options)

@@ -1,9 +1,9 @@
-import type { ErrorBody, ErrorCode } from '../../../mgmt/src/core/api/errors.ts'
+import type { ErrorBody } from './types.ts'
 
 /**
  * `network`: no response; `unexpected`: not a response of the API; `file_changed`: a selected local file has changed.
  */
-export type FailureCode = ErrorCode | 'network' | 'unexpected' | 'file_changed'
+export type FailureCode = ErrorBody['code'] | 'network' | 'unexpected' | 'file_changed'
 
 /** A failed request with the API's error. */
 export class ApiFailure extends Error {

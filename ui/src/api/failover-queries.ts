@@ -1,11 +1,9 @@
 import { queryOptions } from '@tanstack/react-query'
-import { api } from './client.ts'
-import type { FailoverState } from './types.ts'
+import { read } from './query.ts'
 
 /** Whether VMs of failed hosts start on others. It changes without an event. */
 export const highAvailability = () =>
   queryOptions({
-    queryKey: ['members', 'list', 'high-availability'],
-    queryFn: ({ signal }) => api<FailoverState>('GET', '/cluster/high-availability', { signal }),
+    ...read(['members', 'list', 'high-availability'], '/cluster/high-availability'),
     refetchInterval: ({ state: { data } }) => (data?.enabled ? 5000 : false),
   })

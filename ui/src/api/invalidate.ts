@@ -1,7 +1,16 @@
 import type { QueryClient, QueryKey } from '@tanstack/react-query'
 import { api } from './client.ts'
 import { ApiFailure } from './errors.ts'
-import { addEvent, type Change, countingKinds, isPatchable, noChanges, patchList, patchTasks } from './list-updates.ts'
+import {
+  addEvent,
+  type Change,
+  countingKinds,
+  isPatchable,
+  noChanges,
+  type PatchableKind,
+  patchList,
+  patchTasks,
+} from './list-updates.ts'
 import { isOpen } from './task-state.ts'
 import type { ApiEvent, Task } from './types.ts'
 
@@ -13,9 +22,9 @@ const PAUSE_MS_PER_ROW = 0.2
 type Listed = { id: string }
 
 /** The current resource; null when it was deleted. */
-async function current(kind: string, id: string): Promise<Listed | null> {
+async function current(kind: PatchableKind, id: string): Promise<Listed | null> {
   try {
-    return await api<Listed>('GET', `/${kind}/${id}`)
+    return await api('GET', `/${kind}/{id}`, { params: { id } })
   } catch (error) {
     if (error instanceof ApiFailure && error.code === 'not_found') return null
     throw error
@@ -40,7 +49,7 @@ export function createInvalidator(client: QueryClient) {
     arm()
   }
 
-  const patch = async (kind: string, changed: ReadonlyMap<string, Change>) => {
+  const patch = async (kind: PatchableKind, changed: ReadonlyMap<string, Change>) => {
     const ids = [...changed.keys()]
     const fetched = await Promise.all(
       ids.map(async id => [id, changed.get(id) === 'deleted' ? null : await current(kind, id)] as const),

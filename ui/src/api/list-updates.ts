@@ -43,11 +43,17 @@ const LONG_LIST = 200
 const FEW_CHANGES = 20
 
 /** Kinds with single resources at `/<kind>/<id>` and potentially thousands of them. */
-const PATCHABLE: ReadonlySet<string> = new Set<ResourceKind>(['vms', 'volumes', 'images', 'networks'])
+const PATCHABLE = ['vms', 'volumes', 'images', 'networks'] as const
+export type PatchableKind = (typeof PATCHABLE)[number]
 
 /** True when only the changed resources should be fetched instead of the whole list. */
-export function isPatchable(kind: string, listLength: number | undefined, changed: number): boolean {
-  return PATCHABLE.has(kind) && listLength !== undefined && listLength >= LONG_LIST && changed <= FEW_CHANGES
+export function isPatchable(kind: string, listLength: number | undefined, changed: number): kind is PatchableKind {
+  return (
+    PATCHABLE.some(each => each === kind) &&
+    listLength !== undefined &&
+    listLength >= LONG_LIST &&
+    changed <= FEW_CHANGES
+  )
 }
 
 /** Replaces or adds the fetched resources in a list, and removes deleted ones (null). */

@@ -9,7 +9,7 @@ const ATTEMPTS = 4
 export async function confirmChange(id: string): Promise<Change> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await api<Change>('POST', `/changes/${id}/actions/confirm`)
+      return await api('POST', '/changes/{id}/actions/confirm', { params: { id } })
     } catch (error) {
       if (attempt === ATTEMPTS || toFailure(error).code !== 'new_connection_required') throw error
     }
@@ -17,7 +17,8 @@ export async function confirmChange(id: string): Promise<Change> {
 }
 
 /** Reverts a change now. @throws ApiFailure */
-export const revertChange = (id: string): Promise<Change> => api<Change>('POST', `/changes/${id}/actions/revert`)
+export const revertChange = (id: string): Promise<Change> =>
+  api('POST', '/changes/{id}/actions/revert', { params: { id } })
 
 /** True while a change is pending. */
 export const isOpenChange = ({ status }: Pick<Change, 'status'>): boolean =>

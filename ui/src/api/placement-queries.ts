@@ -1,31 +1,29 @@
 import { keepPreviousData, queryOptions } from '@tanstack/react-query'
-import { api, listAll } from './client.ts'
-import type { Balancing, MaintenanceOutlook, PlacementRule } from './types.ts'
+import { read, readAll } from './query.ts'
 
 /** Where VMs run changes without an event about the rules. */
 const INTERVAL_MS = 5000
 
 export const placementRules = () =>
   queryOptions({
-    queryKey: ['members', 'list', 'placement-rules'],
-    queryFn: ({ signal }) => listAll<PlacementRule>('/cluster/placement-rules', { signal }),
+    ...readAll(['members', 'list', 'placement-rules'], '/cluster/placement-rules'),
     refetchInterval: INTERVAL_MS,
   })
 
 /** Recommendations change without an event. */
 export const balancing = () =>
   queryOptions({
-    queryKey: ['members', 'list', 'balancing'],
-    queryFn: ({ signal }) => api<Balancing>('GET', '/cluster/balancing', { signal }),
+    ...read(['members', 'list', 'balancing'], '/cluster/balancing'),
     refetchInterval: INTERVAL_MS,
   })
 
 /** What a maintenance of a host would do to its VMs. An earlier result is never reused: VMs may have started since. */
 export const maintenancePreview = (hostId: string, copyDisks: boolean) =>
   queryOptions({
-    queryKey: ['hosts', 'one', hostId, 'maintenance', { copyDisks }],
-    queryFn: ({ signal }) =>
-      api<MaintenanceOutlook>('GET', `/hosts/${hostId}/maintenance?copyDisks=${copyDisks}`, { signal }),
+    ...read(['hosts', 'one', hostId, 'maintenance', { copyDisks }], '/hosts/{id}/maintenance', {
+      params: { id: hostId },
+      query: { copyDisks },
+    }),
     placeholderData: keepPreviousData,
     gcTime: 0,
   })
@@ -33,7 +31,6 @@ export const maintenancePreview = (hostId: string, copyDisks: boolean) =>
 /** Which VMs of a host its maintenance keeps off. */
 export const hostMaintenance = (hostId: string) =>
   queryOptions({
-    queryKey: ['hosts', 'one', hostId, 'maintenance'],
-    queryFn: ({ signal }) => api<MaintenanceOutlook>('GET', `/hosts/${hostId}/maintenance`, { signal }),
+    ...read(['hosts', 'one', hostId, 'maintenance'], '/hosts/{id}/maintenance', { params: { id: hostId } }),
     staleTime: 0,
   })

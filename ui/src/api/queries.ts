@@ -1,59 +1,11 @@
 import { infiniteQueryOptions, keepPreviousData, queryOptions } from '@tanstack/react-query'
+import type { LogFilter } from '../../../mgmt/src/host/logs/log.schema.ts'
 import { LIMITS } from '../../../mgmt/src/vms/hardware/limits.rules.ts'
-import { api, getTagged, listAll, listSome, setCsrfToken } from './client.ts'
+import { api, setCsrfToken } from './client.ts'
 import { firstPage, list } from './list-queries.ts'
 import { isOpenChange } from './pending-change.ts'
-import type {
-  Acme,
-  ApiToken,
-  AuditRecord,
-  CephCluster,
-  Certificate,
-  Change,
-  CloudImage,
-  Cluster,
-  DownloadSettings,
-  Export,
-  Firewall,
-  Folder,
-  Forward,
-  FoundHost,
-  Guest,
-  GuestShutdown,
-  Host,
-  HostDisk,
-  HostExtensions,
-  HostIscsi,
-  HostKeyboard,
-  HostMirror,
-  HostSecurity,
-  HostTime,
-  HostUpdate,
-  HostVolumeGroup,
-  Image,
-  Installation,
-  Inventory,
-  Lease,
-  LogFilter,
-  LogPage,
-  LogSources,
-  Machine,
-  ManagementNetwork,
-  Metrics,
-  Network,
-  NetworkBoot,
-  Pool,
-  Session,
-  SetupStatus,
-  SnapshotList,
-  SnapshotScheduleView,
-  SupportBundle,
-  Task,
-  TaskStatus,
-  Upload,
-  Vm,
-  Volume,
-} from './types.ts'
+import { read, readAll, readItems, readTagged } from './query.ts'
+import type { Session, TaskStatus } from './types.ts'
 
 /*
  * Every query of the UI. Keys begin with the resource kind of the event stream (`vms`, `images`, …), so that an
@@ -87,9 +39,6 @@ const INSTALLATION_INTERVAL_MS = 1000
 const REBUILD_INTERVAL_MS = 2000
 const DISKS_INTERVAL_MS = 10_000
 
-const one = <T extends object>(kind: string, id: string) =>
-  queryOptions({ queryKey: [kind, 'one', id], queryFn: ({ signal }) => getTagged<T>(`/${kind}/${id}`, { signal }) })
-
 /**
  * The journal of a host, newest entries first, page by page backwards. Later entries are followed, not fetched again.
  */
@@ -97,7 +46,11 @@ export const logPages = (hostId: string, filter: LogFilter) =>
   infiniteQueryOptions({
     queryKey: ['logs', hostId, filter],
     queryFn: ({ pageParam, signal }) =>
-      api<LogPage>('GET', `/hosts/${hostId}/logs`, { query: { ...filter, limit: 200, pageToken: pageParam }, signal }),
+      api('GET', '/hosts/{id}/logs', {
+        params: { id: hostId },
+        query: { ...filter, limit: 200, pageToken: pageParam },
+        signal,
+      }),
     initialPageParam: undefined as string | undefined,
     getNextPageParam: page => page.nextPage,
     staleTime: Number.POSITIVE_INFINITY,
@@ -112,156 +65,128 @@ export function storeToken(session: Session): Session {
 }
 
 export const queries = {
-  setup: () =>
-    queryOptions({ queryKey: ['setup'], queryFn: () => api<SetupStatus>('GET', '/setup'), staleTime: 10_000 }),
+  setup: () => queryOptions({ queryKey: ['setup'], queryFn: () => api('GET', '/setup'), staleTime: 10_000 }),
   /** The current user; also stores the token that changes require. Fails with `unauthenticated` without a login. */
   session: () =>
     queryOptions({
       queryKey: ['session'],
-      queryFn: async () => storeToken(await api<Session>('GET', '/session')),
+      queryFn: async () => storeToken(await api('GET', '/session')),
       staleTime: Number.POSITIVE_INFINITY,
       retry: false,
     }),
 
-  vms: () => list<Vm>('vms'),
-  firstVms: () => firstPage<Vm>('vms'),
-  vm: (id: string) => one<Vm>('vms', id),
-  folders: () => list<Folder>('folders'),
+  vms: () => list('vms'),
+  firstVms: () => firstPage('vms'),
+  vm: (id: string) => readTagged(['vms', 'one', id], '/vms/{id}', { params: { id } }),
+  folders: () => list('folders'),
   /** Custom cloud-config, for users who may change it. */
   userData: (id: string) =>
     queryOptions({
       queryKey: ['vms', 'user-data', id],
       queryFn: async ({ signal }) =>
-        (await api<{ userData: string }>('GET', `/vms/${id}/cloud-init/user-data`, { signal })).userData,
+        (await api('GET', '/vms/{id}/cloud-init/user-data', { params: { id }, signal })).userData,
       staleTime: 0,
     }),
   /** The system in a VM; its agent is only queried as often as a user would notice. */
   guest: (id: string) =>
     queryOptions({
-      queryKey: ['vms', 'guest', id],
-      queryFn: ({ signal }) => api<Guest>('GET', `/vms/${id}/guest`, { signal }),
+      ...read(['vms', 'guest', id], '/vms/{id}/guest', { params: { id } }),
       refetchInterval: GUEST_INTERVAL_MS,
     }),
   /** SSH keys that this account uses for its guests. */
   sshKeys: () =>
     queryOptions({
       queryKey: ['account', 'ssh-keys'],
-      queryFn: async ({ signal }) => (await api<{ sshKeys: string[] }>('GET', '/account/ssh-keys', { signal })).sshKeys,
+      queryFn: async ({ signal }) => (await api('GET', '/account/ssh-keys', { signal })).sshKeys,
     }),
   snapshots: (vmId: string) =>
-    queryOptions({
-      queryKey: ['vms', 'one', vmId, 'snapshots'],
-      queryFn: ({ signal }) =>
-        api<SnapshotList>('GET', `/vms/${vmId}/snapshots`, { query: { limit: LIMITS.snapshots.max }, signal }),
+    read(['vms', 'one', vmId, 'snapshots'], '/vms/{id}/snapshots', {
+      params: { id: vmId },
+      query: { limit: LIMITS.snapshots.max },
     }),
   snapshotSchedule: (vmId: string) =>
-    queryOptions({
-      queryKey: ['vms', 'one', vmId, 'snapshot-schedule'],
-      queryFn: ({ signal }) => getTagged<SnapshotScheduleView>(`/vms/${vmId}/snapshot-schedule`, { signal }),
-    }),
+    readTagged(['vms', 'one', vmId, 'snapshot-schedule'], '/vms/{id}/snapshot-schedule', { params: { id: vmId } }),
 
-  images: () => list<Image>('images'),
-  image: (id: string) => one<Image>('images', id),
-  volumes: () => list<Volume>('volumes'),
-  volume: (id: string) => one<Volume>('volumes', id),
-  pools: () => list<Pool>('pools'),
-  uploads: () => list<Upload>('uploads'),
+  images: () => list('images'),
+  image: (id: string) => readTagged(['images', 'one', id], '/images/{id}', { params: { id } }),
+  volumes: () => list('volumes'),
+  volume: (id: string) => readTagged(['volumes', 'one', id], '/volumes/{id}', { params: { id } }),
+  pools: () => list('pools'),
+  uploads: () => list('uploads'),
   /** Created and deleted without events: fetched when a page shows them. */
   exports: () =>
     queryOptions({
-      queryKey: ['exports'],
-      queryFn: async () => (await api<{ items: Export[] }>('GET', '/exports')).items,
+      ...readItems(['exports'], '/exports'),
       staleTime: 0,
     }),
   cloudImages: () =>
     queryOptions({
-      queryKey: ['cloud-images'],
-      queryFn: async () => (await api<{ items: CloudImage[] }>('GET', '/cloud-images')).items,
+      ...readItems(['cloud-images'], '/cloud-images'),
       staleTime: Number.POSITIVE_INFINITY,
     }),
-  downloadSettings: () =>
-    queryOptions({
-      queryKey: ['settings', 'one', 'downloads'],
-      queryFn: () => getTagged<DownloadSettings>('/settings/downloads'),
-    }),
+  downloadSettings: () => readTagged(['settings', 'one', 'downloads'], '/settings/downloads'),
 
-  networks: () => list<Network>('networks'),
-  network: (id: string) => one<Network>('networks', id),
-  leases: (id: string) =>
-    queryOptions({
-      queryKey: ['networks', 'one', id, 'leases'],
-      queryFn: ({ signal }) => listAll<Lease>(`/networks/${id}/leases`, { signal }),
-    }),
+  networks: () => list('networks'),
+  network: (id: string) => readTagged(['networks', 'one', id], '/networks/{id}', { params: { id } }),
+  leases: (id: string) => readAll(['networks', 'one', id, 'leases'], '/networks/{id}/leases', { params: { id } }),
 
   /** The cluster that this host belongs to, and which of its members respond. */
   cluster: () =>
     queryOptions({
-      queryKey: ['members', 'list'],
-      queryFn: ({ signal }) => api<Cluster>('GET', '/cluster', { signal }),
+      ...read(['members', 'list'], '/cluster'),
       refetchInterval: LOAD_INTERVAL_MS,
     }),
   /** Hosts that announce themselves on the network; fetched when a page shows them. */
   foundHosts: () =>
     queryOptions({
-      queryKey: ['members', 'found'],
-      queryFn: async ({ signal }) => (await api<{ items: FoundHost[] }>('GET', '/cluster/found', { signal })).items,
+      ...readItems(['members', 'found'], '/cluster/found'),
       refetchInterval: FOUND_INTERVAL_MS,
     }),
 
   // Load changes all the time without events; pages that show it poll.
-  hosts: () => queryOptions({ ...list<Host>('hosts'), refetchInterval: LOAD_INTERVAL_MS }),
-  host: (id: string) => queryOptions({ ...one<Host>('hosts', id), refetchInterval: LOAD_INTERVAL_MS }),
+  hosts: () => queryOptions({ ...list('hosts'), refetchInterval: LOAD_INTERVAL_MS }),
+  host: (id: string) =>
+    queryOptions({
+      ...readTagged(['hosts', 'one', id], '/hosts/{id}', { params: { id } }),
+      refetchInterval: LOAD_INTERVAL_MS,
+    }),
   managementNetwork: (id: string) =>
-    queryOptions({
-      queryKey: ['hosts', 'one', id, 'management-network'],
-      queryFn: ({ signal }) => getTagged<ManagementNetwork>(`/hosts/${id}/management-network`, { signal }),
-    }),
-  firewall: (id: string) =>
-    queryOptions({
-      queryKey: ['hosts', 'one', id, 'firewall'],
-      queryFn: ({ signal }) => getTagged<Firewall>(`/hosts/${id}/firewall`, { signal }),
-    }),
+    readTagged(['hosts', 'one', id, 'management-network'], '/hosts/{id}/management-network', { params: { id } }),
+  firewall: (id: string) => readTagged(['hosts', 'one', id, 'firewall'], '/hosts/{id}/firewall', { params: { id } }),
   /** Pending changes. Meanwhile the host may be unreachable and send no event, so this polls. */
   changes: () =>
     queryOptions({
-      queryKey: ['hosts', 'changes'],
-      queryFn: ({ signal }) => listAll<Change>('/changes', { signal }),
+      ...readAll(['hosts', 'changes'], '/changes'),
       refetchInterval: query => (query.state.data?.some(isOpenChange) === true ? CHANGE_INTERVAL_MS : false),
     }),
   /** There is no event for an added disk, or for one that a task erases. */
   disks: (id: string) =>
     queryOptions({
-      queryKey: ['hosts', 'one', id, 'disks'],
-      queryFn: async ({ signal }) => (await api<{ items: HostDisk[] }>('GET', `/hosts/${id}/disks`, { signal })).items,
+      ...readItems(['hosts', 'one', id, 'disks'], '/hosts/{id}/disks', { params: { id } }),
       refetchInterval: DISKS_INTERVAL_MS,
     }),
   /** The members of a Ceph pool, which change without an event. */
   poolCluster: (id: string) =>
     queryOptions({
-      queryKey: ['pools', 'one', id, 'cluster'],
-      queryFn: ({ signal }) => api<CephCluster>('GET', `/pools/${id}/cluster`, { signal }),
+      ...read(['pools', 'one', id, 'cluster'], '/pools/{id}/cluster', { params: { id } }),
       refetchInterval: DISKS_INTERVAL_MS,
     }),
   volumeGroups: (id: string) =>
     queryOptions({
-      queryKey: ['hosts', 'one', id, 'volume-groups'],
-      queryFn: async ({ signal }) =>
-        (await api<{ items: HostVolumeGroup[] }>('GET', `/hosts/${id}/volume-groups`, { signal })).items,
+      ...readItems(['hosts', 'one', id, 'volume-groups'], '/hosts/{id}/volume-groups', { params: { id } }),
       refetchInterval: DISKS_INTERVAL_MS,
     }),
   /** Slow for the host (it queries the disks): only fetched when a page shows it. */
   hardware: (id: string) =>
     queryOptions({
-      queryKey: ['hardware', id],
-      queryFn: ({ signal }) => api<Inventory>('GET', `/hosts/${id}/hardware`, { signal }),
+      ...read(['hardware', id], '/hosts/{id}/hardware', { params: { id } }),
       staleTime: 60_000,
       refetchOnWindowFocus: false,
     }),
   /** Reads the disks of the machine; during an installation, its progress. */
   installation: () =>
     queryOptions({
-      queryKey: ['installation'],
-      queryFn: ({ signal }) => api<Installation>('GET', '/installation', { signal }),
+      ...read(['installation'], '/installation'),
       refetchInterval: ({ state }) =>
         state.data !== undefined && ['running', 'elsewhere'].includes(state.data.status.phase)
           ? INSTALLATION_INTERVAL_MS
@@ -271,22 +196,19 @@ export const queries = {
     }),
   security: (id: string) =>
     queryOptions({
-      queryKey: ['hosts', 'one', id, 'security'],
-      queryFn: ({ signal }) => api<HostSecurity>('GET', `/hosts/${id}/security`, { signal }),
+      ...read(['hosts', 'one', id, 'security'], '/hosts/{id}/security', { params: { id } }),
       staleTime: 60_000,
     }),
   /** Paths are added and removed without an event. */
   iscsi: (id: string) =>
     queryOptions({
-      queryKey: ['hosts', 'one', id, 'iscsi'],
-      queryFn: ({ signal }) => api<HostIscsi>('GET', `/hosts/${id}/iscsi`, { signal }),
+      ...read(['hosts', 'one', id, 'iscsi'], '/hosts/{id}/iscsi', { params: { id } }),
       refetchInterval: 10_000,
     }),
   /** There is an event for a removed disk, but not for an added one or the progress of a rebuild. */
   mirror: (id: string) =>
     queryOptions({
-      queryKey: ['hosts', 'one', id, 'mirror'],
-      queryFn: ({ signal }) => api<HostMirror>('GET', `/hosts/${id}/mirror`, { signal }),
+      ...read(['hosts', 'one', id, 'mirror'], '/hosts/{id}/mirror', { params: { id } }),
       refetchInterval: ({ state: { data } }) => {
         if (data?.state === 'rebuilding' || data?.taskId) return REBUILD_INTERVAL_MS
         return data?.state === 'degraded' ? DISKS_INTERVAL_MS : false
@@ -294,70 +216,43 @@ export const queries = {
     }),
   time: (id: string) =>
     queryOptions({
-      queryKey: ['hosts', 'one', id, 'time'],
-      queryFn: ({ signal }) => getTagged<HostTime>(`/hosts/${id}/time`, { signal }),
+      ...readTagged(['hosts', 'one', id, 'time'], '/hosts/{id}/time', { params: { id } }),
       refetchInterval: LOAD_INTERVAL_MS,
     }),
   guestShutdown: (id: string) =>
-    queryOptions({
-      queryKey: ['hosts', 'one', id, 'guest-shutdown'],
-      queryFn: ({ signal }) => getTagged<GuestShutdown>(`/hosts/${id}/guest-shutdown`, { signal }),
-    }),
-  keyboard: (id: string) =>
-    queryOptions({
-      queryKey: ['hosts', 'one', id, 'keyboard'],
-      queryFn: ({ signal }) => getTagged<HostKeyboard>(`/hosts/${id}/keyboard`, { signal }),
-    }),
+    readTagged(['hosts', 'one', id, 'guest-shutdown'], '/hosts/{id}/guest-shutdown', { params: { id } }),
+  keyboard: (id: string) => readTagged(['hosts', 'one', id, 'keyboard'], '/hosts/{id}/keyboard', { params: { id } }),
   timeZones: (id: string) =>
     queryOptions({
-      queryKey: ['time-zones', id],
-      queryFn: async ({ signal }) =>
-        (await api<{ items: string[] }>('GET', `/hosts/${id}/time-zones`, { signal })).items,
+      ...readItems(['time-zones', id], '/hosts/{id}/time-zones', { params: { id } }),
       staleTime: Number.POSITIVE_INFINITY,
     }),
   forward: (id: string) =>
     queryOptions({
-      queryKey: ['hosts', 'one', id, 'forward'],
-      queryFn: ({ signal }) => getTagged<Forward>(`/hosts/${id}/log-forwarding`, { signal }),
+      ...readTagged(['hosts', 'one', id, 'forward'], '/hosts/{id}/log-forwarding', { params: { id } }),
       refetchInterval: LOAD_INTERVAL_MS,
     }),
   update: (id: string) =>
     queryOptions({
-      queryKey: ['hosts', 'one', id, 'update'],
-      queryFn: ({ signal }) => api<HostUpdate>('GET', `/hosts/${id}/update`, { signal }),
+      ...read(['hosts', 'one', id, 'update'], '/hosts/{id}/update', { params: { id } }),
       refetchInterval: query => (query.state.data?.isOnTrial === true ? UPDATE_INTERVAL_MS : false),
     }),
   extensions: (id: string) =>
-    queryOptions({
-      queryKey: ['hosts', 'one', id, 'extensions'],
-      queryFn: async ({ signal }) => (await api<HostExtensions>('GET', `/hosts/${id}/extensions`, { signal })).items,
-    }),
+    readItems(['hosts', 'one', id, 'extensions'], '/hosts/{id}/extensions', { params: { id } }),
   networkBoot: (id: string) =>
-    queryOptions({
-      queryKey: ['hosts', 'one', id, 'network-boot'],
-      queryFn: ({ signal }) => getTagged<NetworkBoot>(`/hosts/${id}/network-boot`, { signal }),
-    }),
+    readTagged(['hosts', 'one', id, 'network-boot'], '/hosts/{id}/network-boot', { params: { id } }),
   bootMachines: (id: string) =>
-    queryOptions({
-      queryKey: ['hosts', 'one', id, 'network-boot', 'machines'],
-      queryFn: ({ signal }) => listAll<Machine>(`/hosts/${id}/network-boot/machines`, { signal }),
-    }),
+    readAll(['hosts', 'one', id, 'network-boot', 'machines'], '/hosts/{id}/network-boot/machines', { params: { id } }),
   supportBundles: (id: string) =>
-    queryOptions({
-      queryKey: ['hosts', 'one', id, 'support'],
-      queryFn: async ({ signal }) =>
-        (await api<{ items: SupportBundle[] }>('GET', `/hosts/${id}/support-bundles`, { signal })).items,
-    }),
-  logSources: (id: string) =>
-    queryOptions({
-      queryKey: ['logs', id, 'sources'],
-      queryFn: ({ signal }) => api<LogSources>('GET', `/hosts/${id}/logs/sources`, { signal }),
-    }),
+    readItems(['hosts', 'one', id, 'support'], '/hosts/{id}/support-bundles', { params: { id } }),
+  logSources: (id: string) => read(['logs', id, 'sources'], '/hosts/{id}/logs/sources', { params: { id } }),
   /** The load of a host or VM in the `seconds` before `end`, by default now. */
   metrics: (kind: 'hosts' | 'vms', id: string, { seconds, end }: { seconds: number; end?: number }) =>
     queryOptions({
-      queryKey: ['metrics', kind, id, seconds, end],
-      queryFn: ({ signal }) => api<Metrics>('GET', `/${kind}/${id}/metrics`, { query: { seconds, end }, signal }),
+      ...read(['metrics', kind, id, seconds, end], `/${kind}/{id}/metrics`, {
+        params: { id },
+        query: { seconds, end },
+      }),
       refetchInterval: end === undefined && (seconds <= 3600 ? METRICS_INTERVAL_MS : OLD_METRICS_INTERVAL_MS),
       placeholderData: keepPreviousData,
     }),
@@ -365,31 +260,12 @@ export const queries = {
   /** The newest tasks, optionally of one status or about one resource. */
   tasks: (filter: { status?: TaskStatus; target?: string; limit?: number } = {}) => {
     const { limit = 200, ...query } = filter
-    return queryOptions({
-      queryKey: ['tasks', 'list', query, limit],
-      queryFn: async ({ signal }) => (await listSome<Task>('/tasks', limit, { query, signal })).items,
-    })
+    return readItems(['tasks', 'list', query, limit], '/tasks', { query: { ...query, limit } })
   },
-  task: (id: string) =>
-    queryOptions({
-      queryKey: ['tasks', 'one', id],
-      queryFn: ({ signal }) => api<Task>('GET', `/tasks/${id}`, { signal }),
-    }),
+  task: (id: string) => read(['tasks', 'one', id], '/tasks/{id}', { params: { id } }),
 
-  audit: (limit = 500) =>
-    queryOptions({
-      queryKey: ['audit', limit],
-      queryFn: async ({ signal }) => (await listSome<AuditRecord>('/audit', limit, { signal })).items,
-    }),
-  tokens: () => list<ApiToken>('tokens'),
-  certificate: () =>
-    queryOptions({
-      queryKey: ['settings', 'one', 'certificate'],
-      queryFn: () => api<Certificate>('GET', '/certificate'),
-    }),
-  acme: () =>
-    queryOptions({
-      queryKey: ['settings', 'one', 'certificate', 'acme'],
-      queryFn: ({ signal }) => getTagged<Acme>('/certificate/acme', { signal }),
-    }),
+  audit: (limit = 500) => readItems(['audit', limit], '/audit', { query: { limit } }),
+  tokens: () => list('tokens'),
+  certificate: () => read(['settings', 'one', 'certificate'], '/certificate'),
+  acme: () => readTagged(['settings', 'one', 'certificate', 'acme'], '/certificate/acme'),
 }

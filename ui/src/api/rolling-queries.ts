@@ -1,20 +1,17 @@
 import { queryOptions } from '@tanstack/react-query'
-import { api } from './client.ts'
-import type { RollingCheck, RollingState } from './types.ts'
+import { read } from './query.ts'
 
 /** The update or restart of all hosts of a cluster. It changes without an event, also while this host restarts. */
 export const rollingRestart = () =>
   queryOptions({
-    queryKey: ['members', 'list', 'rolling-restart'],
-    queryFn: ({ signal }) => api<RollingState>('GET', '/cluster/rolling-restart', { signal }),
+    ...read(['members', 'list', 'rolling-restart'], '/cluster/rolling-restart'),
     refetchInterval: ({ state: { data } }) => (data?.current ? 2000 : 5000),
   })
 
 /** What stands against it now. */
 export const rollingCheck = (update: boolean) =>
   queryOptions({
-    queryKey: ['members', 'rolling-check', update],
-    queryFn: ({ signal }) => api<RollingCheck>('GET', '/cluster/rolling-restart/check', { query: { update }, signal }),
+    ...read(['members', 'rolling-check', update], '/cluster/rolling-restart/check', { query: { update } }),
     staleTime: 0,
     gcTime: 0,
     refetchInterval: 5000,

@@ -1,6 +1,5 @@
 import { keepPreviousData, queryOptions } from '@tanstack/react-query'
-import { listAll, listSome } from './client.ts'
-import type { SnapshotOfVm } from './types.ts'
+import { readAll, readItems } from './query.ts'
 
 /** Of a snapshot; the service refuses a longer text. */
 const MAX_NAME = 100
@@ -10,17 +9,14 @@ export const searchQueries = {
   /** The snapshots of all VMs. There are no events for them. */
   allSnapshots: () =>
     queryOptions({
-      queryKey: ['snapshots', 'all'],
-      queryFn: ({ signal }) => listAll<SnapshotOfVm>('/snapshots', { signal }),
+      ...readAll(['snapshots', 'all'], '/snapshots'),
       staleTime: 0,
       refetchInterval: 60_000,
     }),
   /** The newest snapshots of all VMs with this text in their names. */
   snapshots: (name: string, limit: number) =>
     queryOptions({
-      queryKey: ['snapshots', 'list', name],
-      queryFn: async ({ signal }) =>
-        (await listSome<SnapshotOfVm>('/snapshots', limit, { query: { name }, signal })).items,
+      ...readItems(['snapshots', 'list', name], '/snapshots', { query: { name, limit } }),
       enabled: name !== '' && name.length <= MAX_NAME,
       placeholderData: keepPreviousData,
     }),

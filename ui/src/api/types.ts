@@ -1,107 +1,5721 @@
-/** The API's types, from the service's schemas. Types only: no code of the service is bundled. */
+// Generated from mgmt/openapi.json by `npm run openapi`. Do not edit.
 
-export type { Alert } from '../../../mgmt/src/alerts/alert.schema.ts'
-export type {
-  ApiToken,
-  AuditRecord,
-  Certificate,
-  Session,
-  SetupRequest,
-  SetupStatus,
-} from '../../../mgmt/src/auth/auth.schema.ts'
-export type { SsoSettings, SsoUpdate } from '../../../mgmt/src/auth/sso/sso.schema.ts'
-export type { User } from '../../../mgmt/src/auth/user.schema.ts'
-export type { PlacementRule } from '../../../mgmt/src/cluster/affinity/affinity.schema.ts'
-export type { Balancing } from '../../../mgmt/src/cluster/balancing/balancing.schema.ts'
-export type { Cluster, ClusterMember, FoundHost, JoinCode, JoinPlan } from '../../../mgmt/src/cluster/cluster.schema.ts'
-export type { FailoverState } from '../../../mgmt/src/cluster/failover/failover.schema.ts'
-export type { RollingCheck, RollingRestart, RollingState } from '../../../mgmt/src/cluster/rolling/rolling.schema.ts'
-export type { Metrics, ResourceKind, ResourceRef, TaskAccepted } from '../../../mgmt/src/core/api/common.schema.ts'
-export type { ErrorCode } from '../../../mgmt/src/core/api/errors.ts'
-export type { Permission, Role } from '../../../mgmt/src/core/api/permissions.ts'
-export type { ApiEvent } from '../../../mgmt/src/core/events/event.schema.ts'
-export type { Schedule } from '../../../mgmt/src/core/lib/schedule.schema.ts'
-export type { Task, TaskStatus } from '../../../mgmt/src/core/tasks/task.schema.ts'
-export type { Acme, AcmeConfig, AcmeUpdate } from '../../../mgmt/src/host/certificate/acme.schema.ts'
-export type { Change } from '../../../mgmt/src/host/changes/change.schema.ts'
-export type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
-export type { HostExtension, HostExtensions } from '../../../mgmt/src/host/extensions/extension.schema.ts'
-export type { Firewall, FirewallConfig } from '../../../mgmt/src/host/firewall/firewall.schema.ts'
-export type { GuestShutdown } from '../../../mgmt/src/host/guest-shutdown/guest-shutdown.schema.ts'
-export type { Inventory } from '../../../mgmt/src/host/hardware/inventory.schema.ts'
-export type {
-  Installation,
-  InstallationDisk,
-  InstallationInput as InstallationAnswers,
-  InstallationPlan,
-  InstallationStatus,
-} from '../../../mgmt/src/host/installation/installation.schema.ts'
-export type { ClusterIscsi, FoundTargets, HostIscsi } from '../../../mgmt/src/host/iscsi/iscsi.schema.ts'
-export type { HostKeyboard } from '../../../mgmt/src/host/keyboard/keyboard.schema.ts'
-export type { Forward, ForwardConfig } from '../../../mgmt/src/host/logs/forward.schema.ts'
-export type { LogEntry, LogFilter, LogPage, LogSources } from '../../../mgmt/src/host/logs/log.schema.ts'
-export type { MaintenanceOutlook } from '../../../mgmt/src/host/maintenance/maintenance.schema.ts'
-export type { ManagementConfig, ManagementNetwork } from '../../../mgmt/src/host/management/management.schema.ts'
-export type { HostMirror } from '../../../mgmt/src/host/mirror/mirror.schema.ts'
-export type { Machine, NetworkBoot, PxeConfig } from '../../../mgmt/src/host/network-boot/pxe.schema.ts'
-export type { Host, HostAction } from '../../../mgmt/src/host/overview/host.schema.ts'
-export type { HostSecurity } from '../../../mgmt/src/host/security/security.schema.ts'
-export type { SupportBundle } from '../../../mgmt/src/host/support/support.schema.ts'
-export type { HostTime, TimeConfig } from '../../../mgmt/src/host/time/time.schema.ts'
-export type { HostUpdate } from '../../../mgmt/src/host/updates/update.schema.ts'
-export type {
-  Lease,
-  Network,
-  NetworkConfig,
-  NetworkCreate,
-  NetworkUpdate,
-} from '../../../mgmt/src/network/network.schema.ts'
-export type { CloudImage } from '../../../mgmt/src/storage/download/cloud-images.schema.ts'
-export type { DownloadSettings, ImageImport } from '../../../mgmt/src/storage/download/download.schema.ts'
-export type { Export } from '../../../mgmt/src/storage/export/export.schema.ts'
-export type {
-  Image,
-  ImageKind,
-  OtherVolume,
-  Pool,
-  PoolCreate,
-  PoolUpdate,
-  Upload,
-  Volume,
-  VolumeClone,
-  VolumeCreate,
-  VolumeMove,
-} from '../../../mgmt/src/storage/storage.schema.ts'
-export type { CephCluster, CephHostRemoval } from '../../../mgmt/src/storage/types/ceph/cluster.schema.ts'
-export type { HostVolumeGroup } from '../../../mgmt/src/storage/types/lvm-thin/volume-group.schema.ts'
-export type { PoolSource } from '../../../mgmt/src/storage/types/source.schema.ts'
-export type { CloudInit, CloudInitInput } from '../../../mgmt/src/vms/cloud-init/cloud-init.schema.ts'
-export type { Folder } from '../../../mgmt/src/vms/folders/folder.schema.ts'
-export type { Guest, GuestOutput } from '../../../mgmt/src/vms/guest/guest.schema.ts'
-export type {
-  Descriptor,
-  ImportChoices,
-  ImportPreview,
-  ImportPreviewRequest,
-  ImportReport,
-  VmImport,
-  VmImportRequest,
-} from '../../../mgmt/src/vms/import/import.schema.ts'
-export type { VmMigrate, VmMoveOptions } from '../../../mgmt/src/vms/migration/migration.schema.ts'
-export type { SnapshotSchedule, SnapshotScheduleView } from '../../../mgmt/src/vms/schedule/schedule.schema.ts'
-export type {
-  Snapshot,
-  SnapshotCreate,
-  SnapshotList,
-  SnapshotOfVm,
-  SnapshotUpdate,
-} from '../../../mgmt/src/vms/snapshots/snapshot.schema.ts'
-export type {
-  PowerState,
-  Vm,
-  VmAction,
-  VmClone,
-  VmConfig,
-  VmCreate,
-  VmUpdate,
-} from '../../../mgmt/src/vms/vm.schema.ts'
+export type AccountSshKeys = {
+  sshKeys: string[]
+}
+
+export type AccountSshKeysUpdate = {
+  /** lines of authorized_keys, with or without options, or keys in the format of RFC 4716 */
+  sshKeys: string[]
+}
+
+export type Acknowledge = {
+  comment?: string | undefined
+}
+
+export type Acknowledgement = {
+  by: string
+  at: string
+  comment: string
+}
+
+export type Acme = {
+  config: AcmeConfig
+  state: AcmeState
+}
+
+export type AcmeConfig = {
+  /** Renews automatically what was requested with these settings */
+  enabled: boolean
+  /** URL of the CA's directory (RFC 8555) */
+  directory: string
+  contact: string | null
+  /** Fully qualified domain names that resolve to this host */
+  names: string[]
+  /** The CA's terms of service were agreed to */
+  termsAgreed: boolean
+  /** CA certificates (PEM) for the ACME server; null: public CAs */
+  ca: string | null
+  externalAccount: {
+    kid: string
+  } | null
+}
+
+export type AcmeOrder = {
+  /** seconds after which the change is reverted unless it was confirmed */
+  confirmWithinSeconds?: number | undefined
+}
+
+export type AcmeState = {
+  /** Names for which a request now would be made */
+  names: string[]
+  /** The certificate in place was ordered with these settings */
+  inPlace: boolean
+  /** When the next automatic request is due; null: never */
+  nextRenewal: string | null
+  lastOrder: {
+    at: string
+    outcome: 'issued' | 'failed'
+    requestor: string
+  } | null
+  problem: {
+    at: string
+    message: string
+    attempts: number
+  } | null
+}
+
+export type AcmeUpdate = {
+  /** Renews automatically what was requested with these settings */
+  enabled: boolean
+  /** URL of the CA's directory (RFC 8555) */
+  directory: string
+  contact?: string | null | undefined
+  /** Fully qualified domain names that resolve to this host */
+  names?: string[] | undefined
+  /** The CA's terms of service were agreed to */
+  termsAgreed?: boolean | undefined
+  /** CA certificates (PEM) for the ACME server; null: public CAs */
+  ca?: string | null | undefined
+  externalAccount?: {
+    kid: string
+    /** Never returned; null keeps the stored one */
+    hmacKey?: string | null | undefined
+  } | null | undefined
+}
+
+export type Admission = {
+  /** Resource identifier (UUID) */
+  clusterId: string
+  generation: number
+  authority: {
+    certificate: string
+    key: string
+  }
+  endpoints: Array<{
+    /** Resource identifier (UUID) */
+    hostId: string
+    url: string
+  }>
+}
+
+export type Alert = {
+  /** the same whenever the same problem occurs again */
+  id: string
+  kind: AlertKind
+  severity: Severity
+  title: string
+  /** what it means and what to do */
+  message: string
+  resource: ResourceRef
+  /** page of the web UI that shows more */
+  page: string
+  raisedAt: string
+  /** null while the problem is present */
+  endedAt: string | null
+  acknowledged: Acknowledgement | null
+  /** when the same problem occurred in the last 30 days, oldest first */
+  earlier: Array<{
+    raisedAt: string
+    endedAt: string
+  }>
+}
+
+export type AlertKind = 'host-unreachable' | 'host-off' | 'cut-off' | 'service' | 'disk' | 'mirror' | 'pool-unreachable' | 'pool-space' | 'pool-overcommitted' | 'pool-copies' | 'processor' | 'memory' | 'certificate' | 'time' | 'update' | 'vm' | 'vms-restarted' | 'task'
+
+export type AlertList = {
+  items: Alert[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type ApiEvent = {
+  type: 'resource'
+  seq: number
+  at: string
+  /** Kind of resource, for example vms. Later versions add kinds */
+  kind: string
+  id: string
+  change: 'created' | 'updated' | 'deleted'
+} | {
+  type: 'task'
+  seq: number
+  at: string
+  task: Task
+}
+
+export type ApiInfo = {
+  version: string
+  api: 'v1'
+  /** feature level of the cluster, or of a standalone host */
+  level: number
+  /** what can be used at this level; releases only add names */
+  features: string[]
+}
+
+export type ApiToken = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  role: Role
+  createdAt: string
+  expiresAt: string | null
+  lastUsedAt: string | null
+}
+
+export type ApiTokenCreate = {
+  name: string
+  role: Role
+  expiresInDays?: number | null | undefined
+}
+
+export type ApiTokenCreated = {
+  token: ApiToken
+  secret: string
+}
+
+export type ApiTokenList = {
+  items: ApiToken[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type Assigned = {
+  items: Machine[]
+}
+
+export type Assignment = {
+  /** The answer file; values given for a machine take precedence */
+  answers: string
+  machines: Array<{
+    mac: string
+    /** null: as in the answer file */
+    hostName?: string | null | undefined
+  }>
+}
+
+export type AuditList = {
+  items: AuditRecord[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type AuditRecord = {
+  id: number
+  at: string
+  who: string
+  from: string
+  action: string
+  target: string
+  outcome: 'ok' | 'refused' | 'failed'
+  status: number
+  requestId: string
+  /** host that carried out or refused the action */
+  hostId?: string | undefined
+}
+
+export type AutomaticUnlock = {
+  /** passphrase of an encrypted pool; never stored */
+  passphrase: string
+  enabled: boolean
+}
+
+export type Balancing = {
+  config: BalancingConfig
+  state: {
+    /** the host that plans; another one takes its place */
+    plannerName: string | null
+    /** when the recommendations last changed */
+    plannedAt: string | null
+    recommendations: Recommendation[]
+  }
+}
+
+export type BalancingApply = {
+  /** only these VMs; all recommendations when absent */
+  vmIds?: string[] | undefined
+}
+
+export type BalancingConfig = {
+  /** recommend: moves are only shown; automatic: they are carried out */
+  mode: 'off' | 'recommend' | 'automatic'
+  /** full: VMs move when a host is nearly full; clear: when it is clearly busier than another; small: also for smaller differences */
+  threshold: BalancingThreshold
+}
+
+export type BalancingThreshold = 'full' | 'clear' | 'small'
+
+export type BalancingUpdate = {
+  /** recommend: moves are only shown; automatic: they are carried out */
+  mode?: 'off' | 'recommend' | 'automatic' | undefined
+  /** full: VMs move when a host is nearly full; clear: when it is clearly busier than another; small: also for smaller differences */
+  threshold?: BalancingThreshold | undefined
+}
+
+export type BindTpm = {
+  /** The passphrase or the recovery key */
+  secret: string
+}
+
+export type BootDevice = 'disk' | 'cdrom' | 'network'
+
+export type BridgedConfig = {
+  type: 'bridged'
+  description: string
+  /** null for untagged traffic, and in a trunk */
+  vlan: number | null
+  /** VLANs that the guests tag themselves: `all`, or a list such as `10,20-30`, in which 0 is untagged */
+  trunk?: string | undefined
+}
+
+export type CephCluster = {
+  health: 'good' | 'warning' | 'critical'
+  problems: CephProblem[]
+  copies: number
+  /** share of the data that is fully replicated and correctly placed */
+  completePercent: number
+  disks: CephClusterDisk[]
+  hosts: CephClusterHost[]
+  /** share of the data that exists only on offline disks */
+  onlyMissingPercent: number
+  /** the monitors, which store the cluster map: without their quorum, all VMs in the pool stall */
+  monitors: {
+    total: number
+    responding: number
+  }
+}
+
+export type CephClusterDisk = {
+  /** OSD number: `osd.0` is 0 */
+  number: number
+  /** null when the host is unknown */
+  hostId: string | null
+  /** model and serial number of the disk, or else its path */
+  device?: string | undefined
+  /** `leaving`: its data is being drained to other disks */
+  status: 'working' | 'missing' | 'leaving'
+  sizeBytes: number
+  usedBytes: number
+}
+
+export type CephClusterHost = {
+  /** its name in Ceph, which does not change when the host is renamed */
+  name: string
+  /** null when it is no longer a member of the host cluster */
+  hostId: string | null
+  /** `missing`: neither the host nor its disks respond */
+  status: 'working' | 'missing'
+  hasMonitor: boolean
+}
+
+export type CephCopies = {
+  /** must exceed the current number of copies */
+  copies: number
+}
+
+export type CephDiskRemoval = {
+  /** its OSD number */
+  disk: number
+}
+
+export type CephHostRemoval = {
+  /** its `name` in `hosts` of the cluster */
+  host: string
+  /** name of the host, as confirmation; its name in Ceph if it is no longer a member */
+  confirmName: string
+  /** proceed even if data exists only on offline disks; that data is lost */
+  acceptLoss?: boolean | undefined
+}
+
+export type CephProblem = {
+  /** name of Ceph's health check */
+  code: string
+  problem: string
+  advice: string
+  severity: 'warning' | 'critical'
+}
+
+export type CephSource = {
+  type: 'ceph'
+  /** names in /dev/disk/by-id of blank disks of the host that creates it; empty when they were removed */
+  disks?: string[] | undefined
+  /** additional hosts with blank disks, to create the pool on several hosts */
+  otherHosts?: Array<{
+    /** Resource identifier (UUID) */
+    hostId: string
+    disks: string[]
+  }> | undefined
+  /** number of copies of all data; by default 3, or the number of disks if there are fewer */
+  copies?: number | undefined
+  failureDomain?: FailureDomain | undefined
+  /** addresses of the monitors of an existing cluster, instead of disks */
+  monitors?: string[] | undefined
+  /** user of an existing cluster; stored without `client.` */
+  user?: string | undefined
+  /** replicated pool of an existing cluster */
+  pool?: string | undefined
+}
+
+export type CephSourceInput = {
+  type: 'ceph'
+  /** names in /dev/disk/by-id of blank disks of the host that creates it; empty when they were removed */
+  disks?: string[] | undefined
+  /** additional hosts with blank disks, to create the pool on several hosts */
+  otherHosts?: Array<{
+    /** Resource identifier (UUID) */
+    hostId: string
+    disks: string[]
+  }> | undefined
+  /** number of copies of all data; by default 3, or the number of disks if there are fewer */
+  copies?: number | undefined
+  failureDomain?: FailureDomain | undefined
+  /** addresses of the monitors of an existing cluster, instead of disks */
+  monitors?: string[] | undefined
+  /** user of an existing cluster; stored without `client.` */
+  user?: string | undefined
+  /** replicated pool of an existing cluster */
+  pool?: string | undefined
+}
+
+export type Certificate = {
+  /** Empty for a certificate that has names only */
+  subject: string
+  issuer: string
+  validFrom: string
+  validTo: string
+  fingerprint256: string
+  selfSigned: boolean
+  subjectAltNames: string[]
+}
+
+export type CertificateRenewal = {
+  /** seconds after which the change is reverted unless it was confirmed */
+  confirmWithinSeconds?: number | undefined
+}
+
+export type CertificateUpload = {
+  certificate: string
+  key: string
+  /** seconds after which the change is reverted unless it was confirmed */
+  confirmWithinSeconds?: number | undefined
+}
+
+export type Change = {
+  /** Resource identifier (UUID) */
+  id: string
+  /** Resource identifier (UUID) */
+  hostId: string
+  kind: ChangeKind
+  title: string
+  requestor: string
+  status: ChangeStatus
+  confirmWithinSeconds: number
+  remainingSeconds: number | null
+  reason: string | null
+  addresses: string[]
+  createdAt: string
+  endedAt: string | null
+}
+
+export type ChangeKind = 'management-network' | 'certificate' | 'host-name' | 'firewall'
+
+export type ChangeList = {
+  items: Change[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type ChangePasswordRequest = {
+  currentPassword: string
+  newPassword: string
+}
+
+export type ChangeStatus = 'applying' | 'waiting' | 'confirming' | 'confirmed' | 'reverting' | 'reverted'
+
+export type CloudImage = {
+  /** suggested for the image */
+  name: string
+  title: string
+  url: string
+  checksumUrl: string
+}
+
+export type CloudInit = {
+  user: string
+  sshKeys: string[]
+  hostName: string
+  /** of the first adapter; null for DHCP */
+  network: GuestNetwork | null
+  /** of the second adapter and those after it, in their order; DHCP for null and the rest */
+  otherNetworks?: Array<GuestNetwork | null> | undefined
+  packages: string[]
+  /** install and start the QEMU guest agent */
+  guestAgent: boolean
+  hasPassword: boolean
+  hasUserData: boolean
+  /** the guest applies a change when it is next started after this time */
+  changedAt: string
+}
+
+export type CloudInitInput = {
+  user?: string | undefined
+  /** stored as a hash at once; null removes it, and when absent the current one stays */
+  password?: string | null | undefined
+  /** lines of authorized_keys, with or without options, or keys in the format of RFC 4716 */
+  sshKeys?: string[] | undefined
+  /** made from the VM's name when absent */
+  hostName?: string | undefined
+  /** of the first adapter; null for DHCP */
+  network?: GuestNetworkInput | null | undefined
+  /** the same for the second adapter and those after it; when absent the current ones stay */
+  otherNetworks?: Array<GuestNetworkInput | null> | undefined
+  packages?: string[] | undefined
+  /** install and start the QEMU guest agent */
+  guestAgent?: boolean | undefined
+  /** cloud-config, a script, a Jinja template or MIME multipart; when absent the current one stays */
+  userData?: string | undefined
+}
+
+export type Cluster = {
+  id: string | null
+  name: string
+  /** Resource identifier (UUID) */
+  hostId: string
+  readOnlyReason: string | null
+  notice: string | null
+  level: ClusterLevel
+  members: ClusterMember[]
+}
+
+export type ClusterIscsi = {
+  hosts: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    /** null for a host that does not respond */
+    initiatorName: string | null
+  }>
+  targets: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    target: string
+    portals: string[]
+    /** CHAP user; null: none */
+    user: string | null
+    hosts: Array<{
+      /** Resource identifier (UUID) */
+      id: string
+      state: 'connected' | 'degraded' | 'disconnected' | 'unknown'
+      problem: string | null
+    }>
+  }>
+}
+
+export type ClusterLevel = {
+  /** features of higher levels are refused, and so are rollbacks below it */
+  current: number
+  /** highest level that the version of any host supports */
+  supported: number
+  /** hosts that keep `current` below `supported` */
+  obstacles: LevelObstacle[]
+}
+
+export type ClusterMember = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  addresses: string[]
+  version: string
+  /** highest feature level that its version supports */
+  level?: number | undefined
+  status: MemberStatus
+  since: string | null
+  voter: boolean
+  joinedAt: string
+  cpuLevel?: number | undefined
+  certificate: {
+    validTo: string
+    fingerprint256: string
+  } | null
+}
+
+export type ClusterUpdate = {
+  name: string
+}
+
+export type ConfirmName = {
+  confirmName: string
+}
+
+export type ConfirmRecoveryKey = {
+  recoveryKey: string
+}
+
+export type ConnectTarget = {
+  /** iSCSI qualified name of the target */
+  target: string
+  /** Each is a path to the same disks */
+  portals: string[]
+  /** Not needed if the target requires only the iSCSI name of this host */
+  chap?: {
+    user: string
+    password: string
+  } | undefined
+}
+
+export type CpuModel = 'host' | 'x86-64-v2' | 'x86-64-v3'
+
+export type CpuPriority = 'low' | 'normal' | 'high'
+
+export type Customisation = {
+  hostName: string
+  user?: string | undefined
+}
+
+export type DeploymentOption = {
+  id: string
+  label: string
+  description: string
+}
+
+export type Descriptor = {
+  /** content of the .ovf file */
+  ovf?: string | undefined
+  /** content of qemu-server.conf */
+  proxmoxConfig?: string | undefined
+  /** names of the accompanying files, so that the report can list missing ones */
+  files?: string[] | undefined
+}
+
+export type DisconnectCheck = {
+  /** What has to be done first; null: nothing */
+  reason: string | null
+}
+
+export type DiscoverTargets = {
+  /** Name or address, with a port unless it is 3260 */
+  address: string
+  /** If the storage system requires CHAP for discovery; not stored */
+  chap?: {
+    user: string
+    password: string
+  } | undefined
+}
+
+/** `scsi` is VirtIO SCSI. UEFI firmware cannot boot from `pvscsi`, `lsi-sas` or `lsi-parallel` */
+export type DiskBus = 'virtio' | 'sata' | 'scsi' | 'pvscsi' | 'lsi-sas' | 'lsi-parallel' | 'nvme'
+
+export type DiskHealth = {
+  /** SMART self-assessment; null when it has none */
+  passed: boolean | null
+  temperatureCelsius: number | null
+  powerOnHours: number | null
+  wearPercent: number | null
+  badSectors: number | null
+  checkedAt: string | null
+  /** Why there is no report */
+  problem: string | null
+}
+
+export type DiskLimits = {
+  iops?: number | undefined
+  mibPerSecond?: number | undefined
+  burstIops?: number | undefined
+  burstMibPerSecond?: number | undefined
+}
+
+export type DiskRemoval = 'keep-volume' | 'delete-volume'
+
+export type DiskSource = {
+  type: 'disk'
+  /** name of the disk in /dev/disk/by-id */
+  disk: string
+  /** file system of an existing pool on the disk, to reuse it with its contents */
+  fileSystem?: string | undefined
+  /** its disks are encrypted with LUKS2; requires `passphrase` */
+  encrypted?: true | undefined
+}
+
+export type DownloadSettings = {
+  /** allows downloads from private networks, from this host, and from metadata services */
+  allowPrivateAddresses: boolean
+}
+
+export type EncryptedPool = {
+  type: 'disk' | 'lvm-thin'
+  id: string
+}
+
+export type EnrolKeys = {
+  /** The name of the host */
+  confirmName: string
+}
+
+export type ErrorBody = {
+  code: 'invalid_request' | 'unauthenticated' | 'setup_required' | 'forbidden' | 'csrf_failed' | 'not_found' | 'method_not_allowed' | 'name_taken' | 'illegal_state' | 'in_use' | 'offset_mismatch' | 'new_connection_required' | 'etag_mismatch' | 'too_large' | 'unsupported_media_type' | 'verification_failed' | 'locked' | 'precondition_required' | 'rate_limited' | 'internal' | 'unavailable' | 'no_space'
+  /** What went wrong and what to do about it */
+  message: string
+  requestId: string
+  details?: Record<string, unknown> | undefined
+}
+
+export type Export = {
+  /** Resource identifier (UUID) */
+  id: string
+  fileName: string
+  /** the exported VM or volume */
+  of: ResourceRef
+  sizeBytes: number
+  createdAt: string
+  /** when it expires, unless it is downloaded again */
+  expiresAt: string
+}
+
+export type ExportList = {
+  items: Export[]
+}
+
+export type ExtensionName = 'ceph'
+
+export type FailoverSettings = {
+  /** Restart the VMs of a failed host on other hosts */
+  enabled: boolean
+}
+
+export type FailoverState = {
+  /** Restart the VMs of a failed host on other hosts */
+  enabled: boolean
+  hosts: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    responds: boolean
+    /** Running VMs that restart on other hosts if this host fails */
+    vms: number
+    /** Its protected VMs that were interrupted by a failure */
+    awaitingRestart: number
+    /** Why its VMs are not protected, or were not restarted on other hosts */
+    problem: string | null
+  }>
+}
+
+/** failure domain: `disk` keeps the copies on different disks, `host` on different hosts */
+export type FailureDomain = 'disk' | 'host'
+
+export type FetchRequest = {
+  /** URL that the host downloads it from; the signature of the update is verified */
+  url: string
+}
+
+export type Firewall = {
+  config: FirewallConfig
+  state: {
+    /** Why the config is not in effect; null when it is */
+    problem: string | null
+  }
+}
+
+export type FirewallConfig = {
+  /** Networks that can reach the UI and the API, on ports 80 and 443; empty: all networks */
+  sources: Array<string | string>
+}
+
+export type FirewallConfigInput = {
+  /** Networks that can reach the UI and the API, on ports 80 and 443; empty: all networks */
+  sources: string[]
+}
+
+export type FirewallUpdate = {
+  config: FirewallConfigInput
+  /** seconds after which the change is reverted unless it was confirmed */
+  confirmWithinSeconds?: number | undefined
+}
+
+export type Firmware = 'uefi' | 'bios'
+
+export type Folder = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  /** folder that it is in; null at the top */
+  parentId: string | null
+  createdAt: string
+  updatedAt: string
+}
+
+export type FolderCreate = {
+  name: string
+  /** folder that it is in; null at the top */
+  parentId?: string | null | undefined
+}
+
+export type FolderList = {
+  items: Folder[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type FolderUpdate = {
+  name?: string | undefined
+  /** folder that it is in; null at the top */
+  parentId?: string | null | undefined
+}
+
+export type Forward = {
+  config: ForwardConfig
+  state: ForwardState
+}
+
+export type ForwardConfig = {
+  enabled: boolean
+  /** A name or an address; a port given with it takes precedence */
+  server: string
+  port: number
+  /** Entries of this severity and above are sent */
+  priority: number
+  /** CA certificates (PEM) that must have issued the certificate of the server; null: public CAs */
+  ca: string | null
+}
+
+export type ForwardConfigInput = {
+  enabled: boolean
+  /** A name or an address; a port given with it takes precedence */
+  server: string
+  port?: number | undefined
+  /** Entries of this severity and above are sent */
+  priority?: number | undefined
+  /** CA certificates (PEM) that must have issued the certificate of the server; null: public CAs */
+  ca?: string | null | undefined
+}
+
+export type ForwardState = {
+  status: 'off' | 'connecting' | 'connected' | 'waiting'
+  since: string
+  /** Entries sent since the service started */
+  sent: number
+  lastSentAt: string | null
+  /** Lag behind the newest entry */
+  behindSeconds: number | null
+  lastError: {
+    at: string
+    message: string
+  } | null
+}
+
+export type FoundHost = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  address: string
+  port: number
+  version: string
+  model: string
+  state: 'new' | 'ready' | 'cluster'
+  clusterName: string | null
+}
+
+export type FoundTargets = {
+  items: Array<{
+    target: string
+    portals: string[]
+  }>
+}
+
+export type GetHealthResponse = {
+  status: 'ok' | 'degraded'
+  version: string
+}
+
+export type GetJoinCodeResponse = JoinCode | null
+
+export type Guest = {
+  /** false when no guest agent responds; then nothing else is known */
+  agent: boolean
+  agentVersion: string | null
+  system: string | null
+  kernel: string | null
+  hostName: string | null
+  timeZone: string | null
+  /** offset of the guest clock from the host clock; positive when ahead */
+  clockOffsetSeconds: number | null
+  interfaces: Array<{
+    name: string
+    mac: string | null
+    addresses: string[]
+  }>
+  /** logged-in users */
+  users: Array<{
+    name: string
+    since: string | null
+  }>
+  /** its file systems block writes until they are thawed */
+  frozen: boolean
+  fileSystems: Array<{
+    mountPoint: string
+    type: string
+    totalBytes: number | null
+    usedBytes: number | null
+  }>
+}
+
+export type GuestAccess = {
+  user?: string | undefined
+  /** null for none */
+  password?: string | null | undefined
+  /** lines of authorized_keys, with or without options, or keys in the format of RFC 4716 */
+  sshKeys?: string[] | undefined
+}
+
+export type GuestCommand = {
+  /** a command line for the guest's shell, or a program with its arguments; runs as root */
+  command: string | string[]
+  /** standard input */
+  input?: string | undefined
+  timeoutSeconds?: number | undefined
+}
+
+export type GuestFreeze = {
+  /** time after which they are thawed automatically */
+  seconds?: number | undefined
+}
+
+export type GuestNetwork = {
+  addresses: Array<string | string>
+  /** one for each IP version */
+  gateways: Array<string | string>
+  nameServers: Array<string | string>
+}
+
+export type GuestNetworkInput = {
+  addresses: string[]
+  /** one for each IP version */
+  gateways?: Array<string | string> | undefined
+  nameServers?: string[] | undefined
+}
+
+export type GuestOutput = {
+  /** null when it was killed by a signal */
+  exitCode: number | null
+  stdout: string
+  stderr: string
+  /** the output was truncated */
+  truncated: boolean
+}
+
+export type GuestPasswordChange = {
+  user: string
+  password: string
+}
+
+export type GuestShutdown = {
+  /** Time for all of them together; VMs that are still running then are forced off */
+  timeoutSeconds: number
+}
+
+export type GuestSshKeys = {
+  user: string
+  /** lines of authorized_keys, with or without options, or keys in the format of RFC 4716 */
+  sshKeys: string[]
+}
+
+export type GuestType = 'linux' | 'windows' | 'other'
+
+export type Host = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: {
+    hostName: string
+  }
+  state: {
+    status: 'online' | 'offline' | 'shutting-down'
+    /** on: no VM runs there, and none is created or started; entering: they are being shut down */
+    maintenance: Maintenance
+    version: string
+    kernel: string
+    /** QEMU and libvirt versions */
+    hypervisor: string
+    /** KVM is available, possibly emulated */
+    hardwareVirtualisation: boolean
+    /** emulated: the host runs in an emulator, which emulates KVM too; VMs with UEFI firmware need hardwareVirtualisation: false there */
+    virtualisation: Virtualisation
+    /** runs from a CD or USB drive, in memory: all changes are lost at shutdown */
+    live: boolean
+    bootedAt: string | null
+    addresses: string[]
+    system: {
+      vendor: string
+      product: string
+      serial: string
+      firmware: string
+    }
+    cpu: {
+      model: string
+      sockets: number
+      cores: number
+      threads: number
+      /** highest x86-64 level that its VMs can have */
+      level?: number | undefined
+    }
+    memoryBytes: number
+    disks: HostDiskSummary[]
+    nics: HostNic[]
+    usage: {
+      cpuPercent: number
+      memoryUsedBytes: number
+      loadAverage: number[]
+    }
+    vms: {
+      total: number
+      running: number
+    }
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type HostAccess = {
+  address: string
+  code: string
+}
+
+export type HostActionRequest = {
+  confirmName: string
+}
+
+export type HostDisk = {
+  /** persistent name, from /dev/disk/by-id if it has one there */
+  id: string
+  /** kernel name, which can change with each boot */
+  path: string
+  model: string
+  serial: string
+  sizeBytes: number
+  transport: string | null
+  rotational: boolean
+  removable: boolean
+  /** self-assessment of the disk (SMART) */
+  health: 'good' | 'failing' | 'unknown'
+  /** its contents as text; null when it is blank */
+  contents: string | null
+  /** paths of other disks in the same RAID or volume group, which can lose what they hold when it is erased */
+  partners?: string[] | undefined
+  /** file system of a pool that is on it and not in use, for example from before an installation */
+  formerPool: string | null
+  /** another host, which has a pool on it: `formerPool` is null until the disk is released */
+  poolOwner?: PoolOwner | undefined
+  /** encrypted pool that is on it and not in use; `id` is `fileSystem` or `formerPool` of a new source */
+  formerEncryptedPool?: EncryptedPool | undefined
+  usedBy: {
+    what: 'system' | 'pool' | 'other'
+    pool: ResourceRef | null
+    /** why it cannot be erased or used for another purpose */
+    problem: string
+  } | null
+}
+
+export type HostDiskSummary = {
+  name: string
+  model: string
+  serial: string
+  sizeBytes: number
+  rotational: boolean
+  transport: string | null
+}
+
+export type HostDisks = {
+  items: HostDisk[]
+}
+
+export type HostExtension = {
+  name: ExtensionName
+  /** missing: the host has none that fits its version, and it has to be uploaded; available: on the host, but not used; active: its programs can be run */
+  state: 'missing' | 'available' | 'active'
+  /** The version of the host that it belongs to */
+  version: string | null
+  sizeBytes: number | null
+}
+
+export type HostExtensions = {
+  items: HostExtension[]
+}
+
+export type HostIscsi = {
+  /** iSCSI name of this host, which storage systems have to allow */
+  initiatorName: string
+  targets: IscsiTarget[]
+}
+
+export type HostKeyboard = {
+  config: {
+    /** Keyboard layout of the host’s console */
+    layout: string
+  }
+  /** Available layouts */
+  layouts: Array<{
+    id: string
+    name: string
+  }>
+}
+
+export type HostLevel = {
+  /** Feature level of the cluster, or of a standalone host */
+  current: number
+  /** Highest level that the running version supports */
+  supported: number
+  /** The host does not roll back below it. While it is lower than `supported`, the update is unconfirmed */
+  confirmed: number
+  /** Why the update cannot be confirmed now */
+  obstacle?: string | undefined
+}
+
+export type HostList = {
+  items: Host[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type HostMirror = {
+  /** none: the host is installed on one disk */
+  state: 'none' | 'healthy' | 'degraded' | 'rebuilding'
+  /** Usable size */
+  sizeBytes: number | null
+  /** Minimum size of a replacement disk */
+  neededBytes: number | null
+  members: Array<{
+    disk: string
+    /** Empty when not reported */
+    model: string
+    /** Empty when not reported */
+    serial: string
+    state: 'active' | 'rebuilding' | 'failed'
+  }>
+  /** Number of missing members */
+  missing: number
+  /** Missing disks of the mirror */
+  lost: Array<{
+    disk: string
+    /** Empty when not reported */
+    model: string
+    /** Empty when not reported */
+    serial: string
+  }>
+  rebuild: {
+    doneBytes: number
+    totalBytes: number
+    bytesPerSecond: number | null
+  } | null
+  /** Other disks of the host, while the mirror is degraded: possible replacements for the missing one */
+  candidates: Array<{
+    disk: string
+    /** Empty when not reported */
+    model: string
+    /** Empty when not reported */
+    serial: string
+    sizeBytes: number
+    removable: boolean
+    /** Its contents as text; null: none */
+    holds: string | null
+    /** Why it cannot be used; null: it can */
+    problem: string | null
+  }>
+  /** The task that is replacing a disk */
+  taskId: string | null
+}
+
+export type HostNic = {
+  name: string
+  mac: string
+  driver: string
+  speedMbps: number | null
+  up: boolean
+  addresses: string[]
+}
+
+export type HostRename = {
+  hostName: string
+  /** seconds after which the change is reverted unless it was confirmed */
+  confirmWithinSeconds?: number | undefined
+}
+
+export type HostSecurity = {
+  secureBoot: 'on' | 'off' | 'setup' | 'unsupported'
+  system: SignedSystem
+  tpm: {
+    version: string
+    /** 4: boot loader; 7: Secure Boot and its keys; 11: parts of the kernel image */
+    registers: Array<{
+      index: number
+      sha256: string
+    }>
+  } | null
+  volumes: SystemVolume[]
+  /** broken: the TPM did not unlock it at this boot; enroll the TPM again */
+  tpmBinding: 'none' | 'working' | 'broken'
+}
+
+export type HostTime = {
+  config: TimeConfig
+  state: TimeState
+}
+
+export type HostUpdate = {
+  running: string
+  /** The running version has yet to become healthy; until then no other can be installed */
+  isOnTrial: boolean
+  other: OtherVersion | null
+  /** The version that boots next */
+  next: string
+  /** An update that was received and verified, and can be installed */
+  staged: StagedUpdate | null
+  last: LastUpdate | null
+  /** Absent on hosts whose version supports only level 1 */
+  level?: HostLevel | undefined
+}
+
+export type HostVolumeGroup = {
+  name: string
+  sizeBytes: number
+  freeBytes: number
+  /** paths of its disks and partitions */
+  disks: string[]
+  thinPools: Array<{
+    name: string
+    sizeBytes: number
+    /** number of thin volumes in it */
+    volumes: number
+  }>
+  /** number of volumes, not counting thin pools */
+  otherVolumes: number
+  /** it belongs to a pool of the type `shared-disk` */
+  isSharedDisk?: boolean | undefined
+  /** the other host that last used the group; no pool can be created in it until it is released */
+  owner: {
+    /** Resource identifier (UUID) */
+    hostId: string
+    /** null when unknown */
+    hostName: string | null
+    /** it is online, so the group cannot be released */
+    isRunning: boolean
+  } | null
+  /** why no pool can be created in it */
+  problem: string | null
+}
+
+export type HostVolumeGroups = {
+  items: HostVolumeGroup[]
+}
+
+export type Image = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: {
+    description: string
+  }
+  state: {
+    /** Resource identifier (UUID) */
+    poolId: string
+    /** all pools that have it, including copies for other hosts */
+    poolIds?: string[] | undefined
+    kind: ImageKind
+    format: 'iso' | 'raw' | 'qcow2'
+    /** size of the file */
+    sizeBytes: number
+    /** size of the virtual disk */
+    virtualSizeBytes: number
+    /** checksum of the uploaded file */
+    sha256: string
+    /** firmware types that can boot it; empty when it is not bootable, absent when unknown */
+    bootFirmware?: Firmware[] | undefined
+    usedBy: ResourceRef[]
+    taskId: string | null
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type ImageCopy = {
+  /** Resource identifier (UUID) */
+  poolId: string
+}
+
+export type ImageImport = {
+  name: string
+  /** HTTPS or HTTP */
+  url: string
+  /** SHA-256 or SHA-512; by default, a checksum published next to the file is used */
+  checksum?: string | undefined
+  /** URL of a checksum list that includes the file */
+  checksumUrl?: string | undefined
+  /** by default, the pool "local" of the responding host */
+  poolId?: string | undefined
+  description?: string | undefined
+}
+
+export type ImageKind = 'iso' | 'disk'
+
+export type ImageList = {
+  items: Image[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type ImageUpdate = {
+  name?: string | undefined
+  description?: string | undefined
+}
+
+export type ImportPreview = {
+  /** with invalid characters replaced */
+  name: string
+  description: string
+  guestType: GuestType
+  cpus: number
+  sockets: number
+  memoryMiB: number
+  firmware: Firmware
+  secureBoot: boolean
+  tpm: boolean
+  disks: Array<{
+    /** null for an empty disk */
+    file: string | null
+    sizeBytes: number
+    bus: DiskBus
+  }>
+  nics: Array<{
+    /** name of the network it was connected to */
+    network: string
+    model: NicModel
+  }>
+  deploymentOptions: DeploymentOption[]
+  /** the selected one */
+  deploymentOption: string | null
+  /** whether the source specifies them, and whether an existing VM already has them */
+  identity: {
+    macAddresses: 'absent' | 'free' | 'in-use'
+    biosUuid: 'absent' | 'free' | 'in-use'
+  }
+  /** the files of its disks and CDs */
+  neededFiles: string[]
+  report: ImportReport
+  /** present when it was read from an archive: send it instead of the archive to preview other choices */
+  descriptor?: Descriptor | undefined
+}
+
+export type ImportPreviewRequest = {
+  name?: string | undefined
+  /** deployment option (size) of an appliance; by default, its own default */
+  deploymentOption?: string | undefined
+  cpus?: number | undefined
+  memoryMiB?: number | undefined
+  firmware?: Firmware | undefined
+  guestType?: GuestType | undefined
+  /** bus of all disks; by default, one that the guest has a driver for */
+  diskBus?: DiskBus | undefined
+  /** model of all adapters; by default, one that the guest has a driver for */
+  nicModel?: NicModel | undefined
+  /** maps each source network to a network; adapters in unmapped networks are not imported */
+  networks?: Record<string, string> | undefined
+  /** keep the MAC addresses; refused when another VM has one of them */
+  keepMacAddresses?: boolean | undefined
+  /** keep the BIOS UUID and the serial number */
+  keepBiosUuid?: boolean | undefined
+  /** content of the .ovf file */
+  ovf?: string | undefined
+  /** content of qemu-server.conf */
+  proxmoxConfig?: string | undefined
+  /** names of the accompanying files, so that the report can list missing ones */
+  files?: string[] | undefined
+  /** a fully transferred upload that contains an OVA or a Proxmox backup */
+  uploadId?: string | undefined
+  /** URL of an archive; it is only read up to its descriptor */
+  url?: string | undefined
+  /** the first 2 MiB of an archive, which may be compressed */
+  head?: string | undefined
+}
+
+export type ImportReport = {
+  /** what is unchanged */
+  kept: string[]
+  /** what changes, or is not imported */
+  changed: string[]
+  /** what to do in the guest, before the export or after the import */
+  actions: string[]
+  /** what prevents the import with these choices */
+  problems: string[]
+}
+
+export type InstallRequest = {
+  /** Install a version that is older than the running one */
+  allowOlder?: boolean | undefined
+}
+
+export type Installation = {
+  /** This system runs from a medium or the network, and can be installed */
+  live: boolean
+  /** Resource identifier (UUID) */
+  hostId: string
+  version: string | null
+  uefi: boolean
+  tpm2: boolean
+  disks: InstallationDisk[]
+  status: InstallationStatus
+}
+
+export type InstallationAnswers = {
+  version: 1
+  disks?: {
+    system?: {
+      /** the complete serial number */
+      serial?: string | undefined
+      path?: string | undefined
+      /** the model; * matches any text */
+      model?: string | undefined
+      minSize?: string | number | undefined
+      maxSize?: string | number | undefined
+      /** allows a removable medium */
+      removable?: boolean | undefined
+    } | undefined
+    mirror?: {
+      /** the complete serial number */
+      serial?: string | undefined
+      path?: string | undefined
+      /** the model; * matches any text */
+      model?: string | undefined
+      minSize?: string | number | undefined
+      maxSize?: string | number | undefined
+      /** allows a removable medium */
+      removable?: boolean | undefined
+    } | undefined
+    wipe?: 'refuse' | 'repair' | 'keep-data' | 'wipe' | undefined
+  } | undefined
+  encryption?: {
+    mode: 'none'
+  } | {
+    mode: 'tpm'
+  } | {
+    mode: 'passphrase'
+    passphrase: string
+  } | undefined
+  network?: ManagementConfigInput | undefined
+  hostName?: string | undefined
+  /** One of us, us-intl, us-dvorak, gb, be, br, ca, hr, cz, dk, nl, ee, fi, fr, de, de-nodeadkeys, hu, is, it, jp, latam, lv, lt, no, pl, pt, ro, sk, si, es, se, ch-fr, ch, tr; other usual names such as de-latin1 or German are accepted */
+  keyboard?: string | undefined
+  timeZone?: string | undefined
+  ntp?: {
+    servers: string[]
+  } | undefined
+  administrator?: {
+    password?: string | undefined
+    passwordHash?: string | undefined
+  } | undefined
+  ssh?: 'none' | undefined
+}
+
+export type InstallationDisk = {
+  path: string
+  model: string
+  serial: string
+  sizeBytes: number
+  transport: string | null
+  rotational: boolean
+  removable: boolean
+  holds: 'nothing' | 'installation' | 'other'
+  /** Its contents as text */
+  contents: string
+  /** The installation on it is encrypted */
+  encrypted: boolean
+  /** Values of disks.wipe that can lead to an installation */
+  policies: Array<'refuse' | 'repair' | 'keep-data' | 'wipe'>
+  /** Why it cannot be installed on; null: it can */
+  unsuitable: string | null
+}
+
+export type InstallationPlan = {
+  plan: {
+    id: string
+    mode: 'install' | 'repair' | 'reinstall'
+    /** The value to send as "confirm" */
+    disk: string
+    /** The full plan as text */
+    text: string
+    steps: string[]
+    /** Bytes that all steps copy and verify */
+    bytes: number
+  } | null
+  refusals: Array<{
+    code: string
+    disk: string | null
+    message: string
+    remedy: string
+  }>
+}
+
+export type InstallationRequest = {
+  answers: InstallationAnswers
+  /** Id of the plan that was shown; a different plan is refused */
+  planId: string
+  /** Path of the disk that is written to, as the plan names it */
+  confirm: string
+}
+
+export type InstallationStatus = {
+  phase: 'idle'
+} | {
+  /** An installation is running on a console of this machine */
+  phase: 'elsewhere'
+} | {
+  phase: 'running'
+  disk: string
+  /** From 1; 0: it is about to begin */
+  step: number
+  steps: number
+  /** What the step does */
+  words: string
+  doneBytes: number
+  totalBytes: number
+  taskId: string | null
+} | {
+  phase: 'failed'
+  message: string
+  /** The disk was changed, and does not boot */
+  written: boolean
+} | {
+  phase: 'succeeded'
+  disk: string
+  version: string
+  warnings: string[]
+  /** A recovery key can be fetched, once */
+  recoveryKey: boolean
+}
+
+export type Inventory = {
+  collectedAt: string
+  system: {
+    /** Empty when not reported */
+    vendor: string
+    /** Empty when not reported */
+    product: string
+    /** Empty when not reported */
+    serial: string
+  }
+  firmware: {
+    kind: 'UEFI' | 'BIOS'
+    /** Empty when not reported */
+    vendor: string
+    /** Empty when not reported */
+    version: string
+    /** Empty when not reported */
+    date: string
+  }
+  board: {
+    /** Empty when not reported */
+    vendor: string
+    /** Empty when not reported */
+    product: string
+    /** Empty when not reported */
+    version: string
+    /** Empty when not reported */
+    serial: string
+  } | null
+  chassis: {
+    /** Empty when not reported */
+    vendor: string
+    /** Empty when not reported */
+    kind: string
+    /** Empty when not reported */
+    serial: string
+  } | null
+  bmc: {
+    interface: string
+    version: string
+    /** Empty when not reported */
+    firmware: string
+  } | null
+  processors: Processor[]
+  /** Empty when not reported */
+  microcode: string
+  memory: {
+    ecc: boolean | null
+    modules: MemoryModule[]
+  }
+  pci: PciDevice[]
+  /** Without hubs */
+  usb: InventoryUsb[]
+  nics: InventoryNic[]
+  disks: InventoryDisk[]
+  sensors: TemperatureSensor[]
+}
+
+export type InventoryDisk = {
+  name: string
+  /** Empty when not reported */
+  model: string
+  /** Empty when not reported */
+  serial: string
+  /** Empty when not reported */
+  firmware: string
+  sizeBytes: number
+  rotational: boolean
+  transport: string | null
+  health: DiskHealth
+}
+
+export type InventoryNic = {
+  name: string
+  mac: string
+  /** Empty when not reported */
+  driver: string
+  /** Empty when not reported */
+  driverVersion: string
+  /** Empty when not reported */
+  firmware: string
+  /** Empty when not reported */
+  bus: string
+  up: boolean
+  speedMbps: number | null
+}
+
+export type InventoryUsb = {
+  /** Where it is plugged in, such as 1-2.4 */
+  port: string
+  vendorId: string
+  productId: string
+  /** Empty when not reported */
+  name: string
+}
+
+export type IscsiTarget = {
+  /** Resource identifier (UUID) */
+  id: string
+  target: string
+  /** Degraded: some portals are missing */
+  state: 'connected' | 'degraded' | 'disconnected'
+  portals: Array<{
+    address: string
+    connected: boolean
+  }>
+  /** CHAP user; null: none */
+  user: string | null
+  /** Its disks, as /dev/mapper/WWID, regardless of the number of paths */
+  disks: string[]
+  /** Why a portal is not connected */
+  problem: string | null
+}
+
+export type JoinCode = {
+  code: string
+  validUntil: string | null
+}
+
+export type JoinInventory = {
+  hostIds: string[]
+  names: string[]
+  macs: Record<string, string>
+  bridged: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    vlan: number | null
+    trunk?: string | undefined
+  }>
+}
+
+export type JoinPlan = {
+  host: {
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    version: string
+    vms: number
+  }
+  changes: string[]
+  obstacles: string[]
+}
+
+export type JoinPlanRequest = {
+  address: string
+  code: string
+  joins?: boolean | undefined
+}
+
+export type Joined = {
+  /** Resource identifier (UUID) */
+  hostId: string
+  name: string
+}
+
+export type KeyboardConfig = {
+  /** One of us, us-intl, us-dvorak, gb, be, br, ca, hr, cz, dk, nl, ee, fi, fr, de, de-nodeadkeys, hu, is, it, jp, latam, lv, lt, no, pl, pt, ro, sk, si, es, se, ch-fr, ch, tr; other usual names such as de-latin1 or German are accepted */
+  layout: string
+}
+
+export type LastUpdate = {
+  from: string
+  to: string
+  at: string
+  requestor: string
+  /** pending: the host has to be restarted, or is restarting; failed: the host rolled back automatically */
+  outcome: 'pending' | 'succeeded' | 'failed'
+  reason: string | null
+}
+
+export type Lease = {
+  mac: string
+  address: string
+  hostName: string | null
+  expiresAt: string
+}
+
+export type LeaseList = {
+  items: Lease[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type LevelObstacle = {
+  /** Resource identifier (UUID) */
+  hostId: string
+  name: string
+  /** update: its version does not support the level; confirmation: it can still roll back; join: it is joining the cluster */
+  needs: 'update' | 'confirmation' | 'join'
+}
+
+export type ListCloudImagesResponse = {
+  items: CloudImage[]
+}
+
+export type ListDiscoveredHostsResponse = {
+  items: FoundHost[]
+}
+
+export type ListPoolsResponse = {
+  items: Pool[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type LogBoot = {
+  id: string
+  first: string
+  last: string
+}
+
+export type LogEntry = {
+  cursor: string
+  at: string
+  /** Severity: 0 emergency to 7 debug */
+  priority: number
+  message: string
+  truncated: boolean
+  identifier: string
+  unit: string | null
+  pid: number | null
+  bootId: string
+  fields: Record<string, string>
+}
+
+export type LogPage = {
+  items: LogEntry[]
+  nextPage?: string | undefined
+  /** The search timed out */
+  incomplete: boolean
+}
+
+export type LogSources = {
+  units: string[]
+  boots: LogBoot[]
+}
+
+export type LoginRequest = {
+  username?: string | undefined
+  password: string
+}
+
+export type LvmThinSource = {
+  type: 'lvm-thin'
+  /** names in /dev/disk/by-id of the disks for a new volume group */
+  disks?: string[] | undefined
+  /** an existing volume group, instead of disks */
+  group?: string | undefined
+  /** an existing thin pool in that group; by default, one is created in the free space */
+  thinPool?: string | undefined
+  /** its disks are encrypted with LUKS2; requires `passphrase` */
+  encrypted?: true | undefined
+  /** an existing encrypted pool on the disks, to reuse it with its contents */
+  formerPool?: string | undefined
+}
+
+export type Machine = {
+  mac: string
+  status: MachineStatus
+  hostName: string | null
+  uuid: string
+  serial: string
+  manufacturer: string
+  product: string
+  asset: string
+  /** Address of its last request */
+  address: string | null
+  /** Time of its last request; null: none */
+  askedAt: string | null
+  /** Since when it has this status */
+  changedAt: string
+  /** Progress of its installation */
+  percent: number | null
+  message: string | null
+}
+
+export type MachineList = {
+  items: Machine[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type MachineStatus = 'asked' | 'assigned' | 'installing' | 'installed' | 'failed'
+
+export type Maintenance = 'off' | 'entering' | 'on'
+
+export type MaintenanceOutlook = {
+  phase: Maintenance
+  /** how many of the VMs do not move while they run */
+  shutdowns?: number | undefined
+  /** the VMs that are on; during the maintenance, those that it keeps off */
+  vms: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    /** moves: to another host, while it runs; restarts: it is shut down, and starts there; stays: it is shut down until the maintenance ends */
+    outcome: 'moves' | 'restarts' | 'stays'
+    /** the other host */
+    hostName: string | null
+    /** why it cannot move while it runs */
+    reason: string | null
+    /** data that `copyDisks` has to copy for its move */
+    localDiskBytes: number | null
+    /** the pool that it is copied to */
+    poolName: string | null
+  }>
+}
+
+export type ManagementConfig = {
+  method: 'dhcp'
+  /** the first network interface with a link, when absent */
+  card?: string | undefined
+  bond?: {
+    /** 802.3ad: the switch groups the ports by LACP; active-backup and balance-slb: it does not group them. balance-xor is an older name of balance-slb */
+    mode: 'active-backup' | '802.3ad' | 'balance-slb' | 'balance-xor'
+    cards: string[]
+  } | undefined
+  vlan?: number | undefined
+} | {
+  method: 'static'
+  /** the first network interface with a link, when absent */
+  card?: string | undefined
+  bond?: {
+    /** 802.3ad: the switch groups the ports by LACP; active-backup and balance-slb: it does not group them. balance-xor is an older name of balance-slb */
+    mode: 'active-backup' | '802.3ad' | 'balance-slb' | 'balance-xor'
+    cards: string[]
+  } | undefined
+  vlan?: number | undefined
+  addresses: Array<string | string>
+  gateway?: string | undefined
+  gateway6?: string | undefined
+  dns: Array<string | string>
+}
+
+export type ManagementConfigInput = {
+  method: 'dhcp'
+  /** the first network interface with a link, when absent */
+  card?: string | undefined
+  bond?: {
+    /** 802.3ad: the switch groups the ports by LACP; active-backup and balance-slb: it does not group them. balance-xor is an older name of balance-slb */
+    mode: 'active-backup' | '802.3ad' | 'balance-slb' | 'balance-xor'
+    cards: string[]
+  } | undefined
+  vlan?: number | undefined
+} | {
+  method: 'static'
+  /** the first network interface with a link, when absent */
+  card?: string | undefined
+  bond?: {
+    /** 802.3ad: the switch groups the ports by LACP; active-backup and balance-slb: it does not group them. balance-xor is an older name of balance-slb */
+    mode: 'active-backup' | '802.3ad' | 'balance-slb' | 'balance-xor'
+    cards: string[]
+  } | undefined
+  vlan?: number | undefined
+  addresses: string[]
+  gateway?: string | undefined
+  gateway6?: string | undefined
+  dns?: string[] | undefined
+}
+
+export type ManagementNetwork = {
+  config: ManagementConfig
+  state: {
+    problem: string | null
+  }
+}
+
+export type ManagementNetworkUpdate = {
+  config: ManagementConfigInput
+  /** seconds after which the change is reverted unless it was confirmed */
+  confirmWithinSeconds?: number | undefined
+}
+
+export type MemberStatus = 'joining' | 'online' | 'unreachable' | 'leaving'
+
+export type MemoryModule = {
+  /** Empty when not reported */
+  slot: string
+  /** Empty when not reported */
+  bank: string
+  /** null: the slot is empty */
+  sizeBytes: number | null
+  /** Empty when not reported */
+  type: string
+  speedMts: number | null
+  /** Empty when not reported */
+  manufacturer: string
+  /** Empty when not reported */
+  partNumber: string
+  /** Empty when not reported */
+  serial: string
+}
+
+export type Metrics = {
+  timestamps: number[]
+  series: Record<string, Array<number | null>>
+}
+
+export type NatConfig = {
+  type: 'nat'
+  description: string
+  /** for example 10.77.0.0/24; the first address is the gateway */
+  subnet: string
+  dhcp: {
+    rangeStart: string
+    rangeEnd: string
+  } | null
+  /** sent by DHCP; the host itself when empty */
+  dnsServers: string[]
+}
+
+export type NatConfigInput = {
+  type: 'nat'
+  description: string
+  /** for example 10.77.0.0/24; the first address is the gateway */
+  subnet: string
+  dhcp: {
+    rangeStart: string
+    rangeEnd: string
+  } | null
+  /** sent by DHCP; the host itself when empty */
+  dnsServers: string[]
+}
+
+export type Network = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: NetworkConfig
+  state: {
+    status: 'active' | 'degraded' | 'down'
+    bridge: string
+    gateway: string | null
+    leases: number
+    /** VM network adapters on it */
+    usedBy: number
+    problem: string | null
+    /** created at first boot; cannot be deleted */
+    builtIn: boolean
+    /** the only host that has it; absent when all do */
+    hostId?: string | undefined
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type NetworkBoot = {
+  config: PxeConfig
+  state: PxeState
+}
+
+export type NetworkConfig = BridgedConfig | NatConfig | OverlayConfig
+
+export type NetworkCreate = {
+  name: string
+  config: {
+    type: 'bridged'
+    description: string
+    /** 1 to 4094; null or 0 for untagged. 4095 and lists such as `10,20` are taken as `trunk` */
+    vlan?: number | string | null | undefined
+    /** VLANs that the guests tag themselves: `all`, or a list such as `10,20-30`, in which 0 is untagged */
+    trunk?: string | null | undefined
+  } | NatConfigInput | OverlayConfigInput
+}
+
+export type NetworkList = {
+  items: Network[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type NetworkUpdate = {
+  name?: string | undefined
+  config?: {
+    type: 'bridged'
+    description: string
+    /** 1 to 4094; null or 0 for untagged. 4095 and lists such as `10,20` are taken as `trunk` */
+    vlan?: number | string | null | undefined
+    /** VLANs that the guests tag themselves: `all`, or a list such as `10,20-30`, in which 0 is untagged */
+    trunk?: string | null | undefined
+  } | NatConfigInput | OverlayConfigInput | undefined
+}
+
+export type NewDisk = {
+  sizeGiB: number
+  imageId?: string | null | undefined
+  /** pool for the new volume; the one of the host when absent */
+  poolId?: string | undefined
+  /** how the new volume takes space; thin when absent */
+  provisioning?: Provisioning | undefined
+  bus?: DiskBus | undefined
+}
+
+export type NewNic = {
+  /** Resource identifier (UUID) */
+  networkId: string
+  mac?: string | undefined
+  model?: NicModel | undefined
+}
+
+export type NfsSource = {
+  type: 'nfs'
+  /** Name or address of the server, or the whole export as in `nas.example:/srv/vms` */
+  server: string
+  /** Exported directory, unless `server` includes it */
+  path?: string | undefined
+  /** NFS 4 by default. With 3, hosts do not see the locks of other hosts */
+  version?: '3' | '4' | undefined
+}
+
+export type NfsSourceInput = {
+  type: 'nfs'
+  /** Name or address of the server, or the whole export as in `nas.example:/srv/vms` */
+  server: string
+  /** Exported directory, unless `server` includes it */
+  path?: string | undefined
+  /** NFS 4 by default. With 3, hosts do not see the locks of other hosts */
+  version?: '3' | '4' | undefined
+}
+
+export type NicModel = 'virtio' | 'e1000e' | 'e1000' | 'vmxnet3'
+
+export type OnceShownKey = {
+  /** Shown once, and not stored */
+  recoveryKey: string
+}
+
+export type OtherVersion = {
+  version: string
+  /** ready: known good; on-trial: has to pass its health check when it boots; failed: did not become healthy, and boots again only when it is selected */
+  state: 'ready' | 'on-trial' | 'failed'
+  /** Boot attempts that are left to become healthy */
+  triesLeft: number | null
+  /** Why it cannot be selected: it is below the confirmed level */
+  obstacle?: string | undefined
+}
+
+export type OtherVolume = {
+  name: string
+  sizeBytes: number
+  /** why it cannot be imported now */
+  problem: string | null
+}
+
+export type OtherVolumeList = {
+  items: OtherVolume[]
+}
+
+export type OverlayConfig = {
+  type: 'overlay'
+  description: string
+  /** between /17 and /29; the first address is the gateway, on each host */
+  subnet: string
+  /** sent by DHCP; the host of the VM when empty */
+  dnsServers: string[]
+}
+
+export type OverlayConfigInput = {
+  type: 'overlay'
+  description: string
+  /** between /17 and /29; the first address is the gateway, on each host */
+  subnet: string
+  /** sent by DHCP; the host of the VM when empty */
+  dnsServers: string[]
+}
+
+export type Overview = {
+  /** Resource identifier (UUID) */
+  hostId: string
+  hostName: string
+  level: number
+  levels: {
+    current: number
+    supported: number
+  }
+  version: string
+  time: string
+  inventory: JoinInventory
+}
+
+export type Paired = {
+  token: string
+}
+
+export type PairingRequest = {
+  intent: 'add' | 'join'
+  nonce: string
+  fingerprint: string
+  port: number
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  proof: string
+}
+
+export type PairingResponse = {
+  proof: string
+  token: string
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+}
+
+export type PassphraseChange = {
+  /** passphrase of an encrypted pool; never stored */
+  passphrase: string
+  /** passphrase of an encrypted pool; never stored */
+  newPassphrase: string
+}
+
+export type PasswordReset = {
+  newPassword: string
+}
+
+export type PciDevice = {
+  address: string
+  ids: string
+  /** Empty when not reported */
+  vendor: string
+  /** Empty when not reported */
+  device: string
+  /** Empty when not reported */
+  kind: string
+  driver: string | null
+  /** Devices of one group can only be given to a VM together; null without an IOMMU */
+  iommuGroup: number | null
+  /** What the host needs it for, such as sda or enp1s0 */
+  usedBy: string | null
+  /** null: the device has no SR-IOV */
+  virtualFunctions: {
+    most: number
+    present: number
+  } | null
+}
+
+export type PendingChange = {
+  /** setting or device, as text */
+  name: string
+  /** what the running guest has */
+  now: string
+  /** what it has after a restart */
+  next: string
+}
+
+export type PlacementRule = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: RuleConfig
+  state: {
+    /** VMs that it applies to, including those that are off */
+    vms: number
+    /** empty while the rule is satisfied */
+    problems: RuleProblem[]
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type PlacementRuleList = {
+  items: PlacementRule[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type Pool = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: {
+    /** `directory` is the pool on the system disk of a host; `unknown`, a type that only newer versions support */
+    type: 'ceph' | 'disk' | 'lvm-thin' | 'nfs' | 'shared-disk' | 'directory' | 'unknown'
+    /** the host that owns it or, for a shared pool, that added it */
+    hostId: string
+    /** available to all hosts */
+    shared: boolean
+    /** the underlying storage; absent for the pool on the system disk */
+    source?: PoolSource | undefined
+    description?: string | undefined
+    /** in maintenance mode: nothing new can be created in it */
+    maintenance?: boolean | undefined
+  }
+  state: {
+    phase?: 'creating' | 'ready' | 'deleting' | undefined
+    status: 'online' | 'offline'
+    capacityBytes: number
+    usedBytes: number
+    availableBytes: number
+    /** total provisioned size of all volumes; with thin volumes it can exceed the capacity */
+    provisionedBytes?: number | undefined
+    problem: string | null
+    /** severity of `problem`: `warning` from 80 % used, `critical` when VMs may pause or have lost access */
+    alert: 'none' | 'warning' | 'critical'
+    /** the content types that it can store */
+    content: Array<'volumes' | 'images'>
+    /** used by default */
+    default: boolean
+    taskId?: string | null | undefined
+    /** including all volumes, snapshots and images */
+    encrypted?: boolean | undefined
+    /** offline until it is unlocked with its passphrase */
+    locked?: boolean | undefined
+    /** its host stores a key that unlocks it automatically */
+    unlocksAutomatically?: boolean | undefined
+    /** for a shared pool: its state on each host. Only complete in the list of pools */
+    hosts?: Array<{
+      /** Resource identifier (UUID) */
+      hostId: string
+      status: 'online' | 'offline'
+      problem: string | null
+    }> | undefined
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type PoolCreate = {
+  name: string
+  description?: string | undefined
+  source: PoolSourceInput
+  /** host that creates it; by default, the responding host */
+  hostId?: string | undefined
+  /** key of the user of an existing Ceph cluster; never returned */
+  key?: string | undefined
+  /** passphrase of an encrypted pool; never stored */
+  passphrase?: string | undefined
+  /** store a second key on the host, to unlock the pool automatically; requires an encrypted system disk */
+  unlockAutomatically?: boolean | undefined
+}
+
+export type PoolDisks = {
+  /** ids of blank disks of its host */
+  disks: string[]
+  /** passphrase of an encrypted pool; never stored */
+  passphrase?: string | undefined
+}
+
+export type PoolOwner = {
+  /** null when it is not known */
+  hostName: string | null
+  /** it responds: the disk can neither be released nor erased */
+  isRunning: boolean
+  problem: string
+}
+
+export type PoolSource = CephSource | DiskSource | LvmThinSource | NfsSource | SharedDiskSource
+
+export type PoolSourceInput = CephSourceInput | DiskSource | LvmThinSource | NfsSourceInput | SharedDiskSource
+
+export type PoolUnlock = {
+  /** passphrase of an encrypted pool; never stored */
+  passphrase: string
+}
+
+export type PoolUpdate = {
+  name?: string | undefined
+  description?: string | undefined
+  maintenance?: boolean | undefined
+  /** new address of the same storage: the server and directory of an NFS pool, or the monitors of an existing Ceph cluster */
+  source?: PoolSourceInput | undefined
+  /** key of the user of an existing Ceph cluster; never returned */
+  key?: string | undefined
+}
+
+export type PowerState = 'off' | 'running' | 'paused' | 'shutting-down' | 'crashed' | 'unknown'
+
+export type Processor = {
+  /** Empty when not reported */
+  socket: string
+  /** Empty when not reported */
+  manufacturer: string
+  /** Empty when not reported */
+  model: string
+  cores: number | null
+  threads: number | null
+  maxMhz: number | null
+}
+
+/** `thin` allocates space as the guest writes; `thick` allocates all space up front */
+export type Provisioning = 'thin' | 'thick'
+
+export type ProxySettings = {
+  /** null when hosts connect directly */
+  url: string | null
+  user: string
+  exceptions: string[]
+  /** CA certificates (PEM) of a proxy that inspects TLS; trusted besides the public CAs */
+  ca: string | null
+  hasPassword: boolean
+}
+
+export type ProxyUpdate = {
+  /** HTTP or HTTPS; credentials in it replace `user` and `password`. null for no proxy */
+  url: string | null
+  user?: string | undefined
+  /** never returned; when absent the stored one stays, if `url` and `user` do */
+  password?: string | undefined
+  /** reached directly: names with their subdomains, addresses, subnets; as in no_proxy */
+  exceptions?: string[] | undefined
+  /** CA certificates (PEM) of a proxy that inspects TLS; trusted besides the public CAs */
+  ca?: string | null | undefined
+  /** ignored, so that a response can be sent back */
+  hasPassword?: boolean | undefined
+}
+
+export type PxeConfig = {
+  enabled: boolean
+  dhcp: {
+    mode: 'proxy'
+  } | {
+    mode: 'full'
+    rangeStart: string
+    rangeEnd: string
+  }
+  /** What machines without an answer file do: wait five minutes for one, show the installer’s menu, or boot from their disk */
+  unassigned: Unassigned
+}
+
+export type PxeConfigInput = {
+  enabled: boolean
+  dhcp?: {
+    mode: 'proxy'
+  } | {
+    mode: 'full'
+    rangeStart: string
+    rangeEnd: string
+  } | undefined
+  /** What machines without an answer file do: wait five minutes for one, show the installer’s menu, or boot from their disk */
+  unassigned?: Unassigned | undefined
+}
+
+export type PxeState = {
+  status: 'off' | 'starting' | 'running' | 'failed'
+  /** Why it is not running, and what to do */
+  problem: string | null
+  /** The host’s own address on the network it serves, with its prefix */
+  uplink: string | null
+  /** URL that machines boot from */
+  url: string | null
+  /** What is installed */
+  version: string | null
+}
+
+export type Readiness = {
+  version: string
+  obstacles: string[]
+}
+
+export type ReceiveVmMetricsRequest = {
+  /** averages as little-endian 32-bit floats, one series after the other */
+  rows: Array<{
+    span: number
+    start: number
+    averages: string
+  }>
+}
+
+export type ReceiveVolumeResponse = {
+  file: {
+    path: string
+    format: 'qcow2' | 'raw'
+  }
+  sizeBytes: number
+  provisioning?: Provisioning | undefined
+}
+
+export type Recommendation = {
+  /** Resource identifier (UUID) */
+  vmId: string
+  vmName: string
+  /** Resource identifier (UUID) */
+  fromId: string
+  fromName: string
+  /** Resource identifier (UUID) */
+  toId: string
+  toName: string
+  reason: string
+}
+
+export type RecoveryKey = {
+  /** Shown once, and not stored */
+  recoveryKey: string
+}
+
+export type ReleaseDisk = {
+  /** the id of the disk, as confirmation: if the other host still uses it, everything on it will be lost */
+  confirm: string
+}
+
+export type ReleaseVolumeGroup = {
+  /** the name of the group, as confirmation: if the other host still uses it, all of its volumes will be lost */
+  confirm: string
+}
+
+export type RenewRecoveryKey = {
+  /** null: the TPM authorises the change */
+  secret: string | null
+}
+
+export type ReplaceMirrorDisk = {
+  /** One of the candidates. Everything on it is erased */
+  disk: string
+  /** Its serial number; its path when it has none */
+  confirmName: string
+}
+
+export type Resolution = 'auto' | '1280x720' | '1280x800' | '1440x900' | '1920x1080' | '2560x1440'
+
+export type ResourceKind = 'vms' | 'images' | 'volumes' | 'uploads' | 'pools' | 'networks' | 'hosts' | 'tasks' | 'tokens' | 'settings' | 'snapshots' | 'members' | 'folders'
+
+export type ResourceRef = {
+  kind: ResourceKind
+  id: string
+  name: string
+}
+
+export type Role = 'administrator' | 'operator' | 'viewer'
+
+export type RollingCheck = {
+  /** The version of the uploaded update */
+  version: string | null
+  /** In the order in which they restart */
+  hosts: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    version: string
+  }>
+  /** Empty when it can begin */
+  obstacles: string[]
+  warnings: string[]
+}
+
+export type RollingRequest = {
+  /** Install the update that was uploaded to this host */
+  update?: boolean | undefined
+  /** Move VMs to other hosts if possible; the others are shut down, and start again after the restart */
+  moveVms?: boolean | undefined
+}
+
+export type RollingRestart = {
+  /** The version to update to; null for a restart only */
+  version: string | null
+  moveVms: boolean
+  requestor: string
+  startedAt: string
+  /** stopping: it stops when the current host is done; stopped: it can be continued */
+  status: 'running' | 'stopping' | 'stopped' | 'succeeded'
+  error: {
+    /** Resource identifier (UUID) */
+    hostId: string
+    message: string
+  } | null
+  /** Resource identifier (UUID) */
+  taskId: string
+  hosts: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    /** preparing: the update is copied and installed; emptying: its VMs move or are shut down; returning: it has restarted, and has to be healthy before its maintenance ends */
+    step: RollingStep
+    /** When this step began */
+    since: string | null
+    /** What the next step waits for */
+    waitsFor: string | null
+    /** It had the version already */
+    isSkipped: boolean
+  }>
+}
+
+export type RollingState = {
+  current: RollingRestart | null
+}
+
+export type RollingStep = 'waiting' | 'preparing' | 'emptying' | 'restarting' | 'returning' | 'done'
+
+export type RuleConfig = {
+  /** apart (anti-affinity): each VM on a different host; together: all on the same host; hosts: only on the hosts in `hostIds` */
+  type: RuleType
+  /** must: VMs are never started or migrated in violation of the rule; should: it is violated only if no other host can run the VM */
+  strength: 'must' | 'should'
+  enabled: boolean
+  vmIds: string[]
+  /** the rule also applies to VMs with any of these tags */
+  tags: string[]
+  /** only for the type `hosts` */
+  hostIds: string[]
+}
+
+export type RuleCreate = {
+  name: string
+  /** apart (anti-affinity): each VM on a different host; together: all on the same host; hosts: only on the hosts in `hostIds` */
+  type: RuleType
+  /** must: VMs are never started or migrated in violation of the rule; should: it is violated only if no other host can run the VM */
+  strength?: 'must' | 'should' | undefined
+  enabled?: boolean | undefined
+  vmIds?: string[] | undefined
+  /** the rule also applies to VMs with any of these tags */
+  tags?: string[] | undefined
+  /** only for the type `hosts` */
+  hostIds?: string[] | undefined
+}
+
+export type RuleProblem = {
+  /** how the rule is violated */
+  reason: string
+  /** recommended action */
+  advice: string
+}
+
+export type RuleType = 'apart' | 'together' | 'hosts'
+
+export type RuleUpdate = {
+  name?: string | undefined
+  /** apart (anti-affinity): each VM on a different host; together: all on the same host; hosts: only on the hosts in `hostIds` */
+  type?: RuleType | undefined
+  /** must: VMs are never started or migrated in violation of the rule; should: it is violated only if no other host can run the VM */
+  strength?: 'must' | 'should' | undefined
+  enabled?: boolean | undefined
+  vmIds?: string[] | undefined
+  /** the rule also applies to VMs with any of these tags */
+  tags?: string[] | undefined
+  /** only for the type `hosts` */
+  hostIds?: string[] | undefined
+}
+
+export type Session = {
+  username: string
+  role: Role
+  csrfToken: string
+  /** False for users whom another service identifies */
+  hasPassword: boolean
+  expiresAt: string
+  hostName: string
+  version: string
+}
+
+export type SetupByJoining = {
+  address: string
+  code: string
+  setupCode: string
+}
+
+export type SetupRequest = {
+  setupCode: string
+  password: string
+  hostName: string
+}
+
+export type SetupStatus = {
+  required: boolean
+  hostName: string
+  version: string
+  /** Name of the provider that can log users in too */
+  singleSignOn: string | null
+}
+
+export type Severity = 'info' | 'warning' | 'critical'
+
+export type SharedDiskSource = {
+  type: 'shared-disk'
+  /** name of a blank disk in /dev/disk/by-id */
+  disk?: string | undefined
+  /** instead of a disk: the volume group of a shared-disk pool from an earlier installation */
+  group?: string | undefined
+}
+
+export type SignedSystem = {
+  /** verified: the firmware boots signed systems only, and trusts the key of this one; other-key: it trusts other keys only; unchecked: it verifies nothing */
+  state: 'verified' | 'other-key' | 'unchecked'
+  /** The certificate that boot loader and kernel image are signed with */
+  signedBy: {
+    subject: string
+    fingerprint256: string
+  } | null
+  /** Whether that certificate is in the firmware; takes effect at the next boot */
+  enrolled: boolean
+  /** Whether the kernel image was measured into the TPM at boot */
+  measured: boolean
+}
+
+export type Snapshot = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: {
+    description: string
+    /** the snapshot that the VM was based on when this one was taken */
+    parentId: string | null
+    /** it holds the memory too: reverting continues where the guest was */
+    memory: boolean
+    /** taken by the schedule, which also deletes it, unless it is renamed */
+    scheduled: boolean
+    /** taken before the VM was switched to VirtIO */
+    beforeVirtio?: boolean | undefined
+  }
+  state: {
+    phase: 'creating' | 'ready' | 'deleting'
+    /** what it takes in the pool */
+    sizeBytes: number
+    diskCount: number
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type SnapshotCreate = {
+  name: string
+  description?: string | undefined
+  /** save the memory too; only of a VM that is on */
+  memory?: boolean | undefined
+  /** have the guest agent write all data to the disks before */
+  quiesce?: boolean | undefined
+}
+
+export type SnapshotList = {
+  items: Snapshot[]
+  total: number
+  nextPage?: string | undefined
+  /** the snapshot that the VM is based on now */
+  currentId: string | null
+}
+
+export type SnapshotOfVm = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  /** Resource identifier (UUID) */
+  vmId: string
+  vmName: string
+  createdAt: string
+}
+
+export type SnapshotOfVmList = {
+  items: SnapshotOfVm[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type SnapshotRevert = {
+  /** take a snapshot of the current state first, with this name; without it, that state is lost */
+  saveAs?: string | undefined
+}
+
+export type SnapshotSchedule = {
+  enabled: boolean
+  every: 'hour' | 'day' | 'week'
+  /** hours and minutes; an hourly schedule uses only the minutes */
+  time: string
+  /** day of a weekly schedule */
+  weekday: Weekday
+  timeZone: string
+  /** scheduled snapshots to keep; older ones are deleted */
+  keep: number
+  /** quiesce the file systems through the guest agent, if the VM is running */
+  quiesce: boolean
+}
+
+export type SnapshotScheduleInput = {
+  enabled?: boolean | undefined
+  every: 'hour' | 'day' | 'week'
+  /** hours and minutes; an hourly schedule uses only the minutes */
+  time?: string | undefined
+  /** day of a weekly schedule */
+  weekday?: Weekday | undefined
+  timeZone?: string | undefined
+  /** scheduled snapshots to keep; older ones are deleted */
+  keep: number
+  /** quiesce the file systems through the guest agent, if the VM is running */
+  quiesce?: boolean | undefined
+}
+
+export type SnapshotScheduleView = {
+  /** null: the VM has no schedule */
+  config: SnapshotSchedule | null
+  state: {
+    nextAt: string | null
+  }
+}
+
+export type SnapshotUpdate = {
+  name?: string | undefined
+  description?: string | undefined
+}
+
+export type SsoBegun = {
+  url: string
+}
+
+export type SsoReturn = {
+  /** Query with which the provider sent the browser back */
+  query: string
+}
+
+export type SsoSettings = {
+  enabled: boolean
+  /** Name of the provider, for the login page */
+  name: string
+  /** Issuer URL of the OpenID Connect provider */
+  issuer: string
+  clientId: string
+  scope: string
+  /** Claim with the groups of a user; with dots for one inside another */
+  groupsClaim: string
+  /** CA certificates (PEM) for the provider; null: public CAs */
+  ca: string | null
+  /** Who is in several of these groups has the role that may do the most */
+  groups: Array<{
+    group: string
+    role: 'administrator' | 'operator' | 'viewer'
+  }>
+  /** Role of users who are in none of these groups; null: they cannot log in */
+  otherwise: 'administrator' | 'operator' | 'viewer' | null
+  hasClientSecret: boolean
+}
+
+export type SsoUpdate = {
+  enabled: boolean
+  /** Name of the provider, for the login page */
+  name: string
+  /** Issuer URL of the OpenID Connect provider */
+  issuer: string
+  clientId: string
+  scope?: string | undefined
+  /** Claim with the groups of a user; with dots for one inside another */
+  groupsClaim?: string | undefined
+  /** CA certificates (PEM) for the provider; null: public CAs */
+  ca?: string | null | undefined
+  /** Who is in several of these groups has the role that may do the most */
+  groups?: Array<{
+    group: string
+    role: 'administrator' | 'operator' | 'viewer'
+  }> | undefined
+  /** Role of users who are in none of these groups; null: they cannot log in */
+  otherwise?: 'administrator' | 'operator' | 'viewer' | null | undefined
+  /** Never returned; null keeps the stored one while the issuer stays the same */
+  clientSecret?: string | null | undefined
+}
+
+export type StagedUpdate = {
+  version: string
+  sizeBytes: number
+  stagedAt: string
+  /** Installing it requires allowOlder */
+  isOlder: boolean
+  /** Highest feature level that it supports */
+  level?: number | undefined
+  /** Why it cannot be installed: it is below the confirmed level */
+  obstacle?: string | undefined
+}
+
+export type StartOrder = {
+  position: number
+  /** time that it gets before the next VM starts */
+  delaySeconds: number
+}
+
+export type StartOrderInput = {
+  position: number
+  /** time that it gets before the next VM starts */
+  delaySeconds?: number | undefined
+}
+
+export type SupportBundle = {
+  /** Resource identifier (UUID) */
+  id: string
+  createdAt: string
+  expiresAt: string
+  sizeBytes: number
+}
+
+export type SupportBundles = {
+  items: SupportBundle[]
+}
+
+export type SystemVolume = {
+  name: 'state' | 'local'
+  encrypted: boolean
+  /** What unlocked it at this boot; null: it is locked, or not encrypted */
+  openedBy: 'tpm' | 'typed' | null
+  /** What unlocks it, one for each key slot */
+  keys: Array<'passphrase' | 'recovery' | 'tpm' | 'other'>
+  /** TPM registers (PCRs) that its key is bound to */
+  tpmPcrs: number[]
+}
+
+export type Task = {
+  /** Resource identifier (UUID) */
+  id: string
+  /** Dotted verb, for example vm.create */
+  kind: string
+  title: string
+  targets: TaskTarget[]
+  requestor: string
+  status: TaskStatus
+  progress: {
+    done: number
+    total: number
+    unit: 'steps' | 'bytes'
+  } | null
+  cancellable: boolean
+  log: Array<{
+    at: string
+    message: string
+  }>
+  error: {
+    code: string
+    message: string
+  } | null
+  createdAt: string
+  startedAt: string | null
+  endedAt: string | null
+}
+
+export type TaskAccepted = {
+  /** Resource identifier (UUID) */
+  taskId: string
+  /** Resource identifier (UUID) */
+  resourceId?: string | undefined
+}
+
+export type TaskList = {
+  items: Task[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type TaskStatus = 'pending' | 'running' | 'succeeded' | 'failed' | 'cancelled'
+
+export type TaskTarget = {
+  /** Kind of resource, for example vms. Later versions add kinds */
+  kind: string
+  id: string
+  name: string
+}
+
+export type TemperatureSensor = {
+  chip: string
+  label: string
+  celsius: number
+  highCelsius: number | null
+  criticalCelsius: number | null
+}
+
+export type TimeConfig = {
+  timeZone: string
+  /** Empty: those from DHCP, or else Debian’s public pool */
+  ntpServers: string[]
+}
+
+export type TimeState = {
+  now: string
+  /** The zone that is in effect */
+  timeZone: string
+  /** The clock is synchronised with a time server */
+  running: boolean
+  synchronised: boolean
+  lastSyncAt: string | null
+  /** Why the clock is not synchronised, and what to do */
+  problem: string | null
+  server: string | null
+  address: string | null
+  /** How far the clock was from that of the server */
+  offsetMs: number | null
+  /** Servers from DHCP */
+  networkServers: string[]
+}
+
+export type TimeZones = {
+  items: string[]
+}
+
+export type Unassigned = 'wait' | 'install' | 'disk'
+
+export type Upload = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  kind: ImageKind
+  /** Resource identifier (UUID) */
+  poolId: string
+  /** 0 while the size of a download is unknown */
+  sizeBytes: number
+  offset: number
+  /** present when the host downloads the file */
+  download?: {
+    /** its URL, without credentials */
+    from: string
+    /** the download task; null when it failed and can be resumed */
+    taskId: string | null
+  } | undefined
+  createdAt: string
+  updatedAt: string
+}
+
+export type UploadCreate = {
+  name: string
+  /** the expected type; the actual type is detected from the content */
+  kind?: ImageKind | undefined
+  sizeBytes: number
+  /** if given, verified after the upload */
+  sha256?: string | undefined
+  /** by default, the pool "local" of the responding host */
+  poolId?: string | undefined
+  description?: string | undefined
+}
+
+export type UploadList = {
+  items: Upload[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type UsbDevice = {
+  vendorId: string
+  productId: string
+}
+
+export type User = {
+  name: string
+  fullName: string
+  role: Role
+  disabled: boolean
+  /** Where the password is checked. Other services also decide about name and role. */
+  source: 'local' | 'single-sign-on'
+}
+
+export type UserCreate = {
+  name: string
+  fullName?: string | undefined
+  role: Role
+  password: string
+}
+
+export type UserData = {
+  userData: string
+}
+
+export type UserList = {
+  items: User[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type UserUpdate = {
+  fullName?: string | undefined
+  role?: Role | undefined
+  /** A disabled user cannot log in, and has no session */
+  disabled?: boolean | undefined
+}
+
+export type VirtioPrepare = {
+  /** ISO with the VirtIO drivers: for the driver CD drive, or for the first drive while the VM is on */
+  driversImageId?: string | undefined
+}
+
+export type VirtioUndo = {
+  /** the snapshot whose buses and adapter models the VM gets again */
+  snapshotId: string
+}
+
+export type VirtualFunctions = {
+  address: string
+  count: number
+}
+
+export type Virtualisation = 'hardware' | 'emulated' | 'none'
+
+export type Vm = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: VmConfig
+  state: VmState
+  createdAt: string
+  updatedAt: string
+}
+
+export type VmClone = {
+  /** with a count above 1 it gets a number: web-1, web-2 …, db-1.example.org */
+  name: string
+  count?: number | undefined
+  /** made at once and without space, but built on the disks of the original, which cannot be deleted */
+  linked?: boolean | undefined
+  /** the state to clone; the current one when absent */
+  snapshotId?: string | undefined
+  /** pool for full copies; that of each original disk when absent */
+  poolId?: string | undefined
+  /** host for the clones; that of the original when absent. Another one needs a pool that it uses */
+  hostId?: string | undefined
+  /** needed when the VM got a fixed IP address by cloud-init: one for each clone, or `dhcp` */
+  addresses?: 'dhcp' | string[] | undefined
+  /** the same for the second adapter and those after it; all use DHCP when `addresses` says so */
+  otherAddresses?: Array<'dhcp' | string[]> | undefined
+  /** have the guest agent of a Linux VM without cloud-init set an own host name, machine ID and SSH host keys at the first start; by default, if the agent of the original has responded before */
+  customise?: boolean | undefined
+  /** without cloud-init, `user` is required */
+  access?: GuestAccess | undefined
+  start?: boolean | undefined
+}
+
+export type VmConfig = {
+  description: string
+  guestType: GuestType
+  cpus: number
+  memoryMiB: number
+  /** CPUs that it can have without a restart */
+  maxCpus?: number | undefined
+  /** memory that it can have without a restart */
+  maxMemoryMiB?: number | undefined
+  /** what the guest may use; a baseline runs on different hosts */
+  cpuModel?: CpuModel | undefined
+  sockets?: number | undefined
+  /** per core */
+  threads?: number | undefined
+  /** share of the processors when the host is busy */
+  cpuPriority?: CpuPriority | undefined
+  /** of its CPUs; 100 is no limit */
+  cpuLimitPercent?: number | undefined
+  /** what happens when the guest stops feeding its watchdog */
+  watchdog?: Watchdog | undefined
+  /** that the display asks the guest for */
+  resolution?: Resolution | undefined
+  /** an emulated TPM 2.0 */
+  tpm?: boolean | undefined
+  /** with UEFI firmware; changing it resets the boot entries */
+  secureBoot?: boolean | undefined
+  /** its console and the guest have one clipboard for text; its memory cannot be saved then */
+  clipboard?: boolean | undefined
+  /** devices of the host */
+  usbDevices?: UsbDevice[] | undefined
+  /** addresses of PCI devices of the host, which the VM has for itself */
+  pciDevices?: string[] | undefined
+  firmware: Firmware
+  /** false runs the guest under emulation: slow, but anywhere */
+  hardwareVirtualisation: boolean
+  autostart: boolean
+  bootOrder: BootDevice[]
+  cdromImageId: string | null
+  /** ISO in a second CD drive, such as the VirtIO drivers that the setup of Windows needs */
+  driversImageId?: string | null | undefined
+  disks: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    /** Resource identifier (UUID) */
+    volumeId: string
+    bus: DiskBus
+    limits?: DiskLimits | undefined
+    /** added to prepare the switch to VirtIO, which deletes it */
+    temporary?: boolean | undefined
+    /** set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off */
+    removal?: DiskRemoval | undefined
+  }>
+  nics: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    /** Resource identifier (UUID) */
+    networkId: string
+    mac: string
+    model: NicModel
+    /** false when its cable is unplugged */
+    connected?: boolean | undefined
+  }>
+  tags: string[]
+  /** cannot be started, only cloned */
+  template?: boolean | undefined
+  /** cannot be deleted */
+  protected?: boolean | undefined
+  startOrder?: StartOrder | null | undefined
+  /** false keeps it off when its host fails; by default, high availability starts it on another one */
+  restartElsewhere?: boolean | undefined
+  /** folder that it is kept in; null or absent at the top */
+  folderId?: string | null | undefined
+  cloudInit?: CloudInit | undefined
+  /** identity that the guest agent gives this clone at its first start; its network adapters are disconnected until then */
+  customisation?: Customisation | undefined
+  /** system UUID as the guest sees it; the id of the VM when absent */
+  biosUuid?: string | undefined
+  /** system serial number as the guest sees it */
+  serialNumber?: string | undefined
+  /** VM generation ID; a revert and a clone get a new one */
+  generationId?: string | undefined
+}
+
+export type VmCreate = {
+  name: string
+  description?: string | undefined
+  /** sets the clock, and the defaults of disks and adapters */
+  guestType?: GuestType | undefined
+  cpus?: number | undefined
+  memoryMiB?: number | undefined
+  /** CPUs that it can have without a restart */
+  maxCpus?: number | undefined
+  /** memory that it can have without a restart */
+  maxMemoryMiB?: number | undefined
+  /** what the guest may use; a baseline runs on different hosts */
+  cpuModel?: CpuModel | undefined
+  sockets?: number | undefined
+  /** per core */
+  threads?: number | undefined
+  /** share of the processors when the host is busy */
+  cpuPriority?: CpuPriority | undefined
+  /** of its CPUs; 100 is no limit */
+  cpuLimitPercent?: number | undefined
+  /** what happens when the guest stops feeding its watchdog */
+  watchdog?: Watchdog | undefined
+  /** that the display asks the guest for */
+  resolution?: Resolution | undefined
+  /** an emulated TPM 2.0 */
+  tpm?: boolean | undefined
+  /** with UEFI firmware; changing it resets the boot entries */
+  secureBoot?: boolean | undefined
+  /** its console and the guest have one clipboard for text; its memory cannot be saved then */
+  clipboard?: boolean | undefined
+  /** devices of the host */
+  usbDevices?: UsbDevice[] | undefined
+  /** addresses of PCI devices of the host, which the VM has for itself */
+  pciDevices?: string[] | undefined
+  /** when absent, UEFI where the image and the host allow it */
+  firmware?: Firmware | undefined
+  /** when absent, true where the host allows it */
+  hardwareVirtualisation?: boolean | undefined
+  autostart?: boolean | undefined
+  bootOrder?: BootDevice[] | undefined
+  cdromImageId?: string | null | undefined
+  /** ISO in a second CD drive, such as the VirtIO drivers that the setup of Windows needs */
+  driversImageId?: string | null | undefined
+  disks?: NewDisk[] | undefined
+  nics?: NewNic[] | undefined
+  /** system UUID as the guest sees it; the id of the VM when absent */
+  biosUuid?: string | undefined
+  /** system serial number as the guest sees it */
+  serialNumber?: string | undefined
+  tags?: string[] | undefined
+  /** folder that it is kept in; null or absent at the top */
+  folderId?: string | null | undefined
+  /** sets up the guest of a cloud image at its first start */
+  cloudInit?: CloudInitInput | undefined
+  /** host to run on; when absent, the cluster chooses one */
+  hostId?: string | undefined
+  /** how a host is chosen: the least used one, or as few hosts as possible; spread when absent */
+  placement?: 'spread' | 'pack' | undefined
+  /** start it when it is created */
+  start?: boolean | undefined
+}
+
+export type VmDiskAdd = {
+  /** Resource identifier (UUID) */
+  volumeId: string
+  bus?: DiskBus | undefined
+} | NewDisk
+
+export type VmDiskUpdate = {
+  /** replaces the current ones; an empty list removes all */
+  limits?: DiskLimits | undefined
+  /** only while the VM is off; the guest needs a driver for it */
+  bus?: DiskBus | undefined
+}
+
+export type VmImportRequest = {
+  name?: string | undefined
+  /** deployment option (size) of an appliance; by default, its own default */
+  deploymentOption?: string | undefined
+  cpus?: number | undefined
+  memoryMiB?: number | undefined
+  firmware?: Firmware | undefined
+  guestType?: GuestType | undefined
+  /** bus of all disks; by default, one that the guest has a driver for */
+  diskBus?: DiskBus | undefined
+  /** model of all adapters; by default, one that the guest has a driver for */
+  nicModel?: NicModel | undefined
+  /** maps each source network to a network; adapters in unmapped networks are not imported */
+  networks?: Record<string, string> | undefined
+  /** keep the MAC addresses; refused when another VM has one of them */
+  keepMacAddresses?: boolean | undefined
+  /** keep the BIOS UUID and the serial number */
+  keepBiosUuid?: boolean | undefined
+  /** a fully transferred upload that contains an OVA or a Proxmox backup */
+  uploadId?: string | undefined
+  /** pool for the disks; by default, the local pool of the host */
+  poolId?: string | undefined
+  /** false ignores the checksums in the OVA */
+  verifyManifest?: boolean | undefined
+  /** start the VM after the import */
+  start?: boolean | undefined
+  /** HTTPS or HTTP URL of the archive, instead of an upload */
+  url?: string | undefined
+  /** SHA-256 or SHA-512 of the file at `url` */
+  checksum?: string | undefined
+}
+
+export type VmList = {
+  items: Vm[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type VmMigrate = {
+  /** where it goes; when absent, the least used host that can take it */
+  hostId?: string | undefined
+  /** pool that its disks are copied to, as far as only its host has them: a shared one, or one of the other host */
+  poolId?: string | undefined
+  /** if it is running, move it without interrupting it; where that is not possible, `shutDown` decides whether it is shut down */
+  live?: boolean | undefined
+  /** start it there */
+  start?: boolean | undefined
+  /** if it is running, shut it down first, and start it on the other host; otherwise that is refused */
+  shutDown?: boolean | undefined
+  /** why it moves, for the log of the task */
+  reason?: string | undefined
+}
+
+export type VmMoveDisks = {
+  /** a pool that the host of the VM uses */
+  poolId: string
+  /** volumes of the disks to move; all when absent */
+  volumeIds?: string[] | undefined
+}
+
+export type VmMoveOptions = {
+  /** why it cannot leave its host, whatever the others are like */
+  problem: string | null
+  /** why it can only move while it is off; null when it can move while it runs, or does not run */
+  liveProblem: string | null
+  /** the other hosts of the cluster */
+  hosts: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    /** why it cannot take the VM now */
+    problem: string | null
+    /** the same for a VM that moves while it runs */
+    liveProblem: string | null
+    /** pools that its disks can be copied to, when they have to be */
+    poolIds: string[]
+  }>
+  /** the host that is chosen when none is named */
+  bestHostId: string | null
+  /** disks that only its host has, and that are copied to another pool */
+  copies: Array<{
+    /** Resource identifier (UUID) */
+    volumeId: string
+    name: string
+    sizeBytes: number
+    usedBytes: number
+  }>
+  /** one of these disks is in an encrypted pool */
+  hasEncryptedCopies?: boolean | undefined
+  pools: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    shared: boolean
+    availableBytes: number
+    encrypted?: boolean | undefined
+  }>
+}
+
+export type VmNicUpdate = {
+  /** Resource identifier (UUID) */
+  networkId?: string | undefined
+  connected?: boolean | undefined
+  /** changed by the next start */
+  model?: NicModel | undefined
+}
+
+export type VmState = {
+  power: PowerState
+  phase: 'creating' | 'ready' | 'deleting'
+  /** Resource identifier (UUID) */
+  hostId: string
+  hostName: string
+  startedAt: string | null
+  /** of all its CPUs, 0 to 100 */
+  cpuPercent: number | null
+  memoryUsedMiB: number | null
+  /** IP addresses learnt from DHCP leases or the guest agent */
+  addresses: string[]
+  /** task that holds the VM locked */
+  taskId: string | null
+  /** what is wrong and what to do, if anything */
+  problem: string | null
+  /** the running guest differs from the config until it is restarted */
+  restartRequired: boolean
+  /** what a restart changes */
+  pending: PendingChange[]
+  /** true when a guest agent has responded in it before */
+  guestAgent?: boolean | undefined
+  /** whether it starts on another host when its own fails, and if not, why; absent while that is off */
+  highAvailability?: {
+    protected: boolean
+    reason: string | null
+  } | undefined
+}
+
+export type VmUpdate = {
+  name?: string | undefined
+  description?: string | undefined
+  guestType?: GuestType | undefined
+  cpus?: number | undefined
+  memoryMiB?: number | undefined
+  /** CPUs that it can have without a restart */
+  maxCpus?: number | undefined
+  /** memory that it can have without a restart */
+  maxMemoryMiB?: number | undefined
+  /** what the guest may use; a baseline runs on different hosts */
+  cpuModel?: CpuModel | undefined
+  sockets?: number | undefined
+  /** per core */
+  threads?: number | undefined
+  /** share of the processors when the host is busy */
+  cpuPriority?: CpuPriority | undefined
+  /** of its CPUs; 100 is no limit */
+  cpuLimitPercent?: number | undefined
+  /** what happens when the guest stops feeding its watchdog */
+  watchdog?: Watchdog | undefined
+  /** that the display asks the guest for */
+  resolution?: Resolution | undefined
+  /** an emulated TPM 2.0 */
+  tpm?: boolean | undefined
+  /** with UEFI firmware; changing it resets the boot entries */
+  secureBoot?: boolean | undefined
+  /** its console and the guest have one clipboard for text; its memory cannot be saved then */
+  clipboard?: boolean | undefined
+  /** devices of the host */
+  usbDevices?: UsbDevice[] | undefined
+  /** addresses of PCI devices of the host, which the VM has for itself */
+  pciDevices?: string[] | undefined
+  firmware?: Firmware | undefined
+  hardwareVirtualisation?: boolean | undefined
+  autostart?: boolean | undefined
+  bootOrder?: BootDevice[] | undefined
+  cdromImageId?: string | null | undefined
+  /** ISO in a second CD drive, such as the VirtIO drivers that the setup of Windows needs */
+  driversImageId?: string | null | undefined
+  tags?: string[] | undefined
+  /** folder that it is kept in; null or absent at the top */
+  folderId?: string | null | undefined
+  /** only of a VM that is off */
+  template?: boolean | undefined
+  protected?: boolean | undefined
+  /** order in which the VMs with `autostart` start with their host; they are shut down in the opposite order */
+  startOrder?: StartOrderInput | null | undefined
+  /** false keeps it off when its host fails; by default, high availability starts it on another one */
+  restartElsewhere?: boolean | undefined
+  /** applied when the VM is next started */
+  cloudInit?: CloudInitInput | undefined
+  /** null connects a clone to its networks with the identity of its original */
+  customisation?: null | undefined
+}
+
+export type Volume = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: {
+    /** Resource identifier (UUID) */
+    poolId: string
+    sizeBytes: number
+    description: string
+    provisioning?: Provisioning | undefined
+  }
+  state: {
+    phase: 'creating' | 'ready' | 'deleting'
+    format: 'qcow2' | 'raw'
+    allocatedBytes: number
+    /** the backing chain: the VM writes to the first file, and each file is backed by the next */
+    files: string[]
+    attachedTo: ResourceRef | null
+    taskId: string | null
+    problem: string | null
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type VolumeClone = {
+  name: string
+  /** by default, the pool of the source volume */
+  poolId?: string | undefined
+  /** by default, the size of the source volume */
+  sizeBytes?: number | undefined
+  description?: string | undefined
+  /** by default, that of the source volume, if the pool supports it */
+  provisioning?: Provisioning | undefined
+}
+
+export type VolumeCreate = {
+  name: string
+  /** by default, the pool "local" of the responding host */
+  poolId?: string | undefined
+  sizeBytes: number
+  imageId?: string | null | undefined
+  description?: string | undefined
+  provisioning?: Provisioning | undefined
+}
+
+export type VolumeImport = {
+  names: string[]
+}
+
+export type VolumeList = {
+  items: Volume[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type VolumeMove = {
+  /** Resource identifier (UUID) */
+  poolId: string
+  /** by default unchanged, if the other pool supports it */
+  provisioning?: Provisioning | undefined
+}
+
+export type VolumeUpdate = {
+  name?: string | undefined
+  description?: string | undefined
+  sizeBytes?: number | undefined
+}
+
+export type Watchdog = 'reset' | 'poweroff' | 'pause' | 'none'
+
+export type Weekday = 'sunday' | 'monday' | 'tuesday' | 'wednesday' | 'thursday' | 'friday' | 'saturday'
+
+export type WipeDisk = {
+  /** the id of the disk, as confirmation: everything on it will be lost */
+  confirm: string
+}
+
+/** By method, and by path below `/api/v1`. */
+export interface Operations {
+  GET: {
+    '/account/ssh-keys': {
+      request: unknown
+      response: AccountSshKeys
+    }
+    '/alerts': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          present?: boolean | undefined
+        }
+      }
+      response: AlertList
+    }
+    '/audit': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: AuditList
+    }
+    '/certificate': {
+      request: {
+        query?: {
+          hostId?: string | undefined
+        }
+      }
+      response: Certificate
+      etag: true
+    }
+    '/certificate/acme': {
+      request: {
+        query?: {
+          hostId?: string | undefined
+        }
+      }
+      response: Acme
+      etag: true
+    }
+    '/changes': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: ChangeList
+    }
+    '/changes/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Change
+    }
+    '/cloud-images': {
+      request: unknown
+      response: ListCloudImagesResponse
+    }
+    '/cluster': {
+      request: unknown
+      response: Cluster
+    }
+    '/cluster/balancing': {
+      request: unknown
+      response: Balancing
+      etag: true
+    }
+    '/cluster/code': {
+      request: unknown
+      response: GetJoinCodeResponse
+    }
+    '/cluster/found': {
+      request: unknown
+      response: ListDiscoveredHostsResponse
+    }
+    '/cluster/high-availability': {
+      request: unknown
+      response: FailoverState
+    }
+    '/cluster/iscsi': {
+      request: unknown
+      response: ClusterIscsi
+    }
+    '/cluster/placement-rules': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: PlacementRuleList
+    }
+    '/cluster/placement-rules/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: PlacementRule
+      etag: true
+    }
+    '/cluster/rolling-restart': {
+      request: unknown
+      response: RollingState
+    }
+    '/cluster/rolling-restart/check': {
+      request: {
+        query?: {
+          update?: boolean | undefined
+        }
+      }
+      response: RollingCheck
+    }
+    '/events': {
+      request: unknown
+      response: Blob
+    }
+    '/exports': {
+      request: unknown
+      response: ExportList
+    }
+    '/exports/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Export
+    }
+    '/exports/{id}/content': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Blob
+      etag: true
+    }
+    '/folders': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: FolderList
+    }
+    '/folders/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Folder
+      etag: true
+    }
+    '/hosts': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: HostList
+    }
+    '/hosts/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Host
+      etag: true
+    }
+    '/hosts/{id}/disks': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostDisks
+    }
+    '/hosts/{id}/extensions': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostExtensions
+    }
+    '/hosts/{id}/extensions/{name}/content': {
+      request: {
+        params: {
+          id: string
+          name: ExtensionName
+        }
+        query?: {
+          version?: string | undefined
+        }
+      }
+      response: Blob
+    }
+    '/hosts/{id}/firewall': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Firewall
+      etag: true
+    }
+    '/hosts/{id}/guest-shutdown': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: GuestShutdown
+      etag: true
+    }
+    '/hosts/{id}/hardware': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Inventory
+    }
+    '/hosts/{id}/iscsi': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostIscsi
+    }
+    '/hosts/{id}/iscsi/targets/{targetId}/disconnect-check': {
+      request: {
+        params: {
+          id: string
+          targetId: string
+        }
+      }
+      response: DisconnectCheck
+    }
+    '/hosts/{id}/keyboard': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostKeyboard
+      etag: true
+    }
+    '/hosts/{id}/log-forwarding': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Forward
+      etag: true
+    }
+    '/hosts/{id}/logs': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          unit?: string | undefined
+          priority?: number | undefined
+          boot?: string | undefined
+          since?: string | undefined
+          until?: string | undefined
+          text?: string | undefined
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: LogPage
+    }
+    '/hosts/{id}/logs/follow': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          unit?: string | undefined
+          priority?: number | undefined
+          text?: string | undefined
+          after?: string | undefined
+        }
+      }
+      response: Blob
+    }
+    '/hosts/{id}/logs/sources': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: LogSources
+    }
+    '/hosts/{id}/maintenance': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          copyDisks?: boolean | undefined
+        }
+      }
+      response: MaintenanceOutlook
+    }
+    '/hosts/{id}/management-network': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: ManagementNetwork
+      etag: true
+    }
+    '/hosts/{id}/metrics': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          seconds?: number | undefined
+          end?: number | undefined
+        }
+      }
+      response: Metrics
+    }
+    '/hosts/{id}/mirror': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostMirror
+    }
+    '/hosts/{id}/network-boot': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: NetworkBoot
+      etag: true
+    }
+    '/hosts/{id}/network-boot/machines': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: MachineList
+    }
+    '/hosts/{id}/restart-check': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          updateBytes?: number | undefined
+        }
+      }
+      response: Readiness
+    }
+    '/hosts/{id}/security': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostSecurity
+    }
+    '/hosts/{id}/support-bundles': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: SupportBundles
+    }
+    '/hosts/{id}/support-bundles/{bundleId}/content': {
+      request: {
+        params: {
+          id: string
+          bundleId: string
+        }
+      }
+      response: Blob
+    }
+    '/hosts/{id}/time': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostTime
+      etag: true
+    }
+    '/hosts/{id}/time-zones': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: TimeZones
+    }
+    '/hosts/{id}/update': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostUpdate
+    }
+    '/hosts/{id}/update/bundle/content': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Blob
+    }
+    '/hosts/{id}/volume-groups': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostVolumeGroups
+    }
+    '/images': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: ImageList
+    }
+    '/images/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Image
+      etag: true
+    }
+    '/images/{id}/content': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Blob
+    }
+    '/installation': {
+      request: {
+        query?: {
+          hostId?: string | undefined
+        }
+      }
+      response: Installation
+    }
+    '/metrics': {
+      request: unknown
+      response: Blob
+    }
+    '/networks': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: NetworkList
+    }
+    '/networks/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Network
+      etag: true
+    }
+    '/networks/{id}/leases': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: LeaseList
+    }
+    '/openapi.json': {
+      request: unknown
+      response: unknown
+    }
+    '/pools': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: ListPoolsResponse
+    }
+    '/pools/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Pool
+      etag: true
+    }
+    '/pools/{id}/cluster': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: CephCluster
+    }
+    '/pools/{id}/other-volumes': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: OtherVolumeList
+    }
+    '/session': {
+      request: unknown
+      response: Session
+    }
+    '/session/single-sign-on': {
+      request: unknown
+      response: SsoBegun
+    }
+    '/settings/downloads': {
+      request: unknown
+      response: DownloadSettings
+      etag: true
+    }
+    '/settings/proxy': {
+      request: unknown
+      response: ProxySettings
+      etag: true
+    }
+    '/settings/single-sign-on': {
+      request: unknown
+      response: SsoSettings
+      etag: true
+    }
+    '/setup': {
+      request: unknown
+      response: SetupStatus
+    }
+    '/snapshots': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          name?: string | undefined
+        }
+      }
+      response: SnapshotOfVmList
+    }
+    '/tasks': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          status?: TaskStatus | undefined
+          target?: string | undefined
+        }
+      }
+      response: TaskList
+    }
+    '/tasks/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Task
+    }
+    '/tokens': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: ApiTokenList
+    }
+    '/uploads': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: UploadList
+    }
+    '/uploads/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Upload
+    }
+    '/users': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: UserList
+    }
+    '/users/{name}': {
+      request: {
+        params: {
+          name: string
+        }
+      }
+      response: User
+      etag: true
+    }
+    '/vms': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          name?: string | undefined
+          power?: PowerState | undefined
+          hostId?: string | undefined
+          folderId?: string | undefined
+          tag?: string[] | undefined
+        }
+      }
+      response: VmList
+    }
+    '/vms/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Vm
+      etag: true
+    }
+    '/vms/{id}/cloud-init/user-data': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: UserData
+    }
+    '/vms/{id}/console/serial': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: undefined
+    }
+    '/vms/{id}/console/vnc': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: undefined
+    }
+    '/vms/{id}/guest': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Guest
+    }
+    '/vms/{id}/guest/file': {
+      request: {
+        params: {
+          id: string
+        }
+        query: {
+          path: string
+        }
+      }
+      response: Blob
+    }
+    '/vms/{id}/metrics': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          seconds?: number | undefined
+          end?: number | undefined
+        }
+      }
+      response: Metrics
+    }
+    '/vms/{id}/move-options': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: VmMoveOptions
+    }
+    '/vms/{id}/screenshot': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Blob
+    }
+    '/vms/{id}/snapshot-schedule': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: SnapshotScheduleView
+      etag: true
+    }
+    '/vms/{id}/snapshots': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: SnapshotList
+    }
+    '/volumes': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          poolId?: string | undefined
+          attached?: boolean | undefined
+        }
+      }
+      response: VolumeList
+    }
+    '/volumes/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Volume
+      etag: true
+    }
+  }
+  POST: {
+    '/account/actions/change-password': {
+      request: {
+        body: ChangePasswordRequest
+      }
+      response: Session
+    }
+    '/alerts/{id}/actions/acknowledge': {
+      request: {
+        params: {
+          id: string
+        }
+        body: Acknowledge
+        idempotencyKey?: string
+      }
+      response: Alert
+    }
+    '/certificate/acme/actions/order': {
+      request: {
+        query?: {
+          hostId?: string | undefined
+        }
+        body: AcmeOrder
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/certificate/actions/renew': {
+      request: {
+        query?: {
+          hostId?: string | undefined
+        }
+        body: CertificateRenewal
+        idempotencyKey?: string
+      }
+      response: Change
+    }
+    '/changes/{id}/actions/confirm': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Change
+    }
+    '/changes/{id}/actions/revert': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: Change
+    }
+    '/cluster/actions/confirm-update': {
+      request: {
+        idempotencyKey?: string
+      }
+      response: Cluster
+    }
+    '/cluster/actions/continue-alone': {
+      request: {
+        body: ConfirmName
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/cluster/actions/join': {
+      request: {
+        body: HostAccess
+      }
+      response: TaskAccepted
+    }
+    '/cluster/balancing/actions/apply': {
+      request: {
+        body: BalancingApply
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/cluster/code': {
+      request: unknown
+      response: JoinCode
+    }
+    '/cluster/iscsi/targets': {
+      request: {
+        body: ConnectTarget
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/cluster/members': {
+      request: {
+        body: HostAccess
+      }
+      response: TaskAccepted
+    }
+    '/cluster/members/{id}/actions/declare-gone': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ConfirmName
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/cluster/pairing': {
+      request: {
+        body: PairingRequest
+      }
+      response: PairingResponse
+    }
+    '/cluster/pairing/admission': {
+      request: {
+        body: Paired
+      }
+      response: Admission
+    }
+    '/cluster/pairing/join': {
+      request: {
+        body: Paired
+      }
+      response: Joined
+    }
+    '/cluster/pairing/overview': {
+      request: {
+        body: Paired
+      }
+      response: Overview
+    }
+    '/cluster/pairing/plan': {
+      request: {
+        body: Paired
+      }
+      response: JoinPlan
+    }
+    '/cluster/placement-rules': {
+      request: {
+        body: RuleCreate
+        idempotencyKey?: string
+      }
+      response: PlacementRule
+      etag: true
+    }
+    '/cluster/plans': {
+      request: {
+        body: JoinPlanRequest
+      }
+      response: JoinPlan
+    }
+    '/cluster/rolling-restart': {
+      request: {
+        body: RollingRequest
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/cluster/rolling-restart/actions/continue': {
+      request: {
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/cluster/rolling-restart/actions/stop': {
+      request: {
+        idempotencyKey?: string
+      }
+      response: RollingState
+    }
+    '/folders': {
+      request: {
+        body: FolderCreate
+        idempotencyKey?: string
+      }
+      response: Folder
+      etag: true
+    }
+    '/hosts/{id}/actions/enter-maintenance': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          moveVms?: boolean | undefined
+          copyDisks?: boolean | undefined
+          maxShutdowns?: number | undefined
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/actions/exit-maintenance': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/actions/power-off': {
+      request: {
+        params: {
+          id: string
+        }
+        body: HostActionRequest
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/actions/reboot': {
+      request: {
+        params: {
+          id: string
+        }
+        body: HostActionRequest
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/disks/{disk}/actions/release': {
+      request: {
+        params: {
+          id: string
+          disk: string
+        }
+        body: ReleaseDisk
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/disks/{disk}/actions/wipe': {
+      request: {
+        params: {
+          id: string
+          disk: string
+        }
+        body: WipeDisk
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/extensions': {
+      request: {
+        params: {
+          id: string
+        }
+        body: Blob
+      }
+      response: HostExtensions
+    }
+    '/hosts/{id}/iscsi/actions/discover': {
+      request: {
+        params: {
+          id: string
+        }
+        body: DiscoverTargets
+      }
+      response: FoundTargets
+    }
+    '/hosts/{id}/iscsi/actions/rescan': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: HostIscsi
+    }
+    '/hosts/{id}/iscsi/targets': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ConnectTarget
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/mirror/actions/replace': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ReplaceMirrorDisk
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/network-boot/actions/assign': {
+      request: {
+        params: {
+          id: string
+        }
+        body: Assignment
+        idempotencyKey?: string
+      }
+      response: Assigned
+    }
+    '/hosts/{id}/pools/{poolId}/actions/add-disks': {
+      request: {
+        params: {
+          id: string
+          poolId: string
+        }
+        body: PoolDisks
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/pools/{poolId}/actions/remove-all-disks': {
+      request: {
+        params: {
+          id: string
+          poolId: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/pools/{poolId}/actions/remove-disk': {
+      request: {
+        params: {
+          id: string
+          poolId: string
+        }
+        body: CephDiskRemoval
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/security/actions/bind-tpm': {
+      request: {
+        params: {
+          id: string
+        }
+        body: BindTpm
+      }
+      response: HostSecurity
+    }
+    '/hosts/{id}/security/actions/confirm-recovery-key': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ConfirmRecoveryKey
+      }
+      response: HostSecurity
+    }
+    '/hosts/{id}/security/actions/enrol-keys': {
+      request: {
+        params: {
+          id: string
+        }
+        body: EnrolKeys
+      }
+      response: HostSecurity
+    }
+    '/hosts/{id}/security/actions/renew-recovery-key': {
+      request: {
+        params: {
+          id: string
+        }
+        body: RenewRecoveryKey
+      }
+      response: RecoveryKey
+    }
+    '/hosts/{id}/support-bundles': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/update/actions/confirm': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: HostUpdate
+    }
+    '/hosts/{id}/update/actions/fetch': {
+      request: {
+        params: {
+          id: string
+        }
+        body: FetchRequest
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/update/actions/install': {
+      request: {
+        params: {
+          id: string
+        }
+        body: InstallRequest
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/update/actions/start-other': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: HostUpdate
+    }
+    '/hosts/{id}/update/bundle': {
+      request: {
+        params: {
+          id: string
+        }
+        body: Blob
+      }
+      response: HostUpdate
+    }
+    '/hosts/{id}/volume-groups/{group}/actions/release': {
+      request: {
+        params: {
+          id: string
+          group: string
+        }
+        body: ReleaseVolumeGroup
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/images/actions/import': {
+      request: {
+        body: ImageImport
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/images/{id}/actions/copy': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ImageCopy
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/images/{id}/actions/remove-copy': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ImageCopy
+        idempotencyKey?: string
+      }
+      response: undefined
+    }
+    '/installation': {
+      request: {
+        query?: {
+          hostId?: string | undefined
+        }
+        body: InstallationRequest
+      }
+      response: TaskAccepted
+    }
+    '/installation/actions/take-recovery-key': {
+      request: {
+        query?: {
+          hostId?: string | undefined
+        }
+      }
+      response: OnceShownKey
+    }
+    '/installation/plan': {
+      request: {
+        query?: {
+          hostId?: string | undefined
+        }
+        body: InstallationAnswers
+      }
+      response: InstallationPlan
+    }
+    '/networks': {
+      request: {
+        body: NetworkCreate
+        idempotencyKey?: string
+      }
+      response: Network
+      etag: true
+    }
+    '/pools': {
+      request: {
+        body: PoolCreate
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/pools/{id}/actions/add-disks': {
+      request: {
+        params: {
+          id: string
+        }
+        body: PoolDisks
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/pools/{id}/actions/change-passphrase': {
+      request: {
+        params: {
+          id: string
+        }
+        body: PassphraseChange
+      }
+      response: TaskAccepted
+    }
+    '/pools/{id}/actions/import-volumes': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VolumeImport
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/pools/{id}/actions/increase-copies': {
+      request: {
+        params: {
+          id: string
+        }
+        body: CephCopies
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/pools/{id}/actions/recover': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/pools/{id}/actions/remove-disk': {
+      request: {
+        params: {
+          id: string
+        }
+        body: CephDiskRemoval
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/pools/{id}/actions/remove-lost-host': {
+      request: {
+        params: {
+          id: string
+        }
+        body: CephHostRemoval
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/pools/{id}/actions/set-automatic-unlock': {
+      request: {
+        params: {
+          id: string
+        }
+        body: AutomaticUnlock
+      }
+      response: TaskAccepted
+    }
+    '/pools/{id}/actions/unlock': {
+      request: {
+        params: {
+          id: string
+        }
+        body: PoolUnlock
+      }
+      response: Pool
+    }
+    '/session': {
+      request: {
+        body: LoginRequest
+      }
+      response: Session
+    }
+    '/session/single-sign-on': {
+      request: {
+        body: SsoReturn
+      }
+      response: Session
+    }
+    '/setup': {
+      request: {
+        body: SetupRequest
+      }
+      response: Session
+    }
+    '/setup/actions/join': {
+      request: {
+        body: SetupByJoining
+      }
+      response: Joined
+    }
+    '/tasks/{id}/actions/cancel': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: Task
+    }
+    '/tokens': {
+      request: {
+        body: ApiTokenCreate
+      }
+      response: ApiTokenCreated
+    }
+    '/uploads': {
+      request: {
+        body: UploadCreate
+        idempotencyKey?: string
+      }
+      response: Upload
+    }
+    '/uploads/{id}/actions/complete': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/uploads/{id}/actions/resume': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/users': {
+      request: {
+        body: UserCreate
+      }
+      response: User
+    }
+    '/users/{name}/actions/reset-password': {
+      request: {
+        params: {
+          name: string
+        }
+        body: PasswordReset
+      }
+      response: undefined
+    }
+    '/vms': {
+      request: {
+        body: VmCreate
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/actions/import': {
+      request: {
+        body: VmImportRequest
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/actions/preview-import': {
+      request: {
+        body: ImportPreviewRequest
+        idempotencyKey?: string
+      }
+      response: ImportPreview
+    }
+    '/vms/actions/read-ovf': {
+      request: {
+        body: ImportPreviewRequest
+        idempotencyKey?: string
+      }
+      response: ImportPreview
+    }
+    '/vms/{id}/actions/clone': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmClone
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/export': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/migrate': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmMigrate
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/move-disks': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmMoveDisks
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/pause': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/prepare-virtio': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VirtioPrepare
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/reboot': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/reset': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/resume': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/shutdown': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/start': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/stop': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/switch-to-virtio': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/undo-virtio': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VirtioUndo
+        idempotencyKey?: string
+      }
+      response: Vm
+      etag: true
+    }
+    '/vms/{id}/console/viewer': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Blob
+    }
+    '/vms/{id}/disks': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmDiskAdd
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/guest/actions/add-ssh-keys': {
+      request: {
+        params: {
+          id: string
+        }
+        body: GuestSshKeys
+        idempotencyKey?: string
+      }
+      response: undefined
+    }
+    '/vms/{id}/guest/actions/freeze': {
+      request: {
+        params: {
+          id: string
+        }
+        body: GuestFreeze
+        idempotencyKey?: string
+      }
+      response: undefined
+    }
+    '/vms/{id}/guest/actions/run': {
+      request: {
+        params: {
+          id: string
+        }
+        body: GuestCommand
+      }
+      response: GuestOutput
+    }
+    '/vms/{id}/guest/actions/set-password': {
+      request: {
+        params: {
+          id: string
+        }
+        body: GuestPasswordChange
+      }
+      response: undefined
+    }
+    '/vms/{id}/guest/actions/set-time': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: undefined
+    }
+    '/vms/{id}/guest/actions/thaw': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: undefined
+    }
+    '/vms/{id}/nics': {
+      request: {
+        params: {
+          id: string
+        }
+        body: NewNic
+        idempotencyKey?: string
+      }
+      response: Vm
+      etag: true
+    }
+    '/vms/{id}/snapshots': {
+      request: {
+        params: {
+          id: string
+        }
+        body: SnapshotCreate
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/snapshots/{snapshotId}/actions/revert': {
+      request: {
+        params: {
+          id: string
+          snapshotId: string
+        }
+        body: SnapshotRevert
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/volumes': {
+      request: {
+        body: VolumeCreate
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/volumes/{id}/actions/clone': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VolumeClone
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/volumes/{id}/actions/export': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/volumes/{id}/actions/move': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VolumeMove
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+  }
+  PUT: {
+    '/account/ssh-keys': {
+      request: {
+        body: AccountSshKeysUpdate
+      }
+      response: AccountSshKeys
+    }
+    '/certificate': {
+      request: {
+        query?: {
+          hostId?: string | undefined
+        }
+        body: CertificateUpload
+        ifMatch: string
+      }
+      response: Change
+    }
+    '/certificate/acme': {
+      request: {
+        query?: {
+          hostId?: string | undefined
+        }
+        body: AcmeUpdate
+        ifMatch: string
+      }
+      response: Acme
+    }
+    '/hosts/{id}/firewall': {
+      request: {
+        params: {
+          id: string
+        }
+        body: FirewallUpdate
+        ifMatch: string
+      }
+      response: Change
+    }
+    '/hosts/{id}/guest-shutdown': {
+      request: {
+        params: {
+          id: string
+        }
+        body: GuestShutdown
+        ifMatch: string
+      }
+      response: GuestShutdown
+    }
+    '/hosts/{id}/hardware/virtual-functions': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VirtualFunctions
+      }
+      response: VirtualFunctions
+    }
+    '/hosts/{id}/keyboard': {
+      request: {
+        params: {
+          id: string
+        }
+        body: KeyboardConfig
+        ifMatch: string
+      }
+      response: HostKeyboard
+    }
+    '/hosts/{id}/log-forwarding': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ForwardConfigInput
+        ifMatch: string
+      }
+      response: Forward
+    }
+    '/hosts/{id}/management-network': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ManagementNetworkUpdate
+        ifMatch: string
+      }
+      response: Change
+    }
+    '/hosts/{id}/network-boot': {
+      request: {
+        params: {
+          id: string
+        }
+        body: PxeConfigInput
+        ifMatch: string
+      }
+      response: NetworkBoot
+    }
+    '/hosts/{id}/time': {
+      request: {
+        params: {
+          id: string
+        }
+        body: TimeConfig
+        ifMatch: string
+      }
+      response: HostTime
+    }
+    '/pools/{id}/volumes/{volumeId}': {
+      request: {
+        params: {
+          id: string
+          volumeId: string
+        }
+        query?: {
+          fillBytes?: number | undefined
+        }
+        body: Blob
+      }
+      response: ReceiveVolumeResponse
+    }
+    '/settings/downloads': {
+      request: {
+        body: DownloadSettings
+        ifMatch: string
+      }
+      response: DownloadSettings
+    }
+    '/settings/proxy': {
+      request: {
+        body: ProxyUpdate
+        ifMatch: string
+      }
+      response: ProxySettings
+    }
+    '/settings/single-sign-on': {
+      request: {
+        body: SsoUpdate
+        ifMatch: string
+      }
+      response: SsoSettings
+      etag: true
+    }
+    '/vms/{id}/guest/file': {
+      request: {
+        params: {
+          id: string
+        }
+        query: {
+          path: string
+        }
+        body: Blob
+      }
+      response: undefined
+    }
+    '/vms/{id}/metrics': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ReceiveVmMetricsRequest
+      }
+      response: undefined
+    }
+    '/vms/{id}/snapshot-schedule': {
+      request: {
+        params: {
+          id: string
+        }
+        body: SnapshotScheduleInput
+        ifMatch: string
+      }
+      response: SnapshotScheduleView
+      etag: true
+    }
+  }
+  PATCH: {
+    '/cluster': {
+      request: {
+        body: ClusterUpdate
+      }
+      response: Cluster
+    }
+    '/cluster/balancing': {
+      request: {
+        body: BalancingUpdate
+        ifMatch: string
+      }
+      response: Balancing
+      etag: true
+    }
+    '/cluster/high-availability': {
+      request: {
+        body: FailoverSettings
+      }
+      response: FailoverState
+    }
+    '/cluster/placement-rules/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: RuleUpdate
+        ifMatch: string
+      }
+      response: PlacementRule
+      etag: true
+    }
+    '/folders/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: FolderUpdate
+        ifMatch: string
+      }
+      response: Folder
+      etag: true
+    }
+    '/hosts/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: HostRename
+        ifMatch: string
+      }
+      response: Change
+    }
+    '/images/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ImageUpdate
+        ifMatch: string
+      }
+      response: Image
+      etag: true
+    }
+    '/networks/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: NetworkUpdate
+        ifMatch: string
+      }
+      response: Network
+      etag: true
+    }
+    '/pools/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: PoolUpdate
+        ifMatch: string
+      }
+      response: Pool
+      etag: true
+    }
+    '/uploads/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: Blob
+      }
+      response: undefined
+    }
+    '/users/{name}': {
+      request: {
+        params: {
+          name: string
+        }
+        body: UserUpdate
+        ifMatch: string
+      }
+      response: User
+    }
+    '/vms/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmUpdate
+        ifMatch: string
+      }
+      response: Vm
+      etag: true
+    }
+    '/vms/{id}/disks/{diskId}': {
+      request: {
+        params: {
+          id: string
+          diskId: string
+        }
+        body: VmDiskUpdate
+      }
+      response: Vm
+      etag: true
+    }
+    '/vms/{id}/nics/{nicId}': {
+      request: {
+        params: {
+          id: string
+          nicId: string
+        }
+        body: VmNicUpdate
+      }
+      response: Vm
+      etag: true
+    }
+    '/vms/{id}/snapshots/{snapshotId}': {
+      request: {
+        params: {
+          id: string
+          snapshotId: string
+        }
+        body: SnapshotUpdate
+      }
+      response: Snapshot
+    }
+    '/volumes/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VolumeUpdate
+        ifMatch: string
+      }
+      response: Volume
+      etag: true
+    }
+  }
+  DELETE: {
+    '/cluster/iscsi/targets/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: TaskAccepted
+    }
+    '/cluster/members/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: TaskAccepted
+    }
+    '/cluster/placement-rules/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/cluster/rolling-restart': {
+      request: unknown
+      response: undefined
+    }
+    '/exports/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: undefined
+    }
+    '/folders/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/hosts/{id}/iscsi/targets/{targetId}': {
+      request: {
+        params: {
+          id: string
+          targetId: string
+        }
+      }
+      response: TaskAccepted
+    }
+    '/hosts/{id}/network-boot/machines/{mac}': {
+      request: {
+        params: {
+          id: string
+          mac: string
+        }
+      }
+      response: undefined
+    }
+    '/hosts/{id}/support-bundles/{bundleId}': {
+      request: {
+        params: {
+          id: string
+          bundleId: string
+        }
+      }
+      response: undefined
+    }
+    '/hosts/{id}/update/bundle': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: undefined
+    }
+    '/images/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/networks/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/pools/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          forget?: boolean | undefined
+        }
+        ifMatch: string
+      }
+      response: TaskAccepted
+    }
+    '/session': {
+      request: unknown
+      response: undefined
+    }
+    '/tokens/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: undefined
+    }
+    '/uploads/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: undefined
+    }
+    '/users/{name}': {
+      request: {
+        params: {
+          name: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/vms/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          deleteVolumes?: boolean | undefined
+        }
+        ifMatch: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/disks/{diskId}': {
+      request: {
+        params: {
+          id: string
+          diskId: string
+        }
+        query?: {
+          deleteVolume?: boolean | undefined
+        }
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/nics/{nicId}': {
+      request: {
+        params: {
+          id: string
+          nicId: string
+        }
+      }
+      response: Vm
+      etag: true
+    }
+    '/vms/{id}/snapshot-schedule': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/vms/{id}/snapshots/{snapshotId}': {
+      request: {
+        params: {
+          id: string
+          snapshotId: string
+        }
+      }
+      response: TaskAccepted
+    }
+    '/volumes/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: TaskAccepted
+    }
+  }
+}

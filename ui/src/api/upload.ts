@@ -30,7 +30,7 @@ async function sendChunk(
 ): Promise<number> {
   const body = file.slice(chunk.start, chunk.end)
   const headers = { 'Upload-Offset': String(chunk.start) }
-  const response = await sendBytes('PATCH', `/uploads/${id}`, body, { headers, signal, onSent })
+  const response = await sendBytes('PATCH', '/uploads/{id}', { params: { id }, body, headers, signal, onSent })
   return Number(response.getResponseHeader('Upload-Offset') ?? chunk.end)
 }
 
@@ -101,7 +101,7 @@ export async function sendFile(
   signal: AbortSignal,
   onProgress: (progress: UploadProgress) => void,
   finish: () => Promise<TaskAccepted> = () =>
-    api<TaskAccepted>('POST', `/uploads/${upload.id}/actions/complete`, { signal }),
+    api('POST', '/uploads/{id}/actions/complete', { params: { id: upload.id }, signal }),
 ): Promise<TaskAccepted> {
   const meter = rateMeter()
   const total = file.size
@@ -139,7 +139,7 @@ export async function sendFile(
 /** The current offset of an upload; the last known one while the service is unreachable. */
 async function currentOffset(id: string, known: number): Promise<number> {
   try {
-    return (await api<Upload>('GET', `/uploads/${id}`)).offset
+    return (await api('GET', '/uploads/{id}', { params: { id } })).offset
   } catch (error) {
     if (isRetryable(error)) return known
     throw error

@@ -1,15 +1,5 @@
-import { queryOptions } from '@tanstack/react-query'
-import { getTagged, listAll } from './client.ts'
-import type { SsoSettings, User } from './types.ts'
+import { readAll, readTagged } from './query.ts'
 
-export const users = () =>
-  queryOptions({
-    queryKey: ['settings', 'one', 'users'],
-    queryFn: ({ signal }) => listAll<User>('/users', { signal }),
-  })
+export const users = () => readAll(['settings', 'one', 'users'], '/users')
 
-export const singleSignOn = () =>
-  queryOptions({
-    queryKey: ['settings', 'one', 'single-sign-on'],
-    queryFn: ({ signal }) => getTagged<SsoSettings>('/settings/single-sign-on', { signal }),
-  })
+export const singleSignOn = () => readTagged(['settings', 'one', 'single-sign-on'], '/settings/single-sign-on')

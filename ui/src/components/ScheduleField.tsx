@@ -1,4 +1,4 @@
-import type { Schedule } from '../api/types.ts'
+import type { Schedule } from '../../../mgmt/src/core/lib/schedule.schema.ts'
 import { Checkbox } from '../ui/Checkbox.tsx'
 import { Combobox } from '../ui/Combobox.tsx'
 import { Field } from '../ui/Field.tsx'

@@ -22,7 +22,7 @@ export function CancelTask({ task }: { task: Task }) {
   const denied = useDenied('tasks:write')
   const cancel = useAction({
     title: `Cancel “${task.title}”`,
-    run: () => api<void>('POST', `/tasks/${task.id}/actions/cancel`),
+    run: () => api('POST', '/tasks/{id}/actions/cancel', { params: { id: task.id } }),
     refresh: [['tasks']],
   })
   const reason = denied ?? (task.cancellable ? null : 'This step cannot be interrupted safely.')

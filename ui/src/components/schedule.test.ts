@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Schedule } from '../api/types.ts'
+import type { Schedule } from '../../../mgmt/src/core/lib/schedule.schema.ts'
 import { scheduleText } from './schedule.ts'
 
 it('a schedule is described in words', () => {

@@ -1,4 +1,4 @@
-import type { Schedule } from '../api/types.ts'
+import type { Schedule } from '../../../mgmt/src/core/lib/schedule.schema.ts'
 
 const EVERY = [
   { value: 'once', label: 'Once' },

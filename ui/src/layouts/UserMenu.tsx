@@ -22,7 +22,7 @@ export function useLogout() {
   const go = useNavigateTo()
   return useAction({
     title: 'Log out',
-    run: () => api<void>('DELETE', '/session'),
+    run: () => api('DELETE', '/session'),
     onSuccess: () => {
       setCsrfToken(undefined)
       client.clear()

@@ -14,7 +14,7 @@ import {
   Server,
   Settings,
 } from 'lucide-react'
-import type { Permission } from '../api/types.ts'
+import type { Permission } from '../../../mgmt/src/core/api/permissions.ts'
 import { paths } from '../util/paths.ts'
 
 export type NavItem = { label: string; href: string; icon: LucideIcon; permission?: Permission }

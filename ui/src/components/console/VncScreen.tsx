@@ -1,7 +1,7 @@
 import RFB from '@novnc/novnc'
 import { ClipboardPaste, ExternalLink, Keyboard, MonitorDown, Scaling } from 'lucide-react'
 import { useCallback, useEffect, useRef, useState } from 'react'
-import { makeBlob } from '../../api/client.ts'
+import { fetchBlob } from '../../api/client.ts'
 import { Button } from '../../ui/Button.tsx'
 import { IconButton } from '../../ui/IconButton.tsx'
 import { Menu, MenuItem, MenuLabel } from '../../ui/Menu.tsx'
@@ -74,7 +74,7 @@ export default function VncScreen({ vmId, vmName, canPopOut, clipboard }: Screen
 
   const openViewer = useAction({
     title: `Open ${vmName} in remote-viewer`,
-    run: () => makeBlob(`/vms/${vmId}/console/viewer`),
+    run: () => fetchBlob('POST', '/vms/{id}/console/viewer', { params: { id: vmId } }),
     onSuccess: file => saveFile(file, `${vmName}.vv`),
     done: 'Open the downloaded file within two minutes',
   })

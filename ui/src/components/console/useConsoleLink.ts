@@ -1,4 +1,5 @@
 import { useCallback, useEffect, useRef, useState } from 'react'
+import { apiUrl } from '../../api/client.ts'
 import { backoffMs } from './backoff.ts'
 
 export type LinkStatus = 'connecting' | 'connected' | 'waiting'
@@ -49,5 +50,5 @@ export function useConsoleLink(connect: (events: LinkEvents) => () => void) {
 /** WebSocket URL of a VM's console. */
 export function consoleUrl(vmId: string, which: 'vnc' | 'serial'): string {
   const scheme = location.protocol === 'https:' ? 'wss' : 'ws'
-  return `${scheme}://${location.host}/api/v1/vms/${encodeURIComponent(vmId)}/console/${which}`
+  return `${scheme}://${location.host}${apiUrl(`/vms/{id}/console/${which}`, { params: { id: vmId } })}`
 }

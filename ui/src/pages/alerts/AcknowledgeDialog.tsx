@@ -16,7 +16,7 @@ export function AcknowledgeDialog({ alert, onClose }: { alert: Alert; onClose: (
   const acknowledge = useAction({
     title: 'Acknowledge alert',
     quiet: true,
-    run: () => api<Alert>('POST', `/alerts/${alert.id}/actions/acknowledge`, { body: { comment } }),
+    run: () => api('POST', '/alerts/{id}/actions/acknowledge', { params: { id: alert.id }, body: { comment } }),
     refresh: [ALERTS_KEY],
     onSuccess: onClose,
   })

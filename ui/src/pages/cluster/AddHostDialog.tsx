@@ -1,7 +1,7 @@
 import { type FormEvent, useId, useState } from 'react'
 import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import type { FoundHost, JoinPlan, TaskAccepted } from '../../api/types.ts'
+import type { FoundHost, JoinPlan } from '../../api/types.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -21,13 +21,13 @@ export function AddHostDialog({ found, onClose }: { found?: FoundHost | undefine
   const check = useAction({
     title: 'Check host',
     quiet: true,
-    run: () => api<JoinPlan>('POST', '/cluster/plans', { body: access }),
+    run: () => api('POST', '/cluster/plans', { body: access }),
     onSuccess: setPlan,
   })
   const add = useAction({
     title: `Add ${plan?.host.name ?? 'host'}`,
     quiet: true,
-    run: () => api<TaskAccepted>('POST', '/cluster/members', { body: access }),
+    run: () => api('POST', '/cluster/members', { body: access }),
     done: `${plan?.host.name ?? 'The host'} is being added`,
     refresh: [['members'], ['tasks']],
     onSuccess: onClose,

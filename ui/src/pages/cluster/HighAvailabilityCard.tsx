@@ -43,7 +43,7 @@ export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
   const state = useQuery(highAvailability()).data
   const set = useAction<boolean>({
     title: 'High availability',
-    run: enabled => api<FailoverState>('PATCH', '/cluster/high-availability', { body: { enabled } }),
+    run: enabled => api('PATCH', '/cluster/high-availability', { body: { enabled } }),
     refresh: [['members'], ['vms']],
   })
   if (state === undefined) return null

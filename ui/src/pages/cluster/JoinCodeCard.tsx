@@ -1,6 +1,5 @@
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
-import type { JoinCode } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
@@ -9,7 +8,7 @@ import { CopyText } from '../../ui/CopyText.tsx'
 /** The code for adding this host to a cluster, or new hosts to this one. */
 export function JoinCodeCard({ isAlone }: { isAlone: boolean }) {
   const denied = useDenied('settings:write')
-  const show = useAction({ title: 'Show code', run: () => api<JoinCode>('POST', '/cluster/code') })
+  const show = useAction({ title: 'Show code', run: () => api('POST', '/cluster/code') })
   return (
     <Card title="Join code">
       <div className="flex flex-col items-start gap-3">

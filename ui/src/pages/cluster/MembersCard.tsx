@@ -4,7 +4,7 @@ import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { highAvailability } from '../../api/failover-queries.ts'
 import { queries } from '../../api/queries.ts'
-import type { Cluster, ClusterMember, TaskAccepted } from '../../api/types.ts'
+import type { Cluster, ClusterMember } from '../../api/types.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { Link } from '../../components/Link.tsx'
 import { useAction } from '../../components/useAction.ts'
@@ -31,13 +31,13 @@ function Status({ member, isInMaintenance }: { member: ClusterMember; isInMainte
 function useRemoval() {
   const remove = useAction<ClusterMember>({
     title: ({ name }) => `Remove ${name}`,
-    run: ({ id }) => api<TaskAccepted>('DELETE', `/cluster/members/${id}`),
+    run: ({ id }) => api('DELETE', '/cluster/members/{id}', { params: { id } }),
     refresh: [['members'], ['tasks']],
   })
   const declareGone = useAction<ClusterMember>({
     title: ({ name }) => `Remove ${name}`,
     run: ({ id, name }) =>
-      api<TaskAccepted>('POST', `/cluster/members/${id}/actions/declare-gone`, { body: { confirmName: name } }),
+      api('POST', '/cluster/members/{id}/actions/declare-gone', { params: { id }, body: { confirmName: name } }),
     refresh: [['members'], ['hosts'], ['vms'], ['volumes'], ['images'], ['tasks']],
   })
   return async (member: ClusterMember) => {

@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { highAvailability } from '../../api/failover-queries.ts'
-import type { Cluster, TaskAccepted } from '../../api/types.ts'
+import type { Cluster } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -14,7 +14,7 @@ export function ReadOnlyNotice({ cluster }: { cluster: Cluster }) {
   const isProtecting = useQuery(highAvailability()).data?.enabled
   const go = useAction({
     title: 'Force quorum',
-    run: () => api<TaskAccepted>('POST', '/cluster/actions/continue-alone', { body: { confirmName: cluster.name } }),
+    run: () => api('POST', '/cluster/actions/continue-alone', { body: { confirmName: cluster.name } }),
     refresh: [['members'], ['tasks']],
   })
   if (cluster.readOnlyReason === null) return null

@@ -16,7 +16,7 @@ export function RenameDialog({ cluster, onClose }: { cluster: Cluster; onClose: 
   const rename = useAction({
     title: 'Rename the cluster',
     quiet: true,
-    run: () => api<Cluster>('PATCH', '/cluster', { body: { name } }),
+    run: () => api('PATCH', '/cluster', { body: { name } }),
     refresh: [['members']],
     onSuccess: onClose,
   })

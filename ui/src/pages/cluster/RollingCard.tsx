@@ -4,7 +4,7 @@ import { useState } from 'react'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { rollingRestart } from '../../api/rolling-queries.ts'
-import type { Cluster, RollingRestart, RollingState, TaskAccepted } from '../../api/types.ts'
+import type { Cluster, RollingRestart } from '../../api/types.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -14,8 +14,6 @@ import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { RollingDialog } from './RollingDialog.tsx'
 import { rollingTitle, stepBadge } from './rolling-labels.ts'
-
-const PATH = '/cluster/rolling-restart'
 
 function Problem({ current }: { current: RollingRestart }) {
   const { status, error, hosts } = current
@@ -35,15 +33,15 @@ function Current({ current }: { current: RollingRestart }) {
   const refresh = [['members'], ['tasks']]
   const stop = useAction({
     title: 'Stop after this host',
-    run: () => api<RollingState>('POST', `${PATH}/actions/stop`),
+    run: () => api('POST', '/cluster/rolling-restart/actions/stop'),
     refresh,
   })
   const go = useAction({
     title: 'Continue',
-    run: () => api<TaskAccepted>('POST', `${PATH}/actions/continue`),
+    run: () => api('POST', '/cluster/rolling-restart/actions/continue'),
     refresh,
   })
-  const discard = useAction({ title: 'Close', run: () => api<void>('DELETE', PATH), refresh })
+  const discard = useAction({ title: 'Close', run: () => api('DELETE', '/cluster/rolling-restart'), refresh })
   const { status, hosts } = current
   return (
     <>

@@ -4,7 +4,7 @@ import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import { rollingCheck } from '../../api/rolling-queries.ts'
-import type { Cluster, RollingCheck, TaskAccepted } from '../../api/types.ts'
+import type { Cluster, RollingCheck } from '../../api/types.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -55,13 +55,13 @@ export function RollingDialog({ cluster, update, onClose }: Props) {
   const start = useAction({
     title: update ? 'Update all hosts' : 'Restart all hosts',
     quiet: true,
-    run: () => api<TaskAccepted>('POST', '/cluster/rolling-restart', { body: { update, moveVms: vms === 'move' } }),
+    run: () => api('POST', '/cluster/rolling-restart', { body: { update, moveVms: vms === 'move' } }),
     refresh: [['members'], ['tasks']],
     onSuccess: onClose,
   })
   const discard = useAction({
     title: 'Discard the update',
-    run: () => api<void>('DELETE', `/hosts/${cluster.hostId}/update/bundle`),
+    run: () => api('DELETE', '/hosts/{id}/update/bundle', { params: { id: cluster.hostId } }),
     refresh: [['hosts'], ['members']],
   })
   const isReady = check.data?.obstacles.length === 0
@@ -95,7 +95,8 @@ export function RollingDialog({ cluster, update, onClose }: Props) {
       <div className="flex flex-col gap-4">
         {update && own?.staged === null && (
           <SendFile
-            path={`/hosts/${cluster.hostId}/update/bundle`}
+            path="/hosts/{id}/update/bundle"
+            hostId={cluster.hostId}
             what="update"
             accept=".lqxupdate"
             denied={denied}

@@ -12,7 +12,7 @@ import { IconButton } from '../../ui/IconButton.tsx'
 import { Modal } from '../../ui/Modal.tsx'
 import { formatBytes } from '../../util/units.ts'
 
-const contentOf = (exportId: string) => apiUrl(`/exports/${exportId}/content`)
+const contentOf = (exportId: string) => apiUrl('/exports/{id}/content', { params: { id: exportId } })
 
 /** Starts a download in the browser, which continues when this page is left. */
 function download(exportId: string): void {
@@ -25,7 +25,7 @@ function download(exportId: string): void {
 function Row({ made }: { made: Export }) {
   const remove = useAction({
     title: `Delete ${made.fileName}`,
-    run: () => api<void>('DELETE', `/exports/${made.id}`),
+    run: () => api('DELETE', '/exports/{id}', { params: { id: made.id } }),
     refresh: [['exports'], ['pools']],
   })
   return (
@@ -65,7 +65,7 @@ export function ExportDialog({ of, kind, onClose }: Props) {
   const made = (useQuery(queries.exports()).data ?? []).filter(each => each.of.id === of.id)
   const start = useAction<void, TaskAccepted>({
     title: `Export ${of.name}`,
-    run: () => api<TaskAccepted>('POST', `/${kind}/${of.id}/actions/export`, { body: {} }),
+    run: () => api('POST', `/${kind}/{id}/actions/export`, { params: { id: of.id } }),
     refresh: [['tasks']],
     onSuccess: setBegun,
   })

@@ -20,13 +20,16 @@ function Form({ host, present }: { host: Host; present: Tagged<GuestShutdown> })
   const [etag, setEtag] = useState(present.etag)
   const timeoutSeconds = wholeNumber(text)
   const isValid = timeoutSeconds !== undefined && timeoutSeconds >= 10 && timeoutSeconds <= 600
-  const path = `/hosts/${host.id}/guest-shutdown`
   const save = useAction({
     title: 'Change the shutdown timeout',
     quiet: true,
-    run: async () => {
-      await api<GuestShutdown>('PUT', path, { body: { timeoutSeconds }, ifMatch: etag })
-      return await getTagged<GuestShutdown>(path)
+    run: async (seconds: number) => {
+      await api('PUT', '/hosts/{id}/guest-shutdown', {
+        params: { id: host.id },
+        body: { timeoutSeconds: seconds },
+        ifMatch: etag,
+      })
+      return await getTagged('/hosts/{id}/guest-shutdown', { params: { id: host.id } })
     },
     done: 'Shutdown timeout saved',
     refresh: [['hosts']],
@@ -35,7 +38,7 @@ function Form({ host, present }: { host: Host; present: Tagged<GuestShutdown> })
   const reason = denied ?? (timeoutSeconds === present.timeoutSeconds ? 'No changes to save' : null)
   const submit = (event: FormEvent) => {
     event.preventDefault()
-    if (reason === null && isValid) save.mutate()
+    if (reason === null && isValid) save.mutate(timeoutSeconds)
   }
   return (
     <form onSubmit={submit} className="flex max-w-xl flex-col gap-4 py-1">

@@ -4,7 +4,7 @@ import { useState } from 'react'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
-import type { Host, TaskAccepted } from '../../api/types.ts'
+import type { Host } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Notice } from '../../ui/Notice.tsx'
@@ -18,11 +18,10 @@ export function HostMaintenance({ host }: { host: Host }) {
   const isOn = maintenance === 'on'
   const change = useAction({
     title: `${isOn ? 'Exit' : 'Enter'} maintenance mode on ${host.name}`,
-    run: (options: EnterOptions) => {
-      const query = new URLSearchParams(Object.entries(options).map(([name, value]) => [name, String(value)]))
-      const action = isOn ? 'exit-maintenance' : `enter-maintenance?${query}`
-      return api<TaskAccepted>('POST', `/hosts/${host.id}/actions/${action}`)
-    },
+    run: (query: EnterOptions) =>
+      isOn
+        ? api('POST', '/hosts/{id}/actions/exit-maintenance', { params: { id: host.id } })
+        : api('POST', '/hosts/{id}/actions/enter-maintenance', { params: { id: host.id }, query }),
     refresh: [['hosts'], ['tasks']],
   })
   const [isAsking, setAsking] = useState(false)

@@ -1,7 +1,8 @@
 import { Power, RotateCcw } from 'lucide-react'
+import type { HostAction } from '../../../../mgmt/src/host/overview/host.schema.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
-import type { Host, HostAction, TaskAccepted } from '../../api/types.ts'
+import type { Host } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -13,7 +14,7 @@ export function HostPower({ host }: { host: Host }) {
   const act = useAction<HostAction>({
     title: action => `${HOST_QUESTIONS[action].title} ${host.name}`,
     run: action =>
-      api<TaskAccepted>('POST', `/hosts/${host.id}/actions/${action}`, { body: { confirmName: host.name } }),
+      api('POST', `/hosts/{id}/actions/${action}`, { params: { id: host.id }, body: { confirmName: host.name } }),
     refresh: [['hosts'], ['tasks']],
   })
   const askToConfirm = async (action: HostAction) => {

@@ -17,13 +17,12 @@ function Form({ host, present }: { host: Host; present: Tagged<HostKeyboard> }) 
   const [layout, setLayout] = useState(present.config.layout)
   // ETag of the displayed values, so that changes by others are not overwritten.
   const [etag, setEtag] = useState(present.etag)
-  const path = `/hosts/${host.id}/keyboard`
   const save = useAction({
     title: 'Change the keyboard layout',
     quiet: true,
     run: async () => {
-      await api<HostKeyboard>('PUT', path, { body: { layout }, ifMatch: etag })
-      return await getTagged<HostKeyboard>(path)
+      await api('PUT', '/hosts/{id}/keyboard', { params: { id: host.id }, body: { layout }, ifMatch: etag })
+      return await getTagged('/hosts/{id}/keyboard', { params: { id: host.id } })
     },
     done: 'Keyboard layout saved',
     refresh: [['hosts']],

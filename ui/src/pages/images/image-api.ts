@@ -1,28 +1,28 @@
 import { api, getTagged } from '../../api/client.ts'
-import type { Image, ImageImport, TaskAccepted, Upload } from '../../api/types.ts'
+import type { Image, ImageImport, Upload } from '../../api/types.ts'
 
 /** Changes to images. All throw `ApiFailure`. */
 export const imageApi = {
   /** Reads the newest ETag first, because the form contains everything that can be changed. */
   update: async (id: string, body: { name?: string; description?: string }) => {
-    const { etag } = await getTagged<Image>(`/images/${id}`)
-    return api<Image>('PATCH', `/images/${id}`, { body, ifMatch: etag })
+    const { etag } = await getTagged('/images/{id}', { params: { id } })
+    return api('PATCH', '/images/{id}', { params: { id }, body, ifMatch: etag })
   },
   /** The host downloads it. */
-  import: (body: Partial<ImageImport>, idempotencyKey: string) =>
-    api<TaskAccepted>('POST', '/images/actions/import', { body, idempotencyKey }),
-  resume: (uploadId: string) => api<TaskAccepted>('POST', `/uploads/${uploadId}/actions/resume`, { body: {} }),
+  import: (body: ImageImport, idempotencyKey: string) =>
+    api('POST', '/images/actions/import', { body, idempotencyKey }),
+  resume: (uploadId: string) => api('POST', '/uploads/{id}/actions/resume', { params: { id: uploadId } }),
   /** This also deletes the downloaded part. */
   cancelDownload: async ({ id, download }: Upload) => {
     const taskId = download?.taskId ?? null
     await (taskId === null
-      ? api<void>('DELETE', `/uploads/${id}`)
-      : api<unknown>('POST', `/tasks/${taskId}/actions/cancel`, { body: {} }))
+      ? api('DELETE', '/uploads/{id}', { params: { id } })
+      : api('POST', '/tasks/{id}/actions/cancel', { params: { id: taskId } }))
   },
-  copy: (id: string, poolId: string) => api<TaskAccepted>('POST', `/images/${id}/actions/copy`, { body: { poolId } }),
+  copy: (id: string, poolId: string) => api('POST', '/images/{id}/actions/copy', { params: { id }, body: { poolId } }),
   removeCopy: (id: string, poolId: string) =>
-    api<unknown>('POST', `/images/${id}/actions/remove-copy`, { body: { poolId } }),
-  delete: (id: string) => api<unknown>('DELETE', `/images/${id}`, { ifMatch: '*' }),
+    api('POST', '/images/{id}/actions/remove-copy', { params: { id }, body: { poolId } }),
+  delete: (id: string) => api('DELETE', '/images/{id}', { params: { id }, ifMatch: '*' }),
 }
 
 /** Why an image cannot be deleted, naming its users; null when it can. */

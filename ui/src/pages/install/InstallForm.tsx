@@ -2,7 +2,7 @@ import { type FormEvent, useEffect, useRef, useState } from 'react'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import type { Host, Installation, InstallationAnswers, InstallationPlan, TaskAccepted } from '../../api/types.ts'
+import type { Host, Installation, InstallationAnswers, InstallationPlan } from '../../api/types.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
@@ -46,12 +46,12 @@ export function InstallForm({
   const plan = useAction<InstallationAnswers, InstallationPlan>({
     title: 'Plan',
     quiet: true,
-    run: body => api<InstallationPlan>('POST', '/installation/plan', { body }),
+    run: body => api('POST', '/installation/plan', { body }),
   })
   const install = useAction<{ answers: InstallationAnswers; planId: string; confirm: string }>({
     title: 'Install',
     quiet: true,
-    run: body => api<TaskAccepted>('POST', '/installation', { body }),
+    run: body => api('POST', '/installation', { body }),
     refresh: [['installation'], ['tasks']],
   })
   const errors = fieldErrors(plan.error)

@@ -2,7 +2,7 @@ import { RotateCcw } from 'lucide-react'
 import { useState } from 'react'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
-import type { Host, InstallationStatus, TaskAccepted } from '../../api/types.ts'
+import type { Host, InstallationStatus } from '../../api/types.ts'
 import { ShownKey } from '../../components/ShownKey.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -14,7 +14,7 @@ function RecoveryKey({ onWritten }: { onWritten: () => void }) {
   const denied = useDenied('settings:write')
   const take = useAction({
     title: 'Show the recovery key',
-    run: () => api<{ recoveryKey: string }>('POST', '/installation/actions/take-recovery-key'),
+    run: () => api('POST', '/installation/actions/take-recovery-key'),
   })
   const key = take.data?.recoveryKey
   if (key === undefined) {
@@ -46,7 +46,7 @@ export function InstallDone({
   const denied = useDenied('hosts:power')
   const reboot = useAction({
     title: `Restart ${host.name}`,
-    run: () => api<TaskAccepted>('POST', `/hosts/${host.id}/actions/reboot`, { body: { confirmName: host.name } }),
+    run: () => api('POST', '/hosts/{id}/actions/reboot', { params: { id: host.id }, body: { confirmName: host.name } }),
   })
   const waiting = hasKey && !written ? 'Write down the recovery key and type its last block first' : null
   return (

@@ -14,12 +14,14 @@ export function InstallProgress({ status }: { status: Extract<InstallationStatus
   const denied = useDenied('tasks:write')
   const cancel = useAction({
     title: 'Cancel the installation',
-    run: () => api('POST', `/tasks/${taskId}/actions/cancel`),
+    run: (id: string) => api('POST', '/tasks/{id}/actions/cancel', { params: { id } }),
     refresh: [['installation'], ['tasks']],
   })
   const ask = async () => {
+    if (taskId === null) return
     const message = 'The disk will not be bootable. You can start the installation again.'
-    if (await confirm({ title: 'Cancel the installation?', message, action: 'Cancel installation' })) cancel.mutate()
+    if (await confirm({ title: 'Cancel the installation?', message, action: 'Cancel installation' }))
+      cancel.mutate(taskId)
   }
   const share = totalBytes === 0 ? null : doneBytes / totalBytes
   return (

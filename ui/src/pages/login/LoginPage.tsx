@@ -28,7 +28,7 @@ function useReturn(query: string | undefined, accept: (session: Session) => void
   return useQuery({
     queryKey: ['single-sign-on', query],
     queryFn: async () => {
-      const session = await api<Session>('POST', '/session/single-sign-on', { body: { query } })
+      const session = await api('POST', '/session/single-sign-on', { body: { query: query ?? '' } })
       accept(session)
       return session.username
     },
@@ -61,7 +61,7 @@ export function LoginPage() {
   const login = useAction({
     title: 'Log in',
     quiet: true,
-    run: () => api<Session>('POST', '/session', { body: { username, password } }),
+    run: () => api('POST', '/session', { body: { username, password } }),
     onSuccess: session => {
       rememberUser(session.username)
       accept(session)

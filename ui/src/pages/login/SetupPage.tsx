@@ -2,7 +2,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { type FormEvent, useState } from 'react'
 import { api } from '../../api/client.ts'
 import { queries, storeToken } from '../../api/queries.ts'
-import type { Session, SetupRequest } from '../../api/types.ts'
+import type { SetupRequest } from '../../api/types.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { focusFirstError } from '../../components/focus.ts'
 import { Redirect, useNavigateTo } from '../../components/Link.tsx'
@@ -47,7 +47,7 @@ function SetupForm({ suggestedName }: { suggestedName: string }) {
     quiet: true,
     run: () => {
       const body: SetupRequest = { setupCode: setupCode.trim(), password, hostName }
-      return api<Session>('POST', '/setup', { body })
+      return api('POST', '/setup', { body })
     },
     onSuccess: session => {
       client.clear()

@@ -9,7 +9,7 @@ export function SingleSignOn({ provider, next }: { provider: string; next: strin
   const begin = useAction({
     title: 'Log in',
     quiet: true,
-    run: () => api<{ url: string }>('GET', '/session/single-sign-on'),
+    run: () => api('GET', '/session/single-sign-on'),
     onSuccess: ({ url }) => {
       rememberNext(next)
       window.location.assign(url)

@@ -3,11 +3,11 @@ import type { Network, NetworkCreate, NetworkUpdate } from '../../api/types.ts'
 
 /** Changes to networks. All throw `ApiFailure`. */
 export const networkApi = {
-  create: (body: NetworkCreate, idempotencyKey: string) => api<unknown>('POST', '/networks', { body, idempotencyKey }),
+  create: (body: NetworkCreate, idempotencyKey: string) => api('POST', '/networks', { body, idempotencyKey }),
   /** `etag` is that of the displayed version. */
   update: (id: string, body: NetworkUpdate, etag: string) =>
-    api<Network>('PATCH', `/networks/${id}`, { body, ifMatch: etag }),
-  delete: (id: string) => api<unknown>('DELETE', `/networks/${id}`, { ifMatch: '*' }),
+    api('PATCH', '/networks/{id}', { params: { id }, body, ifMatch: etag }),
+  delete: (id: string) => api('DELETE', '/networks/{id}', { params: { id }, ifMatch: '*' }),
 }
 
 /** Why a network cannot be deleted; null when it can. */

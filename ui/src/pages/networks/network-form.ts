@@ -8,7 +8,7 @@ import {
 } from '../../../../mgmt/src/core/lib/ipv4.ts'
 import { configProblem, type UsedSubnet } from '../../../../mgmt/src/network/nat.rules.ts'
 import { ALL, parseTrunk, parseVlan } from '../../../../mgmt/src/network/vlan.rules.ts'
-import type { Network, NetworkConfig, NetworkCreate } from '../../api/types.ts'
+import type { Network, NetworkConfig } from '../../api/types.ts'
 import { nameProblem } from '../names.ts'
 import { defaultRange, freeSubnet } from './ipv4.ts'
 
@@ -133,7 +133,7 @@ export function networkIssues(draft: NetworkDraft, others: readonly Network[]): 
 }
 
 /** The API request for a valid form. */
-export function networkRequest(draft: NetworkDraft): NetworkCreate {
+export function networkRequest(draft: NetworkDraft): Pick<Network, 'name' | 'config'> {
   const { name, description } = draft
   if (draft.type === 'bridged') {
     const vlans = vlansOf(draft)

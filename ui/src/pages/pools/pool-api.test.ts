@@ -1,18 +1,17 @@
-import { expect, it, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Pool } from '../../api/types.ts'
 import { poolApi } from './pool-api.ts'
 
-const asked = vi.hoisted(() => [] as string[])
-vi.mock('../../api/client.ts', () => ({ api: async (method: string, path: string) => asked.push(`${method} ${path}`) }))
-
 it('disks are added through the host that contains them, whichever host serves the page', async () => {
+  const fetched = vi.spyOn(globalThis, 'fetch').mockImplementation(async () => new Response('{}'))
+  onTestFinished(() => fetched.mockRestore())
   const poolOf = (shared: boolean) => ({ id: 'p', config: { hostId: 'alpha', shared } }) as Pool
   await poolApi.addDisks(poolOf(true), 'alpha', ['sdb'])
   await poolApi.addDisks(poolOf(true), 'bravo', ['sdb'])
   await poolApi.addDisks(poolOf(false), 'alpha', ['sdb'])
-  expect(asked).toEqual([
-    'POST /hosts/alpha/pools/p/actions/add-disks',
-    'POST /hosts/bravo/pools/p/actions/add-disks',
-    'POST /pools/p/actions/add-disks',
+  expect(fetched.mock.calls.map(([url, options]) => `${options?.method} ${url}`)).toEqual([
+    'POST /api/v1/hosts/alpha/pools/p/actions/add-disks',
+    'POST /api/v1/hosts/bravo/pools/p/actions/add-disks',
+    'POST /api/v1/pools/p/actions/add-disks',
   ])
 })

@@ -1,56 +1,62 @@
 import { api, getTagged } from '../../api/client.ts'
-import type { CephCluster, CephHostRemoval, Pool, PoolCreate, PoolUpdate, TaskAccepted } from '../../api/types.ts'
-
-/** The API path of a pool, or of its part on one host. */
-const placeOf = (id: string, hostId: string | null) =>
-  hostId === null ? `/pools/${id}` : `/hosts/${hostId}/pools/${id}`
+import type { CephCluster, CephHostRemoval, Pool, PoolCreate, PoolUpdate } from '../../api/types.ts'
 
 /** Changes to pools. All throw `ApiFailure`. */
 export const poolApi = {
-  create: (body: PoolCreate, idempotencyKey: string) => api<TaskAccepted>('POST', '/pools', { body, idempotencyKey }),
+  create: (body: PoolCreate, idempotencyKey: string) => api('POST', '/pools', { body, idempotencyKey }),
   /** Reads the newest ETag first: the fields do not depend on each other. */
   update: async (id: string, body: PoolUpdate) => {
-    const { etag } = await getTagged<Pool>(`/pools/${id}`)
-    return api<Pool>('PATCH', `/pools/${id}`, { body, ifMatch: etag })
+    const { etag } = await getTagged('/pools/{id}', { params: { id } })
+    return api('PATCH', '/pools/{id}', { params: { id }, body, ifMatch: etag })
   },
   /** `hostId` is the host that contains them: any host serves a shared pool, and would look for them in itself. */
-  addDisks: ({ id, config }: Pool, hostId: string, disks: readonly string[], passphrase?: string) =>
-    api<TaskAccepted>('POST', `${placeOf(id, config.shared ? hostId : null)}/actions/add-disks`, {
-      body: { disks, ...(passphrase !== undefined && { passphrase }) },
-    }),
+  addDisks: ({ id, config }: Pool, hostId: string, disks: readonly string[], passphrase?: string) => {
+    const body = { disks: [...disks], passphrase }
+    return config.shared
+      ? api('POST', '/hosts/{id}/pools/{poolId}/actions/add-disks', { params: { id: hostId, poolId: id }, body })
+      : api('POST', '/pools/{id}/actions/add-disks', { params: { id }, body })
+  },
   unlock: (id: string, passphrase: string) =>
-    api<Pool>('POST', `/pools/${id}/actions/unlock`, { body: { passphrase } }),
+    api('POST', '/pools/{id}/actions/unlock', { params: { id }, body: { passphrase } }),
   changePassphrase: (id: string, passphrase: string, newPassphrase: string) =>
-    api<TaskAccepted>('POST', `/pools/${id}/actions/change-passphrase`, { body: { passphrase, newPassphrase } }),
+    api('POST', '/pools/{id}/actions/change-passphrase', { params: { id }, body: { passphrase, newPassphrase } }),
   setAutomaticUnlock: (id: string, passphrase: string, enabled: boolean) =>
-    api<TaskAccepted>('POST', `/pools/${id}/actions/set-automatic-unlock`, { body: { passphrase, enabled } }),
+    api('POST', '/pools/{id}/actions/set-automatic-unlock', { params: { id }, body: { passphrase, enabled } }),
   removeDisk: (id: string, { number, hostId }: Pick<CephCluster['disks'][number], 'number' | 'hostId'>) =>
-    api<TaskAccepted>('POST', `${placeOf(id, hostId)}/actions/remove-disk`, { body: { disk: number } }),
+    hostId === null
+      ? api('POST', '/pools/{id}/actions/remove-disk', { params: { id }, body: { disk: number } })
+      : api('POST', '/hosts/{id}/pools/{poolId}/actions/remove-disk', {
+          params: { id: hostId, poolId: id },
+          body: { disk: number },
+        }),
   increaseCopies: (id: string, copies: number) =>
-    api<TaskAccepted>('POST', `/pools/${id}/actions/increase-copies`, { body: { copies } }),
+    api('POST', '/pools/{id}/actions/increase-copies', { params: { id }, body: { copies } }),
   /** Of other tools, by their names in LVM. */
   importVolumes: (id: string, names: readonly string[]) =>
-    api<TaskAccepted>('POST', `/pools/${id}/actions/import-volumes`, { body: { names } }),
+    api('POST', '/pools/{id}/actions/import-volumes', { params: { id }, body: { names: [...names] } }),
   /** Removes all disks of a host that responds. */
   removeHost: (id: string, hostId: string) =>
-    api<TaskAccepted>('POST', `${placeOf(id, hostId)}/actions/remove-all-disks`),
+    api('POST', '/hosts/{id}/pools/{poolId}/actions/remove-all-disks', { params: { id: hostId, poolId: id } }),
   removeLostHost: (id: string, body: CephHostRemoval) =>
-    api<TaskAccepted>('POST', `/pools/${id}/actions/remove-lost-host`, { body }),
-  recover: (id: string) => api<TaskAccepted>('POST', `/pools/${id}/actions/recover`),
+    api('POST', '/pools/{id}/actions/remove-lost-host', { params: { id }, body }),
+  recover: (id: string) => api('POST', '/pools/{id}/actions/recover', { params: { id } }),
   /** Releases a volume group of a host that no longer exists. */
   releaseGroup: (hostId: string, group: string) =>
-    api<TaskAccepted>('POST', `/hosts/${hostId}/volume-groups/${encodeURIComponent(group)}/actions/release`, {
+    api('POST', '/hosts/{id}/volume-groups/{group}/actions/release', {
+      params: { id: hostId, group },
       body: { confirm: group },
     }),
   /** The same for the pool on a disk. */
   releaseDisk: (hostId: string, disk: string) =>
-    api<TaskAccepted>('POST', `/hosts/${hostId}/disks/${encodeURIComponent(disk)}/actions/release`, {
+    api('POST', '/hosts/{id}/disks/{disk}/actions/release', {
+      params: { id: hostId, disk },
       body: { confirm: disk },
     }),
   /** For an offline pool, this also deletes the records of its content. */
   remove: ({ id, state }: Pool) =>
-    api<TaskAccepted>('DELETE', `/pools/${id}`, {
+    api('DELETE', '/pools/{id}', {
+      params: { id },
       ifMatch: '*',
-      query: { forget: state.status === 'offline' ? 'true' : 'false' },
+      query: { forget: state.status === 'offline' },
     }),
 }

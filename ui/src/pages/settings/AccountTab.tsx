@@ -3,7 +3,6 @@ import { type FormEvent, useState } from 'react'
 import { useSession } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { queries, storeToken } from '../../api/queries.ts'
-import type { Session } from '../../api/types.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
@@ -28,7 +27,7 @@ function ChangePassword() {
     title: 'Change the password',
     quiet: true,
     done: 'Password changed; all other sessions were logged out',
-    run: () => api<Session>('POST', '/account/actions/change-password', { body: { currentPassword, newPassword } }),
+    run: () => api('POST', '/account/actions/change-password', { body: { currentPassword, newPassword } }),
     onSuccess: session => {
       client.setQueryData(queries.session().queryKey, storeToken(session))
       setCurrent('')

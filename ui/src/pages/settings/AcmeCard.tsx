@@ -4,7 +4,7 @@ import { useDenied } from '../../api/can.ts'
 import { api, getTagged, type Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import { isOpen } from '../../api/task-state.ts'
-import type { Acme, AcmeUpdate, TaskAccepted } from '../../api/types.ts'
+import type { Acme, AcmeUpdate } from '../../api/types.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
@@ -80,8 +80,8 @@ function Content({ acme }: { acme: Tagged<Acme> }) {
   const save = useAction<AcmeUpdate, Acme>({
     title: 'Certificates from a CA',
     run: async body => {
-      const saved = await api<Acme>('PUT', '/certificate/acme', { body, ifMatch: seen.current })
-      seen.current = (await getTagged<Acme>('/certificate/acme')).etag
+      const saved = await api('PUT', '/certificate/acme', { body, ifMatch: seen.current })
+      seen.current = (await getTagged('/certificate/acme')).etag
       return saved
     },
     done: ({ config }) => (config.enabled ? 'Settings saved. Request a certificate next' : 'Turned off'),
@@ -90,8 +90,7 @@ function Content({ acme }: { acme: Tagged<Acme> }) {
   })
   const order = useAction({
     title: 'Request a certificate',
-    run: () =>
-      api<TaskAccepted>('POST', '/certificate/acme/actions/order', { body: { confirmWithinSeconds: Number(seconds) } }),
+    run: () => api('POST', '/certificate/acme/actions/order', { body: { confirmWithinSeconds: Number(seconds) } }),
     refresh: [['tasks'], ...REFRESH],
   })
   const turnOff = async () => {

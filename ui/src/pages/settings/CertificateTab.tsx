@@ -3,7 +3,7 @@ import { RotateCw } from 'lucide-react'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
-import type { Certificate, Change } from '../../api/types.ts'
+import type { Certificate } from '../../api/types.ts'
 import { Ago, useNow } from '../../components/Ago.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
@@ -67,7 +67,7 @@ export function CertificateTab() {
   const certificate = useQuery(queries.certificate())
   const renew = useAction({
     title: 'Renew the certificate',
-    run: () => api<Change>('POST', '/certificate/actions/renew', { body: {} }),
+    run: () => api('POST', '/certificate/actions/renew', { body: {} }),
     refresh: [['hosts'], ['settings', 'one', 'certificate']],
   })
   const askToConfirm = async () => {

@@ -60,7 +60,7 @@ function Form({ onClose, onCreated }: { onClose: () => void; onCreated: (created
     quiet: true,
     run: () => {
       const expiresInDays = lifetime === 'never' ? null : Number(lifetime)
-      return api<Created>('POST', '/tokens', { body: { name: name.trim(), role, expiresInDays } })
+      return api('POST', '/tokens', { body: { name: name.trim(), role, expiresInDays } })
     },
     refresh: [['tokens']],
     onSuccess: onCreated,

@@ -24,7 +24,7 @@ export function CreateUser({ onClose }: { onClose: () => void }) {
   const create = useAction({
     title: 'Create user',
     quiet: true,
-    run: () => api<User>('POST', '/users', { body: { name, fullName, role, password } }),
+    run: () => api('POST', '/users', { body: { name, fullName, role, password } }),
     done: user => `${user.name} can log in now`,
     refresh: [users().queryKey],
     onSuccess: onClose,

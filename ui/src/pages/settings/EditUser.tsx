@@ -12,7 +12,6 @@ import { Modal } from '../../ui/Modal.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Switch } from '../../ui/Switch.tsx'
 import { ROLES } from './roles.ts'
-import { userPath } from './user-path.ts'
 
 /** Changes name, role and access of a user. Only what was changed is sent, so that changes of others stay. */
 export function EditUser({ user, onClose }: { user: User; onClose: () => void }) {
@@ -29,7 +28,7 @@ export function EditUser({ user, onClose }: { user: User; onClose: () => void })
   const save = useAction({
     title: `Change ${user.name}`,
     quiet: true,
-    run: () => api<User>('PATCH', userPath(user), { body: change, ifMatch: '*' }),
+    run: () => api('PATCH', '/users/{name}', { params: { name: user.name }, body: change, ifMatch: '*' }),
     done: `${user.name} saved`,
     refresh: [users().queryKey],
     onSuccess: onClose,

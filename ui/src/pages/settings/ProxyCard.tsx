@@ -1,10 +1,11 @@
-import { queryOptions, useQuery } from '@tanstack/react-query'
+import { useQuery } from '@tanstack/react-query'
 import { type FormEvent, useState } from 'react'
 import { exceptionsIn } from '../../../../mgmt/src/proxy/proxy.rules.ts'
-import type { ProxySettings, ProxyUpdate } from '../../../../mgmt/src/proxy/proxy.schema.ts'
 import { useDenied } from '../../api/can.ts'
-import { api, getTagged, type Tagged } from '../../api/client.ts'
+import { api, type Tagged } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
+import { readTagged } from '../../api/query.ts'
+import type { ProxySettings, ProxyUpdate } from '../../api/types.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
@@ -13,10 +14,7 @@ import { Card } from '../../ui/Card.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input, TextArea } from '../../ui/Input.tsx'
 
-const proxyQuery = queryOptions({
-  queryKey: ['settings', 'one', 'proxy'],
-  queryFn: ({ signal }) => getTagged<ProxySettings>('/settings/proxy', { signal }),
-})
+const proxyQuery = readTagged(['settings', 'one', 'proxy'], '/settings/proxy')
 
 const fieldsOf = ({ url, user, exceptions, ca }: ProxySettings) => ({
   url: url ?? '',

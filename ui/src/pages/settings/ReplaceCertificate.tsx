@@ -2,7 +2,7 @@ import { type FormEvent, useState } from 'react'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import type { Certificate, Change } from '../../api/types.ts'
+import type { Certificate } from '../../api/types.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -20,7 +20,7 @@ export function ReplaceCertificate({ present }: { present: Certificate }) {
   const replace = useAction({
     title: 'Replace the certificate',
     run: () =>
-      api<Change>('PUT', '/certificate', {
+      api('PUT', '/certificate', {
         body: { certificate, key, confirmWithinSeconds: Number(seconds) },
         ifMatch: `"${present.fingerprint256}"`,
       }),

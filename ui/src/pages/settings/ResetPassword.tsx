@@ -7,7 +7,6 @@ import { Button } from '../../ui/Button.tsx'
 import { Modal } from '../../ui/Modal.tsx'
 import { NewPassword } from '../login/NewPassword.tsx'
 import { MIN_LENGTH } from '../login/password-rules.ts'
-import { userPath } from './user-path.ts'
 
 /** Sets a new password for a user who has forgotten it. */
 export function ResetPassword({ user, onClose }: { user: User; onClose: () => void }) {
@@ -17,7 +16,8 @@ export function ResetPassword({ user, onClose }: { user: User; onClose: () => vo
   const reset = useAction({
     title: `Reset the password of ${user.name}`,
     quiet: true,
-    run: () => api<void>('POST', `${userPath(user)}/actions/reset-password`, { body: { newPassword } }),
+    run: () =>
+      api('POST', '/users/{name}/actions/reset-password', { params: { name: user.name }, body: { newPassword } }),
     done: `${user.name} has a new password`,
     onSuccess: onClose,
   })

@@ -46,8 +46,8 @@ function Provider({ settings }: { settings: Tagged<SsoSettings> }) {
     title: 'Single sign-on',
     quiet: true,
     run: async body => {
-      const saved = await api<SsoSettings>('PUT', '/settings/single-sign-on', { body, ifMatch: seen.current })
-      seen.current = (await getTagged<SsoSettings>('/settings/single-sign-on')).etag
+      const saved = await api('PUT', '/settings/single-sign-on', { body, ifMatch: seen.current })
+      seen.current = (await getTagged('/settings/single-sign-on')).etag
       return saved
     },
     done: ({ enabled }) => (enabled ? 'Provider verified; users can now log in with it' : 'Turned off'),

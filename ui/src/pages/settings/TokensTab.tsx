@@ -20,7 +20,7 @@ function Tokens({ tokens }: { tokens: readonly ApiToken[] }) {
   const denied = useDenied('settings:write')
   const revoke = useAction<ApiToken>({
     title: token => `Revoke the token ${token.name}`,
-    run: token => api<void>('DELETE', `/tokens/${token.id}`),
+    run: token => api('DELETE', '/tokens/{id}', { params: { id: token.id } }),
     done: (_, token) => `The token ${token.name} was revoked`,
     refresh: [['tokens']],
   })

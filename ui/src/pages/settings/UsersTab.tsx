@@ -17,7 +17,6 @@ import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { CreateUser } from './CreateUser.tsx'
 import { EditUser } from './EditUser.tsx'
 import { ResetPassword } from './ResetPassword.tsx'
-import { userPath } from './user-path.ts'
 
 const SOURCES: Record<User['source'], string> = {
   local: 'password',
@@ -31,7 +30,7 @@ function UserActions({ user, onOpen }: { user: User; onOpen: (open: Open) => voi
   const isOwn = useSession()?.username === user.name
   const remove = useAction({
     title: `Delete the user ${user.name}`,
-    run: () => api<void>('DELETE', userPath(user), { ifMatch: '*' }),
+    run: () => api('DELETE', '/users/{name}', { params: { name: user.name }, ifMatch: '*' }),
     done: `The user ${user.name} was deleted`,
     refresh: [users().queryKey],
   })

@@ -20,7 +20,7 @@ export function countTags(vms: readonly Pick<Vm, 'config'>[]): { tag: string; co
 
 /** Changes some tags of a VM. Those that others change at the same time are kept. */
 export async function changeTagsOf(id: string, change: TagChange, attempts = 3): Promise<void> {
-  const { config, etag } = await getTagged<Vm>(`/vms/${id}`)
+  const { config, etag } = await getTagged('/vms/{id}', { params: { id } })
   const tags = changedTags(config.tags, change)
   const problem = tagsProblem(tags)
   if (problem) throw new Error(problem)

@@ -1,5 +1,6 @@
 import { useEffect, useRef } from 'react'
-import type { Vm, VmAction } from '../../api/types.ts'
+import type { VmAction } from '../../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../api/types.ts'
 import { commandStore } from '../../stores/commands.ts'
 import { useVmPower } from './useVmPower.ts'
 import { POWER_ACTIONS } from './vm-actions.tsx'

@@ -1,6 +1,7 @@
 import { CirclePause, Play, Power, RotateCcw, RotateCw, Square, StepForward } from 'lucide-react'
 import type { ReactNode } from 'react'
-import type { Vm, VmAction } from '../../api/types.ts'
+import type { VmAction } from '../../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../api/types.ts'
 
 export type ActionInfo = {
   action: VmAction

@@ -1,5 +1,6 @@
+import type { VmAction } from '../../../../mgmt/src/vms/vm.schema.ts'
 import { api } from '../../api/client.ts'
-import type { TaskAccepted, Vm, VmAction, VmClone, VmCreate, VmMigrate, VmUpdate } from '../../api/types.ts'
+import type { Vm, VmClone, VmCreate, VmMigrate, VmUpdate } from '../../api/types.ts'
 
 /** A disk to add: an existing volume, or a new one. */
 export type DiskRequest =
@@ -17,30 +18,34 @@ export const changedText = (vm: Vm, wanted: VmUpdate, text: string): string =>
 
 /** Changes to VMs. All throw `ApiFailure`. */
 export const vmApi = {
-  create: (body: VmCreate, idempotencyKey: string) => api<TaskAccepted>('POST', '/vms', { body, idempotencyKey }),
-  clone: (id: string, body: VmClone) => api<TaskAccepted>('POST', `/vms/${id}/actions/clone`, { body }),
-  migrate: (id: string, body: Partial<VmMigrate>) => api<TaskAccepted>('POST', `/vms/${id}/actions/migrate`, { body }),
+  create: (body: VmCreate, idempotencyKey: string) => api('POST', '/vms', { body, idempotencyKey }),
+  clone: (id: string, body: VmClone) => api('POST', '/vms/{id}/actions/clone', { params: { id }, body }),
+  migrate: (id: string, body: VmMigrate) => api('POST', '/vms/{id}/actions/migrate', { params: { id }, body }),
   /** All disks, or those with the volumes `volumeIds`. */
   moveDisks: (id: string, poolId: string, volumeIds?: readonly string[]) =>
-    api<TaskAccepted>('POST', `/vms/${id}/actions/move-disks`, { body: { poolId, ...(volumeIds && { volumeIds }) } }),
-  act: (id: string, action: VmAction) => api<TaskAccepted>('POST', `/vms/${id}/actions/${action}`),
+    api('POST', '/vms/{id}/actions/move-disks', {
+      params: { id },
+      body: { poolId, volumeIds: volumeIds && [...volumeIds] },
+    }),
+  act: (id: string, action: VmAction) => api('POST', `/vms/{id}/actions/${action}`, { params: { id } }),
   /** `etag` is that of the displayed VM. */
-  update: (id: string, body: VmUpdate, etag: string) => api<Vm>('PATCH', `/vms/${id}`, { body, ifMatch: etag }),
+  update: (id: string, body: VmUpdate, etag: string) =>
+    api('PATCH', '/vms/{id}', { params: { id }, body, ifMatch: etag }),
   /** The user has named the VM to delete, whatever its current settings: any ETag is accepted. */
   delete: (id: string, deleteVolumes: boolean) =>
-    api<TaskAccepted>('DELETE', `/vms/${id}`, { query: { deleteVolumes }, ifMatch: '*' }),
-  addDisk: (id: string, body: DiskRequest) => api<TaskAccepted>('POST', `/vms/${id}/disks`, { body }),
+    api('DELETE', '/vms/{id}', { params: { id }, query: { deleteVolumes }, ifMatch: '*' }),
+  addDisk: (id: string, body: DiskRequest) => api('POST', '/vms/{id}/disks', { params: { id }, body }),
   removeDisk: (id: string, diskId: string, deleteVolume: boolean) =>
-    api<unknown>('DELETE', `/vms/${id}/disks/${diskId}`, { query: { deleteVolume } }),
+    api('DELETE', '/vms/{id}/disks/{diskId}', { params: { id, diskId }, query: { deleteVolume } }),
   updateDisk: (id: string, diskId: string, body: Partial<Pick<VmDisk, 'limits' | 'bus'>>) =>
-    api<unknown>('PATCH', `/vms/${id}/disks/${diskId}`, { body }),
+    api('PATCH', '/vms/{id}/disks/{diskId}', { params: { id, diskId }, body }),
   prepareVirtio: (id: string, driversImageId: string | undefined) =>
-    api<TaskAccepted>('POST', `/vms/${id}/actions/prepare-virtio`, { body: { driversImageId } }),
-  switchToVirtio: (id: string) => api<TaskAccepted>('POST', `/vms/${id}/actions/switch-to-virtio`),
+    api('POST', '/vms/{id}/actions/prepare-virtio', { params: { id }, body: { driversImageId } }),
+  switchToVirtio: (id: string) => api('POST', '/vms/{id}/actions/switch-to-virtio', { params: { id } }),
   undoVirtio: (id: string, snapshotId: string) =>
-    api<Vm>('POST', `/vms/${id}/actions/undo-virtio`, { body: { snapshotId } }),
-  addNic: (id: string, body: NicRequest) => api<unknown>('POST', `/vms/${id}/nics`, { body }),
+    api('POST', '/vms/{id}/actions/undo-virtio', { params: { id }, body: { snapshotId } }),
+  addNic: (id: string, body: NicRequest) => api('POST', '/vms/{id}/nics', { params: { id }, body }),
   updateNic: (id: string, nicId: string, body: Partial<Pick<VmNic, 'networkId' | 'connected' | 'model'>>) =>
-    api<unknown>('PATCH', `/vms/${id}/nics/${nicId}`, { body }),
-  removeNic: (id: string, nicId: string) => api<unknown>('DELETE', `/vms/${id}/nics/${nicId}`),
+    api('PATCH', '/vms/{id}/nics/{nicId}', { params: { id, nicId }, body }),
+  removeNic: (id: string, nicId: string) => api('DELETE', '/vms/{id}/nics/{nicId}', { params: { id, nicId } }),
 }

@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
 import { balancing } from '../../../api/placement-queries.ts'
-import type { Balancing, Cluster, TaskAccepted } from '../../../api/types.ts'
+import type { Balancing, Cluster } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
@@ -11,7 +11,6 @@ import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { SimpleTable } from '../../../ui/SimpleTable.tsx'
 
-const PATH = '/cluster/balancing'
 type Config = Balancing['config']
 
 const MODES = [
@@ -31,7 +30,7 @@ function Recommendations({ state, isAutomatic }: { state: Balancing['state']; is
   const { recommendations, plannedAt } = state
   const apply = useAction<string[] | undefined>({
     title: 'Apply',
-    run: vmIds => api<TaskAccepted>('POST', `${PATH}/actions/apply`, { body: vmIds ? { vmIds } : {} }),
+    run: vmIds => api('POST', '/cluster/balancing/actions/apply', { body: vmIds ? { vmIds } : {} }),
     refresh: [['members'], ['tasks'], ['vms']],
   })
   const quiet = isAutomatic ? 'No migrations are planned.' : 'No recommendations: the hosts are balanced.'
@@ -82,7 +81,7 @@ export function BalancingCard({ cluster }: { cluster: Cluster }) {
   const { data } = useQuery(balancing())
   const save = useAction<Partial<Config>>({
     title: 'Change load balancing',
-    run: body => api<Balancing>('PATCH', PATH, { body, ifMatch: '*' }),
+    run: body => api('PATCH', '/cluster/balancing', { body, ifMatch: '*' }),
     refresh: [['members']],
   })
   if (data === undefined) return null

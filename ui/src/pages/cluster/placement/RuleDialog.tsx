@@ -32,15 +32,14 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
   const [config, setConfig] = useState<Config>(rule?.config ?? EMPTY)
   const change = (part: Partial<Config>) => setConfig(before => ({ ...before, ...part }))
   const formId = useId()
-  const path = '/cluster/placement-rules'
   const save = useAction({
     title: 'Save the rule',
     quiet: true,
     run: () => {
       const body = { name, ...config, hostIds: config.type === 'hosts' ? config.hostIds : [] }
       return rule === undefined
-        ? api<PlacementRule>('POST', path, { body })
-        : api<PlacementRule>('PATCH', `${path}/${rule.id}`, { body, ifMatch: '*' })
+        ? api('POST', '/cluster/placement-rules', { body })
+        : api('PATCH', '/cluster/placement-rules/{id}', { params: { id: rule.id }, body, ifMatch: '*' })
     },
     refresh: [['members']],
     onSuccess: onClose,

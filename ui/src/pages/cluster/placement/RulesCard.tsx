@@ -36,7 +36,7 @@ export function RulesCard({ cluster }: { cluster: Cluster }) {
   const [edited, setEdited] = useState<PlacementRule | 'new'>()
   const remove = useAction<PlacementRule>({
     title: ({ name }) => `Delete ${name}`,
-    run: ({ id }) => api<void>('DELETE', `/cluster/placement-rules/${id}`, { ifMatch: '*' }),
+    run: ({ id }) => api('DELETE', '/cluster/placement-rules/{id}', { params: { id }, ifMatch: '*' }),
     refresh: [['members']],
   })
   const askToRemove = async (rule: PlacementRule) => {

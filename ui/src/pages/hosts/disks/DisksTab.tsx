@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Host, HostDisk, TaskAccepted } from '../../../api/types.ts'
+import type { Host, HostDisk } from '../../../api/types.ts'
 import { TextLink } from '../../../components/Link.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { useAction } from '../../../components/useAction.ts'
@@ -37,7 +37,8 @@ export function DisksTab({ host }: { host: Host }) {
   const wipe = useAction({
     title: (disk: HostDisk) => `Erase ${disk.path}`,
     run: (disk: HostDisk) =>
-      api<TaskAccepted>('POST', `/hosts/${host.id}/disks/${encodeURIComponent(disk.id)}/actions/wipe`, {
+      api('POST', '/hosts/{id}/disks/{disk}/actions/wipe', {
+        params: { id: host.id, disk: disk.id },
         body: { confirm: disk.id },
       }),
     refresh: [['hosts'], ['tasks']],

@@ -18,7 +18,11 @@ function Row({ host, device }: { host: Host; device: Device }) {
   const isValid = /^\d+$/.test(text) && count <= most
   const save = useAction({
     title: `Change the virtual functions of ${device.address}`,
-    run: () => api('PUT', `/hosts/${host.id}/hardware/virtual-functions`, { body: { address: device.address, count } }),
+    run: () =>
+      api('PUT', '/hosts/{id}/hardware/virtual-functions', {
+        params: { id: host.id },
+        body: { address: device.address, count },
+      }),
     refresh: [queries.hardware(host.id).queryKey],
     done: 'Virtual functions changed',
   })

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { type FormEvent, useId, useState } from 'react'
 import { api } from '../../../api/client.ts'
-import type { FoundTargets, Host, TaskAccepted } from '../../../api/types.ts'
+import type { FoundTargets, Host } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -51,7 +51,8 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
     title: 'Find targets',
     quiet: true,
     run: () =>
-      api<FoundTargets>('POST', `/hosts/${host.id}/iscsi/actions/discover`, {
+      api('POST', '/hosts/{id}/iscsi/actions/discover', {
+        params: { id: host.id },
         body: { address, ...(way === 'chap' && chapIn(discoveryLogin)) },
       }),
     onSuccess: ({ items }) => {
@@ -65,8 +66,9 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
     title: 'Connect a target',
     quiet: true,
     run: async () => {
-      const body = { ...wanted, ...chapIn(login) }
-      await api<TaskAccepted>('POST', isForAll ? '/cluster/iscsi/targets' : `/hosts/${host.id}/iscsi/targets`, { body })
+      const body = { ...wanted, portals: [...wanted.portals], ...chapIn(login) }
+      if (isForAll) await api('POST', '/cluster/iscsi/targets', { body })
+      else await api('POST', '/hosts/{id}/iscsi/targets', { params: { id: host.id }, body })
     },
     refresh: [['hosts'], ['cluster'], ['tasks']],
     onSuccess: onClose,

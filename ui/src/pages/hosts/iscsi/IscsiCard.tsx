@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Host, HostIscsi, TaskAccepted } from '../../../api/types.ts'
+import type { Host, HostIscsi } from '../../../api/types.ts'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
@@ -22,7 +22,7 @@ function Targets({ host, targets }: { host: Host; targets: Target[] }) {
   const denied = useDenied('settings:write')
   const disconnect = useAction<Target>({
     title: ({ target }) => `Disconnect ${target}`,
-    run: ({ id }) => api<TaskAccepted>('DELETE', `/hosts/${host.id}/iscsi/targets/${id}`),
+    run: ({ id }) => api('DELETE', '/hosts/{id}/iscsi/targets/{targetId}', { params: { id: host.id, targetId: id } }),
     refresh: [['hosts', 'one', host.id], ['tasks']],
   })
   const ask = async (target: Target) => {
@@ -81,7 +81,7 @@ export function IscsiCard({ host }: { host: Host }) {
   const [isOpen, setIsOpen] = useState(false)
   const rescan = useAction({
     title: 'Rescan the iSCSI targets',
-    run: () => api<HostIscsi>('POST', `/hosts/${host.id}/iscsi/actions/rescan`),
+    run: () => api('POST', '/hosts/{id}/iscsi/actions/rescan', { params: { id: host.id } }),
     done: 'Rescan complete',
     refresh: [['hosts', 'one', host.id]],
   })

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
-import type { ClusterIscsi, TaskAccepted } from '../../../api/types.ts'
+import type { ClusterIscsi } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -18,7 +18,7 @@ export function SharedTargets() {
   const { hosts = [], targets = [] } = useQuery(clusterIscsi).data ?? {}
   const disconnect = useAction<Target>({
     title: ({ target }) => `Disconnect all hosts from ${target}`,
-    run: ({ id }) => api<TaskAccepted>('DELETE', `/cluster/iscsi/targets/${id}`),
+    run: ({ id }) => api('DELETE', '/cluster/iscsi/targets/{id}', { params: { id } }),
     refresh: [['hosts'], ['cluster'], ['tasks']],
   })
   const ask = async (target: Target) => {

@@ -1,10 +1,8 @@
 import { queryOptions } from '@tanstack/react-query'
-import { api } from '../../../api/client.ts'
-import type { ClusterIscsi } from '../../../api/types.ts'
+import { read } from '../../../api/query.ts'
 
 /** The iSCSI names of all hosts, and their connections. These change without an event. */
 export const clusterIscsi = queryOptions({
-  queryKey: ['cluster', 'iscsi'],
-  queryFn: ({ signal }) => api<ClusterIscsi>('GET', '/cluster/iscsi', { signal }),
+  ...read(['cluster', 'iscsi'], '/cluster/iscsi'),
   refetchInterval: 5_000,
 })

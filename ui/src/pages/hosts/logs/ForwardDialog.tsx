@@ -133,9 +133,12 @@ export function ForwardDialog({ host, onClose }: { host: Host; onClose: () => vo
     title: 'Forward logs',
     quiet: true,
     run: async config => {
-      const path = `/hosts/${host.id}/log-forwarding`
-      await api<Forward>('PUT', path, { body: config, ifMatch: seen.current })
-      const saved = await getTagged<Forward>(path)
+      await api('PUT', '/hosts/{id}/log-forwarding', {
+        params: { id: host.id },
+        body: config,
+        ifMatch: seen.current ?? '',
+      })
+      const saved = await getTagged('/hosts/{id}/log-forwarding', { params: { id: host.id } })
       seen.current = saved.etag
       return saved
     },

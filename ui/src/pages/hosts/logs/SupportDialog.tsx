@@ -14,10 +14,10 @@ import { Modal } from '../../../ui/Modal.tsx'
 import { formatBytes } from '../../../util/units.ts'
 
 function Bundle({ host, bundle }: { host: Host; bundle: SupportBundle }) {
-  const path = `/hosts/${host.id}/support-bundles/${bundle.id}`
   const remove = useAction({
     title: 'Delete the support bundle',
-    run: () => api<void>('DELETE', path),
+    run: () =>
+      api('DELETE', '/hosts/{id}/support-bundles/{bundleId}', { params: { id: host.id, bundleId: bundle.id } }),
     done: 'Support bundle deleted',
     refresh: [['hosts', 'one', host.id, 'support']],
   })
@@ -29,7 +29,13 @@ function Bundle({ host, bundle }: { host: Host; bundle: SupportBundle }) {
           Deleted after download, or <Ago at={bundle.expiresAt} />
         </span>
       </span>
-      <a href={apiUrl(`${path}/content`)} download className={buttonClass('default', 'md')}>
+      <a
+        href={apiUrl('/hosts/{id}/support-bundles/{bundleId}/content', {
+          params: { id: host.id, bundleId: bundle.id },
+        })}
+        download
+        className={buttonClass('default', 'md')}
+      >
         <Download />
         Download
       </a>
@@ -50,7 +56,7 @@ export function SupportDialog({ host, onClose }: { host: Host; onClose: () => vo
   const bundles = useQuery(queries.supportBundles(host.id))
   const create = useAction<void, TaskAccepted>({
     title: 'Create support bundle',
-    run: () => api<TaskAccepted>('POST', `/hosts/${host.id}/support-bundles`),
+    run: () => api('POST', '/hosts/{id}/support-bundles', { params: { id: host.id } }),
     refresh: [['tasks']],
     onSuccess: task => setTaskId(task.taskId),
   })

@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from 'react'
+import type { LogFilter } from '../../../../../mgmt/src/host/logs/log.schema.ts'
 import { apiUrl } from '../../../api/client.ts'
-import type { LogEntry, LogFilter } from '../../../api/types.ts'
+import type { LogEntry } from '../../../api/types.ts'
 
 /** Maximum number of entries in the live view. */
 const MAX_LIVE = 5_000
@@ -51,7 +52,7 @@ export function useLiveLogs({ hostId, filter, after, on }: Options): {
     }, SHOW_EVERY_MS)
     const connect = () => {
       const query = { unit, priority, text, after: last.current ?? after }
-      source = new EventSource(apiUrl(`/hosts/${hostId}/logs/follow`, query))
+      source = new EventSource(apiUrl('/hosts/{id}/logs/follow', { params: { id: hostId }, query }))
       source.addEventListener('entry', (event: MessageEvent<string>) => {
         // The service guarantees the type.
         const entry = JSON.parse(event.data) as LogEntry

@@ -1,6 +1,6 @@
 import { useLocation, useRouter } from '@tanstack/react-router'
 import { useMemo } from 'react'
-import type { LogFilter } from '../../../api/types.ts'
+import type { LogFilter } from '../../../../../mgmt/src/host/logs/log.schema.ts'
 
 /** The filter in the URL; empty values are ignored. */
 export type LogSearch = { unit: string; priority: string; boot: string; text: string; since: string; until: string }

@@ -1,7 +1,7 @@
 import { confirmNameOf } from '../../../../../mgmt/src/host/mirror/mirror.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
-import type { Host, HostMirror, TaskAccepted } from '../../../api/types.ts'
+import type { Host, HostMirror } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -34,7 +34,8 @@ export function Candidates({ host, mirror }: { host: Host; mirror: HostMirror })
   const replace = useAction({
     title: 'Replace a mirror disk',
     run: (disk: Candidate) =>
-      api<TaskAccepted>('POST', `/hosts/${host.id}/mirror/actions/replace`, {
+      api('POST', '/hosts/{id}/mirror/actions/replace', {
+        params: { id: host.id },
         body: { disk: disk.disk, confirmName: confirmNameOf(disk) },
       }),
     refresh: [['hosts', 'one', host.id, 'mirror'], ['tasks']],

@@ -29,7 +29,8 @@ export function AssignDialog({ host, machine, onClose }: { host: Host; machine: 
     title: 'Assign answer file',
     quiet: true,
     run: () =>
-      api<{ items: Machine[] }>('POST', `/hosts/${host.id}/network-boot/actions/assign`, {
+      api('POST', '/hosts/{id}/network-boot/actions/assign', {
+        params: { id: host.id },
         body: { answers: answerFile, machines: machinesOf(machines) },
       }),
     done: 'Answer file assigned',

@@ -49,7 +49,7 @@ function Machines({ host, machines, isOn }: { host: Host; machines: Machine[]; i
   const [assigning, setAssigning] = useState<Machine | null | undefined>(undefined)
   const remove = useAction<Machine>({
     title: ({ mac }) => `Remove ${mac}`,
-    run: ({ mac }) => api<void>('DELETE', `/hosts/${host.id}/network-boot/machines/${mac}`),
+    run: ({ mac }) => api('DELETE', '/hosts/{id}/network-boot/machines/{mac}', { params: { id: host.id, mac } }),
     done: (_, { mac }) => `${mac} was removed`,
     refresh: [['hosts', 'one', host.id, 'network-boot']],
   })

@@ -40,13 +40,12 @@ export function ServingCard({ host, boot }: { host: Host; boot: Tagged<NetworkBo
   const [config, setConfig] = useState(boot.config)
   // ETag of the displayed values, so that changes by others are not overwritten.
   const [etag, setEtag] = useState(boot.etag)
-  const path = `/hosts/${host.id}/network-boot`
   const save = useAction<PxeConfig>({
     title: 'Change network boot',
     quiet: true,
     run: async body => {
-      await api<NetworkBoot>('PUT', path, { body, ifMatch: etag })
-      setEtag((await getTagged<NetworkBoot>(path)).etag)
+      await api('PUT', '/hosts/{id}/network-boot', { params: { id: host.id }, body, ifMatch: etag })
+      setEtag((await getTagged('/hosts/{id}/network-boot', { params: { id: host.id } })).etag)
     },
     done: 'Settings saved',
     refresh: [['hosts', 'one', host.id, 'network-boot']],

@@ -2,7 +2,7 @@ import { type FormEvent, useState } from 'react'
 import { useDenied } from '../../../api/can.ts'
 import { api, type Tagged } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
-import type { Change, Firewall, Host } from '../../../api/types.ts'
+import type { Firewall, Host } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -22,7 +22,8 @@ export function FirewallForm({ host, firewall, busy }: { host: Host; firewall: T
   const attempt = useAction({
     title: 'Change the firewall',
     run: () =>
-      api<Change>('PUT', `/hosts/${host.id}/firewall`, {
+      api('PUT', '/hosts/{id}/firewall', {
+        params: { id: host.id },
         body: { config: { sources }, confirmWithinSeconds: Number(seconds) },
         ifMatch: firewall.etag,
       }),

@@ -2,7 +2,7 @@ import { type FormEvent, useState } from 'react'
 import { useDenied } from '../../../api/can.ts'
 import { api, getTagged } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
-import type { Change, Host } from '../../../api/types.ts'
+import type { Host } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -19,9 +19,9 @@ export function HostNameCard({ host, busy }: { host: Host; busy: boolean }) {
   const rename = useAction({
     title: `Rename ${host.name}`,
     run: async () => {
-      const { etag } = await getTagged<Host>(`/hosts/${host.id}`)
+      const { etag } = await getTagged('/hosts/{id}', { params: { id: host.id } })
       const body = { hostName, confirmWithinSeconds: Number(seconds) }
-      return await api<Change>('PATCH', `/hosts/${host.id}`, { body, ifMatch: etag })
+      return await api('PATCH', '/hosts/{id}', { params: { id: host.id }, body, ifMatch: etag })
     },
     refresh: [['hosts']],
     quiet: true,

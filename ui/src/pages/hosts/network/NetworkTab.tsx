@@ -36,7 +36,8 @@ function Management({ host, network, busy }: { host: Host; network: Tagged<Manag
   const attempt = useAction({
     title: 'Change the management network',
     run: () =>
-      api<Change>('PUT', `/hosts/${host.id}/management-network`, {
+      api('PUT', '/hosts/{id}/management-network', {
+        params: { id: host.id },
         body: { config: configOf(draft), confirmWithinSeconds: Number(seconds) },
         ifMatch: network.etag,
       }),

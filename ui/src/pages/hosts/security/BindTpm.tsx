@@ -1,5 +1,5 @@
 import { api } from '../../../api/client.ts'
-import type { Host, HostSecurity } from '../../../api/types.ts'
+import type { Host } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { SecretDialog } from './SecretDialog.tsx'
 
@@ -8,7 +8,7 @@ export function BindTpm({ host, onClose }: { host: Host; onClose: () => void }) 
     title: 'Re-enroll TPM',
     quiet: true,
     run: (secret: string | null) =>
-      api<HostSecurity>('POST', `/hosts/${host.id}/security/actions/bind-tpm`, { body: { secret: secret ?? '' } }),
+      api('POST', '/hosts/{id}/security/actions/bind-tpm', { params: { id: host.id }, body: { secret: secret ?? '' } }),
     done: 'TPM enrolled',
     refresh: [['hosts', 'one', host.id, 'security']],
     onSuccess: onClose,

@@ -15,7 +15,10 @@ export function EnrolKeys({ host, security }: { host: Host; security: HostSecuri
   const enrol = useAction({
     title: 'Enroll the keys of this system',
     run: () =>
-      api<HostSecurity>('POST', `/hosts/${host.id}/security/actions/enrol-keys`, { body: { confirmName: host.name } }),
+      api('POST', '/hosts/{id}/security/actions/enrol-keys', {
+        params: { id: host.id },
+        body: { confirmName: host.name },
+      }),
     done: 'Keys enrolled',
     refresh: [['hosts', 'one', host.id, 'security']],
   })

@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import { api } from '../../../api/client.ts'
-import type { Host, HostSecurity } from '../../../api/types.ts'
+import type { Host } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { ShownKey } from '../../../components/ShownKey.tsx'
 import { useAction } from '../../../components/useAction.ts'
@@ -17,7 +17,10 @@ function NewKey({ host, recoveryKey, onClose }: Props & { recoveryKey: string })
     title: 'Replace the previous key',
     quiet: true,
     run: () =>
-      api<HostSecurity>('POST', `/hosts/${host.id}/security/actions/confirm-recovery-key`, { body: { recoveryKey } }),
+      api('POST', '/hosts/{id}/security/actions/confirm-recovery-key', {
+        params: { id: host.id },
+        body: { recoveryKey },
+      }),
     done: 'The new recovery key replaces the previous one',
     refresh: [['hosts', 'one', host.id, 'security']],
     onSuccess: onClose,
@@ -59,7 +62,8 @@ export function RenewRecoveryKey({ host, byTpm, onClose }: Props & { byTpm: bool
     title: 'New recovery key',
     quiet: true,
     run: (secret: string | null) =>
-      api<{ recoveryKey: string }>('POST', `/hosts/${host.id}/security/actions/renew-recovery-key`, {
+      api('POST', '/hosts/{id}/security/actions/renew-recovery-key', {
+        params: { id: host.id },
         body: { secret },
       }),
     refresh: [['hosts', 'one', host.id, 'security']],

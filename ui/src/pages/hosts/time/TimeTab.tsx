@@ -63,8 +63,8 @@ function Settings({ host, time, zones }: { host: Host; time: Tagged<HostTime>; z
     title: 'Change the time settings',
     quiet: true,
     run: async () => {
-      await api<HostTime>('PUT', `/hosts/${host.id}/time`, { body: wanted, ifMatch: etag })
-      return await getTagged<HostTime>(`/hosts/${host.id}/time`)
+      await api('PUT', '/hosts/{id}/time', { params: { id: host.id }, body: wanted, ifMatch: etag })
+      return await getTagged('/hosts/{id}/time', { params: { id: host.id } })
     },
     done: 'Time settings saved',
     refresh: [['hosts']],

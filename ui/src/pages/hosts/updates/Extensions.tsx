@@ -36,7 +36,8 @@ function Ceph({ host, extension }: { host: Host; extension: HostExtension }) {
         </p>
         {state !== 'active' && (
           <SendFile
-            path={`/hosts/${host.id}/extensions`}
+            path="/hosts/{id}/extensions"
+            hostId={host.id}
             what="extension"
             accept=".lqxextension"
             denied={denied}

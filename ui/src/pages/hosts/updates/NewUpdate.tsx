@@ -47,7 +47,7 @@ function FromAddress({ host, denied }: { host: Host; denied: string | null }) {
   const fetchIt = useAction<void, TaskAccepted>({
     title: 'Download the update',
     quiet: true,
-    run: () => api<TaskAccepted>('POST', `/hosts/${host.id}/update/actions/fetch`, { body: { url } }),
+    run: () => api('POST', '/hosts/{id}/update/actions/fetch', { params: { id: host.id }, body: { url } }),
     refresh: [['tasks']],
     onSuccess: task => setTaskId(task.taskId),
   })
@@ -87,13 +87,13 @@ function Staged({
   const [taskId, setTaskId] = useState<string>()
   const install = useAction<void, TaskAccepted>({
     title: `Install version ${staged.version}`,
-    run: () => api<TaskAccepted>('POST', `/hosts/${host.id}/update/actions/install`, { body: { allowOlder } }),
+    run: () => api('POST', '/hosts/{id}/update/actions/install', { params: { id: host.id }, body: { allowOlder } }),
     refresh: [['tasks']],
     onSuccess: task => setTaskId(task.taskId),
   })
   const discard = useAction({
     title: 'Discard the update',
-    run: () => api<void>('DELETE', `/hosts/${host.id}/update/bundle`),
+    run: () => api('DELETE', '/hosts/{id}/update/bundle', { params: { id: host.id } }),
     done: 'Update discarded',
     refresh: [['hosts']],
   })
@@ -151,7 +151,13 @@ export function NewUpdate({ host, update }: { host: Host; update: HostUpdate }) 
               An update is one signed file that ends in <code>.lqxupdate</code>. It is verified before anything is
               installed.
             </p>
-            <SendFile path={`/hosts/${host.id}/update/bundle`} what="update" accept=".lqxupdate" denied={denied} />
+            <SendFile
+              path="/hosts/{id}/update/bundle"
+              hostId={host.id}
+              what="update"
+              accept=".lqxupdate"
+              denied={denied}
+            />
             <FromAddress host={host} denied={denied} />
           </div>
         ) : (

@@ -1,14 +1,14 @@
 import { Upload, X } from 'lucide-react'
 import { useRef, useState } from 'react'
-import { sendBytes } from '../../../api/send-bytes.ts'
+import { sendBytes, type UploadPath } from '../../../api/send-bytes.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { ProgressBar } from '../../../ui/ProgressBar.tsx'
 
 type Props = {
-  /** Of the API. */
-  path: string
+  path: UploadPath<'POST'>
+  hostId: string
   /** Noun in messages. */
   what: string
   /** Ending of the file's name. */
@@ -20,7 +20,7 @@ type Props = {
 const capital = (text: string) => text.charAt(0).toUpperCase() + text.slice(1)
 
 /** Sends a file from the user's computer to the host, which verifies it while it arrives. */
-export function SendFile({ path, what, accept, denied, label = 'Choose a file' }: Props) {
+export function SendFile({ path, hostId, what, accept, denied, label = 'Choose a file' }: Props) {
   const input = useRef<HTMLInputElement>(null)
   const cancel = useRef<AbortController>(undefined)
   const [share, setShare] = useState<number>()
@@ -32,7 +32,9 @@ export function SendFile({ path, what, accept, denied, label = 'Choose a file' }
       cancel.current = controller
       setShare(0)
       try {
-        await sendBytes('POST', path, file, {
+        await sendBytes('POST', path, {
+          params: { id: hostId },
+          body: file,
           signal: controller.signal,
           onSent: bytes => setShare(bytes / file.size),
         })

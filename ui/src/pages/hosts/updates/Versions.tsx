@@ -1,7 +1,7 @@
 import { RotateCcw, Undo2 } from 'lucide-react'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
-import type { Host, HostUpdate, TaskAccepted } from '../../../api/types.ts'
+import type { Host, HostUpdate } from '../../../api/types.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
@@ -23,7 +23,7 @@ export function LastUpdate({ host, update }: { host: Host; update: HostUpdate })
   const denied = useDenied('hosts:power')
   const restart = useAction({
     title: `Restart ${host.name}`,
-    run: () => api<TaskAccepted>('POST', `/hosts/${host.id}/actions/reboot`, { body: { confirmName: host.name } }),
+    run: () => api('POST', '/hosts/{id}/actions/reboot', { params: { id: host.id }, body: { confirmName: host.name } }),
     refresh: [['hosts'], ['tasks']],
   })
   const { last, next, running } = update
@@ -86,7 +86,7 @@ export function Versions({ host, update }: { host: Host; update: HostUpdate }) {
   const { running, other, next } = update
   const back = useAction({
     title: 'Boot the other version',
-    run: () => api<HostUpdate>('POST', `/hosts/${host.id}/update/actions/start-other`),
+    run: () => api('POST', '/hosts/{id}/update/actions/start-other', { params: { id: host.id } }),
     refresh: [['hosts']],
   })
   const reason =

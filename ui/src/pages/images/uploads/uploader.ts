@@ -38,9 +38,9 @@ function guard(event: BeforeUnloadEvent): void {
 }
 
 async function announced(item: UploadItem): Promise<Upload> {
-  if (item.uploadId !== null) return api<Upload>('GET', `/uploads/${item.uploadId}`)
+  if (item.uploadId !== null) return api('GET', '/uploads/{id}', { params: { id: item.uploadId } })
   const { name, kind, file, poolId } = item
-  const upload = await api<Upload>('POST', '/uploads', {
+  const upload = await api('POST', '/uploads', {
     body: { name, kind, sizeBytes: file.size, ...(poolId !== null && { poolId }) },
     idempotencyKey: crypto.randomUUID(),
   })
@@ -52,7 +52,7 @@ async function announced(item: UploadItem): Promise<Upload> {
 /** Waits until the image was verified, converted if necessary, and added to the pool. */
 async function finished(taskId: string, onProgress: (task: Task) => void = () => {}): Promise<Task> {
   for (;;) {
-    const task = await api<Task>('GET', `/tasks/${taskId}`)
+    const task = await api('GET', '/tasks/{id}', { params: { id: taskId } })
     onProgress(task)
     if (!isOpen(task)) return task
     await new Promise(resolve => setTimeout(resolve, TASK_POLL_MS))
@@ -72,9 +72,7 @@ async function send(item: UploadItem, signal: AbortSignal): Promise<void> {
   const { vm } = item
   const expected = vm === null ? hashFile(item.file, signal) : null
   const finish =
-    vm === null
-      ? undefined
-      : () => api<TaskAccepted>('POST', '/vms/actions/import', { body: { ...vm, uploadId: upload.id }, signal })
+    vm === null ? undefined : () => api('POST', '/vms/actions/import', { body: { ...vm, uploadId: upload.id }, signal })
   const show = ({ phase, sent, rate }: UploadProgress) => patch(item.key, { phase, sent, rate })
   const accepted = await sendFile(upload, item.file, signal, show, finish)
   const task = await finished(accepted.taskId, task => patch(item.key, { task }))
@@ -178,7 +176,7 @@ export async function cancelUpload(key: number): Promise<void> {
   if (item.task !== null && isOpen(item.task)) {
     const { id } = item.task
     // It may have ended in the meantime: then there is nothing to cancel, and no upload any more.
-    await api<void>('POST', `/tasks/${id}/actions/cancel`).catch(() => {})
+    await api('POST', '/tasks/{id}/actions/cancel', { params: { id } }).catch(() => {})
     await finished(id).catch(() => {})
   }
   if (item.uploadId !== null) await discardUpload(item.uploadId)
@@ -193,7 +191,7 @@ export function dismissUpload(key: number): void {
 export async function discardUpload(uploadId: string): Promise<void> {
   rememberFile(uploadId, null)
   try {
-    await api<void>('DELETE', `/uploads/${uploadId}`)
+    await api('DELETE', '/uploads/{id}', { params: { id: uploadId } })
   } catch (error) {
     const failure = toFailure(error)
     if (failure.code !== 'not_found') {

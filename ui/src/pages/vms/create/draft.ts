@@ -1,14 +1,13 @@
 import { GUESTS } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
 import type { Platform } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
 import type { GuestType } from '../../../../../mgmt/src/vms/vm.schema.ts'
-import type { VmCreate } from '../../../api/types.ts'
+import type { DiskBus, NicModel, VmCreate } from '../../../api/types.ts'
 import type { Provisioning } from '../../volumes/ProvisioningField.tsx'
 import { type CloudInitDraft, EMPTY_CLOUD_INIT } from '../cloud-init/draft.ts'
 
 /** The boot medium of the VM: an installer, a ready disk image, or nothing (network boot). */
 export type BootSource = 'iso' | 'image' | 'blank'
-export type NicModel = VmCreate['nics'][number]['model']
-export type DiskBus = VmCreate['disks'][number]['bus']
+export type { DiskBus, NicModel }
 export type MemoryUnit = 'MiB' | 'GiB'
 export type NicDraft = { key: number; networkId: string; model: NicModel }
 

@@ -24,7 +24,7 @@ export const useFolderCrumbs = (folderId: string | null | undefined): Crumb[] =>
     .map(({ id, name }) => ({ label: name, href: paths.vmsIn(id) }))
 
 const change = (id: string, body: { name?: string; parentId?: string | null }) =>
-  api<Folder>('PATCH', `/folders/${id}`, { body, ifMatch: '*' })
+  api('PATCH', '/folders/{id}', { params: { id }, body, ifMatch: '*' })
 
 /** Actions for folders, and for the VMs in them. */
 export function useFolderActions() {
@@ -55,7 +55,7 @@ export function useFolderActions() {
   const save = useAction({
     title: 'Save the folder',
     run: ({ id, ...body }: { id?: string; name: string; parentId?: string | null }) =>
-      id === undefined ? api<Folder>('POST', '/folders', { body }) : change(id, body),
+      id === undefined ? api('POST', '/folders', { body }) : change(id, body),
     refresh: REFRESH,
     quiet: true,
   })
@@ -69,7 +69,7 @@ export function useFolderActions() {
     run: async ({ folder: { id, parentId }, vms }) => {
       for (const inner of folders.filter(each => each.parentId === id)) await change(inner.id, { parentId })
       await file(vms, parentId)
-      await api('DELETE', `/folders/${id}`, { ifMatch: '*' })
+      await api('DELETE', '/folders/{id}', { params: { id }, ifMatch: '*' })
     },
     refresh: REFRESH,
   })
@@ -89,7 +89,7 @@ export function useFolderActions() {
     title: (folder: Folder) => `Delete ${folder.name}`,
     // The page may show an older list. This one also has the VMs of inner folders, which stay where they are.
     run: async ({ id }) =>
-      (await listAll<Vm>('/vms', { query: { folderId: id } })).filter(({ config }) => config.folderId === id),
+      (await listAll('/vms', { query: { folderId: id } })).filter(({ config }) => config.folderId === id),
     onSuccess: (vms, folder) => void confirmRemoval(folder, vms),
   })
   return { folders, denied, moveVms, moveFolder, save, askToRemove: askToRemove.mutate }

@@ -3,7 +3,7 @@ import { type FormEvent, useId, useState } from 'react'
 import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
-import type { TaskAccepted, VmImportRequest } from '../../../api/types.ts'
+import type { VmImportRequest } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -56,8 +56,7 @@ export function ImportVmDialog({ exported, onClose }: Props) {
         : packed(exported.ovf, exported.files, preview.neededFiles)
   const download = useAction({
     title: `Import ${name}`,
-    run: (body: VmImportRequest) =>
-      api<TaskAccepted>('POST', '/vms/actions/import', { body, idempotencyKey: crypto.randomUUID() }),
+    run: (body: VmImportRequest) => api('POST', '/vms/actions/import', { body, idempotencyKey: crypto.randomUUID() }),
     done: `Downloading ${name}`,
     refresh: [['uploads'], ['tasks']],
     onSuccess: onClose,

@@ -21,7 +21,7 @@ export type ExportedVm = { descriptor: Descriptor; preview: ImportPreview } & (
 )
 
 export const previewImport = (body: Partial<ImportPreviewRequest>): Promise<ImportPreview> =>
-  api<ImportPreview>('POST', '/vms/actions/preview-import', { body })
+  api('POST', '/vms/actions/preview-import', { body })
 
 const bytesOf = async (blob: Blob) => new Uint8Array(await blob.arrayBuffer())
 

@@ -1,7 +1,7 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useId, useState } from 'react'
+import type { ImportChoices } from '../../../../../mgmt/src/vms/import/import.schema.ts'
 import { queries } from '../../../api/queries.ts'
-import type { ImportChoices } from '../../../api/types.ts'
 import { type ExportedVm, previewImport } from './exported-vm.ts'
 
 /** The choices of an import, and the service's preview for them. */

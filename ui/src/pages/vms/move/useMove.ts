@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Vm, VmMoveOptions } from '../../../api/types.ts'
+import type { Vm } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { inBulk, reportBulk } from '../bulk.ts'
 import { vmApi } from '../vm-api.ts'
@@ -20,7 +20,7 @@ export function useCandidates(vms: readonly Vm[]) {
     queryFn: async ({ signal }) => {
       const found = new Map<string, Candidate>()
       const { failed } = await inBulk(vms, async vm => {
-        const options = await api<VmMoveOptions>('GET', `/vms/${vm.id}/move-options`, { signal })
+        const options = await api('GET', '/vms/{id}/move-options', { params: { id: vm.id }, signal })
         found.set(vm.id, { vm, options })
       })
       const [first] = failed

@@ -1,5 +1,5 @@
 import { queryOptions } from '@tanstack/react-query'
-import { getBlob } from '../../../api/client.ts'
+import { fetchBlob } from '../../../api/client.ts'
 
 /** The host takes each picture with a process of its own. */
 const MAX_CONCURRENT = 3
@@ -27,7 +27,7 @@ export const picture = (vmId: string) =>
     queryFn: ({ signal }) =>
       limited(async () => {
         signal.throwIfAborted()
-        const file = await getBlob(`/vms/${vmId}/screenshot`, { signal })
+        const file = await fetchBlob('GET', '/vms/{id}/screenshot', { params: { id: vmId }, signal })
         return await createImageBitmap(file, { resizeWidth: WIDTH, resizeQuality: 'medium' })
       }),
     staleTime: AGE_MS,

@@ -26,19 +26,23 @@ export function EditSchedule({
   const { every, time, weekday, timeZone } = draft
   const [keep, setKeep] = useState(String(draft.keep))
   const formId = useId()
-  const path = `/vms/${vm.id}/snapshot-schedule`
   const shared = { refresh: [['vms']], onSuccess: onClose, quiet: true }
   const save = useAction({
     ...shared,
     title: 'Save the schedule',
     done: 'Schedule saved',
-    run: () => api('PUT', path, { body: { ...draft, enabled: true, keep: Number(keep) }, ifMatch: present.etag }),
+    run: () =>
+      api('PUT', '/vms/{id}/snapshot-schedule', {
+        params: { id: vm.id },
+        body: { ...draft, enabled: true, keep: Number(keep) },
+        ifMatch: present.etag,
+      }),
   })
   const remove = useAction({
     ...shared,
     title: 'Remove the schedule',
     done: 'Schedule removed',
-    run: () => api('DELETE', path, { ifMatch: present.etag }),
+    run: () => api('DELETE', '/vms/{id}/snapshot-schedule', { params: { id: vm.id }, ifMatch: present.etag }),
   })
   const submit = (event: FormEvent) => {
     event.preventDefault()

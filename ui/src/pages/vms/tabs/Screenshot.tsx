@@ -39,7 +39,8 @@ export function Screenshot({ vm, onOpen }: { vm: Vm; onOpen: () => void }) {
         </span>
       ) : (
         <img
-          src={apiUrl(`/vms/${vm.id}/screenshot`, { at: tick })}
+          // The query only makes the browser load it again.
+          src={`${apiUrl('/vms/{id}/screenshot', { params: { id: vm.id } })}?at=${tick}`}
           alt={`Screen of ${vm.name}`}
           onError={() => setFailed(tick)}
           className="size-full object-contain"
