@@ -78,7 +78,7 @@ describe('a violated rule says why, and what to do', () => {
       'They are on different hosts: x on host-a; y and z on host-b. Migrate them to the same host.',
     ])
     expect(problems(rule('hosts', { hostIds: ['b', 'c', 'gone'] }), [vm('x', 'a'), vm('y', 'b')])).toEqual([
-      'x is on host-a. Move to host-b or host-c.',
+      'x is on host-a. Migrate to host-b or host-c.',
     ])
     expect(problems(rule('hosts', { hostIds: ['gone'] }), [])).toEqual([
       'None of its hosts is in the cluster. Choose other hosts for it.',

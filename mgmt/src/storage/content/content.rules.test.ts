@@ -148,7 +148,7 @@ describe('other files', () => {
     ['a Proxmox backup', begins('VMA\0\0\0\0\x01'), 'proxmox-backup', 'Import VM'],
     ['a snapshot of ESXi 6.5', begins('\xbe\xba\xfe\xca\0\0\0\0\x01\0\0\0\x02'), 'other', 'snapshot'],
     ['the firmware settings of a VMware VM', begins('MRVN'), 'other', 'not its disk'],
-    ['a ZIP archive', begins('PK\x03\x04'), 'archive', 'Unpack'],
+    ['a ZIP archive', begins('PK\x03\x04'), 'archive', 'Extract'],
     ['a login page', begins('\n<!DOCTYPE html><title>Log in'), 'other', 'web page'],
     ['an OVF without its disks', begins('<?xml version="1.0"?>\n<ovf:Envelope'), 'other', 'OVF'],
     ['an update of this product', begins('LQXUPDATE1\n'), 'other', 'update'],

@@ -21,7 +21,7 @@ it('Ceph is created on blank disks, reports its health, grows, and releases a di
     const source = { type: 'ceph', disks: ids.slice(0, 2), copies: 2 }
     expect(await post('/pools', { name: 'x', source: { ...source, copies: 3 } })).toMatchObject({
       code: 'invalid_request',
-      message: expect.stringContaining('3 copies need 3 disks'),
+      message: expect.stringContaining('3 copies require 3 disks'),
     })
     const poolId = await done('/pools', { name: 'safe', source })
     expect(await get(`/pools/${poolId}`)).toMatchObject({
@@ -31,7 +31,7 @@ it('Ceph is created on blank disks, reports its health, grows, and releases a di
     const refused = await post(`/pools/${poolId}/actions/remove-disk`, { disk: 0 })
     expect((await server.deps.core.tasks.wait(refused.taskId)).error?.message).toContain('Add a disk first')
     const increase = `/pools/${poolId}/actions/increase-copies`
-    expect((await post(increase, { copies: 3 })).message).toContain('3 copies need 3 disks')
+    expect((await post(increase, { copies: 3 })).message).toContain('3 copies require 3 disks')
     await done(`/pools/${poolId}/actions/add-disks`, { disks: [ids[2]] })
     expect(await get(`/pools/${poolId}/cluster`)).toMatchObject({ health: 'good', copies: 2, disks: [{}, {}, {}] })
     await done(`/pools/${poolId}/actions/remove-disk`, { disk: 0 })
@@ -82,7 +82,7 @@ it('a host leaves a pool with all of its disks, also when it is lost', async () 
     const remove = `/pools/${poolId}/actions/remove-lost-host`
     const lost = { host: charlie.hostId.slice(-12), confirmName: charlie.name }
     expect(await post(remove, { ...lost, confirmName: 'x' })).toMatchObject({ code: 'invalid_request' })
-    expect(await post(remove, lost)).toMatchObject({ code: 'illegal_state', message: 'charlie responds.' })
+    expect(await post(remove, lost)).toMatchObject({ code: 'illegal_state', message: 'charlie is online.' })
     expect((await ended(`/hosts/${charlie.hostId}/actions/power-off`, { confirmName: charlie.name })).error).toBeNull()
     const now = { health: 'warning', problems: [{ code: 'OSD_HOST_DOWN' }, {}], onlyMissingPercent: 50 }
     await expect.poll(() => get(`/pools/${poolId}/cluster`), { timeout: 20_000 }).toMatchObject(now)

@@ -225,7 +225,7 @@ it('only a host that does not respond is removed without its help, confirmed by 
       responds: async () => responds,
     }).checkLostHost?.({ host: bravo.slice(-12), confirmName })
   await expect(check(false, 'alpha')).rejects.toThrow('Type the name of the host, bravo')
-  await expect(check(true, 'bravo')).rejects.toThrow('bravo responds')
+  await expect(check(true, 'bravo')).rejects.toThrow('bravo is online')
   await check(false, 'Bravo')
 })
 
@@ -250,7 +250,7 @@ it('a pool on several hosts needs a blank disk in each, before anything is writt
     await typeOn(new Map(), peers).check(source, { signal, others: [] })
   }
   await check(2)
-  await expect(check(3)).rejects.toThrow('3 copies need 3 disks')
+  await expect(check(3)).rejects.toThrow('3 copies require 3 disks')
   await expect(check(2, { id: 'c' })).rejects.toThrow('There is no disk "b" on bravo')
   await expect(check(2, { contents: 'ext4' })).rejects.toThrow('/dev/b on bravo is not blank: ext4')
   await expect(check(2, { usedBy: { problem: 'It is mounted.' } })).rejects.toThrow('cannot be used: It is mounted.')

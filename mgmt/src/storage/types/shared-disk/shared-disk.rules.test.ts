@@ -100,5 +100,5 @@ test('a host with volumes in the pool is told why it has to stay', () => {
     { value: { name: 'db', hostId: bravo, config: { poolId } } },
     { value: { name: 'old', hostId: alpha, config: { poolId: newId() } } },
   ]
-  expect(whyCannotLeave('san', volumesOf(records, poolId, alpha))).toContain('volumes there: "web". Move')
+  expect(whyCannotLeave('san', volumesOf(records, poolId, alpha))).toContain('volumes there: "web". Migrate')
 })
