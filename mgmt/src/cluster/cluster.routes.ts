@@ -112,7 +112,7 @@ export const clusterRoutes =
         config: { permission: 'settings:write', audit: 'cluster.continue-alone' },
         schema: {
           operationId: 'continueWithoutQuorum',
-          summary: 'Recover from a permanent loss of quorum, with the configuration of this host',
+          summary: 'Force quorum without the other hosts, with the configuration of this host',
           tags,
           body: ConfirmName,
           response: { 202: TaskAccepted },

@@ -16,7 +16,7 @@ export const ClusterMember = z.strictObject({
   status: MemberStatus,
   /** Since when it has this status, as far as this host knows. */
   since: Timestamp.nullable(),
-  /** It votes on changes. The majority of these hosts must respond for changes to be possible. */
+  /** A voting host. Changes require quorum: a majority of these hosts. */
   voter: z.boolean(),
   joinedAt: Timestamp,
   /** Highest x86-64 level that its VMs can have: 3 is x86-64-v3. Absent until the host has reported it. */

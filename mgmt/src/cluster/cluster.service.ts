@@ -21,7 +21,7 @@ const SOON_MS = 500
 const POLL_MS = 20
 /** Timeout for this host's own record at a start, which an incomplete copy lacks. */
 const KNOWN_MS = 5_000
-/** Maximum age of this host's own store for continuing alone without a warning. */
+/** Maximum age of this host's own store for continuing standalone without a warning. */
 const KEEP_EVERY_MS = 5_000
 const CUT_OFF =
   'This host was a member of a cluster, but its membership file is damaged. It now runs standalone with its VMs. To add it again, ' +
@@ -38,7 +38,7 @@ export interface ClusterService extends Service, ClusterPort {
   leave(hostId: string, requestor: Requestor): Promise<Task>
   /** Removes a permanently lost host with its records. Throws `not_found`, `invalid_request`, `illegal_state`. */
   declareGone(hostId: string, confirmName: string, requestor: Requestor): Promise<Task>
-  /** Continues without the majority of voters. Throws `invalid_request`, `illegal_state`. */
+  /** Recovers from a permanent loss of quorum. Throws `invalid_request`, `illegal_state`. */
   continueAlone(confirmName: string, requestor: Requestor): Promise<Task>
   isMember(hostId: string): boolean
   /** Connects to the other members, and accepts their connections, with the certificate of the current membership. */
@@ -273,7 +273,7 @@ export function createClusterService(
       const target = { id: core.hostId, name: cluster.name }
       return await start(
         'cluster.continue',
-        'Continue without the other hosts',
+        'Force quorum without the other hosts',
         target,
         requestor,
       )(async task => {

@@ -188,7 +188,7 @@ export const VolumeCreate = z.strictObject({
   provisioning: Provisioning.default('thin'),
 })
 export type VolumeCreate = z.infer<typeof VolumeCreate>
-/** A volume can only grow: shrinking would cut off data of the guest. */
+/** A volume can only grow: shrinking would destroy guest data. */
 export const VolumeUpdate = z.strictObject({
   name: Name.optional(),
   description: Description.optional(),

@@ -60,7 +60,7 @@ export interface VmContext {
   /** The power state in `view`, without the rest. */
   powerOf(record: Pick<StoredVm, 'id'>): PowerState
   virtualisation(hostId: string): Virtualisation
-  /** The x86-64 level that the processors of all hosts have, if it matters. */
+  /** The CPU baseline of the cluster as an x86-64 level, if it applies. */
   commonCpuLevel(): number | undefined
   whyNoVms: MaintenancePort['whyNoVms']
   whyNotHere: ProtectionPort['whyNotHere']
@@ -70,9 +70,9 @@ export interface VmContext {
   forget(id: string): void
   /** Whether a guest agent has responded in the VM before. */
   hasAgent(id: string): boolean
-  /** Waits a short time until the networks of a VM that has just been started or moved carry its packets. */
+  /** Waits briefly until the networks of a newly started or migrated VM forward its packets. */
   awaitNetworks(id: string): Promise<void>
-  /** Computes again how the VM should be defined, from its current circumstances. */
+  /** Recomputes the desired definition of the VM. */
   learn(id: string): Promise<void>
   /** True when the next start would not apply the config: the definition is missing, or another tool changed it. */
   needsDefinition(id: string): boolean
@@ -82,8 +82,8 @@ export interface VmContext {
    */
   assertCan(verb: VmVerb, record: StoredVm): void
   /**
-   * Starts a task on one VM; nothing else changes the VM, the volumes `volumeIds`, or `more`, until it ends. One that
-   * the next start completes in any case is not `cancellable`.
+   * Starts a task on one VM; nothing else changes the VM, the volumes `volumeIds`, or `more`, until it ends. A task
+   * that the next service start would complete anyway is not `cancellable`.
    */
   task(
     kind: string,
@@ -98,7 +98,7 @@ export interface VmContext {
 }
 
 const locked = (name: string, what: string, taskId?: string) =>
-  new ApiError('locked', `"${name}" is busy: ${what}. Try again when that has ended.`, {
+  new ApiError('locked', `"${name}" is busy: ${what}. Try again when that has finished.`, {
     details: taskId === undefined ? {} : { taskId },
   })
 
@@ -137,7 +137,7 @@ export function createContext(
       const disk = observed?.hardware.disks.find(each => each.id === id)
       if (disk === undefined) continue
       await storage.noteCurrentFile(volumeId, { path: disk.path, format: disk.format }).catch(error => {
-        // Its pool may be lost for good: without its disks the VM can continue.
+        // Its pool may be permanently lost: the VM stays usable without those disks.
         if (removal === undefined || !(error instanceof ApiError && error.code === 'unavailable')) throw error
       })
     }

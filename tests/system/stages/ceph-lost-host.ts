@@ -71,7 +71,7 @@ export function lostCephHostStage(hosts: ThreeHosts, extension: () => string): v
       await hosts.longTaskDone(await hosts.api.post('/api/v1/pools', { name: 'ceph', source }), CREATE_MS)
       pool = (await hosts.list<Pool>('pools')).find(({ name }) => name === 'ceph')
       await untilWhole(3, 3)
-      expect((await remove()).body).toMatchObject({ message: expect.stringContaining('bravo responds') })
+      expect((await remove()).body).toMatchObject({ message: expect.stringContaining('bravo is online') })
 
       const { id: cdromImageId } = await uploadImage(hosts.api, { name: 'guest-iso', kind: 'iso', path: GUESTS.iso })
       const disks = [{ sizeGiB: 1, imageId: null, bus: 'virtio' as const, poolId: pool?.id ?? '' }]

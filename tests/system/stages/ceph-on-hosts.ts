@@ -78,7 +78,9 @@ export function cephOnHostsStage(hosts: ThreeHosts, extension: () => string): vo
       const [own, ...otherHosts] = disks
       const wanted = { type: 'ceph', disks: own?.disks, copies: 3, failureDomain: 'host' }
       const create = (source: object) => hosts.api.call('POST', '/api/v1/pools', { body: { name: 'ceph', source } })
-      expect((await create(wanted)).body).toMatchObject({ message: expect.stringContaining('3 copies need 3 hosts') })
+      expect((await create(wanted)).body).toMatchObject({
+        message: expect.stringContaining('3 copies require 3 hosts'),
+      })
       expect((await create({ ...wanted, otherHosts })).body).toMatchObject({
         message: expect.stringContaining('Upload them'),
       })

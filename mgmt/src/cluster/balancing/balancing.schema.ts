@@ -6,16 +6,16 @@ export type BalancingThreshold = z.infer<typeof BalancingThreshold>
 
 export const BalancingConfig = z.strictObject({
   mode: z.enum(['off', 'recommend', 'automatic']).meta({
-    description: 'recommend: moves are only shown; automatic: they are carried out',
+    description: 'recommend: migrations are only recommended; automatic: they are applied',
   }),
   threshold: BalancingThreshold.meta({
     description:
-      'full: VMs move when a host is nearly full; clear: when it is clearly busier than another; small: also for smaller differences',
+      'full: migrate when a host is nearly full; clear: when it is clearly busier than another; small: even for small differences',
   }),
 })
 export type BalancingConfig = z.infer<typeof BalancingConfig>
 
-/** A VM that should move to another host. */
+/** A recommended migration. */
 export const Recommendation = z.strictObject({
   vmId: Id,
   vmName: z.string(),
@@ -30,7 +30,10 @@ export type Recommendation = z.infer<typeof Recommendation>
 export const Balancing = z.strictObject({
   config: BalancingConfig,
   state: z.strictObject({
-    plannerName: z.string().nullable().meta({ description: 'the host that plans; another one takes its place' }),
+    plannerName: z
+      .string()
+      .nullable()
+      .meta({ description: 'the host that computes recommendations; another takes over if it fails' }),
     plannedAt: Timestamp.nullable().meta({ description: 'when the recommendations last changed' }),
     recommendations: z.array(Recommendation),
   }),

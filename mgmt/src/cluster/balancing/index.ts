@@ -17,7 +17,10 @@ export function balancing({ core, sim }: FeatureContext, ports: Ports, peers: Pe
     ...limits,
     log: core.log,
   })
-  /** All hosts choose the same one while they agree on who responds. If they do not, the store lets one of them act. */
+  /**
+   * All hosts choose the same planner while they agree on which hosts are online. If they disagree, the store lets only
+   * one act.
+   */
   const plannerId = () => {
     const ids = peers.hostIds()
     const able = ids.filter(id => core.owns({ hostId: id }) || peers.contactOf(id).responds)

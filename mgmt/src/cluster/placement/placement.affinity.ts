@@ -7,7 +7,7 @@ import { locatedVms } from '../affinity/located-vms.ts'
 import type { MovingVm } from './placement.port.ts'
 import type { HostCapacity } from './placement.rules.ts'
 
-/** What the placement rules say about each host for a VM; undefined when none applies to it. */
+/** The verdict of the affinity rules on each host for a VM; undefined when no rule applies to it. */
 export async function verdictsFor(
   store: Store,
   vm: Candidate,
@@ -21,7 +21,7 @@ export async function verdictsFor(
 
 export const candidate = ({ id, hostId, config }: MovingVm): Candidate => ({ id, hostId, tags: config.tags })
 
-/** Adds to each host what the placement rules say about it. */
+/** Adds the verdict of the affinity rules to each host. */
 export async function withRules(
   store: Store,
   vm: Candidate | MovingVm,

@@ -51,51 +51,51 @@ const gib = (mib: number): string => `${Math.max(0, Math.floor(mib / 102.4) / 10
 const freeMiB = ({ memoryMiB, givenMemoryMiB }: HostCapacity): number => memoryMiB - HOST_MEMORY_MIB - givenMemoryMiB
 
 /** Why this host is not suitable, as text that follows its name. */
-export function whyNotOn(room: HostCapacity, { cpus, cpuLevel, memoryMiB, diskGiB, only }: Needs): string | undefined {
-  if (room.problem !== null) return room.problem
-  const elsewhere = only.find(({ hostId }) => hostId !== room.id)
+export function whyNotOn(host: HostCapacity, { cpus, cpuLevel, memoryMiB, diskGiB, only }: Needs): string | undefined {
+  if (host.problem !== null) return host.problem
+  const elsewhere = only.find(({ hostId }) => hostId !== host.id)
   if (elsewhere !== undefined) return `does not have ${elsewhere.what}`
-  const unsuitable = whyCpuUnsuitable(cpuLevel, room.cpuLevel)
+  const unsuitable = whyCpuUnsuitable(cpuLevel, host.cpuLevel)
   if (unsuitable !== undefined) return unsuitable
-  if (cpus > room.threads * CPUS_PER_THREAD) return `has only ${room.threads} CPU threads, too few for ${cpus} vCPUs`
-  if (memoryMiB > freeMiB(room)) return `has ${gib(freeMiB(room))} of memory free, but ${gib(memoryMiB)} are needed`
-  if (diskGiB > room.freePoolGiB)
-    return `has ${Math.floor(room.freePoolGiB)} GiB of storage free, but ${diskGiB} GiB are needed`
+  if (cpus > host.threads * CPUS_PER_THREAD) return `has only ${host.threads} CPU threads, too few for ${cpus} vCPUs`
+  if (memoryMiB > freeMiB(host)) return `has ${gib(freeMiB(host))} of memory free, but ${gib(memoryMiB)} are needed`
+  if (diskGiB > host.freePoolGiB)
+    return `has ${Math.floor(host.freePoolGiB)} GiB of storage free, but ${diskGiB} GiB are needed`
   return undefined
 }
 
 /** How full the host would be with the VM, between 0 and 1, according to its scarcest resource. */
-function fullness(room: HostCapacity, { cpus, memoryMiB, diskGiB }: Needs): number {
-  const memory = (room.givenMemoryMiB + memoryMiB) / Math.max(1, room.memoryMiB - HOST_MEMORY_MIB)
-  const cpu = (room.givenCpus + cpus) / Math.max(1, room.threads * CPUS_PER_THREAD)
-  const storage = diskGiB === 0 ? 0 : 1 - (room.freePoolGiB - diskGiB) / Math.max(1, room.poolGiB)
+function fullness(host: HostCapacity, { cpus, memoryMiB, diskGiB }: Needs): number {
+  const memory = (host.givenMemoryMiB + memoryMiB) / Math.max(1, host.memoryMiB - HOST_MEMORY_MIB)
+  const cpu = (host.givenCpus + cpus) / Math.max(1, host.threads * CPUS_PER_THREAD)
+  const storage = diskGiB === 0 ? 0 : 1 - (host.freePoolGiB - diskGiB) / Math.max(1, host.poolGiB)
   return Math.max(memory, cpu, storage)
 }
 
 /** The host for a new VM and the reason, or why none is suitable. Deterministic. */
-export function placeVm(needs: Needs, rooms: readonly HostCapacity[], strategy: Strategy): Placement {
-  const judged = rooms.map(room => ({ room, refusal: whyNotOn(room, needs), full: fullness(room, needs) }))
+export function placeVm(needs: Needs, hosts: readonly HostCapacity[], strategy: Strategy): Placement {
+  const judged = hosts.map(host => ({ host, refusal: whyNotOn(host, needs), full: fullness(host, needs) }))
   const fitting = judged.filter(({ refusal }) => refusal === undefined)
   const sign = strategy === 'spread' ? 1 : -1
-  const bestOf = (costOf: (room: HostCapacity) => number) =>
+  const bestOf = (costOf: (host: HostCapacity) => number) =>
     fitting.toSorted(
       (a, b) =>
-        (a.room.broken ?? 0) - (b.room.broken ?? 0) ||
-        sign * (a.full - b.full) + costOf(a.room) - costOf(b.room) ||
-        sign * (a.room.vms - b.room.vms) ||
-        (a.room.name < b.room.name ? -1 : 1),
+        (a.host.broken ?? 0) - (b.host.broken ?? 0) ||
+        sign * (a.full - b.full) + costOf(a.host) - costOf(b.host) ||
+        sign * (a.host.vms - b.host.vms) ||
+        (a.host.name < b.host.name ? -1 : 1),
     )[0]
   const best = bestOf(({ copies = 0 }) => (copies > 0 ? COPYING : 0))
   if (best === undefined)
-    return { hostId: undefined, refusals: judged.map(({ room, refusal }) => `${room.name} ${refusal}`) }
-  const { id, name } = best.room
+    return { hostId: undefined, refusals: judged.map(({ host, refusal }) => `${host.name} ${refusal}`) }
+  const { id, name } = best.host
   const [bound] = needs.only
   if (bound !== undefined) return { hostId: id, because: `Placed on ${name}, which has ${bound.what}.` }
-  const left = `${gib(freeMiB(best.room))} of memory and ${Math.floor(best.room.freePoolGiB)} GiB of storage were free`
+  const left = `${gib(freeMiB(best.host))} of memory and ${Math.floor(best.host.freePoolGiB)} GiB of storage were free`
   const why =
     fitting.length === 1
       ? 'the only suitable host'
-      : fitting.some(({ room }) => room.broken !== best.room.broken)
+      : fitting.some(({ host }) => host.broken !== best.host.broken)
         ? 'which best satisfies the affinity rules'
         : best !== bestOf(() => 0)
           ? 'which already has the images'

@@ -39,7 +39,7 @@ declare module 'fastify' {
 
 /**
  * Records every requested change and console session with its outcome when the response is sent, because the client may
- * disconnect before and the change takes place all the same.
+ * disconnect earlier while the change still takes place.
  */
 export function auditRequests(app: FastifyInstance, audit: AuditLog): void {
   let omitted = 0
@@ -47,7 +47,7 @@ export function auditRequests(app: FastifyInstance, audit: AuditLog): void {
     omitted += 1
     if (omitted > 1) return
     setTimeout(() => {
-      app.log.warn({ leftOut: omitted, first }, 'audit records of unknown callers left out')
+      app.log.warn({ leftOut: omitted, first }, 'audit records of unauthenticated callers were dropped')
       omitted = 0
     }, WARN_EVERY_MS).unref()
   }

@@ -76,7 +76,7 @@ export function registerIdempotency(app: FastifyInstance, db: SqlDatabase, now: 
       throw new ApiError('invalid_request', 'This Idempotency-Key was used for another request. Use a new one.')
     }
     if (row.status === null) {
-      throw new ApiError('illegal_state', 'The first request with this Idempotency-Key is still under way.')
+      throw new ApiError('illegal_state', 'The first request with this Idempotency-Key is still in progress.')
     }
     if (row.location !== null) reply.header('location', row.location)
     return reply

@@ -133,7 +133,7 @@ describe('a download', () => {
     }
     expect(await reasonFor('/none.img')).toContain('no such file')
     expect(await reasonFor('/loop')).toContain('redirects')
-    expect(await reasonFor('/ftp')).toContain('redirects to ftp:')
+    expect(await reasonFor('/ftp')).toContain('unsupported protocol (ftp:)')
     expect(await reasonFor('/page')).toContain('web page')
     expect(await s.left()).toEqual([])
   })

@@ -54,7 +54,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       format = current.format
       if (record.phase === 'ready') {
         const found = await seen.look(record.id, () => driver.volumeInfo(record))
-        // Until a slow pool has responded, the record tells the current file.
+        // Until a slow pool responds, the current file is taken from the record.
         info = found === undefined ? { allocatedBytes: 0, files: [current.path], missing: undefined } : found.info
         problem = missingFile(info === undefined ? current.path : info.missing)
       }
@@ -150,7 +150,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     const record = await volumes.get(id)
     if (record === undefined) return
     await pools.usable(record.config.poolId)
-    // The caller has checked this; but other disks would be lost with these files.
+    // The caller has checked this, but it is checked again: other disks would be lost with these files.
     if (builtOn(await driverOf(record).layers.list(), id).length > 0)
       throw new ApiError('in_use', `Linked clones depend on "${record.name}". Delete them first.`)
     await forget(await volumes.update(id, { phase: 'deleting' }))
@@ -218,7 +218,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         if (found !== undefined) checkGrow({ name: existing.name, sizeBytes: found.virtualSizeBytes }, sizeBytes)
         if (existing.config.provisioning === 'thick') await checkThickGrowth(existing, sizeBytes)
       }
-      // The record goes first, so that a name that is taken or a concurrent change refuses the whole request.
+      // The record is written first, so that a duplicate name or a concurrent change rejects the whole request.
       const renamed = await volumes.update(id, { name, config: { ...existing.config, description } }, revision)
       if (!grows) {
         changed(id, 'updated')

@@ -68,7 +68,7 @@ export async function cloneVm(
   if (wanted.linked && wanted.poolId !== undefined)
     throw new ApiError(
       'invalid_request',
-      'Linked clones must be in the same pool as the source disks. Choose full copies to use another pool.',
+      'Linked clones must be in the same pool as the source disks. Choose full clones to use another pool.',
       { details: { poolId: 'not for linked clones' } },
     )
   await context.checks.pool(wanted.poolId)

@@ -112,7 +112,7 @@ function patchGuestType(root: El, hardware: Hardware, typeChanges: boolean): voi
   if (enlightenments !== null) features.children.push(enlightenments)
 }
 
-/** Replaces what `wanted` differs in, keeps everything else of `present`. */
+/** Applies the differences from `wanted`, and keeps everything else of `existing`. */
 function refresh(existing: El, wanted: El, names: readonly string[]): void {
   for (const name of names) {
     const next = find(wanted, name)
@@ -147,7 +147,7 @@ function patchDisks(root: El, devices: El, spec: VmSpec, hardware: Hardware): vo
   else if (drivers !== undefined) replaceSource(drivers, hardware.driversPath)
   else devices.children.push(driversElement(hardware.driversPath, takeTarget('sata', taken)))
 
-  // An existing one is kept: without it, cloud-init would take the guest for a new one.
+  // An existing one is kept: without it, cloud-init would treat the guest as a new instance.
   const hasSeed = existing.some(device => aliasOf(device) === alias.seed)
   if (hardware.hasSeed && !hasSeed) devices.children.push(seedElement(spec.id, takeTarget('scsi', taken)))
 
@@ -245,15 +245,15 @@ function patchNic(device: El, nic: Nic): void {
 }
 
 /**
- * A network adapter of a running domain, as libvirt has it, with the settings of `nic`. libvirt takes an adapter with
- * another port id, or without one, for another device.
+ * A network adapter of a running domain, as libvirt has it, with the settings of `nic`. libvirt treats an adapter with
+ * a different or missing port id as a different device.
  */
 export function changedNic(root: El, nic: Nic): El {
   const isIt = (device: El) => attribute(find(device, 'mac'), 'address')?.toLowerCase() === nic.mac
   const existing = elements(find(root, 'devices'), 'interface').find(isIt)
   if (existing === undefined) return nicElement(nic)
   const device = structuredClone(existing)
-  // Plugged in again, it is another interface of the host.
+  // When it is plugged in again, it gets a new host interface.
   remove(device, child => child.name === 'target')
   patchNic(device, nic)
   return device

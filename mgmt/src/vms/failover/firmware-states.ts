@@ -9,7 +9,7 @@ import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 
-/** What only the host of a VM has, as it was some minutes ago: firmware files are compressed, in base64. */
+/** The local state of a VM, up to some minutes old: firmware files, compressed and in base64. */
 const Kept = z.strictObject({
   variables: z.string().optional(),
   tpm: z.string().optional(),
@@ -20,9 +20,9 @@ const keyOf = (vmId: string) => `${kindPrefix('settings')}failover-state-${vmId}
 /** They change when a guest is installed or updated, and whenever it uses its TPM. */
 const KEEP_EVERY_MS = 10 * 60_000
 
-/** The states of firmware and TPM of protected VMs, in the store of the cluster for the case that their host fails. */
+/** Replicates the firmware and TPM state of protected VMs to the cluster store, for failover. */
 export interface FirmwareStates {
-  /** Stores those that are older than ten minutes again. */
+  /** Refreshes those that are older than ten minutes. */
   keep(vmIds: readonly string[]): Promise<void>
   /** For the next host of the VM. */
   of(vmId: string): Promise<NonNullable<Arrival['left']>>
@@ -39,7 +39,7 @@ export function createFirmwareStates(
   const keptAt = new Map<string, number>()
 
   const read = async ({ id }: StoredVm): Promise<z.infer<typeof Kept>> => {
-    // A move uses files of its own.
+    // A migration uses its own files.
     const own = `${id}-kept`
     const files = { variables: layers.statePath(own, 'firmware'), tpm: layers.statePath(own, 'tpm') }
     try {

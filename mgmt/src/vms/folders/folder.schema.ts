@@ -7,9 +7,9 @@ export const FolderName = z
   .trim()
   .min(1)
   .max(80)
-  .regex(/^[^/\p{C}]+$/u, 'use any characters but "/"')
+  .regex(/^[^/\p{C}]+$/u, 'must not contain "/"')
 
-const ParentId = Id.nullable().meta({ 'x-reference': 'folders', description: 'folder that it is in; null at the top' })
+const ParentId = Id.nullable().meta({ 'x-reference': 'folders', description: 'parent folder; null at the top level' })
 
 export const Folder = z.strictObject({
   id: Id,

@@ -166,7 +166,7 @@ class LibvirtDriver implements VmDriver {
 
   /**
    * The name that libvirt can give the domain now. It does not rename running domains, so they keep their former names
-   * until they are started again, and those are not free for others. `before` is the present name.
+   * until they are started again, and those are not free for others. `before` is the current name.
    */
   async #nameFor({ id, name }: VmSpec, before: string | undefined): Promise<string> {
     if (before === name) return name
@@ -183,7 +183,7 @@ class LibvirtDriver implements VmDriver {
 
   async undefine(id: string): Promise<void> {
     await this.#virsh.unlessGone(id, () => this.#virsh.undefine(id))
-    // libvirt leaves them when a running VM has moved to another host.
+    // libvirt leaves them behind after a live migration.
     await removeVariables(files.uefiVariables(id))
     await removeLog(files.serialLog(id))
     await removeSeed(files.seed(id))
@@ -293,7 +293,7 @@ class LibvirtDriver implements VmDriver {
     try {
       return await this.#virsh.screenshot(id)
     } catch (error) {
-      // It went off in the meantime. libvirt looks for the process before it notices that it has ended.
+      // It powered off in the meantime. libvirt looks for the process before it notices that it has exited.
       if (PROCESS_IS_GONE.test(String(error)) || !(await isOn())) throw off()
       throw error
     }

@@ -23,7 +23,7 @@ export type Work = Pick<TaskContext, 'signal' | 'log' | 'progress'>
 
 export const isOn = (vm: ObservedVm | undefined): vm is ObservedVm & { live: object } => vm?.live != null
 
-/** The backing files of `from`, itself included. */
+/** The backing chain of `from`, including itself. */
 export function chainIn(layers: readonly VolumeLayer[], from: string): string[] {
   const byPath = new Map(layers.map(layer => [layer.path, layer]))
   const chain: string[] = []

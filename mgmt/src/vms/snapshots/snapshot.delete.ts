@@ -5,8 +5,8 @@ import type { Move } from './snapshot.kind.ts'
 import type { StoredSnapshot } from './snapshot.store.ts'
 
 /**
- * Deletes a snapshot. Files that others are based on are merged with the file above: so they are marked first, and a
- * cancelled or interrupted merge is completed by deleting the snapshot again.
+ * Deletes a snapshot. Backing files are merged with their overlays. They are marked first, so a cancelled or
+ * interrupted merge is completed by deleting the snapshot again.
  */
 export async function deleteSnapshot(context: SnapshotContext, id: string, task: Work): Promise<void> {
   const { snapshots, vms } = context
@@ -44,7 +44,7 @@ async function release(
   if (layers.length === 0) return
   const own = layers.find(layer => sameFile(layer, file))
   const current = await storage.volumeForVm(volumeId)
-  // Of other VMs too: the volume may have been a disk of one.
+  // Includes the snapshots of other VMs, to which the volume may have been attached.
   const isTaken = [...snapshots.all()].some(
     other => other.id !== snapshot.id && other.config.disks.some(disk => sameFile(disk.file, file)),
   )

@@ -27,7 +27,7 @@ function configAfter(now: VmConfig, then: VmConfig): VmConfig {
   }
 }
 
-/** Settings of the snapshot, without CDs that only another host has: the VM has moved here since. */
+/** Settings of the snapshot, without CDs that only another host has: the VM has since been migrated here. */
 async function settingsOf({ vms, storage }: SnapshotContext, { config: { vm } }: StoredSnapshot): Promise<VmConfig> {
   const isElsewhere = async (id: string | null | undefined) => {
     if (!id) return false
@@ -51,7 +51,7 @@ export async function checkRevert(context: SnapshotContext, vm: StoredVm, snapsh
   const { vms, storage } = context
   if (snapshot.phase !== 'ready') throw new ApiError('illegal_state', 'This snapshot is incomplete. Choose another.')
   const { memory, vmName = vm.name } = snapshot.config
-  // libvirt would refuse to load it, which would be too late.
+  // libvirt would only refuse when loading the memory, which is too late.
   const duplicate = [...vms.observer.all()].find(({ id, name }) => id !== vm.id && name === vmName)
   if (memory && duplicate !== undefined)
     throw new ApiError(
@@ -131,8 +131,9 @@ async function dropRevert(context: SnapshotContext, { id, config }: StoredSnapsh
 }
 
 /**
- * Completes a revert during which the service ended. A mix of old and current disks is no valid state, so a revert that
- * has switched a disk is completed. Before that the VM has its current state, and may have been used since.
+ * Completes a revert that was interrupted by a service stop. A mix of old and current disks is not a valid state, so a
+ * revert that has switched any disk is rolled forward. Before that point the VM has its current state, and may have
+ * been used since.
  */
 export async function recoverRevert(context: SnapshotContext, snapshot: StoredSnapshot, task: Work): Promise<void> {
   for (const { volumeId, next } of snapshot.config.revert?.moves ?? []) {
@@ -153,7 +154,7 @@ async function finishRevert(context: SnapshotContext, snapshot: StoredSnapshot, 
     for (const { volumeId, file, next } of revert.moves) await storage.layers.add(volumeId, file, next)
     if (isOn(await vms.driver.get(vmId))) {
       task.log('Powering off the VM')
-      // Wherever the service ends from here on, the next one starts the VM again.
+      // If the service stops at any point from here on, its next start restarts the VM.
       await startNote.write()
       await vms.driver.act(vmId, 'stop')
     }

@@ -12,15 +12,15 @@ export const Snapshot = z.strictObject({
     description: Description,
     parentId: Id.nullable().meta({
       'x-reference': 'snapshots',
-      description: 'the snapshot that the VM was based on when this one was taken',
+      description: 'the parent snapshot',
     }),
-    memory: z.boolean().meta({ description: 'it holds the memory too: reverting continues where the guest was' }),
+    memory: z.boolean().meta({ description: 'includes the memory: reverting resumes the running guest' }),
     scheduled: z.boolean().meta({ description: 'taken by the schedule, which also deletes it, unless it is renamed' }),
     beforeVirtio: z.boolean().optional().meta({ description: 'taken before the VM was switched to VirtIO' }),
   }),
   state: z.strictObject({
     phase: z.enum(['creating', 'ready', 'deleting']),
-    sizeBytes: z.number().meta({ description: 'what it takes in the pool' }),
+    sizeBytes: z.number().meta({ description: 'space used in the pool' }),
     diskCount: z.number().int(),
   }),
   createdAt: Timestamp,
@@ -32,7 +32,7 @@ export type Snapshot = z.infer<typeof Snapshot>
 export const SnapshotList = listOf(Snapshot).extend({
   currentId: Id.nullable().meta({
     'x-reference': 'snapshots',
-    description: 'the snapshot that the VM is based on now',
+    description: 'the snapshot that the current state is based on',
   }),
 })
 export type SnapshotList = z.infer<typeof SnapshotList>
@@ -54,8 +54,8 @@ export const SnapshotOfVmQuery = ListQuery.extend({
 export const SnapshotCreate = z.strictObject({
   name: SnapshotName,
   description: Description.default(''),
-  memory: z.boolean().default(false).meta({ description: 'save the memory too; only of a VM that is on' }),
-  quiesce: z.boolean().default(false).meta({ description: 'have the guest agent write all data to the disks before' }),
+  memory: z.boolean().default(false).meta({ description: 'include the memory; only while the VM is on' }),
+  quiesce: z.boolean().default(false).meta({ description: 'quiesce the file systems through the guest agent' }),
 })
 export type SnapshotCreate = z.infer<typeof SnapshotCreate>
 

@@ -20,7 +20,7 @@ import { currentSnapshot, recoverTake, takeSnapshot } from './snapshot.take.ts'
 /** Use cases of snapshots. All throw `ApiError` for what the user can correct. */
 export interface SnapshotService {
   list(vmId: string): Promise<{ snapshots: Snapshot[]; currentId: string | null }>
-  /** Those of the VMs of all hosts whose names contain the text, in any case. */
+  /** The snapshots, on all hosts, whose names contain the text, ignoring case. */
   named(part: string): SnapshotOfVm[]
   take(vmId: string, wanted: SnapshotCreate, by: Requestor): Promise<Task>
   update(vmId: string, id: string, change: SnapshotUpdate): Promise<Snapshot>
@@ -163,7 +163,8 @@ export function createSnapshotService(
   }
 
   /**
-   * Marks snapshots for deletion that were taken for clones before the service was killed, unless one is based on them.
+   * Marks snapshots for deletion that were taken for clones before the service was killed, unless a clone depends on
+   * them.
    */
   const deleteUnusedForClones = async () => {
     for (const snapshot of [...snapshots.all()].filter(vms.core.owns)) {
@@ -279,7 +280,7 @@ export function createSnapshotService(
     async templateSnapshot({ id }) {
       const vm = vms.require(id)
       const snapshot = snapshots.find((vm.config.template && (await currentSnapshot(context, vm))) || '')
-      // An older one may be from a time when the VM could still be started.
+      // An older snapshot may date from when the VM could still be started.
       return snapshot !== undefined && snapshot.createdAt >= vm.updatedAt ? snapshot.id : undefined
     },
     async takeForClones(vm, name, task) {
@@ -313,7 +314,7 @@ export function createSnapshotService(
           await refuseBase(snapshot)
         } catch (error) {
           if (!(error instanceof ApiError) || error.code !== 'in_use') throw error
-          // It is no reason to keep all others too, or to fail each time.
+          // One snapshot that cannot be deleted must not block deleting the others, or fail every run.
           task.log(`"${snapshot.config.title}" stays. ${error.message}`)
           continue
         }

@@ -18,8 +18,8 @@ export async function currentSnapshot({ snapshots, storage }: SnapshotContext, v
 }
 
 /**
- * Takes a snapshot: the disks stay as they are, and the VM switches to new, empty files on top. Before it writes there,
- * the volumes refer to the new files, for every version of the service: until then, both have the same content.
+ * Takes a snapshot: the current files are frozen, and the VM switches to new, empty overlays. The volumes point to the
+ * overlays, for every version of the service, before the VM writes to them; until then, both have the same content.
  */
 export async function takeSnapshot(
   context: SnapshotContext,
@@ -84,7 +84,7 @@ async function freeze(
   const { vms, storage } = context
   const { vmId } = snapshot.config
   for (const { volumeId, file, next } of moves) await storage.layers.add(volumeId, file, next)
-  // Memory includes its firmware.
+  // A memory snapshot includes the firmware state.
   if (!how.memory) await vms.driver.saveFirmware(vmId, context.firmwareFiles(snapshot))
   task.signal.throwIfAborted()
   for (const { volumeId, next } of moves) await storage.layers.use(volumeId, next)
@@ -92,7 +92,7 @@ async function freeze(
   task.log(how.memory ? 'Saving memory and disks' : 'Saving the disks')
   await vms.driver.switchDisks(vmId, new Map(moves.map(({ file, next }) => [file.path, next.path])), {
     memoryPath: how.memory ? context.memoryPath(snapshot) : undefined,
-    // Memory includes what the guest has not written yet, and libvirt refuses both together.
+    // A memory snapshot includes unflushed writes, and libvirt refuses to combine it with quiescing.
     quiesce: how.quiesce && !how.memory,
     signal: task.signal,
   })
@@ -123,9 +123,9 @@ async function undoOrCompleteTake(
 ): Promise<boolean> {
   const { vms, storage, snapshots } = context
   const { vmId, take: moves = [] } = snapshot.config
-  // libvirt continues for a client that was killed.
+  // libvirt continues the operation even if its client was killed.
   const isOver = !wasKilled || (await hasEnded(vms, vmId))
-  // Later reads of the observer must not take the old files for the current ones.
+  // Later reads of the observer must not mistake the old files for the current ones.
   const observed = await vms.observer.refresh(vmId)
   const paths = (observed?.live ?? observed?.hardware)?.disks.map(disk => disk.path) ?? []
   if (!moves.some(({ file }) => paths.includes(file.path))) {
@@ -137,7 +137,7 @@ async function undoOrCompleteTake(
   }
   for (const { volumeId, file, next } of moves) {
     await storage.layers.use(volumeId, file)
-    // If libvirt still takes it, the guest continues in `next`, and the volume follows.
+    // If libvirt still completes the snapshot, the guest continues in `next`, and the volume is updated to match.
     if (isOver || !isOn(observed)) await storage.layers.remove(volumeId, next)
   }
   await storage.layers.removeState(snapshot.id)

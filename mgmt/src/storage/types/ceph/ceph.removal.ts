@@ -21,10 +21,10 @@ export function refuseRemoval(osds: readonly ceph.OsdUse[], ids: readonly number
       `The pool keeps ${copies} copies, each on a different disk: without ${these}, only ${others.length} would remain. Add ${one} first.`,
     )
   const used = osds.reduce((sum, { usedBytes }) => sum + usedBytes, 0)
-  const room = others.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+  const capacity = others.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
   // The total can suffice while one host is too small for its copies.
   const isKnown = others.every(({ weightBytes }) => weightBytes !== undefined)
-  if (used > room * MAX_USED || (isKnown && !fits(used / copies, copies, others)))
+  if (used > capacity * MAX_USED || (isKnown && !fits(used / copies, copies, others)))
     throw new ApiError(
       'no_space',
       `The other disks do not have enough space for the data on ${these}. Add a disk first.`,
