@@ -223,7 +223,7 @@ export type AutomaticUnlock = {
 export type Balancing = {
   config: BalancingConfig
   state: {
-    /** the host that plans; another one takes its place */
+    /** the host that computes recommendations; another takes over if it fails */
     plannerName: string | null
     /** when the recommendations last changed */
     plannedAt: string | null
@@ -237,18 +237,18 @@ export type BalancingApply = {
 }
 
 export type BalancingConfig = {
-  /** recommend: moves are only shown; automatic: they are carried out */
+  /** recommend: migrations are only recommended; automatic: they are applied */
   mode: 'off' | 'recommend' | 'automatic'
-  /** full: VMs move when a host is nearly full; clear: when it is clearly busier than another; small: also for smaller differences */
+  /** full: migrate when a host is nearly full; clear: when it is clearly busier than another; small: even for small differences */
   threshold: BalancingThreshold
 }
 
 export type BalancingThreshold = 'full' | 'clear' | 'small'
 
 export type BalancingUpdate = {
-  /** recommend: moves are only shown; automatic: they are carried out */
+  /** recommend: migrations are only recommended; automatic: they are applied */
   mode?: 'off' | 'recommend' | 'automatic' | undefined
-  /** full: VMs move when a host is nearly full; clear: when it is clearly busier than another; small: also for smaller differences */
+  /** full: migrate when a host is nearly full; clear: when it is clearly busier than another; small: even for small differences */
   threshold?: BalancingThreshold | undefined
 }
 
@@ -737,7 +737,7 @@ export type Folder = {
   /** Resource identifier (UUID) */
   id: string
   name: string
-  /** folder that it is in; null at the top */
+  /** parent folder; null at the top level */
   parentId: string | null
   createdAt: string
   updatedAt: string
@@ -745,7 +745,7 @@ export type Folder = {
 
 export type FolderCreate = {
   name: string
-  /** folder that it is in; null at the top */
+  /** parent folder; null at the top level */
   parentId?: string | null | undefined
 }
 
@@ -757,7 +757,7 @@ export type FolderList = {
 
 export type FolderUpdate = {
   name?: string | undefined
-  /** folder that it is in; null at the top */
+  /** parent folder; null at the top level */
   parentId?: string | null | undefined
 }
 
@@ -2578,9 +2578,9 @@ export type Snapshot = {
   name: string
   config: {
     description: string
-    /** the snapshot that the VM was based on when this one was taken */
+    /** the parent snapshot */
     parentId: string | null
-    /** it holds the memory too: reverting continues where the guest was */
+    /** includes the memory: reverting resumes the running guest */
     memory: boolean
     /** taken by the schedule, which also deletes it, unless it is renamed */
     scheduled: boolean
@@ -2589,7 +2589,7 @@ export type Snapshot = {
   }
   state: {
     phase: 'creating' | 'ready' | 'deleting'
-    /** what it takes in the pool */
+    /** space used in the pool */
     sizeBytes: number
     diskCount: number
   }
@@ -2600,9 +2600,9 @@ export type Snapshot = {
 export type SnapshotCreate = {
   name: string
   description?: string | undefined
-  /** save the memory too; only of a VM that is on */
+  /** include the memory; only while the VM is on */
   memory?: boolean | undefined
-  /** have the guest agent write all data to the disks before */
+  /** quiesce the file systems through the guest agent */
   quiesce?: boolean | undefined
 }
 
@@ -2610,7 +2610,7 @@ export type SnapshotList = {
   items: Snapshot[]
   total: number
   nextPage?: string | undefined
-  /** the snapshot that the VM is based on now */
+  /** the snapshot that the current state is based on */
   currentId: string | null
 }
 
