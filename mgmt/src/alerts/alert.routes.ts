@@ -1,7 +1,7 @@
 import { IdParams } from '../core/api/common.schema.ts'
 import type { Routes } from '../core/api/http.ts'
 import { paginate } from '../core/api/page.ts'
-import { Acknowledge, Alert, AlertList, AlertQuery } from './alert.schema.ts'
+import { Alert, AlertAcknowledge, AlertList, AlertQuery } from './alert.schema.ts'
 import type { AlertService } from './alert.service.ts'
 
 const tags = ['alerts']
@@ -42,7 +42,7 @@ export const alertRoutes =
           tags,
           summary: 'Acknowledge an alert: others see that someone takes care of it',
           params: IdParams,
-          body: Acknowledge,
+          body: AlertAcknowledge,
           response: { 200: Alert },
         },
       },

@@ -51,4 +51,4 @@ export const AlertQuery = ListQuery.extend({
   present: z.enum(['true', 'false']).optional().meta({ description: 'only present problems, or only past ones' }),
 })
 
-export const Acknowledge = z.strictObject({ comment: z.string().trim().max(500).default('') })
+export const AlertAcknowledge = z.strictObject({ comment: z.string().trim().max(500).default('') })

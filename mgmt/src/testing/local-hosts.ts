@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { pino } from 'pino'
 import { recordPlan } from '../cluster/join/join.plan.ts'
-import type { Admission } from '../cluster/join/join.schema.ts'
+import type { JoinAdmission } from '../cluster/join/join.schema.ts'
 import { readAuthority } from '../cluster/membership/authority.ts'
 import { activate, enterCluster } from '../cluster/membership/entering.ts'
 import { formCluster, type Self } from '../cluster/membership/forming.ts'
@@ -36,8 +36,8 @@ export interface LocalHost {
   createVm(name: string): Promise<{ id: string; revision: number }>
   vms: KindStore<VmConfig>
   form(): Promise<void>
-  admission(): Promise<Admission>
-  enter(admission: Admission): Promise<string[]>
+  admission(): Promise<JoinAdmission>
+  enter(admission: JoinAdmission): Promise<string[]>
   leave(): Promise<void>
   close(): Promise<void>
 }

@@ -9,10 +9,6 @@ export type AccountSshKeysUpdate = {
   sshKeys: string[]
 }
 
-export type Acknowledge = {
-  comment?: string | undefined
-}
-
 export type Acknowledgement = {
   by: string
   at: string
@@ -84,21 +80,6 @@ export type AcmeUpdate = {
   } | null | undefined
 }
 
-export type Admission = {
-  /** Resource identifier (UUID) */
-  clusterId: string
-  generation: number
-  authority: {
-    certificate: string
-    key: string
-  }
-  endpoints: Array<{
-    /** Resource identifier (UUID) */
-    hostId: string
-    url: string
-  }>
-}
-
 export type Alert = {
   /** the same whenever the same problem occurs again */
   id: string
@@ -121,12 +102,26 @@ export type Alert = {
   }>
 }
 
+export type AlertAcknowledge = {
+  comment?: string | undefined
+}
+
 export type AlertKind = 'host-unreachable' | 'host-off' | 'cut-off' | 'service' | 'disk' | 'mirror' | 'pool-unreachable' | 'pool-space' | 'pool-overcommitted' | 'pool-copies' | 'processor' | 'memory' | 'certificate' | 'time' | 'update' | 'vm' | 'vms-restarted' | 'task'
 
 export type AlertList = {
   items: Alert[]
   total: number
   nextPage?: string | undefined
+}
+
+export type AnswerFileAssignment = {
+  /** The answer file; values given for a machine take precedence */
+  answers: string
+  machines: Array<{
+    mac: string
+    /** null: as in the answer file */
+    hostName?: string | null | undefined
+  }>
 }
 
 export type ApiEvent = {
@@ -180,18 +175,8 @@ export type ApiTokenList = {
   nextPage?: string | undefined
 }
 
-export type Assigned = {
+export type AssignedMachines = {
   items: Machine[]
-}
-
-export type Assignment = {
-  /** The answer file; values given for a machine take precedence */
-  answers: string
-  machines: Array<{
-    mac: string
-    /** null: as in the answer file */
-    hostName?: string | null | undefined
-  }>
 }
 
 export type AuditList = {
@@ -702,11 +687,6 @@ export type FailoverState = {
 /** failure domain: `disk` keeps the copies on different disks, `host` on different hosts */
 export type FailureDomain = 'disk' | 'host'
 
-export type FetchRequest = {
-  /** URL that the host downloads it from; the signature of the update is verified */
-  url: string
-}
-
 export type Firewall = {
   config: FirewallConfig
   state: {
@@ -821,11 +801,6 @@ export type FoundTargets = {
   }>
 }
 
-export type GetHealthResponse = {
-  status: 'ok' | 'degraded'
-  version: string
-}
-
 export type GetJoinCodeResponse = JoinCode | null
 
 export type Guest = {
@@ -919,6 +894,11 @@ export type GuestSshKeys = {
 }
 
 export type GuestType = 'linux' | 'windows' | 'other'
+
+export type Health = {
+  status: 'ok' | 'degraded'
+  version: string
+}
 
 export type Host = {
   /** Resource identifier (UUID) */
@@ -1075,6 +1055,28 @@ export type HostList = {
   nextPage?: string | undefined
 }
 
+export type HostMaintenancePreview = {
+  phase: Maintenance
+  /** how many of the VMs do not move while they run */
+  shutdowns?: number | undefined
+  /** the VMs that are on; during the maintenance, those that it keeps off */
+  vms: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    /** moves: to another host, while it runs; restarts: it is shut down, and starts there; stays: it is shut down until the maintenance ends */
+    outcome: 'moves' | 'restarts' | 'stays'
+    /** the other host */
+    hostName: string | null
+    /** why it cannot move while it runs */
+    reason: string | null
+    /** data that `copyDisks` has to copy for its move */
+    localDiskBytes: number | null
+    /** the pool that it is copied to */
+    poolName: string | null
+  }>
+}
+
 export type HostMirror = {
   /** none: the host is installed on one disk */
   state: 'none' | 'healthy' | 'degraded' | 'rebuilding'
@@ -1136,6 +1138,11 @@ export type HostRename = {
   hostName: string
   /** seconds after which the change is reverted unless it was confirmed */
   confirmWithinSeconds?: number | undefined
+}
+
+export type HostRestartCheck = {
+  version: string
+  obstacles: string[]
 }
 
 export type HostSecurity = {
@@ -1346,11 +1353,6 @@ export type ImportReport = {
   problems: string[]
 }
 
-export type InstallRequest = {
-  /** Install a version that is older than the running one */
-  allowOlder?: boolean | undefined
-}
-
 export type Installation = {
   /** This system runs from a medium or the network, and can be installed */
   live: boolean
@@ -1450,6 +1452,11 @@ export type InstallationPlan = {
     message: string
     remedy: string
   }>
+}
+
+export type InstallationRecoveryKey = {
+  /** Shown once, and not stored */
+  recoveryKey: string
 }
 
 export type InstallationRequest = {
@@ -1604,6 +1611,21 @@ export type IscsiTarget = {
   problem: string | null
 }
 
+export type JoinAdmission = {
+  /** Resource identifier (UUID) */
+  clusterId: string
+  generation: number
+  authority: {
+    certificate: string
+    key: string
+  }
+  endpoints: Array<{
+    /** Resource identifier (UUID) */
+    hostId: string
+    url: string
+  }>
+}
+
 export type JoinCode = {
   code: string
   validUntil: string | null
@@ -1620,6 +1642,20 @@ export type JoinInventory = {
     vlan: number | null
     trunk?: string | undefined
   }>
+}
+
+export type JoinOverview = {
+  /** Resource identifier (UUID) */
+  hostId: string
+  hostName: string
+  level: number
+  levels: {
+    current: number
+    supported: number
+  }
+  version: string
+  time: string
+  inventory: JoinInventory
 }
 
 export type JoinPlan = {
@@ -1640,7 +1676,7 @@ export type JoinPlanRequest = {
   joins?: boolean | undefined
 }
 
-export type Joined = {
+export type JoinedHost = {
   /** Resource identifier (UUID) */
   hostId: string
   name: string
@@ -1776,28 +1812,6 @@ export type MachineList = {
 export type MachineStatus = 'asked' | 'assigned' | 'installing' | 'installed' | 'failed'
 
 export type Maintenance = 'off' | 'entering' | 'on'
-
-export type MaintenanceOutlook = {
-  phase: Maintenance
-  /** how many of the VMs do not move while they run */
-  shutdowns?: number | undefined
-  /** the VMs that are on; during the maintenance, those that it keeps off */
-  vms: Array<{
-    /** Resource identifier (UUID) */
-    id: string
-    name: string
-    /** moves: to another host, while it runs; restarts: it is shut down, and starts there; stays: it is shut down until the maintenance ends */
-    outcome: 'moves' | 'restarts' | 'stays'
-    /** the other host */
-    hostName: string | null
-    /** why it cannot move while it runs */
-    reason: string | null
-    /** data that `copyDisks` has to copy for its move */
-    localDiskBytes: number | null
-    /** the pool that it is copied to */
-    poolName: string | null
-  }>
-}
 
 export type ManagementConfig = {
   method: 'dhcp'
@@ -2013,11 +2027,6 @@ export type NfsSourceInput = {
 
 export type NicModel = 'virtio' | 'e1000e' | 'e1000' | 'vmxnet3'
 
-export type OnceShownKey = {
-  /** Shown once, and not stored */
-  recoveryKey: string
-}
-
 export type OtherVersion = {
   version: string
   /** ready: known good; on-trial: has to pass its health check when it boots; failed: did not become healthy, and boots again only when it is selected */
@@ -2057,24 +2066,6 @@ export type OverlayConfigInput = {
   dnsServers: string[]
 }
 
-export type Overview = {
-  /** Resource identifier (UUID) */
-  hostId: string
-  hostName: string
-  level: number
-  levels: {
-    current: number
-    supported: number
-  }
-  version: string
-  time: string
-  inventory: JoinInventory
-}
-
-export type Paired = {
-  token: string
-}
-
 export type PairingRequest = {
   intent: 'add' | 'join'
   nonce: string
@@ -2092,6 +2083,10 @@ export type PairingResponse = {
   /** Resource identifier (UUID) */
   id: string
   name: string
+}
+
+export type PairingToken = {
+  token: string
 }
 
 export type PassphraseChange = {
@@ -2139,21 +2134,71 @@ export type PlacementRule = {
   /** Resource identifier (UUID) */
   id: string
   name: string
-  config: RuleConfig
+  config: PlacementRuleConfig
   state: {
     /** VMs that it applies to, including those that are off */
     vms: number
     /** empty while the rule is satisfied */
-    problems: RuleProblem[]
+    problems: PlacementRuleProblem[]
   }
   createdAt: string
   updatedAt: string
+}
+
+export type PlacementRuleConfig = {
+  /** apart (anti-affinity): each VM on a different host; together: all on the same host; hosts: only on the hosts in `hostIds` */
+  type: PlacementRuleType
+  /** must: VMs are never started or migrated in violation of the rule; should: it is violated only if no other host can run the VM */
+  strength: 'must' | 'should'
+  enabled: boolean
+  vmIds: string[]
+  /** the rule also applies to VMs with any of these tags */
+  tags: string[]
+  /** only for the type `hosts` */
+  hostIds: string[]
+}
+
+export type PlacementRuleCreate = {
+  name: string
+  /** apart (anti-affinity): each VM on a different host; together: all on the same host; hosts: only on the hosts in `hostIds` */
+  type: PlacementRuleType
+  /** must: VMs are never started or migrated in violation of the rule; should: it is violated only if no other host can run the VM */
+  strength?: 'must' | 'should' | undefined
+  enabled?: boolean | undefined
+  vmIds?: string[] | undefined
+  /** the rule also applies to VMs with any of these tags */
+  tags?: string[] | undefined
+  /** only for the type `hosts` */
+  hostIds?: string[] | undefined
 }
 
 export type PlacementRuleList = {
   items: PlacementRule[]
   total: number
   nextPage?: string | undefined
+}
+
+export type PlacementRuleProblem = {
+  /** how the rule is violated */
+  reason: string
+  /** recommended action */
+  advice: string
+}
+
+export type PlacementRuleType = 'apart' | 'together' | 'hosts'
+
+export type PlacementRuleUpdate = {
+  name?: string | undefined
+  /** apart (anti-affinity): each VM on a different host; together: all on the same host; hosts: only on the hosts in `hostIds` */
+  type?: PlacementRuleType | undefined
+  /** must: VMs are never started or migrated in violation of the rule; should: it is violated only if no other host can run the VM */
+  strength?: 'must' | 'should' | undefined
+  enabled?: boolean | undefined
+  vmIds?: string[] | undefined
+  /** the rule also applies to VMs with any of these tags */
+  tags?: string[] | undefined
+  /** only for the type `hosts` */
+  hostIds?: string[] | undefined
 }
 
 export type Pool = {
@@ -2306,7 +2351,7 @@ export type PxeConfig = {
     rangeEnd: string
   }
   /** What machines without an answer file do: wait five minutes for one, show the installer’s menu, or boot from their disk */
-  unassigned: Unassigned
+  unassigned: UnassignedMachineAction
 }
 
 export type PxeConfigInput = {
@@ -2319,7 +2364,7 @@ export type PxeConfigInput = {
     rangeEnd: string
   } | undefined
   /** What machines without an answer file do: wait five minutes for one, show the installer’s menu, or boot from their disk */
-  unassigned?: Unassigned | undefined
+  unassigned?: UnassignedMachineAction | undefined
 }
 
 export type PxeState = {
@@ -2332,11 +2377,6 @@ export type PxeState = {
   url: string | null
   /** What is installed */
   version: string | null
-}
-
-export type Readiness = {
-  version: string
-  obstacles: string[]
 }
 
 export type ReceiveVmMetricsRequest = {
@@ -2466,56 +2506,6 @@ export type RollingState = {
 }
 
 export type RollingStep = 'waiting' | 'preparing' | 'emptying' | 'restarting' | 'returning' | 'done'
-
-export type RuleConfig = {
-  /** apart (anti-affinity): each VM on a different host; together: all on the same host; hosts: only on the hosts in `hostIds` */
-  type: RuleType
-  /** must: VMs are never started or migrated in violation of the rule; should: it is violated only if no other host can run the VM */
-  strength: 'must' | 'should'
-  enabled: boolean
-  vmIds: string[]
-  /** the rule also applies to VMs with any of these tags */
-  tags: string[]
-  /** only for the type `hosts` */
-  hostIds: string[]
-}
-
-export type RuleCreate = {
-  name: string
-  /** apart (anti-affinity): each VM on a different host; together: all on the same host; hosts: only on the hosts in `hostIds` */
-  type: RuleType
-  /** must: VMs are never started or migrated in violation of the rule; should: it is violated only if no other host can run the VM */
-  strength?: 'must' | 'should' | undefined
-  enabled?: boolean | undefined
-  vmIds?: string[] | undefined
-  /** the rule also applies to VMs with any of these tags */
-  tags?: string[] | undefined
-  /** only for the type `hosts` */
-  hostIds?: string[] | undefined
-}
-
-export type RuleProblem = {
-  /** how the rule is violated */
-  reason: string
-  /** recommended action */
-  advice: string
-}
-
-export type RuleType = 'apart' | 'together' | 'hosts'
-
-export type RuleUpdate = {
-  name?: string | undefined
-  /** apart (anti-affinity): each VM on a different host; together: all on the same host; hosts: only on the hosts in `hostIds` */
-  type?: RuleType | undefined
-  /** must: VMs are never started or migrated in violation of the rule; should: it is violated only if no other host can run the VM */
-  strength?: 'must' | 'should' | undefined
-  enabled?: boolean | undefined
-  vmIds?: string[] | undefined
-  /** the rule also applies to VMs with any of these tags */
-  tags?: string[] | undefined
-  /** only for the type `hosts` */
-  hostIds?: string[] | undefined
-}
 
 export type Session = {
   username: string
@@ -2676,13 +2666,13 @@ export type SnapshotUpdate = {
   description?: string | undefined
 }
 
-export type SsoBegun = {
-  url: string
-}
-
-export type SsoReturn = {
+export type SsoCallback = {
   /** Query with which the provider sent the browser back */
   query: string
+}
+
+export type SsoRedirect = {
+  url: string
 }
 
 export type SsoSettings = {
@@ -2863,7 +2853,17 @@ export type TimeZones = {
   items: string[]
 }
 
-export type Unassigned = 'wait' | 'install' | 'disk'
+export type UnassignedMachineAction = 'wait' | 'install' | 'disk'
+
+export type UpdateFetchRequest = {
+  /** URL that the host downloads it from; the signature of the update is verified */
+  url: string
+}
+
+export type UpdateInstallRequest = {
+  /** Install a version that is older than the running one */
+  allowOlder?: boolean | undefined
+}
 
 export type Upload = {
   /** Resource identifier (UUID) */
@@ -3739,7 +3739,7 @@ export interface Operations {
           copyDisks?: boolean | undefined
         }
       }
-      response: MaintenanceOutlook
+      response: HostMaintenancePreview
     }
     '/hosts/{id}/management-network': {
       request: {
@@ -3800,7 +3800,7 @@ export interface Operations {
           updateBytes?: number | undefined
         }
       }
-      response: Readiness
+      response: HostRestartCheck
     }
     '/hosts/{id}/security': {
       request: {
@@ -3980,7 +3980,7 @@ export interface Operations {
     }
     '/session/single-sign-on': {
       request: unknown
-      response: SsoBegun
+      response: SsoRedirect
     }
     '/settings/downloads': {
       request: unknown
@@ -4222,7 +4222,7 @@ export interface Operations {
         params: {
           id: string
         }
-        body: Acknowledge
+        body: AlertAcknowledge
         idempotencyKey?: string
       }
       response: Alert
@@ -4325,31 +4325,31 @@ export interface Operations {
     }
     '/cluster/pairing/admission': {
       request: {
-        body: Paired
+        body: PairingToken
       }
-      response: Admission
+      response: JoinAdmission
     }
     '/cluster/pairing/join': {
       request: {
-        body: Paired
+        body: PairingToken
       }
-      response: Joined
+      response: JoinedHost
     }
     '/cluster/pairing/overview': {
       request: {
-        body: Paired
+        body: PairingToken
       }
-      response: Overview
+      response: JoinOverview
     }
     '/cluster/pairing/plan': {
       request: {
-        body: Paired
+        body: PairingToken
       }
       response: JoinPlan
     }
     '/cluster/placement-rules': {
       request: {
-        body: RuleCreate
+        body: PlacementRuleCreate
         idempotencyKey?: string
       }
       response: PlacementRule
@@ -4505,10 +4505,10 @@ export interface Operations {
         params: {
           id: string
         }
-        body: Assignment
+        body: AnswerFileAssignment
         idempotencyKey?: string
       }
-      response: Assigned
+      response: AssignedMachines
     }
     '/hosts/{id}/pools/{poolId}/actions/add-disks': {
       request: {
@@ -4601,7 +4601,7 @@ export interface Operations {
         params: {
           id: string
         }
-        body: FetchRequest
+        body: UpdateFetchRequest
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -4611,7 +4611,7 @@ export interface Operations {
         params: {
           id: string
         }
-        body: InstallRequest
+        body: UpdateInstallRequest
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -4687,7 +4687,7 @@ export interface Operations {
           hostId?: string | undefined
         }
       }
-      response: OnceShownKey
+      response: InstallationRecoveryKey
     }
     '/installation/plan': {
       request: {
@@ -4807,7 +4807,7 @@ export interface Operations {
     }
     '/session/single-sign-on': {
       request: {
-        body: SsoReturn
+        body: SsoCallback
       }
       response: Session
     }
@@ -4821,7 +4821,7 @@ export interface Operations {
       request: {
         body: SetupByJoining
       }
-      response: Joined
+      response: JoinedHost
     }
     '/tasks/{id}/actions/cancel': {
       request: {
@@ -5381,7 +5381,7 @@ export interface Operations {
         params: {
           id: string
         }
-        body: RuleUpdate
+        body: PlacementRuleUpdate
         ifMatch: string
       }
       response: PlacementRule

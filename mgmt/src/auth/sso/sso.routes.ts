@@ -6,7 +6,7 @@ import { Session } from '../auth.schema.ts'
 import type { AuthService } from '../auth.service.ts'
 import { cookieOf } from '../authenticate.ts'
 import { noteLogin } from '../note-login.ts'
-import { SsoBegun, SsoReturn, SsoSettings, SsoUpdate } from './sso.schema.ts'
+import { SsoCallback, SsoRedirect, SsoSettings, SsoUpdate } from './sso.schema.ts'
 import type { SsoService } from './sso.service.ts'
 
 const COOKIE = '__Host-lqx-sso'
@@ -31,7 +31,7 @@ export const ssoRoutes =
           summary: 'Get the login page of the single sign-on provider',
           description: 'The provider sends the browser back to `/login` on this host.',
           tags: ['auth'],
-          response: { 200: SsoBegun },
+          response: { 200: SsoRedirect },
         },
       },
       async (request, reply) => {
@@ -50,7 +50,7 @@ export const ssoRoutes =
           operationId: 'completeSingleSignOn',
           summary: 'Log in after the single sign-on provider has sent the browser back',
           tags: ['auth'],
-          body: SsoReturn,
+          body: SsoCallback,
           response: { 200: Session },
         },
       },

@@ -74,8 +74,8 @@ export const NO_SSO: SsoConfig = {
 }
 
 /** The page of the provider, to be opened by the browser. */
-export const SsoBegun = z.strictObject({ url: z.string() })
+export const SsoRedirect = z.strictObject({ url: z.string() })
 
-export const SsoReturn = z.strictObject({
+export const SsoCallback = z.strictObject({
   query: z.string().max(7_000).meta({ description: 'Query with which the provider sent the browser back' }),
 })

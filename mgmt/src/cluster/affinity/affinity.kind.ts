@@ -1,5 +1,5 @@
 import { defineKind } from '../../core/kinds/declarations.ts'
-import { RuleConfig, RuleName } from './affinity.schema.ts'
+import { PlacementRuleConfig, RuleName } from './affinity.schema.ts'
 
 export const affinityRuleKind = defineKind({
   name: 'placement-rules',
@@ -7,7 +7,7 @@ export const affinityRuleKind = defineKind({
   scope: 'cluster',
   key: 'settings/placement-rule-',
   nameSchema: RuleName,
-  config: RuleConfig,
+  config: PlacementRuleConfig,
   permissions: { read: 'hosts:read', write: 'settings:write' },
   references: { vmIds: { to: 'vms', ids: config => config.vmIds, weak: true } },
 })

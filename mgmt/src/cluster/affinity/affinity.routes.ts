@@ -1,6 +1,6 @@
 import type { Routes } from '../../core/api/http.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
-import { PlacementRule, RuleCreate, RuleUpdate } from './affinity.schema.ts'
+import { PlacementRule, PlacementRuleCreate, PlacementRuleUpdate } from './affinity.schema.ts'
 import type { AffinityService } from './affinity.service.ts'
 
 /** Which VMs belong on the same host, on different ones, or on certain ones. */
@@ -9,7 +9,7 @@ export const affinityRoutes = (service: AffinityService): Routes =>
     path: '/cluster/placement-rules',
     tag: 'cluster',
     item: PlacementRule,
-    create: RuleCreate,
-    update: RuleUpdate,
+    create: PlacementRuleCreate,
+    update: PlacementRuleUpdate,
     summaries: { list: 'List affinity rules and their violations' },
   })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { judgeHost, type LocatedVm, problemsOf, type Rule } from './affinity.rules.ts'
-import type { RuleConfig } from './affinity.schema.ts'
+import type { PlacementRuleConfig } from './affinity.schema.ts'
 
 const HOSTS = new Map(['a', 'b', 'c'].map(id => [id, `host-${id}`]))
 const vm = (id: string, hostId: string, more: Partial<LocatedVm> = {}): LocatedVm => ({
@@ -11,7 +11,7 @@ const vm = (id: string, hostId: string, more: Partial<LocatedVm> = {}): LocatedV
   isOn: true,
   ...more,
 })
-const rule = (type: RuleConfig['type'], more: Partial<RuleConfig> = {}): Rule => ({
+const rule = (type: PlacementRuleConfig['type'], more: Partial<PlacementRuleConfig> = {}): Rule => ({
   id: type,
   name: `Rule ${type}`,
   config: { type, strength: 'must', enabled: true, vmIds: [], tags: ['web'], hostIds: [], ...more },

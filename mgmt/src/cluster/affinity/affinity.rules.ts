@@ -1,11 +1,11 @@
-import type { RuleConfig, RuleProblem } from './affinity.schema.ts'
+import type { PlacementRuleConfig, PlacementRuleProblem } from './affinity.schema.ts'
 
 /** Evaluates affinity rules for VMs and hosts. Pure. */
 
 export interface Rule {
   readonly id: string
   readonly name: string
-  readonly config: RuleConfig
+  readonly config: PlacementRuleConfig
 }
 
 /** A VM with the host that it is on. */
@@ -85,7 +85,7 @@ const byHost = (vms: readonly LocatedVm[]): [string, LocatedVm[]][] => {
 }
 
 /** Rules that conflict for the same VMs. */
-function contradictions(rule: Rule, rules: readonly Rule[], own: readonly LocatedVm[]): RuleProblem[] {
+function contradictions(rule: Rule, rules: readonly Rule[], own: readonly LocatedVm[]): PlacementRuleProblem[] {
   return rules.flatMap(other => {
     const common = own.filter(vm => concerns(other, vm))
     const types = [rule.config.type, other.config.type]
@@ -107,7 +107,7 @@ export function problemsOf(
   rules: readonly Rule[],
   vms: readonly LocatedVm[],
   hosts: ReadonlyMap<string, string>,
-): RuleProblem[] {
+): PlacementRuleProblem[] {
   const { config } = rule
   if (!config.enabled) return []
   const own = vms.filter(vm => concerns(rule, vm))

@@ -13,11 +13,11 @@ export const RuleName = z
   .max(80)
   .regex(/^\P{C}+$/u, 'use letters, digits, spaces and punctuation')
 
-export const RuleType = z.enum(['apart', 'together', 'hosts'])
-export type RuleType = z.infer<typeof RuleType>
+export const PlacementRuleType = z.enum(['apart', 'together', 'hosts'])
+export type PlacementRuleType = z.infer<typeof PlacementRuleType>
 
 const settings = {
-  type: RuleType.meta({
+  type: PlacementRuleType.meta({
     description:
       'apart (anti-affinity): each VM on a different host; together: all on the same host; hosts: only on the hosts in `hostIds`',
   }),
@@ -34,23 +34,23 @@ const settings = {
   hostIds: z.array(Id).max(RULE_LIMITS.hosts).meta({ description: 'only for the type `hosts`' }),
 }
 
-export const RuleConfig = z.strictObject(settings)
-export type RuleConfig = z.infer<typeof RuleConfig>
+export const PlacementRuleConfig = z.strictObject(settings)
+export type PlacementRuleConfig = z.infer<typeof PlacementRuleConfig>
 
-export const RuleProblem = z.strictObject({
+export const PlacementRuleProblem = z.strictObject({
   reason: z.string().meta({ description: 'how the rule is violated' }),
   advice: z.string().meta({ description: 'recommended action' }),
 })
-export type RuleProblem = z.infer<typeof RuleProblem>
+export type PlacementRuleProblem = z.infer<typeof PlacementRuleProblem>
 
 /** Where VMs of a cluster may run. */
 export const PlacementRule = z.strictObject({
   id: Id,
   name: RuleName,
-  config: RuleConfig,
+  config: PlacementRuleConfig,
   state: z.strictObject({
     vms: z.number().int().meta({ description: 'VMs that it applies to, including those that are off' }),
-    problems: z.array(RuleProblem).meta({ description: 'empty while the rule is satisfied' }),
+    problems: z.array(PlacementRuleProblem).meta({ description: 'empty while the rule is satisfied' }),
   }),
   createdAt: Timestamp,
   updatedAt: Timestamp,
@@ -59,7 +59,7 @@ export type PlacementRule = z.infer<typeof PlacementRule>
 
 const RuleTags = TagsInput.meta({ description: settings.tags.description })
 
-export const RuleCreate = z.strictObject({
+export const PlacementRuleCreate = z.strictObject({
   name: RuleName,
   type: settings.type,
   strength: settings.strength.default('should'),
@@ -68,9 +68,9 @@ export const RuleCreate = z.strictObject({
   tags: RuleTags.default([]),
   hostIds: settings.hostIds.default([]),
 })
-export type RuleCreate = z.infer<typeof RuleCreate>
+export type PlacementRuleCreate = z.infer<typeof PlacementRuleCreate>
 
-export const RuleUpdate = z.strictObject({
+export const PlacementRuleUpdate = z.strictObject({
   name: RuleName.optional(),
   type: settings.type.optional(),
   strength: settings.strength.optional(),
@@ -79,4 +79,4 @@ export const RuleUpdate = z.strictObject({
   tags: RuleTags.optional(),
   hostIds: settings.hostIds.optional(),
 })
-export type RuleUpdate = z.infer<typeof RuleUpdate>
+export type PlacementRuleUpdate = z.infer<typeof PlacementRuleUpdate>

@@ -5,7 +5,7 @@ import { asStored, createResourceService, type ResourceCore } from '../../core/k
 import type { Vm } from '../../vms/vm.schema.ts'
 import { affinityRuleKind } from './affinity.kind.ts'
 import { concerns, problemsOf } from './affinity.rules.ts'
-import { type PlacementRule, RULE_LIMITS, type RuleConfig } from './affinity.schema.ts'
+import { type PlacementRule, type PlacementRuleConfig, RULE_LIMITS } from './affinity.schema.ts'
 import { locatedVms } from './located-vms.ts'
 
 export type AffinityService = ReturnType<typeof createAffinityService>
@@ -18,7 +18,7 @@ export function createAffinityService(
   cluster: Pick<MemberPort, 'hostIds' | 'hostName'> & { vms(): Promise<Vm[]> },
 ) {
   /** `known` is the rule before the change: its hosts may have been removed since. */
-  const validate = ({ type, vmIds, tags, hostIds }: RuleConfig, known?: RuleConfig): undefined => {
+  const validate = ({ type, vmIds, tags, hostIds }: PlacementRuleConfig, known?: PlacementRuleConfig): undefined => {
     const members = cluster.hostIds()
     if (members.length < 2) throw new ApiError('illegal_state', 'Affinity rules require a cluster. Add a host first.')
     if (vmIds.length + tags.length === 0) throw invalid('Choose virtual machines or tags.', 'vmIds')

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Rule } from '../affinity/affinity.rules.ts'
-import type { RuleConfig } from '../affinity/affinity.schema.ts'
+import type { PlacementRuleConfig } from '../affinity/affinity.schema.ts'
 import {
   busyHosts,
   type LoadedHost,
@@ -38,7 +38,7 @@ const vm = (id: string, hostId: string, cpuUse: number, more: Partial<LoadedVm> 
   isBusy: false,
   ...more,
 })
-const rule = (type: RuleConfig['type'], more: Partial<RuleConfig> = {}): Rule => ({
+const rule = (type: PlacementRuleConfig['type'], more: Partial<PlacementRuleConfig> = {}): Rule => ({
   id: type,
   name: `Rule ${type}`,
   config: { type, strength: 'should', enabled: true, vmIds: [], tags: ['web'], hostIds: [], ...more },

@@ -29,7 +29,7 @@ export const PairingResponse = z.strictObject({
 })
 export type PairingResponse = z.infer<typeof PairingResponse>
 
-export const Paired = z.strictObject({ token: z.string().max(64) })
+export const PairingToken = z.strictObject({ token: z.string().max(64) })
 
 /** Values that must be unique, for the joining host to compare. */
 export const JoinInventory = z.object({
@@ -42,7 +42,7 @@ export const JoinInventory = z.object({
 })
 export type JoinInventory = z.infer<typeof JoinInventory>
 
-export const Overview = z.object({
+export const JoinOverview = z.object({
   hostId: Id,
   hostName: z.string(),
   /**
@@ -56,16 +56,16 @@ export const Overview = z.object({
   time: Timestamp,
   inventory: JoinInventory,
 })
-export type Overview = z.infer<typeof Overview>
+export type JoinOverview = z.infer<typeof JoinOverview>
 
 /** The data that makes a host a member. */
-export const Admission = z.object({
+export const JoinAdmission = z.object({
   clusterId: Id,
   generation: z.number().int(),
   authority: z.object({ certificate: z.string(), key: z.string() }),
   endpoints: z.array(z.object({ hostId: Id, url: z.url() })),
 })
-export type Admission = z.infer<typeof Admission>
+export type JoinAdmission = z.infer<typeof JoinAdmission>
 
-export const Joined = z.object({ hostId: Id, name: z.string() })
-export type Joined = z.infer<typeof Joined>
+export const JoinedHost = z.object({ hostId: Id, name: z.string() })
+export type JoinedHost = z.infer<typeof JoinedHost>

@@ -12,10 +12,10 @@ import type { LocalActions } from '../membership/local-actions.ts'
 import type { JoinCodes } from './codes.ts'
 import { type HostRecord, incompatibilities, type RecordPlan, recordPlan } from './join.plan.ts'
 import {
-  Admission,
-  Joined,
+  JoinAdmission,
+  JoinedHost,
   type JoinInventory,
-  Overview,
+  JoinOverview,
   type PairingRequest,
   type PairingResponse,
 } from './join.schema.ts'
@@ -46,14 +46,14 @@ export interface JoinService {
    * Joins from the setup page. The code on this host's screen proves that the user is its owner. Throws `forbidden`,
    * `illegal_state`, `rate_limited`.
    */
-  setUp(access: HostAccess & { setupCode: string }, address: string): Promise<Joined>
+  setUp(access: HostAccess & { setupCode: string }, address: string): Promise<JoinedHost>
   /** Requests of the other host, which its token authenticates. */
   readonly partner: {
     pair(request: PairingRequest, address: string): Promise<PairingResponse>
-    overview(token: string): Promise<Overview>
-    admit(token: string): Promise<Admission>
+    overview(token: string): Promise<JoinOverview>
+    admit(token: string): Promise<JoinAdmission>
     plan(token: string): Promise<JoinPlan>
-    join(token: string): Promise<Joined>
+    join(token: string): Promise<JoinedHost>
   }
 }
 
@@ -73,7 +73,7 @@ export function createJoinService(
   /** The feature level that each joining host has checked itself against. */
   const shownLevels = new Map<string, number>()
 
-  const overview = async (joiningId: string): Promise<Overview> => {
+  const overview = async (joiningId: string): Promise<JoinOverview> => {
     const { name: hostName, version, level } = local.self()
     const inventory = await local.inventory(joiningId)
     const current = levels.current()
@@ -84,7 +84,7 @@ export function createJoinService(
   }
 
   /** The plan for this host's records in the cluster of `there`. */
-  const planner = async (there: Overview) => {
+  const planner = async (there: JoinOverview) => {
     const { name, version, level } = local.self()
     // A new host is often added the moment it responds, before its hypervisor has started.
     const hasVms = (await local.records()).some(({ kind }) => kind === 'vms')
@@ -105,7 +105,7 @@ export function createJoinService(
   }
 
   const planWith = async (partner: Partner): Promise<JoinPlan> => {
-    const there = await partner.tell('/cluster/pairing/overview', Overview)
+    const there = await partner.tell('/cluster/pairing/overview', JoinOverview)
     const records = await local.records()
     const { changes, obstacles } = (await planner(there))(there.inventory, records)
     const { name, version } = local.self()
@@ -113,14 +113,14 @@ export function createJoinService(
     return { host: { id: core.hostId, name, version, vms }, changes, obstacles }
   }
 
-  const joinWith = async (partner: Partner, log: (message: string) => void): Promise<Joined> => {
+  const joinWith = async (partner: Partner, log: (message: string) => void): Promise<JoinedHost> => {
     log(`Comparing this host with the cluster of ${partner.name}`)
-    const there = await partner.tell('/cluster/pairing/overview', Overview)
+    const there = await partner.tell('/cluster/pairing/overview', JoinOverview)
     const plan = await planner(there)
     const { obstacles } = plan(there.inventory, await local.records())
     if (obstacles.length > 0) throw new ApiError('illegal_state', obstacles.join(' '))
     log('Requesting a certificate of the cluster')
-    const admission = await partner.tell('/cluster/pairing/admission', Admission, FORM_MS)
+    const admission = await partner.tell('/cluster/pairing/admission', JoinAdmission, FORM_MS)
     log('Copying the records of this host')
     const { changes, hostName } = await levels.limitedTo(there.levels.current, () => local.enter(admission, plan))
     for (const change of changes) log(change)
@@ -138,11 +138,11 @@ export function createJoinService(
   }
 
   /** For callers that wait for the result. */
-  const joinAs = async (partner: Partner): Promise<Joined> => {
+  const joinAs = async (partner: Partner): Promise<JoinedHost> => {
     refuseMember()
     const targets = [{ kind: 'members' as const, id: core.hostId, name: local.self().name }]
     const spec = { kind: 'cluster.join', title: `Join the cluster of ${partner.name}`, targets }
-    let joined: Joined | undefined
+    let joined: JoinedHost | undefined
     const task = await core.tasks.start({ ...spec, requestor: partner.name }, async ({ log }) => {
       joined = await joinWith(partner, log)
     })
@@ -173,7 +173,7 @@ export function createJoinService(
           await local.form()
         }
         task.log(`${partner.name} joins the cluster`)
-        const { name } = await partner.tell('/cluster/pairing/join', Joined, JOIN_MS)
+        const { name } = await partner.tell('/cluster/pairing/join', JoinedHost, JOIN_MS)
         task.log(`${name} is a member`)
       })
     },

@@ -1,7 +1,14 @@
 import type { Routes } from '../../core/api/http.ts'
 import { PUBLIC_BODY } from '../../core/api/public-body.ts'
 import { JoinPlan, SetupByJoining } from '../cluster.schema.ts'
-import { Admission, Joined, Overview, Paired, PairingRequest, PairingResponse } from './join.schema.ts'
+import {
+  JoinAdmission,
+  JoinedHost,
+  JoinOverview,
+  PairingRequest,
+  PairingResponse,
+  PairingToken,
+} from './join.schema.ts'
 import type { JoinService } from './join.service.ts'
 
 const tags = ['cluster']
@@ -26,7 +33,7 @@ export const pairingRoutes =
           summary: 'Set up this host by joining a cluster; responds when it has joined',
           tags: ['auth'],
           body: SetupByJoining,
-          response: { 200: Joined },
+          response: { 200: JoinedHost },
         },
       },
       request => service.setUp(request.body, request.ip),
@@ -57,8 +64,8 @@ export const pairingRoutes =
           operationId: 'getPairingOverview',
           summary: 'Used by other hosts: get the names and addresses that must be unique',
           tags,
-          body: Paired,
-          response: { 200: Overview },
+          body: PairingToken,
+          response: { 200: JoinOverview },
         },
       },
       ({ body }) => partner.overview(body.token),
@@ -73,8 +80,8 @@ export const pairingRoutes =
           operationId: 'getPairingAdmission',
           summary: 'Used by other hosts: get what a new member needs',
           tags,
-          body: Paired,
-          response: { 200: Admission },
+          body: PairingToken,
+          response: { 200: JoinAdmission },
         },
       },
       ({ body }) => partner.admit(body.token),
@@ -89,7 +96,7 @@ export const pairingRoutes =
           operationId: 'getPairingPlan',
           summary: 'Used by other hosts: preview the changes to this host',
           tags,
-          body: Paired,
+          body: PairingToken,
           response: { 200: JoinPlan },
         },
       },
@@ -105,8 +112,8 @@ export const pairingRoutes =
           operationId: 'joinPairedCluster',
           summary: 'Used by other hosts: make this host join',
           tags,
-          body: Paired,
-          response: { 200: Joined },
+          body: PairingToken,
+          response: { 200: JoinedHost },
         },
       },
       ({ body }) => partner.join(body.token),

@@ -7,7 +7,7 @@ import { newId } from '../../core/lib/id.ts'
 import { ExecError, exec } from '../../system/exec.ts'
 import { clusterTools, freePorts } from '../../testing/etcd.ts'
 import { type HostSettings, type LocalHost, startHost } from '../../testing/local-hosts.ts'
-import type { Admission } from '../join/join.schema.ts'
+import type { JoinAdmission } from '../join/join.schema.ts'
 import { memberStore } from './member.store.ts'
 import { removeRecordsOf } from './removing.ts'
 
@@ -24,7 +24,7 @@ async function settingsOf(name: string): Promise<HostSettings> {
 }
 
 /** Runs it in a process that is killed at `point`. */
-async function lose(settings: HostSettings, action: string, point: string, admission?: Admission): Promise<void> {
+async function lose(settings: HostSettings, action: string, point: string, admission?: JoinAdmission): Promise<void> {
   const ended = await exec(process.execPath, [CHILD, JSON.stringify({ settings, action, point, admission })]).catch(
     (error: ExecError) => error,
   )

@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Entry, Operation, Store } from '../../core/store/store.ts'
 import type { HostRecord, RecordPlan } from '../join/join.plan.ts'
-import type { Admission, JoinInventory } from '../join/join.schema.ts'
+import type { JoinAdmission, JoinInventory } from '../join/join.schema.ts'
 import { commitInBatches } from '../records/batches.ts'
 import { becomeMember, openCurrentCopy } from '../records/current-copy.ts'
 import { deletesOf, inventoryOf, putsOf, readShared, recordsIn, withoutKnown } from '../records/shared-records.ts'
@@ -24,7 +24,7 @@ const ATTEMPTS = 5
  */
 export async function enterCluster(
   local: LocalMember,
-  admission: Admission,
+  admission: JoinAdmission,
   self: Self,
   plan: (inventory: JoinInventory, own: HostRecord[]) => RecordPlan,
 ): Promise<RecordPlan> {

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { etcdClient } from '../../system/etcd/client.ts'
 import { memberStatus } from '../../system/etcd/members.ts'
 import type { HostRecord, RecordPlan } from '../join/join.plan.ts'
-import type { Admission, JoinInventory } from '../join/join.schema.ts'
+import type { JoinAdmission, JoinInventory } from '../join/join.schema.ts'
 import { keepOwnRecords, watchForOwnStore } from '../records/own-store.ts'
 import { inventoryOf, readShared, recordsIn } from '../records/shared-records.ts'
 import { idleRounds } from '../voters/idle-rounds.ts'
@@ -31,11 +31,14 @@ export interface LocalActions {
   /** Does nothing when this host is a member. */
   form(): Promise<void>
   /** The data for a joining host. */
-  admission(): Promise<Admission>
+  admission(): Promise<JoinAdmission>
   inventory(joiningId: string): Promise<JoinInventory>
   /** This host's own records, while it is on its own. */
   records(): Promise<HostRecord[]>
-  enter(admission: Admission, plan: (inventory: JoinInventory, own: HostRecord[]) => RecordPlan): Promise<RecordPlan>
+  enter(
+    admission: JoinAdmission,
+    plan: (inventory: JoinInventory, own: HostRecord[]) => RecordPlan,
+  ): Promise<RecordPlan>
   leave(): Promise<void>
   continueAlone(): Promise<void>
   /**

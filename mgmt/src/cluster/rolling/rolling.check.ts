@@ -5,7 +5,7 @@ import type { FeatureContext, Ports } from '../../feature.ts'
 import type { Cluster } from '../cluster.schema.ts'
 import { failoverStore } from '../failover/failover.store.ts'
 import { effectsOn, whyNotUpdate, whyStay } from './rolling.checks.rules.ts'
-import { Readiness, type RollingCheck } from './rolling.schema.ts'
+import { HostRestartCheck, type RollingCheck } from './rolling.schema.ts'
 
 const withLevel = <T extends { level?: number | undefined }>(of: T) => ({ ...of, level: of.level ?? FIRST_LEVEL })
 
@@ -13,7 +13,7 @@ export interface RollingChecks {
   /** What stands against restarting all hosts now, and what it means. */
   check(update: boolean): Promise<RollingCheck>
   /** The same for a host alone, as it says itself. Throws `not_found`. */
-  readiness(hostId: string, updateBytes?: number): Promise<Readiness>
+  readiness(hostId: string, updateBytes?: number): Promise<HostRestartCheck>
 }
 
 /** Questions to all hosts before the first one restarts. */
@@ -39,11 +39,14 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
     return { version: running, obstacles }
   }
 
-  const ask = async ({ id: hostId, name }: Cluster['members'][number], updateBytes?: number): Promise<Readiness> => {
+  const ask = async (
+    { id: hostId, name }: Cluster['members'][number],
+    updateBytes?: number,
+  ): Promise<HostRestartCheck> => {
     if (hostId === id) return await readiness(id, updateBytes)
     const query = updateBytes === undefined ? '' : `?updateBytes=${updateBytes}`
     try {
-      return Readiness.parse(
+      return HostRestartCheck.parse(
         await askPeer(ports.peers, hostId, { path: `/api/v1/hosts/${hostId}/restart-check${query}` }),
       )
     } catch (error) {

@@ -3,7 +3,7 @@ import { accepted } from '../../core/api/accepted.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import {
-  Readiness,
+  HostRestartCheck,
   ReadinessQuery,
   RollingCheck,
   RollingCheckQuery,
@@ -113,7 +113,7 @@ export const rollingRoutes =
           summary: 'Check whether a host can be restarted, and has room for an update',
           params: IdParams,
           querystring: ReadinessQuery,
-          response: { 200: Readiness },
+          response: { 200: HostRestartCheck },
         },
       },
       async request => await service.readiness(request.params.id, request.query.updateBytes),

@@ -79,8 +79,8 @@ export const RollingCheck = z.strictObject({
 export type RollingCheck = z.infer<typeof RollingCheck>
 
 /** A host about its own restart. */
-export const Readiness = z.strictObject({ version: z.string(), obstacles: z.array(z.string()) })
-export type Readiness = z.infer<typeof Readiness>
+export const HostRestartCheck = z.strictObject({ version: z.string(), obstacles: z.array(z.string()) })
+export type HostRestartCheck = z.infer<typeof HostRestartCheck>
 
 export const ReadinessQuery = z.strictObject({
   updateBytes: z.coerce.number().int().min(0).optional().meta({ description: 'Size of the update that it will get' }),

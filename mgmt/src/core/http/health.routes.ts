@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Routes } from '../api/http.ts'
 
-const Health = z.strictObject({ status: z.enum(['ok', 'degraded']), version: z.string() })
+const Health = z.strictObject({ status: z.enum(['ok', 'degraded']), version: z.string() }).meta({ title: 'Health' })
 
 /** `GET /healthz`, for load balancers, `make run` and the check after an update. 503 while a health check fails. */
 export const healthRoutes =

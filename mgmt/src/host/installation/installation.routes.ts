@@ -5,8 +5,8 @@ import {
   Installation,
   InstallationAnswers,
   InstallationPlan,
+  InstallationRecoveryKey,
   InstallationRequest,
-  OnceShownKey,
 } from './installation.schema.ts'
 import type { InstallationService } from './installation.service.ts'
 
@@ -73,7 +73,7 @@ export const installationRoutes =
           tags,
           summary: 'Get the recovery key of the new installation, once',
           querystring: HostChoice,
-          response: { 200: OnceShownKey },
+          response: { 200: InstallationRecoveryKey },
         },
       },
       async (_request, reply) => {

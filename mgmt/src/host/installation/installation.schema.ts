@@ -74,6 +74,6 @@ export const InstallationPlan = z.strictObject({
 })
 export type InstallationPlan = z.infer<typeof InstallationPlan>
 
-export const OnceShownKey = z.strictObject({
+export const InstallationRecoveryKey = z.strictObject({
   recoveryKey: z.string().meta({ description: 'Shown once, and not stored' }),
 })

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
-import { MaintenanceOutlook } from './maintenance.schema.ts'
+import { HostMaintenancePreview } from './maintenance.schema.ts'
 import type { MaintenanceService } from './maintenance.service.ts'
 
 const PreviewQuery = z.object({
@@ -36,7 +36,7 @@ export const maintenanceRoutes =
           summary: 'Get which VMs can move to other hosts before a maintenance, or are kept off by it',
           params: IdParams,
           querystring: PreviewQuery,
-          response: { 200: MaintenanceOutlook },
+          response: { 200: HostMaintenancePreview },
         },
       },
       async request => await service.outlook(request.params.id, { copyDisks: request.query.copyDisks === 'true' }),

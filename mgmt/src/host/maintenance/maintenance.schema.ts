@@ -3,7 +3,7 @@ import { Id } from '../../core/api/common.schema.ts'
 import { Maintenance } from '../overview/host.schema.ts'
 
 /** What a maintenance means for the VMs of a host. */
-export const MaintenanceOutlook = z.strictObject({
+export const HostMaintenancePreview = z.strictObject({
   phase: Maintenance,
   shutdowns: z.number().int().optional().meta({ description: 'how many of the VMs do not move while they run' }),
   vms: z
@@ -23,4 +23,4 @@ export const MaintenanceOutlook = z.strictObject({
     )
     .meta({ description: 'the VMs that are on; during the maintenance, those that it keeps off' }),
 })
-export type MaintenanceOutlook = z.infer<typeof MaintenanceOutlook>
+export type HostMaintenancePreview = z.infer<typeof HostMaintenancePreview>

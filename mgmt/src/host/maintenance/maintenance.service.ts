@@ -6,7 +6,7 @@ import type { GuestPort } from '../../vms/vm.port.ts'
 import type { GuestShutdownPort } from '../guest-shutdown/guest-shutdown.port.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import type { MaintenancePort } from './maintenance.port.ts'
-import type { MaintenanceOutlook } from './maintenance.schema.ts'
+import type { HostMaintenancePreview } from './maintenance.schema.ts'
 import { type MaintenanceRecord, maintenanceStore } from './maintenance.store.ts'
 
 export type EnterOptions = Pick<MaintenanceRecord, 'moveVms' | 'copyDisks' | 'maxShutdowns'>
@@ -23,7 +23,7 @@ export interface MaintenanceService extends Service, MaintenancePort {
    * What would happen to the running VMs if others were to take them over. During the maintenance: the VMs that it keeps
    * off. Throws `not_found`.
    */
-  outlook(hostId: string, options?: { copyDisks: boolean }): Promise<MaintenanceOutlook>
+  outlook(hostId: string, options?: { copyDisks: boolean }): Promise<HostMaintenancePreview>
   /** Ends it, and starts the VMs that `enter` has shut down. Throws `not_found`, `illegal_state`. */
   exit(hostId: string, requestor: Requestor): Promise<Task>
 }

@@ -5,7 +5,7 @@ import type { BootHandlers } from './boot.server.ts'
 import type { MachineList } from './machines.ts'
 import type { BootSystem } from './pxe.driver.ts'
 import { factsOf, normalMac } from './pxe.rules.ts'
-import type { Unassigned } from './pxe.schema.ts'
+import type { UnassignedMachineAction } from './pxe.schema.ts'
 
 const Report = z.object({
   event: z.enum(['started', 'progress', 'succeeded', 'failed']),
@@ -18,7 +18,7 @@ export interface BootContext {
   base: string
   system: BootSystem
   machines: MachineList
-  unassigned(): Unassigned
+  unassigned(): UnassignedMachineAction
   isNeighbour(address: string, mac: string): Promise<boolean>
   onError(error: unknown): void
 }

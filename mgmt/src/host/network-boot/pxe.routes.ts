@@ -3,7 +3,14 @@ import { IdParams, ListQuery } from '../../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { paginate } from '../../core/api/page.ts'
-import { Assigned, Assignment, MachineList, MachineParams, NetworkBoot, PxeConfig } from './pxe.schema.ts'
+import {
+  AnswerFileAssignment,
+  AssignedMachines,
+  MachineList,
+  MachineParams,
+  NetworkBoot,
+  PxeConfig,
+} from './pxe.schema.ts'
 import type { PxeService } from './pxe.service.ts'
 
 const tags = ['network-boot']
@@ -73,8 +80,8 @@ export const pxeRoutes =
           tags,
           summary: 'Assign an answer file to machines: each is installed with it when it boots from the network',
           params: IdParams,
-          body: Assignment,
-          response: { 200: Assigned },
+          body: AnswerFileAssignment,
+          response: { 200: AssignedMachines },
         },
       },
       async request => ({ items: await service.assign(request.params.id, request.body) }),

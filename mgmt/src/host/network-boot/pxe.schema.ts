@@ -13,13 +13,13 @@ const Dhcp = z.discriminatedUnion('mode', [
     .meta({ description: 'This host, on a network that has no other DHCP server' }),
 ])
 
-export const Unassigned = z.enum(['wait', 'install', 'disk'])
-export type Unassigned = z.infer<typeof Unassigned>
+export const UnassignedMachineAction = z.enum(['wait', 'install', 'disk'])
+export type UnassignedMachineAction = z.infer<typeof UnassignedMachineAction>
 
 export const PxeConfig = z.strictObject({
   enabled: z.boolean(),
   dhcp: Dhcp.default({ mode: 'proxy' }),
-  unassigned: Unassigned.default('wait').meta({
+  unassigned: UnassignedMachineAction.default('wait').meta({
     description:
       'What machines without an answer file do: wait five minutes for one, show the installer’s menu, or boot from their disk',
   }),
@@ -73,7 +73,7 @@ export const MachineList = listOf(Machine)
 export const MachineParams = z.strictObject({ id: Id, mac: Mac })
 
 /** Answer files contain passwords: they can be written, but only the machine can read them. */
-export const Assignment = z.strictObject({
+export const AnswerFileAssignment = z.strictObject({
   answers: z
     .string()
     .min(1)
@@ -89,6 +89,6 @@ export const Assignment = z.strictObject({
     .min(1)
     .max(64),
 })
-export type Assignment = z.infer<typeof Assignment>
+export type AnswerFileAssignment = z.infer<typeof AnswerFileAssignment>
 
-export const Assigned = z.strictObject({ items: z.array(Machine) })
+export const AssignedMachines = z.strictObject({ items: z.array(Machine) })

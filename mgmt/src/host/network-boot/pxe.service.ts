@@ -6,7 +6,7 @@ import { type MachineList, machineList } from './machines.ts'
 import { checkNames, validateAnswerFile } from './pxe.answer-file.ts'
 import type { PxeDriver } from './pxe.driver.ts'
 import { whyNotServe } from './pxe.rules.ts'
-import type { Assignment, Machine, NetworkBoot, PxeConfig } from './pxe.schema.ts'
+import type { AnswerFileAssignment, Machine, NetworkBoot, PxeConfig } from './pxe.schema.ts'
 import { pxeStore } from './pxe.store.ts'
 import { notServing, type Serving, startServing } from './serving.ts'
 
@@ -20,7 +20,7 @@ export interface PxeService extends Service {
   set(hostId: string, config: PxeConfig, ifRevision: (revision: number) => void): Promise<NetworkBoot>
   machines(hostId: string): Promise<Machine[]>
   /** Throws `invalid_request` with the invalid lines, `illegal_state` when there are too many machines. */
-  assign(hostId: string, assignment: Assignment): Promise<Machine[]>
+  assign(hostId: string, assignment: AnswerFileAssignment): Promise<Machine[]>
   /** Deletes a machine with its answer file. Throws `not_found`. */
   forget(hostId: string, mac: string): Promise<void>
 }

@@ -5,7 +5,7 @@ import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Api, Routes } from '../../core/api/http.ts'
 import { BYTES, endWithResponse, streamBodies } from '../../core/api/stream-body.ts'
-import { FetchRequest, HostUpdate, InstallRequest } from './update.schema.ts'
+import { HostUpdate, UpdateFetchRequest, UpdateInstallRequest } from './update.schema.ts'
 import type { UpdateService } from './update.service.ts'
 
 const tags = ['updates']
@@ -112,7 +112,7 @@ export function updateRoutes(service: UpdateService): Routes {
           tags,
           summary: 'Have the host download an update from a URL',
           params: IdParams,
-          body: FetchRequest,
+          body: UpdateFetchRequest,
           response: { 202: TaskAccepted },
         },
       },
@@ -129,7 +129,7 @@ export function updateRoutes(service: UpdateService): Routes {
           tags,
           summary: 'Write the update into the other slot; it takes effect at the next restart',
           params: IdParams,
-          body: InstallRequest,
+          body: UpdateInstallRequest,
           response: { 202: TaskAccepted },
         },
       },

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { FetchRequest } from './update.schema.ts'
+import { UpdateFetchRequest } from './update.schema.ts'
 
 it.each([
   ['https://updates.example/limiquantix.lqxupdate?from=a@b', true],
@@ -10,5 +10,5 @@ it.each([
   ['ftp://updates.example/', false],
   ['updates', false],
 ])('the address %s: %s', (url, isTaken) => {
-  expect(FetchRequest.safeParse({ url }).success).toBe(isTaken)
+  expect(UpdateFetchRequest.safeParse({ url }).success).toBe(isTaken)
 })

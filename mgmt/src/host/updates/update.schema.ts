@@ -64,7 +64,7 @@ export const HostUpdate = z.strictObject({
 })
 export type HostUpdate = z.infer<typeof HostUpdate>
 
-export const InstallRequest = z.strictObject({
+export const UpdateInstallRequest = z.strictObject({
   allowOlder: z.boolean().default(false).meta({ description: 'Install a version that is older than the running one' }),
 })
 
@@ -75,7 +75,7 @@ const hasLogin = (address: string): boolean => {
   return username !== '' || password !== ''
 }
 
-export const FetchRequest = z.strictObject({
+export const UpdateFetchRequest = z.strictObject({
   url: z
     .url({ protocol: /^https?$/ })
     .max(2000)

@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest'
-import type { MaintenanceOutlook } from '../../api/types.ts'
+import type { HostMaintenancePreview } from '../../api/types.ts'
 import { enterLabel, planOf } from './maintenance-plan.ts'
 
-const vm = (name: string, more: Partial<MaintenanceOutlook['vms'][number]>): MaintenanceOutlook['vms'][number] => ({
+const vm = (
+  name: string,
+  more: Partial<HostMaintenancePreview['vms'][number]>,
+): HostMaintenancePreview['vms'][number] => ({
   id: name,
   name,
   outcome: 'stays',

@@ -1,7 +1,7 @@
-import type { MaintenanceOutlook } from '../../api/types.ts'
+import type { HostMaintenancePreview } from '../../api/types.ts'
 import { plural } from '../../util/units.ts'
 
-type Vm = MaintenanceOutlook['vms'][number]
+type Vm = HostMaintenancePreview['vms'][number]
 
 /** VMs that are shut down for the same reason. */
 export type Group = { restarts: boolean; reason: string; names: string[] }
