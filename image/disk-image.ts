@@ -36,7 +36,7 @@ export function partitionsOf(json: string): Record<keyof typeof TYPES, Partition
 export async function imageVersionOf(image: string, esp: Partition): Promise<string> {
   const listing = await program('mdir', ['-b', '-i', `${image}@@${esp.start * SECTOR}`, '::/EFI/Linux'])
   const version = /limiquantix_(.+)\.efi/.exec(listing)?.[1]
-  if (version === undefined) throw new Error(`${image} holds no kernel of ours`)
+  if (version === undefined) throw new Error(`${image} contains no LimiQuantix kernel`)
   return version
 }
 

@@ -156,7 +156,7 @@ async function writeEsp(path: string, dir: string, espStart: number, commandLine
 
 const README = `LimiQuantix
 
-This medium boots in UEFI mode, as CD and as USB drive. "Install" shows a plan
+This medium boots in UEFI mode, as a CD or USB drive. "Install" shows a plan
 before it writes to a disk; the other entries run in memory and write to none.
 `
 

@@ -17,7 +17,7 @@ const CERTIFICATE_DAYS = 7300
 /** True when a pair has to be created. Throws when only half of it exists. */
 function isMissing(secret: string, open: string): boolean {
   if (existsSync(secret) === existsSync(open)) return !existsSync(secret)
-  throw new Error(`${KEYS} holds one key of a pair; put the other one back, or remove it`)
+  throw new Error(`${KEYS} contains only one key of a pair; restore the other, or remove it`)
 }
 
 async function makeUpdateKeys(): Promise<void> {
@@ -56,5 +56,5 @@ export const signingKey = async (): Promise<KeyObject> => createPrivateKey(await
 
 if (import.meta.main) {
   const made = await ensureKeys()
-  console.log(`==> ${made ? 'made' : 'there are'} keys in ${KEYS}, to sign updates and what the firmware starts`)
+  console.log(`=> ${made ? 'created' : 'found'} keys in ${KEYS}, for signing updates and boot images`)
 }

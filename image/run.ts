@@ -25,7 +25,7 @@ const disk = join(RUN_DIR, 'disk.qcow2')
 async function machine(settings: RunSettings): Promise<Appliance> {
   const running = await Appliance.attach(RUN_DIR)
   if (running !== undefined && !settings.fresh) {
-    console.log('==> the appliance is running already')
+    console.log('=> the appliance is already running')
     return running
   }
   await running?.off()
@@ -35,7 +35,7 @@ async function machine(settings: RunSettings): Promise<Appliance> {
   if (!existsSync(disk)) await createDisk(disk, IMAGE, settings.diskSize)
   else if (!(await isBasedOn(disk, IMAGE))) {
     console.log('==> NOTE: there is a newer image; this disk keeps the one that it was created with.')
-    console.log('    `make run FRESH=1` deletes the disk, with all that is on it, and starts the new image.')
+    console.log('    `make run FRESH=1` deletes the disk, with all its data, and starts the new image.')
   }
   const accel = await accelerator(IMAGE_KERNEL, KVM_CACHE)
   console.log(`==> booting with ${accel === 'kvm' ? 'KVM' : 'emulation (KVM is not usable here), be patient'}`)
@@ -57,7 +57,7 @@ async function answering(appliance: Appliance): Promise<string> {
     : undefined
   try {
     return await waitFor(
-      `the appliance answers on ${appliance.url}; its console is in build/run/serial.log`,
+      `the appliance responds on ${appliance.url}; its console is in build/run/serial.log`,
       async () => {
         if (!(await appliance.isRunning())) throw new Error('QEMU ended; see build/run/serial.log')
         return await certificateFingerprint(appliance.httpsPort)
@@ -68,7 +68,7 @@ async function answering(appliance: Appliance): Promise<string> {
   } finally {
     clearInterval(tick)
     if (tick !== undefined) process.stdout.write('\r')
-    console.log(`==> answered after ${Math.round((performance.now() - started) / 1000)} s`)
+    console.log('=> answered after => ==> responded after')
   }
 }
 
@@ -77,7 +77,7 @@ async function run(): Promise<void> {
   const fingerprint = await answering(appliance)
   // The console is updated a moment later, and users would look there.
   const facts = await waitFor(
-    'the console shows the fingerprint that was answered with',
+    'the console shows the fingerprint of the certificate in use',
     async () => {
       const shown = consoleFacts(await appliance.console())
       return shown.fingerprint === fingerprint ? shown : undefined
@@ -88,7 +88,7 @@ async function run(): Promise<void> {
   console.log(`\n    ${appliance.url}`)
   console.log(`    certificate SHA-256  ${fingerprint}`)
   console.log(`    setup code           ${facts.setupCode ?? 'none: it is set up, log in as admin'}\n`)
-  console.log('`make stop` shuts it down; what it stored stays for the next `make run`.')
+  console.log('`make stop` shuts it down; its data is kept for the next `make run`.')
 }
 
 try {

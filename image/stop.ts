@@ -11,6 +11,6 @@ else {
   console.log('==> shutting the appliance down')
   const isDown = await appliance.stop(HOST_MS, line => console.log(`    ${line}`))
   console.log(
-    isDown ? '==> the appliance was shut down' : '==> the appliance did not shut down in time and was switched off',
+    isDown ? '==> the appliance was shut down' : '==> the appliance did not shut down in time and was forced off',
   )
 }

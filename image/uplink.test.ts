@@ -44,7 +44,7 @@ echo . >>"$STATE/waited"
 [ "$(wc -l <"$STATE/waited")" -lt 10 ] || echo 1 >"$STATE/net/$(cat "$STATE/slow")/carrier"
 `,
   limiquantixd: `#!/bin/sh
-[ -e "$STATE/plan" ] || { echo 'method: write dhcp or static' >&2; exit 1; }
+[ -e "$STATE/plan" ] || { echo 'method: use dhcp or static' >&2; exit 1; }
 sed "s/^source .*/source $(sha256sum "$3" | cut -d ' ' -f 1)/" "$STATE/plan"
 `,
 }
@@ -301,7 +301,7 @@ describe('the configuration', () => {
     await configured(...STATIC)
     await rm(join(dir, 'plan'))
     const first = await uplink()
-    expect(first.stderr).toContain('write dhcp or static. The host uses DHCP')
+    expect(first.stderr).toContain('use dhcp or static. The host uses DHCP')
     expect(await networkFile()).toBeNull()
 
     await configured(...STATIC)

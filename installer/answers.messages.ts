@@ -10,21 +10,22 @@ type Issue = z.core.$ZodIssue
  * message; it comes with line and column.
  */
 const SYNTAX: Partial<Record<ErrorCode, string>> = {
-  ALIAS_PROPS: 'aliases (*) are not supported; put a text that begins with * in quotes',
-  BAD_ALIAS: 'aliases (*) are not supported; put a text that begins with * in quotes',
+  ALIAS_PROPS: 'aliases (*) are not supported; quote a value that begins with *',
+  BAD_ALIAS: 'aliases (*) are not supported; quote a value that begins with *',
   BAD_DIRECTIVE: 'directives (%) are not supported',
-  BAD_DQ_ESCAPE: 'this escape does not exist in double quotes; write \\\\ for one backslash, or use single quotes',
+  BAD_DQ_ESCAPE:
+    'this escape sequence is not valid in double quotes; write \\\\ for one backslash, or use single quotes',
   BAD_INDENT: 'the indentation matches no line above',
-  BAD_SCALAR_START: 'a text cannot begin with this character; put it in quotes',
-  BLOCK_AS_IMPLICIT_KEY: 'a second ":" in one line; put the text in quotes, or begin a new line',
+  BAD_SCALAR_START: 'a value cannot begin with this character; put it in quotes',
+  BLOCK_AS_IMPLICIT_KEY: 'a second ":" in one line; put the value in quotes, or begin a new line',
   BLOCK_IN_FLOW: 'indented lines are not allowed inside [ ] or { }',
-  DUPLICATE_KEY: 'this key occurs twice',
+  DUPLICATE_KEY: 'duplicate key',
   MISSING_CHAR: 'a character is missing: a closing quote, bracket, comma or ":"',
-  MULTILINE_IMPLICIT_KEY: 'a key must end with ":" in its own line',
+  MULTILINE_IMPLICIT_KEY: 'a key must be on one line, followed by ":"',
   MULTIPLE_DOCS: 'a second document begins here; an answer file has only one',
-  NON_STRING_KEY: 'a key must be a text',
-  TAB_AS_INDENT: 'a tab; indent with spaces',
-  TAG_RESOLVE_FAILED: 'tags (!) are not supported; put a text that begins with ! in quotes',
+  NON_STRING_KEY: 'a key must be a string',
+  TAB_AS_INDENT: 'tabs are not allowed; indent with spaces',
+  TAG_RESOLVE_FAILED: 'tags (!) are not supported; quote a value that begins with !',
   UNEXPECTED_TOKEN: 'this is not expected here',
 }
 
@@ -34,11 +35,11 @@ export const syntaxWords = (code: ErrorCode): string => SYNTAX[code] ?? 'this is
 /** For a secret without quotes that is followed by a `#`. */
 export const hashWords = (hash: 'cut' | 'comment'): string =>
   hash === 'cut'
-    ? 'YAML begins a comment at the #, and would ignore the rest; put the whole text in quotes'
-    : 'ends before the #, which begins a comment; put the text in quotes if that is part of it'
+    ? 'YAML treats the # as the start of a comment and would ignore the rest; put the whole value in quotes'
+    : 'ends before the #, which begins a comment; put the value in quotes if the # is part of it'
 
 const KINDS: Readonly<Record<string, string>> = {
-  string: 'a text',
+  string: 'a string',
   number: 'a number',
   int: 'a whole number',
   boolean: 'true or false',

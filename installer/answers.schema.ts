@@ -13,11 +13,11 @@ import { parseSize } from './size.ts'
  */
 
 const Size = z
-  .union([z.string().max(24), z.number()], 'write a size, for example 480GB or 32GiB')
+  .union([z.string().max(24), z.number()], 'enter a size, for example 480GB or 32GiB')
   .transform((value, context) => {
     const bytes = parseSize(String(value))
     if (bytes !== undefined && bytes > 0) return bytes
-    context.addIssue('write a size, for example 480GB or 32GiB')
+    context.addIssue('enter a size, for example 480GB or 32GiB')
     return z.NEVER
   })
 
@@ -27,7 +27,7 @@ const Word = z.string().min(1, 'must not be empty').max(256)
 export const DiskSelector = z
   .strictObject({
     serial: Word.optional().meta({ description: 'the complete serial number' }),
-    path: Word.regex(/^\/dev\/[^\s]+$/, 'write a path below /dev/').optional(),
+    path: Word.regex(/^\/dev\/[^\s]+$/, 'enter a path below /dev/').optional(),
     model: Word.optional().meta({ description: 'the model; * matches any text' }),
     minSize: Size.optional(),
     maxSize: Size.optional(),
@@ -57,7 +57,7 @@ const Passphrase = z
   .min(12, 'use 12 characters or more')
   .max(512)
   .regex(/^[\x20-\x7e]*$/, 'use ASCII characters only: it is typed at boot')
-  .refine(text => new Set(text).size >= 5, 'is too easy to guess: use more different characters')
+  .refine(text => new Set(text).size >= 5, 'is too easy to guess: use a wider variety of characters')
   .transform(secretOf)
 
 export const Encryption = z.discriminatedUnion(
@@ -67,7 +67,7 @@ export const Encryption = z.discriminatedUnion(
     z.strictObject({ mode: z.literal('tpm') }),
     z.strictObject({ mode: z.literal('passphrase'), passphrase: Passphrase }),
   ],
-  'write none, tpm or passphrase',
+  'use none, tpm or passphrase',
 )
 export type Encryption = z.output<typeof Encryption>
 
@@ -77,7 +77,7 @@ const Administrator = z
     passwordHash: z.string().max(256).regex(PHC, 'is not an argon2id hash ($argon2id$v=19$m=…)').optional(),
   })
   .refine(({ password, passwordHash }) => (password === undefined) !== (passwordHash === undefined), {
-    error: 'give either password or passwordHash',
+    error: 'specify either password or passwordHash',
   })
 
 /**
@@ -106,7 +106,7 @@ const TimeZone = z
 
 const Webhook = z.strictObject({
   url: z
-    .url({ protocol: /^https?$/, error: 'write an address that begins with https:// or http://' })
+    .url({ protocol: /^https?$/, error: 'enter an address that begins with https:// or http://' })
     .max(2048)
     .refine(url => !/^\w+:\/\/[^/?#]*@/.test(url), 'use token instead of credentials in the address'),
   token: z
@@ -119,7 +119,7 @@ const Webhook = z.strictObject({
 })
 
 export const Answers = z.strictObject({
-  version: z.literal(1, 'write 1, the version of this format'),
+  version: z.literal(1, 'must be 1, the version of this format'),
   disks: Disks.prefault({}),
   encryption: Encryption.prefault({ mode: 'none' }),
   network: NetworkAnswer.prefault({ method: 'dhcp' }),
@@ -128,7 +128,7 @@ export const Answers = z.strictObject({
   timeZone: TimeZone.prefault('UTC'),
   ntp: z.strictObject({ servers: z.array(TimeServer).min(1).max(8) }).optional(),
   administrator: Administrator.optional(),
-  ssh: z.literal('none', 'the appliance has no SSH server: write none, or leave it out').default('none'),
+  ssh: z.literal('none', 'the appliance has no SSH server: use none, or leave it out').default('none'),
   webhook: Webhook.optional(),
   after: z.enum(['reboot', 'power-off']).default('reboot'),
 })

@@ -74,16 +74,16 @@ describe('common spellings are accepted', () => {
 
 /** Each file with all messages about it. */
 const REFUSED: readonly (readonly [what: string, file: string, problems: string[]])[] = [
-  ['nothing', '', ['1:1: the file has no content']],
-  ['comments only', '# later\n', ['1:1: the file has no content']],
+  ['nothing', '', ['1:1: the file is empty']],
+  ['comments only', '# later\n', ['1:1: the file is empty']],
   ['a list', '- version: 1\n', ['1:1: must be indented keys']],
   [
     'two documents',
     'version: 1\n---\nversion: 1\n',
     ['2:1: a second document begins here; an answer file has only one'],
   ],
-  ['no version', 'ssh: none\n', ['1:1: version: write 1, the version of this format']],
-  ['another version', 'version: 2\n', ['1:10: version: write 1, the version of this format']],
+  ['no version', 'ssh: none\n', ['1:1: version: must be 1, the version of this format']],
+  ['another version', 'version: 2\n', ['1:10: version: must be 1, the version of this format']],
   ['an empty section', 'version: 1\ndisks:\n', ['2:7: disks: must be indented keys']],
   [
     'misspelt keys',
@@ -91,7 +91,7 @@ const REFUSED: readonly (readonly [what: string, file: string, problems: string[
     [
       '2:1: the key "hostname" is unknown; did you mean "hostName"?',
       '5:5: disks.system: the key "serail" is unknown; did you mean "serial"?',
-      '6:3: disks: this key is unknown; known are system, mirror, wipe',
+      '6:3: disks: this key is unknown; valid keys are system, mirror, wipe',
     ],
   ],
   [
@@ -99,13 +99,13 @@ const REFUSED: readonly (readonly [what: string, file: string, problems: string[
     'version: 1\nnetwork:\n  method: dhcp\n  gateway: 192.0.2.1\n',
     ['4:3: network: the key "gateway" cannot be combined with the selected mode or method'],
   ],
-  ['a key twice', 'version: 1\nssh: none\nssh: none\n', ['3:1: this key occurs twice']],
-  ['a tab', 'version: 1\nntp:\n\tservers: []\n', ['3:1: a tab; indent with spaces']],
+  ['a key twice', 'version: 1\nssh: none\nssh: none\n', ['3:1: duplicate key']],
+  ['a tab', 'version: 1\nntp:\n\tservers: []\n', ['3:1: tabs are not allowed; indent with spaces']],
   [
     'a password with a # in it, without quotes',
     'version: 1\nadministrator:\n  password: correct horse #battery staple\n',
     [
-      '3:13: administrator.password: YAML begins a comment at the #, and would ignore the rest; put the whole text in quotes',
+      '3:13: administrator.password: YAML treats the # as the start of a comment and would ignore the rest; put the whole value in quotes',
     ],
   ],
   [
@@ -117,7 +117,7 @@ const REFUSED: readonly (readonly [what: string, file: string, problems: string[
     'sizes',
     'version: 1\ndisks:\n  system: {minSize: much}\n  mirror: {minSize: 2TB, maxSize: 1TB}\n',
     [
-      '3:21: disks.system.minSize: write a size, for example 480GB or 32GiB',
+      '3:21: disks.system.minSize: enter a size, for example 480GB or 32GiB',
       '4:35: disks.mirror.maxSize: is below minSize',
     ],
   ],
@@ -126,11 +126,7 @@ const REFUSED: readonly (readonly [what: string, file: string, problems: string[
     'version: 1\ndisks: {wipe: yes}\n',
     ['2:15: disks.wipe: must be refuse or repair or keep-data or wipe'],
   ],
-  [
-    'an unknown mode',
-    'version: 1\nencryption: {mode: luks}\n',
-    ['2:20: encryption.mode: write none, tpm or passphrase'],
-  ],
+  ['an unknown mode', 'version: 1\nencryption: {mode: luks}\n', ['2:20: encryption.mode: use none, tpm or passphrase']],
   ['no passphrase', 'version: 1\nencryption:\n  mode: passphrase\n', ['3:3: encryption.passphrase: is missing']],
   [
     'a keyboard layout that is not known',
@@ -146,7 +142,7 @@ const REFUSED: readonly (readonly [what: string, file: string, problems: string[
     'both kinds of password, both wrong',
     'version: 1\nadministrator:\n  password: short\n  passwordHash: $1$abc\n',
     [
-      '3:3: administrator: give either password or passwordHash',
+      '3:3: administrator: specify either password or passwordHash',
       '3:13: administrator.password: use 12 characters or more',
       '4:17: administrator.passwordHash: is not an argon2id hash ($argon2id$v=19$m=…)',
     ],
@@ -156,26 +152,26 @@ const REFUSED: readonly (readonly [what: string, file: string, problems: string[
     'version: 1\nnetwork:\n  method: static\n  addresses:\n    - 192.0.2.255/24\n  gateway: 198.51.100.1\n',
     [
       '5:7: network.addresses[0]: is the broadcast address, not the address of a host',
-      '6:12: network.gateway: is in the subnet of none of the addresses; where the provider wants that, write the address with /32',
+      '6:12: network.gateway: is outside the subnets of all addresses; if your provider requires that, use the address with /32',
     ],
   ],
   [
     'its own gateway, and one without an address of its kind',
     'version: 1\nnetwork: {method: static, addresses: [10.0.0.1/8], gateway: 10.0.0.1, gateway6: "::1"}\n',
-    ['2:61: network.gateway: is the address of this host', '2:81: network.gateway6: needs an IPv6 address beside it'],
+    ['2:61: network.gateway: is the address of this host', '2:81: network.gateway6: requires an IPv6 address'],
   ],
   [
     'a bond of one interface, and another interface beside it',
     'version: 1\nnetwork: {method: dhcp, card: eth0, bond: {mode: 802.3ad, cards: [eth0]}}\n',
     [
-      '2:31: network.card: give either card or bond',
+      '2:31: network.card: specify either card or bond',
       '2:66: network.bond.cards: a bond needs two or more network interfaces',
     ],
   ],
   [
     'no prefix',
     'version: 1\nnetwork: {method: static, addresses: [10.0.0.1]}\n',
-    ['2:39: network.addresses[0]: write an address with its prefix length, for example 192.0.2.10/24'],
+    ['2:39: network.addresses[0]: enter an address with its prefix length, for example 192.0.2.10/24'],
   ],
   [
     'a place that is none',
@@ -183,11 +179,11 @@ const REFUSED: readonly (readonly [what: string, file: string, problems: string[
     ['2:11: timeZone: is not a time zone, for example Europe/Berlin or UTC'],
   ],
   ['no time server', 'version: 1\nntp: {servers: []}\n', ['2:16: ntp.servers: must have 1 entry or more']],
-  ['SSH', 'version: 1\nssh: true\n', ['2:6: ssh: the appliance has no SSH server: write none, or leave it out']],
+  ['SSH', 'version: 1\nssh: true\n', ['2:6: ssh: the appliance has no SSH server: use none, or leave it out']],
   [
     'a webhook by FTP',
     'version: 1\nwebhook: {url: "ftp://x.example"}\n',
-    ['2:16: webhook.url: write an address that begins with https:// or http://'],
+    ['2:16: webhook.url: enter an address that begins with https:// or http://'],
   ],
   [
     'a webhook with a login in its address',
@@ -221,7 +217,7 @@ describe('problems are reported with line and column', () => {
     expect(problemsOf('a: 1\n'.repeat(200)).length).toBe(50)
     expect(problemsOf('%YAML 1.1\n---\nversion: 1\n')).toEqual(['1:1: directives (%) are not supported'])
     expect(problemsOf('a: &a [x]\nb: [*a, *a]\nversion: 1\n')).toContain(
-      '2:5: aliases (*) are not supported; put a text that begins with * in quotes',
+      '2:5: aliases (*) are not supported; quote a value that begins with *',
     )
   })
 })

@@ -57,7 +57,7 @@ export function parseAnswers(file: string): AnswersResult {
   const { document } = parsed
   const syntax = syntaxProblems(document, text, locate)
   if (syntax.length > 0) return failed(syntax)
-  if (document.contents === null) return failed([{ line: 1, column: 1, message: 'the file has no content' }])
+  if (document.contents === null) return failed([{ line: 1, column: 1, message: 'the file is empty' }])
   const hashes = hashProblems(document, text, locate)
   const value = normalisedValueOf(document.contents, SCHEMA)
   const result = Answers.safeParse(value)
@@ -164,5 +164,5 @@ function unknownKey(key: string, path: Path): string {
   if (known.includes(key)) return `the key "${key}" cannot be combined with the selected mode or method`
   const meant = closest(key, known)
   if (meant !== undefined) return `the key "${key}" is unknown; did you mean "${meant}"?`
-  return `this key is unknown; known are ${known.join(', ')}`
+  return `this key is unknown; valid keys are ${known.join(', ')}`
 }

@@ -8,7 +8,7 @@ const UNGROUPED = 'The switch must not group these ports: no LACP, no static lin
 /** The modes of a bond, and the configuration that each requires on the switch. */
 export const BOND_MODES: readonly { value: BondMode; label: string; needs: string }[] = [
   { value: 'active-backup', label: 'One at a time (active-backup)', needs: UNGROUPED },
-  { value: '802.3ad', label: 'LACP (802.3ad)', needs: 'The switch has to group these ports by LACP (802.3ad).' },
+  { value: '802.3ad', label: 'LACP (802.3ad)', needs: 'The switch must group these ports with LACP (802.3ad).' },
   { value: 'balance-slb', label: 'Balanced without LACP (balance-slb)', needs: UNGROUPED },
 ]
 

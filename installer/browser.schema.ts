@@ -16,7 +16,7 @@ export type BrowserRequest = z.infer<typeof BrowserRequest>
 export const Running = z.strictObject({
   phase: z.literal('running'),
   disk: z.string(),
-  step: z.number().int().meta({ description: 'From 1; 0: it is about to begin' }),
+  step: z.number().int().meta({ description: 'Counts from 1; 0 means that it is about to begin' }),
   steps: z.number().int(),
   words: z.string().meta({ description: 'What the step does' }),
   doneBytes: z.number(),
@@ -25,7 +25,7 @@ export const Running = z.strictObject({
 export const Failed = z.strictObject({
   phase: z.literal('failed'),
   message: z.string(),
-  written: z.boolean().meta({ description: 'The disk was changed, and does not boot' }),
+  written: z.boolean().meta({ description: 'The disk was modified and is not bootable' }),
 })
 export const Succeeded = z.strictObject({
   phase: z.literal('succeeded'),

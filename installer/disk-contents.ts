@@ -32,7 +32,7 @@ function shared(disk: Disk, others: readonly Disk[]): Refusal[] {
   const message = `${nameOf(disk)} is in an array with ${partners.map(({ path }) => path).join(', ')}.`
   const commands = [...disk.holders.map(takeDown), `wipefs --all ${disk.path}`].join(' && ')
   const both = partners.length === 1 ? 'choose both disks, or ' : ''
-  const remedy = `If nothing on them is needed any more, ${both}erase this one first in the shell of Rescue: ${commands}.`
+  const remedy = `If their data is no longer needed, ${both}erase this one first in the Rescue shell: ${commands}.`
   return [refusal('shared', disk, message, remedy)]
 }
 
@@ -44,9 +44,9 @@ export const belongTogether = (a: Disk, b: Disk): boolean =>
 const takeDown = ({ path, type }: Holder): string => (isArray(type) ? `mdadm --stop ${path}` : `dmsetup remove ${path}`)
 
 const MEMBERS: Readonly<Record<Membership, { code: RefusalCode; words: string }>> = {
-  raid: { code: 'raid_member', words: 'is a member of a RAID' },
-  lvm: { code: 'lvm_member', words: 'belongs to a volume group of LVM' },
-  cluster: { code: 'cluster_member', words: 'belongs to a storage pool or to a disk with several paths' },
+  raid: { code: 'raid_member', words: 'is a member of a RAID array' },
+  lvm: { code: 'lvm_member', words: 'belongs to an LVM volume group' },
+  cluster: { code: 'cluster_member', words: 'belongs to a storage pool or a multipath device' },
   encrypted: { code: 'encrypted', words: 'holds encrypted data' },
 }
 
@@ -69,14 +69,14 @@ function contents(disk: Disk, policy: WipePolicy): Refusal[] {
 function installationRefusals(disk: Disk, policy: WipePolicy): Refusal[] {
   const data = earlierInstallation(disk)?.data
   if (policy === 'refuse') {
-    const message = `${nameOf(disk)} holds an installation already.`
+    const message = `${nameOf(disk)} already holds an installation.`
     const remedy =
       'Choose what to do with it: "wipe: repair" rewrites the system, "wipe: keep-data" also applies new settings, "wipe: wipe" erases everything.'
     return [refusal('installation_found', disk, message, remedy)]
   }
   if (data === 'partial') {
     const message = `The installation on ${nameOf(disk)} is incomplete: state or pool is missing.`
-    return [refusal('installation_damaged', disk, message, 'Save what is left, then choose "wipe: wipe".')]
+    return [refusal('installation_damaged', disk, message, 'Back up what is left, then choose "wipe: wipe".')]
   }
   // An image that never ran has no data to keep: "keep-data" installs again.
   return data === 'none' && policy === 'repair' ? [nothingToRepair(disk)] : []
@@ -84,7 +84,7 @@ function installationRefusals(disk: Disk, policy: WipePolicy): Refusal[] {
 
 const nothingToRepair = (disk: Disk): Refusal =>
   refusal(
-    ...(['nothing_to_repair', disk, `${nameOf(disk)} holds no installation that has run.`] as const),
+    ...(['nothing_to_repair', disk, `${nameOf(disk)} holds no installation that has ever booted.`] as const),
     'Choose the disk that does, or reinstall: "wipe: refuse" on an empty disk, "wipe: wipe" on another.',
   )
 

@@ -75,7 +75,7 @@ async function installFromMedium(): Promise<number> {
   } catch (error) {
     say(error instanceof Error ? error.message : String(error))
   }
-  say('\nInstallation failed. Power this machine off when you have read this.')
+  say('\nInstallation failed. You can power off this machine.')
   return 1
 }
 

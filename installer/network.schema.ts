@@ -10,7 +10,7 @@ const Card = z
   .string()
   .overwrite(text => parseMac(text) ?? text)
   .regex(/^([0-9a-f]{2}(:[0-9a-f]{2}){5}|[A-Za-z][\w.-]{0,14})$/, {
-    error: 'write a MAC address (52:54:00:12:34:56) or a name (enp1s0)',
+    error: 'enter a MAC address (52:54:00:12:34:56) or a name (enp1s0)',
   })
 
 const BondMode = z.enum(['active-backup', '802.3ad', 'balance-slb', 'balance-xor']).meta({
@@ -24,12 +24,12 @@ const Bond = z.strictObject({
     .array(Card)
     .min(2, 'a bond needs two or more network interfaces')
     .max(8)
-    .refine(cards => new Set(cards).size === cards.length, 'names a network interface twice'),
+    .refine(cards => new Set(cards).size === cards.length, 'lists a network interface twice'),
 })
 
 /** Keys of both methods. */
 const link = {
-  card: Card.optional().meta({ description: 'the first network interface with a link, when absent' }),
+  card: Card.optional().meta({ description: 'default: the first network interface with a link' }),
   bond: Bond.optional(),
   vlan: z.number().int().min(1).max(4094).optional(),
 }
@@ -37,16 +37,16 @@ const link = {
 const WithPrefix = z
   .string()
   .overwrite(withPrefixLength)
-  .pipe(z.union([z.cidrv4(), z.cidrv6()], 'write an address with its prefix length, for example 192.0.2.10/24'))
+  .pipe(z.union([z.cidrv4(), z.cidrv6()], 'enter an address with its prefix length, for example 192.0.2.10/24'))
 
 const Dhcp = z.strictObject({ method: z.literal('dhcp'), ...link })
 
 const Static = z.strictObject({
   method: z.literal('static'),
   ...link,
-  addresses: z.array(WithPrefix).min(1, 'give an address').max(8),
-  gateway: z.ipv4('write an IPv4 address').optional(),
-  gateway6: z.ipv6('write an IPv6 address').optional(),
+  addresses: z.array(WithPrefix).min(1, 'enter an address').max(8),
+  gateway: z.ipv4('enter an IPv4 address').optional(),
+  gateway6: z.ipv6('enter an IPv6 address').optional(),
   dns: z.array(NameServer).max(4).default([]),
 })
 
@@ -59,7 +59,7 @@ function addressProblem(cidr: string): string | undefined {
   const { first, last, prefix } = parseSubnet(cidr)
   const address = parseAddress(cidr.split('/', 1)[0] ?? '')
   if (prefix > 30 || (address !== first && address !== last)) return undefined
-  return `is the ${address === first ? 'name of the subnet' : 'broadcast address'}, not the address of a host`
+  return `is the ${address === first ? 'network address' : 'broadcast address'}, not a host address`
 }
 
 /**
@@ -74,23 +74,23 @@ function gatewayProblem(gateway: string, addresses: readonly string[]): string |
     .some(({ first, last, prefix }) => prefix === 32 || (first <= wanted && wanted <= last))
   return reached
     ? undefined
-    : 'is in the subnet of none of the addresses; where the provider wants that, write the address with /32'
+    : 'is outside the subnets of all addresses; if your provider requires that, use the address with /32'
 }
 
 /** The management network: an optional bond, an optional VLAN on it, an address on top. */
 export const NetworkAnswer = z
-  .discriminatedUnion('method', [Dhcp, Static], 'write dhcp or static')
+  .discriminatedUnion('method', [Dhcp, Static], 'use dhcp or static')
   .superRefine((network, context) => {
     const report = (path: (string | number)[], message: string | undefined) => {
       if (message !== undefined) context.addIssue({ code: 'custom', path, message })
     }
-    if (network.card !== undefined && network.bond !== undefined) report(['card'], 'give either card or bond')
+    if (network.card !== undefined && network.bond !== undefined) report(['card'], 'specify either card or bond')
     if (network.method !== 'static') return
     network.addresses.forEach((cidr, index) => {
       if (isV4(cidr)) report(['addresses', index], addressProblem(cidr))
     })
     if (network.gateway !== undefined) report(['gateway'], gatewayProblem(network.gateway, network.addresses))
     if (network.gateway6 !== undefined && network.addresses.every(isV4))
-      report(['gateway6'], 'needs an IPv6 address beside it')
+      report(['gateway6'], 'requires an IPv6 address')
   })
 export type NetworkAnswer = z.output<typeof NetworkAnswer>

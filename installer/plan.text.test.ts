@@ -31,7 +31,7 @@ Result
   system      4.6 GiB, with room for the next version
   state       4.0 GiB: configuration and logs
   local       11.4 GiB: disks of virtual machines
-  encryption  state and local, the passphrase is asked for at every boot; a recovery key will be shown once
+  encryption  state and local, unlocked by the passphrase at every boot; a recovery key will be shown once
 
 Settings
   host name   host-1
@@ -94,7 +94,7 @@ it('warns when an erased disk is a member of an array', () => {
 it('explains why nothing is done, and what to do', () => {
   expect(wordsOf([INSTALLED], '')).toBe(`Nothing was written.
 
-- /dev/sdi, QEMU HARDDISK, 21 GB (20.0 GiB), serial LQX-INSTALLED holds an installation already.
+- /dev/sdi, QEMU HARDDISK, 21 GB (20.0 GiB), serial LQX-INSTALLED already holds an installation.
   Choose what to do with it: "wipe: repair" rewrites the system, "wipe: keep-data" also applies new settings, "wipe: wipe" erases everything.
 `)
 })

@@ -37,7 +37,7 @@ export function planWords(plan: Plan): string {
 
 /** How to solve a problem with a disk that does not respond. */
 export const unreadWords = (path: string): string =>
-  `${path} does not respond. Remove it before this machine boots again: if it holds an installation, the two would mix up their data.`
+  `${path} does not respond. Remove it before this machine boots again: if it holds an installation, the two would conflict and could corrupt each other.`
 
 /** Why nothing is done, and what to do. */
 export const refusalWords = (refusals: readonly Refusal[]): string =>
@@ -54,7 +54,7 @@ function diskWords({ mode }: Plan, disk: Disk, title: string): string {
   const blank = disk.partitionTable === null && disk.content === null
   const now = blank ? 'nothing' : contentWords(disk)
   const what = earlierInstallation(disk) === undefined ? now : `an earlier installation: ${now}`
-  const fate = mode !== 'install' ? 'state and VM disks stay, the system is replaced' : 'everything on it is erased'
+  const fate = mode !== 'install' ? 'state and VM disks are kept, the system is replaced' : 'everything on it is erased'
   const lines = [nameOf(disk), `holds ${what}`, blank ? 'nothing is lost' : fate.toUpperCase()]
   const inSet = mode === 'install' && disk.memberOf.some(member => member !== 'encrypted')
   if (inSet) lines.push('it belongs to an array: data on the other disks of the array may be lost with it')
@@ -83,7 +83,7 @@ function layoutWords({ mode, system, mirror, answers, earlier }: Plan): string {
 function encryptionWords(mode: Plan['answers']['encryption']['mode']): string {
   const recovery = 'a recovery key will be shown once'
   if (mode === 'tpm') return `state and local, unlocked by this machine's TPM; ${recovery}`
-  return mode === 'passphrase' ? `state and local, the passphrase is asked for at every boot; ${recovery}` : 'none'
+  return mode === 'passphrase' ? `state and local, unlocked by the passphrase at every boot; ${recovery}` : 'none'
 }
 
 function settingWords({ answers, mode }: Plan): string {

@@ -90,8 +90,8 @@ function machineRefusals({ machine }: Facts, { encryption }: Answers): Refusal[]
     found.push(refusal('no_uefi', null, 'This machine was not booted by UEFI.', remedy))
   }
   if (encryption.mode === 'tpm' && !machine.tpm2) {
-    const remedy = 'Switch the TPM on in the firmware, or write "mode: passphrase" under encryption.'
-    found.push(refusal('no_tpm', null, 'This machine has no TPM 2.0 that encryption could be bound to.', remedy))
+    const remedy = 'Enable the TPM in the firmware, or set "mode: passphrase" under encryption.'
+    found.push(refusal('no_tpm', null, 'This machine has no TPM 2.0 to bind the encryption to.', remedy))
   }
   return found
 }
@@ -127,8 +127,9 @@ function otherInstallations(facts: Facts, system: Disk, mirror: Disk | null): Re
     .filter(hasOurData)
     .map(disk =>
       refusal(
-        ...(['other_installation', disk, `${nameOf(disk)} holds an installation too.`] as const),
-        'Two in one machine would mix up their data: remove that disk, install on it, or erase it first.',
+        ...(['other_installation', disk, `${nameOf(disk)} also holds an installation.`] as const),
+        'Two installations in one machine could corrupt each other: remove that disk, install on it, or erase it ' +
+          'first.',
       ),
     )
 }
@@ -150,11 +151,12 @@ function keepDataRefusals({ image }: Facts, { encryption }: Answers, disk: Disk,
   }
   if (mode !== 'reinstall') return found
   if (earlier.encrypted && encryption.mode === 'none') {
-    const remedy = 'Write how it is unlocked under encryption: "mode: tpm", or "mode: passphrase" with the passphrase.'
+    const remedy =
+      'Specify how it is unlocked under encryption: "mode: tpm", or "mode: passphrase" with the passphrase.'
     found.push(refusal('state_encrypted', disk, `The state on ${disk.path} is encrypted.`, remedy))
   } else if (!earlier.encrypted && encryption.mode !== 'none') {
-    const message = `What stays on ${disk.path} is not encrypted, and cannot be encrypted afterwards.`
-    found.push(refusal('state_not_encrypted', disk, message, 'Write "mode: none", or choose "wipe: wipe".'))
+    const message = `The existing data on ${disk.path} is not encrypted, and cannot be encrypted afterwards.`
+    found.push(refusal('state_not_encrypted', disk, message, 'Set "mode: none", or choose "wipe: wipe".'))
   }
   return found
 }

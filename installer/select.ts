@@ -23,14 +23,9 @@ export function unsuitableReasons(disk: Disk, needs: Needs): Refusal[] {
   const { minimumBytes = MINIMUM_BYTES } = needs
   const found: Refusal[] = []
   const report = (...reason: Parameters<typeof refusal>) => found.push(refusal(...reason))
-  if (isMedium(disk)) report('medium', disk, `${nameOf(disk)} is the medium of this installer.`, 'Choose another disk.')
+  if (isMedium(disk)) report('medium', disk, `${nameOf(disk)} is the installation medium.`, 'Choose another disk.')
   if (disk.readOnly)
-    report(
-      'read_only',
-      disk,
-      `${nameOf(disk)} cannot be written to.`,
-      'Remove its write protection, or choose another disk.',
-    )
+    report('read_only', disk, `${nameOf(disk)} is read-only.`, 'Remove its write protection, or choose another disk.')
   if (disk.removable && !needs.allowRemovable)
     report(
       ...(['removable', disk, `${nameOf(disk)} is removable.`] as const),
@@ -104,12 +99,12 @@ function onlySuitableDisk(disks: readonly Disk[], needs: Needs): Choice {
   if (disk !== undefined) return fitting.length === 1 ? { disk } : ambiguous(fitting, needs.role)
   const why = disks.flatMap(disk => unsuitableReasons(disk, needs))
   const what = `This machine has no suitable disk with ${formatSize(needs.minimumBytes ?? MINIMUM_BYTES)} or more.`
-  return { refusals: [refusal('no_disk', null, what, 'Add a disk, or see the reason beside each one.'), ...why] }
+  return { refusals: [refusal('no_disk', null, what, 'Add a disk, or see the reason next to each one.'), ...why] }
 }
 
 const list = (disks: readonly Disk[]): string => (disks.length === 0 ? 'none' : disks.map(nameOf).join('; '))
 
 function ambiguous(found: readonly Disk[], role: Role): Choice {
   const what = `${found.length} disks match: ${list(found)}.`
-  return { refusals: [refusal('ambiguous', null, what, `Select one in disks.${role}, best by serial number.`)] }
+  return { refusals: [refusal('ambiguous', null, what, `Select one in disks.${role}, preferably by serial number.`)] }
 }

@@ -63,6 +63,6 @@ it('autoexec.ipxe stores its own location before DHCP changes that', () => {
 it('autoexec.ipxe continues in a directory that is named, and never uses an incomplete address', () => {
   expect(autoexecScript('http://192.0.2.1:8069/pxe/')).toContain('chain --replace http://192.0.2.1:8069/pxe/boot.ipxe ')
   for (const url of ['http://192.0.2.1', 'tftp://x/', 'http://a b/', 'http://x/\nshell/']) {
-    expect(() => autoexecScript(url), url).toThrow('not the address of a directory')
+    expect(() => autoexecScript(url), url).toThrow('not a directory URL')
   }
 })

@@ -31,7 +31,7 @@ export function networkCommandLine(own: string): string {
     word => !/^[\x21-\x7e]+$/.test(word) || word.includes('${') || /^(&&|\|\||#.*)$/.test(word),
   )
   if (strange !== undefined)
-    throw new Error(`the kernel's command line has a word that iPXE cannot pass on: ${strange}`)
+    throw new Error(`the kernel command line has an argument that iPXE cannot pass on: ${strange}`)
   return [...words, LINE].join(' ')
 }
 
@@ -109,8 +109,7 @@ goto fetch
  * below `url`, by default on the server that provided iPXE, otherwise next to itself.
  */
 export function autoexecScript(url = `http://\${next-server}/`): string {
-  if (!/^https?:\/\/[\x21-\x7e]+\/$/.test(url))
-    throw new Error(`not the address of a directory, with a / at its end: ${url}`)
+  if (!/^https?:\/\/[\x21-\x7e]+\/$/.test(url)) throw new Error(`not a directory URL that ends in /: ${url}`)
   // DHCP makes relative URLs refer to the TFTP server, even if the script was loaded over HTTP.
   return `#!ipxe
 set beside \${cwduri} ||
@@ -120,8 +119,8 @@ chain --replace ${url}boot.ipxe ||
 chain --replace \${beside}boot.ipxe ||
 
 :wait
-echo No boot.ipxe was found, at ${url} or beside iPXE.
-prompt --timeout 5000 It tries again in 5 s; press a key to do so now. ||
+echo No boot.ipxe was found, at ${url} or next to iPXE.
+prompt --timeout 5000 Retrying in 5 s; press a key to retry now. ||
 goto again
 `
 }

@@ -63,11 +63,11 @@ describe('the parts of a unified kernel image', () => {
 })
 
 it('a file that is not a kernel image is refused', () => {
-  expect(() => sectionsOf(Buffer.alloc(HEAD_BYTES))).toThrow('no kernel image')
-  expect(() => sectionsOf(Buffer.from('MZ'))).toThrow('no kernel image')
+  expect(() => sectionsOf(Buffer.alloc(HEAD_BYTES))).toThrow('not a kernel image')
+  expect(() => sectionsOf(Buffer.from('MZ'))).toThrow('not a kernel image')
   const broken = program(OURS)
   broken.writeUInt32LE(0xffffff, 0x3c)
-  expect(() => sectionsOf(broken)).toThrow('no kernel image')
+  expect(() => sectionsOf(broken)).toThrow('not a kernel image')
   const many = program(OURS)
   many.writeUInt16LE(60000, 0x80 + 6)
   expect(() => sectionsOf(many)).toThrow('too many sections')

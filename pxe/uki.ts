@@ -17,10 +17,10 @@ const COFF = { sections: 6, optionalSize: 20, optional: 24 } as const
 
 /** The sections of a PE program by name, from its first bytes. The first one counts when names are repeated. */
 export function sectionsOf(head: Buffer): Map<string, Extent> {
-  if (head.length < 0x40 || head.toString('latin1', 0, 2) !== 'MZ') throw new Error('this is no kernel image')
+  if (head.length < 0x40 || head.toString('latin1', 0, 2) !== 'MZ') throw new Error('this is not a kernel image')
   const pe = head.readUInt32LE(0x3c)
   if (pe + COFF.optional > head.length || head.toString('latin1', pe, pe + 4) !== 'PE\0\0') {
-    throw new Error('this is no kernel image')
+    throw new Error('this is not a kernel image')
   }
   const count = head.readUInt16LE(pe + COFF.sections)
   const table = pe + COFF.optional + head.readUInt16LE(pe + COFF.optionalSize)

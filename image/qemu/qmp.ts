@@ -48,7 +48,7 @@ export class Qmp implements AsyncDisposable {
     return new Promise((resolve, reject) => {
       const alarm = setTimeout(() => {
         this.waiting.delete(id)
-        reject(new Error(`QEMU did not respond ${command} within ${deadlineMs / 1000} s`))
+        reject(new Error(`QEMU did not respond to ${command} within ${deadlineMs / 1000} s`))
       }, deadlineMs)
       const settle = (act: () => void) => {
         clearTimeout(alarm)

@@ -29,7 +29,7 @@ export async function keyboard(terminal: Terminal, present: string): Promise<str
     const found = meant(typed)
     if (found.length === 1) return undefined
     return found.length === 0
-      ? 'There is no such layout. Type its number.'
+      ? 'There is no such layout. Type a number from the list.'
       : `Which one? ${found.map(numbered).join(', ')}`
   }
   const typed = await ask(terminal, 'Number or name', { standard: layoutName(present), check })

@@ -36,9 +36,9 @@ export async function link(terminal: Terminal, cards: readonly Card[], present: 
   if (cards.length < 2 && !isChosen) return {}
   const chosen = await choose<Link | 'bond'>(terminal, 'Network interface', [
     ...(isChosen ? [{ words: `Current: ${linkWords(present)}`, value: present }] : []),
-    { words: 'The first interface with a link', value: {} },
+    { words: 'First interface with a link', value: {} },
     ...cards.map(card => ({ words: cardWords(card), value: { card: card.name } })),
-    ...(cards.length < 2 ? [] : [{ words: 'Several interfaces, bonded', value: 'bond' as const }]),
+    ...(cards.length < 2 ? [] : [{ words: 'Bond of several interfaces', value: 'bond' as const }]),
   ])
   return chosen === 'bond' ? await bond(terminal, cards) : chosen
 }

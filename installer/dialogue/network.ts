@@ -14,7 +14,7 @@ export async function network(
 ): Promise<z.input<typeof NetworkAnswer>> {
   const dhcp = await choose(terminal, 'Management network', [
     { words: 'DHCP', value: true },
-    { words: 'A static address', value: false },
+    { words: 'Static address', value: false },
   ])
   const vlan = async () => {
     const check = (answer: string) =>

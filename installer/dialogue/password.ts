@@ -10,7 +10,7 @@ export async function password(terminal: Terminal, words: string): Promise<strin
     if (first === '') return undefined
     const problem = problemOf(Password, first)
     if (problem !== undefined) terminal.write(`  ${problem}\n`)
-    else if ((await terminal.secret('Once more: ')) === first) return first
-    else terminal.write('  The two passwords differ.\n')
+    else if ((await terminal.secret('Repeat: ')) === first) return first
+    else terminal.write('  The passwords do not match.\n')
   }
 }

@@ -87,11 +87,7 @@ export async function execute(plan: Plan, tools: Tools, options: ExecuteOptions 
       if (signal.aborted) throw new InstallError(cancelled(written), written, error)
       if (!isOptional(step)) {
         const message = `Step ${index + 1} of ${plan.steps.length}, "${words}", failed: ${reasonOf(error)}`
-        throw new InstallError(
-          `${message}\n${consequence(written)} Remove the cause and install again.`,
-          written,
-          error,
-        )
+        throw new InstallError(`${message}\n${consequence(written)} Fix the cause and install again.`, written, error)
       }
       warnings.push(`"${words}" failed; the installation is not affected: ${reasonOf(error)}`)
     }
@@ -99,7 +95,7 @@ export async function execute(plan: Plan, tools: Tools, options: ExecuteOptions 
   return warnings
 }
 
-const consequence = (written: boolean): string => (written ? 'The disk does not boot.' : 'Nothing was written.')
+const consequence = (written: boolean): string => (written ? 'The disk is not bootable.' : 'Nothing was written.')
 
 const cancelled = (written: boolean): string =>
-  written ? 'Cancelled. The disk does not boot; install again.' : 'Cancelled. Nothing was written.'
+  written ? 'Cancelled. The disk is not bootable; install again.' : 'Cancelled. Nothing was written.'

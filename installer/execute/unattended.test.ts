@@ -39,7 +39,7 @@ async function run(
     say: words => said.push(words),
     report: async ({ webhook }, report) => {
       if (webhook !== undefined) reports.push(report)
-      return webhook === undefined ? undefined : 'the webhook was not reached: refused'
+      return webhook === undefined ? undefined : 'the webhook could not be reached: refused'
     },
     confirm: async () => sure,
     interruptible: use => use(interrupted ? AbortSignal.abort() : new AbortController().signal),
@@ -84,7 +84,7 @@ describe('an installation without questions', () => {
   it('reports a webhook that does not respond, and continues', async () => {
     const { outcome, said } = await run(`version: 1\n${HOOK}`)
     expect(outcome.ok).toBe(true)
-    expect(said).toContain('the webhook was not reached')
+    expect(said).toContain('the webhook could not be reached')
   })
 
   it('reports errors in the answer file, and changes nothing', async () => {

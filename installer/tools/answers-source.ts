@@ -108,7 +108,7 @@ async function mediumAppears(named: string, say: Say, places: AnswerPlaces): Pro
 const readFromMedium = (path: string, places: AnswerPlaces): Promise<string> =>
   places.mounted(MEDIUM, { type: KINDS, readOnly: true }, async dir => {
     const bytes = await readFile(join(dir, path)).catch((cause: unknown) => {
-      throw new Error(`the medium ${LABEL} has no file ${path} that can be read`, { cause })
+      throw new Error(`the medium ${LABEL} has no readable file ${path}`, { cause })
     })
     return textOf(bytes, path)
   })

@@ -35,7 +35,7 @@ export async function readMedium(): Promise<Medium> {
   const withKernel = await kernelOf(source)
   const kernel = await withKernel(path => stat(path))
   const version = await imageVersion()
-  if (version === undefined) throw new Error('this medium does not say which version it holds')
+  if (version === undefined) throw new Error('this medium has no version information')
   const [rootBytes, verityBytes] = [await sizeOf(root), await sizeOf(verity)]
   const facts = { version, rootHash, espBytes: kernel.size, rootBytes, verityBytes, sectorBytes: [512] }
   return { facts, root, verity, withKernel }

@@ -28,7 +28,7 @@ export async function partition(
 ): Promise<void> {
   keys.opens = key === 'none' ? undefined : key === 'passphrase' ? passphrase : throwawayKey()
   if (keys.opens === undefined) {
-    if (key !== 'none') throw new Error('the answers hold no passphrase')
+    if (key !== 'none') throw new Error('the answer file has no passphrase')
     return await repart(disk, definitions, [], signal)
   }
   await withKeyFile(keys.opens, path => repart(disk, definitions, [`--key-file=${path}`], signal))

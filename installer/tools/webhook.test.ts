@@ -58,12 +58,12 @@ it.each(['succeeded', 'failed'] as const)('receives "%s" until it has accepted i
 it('is no longer called after a minute, and the message does not contain the token', async () => {
   const answers = answersFrom('webhook: {url: "http://127.0.0.1:1/hook", token: hook-token}')
   const problem = await report(answers, body('failed'), { resultMs: 30, retryMs: 5 })
-  expect(problem).toContain('the webhook was not reached')
+  expect(problem).toContain('the webhook could not be reached')
   expect(problem).not.toContain('hook-token')
 })
 
 it('does not receive the token after a redirect to another host', async () => {
   const { seen, answers } = await listening([307])
-  expect(await report(answers, body('progress'), QUICK)).toContain('the webhook was not reached')
+  expect(await report(answers, body('progress'), QUICK)).toContain('the webhook could not be reached')
   expect(seen).toHaveLength(1)
 })

@@ -54,6 +54,6 @@ async function tell({ url, token }: Webhook, body: Report): Promise<string | und
     return answer.ok ? undefined : `the webhook responded with ${answer.status}`
   } catch (error) {
     const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error
-    return `the webhook was not reached: ${cause instanceof Error ? cause.message : String(cause)}`
+    return `the webhook could not be reached: ${cause instanceof Error ? cause.message : String(cause)}`
   }
 }

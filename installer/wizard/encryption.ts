@@ -23,8 +23,8 @@ export async function encryption(terminal: Terminal, machine: MachineFacts, kept
     const passphrase = await terminal.secret('Passphrase: ')
     const checked = Encryption.safeParse({ mode, passphrase })
     if (!checked.success) terminal.write(`  ${checked.error.issues[0]?.message ?? 'is not allowed'}\n`)
-    else if (kept !== null || (await terminal.secret('Once more: ')) === passphrase) {
+    else if (kept !== null || (await terminal.secret('Repeat: ')) === passphrase) {
       return { encryption: { mode, passphrase } }
-    } else terminal.write('  The two passphrases differ.\n')
+    } else terminal.write('  The passphrases do not match.\n')
   }
 }

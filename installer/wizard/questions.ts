@@ -26,7 +26,7 @@ function diskWords(disk: Disk): string {
 /** True at once for an empty disk, otherwise after its name was typed. */
 async function mayErase(terminal: Terminal, chosen: Disk): Promise<boolean> {
   if (isFree(chosen)) return true
-  const typed = await terminal.line(`EVERYTHING on ${chosen.path} is lost. Type ${chosen.path} to continue: `)
+  const typed = await terminal.line(`EVERYTHING on ${chosen.path} will be lost. Type ${chosen.path} to continue: `)
   if (typed.trim() === chosen.path) return true
   terminal.write('  Not erased.\n')
   return false
@@ -39,11 +39,11 @@ async function disk(terminal: Terminal, disks: readonly Disk[]): Promise<Disk> {
 
 async function policy(terminal: Terminal, chosen: Disk): Promise<WipePolicy | undefined> {
   if (isFree(chosen)) return 'refuse'
-  const erase = { words: 'Erase everything on it and reinstall', value: 'wipe' as const }
+  const erase = { words: 'Erase everything on it and install', value: 'wipe' as const }
   const back = { words: 'Choose another disk', value: undefined }
   const keep = [
     { words: 'Repair: rewrite the system, keep settings and virtual machines', value: 'repair' as const },
-    { words: 'Install again: the same, and apply new settings', value: 'keep-data' as const },
+    { words: 'Reinstall: the same, and apply new settings', value: 'keep-data' as const },
   ]
   const whole = earlierInstallation(chosen)?.data === 'whole'
   const value = await choose<WipePolicy | undefined>(terminal, `${nameOf(chosen)} is not empty`, [

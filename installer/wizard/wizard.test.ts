@@ -151,7 +151,7 @@ describe('an installation with questions', () => {
     expect([after, left]).toEqual(['reboot', 0])
     expect(screen.split(RECOVERY_KEY)).toHaveLength(2)
     expect(screen).toContain('too easy to guess')
-    expect(screen).toContain('not its last block')
+    expect(screen).toContain('not the last block')
     expect(screen).not.toContain(phrase)
     expect(taken).toContain('enrolRecoveryKey')
   })

@@ -43,7 +43,7 @@ async function chooseLayout(terminal: Terminal, load: WizardPorts['loadLayout'])
 
 /** Installs interactively. Resolves with the next action for the machine when something was installed. */
 export async function wizard(terminal: Terminal, ports: WizardPorts): Promise<Answers['after']> {
-  terminal.write('\nInstall LimiQuantix\n===================\nNothing is written before you have seen the plan.\n')
+  terminal.write('\nInstall LimiQuantix\n===================\nNothing is written until you confirm the plan.\n')
   const layout = await chooseLayout(terminal, ports.loadLayout)
   for (;;) {
     const facts = await ports.facts()
@@ -81,7 +81,7 @@ async function carryOutPlan(terminal: Terminal, ports: WizardPorts, plan: Plan):
   const showRecoveryKey = async (key: string) => {
     terminal.write(recoveryKeyWords(key))
     const check = (typed: string) =>
-      typed === lastGroup(key) ? undefined : 'That is not its last block: the characters after the last dash.'
+      typed === lastGroup(key) ? undefined : 'That is not the last block. Type the characters after the last dash.'
     await ask(terminal, 'Type the last block of the key to continue', { check })
   }
   try {

@@ -111,7 +111,7 @@ onContainers('the networks of a lone host', { name: 'networks' }, hosts => {
       await until('the network is down', async () => (await status()) === 'down', soon)
       expect(await until('there is an alert', alert, soon)).toMatchObject({
         severity: 'critical',
-        message: expect.stringContaining(`${ovn('northd')} does not run`),
+        message: expect.stringContaining(`${ovn('northd')} is not running`),
       })
       expect(await pings(one, SECOND_GUEST), 'running guests stay connected').toBe(true)
 

@@ -20,7 +20,7 @@ describe('a new host', () => {
     await page.getByLabel('Host name').fill('host-one')
     await page.getByRole('button', { name: 'Set up this host' }).click()
     const alert = page.getByRole('alert')
-    await alert.getByText('This is not the setup code', { exact: false }).waitFor()
+    await alert.getByText('The setup code is wrong', { exact: false }).waitFor()
     await alert.getByText('Request', { exact: false }).waitFor()
   })
 

@@ -88,7 +88,7 @@ describe('monitoring a host', () => {
     const dialog = page.getByRole('dialog')
     await dialog.getByRole('switch', { name: 'Forward the logs of this host' }).check()
     await dialog.getByRole('button', { name: 'Save' }).click()
-    await dialog.getByText('name the server that takes the entries').waitFor()
+    await dialog.getByText('enter the syslog server').waitFor()
     await dialog.getByLabel('Server').fill('error.example.org')
     await dialog.getByRole('button', { name: 'Save' }).click()
     await dialog.getByText('No service is listening on error.example.org.', { exact: false }).waitFor()

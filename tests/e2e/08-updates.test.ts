@@ -44,7 +44,7 @@ describe('updating a host', () => {
     const file = join(at.service.stateDir, 'ceph.lqxextension')
     writeFileSync(file, 'no programs'.repeat(1000))
     await ceph.getByLabel('Extension file').setInputFiles(file)
-    await ceph.getByText('This file is not a system extension', { exact: false }).waitFor()
+    await ceph.getByText('This file is not a LimiQuantix system extension', { exact: false }).waitFor()
     const programs = Buffer.alloc(100_000, 'programs')
     const sha256 = createHash('sha256').update(programs).digest('hex')
     const head = { name: 'ceph' as const, version: '9.0.0', bytes: programs.length, sha256 }

@@ -18,7 +18,7 @@ describe('the security of a host', () => {
     await dialog.getByLabel('Passphrase or recovery key').fill('not the key')
     expect(await at.visitor.accessibilityFindings()).toEqual([])
     await dialog.getByRole('button', { name: 'Enroll', exact: true }).click()
-    await dialog.getByText('neither a valid passphrase', { exact: false }).waitFor()
+    await dialog.getByText('passphrase or recovery key is wrong', { exact: false }).waitFor()
     expect((await securityOf(id)).tpmBinding).toBe('broken')
     await dialog.getByLabel('Passphrase or recovery key').fill(SIM_SECRET)
     await dialog.getByRole('button', { name: 'Enroll', exact: true }).click()

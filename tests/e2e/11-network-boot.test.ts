@@ -25,7 +25,7 @@ describe('network boot', () => {
 
   it('lists machines that request it, and reports problems of answer files', async () => {
     const { page } = at.visitor
-    expect(await boot()).toContain('waits for its answer file')
+    expect(await boot()).toContain('is waiting for its answer file')
     await page.getByText(MAC).waitFor()
     await page.getByRole('button', { name: `Assign answer file to ${MAC}` }).click()
     const dialog = page.getByRole('dialog')

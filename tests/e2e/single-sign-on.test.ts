@@ -57,7 +57,7 @@ describe('single sign-on', () => {
     const eve = await at.open()
     await eve.page.goto('/login')
     await eve.page.getByRole('button', { name: 'Continue with Keycloak' }).click()
-    await eve.page.getByText('You have no role here: your groups are sales.', { exact: false }).waitFor()
+    await eve.page.getByText('You have not been assigned a role: your groups are sales.', { exact: false }).waitFor()
     await eve.page.getByLabel('Password').waitFor()
     await eve.screenshot('e2e refused by single sign-on')
     await eve.close()

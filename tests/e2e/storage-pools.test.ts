@@ -208,7 +208,7 @@ describe('storage pools', () => {
     await dialog.getByRole('list', { name: 'Initiator names' }).getByRole('listitem').nth(2).waitFor()
     await dialog.getByLabel('Storage system').fill('chap.example')
     await dialog.getByRole('button', { name: 'Find targets' }).click()
-    await dialog.getByText('refuses the discovery').waitFor()
+    await dialog.getByText('rejected the discovery').waitFor()
     expect(at.visitor.problems.splice(0)).toEqual([expect.stringContaining('503')])
     await dialog.getByLabel('Discovery', { exact: true }).selectOption('chap')
     await dialog.getByLabel('Discovery user').fill('cluster')

@@ -103,7 +103,7 @@ describe('the menu on the serial console', () => {
   it('resets the password: open sessions end, the new password works, and the output does not contain it', async () => {
     expect(await sessionStatus()).toBe(200)
     await choose("Reset the administrator's password", /Password: $/)
-    await type(`${OTHER_PASSWORD}\r`, /Once more: $/)
+    await type(`${OTHER_PASSWORD}\r`, /Repeat: $/)
     await type(`${OTHER_PASSWORD}\r`, /\[y\/N\] $/)
     const shown = await type('n\r', MENU)
     expect(shown).toContain('The password is set')
@@ -130,7 +130,7 @@ describe('the menu on the serial console', () => {
       await choose('Management network', /Number: $/)
       const offered = await type('2\r', /Network interface\n[\s\S]*Number: $/)
       const number = new RegExp(`(\\d+)\\) ${words}`).exec(offered)?.[1]
-      if (words.startsWith('Several')) {
+      if (words.startsWith('Bond of several')) {
         await type(`${number}\r`, /separated by commas: $/)
         await type('1, 2\r', /Number: $/)
         await type('1\r', /Address .*: $/)
@@ -143,11 +143,11 @@ describe('the menu on the serial console', () => {
       expect(await address()).toContain(`inet ${wanted} `)
     }
     // QEMU forwards no connection to this one: the console does not need it.
-    await attempt('The first interface', '10.0.2.99/24')
+    await attempt('First interface', '10.0.2.99/24')
     expect(await type('\r', MENU)).toContain('Reverted.')
     const isGivenOne = async () => /inet 10\.0\.2\.15\/24 .*dynamic/.test(await address())
     await until('the host has an address by DHCP again', isGivenOne, { deadlineMs: 60_000 })
-    await attempt('Several interfaces, bonded', '10.0.2.15/24')
+    await attempt('Bond of several interfaces', '10.0.2.15/24')
     expect(await type('confirm\r', MENU)).toContain('Confirmed.')
     expect((await run('ovs-appctl bond/show bond-uplink')).match(/^member .*: enabled$/gm)).toHaveLength(2)
     const { items } = await api.get<{ items: { id: string }[] }>('/api/v1/hosts')
@@ -196,9 +196,9 @@ describe('the menu on the serial console', () => {
     expect(offered).toMatch(/1\) 1-text\.lqxupdate: cannot be installed\. This file is not an update/)
     expect(offered).toMatch(/2\) 2-foreign\.lqxupdate: cannot be installed\. .*another key/)
     expect(offered).toContain(`3) 3-good.lqxupdate: version ${GOOD}, `)
-    expect(await type('1\r', MENU)).toContain('Not done: This file is not an update of LimiQuantix.')
+    expect(await type('1\r', MENU)).toContain('Failed: This file is not an update of LimiQuantix.')
     await find()
-    expect(await type('2\r', MENU)).toContain('Not done: This update was signed with another key')
+    expect(await type('2\r', MENU)).toContain('Failed: This update was signed with another key')
     await find()
     const asked = await type('3\r', /\[y\/N\] $/)
     expect(asked).toContain(`Install version ${GOOD}?`)

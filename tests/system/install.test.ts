@@ -82,7 +82,7 @@ describe.runIf(FULL)('an installation without questions', () => {
     expect(await machine?.appliance.stop(240_000)).toBe(true)
     const medium = await answerMedium(dir, answersFor(NEXT_PASSWORD, 'rack-8', 'keep-data'))
     const shown = await fromMedium('install-again', disk, dir, medium, installed)
-    expect(shown).toContain('state and VM disks stay'.toUpperCase())
+    expect(shown).toContain('state and VM disks are kept'.toUpperCase())
     machine = await EmulatedMachine.boot('install', { disk })
     const again = await login(NEXT_PASSWORD)
     const { items } = await again.get<{ items: { id: string; state: { sha256: string } }[] }>('/api/v1/images')
@@ -112,7 +112,7 @@ describe.runIf(FULL)('an installation without questions', () => {
     machine = undefined
     const medium = await answerMedium(dir, answersFor(PASSWORD, 'rack-9', 'refuse'))
     await fromMedium('install-refused', disk, dir, medium, async appliance => {
-      await appliance.waitForSerial(/holds an installation already/, INSTALL_MS)
+      await appliance.waitForSerial(/already holds an installation/, INSTALL_MS)
       await appliance.waitForSerial(/Installation failed/, INSTALL_MS)
       await appliance.off()
     })
@@ -169,7 +169,7 @@ describe.runIf(FULL)('an installation with questions', () => {
     [/VLAN, empty for untagged: $/, ''],
     [/Time zone[^\n]*: $/, ''],
     [/Password: $/, PASSWORD],
-    [/Once more: $/, PASSWORD],
+    [/Repeat: $/, PASSWORD],
     [/Encryption of state[\s\S]*Number: $/, '1'],
     [/When it is done[\s\S]*Number: $/, '2'],
     [/Type "install" to continue[^\n]*: $/, 'install'],
@@ -184,7 +184,7 @@ describe.runIf(FULL)('an installation with questions', () => {
       await appliance.waitForSerial(/Step 2 of/, INSTALL_MS)
       await terminal.type('\x03')
       const again = [
-        [/Cancelled\. The disk does not boot[\s\S]*Press Enter to start again\. $/, ''],
+        [/Cancelled\. The disk is not bootable[\s\S]*Press Enter to start again\. $/, ''],
         [/Disk to install on[\s\S]*Number \[1\]: $/, ''],
       ] as const
       await talk(terminal, again, INSTALL_MS)

@@ -123,7 +123,7 @@ describe('network boot from an installed host', () => {
       segment: { connect: segmentPort, mac: OTHER, bootsFirst: true },
     })
     try {
-      await other.waitForSerial(/waits for its answer file/, 300_000)
+      await other.waitForSerial(/is waiting for its answer file/, 300_000)
       expect(await other.console()).toContain('HTTP Boot')
     } finally {
       saveArtifact('netboot-other-serial.log', await other.console())
@@ -252,7 +252,7 @@ describe('network boot from an installed host', () => {
         segment: { connect: segmentPort, mac: ALONE, bootsFirst: true },
       })
       try {
-        await alone.waitForSerial(/waits for its answer file/, 300_000)
+        await alone.waitForSerial(/is waiting for its answer file/, 300_000)
       } finally {
         saveArtifact('netboot-alone-serial.log', await alone.console())
       }

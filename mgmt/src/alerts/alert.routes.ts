@@ -40,7 +40,7 @@ export const alertRoutes =
         schema: {
           operationId: 'acknowledgeAlert',
           tags,
-          summary: 'Acknowledge an alert: others see that someone takes care of it',
+          summary: 'Acknowledge an alert, so that others see it is being handled',
           params: IdParams,
           body: AlertAcknowledge,
           response: { 200: Alert },

@@ -30,7 +30,7 @@ export type AlertKind = z.infer<typeof AlertKind>
 export const Acknowledgement = z.strictObject({ by: z.string(), at: Timestamp, comment: z.string() })
 
 export const Alert = z.strictObject({
-  id: Id.meta({ description: 'the same whenever the same problem occurs again' }),
+  id: Id.meta({ description: 'identifies the problem; the same each time it recurs' }),
   kind: AlertKind,
   severity: Severity,
   title: z.string(),
@@ -38,7 +38,7 @@ export const Alert = z.strictObject({
   resource: ResourceRef,
   page: z.string().meta({ description: 'page of the web UI that shows more' }),
   raisedAt: Timestamp,
-  endedAt: Timestamp.nullable().meta({ description: 'null while the problem is present' }),
+  endedAt: Timestamp.nullable().meta({ description: 'null while the alert is active' }),
   acknowledged: Acknowledgement.nullable(),
   earlier: z
     .array(z.strictObject({ raisedAt: Timestamp, endedAt: Timestamp }))
@@ -48,7 +48,7 @@ export type Alert = z.infer<typeof Alert>
 export const AlertList = listOf(Alert)
 
 export const AlertQuery = ListQuery.extend({
-  present: z.enum(['true', 'false']).optional().meta({ description: 'only present problems, or only past ones' }),
+  present: z.enum(['true', 'false']).optional().meta({ description: 'only active alerts, or only resolved ones' }),
 })
 
 export const AlertAcknowledge = z.strictObject({ comment: z.string().trim().max(500).default('') })

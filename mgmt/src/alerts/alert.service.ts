@@ -82,12 +82,12 @@ export function createAlertService(
     async acknowledge(id, comment, by) {
       const alert = store.get(id)
       if (alert === undefined) throw notFound('alert', id)
-      if (alert.endedAt !== null) throw new ApiError('illegal_state', 'This problem has ended.')
+      if (alert.endedAt !== null) throw new ApiError('illegal_state', 'This alert is already resolved.')
       const at = new Date().toISOString()
       const endedAt = TIMING[alert.kind].isEvent ? at : null
       const next = { ...alert, acknowledged: { by: by.name, at, comment }, endedAt, changedAt: at }
       if (await store.put(next)) return view(next)
-      throw new ApiError('illegal_state', 'This alert has just changed. Look at it again.')
+      throw new ApiError('illegal_state', 'This alert has just changed. Reload and try again.')
     },
     async start() {
       await store.start(signal)

@@ -42,7 +42,7 @@ export function bufferedRecords<T>(
       else saved.set(key, { value: parse(value), revision })
       changed()
     } catch (error) {
-      log.warn({ err: error, key }, 'a record is not readable, and left out')
+      log.warn({ err: error, key }, 'skipping an unreadable record')
     }
   }
   const commit = async (key: string, { value, revision }: Known<T>): Promise<boolean> => {

@@ -47,7 +47,7 @@ export function createObserver(
       failures.delete(name)
     } catch (error) {
       // What it saw last counts until it responds again.
-      if (!failures.has(name)) core.log.debug({ err: error, source: name }, 'problems could not be looked for')
+      if (!failures.has(name)) core.log.debug({ err: error, source: name }, 'checking for problems failed')
       failures.add(name)
     } finally {
       running.delete(name)

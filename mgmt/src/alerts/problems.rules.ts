@@ -48,14 +48,14 @@ export function absence({ id, name }: Pick<ClusterMember, 'id' | 'name'>, stoppe
       kind: 'host-off',
       severity: 'warning',
       title: `${name} is off`,
-      message: 'It was shut down or restarted, and has not returned. Switch it on, or see its screen.',
+      message: 'It was shut down or restarted, and has not come back. Power it on, or check its console.',
     }
   return {
     ...where,
     kind: 'host-unreachable',
     severity: 'critical',
-    title: `${name} does not respond`,
-    message: 'Its virtual machines may still run. Check its power and its network, and see its screen.',
+    title: `${name} is not responding`,
+    message: 'Its virtual machines may still be running. Check its power, network and console.',
   }
 }
 
@@ -64,7 +64,7 @@ export const cutOff = (host: Named, reason: string): Problem => ({
   page: pageOf.cluster,
   kind: 'cut-off',
   severity: 'critical',
-  title: `Changes are not possible on ${host.name}`,
+  title: `The cluster is read-only on ${host.name}`,
   message: reason,
 })
 
@@ -110,7 +110,7 @@ export function diskProblems(host: Named, disks: readonly InventoryDisk[]): Prob
     const what = [disk.model, disk.serial && `serial number ${disk.serial}`].filter(Boolean).join(', ')
     const advice =
       tone === 'bad'
-        ? 'Replace it now: it reports its own failure.'
+        ? 'Replace it now: it reports that it is failing.'
         : 'Have a replacement ready, and check its cooling.'
     return [
       {
@@ -128,14 +128,14 @@ export function diskProblems(host: Named, disks: readonly InventoryDisk[]): Prob
 export function mirrorProblems(host: Named, mirror: HostMirror): Problem[] {
   if (mirror.state !== 'degraded') return []
   const title = `Boot mirror degraded on ${host.name}`
-  const message = `${describeLoss(mirror)} Replace the missing disk: only one disk holds the data.`
+  const message = `${describeLoss(mirror)} Replace the missing disk: the mirror has no redundancy.`
   return [{ ...ofHost(host), kind: 'mirror', severity: 'warning', title, message }]
 }
 
 export function timeProblems(host: Named, time: TimeState): Problem[] {
   if (time.synchronised) return []
   const title = `The clock of ${host.name} is not synchronised`
-  const message = time.problem ?? 'See its time servers.'
+  const message = time.problem ?? 'Check its time servers.'
   return [{ ...ofHost(host, 'time'), kind: 'time', severity: 'warning', title, message }]
 }
 
@@ -154,7 +154,7 @@ export function certificateProblems(host: Named, certificate: Certificate, now: 
   if (certificate.selfSigned || days > EXPIRES_DAYS.warning) return []
   const severity = days > EXPIRES_DAYS.critical ? 'warning' : 'critical'
   const when = days < 0 ? 'has expired' : days < 2 ? 'is about to expire' : `expires in ${days} days`
-  const message = 'Upload a new one, or see why it is not renewed automatically.'
+  const message = 'Upload a new one, or check why it was not renewed automatically.'
   const page = '/settings?tab=certificate'
   return [
     { ...ofHost(host), page, kind: 'certificate', severity, title: `The certificate of ${host.name} ${when}`, message },
@@ -174,10 +174,10 @@ export function loadProblems({ state, ...host }: Pick<Host, 'id' | 'name' | 'sta
   const memory = (100 * mean(load.series.memoryUsedBytes ?? [])) / Math.max(1, state.memoryBytes)
   const of = (kind: 'processor' | 'memory', percent: number, title: string, message: string): Problem[] =>
     percent < BUSY_PERCENT[kind] ? [] : [{ ...ofHost(host, 'load'), kind, severity: 'warning', title, message }]
-  const move = 'Move virtual machines to other hosts, or give them less.'
+  const move = 'Migrate virtual machines to other hosts, or reduce their size.'
   return [
-    ...of('processor', cpu, `The processors of ${host.name} are fully used`, `For ten minutes or longer. ${move}`),
-    ...of('memory', memory, `${host.name} has hardly any free memory`, `Programs may be ended soon. ${move}`),
+    ...of('processor', cpu, `High CPU usage on ${host.name}`, `For ten minutes or longer. ${move}`),
+    ...of('memory', memory, `${host.name} is low on memory`, `Processes may be killed soon. ${move}`),
   ]
 }
 
@@ -206,8 +206,8 @@ export function spaceProblems({ id, name, state }: Pool): Problem[] {
       ...where,
       kind: 'pool-overcommitted',
       severity: 'info',
-      title: `Pool ${name} may not be large enough`,
-      message: `Its volumes may grow to ${percent} % of its size, and it is filling. Add space in time, or delete what is not needed.`,
+      title: `Pool ${name} is overcommitted`,
+      message: `Its volumes can grow to ${percent} % of its capacity, and it is filling up. Add capacity, or delete what is not needed.`,
     },
   ]
 }
@@ -216,7 +216,7 @@ export function spaceProblems({ id, name, state }: Pool): Problem[] {
 export function reachProblems(host: Named, { id, name, config, state }: Pool): Problem[] {
   const isIdle = state.phase === 'creating' || state.phase === 'deleting'
   if (state.status !== 'offline' || isIdle) return []
-  const title = config.shared ? `${host.name} does not reach the pool ${name}` : `Pool ${name} is not available`
+  const title = config.shared ? `${host.name} cannot reach the pool ${name}` : `Pool ${name} is not available`
   return [
     {
       resource: refOf('pools', { id, name }),
@@ -225,7 +225,7 @@ export function reachProblems(host: Named, { id, name, config, state }: Pool): P
       kind: 'pool-unreachable',
       severity: 'critical',
       title,
-      message: state.problem ?? 'Virtual machines with disks in it wait.',
+      message: state.problem ?? 'Virtual machines with disks in it are stalled.',
     },
   ]
 }
@@ -253,7 +253,7 @@ export function copiesProblems({ id, name }: Named, { problems }: CephCluster): 
 /** A VM that has ended unexpectedly, or was paused because something is wrong. */
 export function vmProblems({ id, name, state }: Vm): Problem[] {
   if (state.problem === null || (state.power !== 'crashed' && state.power !== 'paused')) return []
-  const title = state.power === 'crashed' ? `${name} ended unexpectedly` : `${name} was paused`
+  const title = state.power === 'crashed' ? `${name} stopped unexpectedly` : `${name} was paused`
   const where = { resource: refOf('vms', { id, name }), page: `/vms/${id}`, subject: id }
   return [{ ...where, kind: 'vm', severity: 'critical', title, message: state.problem }]
 }

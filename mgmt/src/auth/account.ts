@@ -71,7 +71,7 @@ export function accountStore(store: Store) {
     async create(password: string): Promise<void> {
       const value = await newValue(password)
       const result = await store.commit([{ op: 'put', key: KEY, value }], [{ key: KEY, revision: 0 }])
-      if (!result.ok) throw new ApiError('illegal_state', 'This host is set up already. Log in instead.')
+      if (!result.ok) throw new ApiError('illegal_state', 'This host is already set up. Log in instead.')
       noteSetAt(value.changedAt)
       done = true
     },

@@ -17,11 +17,14 @@ interface Admission {
 /** The name for a user who logs in for the first time. Throws `forbidden` when another user is called the same. */
 function newName(users: UserStore, user: ExternalUser): { name: string; isSubstitute: boolean } {
   if (users.list().length >= MAX_USERS) {
-    throw new ApiError('forbidden', `There are ${MAX_USERS} users. An administrator has to delete some first.`)
+    throw new ApiError(
+      'forbidden',
+      `The limit of ${MAX_USERS} users has been reached. Ask an administrator to delete some.`,
+    )
   }
   const own = asUserName(user.names[0] ?? '')
   if (own !== undefined && isReserved(own)) {
-    const text = `The name "${own}" is reserved here. Log in with another account of the provider, or have this one renamed there.`
+    const text = `The name "${own}" is reserved here. Log in with another account, or have this one renamed at the provider.`
     throw new ApiError('forbidden', text)
   }
   const holder = own === undefined ? undefined : users.find(own)
@@ -29,7 +32,7 @@ function newName(users: UserStore, user: ExternalUser): { name: string; isSubsti
   const isTaken = holder !== undefined && !holder.hasSubstituteName
   const name = isTaken ? undefined : substituteNames(user).find(each => !isReserved(each) && !users.find(each))
   if (name !== undefined) return { name, isSubstitute: true }
-  const text = `Another user of this cluster is called "${own ?? substituteNames(user)[0]}". An administrator has to delete that one, or you need another name.`
+  const text = `Another user of this cluster is called "${own ?? substituteNames(user)[0]}". Ask an administrator to delete that user, or use another name.`
   throw new ApiError('forbidden', text)
 }
 
@@ -74,5 +77,5 @@ export async function admit(
       if (await users.put(known, { ...present.user, role, fullName, accessId }, present.revision)) return known
     }
   }
-  throw new ApiError('etag_mismatch', 'Your user is being changed. Try again.')
+  throw new ApiError('etag_mismatch', 'Your account is being changed. Try again.')
 }

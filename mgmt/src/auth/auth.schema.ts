@@ -18,13 +18,13 @@ export const HostName = z
   .string()
   .min(1)
   .max(63)
-  .regex(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/, 'use lower-case letters, digits and "-", not at an end')
+  .regex(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/, 'use lower-case letters, digits and "-"; no "-" at either end')
 
 export const SetupStatus = z.strictObject({
   required: z.boolean(),
   hostName: z.string(),
   version: z.string(),
-  singleSignOn: z.string().nullable().meta({ description: 'Name of the provider that can log users in too' }),
+  singleSignOn: z.string().nullable().meta({ description: 'Name of the single sign-on provider' }),
 })
 export type SetupStatus = z.infer<typeof SetupStatus>
 
@@ -43,7 +43,7 @@ export const Session = z.strictObject({
   username: z.string(),
   role: Role,
   csrfToken: z.string(),
-  hasPassword: z.boolean().meta({ description: 'False for users whom another service identifies' }),
+  hasPassword: z.boolean().meta({ description: 'False for users authenticated by an external provider' }),
   expiresAt: Timestamp,
   hostName: z.string(),
   version: z.string(),

@@ -79,15 +79,12 @@ export function createAuthService(
 
     /** Creates the administrator's account and logs in. Throws `illegal_state`, `forbidden`, `rate_limited`. */
     async setup({ setupCode, password, hostName }: SetupRequest, address: string): Promise<Login> {
-      if (await accounts.exists()) throw new ApiError('illegal_state', 'This host is set up already. Log in instead.')
+      if (await accounts.exists()) throw new ApiError('illegal_state', 'This host is already set up. Log in instead.')
       const code = ports.setupCode()
       const isRight = async () => code !== undefined && sameSetupCode(setupCode, code)
       const right = await throttle.attempt(address, isRight, true)
       if (!right) {
-        throw new ApiError(
-          'forbidden',
-          "This is not the setup code. It is shown on the host's screen and serial console.",
-        )
+        throw new ApiError('forbidden', "The setup code is wrong. It is shown on the host's screen and serial console.")
       }
       await accounts.create(password)
       await ports.setupDone()
@@ -133,7 +130,7 @@ export function createAuthService(
      */
     async changePassword(username: string, body: ChangePasswordRequest, address: string): Promise<Login> {
       if (!logins.hasPassword(username)) {
-        throw new ApiError('illegal_state', 'Your password is not stored here. Change it where you log in.')
+        throw new ApiError('illegal_state', 'Your password is managed by your identity provider. Change it there.')
       }
       if (!(await isPassword(username, body.currentPassword, address)))
         throw new ApiError('forbidden', 'The current password is wrong.')

@@ -7,7 +7,7 @@ export const GroupRoles = z.strictObject({
     .array(z.strictObject({ group: z.string().trim().min(1).max(512), role: z.enum(ROLES) }))
     .max(200)
     .default([])
-    .meta({ description: 'Who is in several of these groups has the role that may do the most' }),
+    .meta({ description: 'A user in several of these groups gets the most privileged role' }),
   otherwise: z
     .enum(ROLES)
     .nullable()
@@ -62,5 +62,5 @@ export function noRole(user: ExternalUser, settings: string): string {
   const more = user.groups.length > SHOWN_GROUPS ? ', …' : ''
   const groups = user.groups.slice(0, SHOWN_GROUPS).join(', ')
   const why = groups === '' ? 'no groups were reported for you' : `your groups are ${groups}${more}`
-  return `You have no role here: ${why}. An administrator can give a group a role in ${settings}.`
+  return `You have not been assigned a role: ${why}. An administrator can assign a role to a group in ${settings}.`
 }

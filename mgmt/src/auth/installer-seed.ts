@@ -26,7 +26,7 @@ async function read(path: string, log: Logger): Promise<Seed | undefined> {
     return Seed.parse(JSON.parse(text))
   } catch {
     // Without a readable seed the host is set up with the code on its console.
-    log.error({ path }, 'the seed of the installer is not understood; it is set aside')
+    log.error({ path }, 'the installer seed is invalid and was set aside')
     await rename(path, `${path}.refused`)
     return undefined
   }

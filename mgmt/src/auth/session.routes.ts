@@ -22,7 +22,7 @@ const tokenOf = (request: FastifyRequest) => cookieOf(request.headers.cookie, SE
 /** The user of a session. API tokens have no account. */
 function userOf(request: FastifyRequest): string {
   if (request.principal?.via === 'session') return request.principal.name
-  throw new ApiError('forbidden', 'This needs the session of a user; an API token cannot do it.')
+  throw new ApiError('forbidden', 'This requires a user session; an API token cannot be used.')
 }
 
 const tags = ['auth']
@@ -36,7 +36,7 @@ export const sessionRoutes =
         config: { permission: 'public' },
         schema: {
           operationId: 'getSetupStatus',
-          summary: 'Get whether this host has to be set up',
+          summary: 'Get whether this host needs to be set up',
           tags,
           response: { 200: SetupStatus },
         },

@@ -78,7 +78,7 @@ export function tokenStore(store: Store, db: SqlDatabase, now: () => number = Da
           keep(id, parseStored(Stored, value))
         } catch (error) {
           drop(id)
-          log.warn({ err: error, token: id }, 'a token that a newer version made cannot be used')
+          log.warn({ err: error, token: id }, 'a token created by a newer version cannot be used')
         }
       }
       await follow(store, prefix, note, { signal, log })
@@ -94,7 +94,7 @@ export function tokenStore(store: Store, db: SqlDatabase, now: () => number = Da
     async create({ name, role, expiresInDays }: z.output<typeof ApiTokenCreate>) {
       if ([...tokens.values()].some(token => token.name === name)) throw nameTaken({ noun: 'token' }, name)
       if (tokens.size >= MAX_TOKENS)
-        throw new ApiError('illegal_state', 'The limit of API tokens is reached. Delete unused ones.')
+        throw new ApiError('illegal_state', 'The limit of API tokens has been reached. Delete unused ones.')
       const id = newId()
       const secret = `${PREFIX}${randomSecret()}`
       const stored: Stored = {

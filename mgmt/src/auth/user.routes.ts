@@ -72,7 +72,7 @@ export const userRoutes =
         config: { permission: 'settings:write', audit: 'user.update' },
         schema: {
           operationId: 'updateUser',
-          summary: 'Change a user; another role, and disabling, end the sessions of the user',
+          summary: 'Change a user; changing the role or disabling the user ends their sessions',
           tags,
           params: UserParams,
           body: UserUpdate,

@@ -21,7 +21,7 @@ export const User = z.strictObject({
   disabled: z.boolean(),
   source: z
     .enum(['local', 'single-sign-on'])
-    .meta({ description: 'Where the password is checked. Other services also decide about name and role.' }),
+    .meta({ description: 'Where the user is authenticated. An external provider also determines the name and role.' }),
 })
 export type User = z.infer<typeof User>
 export const UserList = listOf(User)

@@ -22,14 +22,14 @@ const changedMeanwhile = () =>
 /** Administrators would lose access in the middle of their work. */
 function refuseOwn(name: string, by: Principal | undefined): void {
   if (by?.via !== 'session' || by.name !== name) return
-  throw new ApiError('illegal_state', 'You cannot take away your own access. Ask another administrator.')
+  throw new ApiError('illegal_state', 'You cannot remove your own access. Ask another administrator.')
 }
 
 /** Lets administrators manage the users of the host, or of the whole cluster. */
 export function createUserService(users: UserStore, logins: Logins) {
   const require = async (name: string) => {
     if (name === ADMINISTRATOR) {
-      const text = `The user "${ADMINISTRATOR}" always exists, as administrator. Only its password can be changed.`
+      const text = `The user "${ADMINISTRATOR}" is the built-in administrator. Only its password can be changed.`
       throw new ApiError('illegal_state', text)
     }
     const present = await users.read(name)
@@ -52,7 +52,10 @@ export function createUserService(users: UserStore, logins: Logins) {
         new ApiError('name_taken', `The user name "${name}" is taken. Choose another one.`, { details: { name } })
       if (isReserved(name) || users.find(name) !== undefined) throw taken()
       if (users.list().length >= MAX_USERS) {
-        throw new ApiError('illegal_state', `There can be ${MAX_USERS} users. Delete some that are no longer needed.`)
+        throw new ApiError(
+          'illegal_state',
+          `The limit of ${MAX_USERS} users has been reached. Delete some that are no longer needed.`,
+        )
       }
       const passwordHash = await hashPassword(password)
       const user = { ...rest, disabled: false, passwordHash, accessId: newAccessId() }
@@ -64,7 +67,7 @@ export function createUserService(users: UserStore, logins: Logins) {
     async update(name: string, change: UserUpdate, revision: number, by: Principal | undefined): Promise<User> {
       const { user } = await require(name)
       if (user.external !== undefined && (change.role ?? user.role) !== user.role) {
-        throw new ApiError('illegal_state', 'The role of this user follows from the groups where the user logs in.')
+        throw new ApiError('illegal_state', 'The role of this user comes from their groups at the identity provider.')
       }
       const next: StoredUser = {
         ...user,

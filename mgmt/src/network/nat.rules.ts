@@ -80,12 +80,12 @@ function rangeProblem(config: NatConfig): ConfigProblem | undefined {
 function dnsProblem(config: NatConfig, used: readonly UsedSubnet[]): string | undefined {
   const gateway = gatewayOf(config)
   for (const server of config.dnsServers) {
-    if (/^(0|127)\./.test(server)) return `${server} is the guest itself. The host responds at ${gateway}.`
+    if (/^(0|127)\./.test(server)) return `${server} is the guest itself. The host’s DNS server is at ${gateway}.`
     const isOf = ({ subnet, isHost }: UsedSubnet) =>
       isHost ? subnet.split('/')[0] === server : contains(parseSubnet(subnet), parseAddress(server))
     const other = used.find(isOf)
     if (other !== undefined) {
-      return `${server} belongs to ${other.by} and cannot be reached from here. The host responds at ${gateway}.`
+      return `${server} belongs to ${other.by} and cannot be reached from here. The host’s DNS server is at ${gateway}.`
     }
   }
   return undefined

@@ -76,11 +76,11 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
     if (!hasAddress) return down(`The bridge ${spec.bridge} is missing or has lost its address.`)
     const gateway = gatewayOf(config)
     const degraded = (problem: string): ObservedNetwork => ({ up: true, problem, gateway })
-    if (!(await nft.hasTable('inet', TABLE))) return degraded('The rules of the packet filter are missing.')
+    if (!(await nft.hasTable('inet', TABLE))) return degraded('The packet filter rules are missing.')
     if (!(await ip.isForwarding())) return degraded('The host does not forward packets (net.ipv4.ip_forward).')
     const wanted = await wantedDhcp(spec)
     if (wanted !== undefined && !systemctl.instanceRuns(unit(spec.id))) {
-      return degraded(`DHCP and DNS do not run: see the log of ${unit(spec.id)}.`)
+      return degraded(`DHCP and DNS are not running: see the log of ${unit(spec.id)}.`)
     }
     if (wanted !== (await files.readText(configFile(spec.id)))) return degraded('DHCP and DNS use outdated settings.')
     return { up: true, problem: null, gateway }

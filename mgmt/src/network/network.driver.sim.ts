@@ -47,7 +47,8 @@ export function createSimNetworks(options: SimNetworkOptions = {}): SimNetworks 
 
   const mayFail = async (id: string) => {
     const name = (await options.nameOf?.(id)) ?? ''
-    if (name.endsWith('error-503')) throw new ApiError('unavailable', 'Open vSwitch does not respond. Try again later.')
+    if (name.endsWith('error-503'))
+      throw new ApiError('unavailable', 'Open vSwitch is not responding. Try again later.')
     if (name.endsWith('error-500')) throw new Error('simulated fault of the network')
     calls += 1
     if ((calls * 61) % 100 < (options.chaosPercent ?? 0))
@@ -97,7 +98,7 @@ export function createSimNetworks(options: SimNetworkOptions = {}): SimNetworks 
     async observe({ id, config }) {
       if (config.type === 'bridged') return { up: true, problem: null, gateway: null }
       if (!applied.has(id)) return { up: false, problem: 'The bridge is missing.', gateway: null }
-      const problem = filtered.has(id) ? null : 'The rules of the packet filter are missing.'
+      const problem = filtered.has(id) ? null : 'The packet filter rules are missing.'
       return { up: true, problem, gateway: gatewayOf(config) }
     },
 

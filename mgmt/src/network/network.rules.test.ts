@@ -78,7 +78,7 @@ describe('a network', () => {
     const check = (server: string) => () => checkConfig({ ...nat('10.77.0.0/24'), dnsServers: [server] }, used)
     for (const server of ['10.77.0.1', '192.168.1.1', '9.9.9.9']) expect(check(server)).not.toThrow()
     for (const server of ['192.168.1.5', '10.78.0.1', '127.0.0.53']) {
-      expect(check(server)).toThrow('The host responds at 10.77.0.1.')
+      expect(check(server)).toThrow('The host’s DNS server is at 10.77.0.1.')
     }
   })
 

@@ -66,7 +66,7 @@ export function checkChange(name: string, before: NetworkConfig, after: NetworkC
     (before.type === 'bridged' && after.type === 'bridged' && !isSameVlans(before, after))
   if (!moves) return
   const what = before.type === 'bridged' ? 'VLAN' : 'subnet'
-  throw new ApiError('in_use', `${usedBy} network adapters use "${name}": detach them to change its ${what}.`)
+  throw new ApiError('in_use', `${usedBy} network adapters use "${name}": remove them to change its ${what}.`)
 }
 
 /** A free subnet for the built-in NAT network: 10.77.0.0/24 or one of the next. */

@@ -12,7 +12,7 @@ export const BridgedConfig = z.strictObject({
   description: Description,
   vlan: z.number().int().min(1).max(4094).nullable().meta({ description: 'null for untagged traffic, and in a trunk' }),
   trunk: z.string().optional().meta({
-    description: 'VLANs that the guests tag themselves: `all`, or a list such as `10,20-30`, in which 0 is untagged',
+    description: 'VLANs that guests tag on their own: `all`, or a list such as `10,20-30`, in which 0 is untagged',
   }),
 })
 

@@ -180,7 +180,7 @@ describe('networks', () => {
     const { remove } = t.driver
     let fails = true
     t.driver.remove = async spec => {
-      if (fails) throw new Error('Open vSwitch does not respond')
+      if (fails) throw new Error('Open vSwitch is not responding')
       await remove(spec)
     }
     await expect(t.service.remove(id, revision)).rejects.toThrow('does not respond')

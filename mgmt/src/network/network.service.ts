@@ -161,7 +161,7 @@ export function createNetworkService(
     const present = (await records.list()).filter(record => record.config.builtIn && isHere(record))
     const has = (type: NetworkConfig['type']) => present.some(record => record.config.network.type === type)
     if (!has('bridged')) {
-      await make('uplink', { type: 'bridged', description: "The host's own network", vlan: null }, true)
+      await make('uplink', { type: 'bridged', description: 'The physical network of the host', vlan: null }, true)
     }
     if (has('nat')) return
     const config = freeNatConfig(await used('nat'))
@@ -217,7 +217,7 @@ export function createNetworkService(
     const { network, builtIn } = record.config
     const trouble = network.type === 'overlay' ? overlay.troubleOf(record.id) : undefined
     const isUnguarded = network.type !== 'bridged' && !guard.isInPlace()
-    const problem = trouble?.problem ?? found ?? (isUnguarded ? 'The rules of the packet filter are missing.' : null)
+    const problem = trouble?.problem ?? found ?? (isUnguarded ? 'The packet filter rules are missing.' : null)
     const bridges = { bridged: driver.uplinkBridge, nat: bridgeOf(record.id), overlay: INTEGRATION_BRIDGE }
     return {
       id: record.id,
@@ -241,9 +241,9 @@ export function createNetworkService(
   return {
     async start() {
       await attempt('networks cannot be repaired', recover)
-      await attempt('hosts and storage servers cannot be followed', guard.follow)
-      await attempt('changes of overlay networks cannot be followed', overlay.start)
-      await attempt('overlay networks cannot be followed', () =>
+      await attempt('hosts and storage servers cannot be watched', guard.follow)
+      await attempt('changes of overlay networks cannot be watched', overlay.start)
+      await attempt('overlay networks cannot be watched', () =>
         readKind(core.store, overlayNetworkKind).follow(() => void followOverlays(), {
           signal: ended.signal,
           log: core.log,
@@ -252,7 +252,7 @@ export function createNetworkService(
       await attempt('the packet filter cannot be set', async () => driver.filter(await readySpecs()))
       await check()
       await leases.request()
-      await attempt('leases cannot be followed', () => driver.watchLeases(() => void leases.request(), ended.signal))
+      await attempt('leases cannot be watched', () => driver.watchLeases(() => void leases.request(), ended.signal))
       timer = setInterval(() => void check().then(leases.request), checkEveryMs).unref()
     },
 
@@ -316,7 +316,7 @@ export function createNetworkService(
       inTurn(async () => {
         const record = await records.require(id)
         if (record.config.builtIn) {
-          throw new ApiError('illegal_state', `"${record.name}" belongs to the host and cannot be deleted.`)
+          throw new ApiError('illegal_state', `"${record.name}" is built in and cannot be deleted.`)
         }
         const users = ports.usage.usersOfNetwork(id)
         if (users.length > 0) {
@@ -337,7 +337,10 @@ export function createNetworkService(
       const record = await records.require(networkId)
       const { name, phase, config } = record
       if (!isHere(record))
-        throw new ApiError('illegal_state', `The network "${name}" is on another host. Choose one that this host has.`)
+        throw new ApiError(
+          'illegal_state',
+          `The network "${name}" is on another host. Choose one that is available on this host.`,
+        )
       if (phase !== 'ready') throw new ApiError('illegal_state', `The network "${name}" is not ready.`)
       const { network } = config
       if (network.type === 'bridged') return { name, bridge: driver.uplinkBridge, vlan: portVlanOf(network) }

@@ -51,7 +51,7 @@ export function createNetworkWatch(core: Core, driver: NetworkDriver): NetworkWa
     try {
       return await driver.observe(spec)
     } catch (error) {
-      core.log.warn({ err: error, network: spec.id }, 'network cannot be looked at')
+      core.log.warn({ err: error, network: spec.id }, 'network state cannot be read')
       return { up: false, problem: 'Its state cannot be read. See the logs of the host.', gateway: null }
     }
   }

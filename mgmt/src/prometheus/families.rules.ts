@@ -26,13 +26,13 @@ const families = <T>(subject: string, all: readonly Measured<T>[], measures: rea
 
 type Counted = { counters: HostCounters | VmCounters | undefined }
 const COUNTERS: readonly Measure<Counted>[] = [
-  ['cpu_seconds_total', 'Processor time that was used.', ({ counters }) => counters?.cpuBusySeconds],
-  ['disk_read_bytes_total', 'Data that was read from disks.', ({ counters }) => counters?.diskReadBytes],
-  ['disk_written_bytes_total', 'Data that was written to disks.', ({ counters }) => counters?.diskWriteBytes],
-  ['disk_reads_total', 'Finished reads.', ({ counters }) => counters?.diskReadOps],
-  ['disk_writes_total', 'Finished writes.', ({ counters }) => counters?.diskWriteOps],
-  ['network_receive_bytes_total', 'Data that was received.', ({ counters }) => counters?.netRxBytes],
-  ['network_transmit_bytes_total', 'Data that was sent.', ({ counters }) => counters?.netTxBytes],
+  ['cpu_seconds_total', 'CPU time used.', ({ counters }) => counters?.cpuBusySeconds],
+  ['disk_read_bytes_total', 'Bytes read from disks.', ({ counters }) => counters?.diskReadBytes],
+  ['disk_written_bytes_total', 'Bytes written to disks.', ({ counters }) => counters?.diskWriteBytes],
+  ['disk_reads_total', 'Completed disk reads.', ({ counters }) => counters?.diskReadOps],
+  ['disk_writes_total', 'Completed disk writes.', ({ counters }) => counters?.diskWriteOps],
+  ['network_receive_bytes_total', 'Bytes received.', ({ counters }) => counters?.netRxBytes],
+  ['network_transmit_bytes_total', 'Bytes sent.', ({ counters }) => counters?.netTxBytes],
 ]
 
 const seconds = (time: string | null) => (time === null ? undefined : Date.parse(time) / 1000)
@@ -42,14 +42,14 @@ export const hostFamilies = (hosts: readonly (Host & Counted)[]): Family[] =>
     'host',
     hosts.map(host => ({ labels: { host: host.name }, of: host })),
     [
-      ['up', 'Whether the host responds.', ({ state }) => Number(state.status === 'online')],
-      ['maintenance', 'Whether it is in maintenance mode.', ({ state }) => Number(state.maintenance !== 'off')],
-      ['boot_time_seconds', 'When it booted, in Unix time.', ({ state }) => seconds(state.bootedAt)],
-      ['cpus', 'Threads of its processors.', ({ state }) => state.cpu.threads],
+      ['up', 'Whether the host is responding.', ({ state }) => Number(state.status === 'online')],
+      ['maintenance', 'Whether the host is in maintenance mode.', ({ state }) => Number(state.maintenance !== 'off')],
+      ['boot_time_seconds', 'Boot time, in Unix time.', ({ state }) => seconds(state.bootedAt)],
+      ['cpus', 'Number of CPU threads.', ({ state }) => state.cpu.threads],
       ['load1', 'Load average over one minute.', ({ state }) => state.usage.loadAverage[0]],
-      ['memory_size_bytes', 'Memory.', ({ state }) => state.memoryBytes],
-      ['memory_used_bytes', 'Memory that is in use.', ({ state }) => state.usage.memoryUsedBytes],
-      ['vms', 'Virtual machines that belong to it.', ({ state }) => state.vms.total],
+      ['memory_size_bytes', 'Total memory.', ({ state }) => state.memoryBytes],
+      ['memory_used_bytes', 'Memory in use.', ({ state }) => state.usage.memoryUsedBytes],
+      ['vms', 'Number of virtual machines on the host.', ({ state }) => state.vms.total],
       ...COUNTERS,
     ],
   )
@@ -60,13 +60,13 @@ export function vmFamilies(vms: readonly (Vm & Counted)[]): Family[] {
   const all = vms.map(vm => ({ labels: { vm: vm.name, id: vm.id }, of: vm }))
   const states = all.map(({ labels, of }) => ({ labels: { ...labels, state: of.state.power }, value: 1 }))
   return [
-    { name: `${PREFIX}_vm_state`, type: 'gauge', help: 'Its current state, as a label.', samples: states },
+    { name: `${PREFIX}_vm_state`, type: 'gauge', help: 'Current state, as a label.', samples: states },
     ...families('vm', all, [
-      ['up', 'Whether the virtual machine runs.', ({ state }) => Number(state.power === 'running')],
-      ['start_time_seconds', 'When it was started, in Unix time.', ({ state }) => seconds(state.startedAt)],
-      ['cpus', 'Its processors.', ({ config }) => config.cpus],
-      ['memory_size_bytes', 'Its memory.', ({ config }) => config.memoryMiB * MIB],
-      ['memory_used_bytes', 'Memory that is in use.', ({ state }) => inMib(state.memoryUsedMiB)],
+      ['up', 'Whether the virtual machine is running.', ({ state }) => Number(state.power === 'running')],
+      ['start_time_seconds', 'Start time, in Unix time.', ({ state }) => seconds(state.startedAt)],
+      ['cpus', 'Number of virtual CPUs.', ({ config }) => config.cpus],
+      ['memory_size_bytes', 'Configured memory.', ({ config }) => config.memoryMiB * MIB],
+      ['memory_used_bytes', 'Memory in use.', ({ state }) => inMib(state.memoryUsedMiB)],
       ...COUNTERS,
     ]),
   ]
@@ -77,13 +77,17 @@ export const poolFamilies = (pools: readonly Pool[]): Family[] =>
     'pool',
     pools.map(pool => ({ labels: { pool: pool.name, id: pool.id, type: pool.config.type }, of: pool })),
     [
-      ['up', 'Whether this host reaches the storage pool.', ({ state }) => Number(state.status === 'online')],
+      ['up', 'Whether this host can reach the storage pool.', ({ state }) => Number(state.status === 'online')],
       // An unreachable one has no size.
-      ['size_bytes', 'Its size.', ({ state }) => (state.status === 'online' ? state.capacityBytes : undefined)],
-      ['used_bytes', 'Space that is in use.', ({ state }) => (state.status === 'online' ? state.usedBytes : undefined)],
+      [
+        'size_bytes',
+        'Capacity of the pool.',
+        ({ state }) => (state.status === 'online' ? state.capacityBytes : undefined),
+      ],
+      ['used_bytes', 'Space in use.', ({ state }) => (state.status === 'online' ? state.usedBytes : undefined)],
       [
         'provisioned_bytes',
-        'Sizes of its volumes, which take space as they fill.',
+        'Total provisioned size of the volumes in the pool.',
         ({ state }) => state.provisionedBytes,
       ],
     ],

@@ -100,7 +100,7 @@ it('a failure names the proxy as its cause', async () => {
   }
   expect(await reason({ password: 'wrong' }, secure.url)).toMatch(/proxy .* rejects the user name or password/)
   expect(await reason({ user: '', password: '' }, plain.url)).toMatch(/proxy .* requires a user name/)
-  expect(await reason({}, `https://127.0.0.1:${plain.port}`)).toMatch(/proxy .* does not connect to .* \(403\)/)
+  expect(await reason({}, `https://127.0.0.1:${plain.port}`)).toMatch(/proxy .* could not connect to .* \(403\)/)
   const [unused] = await freePorts(1)
   expect(await reason({ url: `127.0.0.1:${unused}` }, plain.url)).toMatch(
     /proxy cannot be used. No service is listening/,

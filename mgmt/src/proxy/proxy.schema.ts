@@ -5,7 +5,7 @@ const Ca = z
   .string()
   .max(64 * 1024)
   .nullable()
-  .meta({ description: 'CA certificates (PEM) of a proxy that inspects TLS; trusted besides the public CAs' })
+  .meta({ description: 'CA certificates (PEM) of a proxy that inspects TLS; trusted in addition to the public CAs' })
 
 const shown = {
   url: z.string().nullable().meta({ description: 'null when hosts connect directly' }),
@@ -26,7 +26,7 @@ export const ProxyUpdate = z.strictObject({
     .string()
     .trim()
     .max(2048)
-    .refine(text => parseProxyUrl(text) !== undefined, 'write an HTTP proxy, such as http://proxy.example.org:3128')
+    .refine(text => parseProxyUrl(text) !== undefined, 'enter an HTTP proxy, such as http://proxy.example.org:3128')
     .nullable()
     .meta({ description: 'HTTP or HTTPS; credentials in it replace `user` and `password`. null for no proxy' }),
   user: z
@@ -39,7 +39,7 @@ export const ProxyUpdate = z.strictObject({
     .string()
     .max(1024)
     .optional()
-    .meta({ description: 'never returned; when absent the stored one stays, if `url` and `user` do' }),
+    .meta({ description: 'never returned; when absent, the stored one is kept if `url` and `user` are unchanged' }),
   exceptions: z
     .array(z.string().max(4096))
     .overwrite(texts => [...new Set(texts.flatMap(exceptionsIn))])
@@ -50,7 +50,9 @@ export const ProxyUpdate = z.strictObject({
       if (wrong !== undefined) context.addIssue({ code: 'custom', message })
     })
     .default([])
-    .meta({ description: 'reached directly: names with their subdomains, addresses, subnets; as in no_proxy' }),
+    .meta({
+      description: 'hosts that bypass the proxy: domains (including subdomains), addresses and subnets, as in no_proxy',
+    }),
   ca: Ca.default(null),
   hasPassword: z.boolean().optional().meta({ description: 'ignored, so that a response can be sent back' }),
 })

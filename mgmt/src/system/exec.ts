@@ -132,7 +132,7 @@ export async function exec(command: string, args: readonly string[], options: Ex
         const stdoutBytes = Buffer.concat(out)
         return resolve({ stdout: stdoutBytes.toString('utf8'), stdoutBytes, stderr })
       }
-      const texts = { timeout: 'took too long', abort: 'was cancelled', output: 'printed too much' }
+      const texts = { timeout: 'took too long', abort: 'was cancelled', output: 'produced too much output' }
       reject(
         new ExecError({
           command: shown,

@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream'
 /** A request body ended because the client sent nothing for too long. */
 export class SilentSenderError extends Error {
   constructor(idleMs: number) {
-    super(`nothing came for ${idleMs / 1000} s`)
+    super(`no data for ${idleMs / 1000} s`)
     this.name = 'SilentSenderError'
   }
 }

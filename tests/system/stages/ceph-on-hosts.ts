@@ -82,7 +82,7 @@ export function cephOnHostsStage(hosts: ThreeHosts, extension: () => string): vo
         message: expect.stringContaining('3 copies require 3 hosts'),
       })
       expect((await create({ ...wanted, otherHosts })).body).toMatchObject({
-        message: expect.stringContaining('Upload them'),
+        message: expect.stringContaining('Upload it'),
       })
       const body = await readFile(extension())
       const path = `/api/v1/hosts/${ids[0]}/extensions`

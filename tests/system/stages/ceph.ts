@@ -93,7 +93,7 @@ export function cephStage(context: StageContext): void {
       const uploaded = await context.api.call('POST', `${host}/extensions`, { body, timeoutMs: UPLOAD_MS })
       expect(uploaded.status, uploaded.bytes.toString()).toBe(200)
       expect(await programs()).toBe('available')
-      expect(refused.body).toMatchObject({ code: 'illegal_state', message: expect.stringContaining('Upload them') })
+      expect(refused.body).toMatchObject({ code: 'illegal_state', message: expect.stringContaining('Upload it') })
     }, 900_000)
 
     it(

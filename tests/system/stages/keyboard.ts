@@ -33,7 +33,7 @@ export function keyboardStage(context: StageContext): void {
       await terminal.type(`${number}\r`)
       await shows(/Number or name \[English \(US\)\]: $/)
       await terminal.type('german\r')
-      await shows(/The keyboard is German now\.[\s\S]*Number: $/)
+      await shows(/The keyboard layout is now German\.[\s\S]*Number: $/)
       // Where an American keyboard has z, y and /.
       await terminal.type('zy/')
       await shows(/Number: yz- $/)

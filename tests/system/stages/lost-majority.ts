@@ -8,7 +8,7 @@ const soon = { deadlineMs: DEADLINE_MS, everyMs: 1_000 }
 /** Continues a cluster that has lost its majority, in the menu of a host's console. */
 export async function continueAtConsole(terminal: Terminal, clusterName: string): Promise<void> {
   await terminal.type('\r')
-  const offer = /(\d+)\) Continue the cluster without the other hosts\nNumber: $/
+  const offer = /(\d+)\) Force quorum without the other hosts\nNumber: $/
   const number = await until('the menu offers it', async () => offer.exec(await terminal.shown())?.[1], soon)
   await talk(
     terminal,

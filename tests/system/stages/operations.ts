@@ -121,7 +121,7 @@ export function operationsStage(context: StageContext): void {
       receiver.interrupt()
       await write('written while nobody listened')
       await came('written while nobody listened')
-      expect((await state()).lastError?.message).toMatch(/ended the connection/)
+      expect((await state()).lastError?.message).toMatch(/closed the connection/)
     })
   })
 

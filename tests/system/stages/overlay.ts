@@ -115,7 +115,7 @@ export function overlayStage(hosts: ThreeHosts): void {
       const { problem } = await stateWhen('degraded').finally(() =>
         bravo.sh(`systemctl unmask --runtime ${CONTROLLER}`),
       )
-      expect(problem).toContain(`On ${BRAVO.name}, ${CONTROLLER} does not run`)
+      expect(problem).toContain(`On ${BRAVO.name}, ${CONTROLLER} is not running`)
       await stateWhen('active')
     }, 1_200_000)
 

@@ -48,8 +48,8 @@ export function poolTypesStage(context: StageContext): void {
 
     it('refuse the system disk, and a name that is taken', async () => {
       const system = (await disks()).find(({ usedBy }) => usedBy?.what === 'system')?.id
-      await expectRefusal({ type: 'disk', disk: system }, 'The host runs from this disk')
-      await expectRefusal({ type: 'lvm-thin', disks: [disk.id, system] }, 'The host runs from this disk')
+      await expectRefusal({ type: 'disk', disk: system }, 'This is the system disk of the host')
+      await expectRefusal({ type: 'lvm-thin', disks: [disk.id, system] }, 'This is the system disk of the host')
       await expectRefusal({ type: 'disk', disk: disk.id }, 'local', 'local')
       await expectBlank()
     }, 300_000)
@@ -159,7 +159,7 @@ export function poolTypesStage(context: StageContext): void {
 
     it('is connected with the right password only', async () => {
       const refused = await taskEnd(context.api, (await connect('not-the-password')).taskId)
-      expect(refused.error?.message).toContain('Check name and password')
+      expect(refused.error?.message).toContain('Check the CHAP user and password')
       expect(await context.api.get(`${await hostPath(context)}/iscsi`)).toMatchObject({ targets: [] })
       expect((await taskEnd(context.api, (await connect(TARGET.password)).taskId)).status).toBe('succeeded')
       const find = async () => (await disks()).find(({ transport }) => transport === 'iscsi')

@@ -54,7 +54,7 @@ function whyGroupsUnknown({ idToken, userInfoFailure }: Identity, groupsClaim: s
   if (isOverage(idToken, groupsClaim))
     return 'You are in too many groups for the provider to list them. An administrator can have it send only the groups that are assigned to this application.'
   if (userInfoFailure === undefined) return undefined
-  return `The ID token has no claim "${groupsClaim}", and the UserInfo endpoint of the provider refuses the request. An administrator has to add the groups to the ID token.`
+  return `The ID token has no claim "${groupsClaim}", and the UserInfo endpoint of the provider refused the request. An administrator must add the groups to the ID token.`
 }
 
 /** The user in the claims of a provider. Throws when a part is missing because the provider is failing. */

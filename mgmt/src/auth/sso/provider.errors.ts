@@ -10,30 +10,31 @@ import { needsSigningKey, usesPublicKey } from './provider.metadata.rules.ts'
 
 const SETTINGS = 'Settings → Single sign-on'
 
-const WRONG_CLIENT = `The provider does not accept the client ID or the client secret. An administrator has to correct them in ${SETTINGS}.`
+const WRONG_CLIENT = `The provider rejected the client ID or the client secret. An administrator must correct them in ${SETTINGS}.`
 
 /** Hints for errors of the provider, by their code in OAuth 2.0. */
 const BY_PROVIDER: Readonly<Record<string, string>> = {
-  access_denied: 'The provider did not let you in.',
+  access_denied: 'The provider denied access.',
   invalid_client: WRONG_CLIENT,
-  unauthorized_client: `The provider does not allow this client to log users in. Turn on the authorization code flow for it there.`,
-  invalid_grant:
-    'The provider does not accept this login any more: it took too long, or the page was reloaded. Log in again.',
-  invalid_scope: `The provider does not know one of the scopes in ${SETTINGS}.`,
+  unauthorized_client:
+    'The provider does not allow this client to log users in. Enable the authorization code flow for it at the ' +
+    'provider.',
+  invalid_grant: 'This login has expired: it took too long, or the page was reloaded. Log in again.',
+  invalid_scope: `The provider does not recognise one of the scopes in ${SETTINGS}.`,
 }
 
 /** Hints by the code of the library. */
 const BY_CHECK: Readonly<Record<string, string>> = {
   OAUTH_JWT_TIMESTAMP_CHECK_FAILED:
-    'The clocks of this host and of the provider differ. Check the time of both; that of the host is under Hosts → Time.',
+    'The clocks of this host and the provider differ. Check both; the host’s is under Hosts → Time.',
   OAUTH_JWT_CLAIM_COMPARISON_FAILED:
-    'The login is not meant for this service: issuer, client ID or the beginning of the login differ. Log in again, and check the client ID.',
+    'This login was not issued for this service: the issuer, client ID or login request does not match. Log in again, and check the client ID.',
   OAUTH_KEY_SELECTION_FAILED: 'The login is signed with a key that the provider does not publish. Try again later.',
-  OAUTH_RESPONSE_IS_NOT_JSON: 'There is something else than an OpenID Connect provider at this address.',
+  OAUTH_RESPONSE_IS_NOT_JSON: 'This address is not an OpenID Connect provider.',
   OAUTH_TIMEOUT: 'The provider did not respond in time. Try again.',
 }
 
-const failing = (status: number) => `The provider responds with HTTP status ${status}. Try again later.`
+const failing = (status: number) => `The provider responded with HTTP status ${status}. Try again later.`
 
 const problem = (code: ErrorCode, text: string, cause: unknown) => new ApiError(code, text, { cause })
 
@@ -80,7 +81,7 @@ function whyUnreadable(error: unknown): string | undefined {
   const isEncrypted =
     error instanceof ClientError && error.cause instanceof Error && error.cause.message.includes('JWE')
   return isEncrypted
-    ? 'The provider encrypts its ID tokens. Remove the encryption key of this client there.'
+    ? 'The provider encrypts its ID tokens. Remove this client’s encryption key at the provider.'
     : undefined
 }
 
@@ -109,10 +110,10 @@ const EXAMPLES =
   'Keycloak: https://HOST/realms/REALM; Entra ID: https://login.microsoftonline.com/TENANT/v2.0; authentik: https://HOST/application/o/APPLICATION; Google: https://accounts.google.com'
 
 function otherIssuer(typed: string, announced: string): string {
-  const named = `The provider at ${typed} calls itself ${announced.slice(0, 300)}.`
+  const named = `The provider at ${typed} reports its issuer as ${announced.slice(0, 300)}.`
   return /^https:/i.test(announced)
     ? `${named} Enter that as the issuer, or correct the public URL at the provider.`
-    : `${named} Its issuer has to use HTTPS: correct its public URL, or the headers of the reverse proxy in front of it.`
+    : `${named} Its issuer must use HTTPS: correct its public URL, or the headers of the reverse proxy in front of it.`
 }
 
 /** Explains why there is no provider at an address. */

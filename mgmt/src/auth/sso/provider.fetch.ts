@@ -55,7 +55,7 @@ export function createFetch(ca: string | null) {
         ? message
         : ca === null
           ? `The certificate of ${hostname} was not issued by a public CA. Enter the certificate of its CA in Settings → Single sign-on.`
-          : `${message} Enter the certificate of the CA that has issued it, or none for a public CA.`
+          : `${message} Enter the certificate of the CA that issued it, or none for a public CA.`
       throw new ApiError('unavailable', text, { cause: error })
     }
   }

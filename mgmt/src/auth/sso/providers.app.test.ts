@@ -171,7 +171,7 @@ describe('the client secret', () => {
     await save()
     expect(await outcome({ groups: ['admins'] })).toBe('administrator')
     await save({ clientSecret: 'wrong' })
-    expect(await outcome({ groups: ['admins'] })).toContain('does not accept the client ID or the client secret')
+    expect(await outcome({ groups: ['admins'] })).toContain('rejected the client ID or the client secret')
   })
 
   it('is sent in the other way at the next login when the first attempt has used up the code', async () => {
@@ -210,10 +210,10 @@ describe('a provider that cannot be used', () => {
   it.each<[Record<string, unknown>, string]>([
     [{ id_token_signing_alg_values_supported: ['HS256'] }, '(it uses HS256). Choose a signing key'],
     [{ id_token_signing_alg_values_supported: ['HS512', 'none'] }, 'Choose a signing key'],
-    [{ issuer: 'https://localhost/inner' }, 'calls itself https://localhost/inner. Enter that as the issuer'],
+    [{ issuer: 'https://localhost/inner' }, 'reports its issuer as https://localhost/inner. Enter that as the issuer'],
     [
       { issuer: 'http://localhost/realms/test' },
-      'calls itself http://localhost/realms/test. Its issuer has to use HTTPS',
+      'reports its issuer as http://localhost/realms/test. Its issuer has to use HTTPS',
     ],
     [{ authorization_endpoint: 'http://localhost/authorize' }, 'which does not use HTTPS'],
     [{ jwks_uri: undefined }, 'has no valid "jwks_uri"'],
@@ -229,7 +229,7 @@ describe('a provider that cannot be used', () => {
     [{ idToken: 'HS256' }, 'Choose a signing key'],
     [{ idToken: 'HS256', announces: algorithms }, 'Choose a signing key'],
     [{ idToken: 'none', announces: algorithms }, 'Choose a signing key'],
-    [{ idToken: 'encrypted' }, 'Remove the encryption key'],
+    [{ idToken: 'encrypted' }, 'Remove this client’s encryption key'],
   ])('is refused at the login when only its ID token shows it: %j', async (quirks, text) => {
     provider.quirks = quirks
     await save()

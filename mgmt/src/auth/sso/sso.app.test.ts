@@ -80,7 +80,7 @@ it('logs in whom the provider knows, with the role of their groups', async () =>
 
   const change = { currentPassword: 'none', newPassword: 'a long new password' }
   const refused = await t.send('POST', '/api/v1/account/actions/change-password', ada, change)
-  expect(refused.json().message).toContain('Your password is not stored here')
+  expect(refused.json().message).toContain('Your password is managed by your identity provider')
   const reset = await t.send('POST', '/api/v1/users/ada/actions/reset-password', admin, { newPassword: 'x'.repeat(12) })
   expect(reset.statusCode).toBe(409)
   expect((await t.send('POST', '/api/v1/session', {}, { username: 'ada', password: '' })).statusCode).toBe(401)
@@ -136,7 +136,7 @@ it('lets in nobody without a role, nobody who is disabled, and nobody under the 
   const refused = await logIn()
   expect([refused.statusCode, refused.json().message]).toEqual([
     403,
-    'You have no role here: your groups are /vm-admins, staff. An administrator can give a group a role in Settings → Single sign-on.',
+    'You have not been assigned a role: your groups are /vm-admins, staff. An administrator can assign a role to a group in Settings → Single sign-on.',
   ])
   await turnOn({ otherwise: 'viewer' })
   await t.send('POST', '/api/v1/users', admin, { name: 'bob', role: 'viewer', password: 'the password of bob' })
@@ -162,7 +162,7 @@ it('accepts a login only from the browser that began it, and only once', async (
     { ...first, cookie: second.cookie },
     { ...first, query: '?' },
   ]) {
-    expect((await finish(wrong)).json().message).toContain('begun in another window')
+    expect((await finish(wrong)).json().message).toContain('started in another window')
   }
   expect((await finish(first)).statusCode).toBe(200)
   const again = await finish(first)
@@ -172,16 +172,16 @@ it('accepts a login only from the browser that began it, and only once', async (
   const denied = new URLSearchParams(second.query)
   denied.delete('code')
   denied.set('error', 'access_denied')
-  expect((await finish({ ...second, query: `?${denied}` })).json().message).toContain('did not let you in')
+  expect((await finish({ ...second, query: `?${denied}` })).json().message).toContain('denied access')
 })
 
 it('says what to do about wrong clocks, secrets and redirect addresses', async () => {
   await turnOn()
   provider.clockOffset = -3600
-  expect((await logIn()).json().message).toContain('The clocks of this host and of the provider differ')
+  expect((await logIn()).json().message).toContain('The clocks of this host and the provider differ')
   provider.clockOffset = 0
   await turnOn({ clientSecret: 'wrong' })
-  expect((await logIn()).json().message).toContain('does not accept the client ID or the client secret')
+  expect((await logIn()).json().message).toContain('rejected the client ID or the client secret')
   provider.redirectUris.clear()
   expect((await visitProvider()).text).toBe(`invalid redirect_uri: https://${HOST}/login`)
 })

@@ -48,7 +48,7 @@ export const ssoRoutes =
         config: { permission: 'public', audit: 'session.create', idempotent: false },
         schema: {
           operationId: 'completeSingleSignOn',
-          summary: 'Log in after the single sign-on provider has sent the browser back',
+          summary: 'Complete a login after the redirect from the single sign-on provider',
           tags: ['auth'],
           body: SsoCallback,
           response: { 200: Session },
@@ -71,7 +71,7 @@ export const ssoRoutes =
         config: { permission: 'settings:read' },
         schema: {
           operationId: 'getSingleSignOnSettings',
-          summary: 'Get the settings of single sign-on',
+          summary: 'Get the single sign-on settings',
           tags: ['settings'],
           response: { 200: SsoSettings },
         },
@@ -89,7 +89,7 @@ export const ssoRoutes =
         config: { permission: 'settings:write', audit: 'settings.single-sign-on' },
         schema: {
           operationId: 'setSingleSignOnSettings',
-          summary: 'Change the settings of single sign-on; asks the provider before it is turned on',
+          summary: 'Change the single sign-on settings; verifies the provider before enabling it',
           tags: ['settings'],
           body: SsoUpdate,
           response: { 200: SsoSettings },

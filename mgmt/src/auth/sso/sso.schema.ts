@@ -8,7 +8,7 @@ const Issuer = z
   .overwrite(text => text.trim().replace(WELL_KNOWN, ''))
   .max(2048)
   .regex(/^(https:\/\/[^\s@?#]+)?$/i, 'use an address that begins with https://')
-  .refine(text => text === '' || URL.canParse(text), 'names no host, or a port that does not exist')
+  .refine(text => text === '' || URL.canParse(text), 'has no host name, or an invalid port')
   .meta({ description: 'Issuer URL of the OpenID Connect provider' })
 
 const common = {
@@ -28,7 +28,7 @@ const common = {
     .min(1)
     .max(256)
     .default('groups')
-    .meta({ description: 'Claim with the groups of a user; with dots for one inside another' }),
+    .meta({ description: 'Claim that lists the groups of a user; use dots for a nested claim' }),
   ca: z
     .string()
     .max(64 * 1024)
@@ -77,5 +77,5 @@ export const NO_SSO: SsoConfig = {
 export const SsoRedirect = z.strictObject({ url: z.string() })
 
 export const SsoCallback = z.strictObject({
-  query: z.string().max(7_000).meta({ description: 'Query with which the provider sent the browser back' }),
+  query: z.string().max(7_000).meta({ description: 'Query string of the redirect from the provider' }),
 })

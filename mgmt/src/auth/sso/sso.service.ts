@@ -93,7 +93,7 @@ export function createSsoService(store: SsoStore, users: UserStore, provider: Pr
       returned.search = query
       const secrets = secretsOf(secret ?? '')
       if (secret === undefined || returned.searchParams.get('state') !== secrets.state) {
-        throw new ApiError('forbidden', 'This login was begun in another window, or too long ago. Log in again.')
+        throw new ApiError('forbidden', 'This login was started in another window, or too long ago. Log in again.')
       }
       let name = ''
       await throttle.attempt(

@@ -34,7 +34,7 @@ function authority(wants: readonly string[], problem: string, known: { contact?:
 }
 
 it.each([
-  ['an external account', ['externalAccountBinding'], 'externalAccountRequired'],
+  ['external account binding', ['externalAccountBinding'], 'externalAccountRequired'],
   ['a contact', ['contact'], 'invalidContact'],
 ])('gets an account where %s is wanted for every request, a new one and a known one', async (_, wants, problem) => {
   for (const known of [undefined, { contact: ['mailto:ops@example.org'] }]) {
@@ -53,6 +53,6 @@ it('does not send the key of an external account when the account is already reg
 it('reports that an external account is required, and repeats other errors', async () => {
   const request = { contact: null, external: null }
   const { use } = authority(['externalAccountBinding'], 'externalAccountRequired', undefined)
-  await expect(use(request)).rejects.toThrow('Enter the key identifier and the HMAC key')
+  await expect(use(request)).rejects.toThrow('Enter the EAB key ID and the HMAC key')
   await expect(authority(['contact'], 'invalidContact', undefined).use(request)).rejects.toThrow('invalidContact')
 })

@@ -31,7 +31,7 @@ export async function useAccount(session: AcmeSession, key: AccountKey, request:
     } catch (error) {
       const isWanted = error instanceof AcmeRefusal && error.problem === 'externalAccountRequired'
       if (!isWanted || request.external !== null) throw error
-      const text = 'The CA requires an external account. Enter the key identifier and the HMAC key that it gave you.'
+      const text = 'The CA requires external account binding. Enter the EAB key ID and the HMAC key that it gave you.'
       throw new ApiError('unavailable', text, { cause: error })
     }
   }

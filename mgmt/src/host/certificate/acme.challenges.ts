@@ -15,7 +15,7 @@ export function createChallenges(): Challenges {
   const pending = new Map<string, { response: string; requests: number }>()
   return {
     put(token, response) {
-      if (!TOKEN.test(token)) throw new Error('the CA sent a token that is none')
+      if (!TOKEN.test(token)) throw new Error('the CA sent an invalid token')
       pending.set(token, { response, requests: 0 })
     },
     remove(token) {

@@ -56,7 +56,7 @@ async function settled<T extends { status: string }>(
 function notProven(url: string, problem: Problem, retryAfterMs: number): AcmeRefusal {
   const seen =
     retryAfterMs === 0
-      ? 'No request for it reached this host: the name has to resolve to it, and port 80 has to be reachable from the CA'
+      ? 'No request for it reached this host: the name must resolve to it, and port 80 must be reachable from the CA'
       : `This host responded to ${retryAfterMs === 1 ? 'one request' : `${retryAfterMs} requests`} for it`
   return new AcmeRefusal(`The CA checked ${url}. ${seen}. The CA reports`, problem)
 }
@@ -103,7 +103,7 @@ export async function orderCertificate(
   const { signal } = hooks
   const { key, csr, external } = context
   const total = request.names.length + 4
-  hooks.step(0, total, `Asking the CA at ${request.directory}`)
+  hooks.step(0, total, `Contacting the CA at ${request.directory}`)
   const session = await openSession(request.directory, key, createTransport(request.ca, signal))
   await useAccount(session, key, { contact: request.contact, external })
   hooks.step(1, total, `Ordering a certificate for ${request.names.join(', ')}`)
@@ -114,10 +114,10 @@ export async function orderCertificate(
     throw new ApiError('unavailable', 'The ACME server accepted the order but returned no order URL.')
   const order = parseResponse(location, made, Order)
   for (const [index, authorization] of order.authorizations.entries()) {
-    hooks.step(2 + index, total, `The CA checks name ${index + 1} of ${order.authorizations.length}`)
+    hooks.step(2 + index, total, `The CA is validating name ${index + 1} of ${order.authorizations.length}`)
     await prove(session, authorization, key, hooks)
   }
-  hooks.step(total - 2, total, 'All names are validated; the CA issues the certificate')
+  hooks.step(total - 2, total, 'All names are validated; the CA is issuing the certificate')
   const wait = { what: 'the order', signal }
   const ready = await settled(session, location, Order, { waiting: ['pending'], ...wait })
   if (ready.status === 'ready') await session.post(order.finalize, { csr: csr.toString('base64url') })

@@ -12,7 +12,7 @@ export function createSimAcmeDriver({ stepMs }: { stepMs: number }): AcmeDriver 
   let external: { kid: string } | null = null
   return {
     async order({ directory, names }, { signal, step }) {
-      const steps = ['Asking the CA', 'The CA checks the names', 'Fetching the certificate']
+      const steps = ['Contacting the CA', 'The CA is validating the names', 'Fetching the certificate']
       for (const [index, message] of steps.entries()) {
         step(index, steps.length, message)
         await delay(stepMs, undefined, { signal })

@@ -53,7 +53,7 @@ export const acmeRoutes =
         schema: {
           operationId: 'orderCertificate',
           tags,
-          summary: 'Request a certificate now; the old one returns automatically unless the change is confirmed',
+          summary: 'Request a certificate now; the old one is restored automatically unless the change is confirmed',
           body: AcmeOrder,
           querystring: HostChoice,
           response: { 202: TaskAccepted },

@@ -13,7 +13,7 @@ export const DnsName = z
   .max(253)
   .regex(
     /^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/,
-    'use fully qualified domain names in lower case, like host.example.org; no wildcards, no addresses',
+    'use fully qualified domain names in lower case, like host.example.org; no wildcards or IP addresses',
   )
 
 const Kid = z.string().min(1).max(256)
@@ -26,7 +26,7 @@ const Directory = z
   .meta({ description: "URL of the CA's directory (RFC 8555)" })
 
 const common = {
-  enabled: z.boolean().meta({ description: 'Renews automatically what was requested with these settings' }),
+  enabled: z.boolean().meta({ description: 'Automatically renews certificates requested with these settings' }),
   directory: Directory,
   contact: z.email().max(254).nullable().default(null),
   names: z
@@ -50,10 +50,7 @@ export type AcmeConfig = z.infer<typeof AcmeConfig>
 /** The settings as sent by clients. */
 export const AcmeUpdate = z.strictObject({
   ...common,
-  directory: Directory.refine(
-    text => text === '' || URL.canParse(text),
-    'names no host, or a port that does not exist',
-  ),
+  directory: Directory.refine(text => text === '' || URL.canParse(text), 'has no host name, or an invalid port'),
   externalAccount: z
     .strictObject({
       kid: Kid,
@@ -99,13 +96,13 @@ export const AcmeRecord = z.strictObject({
     .strictObject({ at: Timestamp, message: z.string(), attempts: z.number().int() })
     .nullable()
     .default(null)
-    .meta({ description: 'Why the last order failed, and how many in a row did' }),
+    .meta({ description: 'Why the last order failed, and the number of consecutive failures' }),
 })
 export type AcmeRecord = z.infer<typeof AcmeRecord>
 
 export const AcmeState = z.strictObject({
-  names: z.array(z.string()).meta({ description: 'Names for which a request now would be made' }),
-  inPlace: z.boolean().meta({ description: 'The certificate in place was ordered with these settings' }),
+  names: z.array(z.string()).meta({ description: 'Names that a new request would cover' }),
+  inPlace: z.boolean().meta({ description: 'The current certificate was ordered with these settings' }),
   nextRenewal: Timestamp.nullable().meta({ description: 'When the next automatic request is due; null: never' }),
   lastOrder: AcmeRecord.shape.lastOrder.unwrap(),
   problem: AcmeRecord.shape.problem.unwrap(),

@@ -95,11 +95,11 @@ export function createAcmeService(
         checkCaCertificates(ca)
       } catch (error) {
         const why = error instanceof Error ? error.message : String(error)
-        throw invalid('The certificates of the directory cannot be used.', { ca: why })
+        throw invalid('The CA certificate of the ACME server cannot be used.', { ca: why })
       }
     }
     if (externalAccount?.hmacKey === null && !(await driver.hasExternalKey(externalAccount.kid))) {
-      const hmacKey = 'enter the key that the CA gave you for this key identifier'
+      const hmacKey = 'enter the key that the CA gave you for this key ID'
       throw invalid('The key of the external account is missing.', { 'externalAccount.hmacKey': hmacKey })
     }
   }
@@ -131,7 +131,7 @@ export function createAcmeService(
     while (!closing.signal.aborted) {
       wakeUp = new AbortController()
       const ms = await renewIfDue().catch((error: unknown) => {
-        core.log.info({ err: error }, 'the certificate is looked at again soon')
+        core.log.info({ err: error }, 'the certificate will be checked again soon')
         return SOON_MS
       })
       await pause(ms, AbortSignal.any([closing.signal, wakeUp.signal])).catch(() => {})
@@ -173,7 +173,7 @@ export function createAcmeService(
     async order(confirmSeconds, requestor) {
       const { config } = await records.config()
       if (!config.enabled) {
-        throw new ApiError('illegal_state', 'Certificates from a CA are switched off. Save the settings first.')
+        throw new ApiError('illegal_state', 'Certificates from a CA are turned off. Save the settings first.')
       }
       const why = whyNotOrder(config, hostName())
       if (why !== undefined) throw new ApiError('illegal_state', `Not possible yet: ${Object.values(why).join('; ')}.`)

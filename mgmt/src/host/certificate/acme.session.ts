@@ -68,7 +68,7 @@ function refusalOf({ status, text }: AcmeResponse): AcmeRefusal {
 export async function openSession(url: string, key: AccountKey, send: Transport): Promise<AcmeSession> {
   const response = await send('GET', url)
   if (response.status !== 200) {
-    const text = `The CA responds with status ${response.status} at ${url}. Check the directory URL.`
+    const text = `The CA responded with status ${response.status} at ${url}. Check the directory URL.`
     throw new ApiError('unavailable', text)
   }
   const directory = parseResponse(url, response, Directory)

@@ -25,7 +25,7 @@ export function createTransport(ca: string | null, signal: AbortSignal): Transpo
   const trust = trusting(ca)
   return async (method, url, body) => {
     const { protocol, hostname, port } = new URL(url)
-    if (protocol !== 'https:') throw unreachable(url, 'The CA names an address without TLS.')
+    if (protocol !== 'https:') throw unreachable(url, 'The CA returned a URL that does not use HTTPS.')
     const headers = {
       'user-agent': 'LimiQuantix',
       accept: 'application/json, application/pem-certificate-chain',

@@ -46,7 +46,7 @@ describe('an uploaded certificate', () => {
 
   it('is refused with another key', async () => {
     const [one, other] = [await pair(), await pair()]
-    expect(reasonOf(one.certificate, other.key)).toContain('belongs to none of the certificates')
+    expect(reasonOf(one.certificate, other.key)).toContain('matches none of the certificates')
   })
 
   it('is refused before and after its validity', async () => {

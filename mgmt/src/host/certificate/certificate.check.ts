@@ -36,9 +36,9 @@ function weakness({ asymmetricKeyType: type, asymmetricKeyDetails: details }: Ke
     const bits = details?.modulusLength ?? 0
     return bits < MIN_RSA_BITS ? `RSA keys of ${bits} bits are weak; use ${MIN_RSA_BITS} or more` : undefined
   }
-  if (type !== 'ec') return `keys of the type ${type ?? '?'} are not understood by browsers; use RSA or ECDSA`
+  if (type !== 'ec') return `browsers do not support keys of type ${type ?? '?'}; use RSA or ECDSA`
   const curve = details?.namedCurve ?? '?'
-  return MIN_CURVES.has(curve) ? undefined : `browsers do not understand the curve ${curve}; use P-256 or P-384`
+  return MIN_CURVES.has(curve) ? undefined : `browsers do not support the curve ${curve}; use P-256 or P-384`
 }
 
 /** Throws when clients do not accept the certificate now. */
@@ -62,7 +62,7 @@ export function checkedPair(
   const certificates = readField('certificate', certificate, readCertificates)
   const privateKey = readField('key', key, readPrivateKey)
   const found = chainOf(privateKey, certificates)
-  if (found === undefined) refuse('key', 'it belongs to none of the certificates')
+  if (found === undefined) refuse('key', 'it matches none of the certificates')
   const { chain, complete, others } = found
   const [own] = chain
   const weak = weakness(own.publicKey)

@@ -35,7 +35,7 @@ export const certificateRoutes =
         config: { permission: 'settings:write', audit: 'certificate.replace' },
         schema: {
           operationId: 'uploadCertificate',
-          summary: 'Upload a TLS certificate; the old one returns automatically unless the change is confirmed',
+          summary: 'Upload a TLS certificate; the old one is restored automatically unless the change is confirmed',
           tags,
           body: CertificateUpload,
           querystring: HostChoice,
@@ -58,7 +58,7 @@ export const certificateRoutes =
         schema: {
           operationId: 'renewCertificate',
           summary:
-            'Create a new self-signed TLS certificate; the old one returns automatically unless the change is confirmed',
+            'Create a new self-signed TLS certificate; the old one is restored automatically unless the change is confirmed',
           tags,
           body: CertificateRenewal,
           querystring: HostChoice,

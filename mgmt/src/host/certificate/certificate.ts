@@ -89,7 +89,7 @@ async function replaceFile(path: string, text: string): Promise<void> {
 function parse(text: string): KeyPair {
   const key = readPrivateKey(text)
   const found = chainOf(key, readCertificates(text))
-  if (found === undefined) throw new Error('its key belongs to none of its certificates')
+  if (found === undefined) throw new Error('its key matches none of its certificates')
   return { key: String(key.export({ type: 'pkcs8', format: 'pem' })), cert: found.chain.map(String).join('') }
 }
 

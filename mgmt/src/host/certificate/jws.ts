@@ -30,7 +30,7 @@ export function newAccountKey(): string {
 
 function publicJwk(key: KeyObject): AccountKey['jwk'] {
   const { crv, kty, x, y } = createPublicKey(key).export({ format: 'jwk' })
-  if (crv !== 'P-256' || kty !== 'EC' || x === undefined || y === undefined) throw new Error('no key on P-256')
+  if (crv !== 'P-256' || kty !== 'EC' || x === undefined || y === undefined) throw new Error('not a P-256 key')
   return { crv, kty, x, y }
 }
 

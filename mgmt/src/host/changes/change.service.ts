@@ -122,7 +122,7 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
   const restore = async (slot: Slot) => {
     const revert = () => executors[slot.change.kind].revert(slot.change)
     await retryUntilDone(slot, revert, 'a change could not be reverted')
-    await retryUntilDone(slot, () => advance(slot, 'undone'), 'that a change was undone could not be recorded')
+    await retryUntilDone(slot, () => advance(slot, 'undone'), 'could not record that a change was reverted')
   }
 
   /** Starts to revert a change. A full disk must not leave a host unreachable: then it is reverted without a record. */
@@ -132,7 +132,7 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
       await advance(slot, 'revert', reason)
     } catch (error) {
       if (error instanceof ApiError || slot.change !== before) throw error
-      core.log.error({ err: error, change: before.id }, 'a change is undone that could not be recorded as such')
+      core.log.error({ err: error, change: before.id }, 'reverting a change that could not be recorded as reverted')
       slot.change = { ...before, status: 'reverting', reason }
     }
     clearTimeout(slot.timer)
@@ -166,8 +166,8 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
     try {
       await executors[slot.change.kind].makePermanent(slot.change)
     } catch (error) {
-      core.log.error({ err: error, change: slot.change.id }, 'a confirmed change could not be kept')
-      await startRevert(slot, `it could not be kept: ${reasonOf(error)}`)
+      core.log.error({ err: error, change: slot.change.id }, 'a confirmed change could not be saved')
+      await startRevert(slot, `it could not be saved: ${reasonOf(error)}`)
       throw new ApiError(
         'unavailable',
         'The change could not be saved and is being reverted. See the logs of the host.',

@@ -17,7 +17,7 @@ export const diskRoutes =
         schema: {
           operationId: 'listHostDisks',
           tags,
-          summary: 'List the disks of a host with what is on them',
+          summary: 'List the disks of a host and their contents',
           params: IdParams,
           response: { 200: HostDisks },
         },
@@ -52,7 +52,7 @@ export const diskRoutes =
         schema: {
           operationId: 'releaseHostDisk',
           tags,
-          summary: 'Let a host use the pool on a disk that belonged to another one',
+          summary: 'Release a disk from its previous host, so that this host can use the pool on it',
           params: DiskParams,
           body: ReleaseDisk,
           response: { 202: TaskAccepted },

@@ -45,7 +45,7 @@ export function userOf(disk: Disk, pools: readonly PoolOnDisks[]): HostDisk['use
   const names = [...idsOf(disk), ...disk.partitions.map(({ path }) => baseName(path))]
   const pool =
     pools.find(({ disks, isOwn }) => (isOwn || seenByOthers) && disks.some(id => names.includes(id)))?.ref ?? null
-  if (isSystem(disk)) return { what: 'system', pool: null, problem: 'The host runs from this disk.' }
+  if (isSystem(disk)) return { what: 'system', pool: null, problem: 'This is the system disk of the host.' }
   if (pool !== null) return { what: 'pool', pool, problem: `The pool "${pool.name}" is on this disk.` }
   const other = (problem: string) => ({ what: 'other', pool: null, problem }) as const
   if (disk.mountPoints.length > 0) return other(`It is in use: mounted at ${disk.mountPoints.join(', ')}.`)
@@ -78,6 +78,6 @@ export function requireBlank(disks: readonly Disk[], id: string, pools: readonly
   if (isBlank(disk)) return disk
   throw new ApiError(
     'in_use',
-    `${disk.path} is not blank: ${contentWords(disk)}. Erase it first, on the page of the host under "Disks".`,
+    `${disk.path} is not blank: ${contentWords(disk)}. Erase it first, on the host’s Disks tab.`,
   )
 }

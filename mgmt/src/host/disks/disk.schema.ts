@@ -4,7 +4,9 @@ import { EncryptedPool } from '../../storage/encryption/encryption.schema.ts'
 
 export const PoolOwner = z.strictObject({
   hostName: z.string().nullable().meta({ description: 'null when it is not known' }),
-  isRunning: z.boolean().meta({ description: 'it responds: the disk can neither be released nor erased' }),
+  isRunning: z
+    .boolean()
+    .meta({ description: 'that host is responding, so the disk can be neither released nor erased' }),
   problem: z.string(),
 })
 export type PoolOwner = z.infer<typeof PoolOwner>
@@ -22,8 +24,7 @@ export const HostDisk = z.strictObject({
   health: z.enum(['good', 'failing', 'unknown']).meta({ description: 'self-assessment of the disk (SMART)' }),
   contents: z.string().nullable().meta({ description: 'its contents as text; null when it is blank' }),
   partners: z.array(z.string()).optional().meta({
-    description:
-      'paths of other disks in the same RAID or volume group, which can lose what they hold when it is erased',
+    description: 'paths of other disks in the same RAID or volume group, which may lose data when it is erased',
   }),
   formerPool: z.uuid().nullable().meta({
     description: 'file system of a pool that is on it and not in use, for example from before an installation',

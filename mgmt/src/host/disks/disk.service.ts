@@ -108,7 +108,7 @@ export function createDiskService(
       requireHost(hostId)
       const findClaimed = async () => {
         const { disk, isClaimed } = await findUnused(hostId, id)
-        if (!isClaimed) throw new ApiError('illegal_state', `${disk.path} has no pool of another host.`)
+        if (!isClaimed) throw new ApiError('illegal_state', `${disk.path} does not contain another host’s pool.`)
         return disk
       }
       const { path } = await findClaimed()

@@ -33,13 +33,13 @@ export function ownerBy(label: string, hosts: readonly KnownHost[]): PoolOwner {
   const name = known === undefined ? 'another host' : `the host "${known.name}"`
   const problem = isRunning
     ? `Its pool belongs to ${name}, which is running. Remove the pool there first.`
-    : `Its pool was last used by ${name}. Release it if that host does not use it any more.`
+    : `Its pool was last used by ${name}. Release it if that host no longer uses it.`
   return { hostName: known?.name ?? null, isRunning, problem }
 }
 
 export const claimedDisk = (disk: string): ApiError =>
   new ApiError(
     'in_use',
-    `The pool on the disk "${disk}" belongs to another host, and two would destroy it. ` +
-      'If that one does not use it any more, release it under "Create pool", "Disk".',
+    `The pool on the disk "${disk}" belongs to another host, and using it from two hosts would destroy it. If ` +
+      'that host no longer uses it, release it under Create pool → Disk.',
   )

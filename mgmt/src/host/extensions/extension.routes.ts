@@ -58,7 +58,7 @@ export const extensionRoutes =
           schema: {
             operationId: 'uploadHostExtension',
             tags,
-            summary: 'Upload a system extension; it is verified while it arrives',
+            summary: 'Upload a system extension; it is verified during the upload',
             params: IdParams,
             consumes: [BYTES],
             body: z.unknown().meta({ type: 'string', format: 'binary' }),

@@ -8,7 +8,7 @@ export type ExtensionName = z.infer<typeof ExtensionName>
 export const ExtensionStatus = z.strictObject({
   state: z.enum(['missing', 'available', 'active']).meta({
     description:
-      'missing: the host has none that fits its version, and it has to be uploaded; available: on the host, but not used; active: its programs can be run',
+      'missing: the host has none for its version, so it must be uploaded; available: on the host, but not used; active: its programs can be run',
   }),
   version: z.string().nullable().meta({ description: 'The version of the host that it belongs to' }),
   sizeBytes: z.number().nullable(),
@@ -27,5 +27,5 @@ export const ExtensionQuery = z.strictObject({
     .string()
     .regex(/^[0-9][A-Za-z0-9.~^-]{0,31}$/)
     .optional()
-    .meta({ description: 'Of the host that it is for; by default that of this host' }),
+    .meta({ description: 'Version of the host that it is for; default: that of this host' }),
 })

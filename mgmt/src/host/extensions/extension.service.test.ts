@@ -91,9 +91,9 @@ describe('an uploaded extension', () => {
   })
 
   it.each([
-    ['nothing', Buffer.alloc(0), /not a system extension/],
-    ['anything', Buffer.alloc(9000, 'x'), /not a system extension/],
-    ['one with another key', file('1.0', generateKeyPairSync('ed25519').privateKey), /another key/],
+    ['nothing', Buffer.alloc(0), /not a LimiQuantix system extension/],
+    ['anything', Buffer.alloc(9000, 'x'), /not a LimiQuantix system extension/],
+    ['one with another key', file('1.0', generateKeyPairSync('ed25519').privateKey), /not signed with the key/],
     ['one that was cut off', file('1.0').subarray(0, 9000), /truncated or damaged/],
     ['one that is too long', Buffer.concat([file('1.0'), Buffer.from('x')]), /truncated or damaged/],
     ['a damaged one', file('1.0', KEYS.privateKey, Buffer.alloc(10_000, 'Programs')), /truncated or damaged/],
@@ -109,7 +109,7 @@ describe('an uploaded extension', () => {
     await service.requireFor('1.1', [])
     await service.activate('ceph')
     await service.requireFor('1.1', ['ceph'])
-    await expect(service.requireFor('1.1', [])).rejects.toThrow('does not contain the Ceph programs for version 1.1')
+    await expect(service.requireFor('1.1', [])).rejects.toThrow('does not contain the Ceph extension for version 1.1')
     await service.receive('alpha', sent(file('1.1')))
     await service.requireFor('1.1', [])
   })
@@ -127,7 +127,7 @@ describe('an uploaded extension', () => {
       },
     }
     const { service } = serviceOn({}, peers, 'charlie')
-    await expect(service.activate('ceph')).rejects.toThrow('no other host can provide them')
+    await expect(service.activate('ceph')).rejects.toThrow('no other host can provide it')
     files.delta = file('1.0')
     asked.length = 0
     await Promise.all([service.activate('ceph'), service.activate('ceph')])

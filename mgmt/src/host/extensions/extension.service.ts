@@ -96,13 +96,13 @@ export function createExtensionService(
       if (state === 'missing' && !(await copy(name, await driver.version(hostId), hostId))) {
         throw new ApiError(
           'illegal_state',
-          `${hosts.hostName(hostId)} does not have the ${TITLES[name]} programs for its version, and no other host can provide them. Upload them in the tab Updates of the host: the others copy them from there.`,
+          `${hosts.hostName(hostId)} does not have the ${TITLES[name]} extension for its version, and no other host can provide it. Upload it on the host’s Updates tab; other hosts copy it from there.`,
         )
       }
       try {
         await driver.activate(hostId, name)
       } catch (error) {
-        const message = `The ${TITLES[name]} programs of ${hosts.hostName(hostId)} cannot be used: they are damaged, or signed with another key than its system. Upload them again in the tab Updates of the host. The journal of limiquantix-extension@${name} has the details.`
+        const message = `The ${TITLES[name]} extension of ${hosts.hostName(hostId)} cannot be used: it is damaged, or signed with a different key than the system. Upload it again on the host’s Updates tab. The journal of limiquantix-extension@${name} has the details.`
         throw new ApiError('verification_failed', message, { cause: error })
       }
       changed(hostId, name, 'system extension was activated')
@@ -119,7 +119,7 @@ export function createExtensionService(
         if (await copy(name, version, hostId)) continue
         throw new ApiError(
           'illegal_state',
-          `${hosts.hostName(hostId)} uses ${TITLES[name]}, and this update does not contain the ${TITLES[name]} programs for version ${version}. Get the complete update, or upload limiquantix-${name}-${version}.lqxextension first.`,
+          `${hosts.hostName(hostId)} uses ${TITLES[name]}, and this update does not contain the ${TITLES[name]} extension for version ${version}. Get the complete update, or upload limiquantix-${name}-${version}.lqxextension first.`,
         )
       }
     },
@@ -147,7 +147,7 @@ export function createExtensionService(
       if (file !== undefined) return file
       throw new ApiError(
         'not_found',
-        `${hosts.hostName(hostId)} has no ${TITLES[name]} programs for version ${wanted}.`,
+        `${hosts.hostName(hostId)} has no ${TITLES[name]} extension for version ${wanted}.`,
       )
     },
   }

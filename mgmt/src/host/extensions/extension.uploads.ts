@@ -34,9 +34,9 @@ const isVersion = (name: string) => /^\d/.test(name)
 const failed = (message: string) => new ApiError('verification_failed', message)
 
 const REASONS = {
-  not_an_extension: 'This file is not a system extension of LimiQuantix. Choose a file that ends in .lqxextension.',
+  not_an_extension: 'This file is not a LimiQuantix system extension. Choose a file that ends in .lqxextension.',
   wrong_signature:
-    'This file was signed with another key than the one this host trusts, or it was changed. Get a new copy from the publisher of your images.',
+    'This file was not signed with the key that this host trusts, or it was modified. Get a new copy from the publisher of your images.',
 } as const
 
 /** Passes on an extension whose head `accept` takes, and throws at its end unless it is what the head says. */

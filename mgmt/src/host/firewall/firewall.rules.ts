@@ -19,6 +19,6 @@ export function parseFirewall(text: string): FirewallConfig | undefined {
 /** Title of the change in lists. */
 export function firewallTitle({ sources }: FirewallConfig, hostName: string): string {
   const [first, ...more] = sources
-  if (first === undefined) return `Management of ${hostName}: from everywhere`
-  return `Management of ${hostName}: from ${first}${more.length === 0 ? '' : ` and ${more.length} more`}`
+  if (first === undefined) return `Management access to ${hostName}: from all networks`
+  return `Management access to ${hostName}: from ${first}${more.length === 0 ? '' : ` and ${more.length} more`}`
 }

@@ -6,7 +6,7 @@ const MAX_SOURCES = 32
 const Source = z
   .string()
   .overwrite(withPrefixLength)
-  .pipe(z.union([z.cidrv4(), z.cidrv6()], 'write a network with its prefix length, such as 192.0.2.0/24'))
+  .pipe(z.union([z.cidrv4(), z.cidrv6()], 'enter a network with its prefix length, such as 192.0.2.0/24'))
 
 /** Networks that may access the management of a host. */
 export const FirewallConfig = z.strictObject({

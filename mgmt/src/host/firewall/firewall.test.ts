@@ -91,6 +91,6 @@ it('accepts only networks, and no other syntax of nft', () => {
 })
 
 it('is named after the networks that it allows', () => {
-  expect(firewallTitle(OPEN, 'alpha')).toBe('Management of alpha: from everywhere')
-  expect(firewallTitle(OFFICE, 'alpha')).toBe('Management of alpha: from 192.0.2.0/24 and 1 more')
+  expect(firewallTitle(OPEN, 'alpha')).toBe('Management access to alpha: from all networks')
+  expect(firewallTitle(OFFICE, 'alpha')).toBe('Management access to alpha: from 192.0.2.0/24 and 1 more')
 })

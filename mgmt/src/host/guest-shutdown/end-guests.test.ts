@@ -98,7 +98,7 @@ test('an unresponsive hypervisor is retried, and delays the host until the deadl
   expect(guests.calls).toEqual(['shutdown a'])
   const { context, lines } = task()
   await endGuests({ ...guests, running: () => Promise.reject(new Error('no')) }, 'host', context, SHORT)
-  expect(lines).toEqual(['The virtualisation service does not respond. Trying again'])
+  expect(lines).toEqual(['The virtualisation service is not responding. Retrying'])
 })
 
 test('without running guests nothing is done', async () => {

@@ -71,7 +71,7 @@ export async function endGuests(
     task.signal.throwIfAborted()
     left = await guests.running(hostId).catch(() => undefined)
     if (left?.length === 0 || Date.now() >= deadline) break
-    if (left === undefined) logOnce('The virtualisation service does not respond. Trying again')
+    if (left === undefined) logOnce('The virtualisation service is not responding. Retrying')
     else {
       const seconds = Math.ceil(deadlineMs / 1000)
       logOnce(`Waiting up to ${seconds} s for ${machines(left.length)} to shut down: ${namesOf(left)}`)

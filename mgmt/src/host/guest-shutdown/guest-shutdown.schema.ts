@@ -11,6 +11,6 @@ export const GuestShutdown = z.strictObject({
     .int()
     .min(10)
     .max(MAX_SECONDS)
-    .meta({ description: 'Time for all of them together; VMs that are still running then are forced off' }),
+    .meta({ description: 'Total time for all VMs to shut down; those still running are then forced off' }),
 })
 export type GuestShutdown = z.infer<typeof GuestShutdown>

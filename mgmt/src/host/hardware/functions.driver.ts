@@ -8,8 +8,8 @@ export interface FunctionsDriver {
 }
 
 const REFUSALS = {
-  'too-many': ['invalid_request', 'The device has fewer virtual functions, or none.'],
-  'in-use': ['in_use', 'A VM has one of the virtual functions. Shut it down first.'],
+  'too-many': ['invalid_request', 'The device does not support this many virtual functions.'],
+  'in-use': ['in_use', 'A VM is using one of the virtual functions. Shut it down first.'],
 } as const
 
 export const linuxFunctions: FunctionsDriver = {

@@ -71,10 +71,10 @@ it("rates disks by their worst value, and sensors by their manufacturers' limits
   expect(label({ passed: false, badSectors: 3 })).toBe('Failing')
   expect(label({ badSectors: 3 })).toBe('3 bad sectors')
   expect(label({ wearPercent: 95 })).toBe('95 % worn')
-  expect([label({ temperatureCelsius: 60 }), label({ temperatureCelsius: 60 }, true)]).toEqual(['Healthy', 'Too warm'])
+  expect([label({ temperatureCelsius: 60 }), label({ temperatureCelsius: 60 }, true)]).toEqual(['Healthy', 'Too hot'])
   expect(label({ passed: null })).toBe('Not reported')
   const sensor = { chip: 'c', label: 'l', celsius: 70, highCelsius: 70, criticalCelsius: 90 }
-  expect(judgeSensor(sensor).label).toBe('Too warm')
+  expect(judgeSensor(sensor).label).toBe('Too hot')
   expect(judgeSensor({ ...sensor, celsius: 95 }).label).toBe('Critical')
   expect(judgeSensor({ ...sensor, highCelsius: 0, criticalCelsius: null }).label).toBe('Normal')
 })

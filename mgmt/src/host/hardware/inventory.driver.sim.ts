@@ -15,7 +15,7 @@ export function createSimInventoryDriver(options: SimInventoryOptions): Inventor
   const { hostIds, now = Date.now, chaosPercent = 0, random = Math.random } = options
   return {
     async collect(hostId) {
-      if (random() * 100 < chaosPercent) throw new ApiError('unavailable', 'The host does not respond. Try again.')
+      if (random() * 100 < chaosPercent) throw new ApiError('unavailable', 'The host is not responding. Try again.')
       return simulatedInventory(Math.max(0, (await hostIds()).indexOf(hostId)), now())
     },
   }

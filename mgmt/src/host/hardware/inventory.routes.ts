@@ -30,7 +30,7 @@ export const inventoryRoutes =
         schema: {
           operationId: 'setHostVirtualFunctions',
           tags: ['hosts'],
-          summary: 'Set how many virtual functions (SR-IOV) a PCI device has',
+          summary: 'Set the number of virtual functions (SR-IOV) of a PCI device',
           params: IdParams,
           body: VirtualFunctions,
           response: { 200: VirtualFunctions },

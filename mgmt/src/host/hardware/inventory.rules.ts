@@ -11,14 +11,14 @@ export function judgeDisk({ rotational, health }: Pick<InventoryDisk, 'rotationa
   const { passed, badSectors, wearPercent, temperatureCelsius } = health
   if (passed === false) return { tone: 'bad', label: 'Failing' }
   if (badSectors !== null && badSectors > 0) return { tone: 'warn', label: `${badSectors} bad sectors` }
-  if (wearPercent !== null && wearPercent >= WORN_PERCENT) return { tone: 'warn', label: `${wearPercent} % worn` }
+  if (wearPercent !== null && wearPercent >= WORN_PERCENT) return { tone: 'warn', label: `${wearPercent} % wear` }
   const limit = rotational ? WARM.rotating : WARM.flash
-  if (temperatureCelsius !== null && temperatureCelsius >= limit) return { tone: 'warn', label: 'Too warm' }
+  if (temperatureCelsius !== null && temperatureCelsius >= limit) return { tone: 'warn', label: 'Too hot' }
   return passed === true ? { tone: 'ok', label: 'Healthy' } : { tone: 'neutral', label: 'Not reported' }
 }
 
 export function judgeSensor({ celsius, highCelsius, criticalCelsius }: TemperatureSensor): Judgement {
   if (criticalCelsius !== null && celsius >= criticalCelsius) return { tone: 'bad', label: 'Critical' }
-  if (highCelsius !== null && highCelsius > 0 && celsius >= highCelsius) return { tone: 'warn', label: 'Too warm' }
+  if (highCelsius !== null && highCelsius > 0 && celsius >= highCelsius) return { tone: 'warn', label: 'Too hot' }
   return { tone: 'ok', label: 'Normal' }
 }

@@ -32,7 +32,7 @@ export const PciDevice = z.strictObject({
     .number()
     .int()
     .nullable()
-    .meta({ description: 'Devices of one group can only be given to a VM together; null without an IOMMU' }),
+    .meta({ description: 'Devices in the same group must be passed through together; null without an IOMMU' }),
   usedBy: z.string().nullable().meta({ description: 'What the host needs it for, such as sda or enp1s0' }),
   virtualFunctions: z
     .strictObject({ most: z.number().int(), present: z.number().int() })
@@ -41,7 +41,7 @@ export const PciDevice = z.strictObject({
 })
 /** Virtual functions that a PCI device is to have. */
 export const VirtualFunctions = z.strictObject({
-  address: z.string().regex(/^[0-9a-f]{4}:[0-9a-f]{2}:[01][0-9a-f]\.[0-7]$/, 'write it like 0000:01:00.0'),
+  address: z.string().regex(/^[0-9a-f]{4}:[0-9a-f]{2}:[01][0-9a-f]\.[0-7]$/, 'use the form 0000:01:00.0'),
   count: z.number().int().min(0).max(1024),
 })
 export type VirtualFunctions = z.infer<typeof VirtualFunctions>

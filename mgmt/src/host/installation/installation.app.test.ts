@@ -76,7 +76,7 @@ describe('a live system', () => {
   it('returns a plan without secrets', async () => {
     const { plan } = await planFor({ encryption: { mode: 'passphrase', passphrase: 'seventeen green bottles' } })
     expect(plan).toMatchObject({ mode: 'install', disk: '/dev/sda' })
-    expect(plan?.text).toContain('the passphrase is asked for at every boot')
+    expect(plan?.text).toContain('unlocked by the passphrase at every boot')
     expect(plan?.text).not.toContain('Afterwards')
     expect(JSON.stringify(plan)).not.toMatch(/seventeen|not to be found/)
   })

@@ -34,7 +34,7 @@ const systemd: InstallationUnits = {
 
 const ended = (written: boolean): BrowserStatus => ({
   phase: 'failed',
-  message: 'The installer ended unexpectedly. The journal of limiquantix-installer-web@run says why.',
+  message: 'The installer ended unexpectedly. The journal of limiquantix-installer-web@run has the details.',
   written,
 })
 
@@ -58,7 +58,7 @@ export function createLinuxInstallationDriver(options: LinuxInstallationOptions)
     await files.prepare()
     await units.readFacts()
     const facts = await files.facts()
-    if (facts === undefined) throw new Error('limiquantix-installer-web@look said nothing')
+    if (facts === undefined) throw new Error('limiquantix-installer-web@look produced no output')
     return facts
   }
 

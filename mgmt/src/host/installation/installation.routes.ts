@@ -54,7 +54,7 @@ export const installationRoutes =
         schema: {
           operationId: 'startInstallation',
           tags,
-          summary: 'Carry out a plan; restart the host afterwards',
+          summary: 'Execute a plan; restart the host afterwards',
           body: InstallationRequest,
           querystring: HostChoice,
           response: { 202: TaskAccepted },

@@ -12,7 +12,7 @@ export type InstallationInput = z.input<typeof InstallationAnswers>
 export const InstallationRequest = z.strictObject({
   answers: InstallationAnswers,
   planId: z.string().max(64).meta({ description: 'Id of the plan that was shown; a different plan is refused' }),
-  confirm: z.string().max(256).meta({ description: 'Path of the disk that is written to, as the plan names it' }),
+  confirm: z.string().max(256).meta({ description: 'Path of the target disk, as named in the plan' }),
 })
 export type InstallationRequest = z.output<typeof InstallationRequest>
 

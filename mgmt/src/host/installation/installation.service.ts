@@ -88,7 +88,7 @@ export function createInstallationService(
       throw new ApiError('illegal_state', 'The plan has changed. Review it and confirm again.')
     }
     if (confirm !== plan.system.path) {
-      throw new ApiError('verification_failed', 'Confirm with the name of the disk that is written to.')
+      throw new ApiError('verification_failed', 'Confirm with the name of the target disk.')
     }
     const spec = {
       kind: 'host.install',

@@ -20,20 +20,22 @@ async function joinedDisks(target: string) {
 const silent = (portal: Portal, cause: unknown) =>
   new ApiError(
     'unavailable',
-    `${portalText(portal)} does not respond. Check the address, the network and the firewall of the storage system.`,
+    `${portalText(portal)} is not responding. Check the address, the network and the firewall of the storage system.`,
     { cause },
   )
 
 function explained(error: unknown, portal: Portal): unknown {
   const at = portalText(portal)
   if (iscsiadm.isRefused(error)) {
-    const message = `${at} refuses this host. Check name and password, and that the target allows the iSCSI name of this host.`
+    const message =
+      `${at} rejected this host. Check the CHAP user and password, and that the target allows this host’s ` +
+      'initiator name.'
     return new ApiError('unavailable', message, { cause: error })
   }
   if (iscsiadm.isUnreachable(error)) return silent(portal, error)
   const reason = iscsiadm.reasonOf(error)
   if (reason === undefined) return error
-  const message = `The login to ${at} failed (${reason}). Check address and target name, and that the target allows the iSCSI name of this host.`
+  const message = `The login to ${at} failed (${reason}). Check the address and target name, and that the target allows this host’s initiator name.`
   return new ApiError('unavailable', message, { cause: error })
 }
 

@@ -13,7 +13,7 @@ export function createSimIscsiDriver(): IscsiDriver {
   const of = (hostId: string) => sessions.get(hostId) ?? []
   const reach = (portal: Portal) => {
     if (!portal.address.includes('error')) return
-    throw new ApiError('unavailable', `${portalText(portal)} does not respond. Check the address and the network.`)
+    throw new ApiError('unavailable', `${portalText(portal)} is not responding. Check the address and the network.`)
   }
   return {
     initiatorName: async hostId => `iqn.1993-08.org.debian:01:${hostId.replaceAll('-', '').slice(-12)}`,
@@ -30,7 +30,7 @@ export function createSimIscsiDriver(): IscsiDriver {
       if (!target.includes('example'))
         throw new ApiError('unavailable', `${portalText(portal)} has no target ${target}.`)
       if (target === GUARDED && login?.password !== PASSWORD) {
-        throw new ApiError('unavailable', `${portalText(portal)} refuses this host. Check name and password.`)
+        throw new ApiError('unavailable', `${portalText(portal)} rejected this host. Check the CHAP user and password.`)
       }
       const disks = [`/dev/mapper/3600140500000000${TARGETS.indexOf(target)}`]
       sessions.set(hostId, [...of(hostId), { target, portal, isConnected: true, disks }])

@@ -80,7 +80,7 @@ export function keepConnected(
   const revive = () => {
     reviving ??= driver
       .revive()
-      .catch(error => log.warn({ err: error }, 'the paths to iSCSI disks cannot be looked after'))
+      .catch(error => log.warn({ err: error }, 'iSCSI paths cannot be monitored'))
       .finally(() => {
         reviving = undefined
       })

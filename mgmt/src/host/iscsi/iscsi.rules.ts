@@ -42,7 +42,7 @@ export function usablePortals(reported: readonly Portal[], asked: Portal): strin
 }
 
 export const discoveryRefused = (portal: Portal, hasLogin: boolean): string =>
-  `${portalText(portal)} refuses the discovery. ${hasLogin ? 'Check the CHAP user and password for discovery' : 'If it requires CHAP for discovery, enter user and password'}, or enter the name of the target.`
+  `${portalText(portal)} rejected the discovery. ${hasLogin ? 'Check the CHAP user and password for discovery' : 'If it requires CHAP for discovery, enter the user and password'}, or enter the name of the target.`
 
 /** Why a target stays connected. Pure. */
 export const usedText = (disk: string): string =>

@@ -19,10 +19,10 @@ const PortalAddress = z
 const TargetName = z
   .string()
   .trim()
-  .refine(isTargetName, 'write a target name such as iqn.2026-12.example:disks, without spaces and slashes')
+  .refine(isTargetName, 'enter a target name such as iqn.2026-12.example:disks, without spaces and slashes')
   .meta({ description: 'iSCSI qualified name of the target' })
 
-const text = z.string().regex(/^[\x21-\x7e]+$/, 'use letters, digits and signs, without spaces')
+const text = z.string().regex(/^[\x21-\x7e]+$/, 'use letters, digits and symbols, without spaces')
 
 /** The credentials for CHAP. */
 const Login = z.strictObject({ user: text.max(255), password: text.min(1).max(255) })
@@ -48,7 +48,7 @@ export const IscsiTarget = z.strictObject({
 export type IscsiTarget = z.infer<typeof IscsiTarget>
 
 export const HostIscsi = z.strictObject({
-  initiatorName: z.string().meta({ description: 'iSCSI name of this host, which storage systems have to allow' }),
+  initiatorName: z.string().meta({ description: 'Initiator name of this host, which storage systems must allow' }),
   targets: z.array(IscsiTarget),
 })
 export type HostIscsi = z.infer<typeof HostIscsi>
@@ -71,7 +71,7 @@ export type FoundTargets = z.infer<typeof FoundTargets>
 export const ConnectTarget = z.strictObject({
   target: TargetName,
   portals: z.array(PortalAddress).min(1).max(16).meta({ description: 'Each is a path to the same disks' }),
-  chap: Login.optional().meta({ description: 'Not needed if the target requires only the iSCSI name of this host' }),
+  chap: Login.optional().meta({ description: 'Not needed if the target checks only the initiator name' }),
 })
 export type ConnectTarget = z.infer<typeof ConnectTarget>
 

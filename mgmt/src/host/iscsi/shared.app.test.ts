@@ -23,7 +23,7 @@ const get = async (): Promise<ClusterIscsi> => (await send('GET', '')).json()
 
 it('a wrong password is reported by the first host, and no other one is asked to connect', async () => {
   const wrong = { target: BACKUP, portals: ['10.0.0.5'], chap: { ...chap, password: 'wrong' } }
-  expect((await ended(await send('POST', '/targets', wrong))).error?.message).toContain('refuses this host')
+  expect((await ended(await send('POST', '/targets', wrong))).error?.message).toContain('rejected this host')
   expect((await get()).targets).toEqual([])
 })
 

@@ -18,7 +18,7 @@ export const sharedTargetRoutes =
         schema: {
           operationId: 'getClusterIscsi',
           tags,
-          summary: 'Get the iSCSI names of all hosts, and the targets that all of them are connected to',
+          summary: 'Get the initiator names of all hosts, and the targets that all of them are connected to',
           response: { 200: ClusterIscsi },
         },
       },
@@ -32,7 +32,7 @@ export const sharedTargetRoutes =
         schema: {
           operationId: 'addClusterIscsiTarget',
           tags,
-          summary: 'Connect all hosts to an iSCSI target, also those that join the cluster later',
+          summary: 'Connect all hosts to an iSCSI target, including those that join the cluster later',
           body: ConnectTarget,
           response: { 202: TaskAccepted },
         },

@@ -59,7 +59,7 @@ export function createSharedTargets(
     )
   }
   const stateOn = (host: HostIscsi | undefined, target: string) => {
-    if (host === undefined) return { state: 'unknown' as const, problem: 'This host does not respond.' }
+    if (host === undefined) return { state: 'unknown' as const, problem: 'This host is not responding.' }
     const { state = 'disconnected', problem = null } = host.targets.find(each => each.target === target) ?? {}
     return { state, problem }
   }
@@ -131,7 +131,7 @@ export function createSharedTargets(
   const connectedHosts = async (target: string, log: TaskContext['log']): Promise<Connected[]> => {
     const found = hostIds().map(async hostId => {
       const host = await ask(hostId)
-      if (host === undefined) log(`${nameOf(hostId)} does not respond, and keeps its connection`)
+      if (host === undefined) log(`${nameOf(hostId)} is not responding and stays connected`)
       const present = host?.targets.find(each => each.target === target)
       return present === undefined ? [] : [{ hostId, targetId: present.id }]
     })

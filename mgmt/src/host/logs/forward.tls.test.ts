@@ -110,9 +110,7 @@ it('resumes after an interruption: entries may be sent twice, none is missing', 
   const { port } = receiver
   await stop()
   await vi.waitFor(async () => expect((await forwarder?.state())?.status).toBe('waiting'), 30_000)
-  expect((await forwarder?.state())?.lastError?.message).toMatch(
-    /closed the connection|ended the connection|No service is listening/,
-  )
+  expect((await forwarder?.state())?.lastError?.message).toMatch(/closed the connection|No service is listening/)
   const before = receiver.text
   receiver.text = ''
   await listen(port)
@@ -193,7 +191,7 @@ it.each([
   [
     'a name the certificate does not have',
     { server: 'localhost.localdomain' },
-    /not for|cannot be resolved|DNS servers/,
+    /not valid for|cannot be resolved|DNS servers/,
   ],
   ['nobody there', { port: 1 }, /No service is listening/],
 ])('says what is wrong: %s', async (_name, change, expected) => {

@@ -77,10 +77,10 @@ export function startForwarder(options: ForwarderOptions) {
         if (Date.now() - keptAt < keepMs) continue
         const idle = AbortSignal.any([signal, AbortSignal.timeout(confirmMs)])
         if (await connection.confirmed(idle)) await keep(cursor)
-        else if (!signal.aborted) throw new Error(`The server acknowledged nothing for ${confirmMs / 1000} s.`)
+        else if (!signal.aborted) throw new Error(`The server did not acknowledge anything for ${confirmMs / 1000} s.`)
       }
       if (!closing.signal.aborted) {
-        throw connection.lost.aborted ? connection.lost.reason : new Error('The journal cannot be read any more.')
+        throw connection.lost.aborted ? connection.lost.reason : new Error('The journal can no longer be read.')
       }
     } finally {
       if (closing.signal.aborted && cursor !== undefined && cursor !== kept) {

@@ -46,7 +46,7 @@ export const logRoutes =
         schema: {
           operationId: 'listLogSources',
           tags,
-          summary: 'List the units and boots that the journal of a host knows',
+          summary: 'List the units and boots in the journal of a host',
           params: IdParams,
           response: { 200: LogSources },
         },
@@ -75,7 +75,7 @@ export const logRoutes =
       },
       (request, reply) => {
         if (open.size >= maxStreams) {
-          throw new ApiError('unavailable', 'Too many clients follow the logs. Close some, then try again.')
+          throw new ApiError('unavailable', 'Too many clients are following the logs. Close some, then try again.')
         }
         const { after, ...filter } = request.query
         const from = request.headers['last-event-id'] ?? after
@@ -87,7 +87,7 @@ export const logRoutes =
           heartbeatMs,
           maxBuffered,
         })
-        stream.on('error', error => request.log.debug({ err: error }, 'a journal is not followed any more'))
+        stream.on('error', error => request.log.debug({ err: error }, 'stopped following a journal'))
         open.add(stream)
         stream.once('close', () => open.delete(stream))
         return reply

@@ -43,7 +43,7 @@ export const LogFilter = z.strictObject({
     .max(200)
     .regex(/^[^\p{Cc}]*$/u, 'use printable characters')
     .optional()
-    .meta({ description: 'Text that the message contains, in upper or lower case' }),
+    .meta({ description: 'Text that the message contains, case-insensitive' }),
 })
 export type LogFilter = z.infer<typeof LogFilter>
 

@@ -56,7 +56,7 @@ export function whyNotForward(
   config: Pick<ForwardConfig, 'enabled' | 'server' | 'port'>,
 ): Record<string, string> | undefined {
   const { enabled, server, port } = config
-  if (enabled && server === '') return { server: 'name the server that takes the entries' }
+  if (enabled && server === '') return { server: 'enter the syslog server' }
   const found = server === '' ? undefined : parseEndpoint(server)
   if (found !== undefined && 'problem' in found) return { server: found.problem }
   if (found?.port !== undefined) return { port: `is ${port}, but the server was given with port ${found.port}` }

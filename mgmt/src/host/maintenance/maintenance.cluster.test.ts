@@ -56,7 +56,7 @@ test('no more VMs are shut down than agreed, and a paused one counts', async () 
   expect((await t.send('GET', `${path()}/maintenance`)).body.shutdowns).toBe(2)
   const { taskId } = (await t.send('POST', `${path()}/actions/enter-maintenance?moveVms=true&maxShutdowns=1`)).body
   const task = async () => (await t.send('GET', `/tasks/${taskId}`)).body
-  await expect.poll(async () => (await task()).error?.message, SOON).toMatch(/than the 1 that you agreed to: .*paused/)
+  await expect.poll(async () => (await task()).error?.message, SOON).toMatch(/than the 1 you confirmed: .*paused/)
   const isTakenBack = async () => (await t.send('GET', '/tasks')).body.items[0]
   await expect.poll(isTakenBack, SOON).toMatchObject({ kind: 'host.exit-maintenance', status: 'succeeded' })
   expect((await t.send('GET', path())).body.state).toMatchObject({ maintenance: 'off', vms: { running: 2 } })

@@ -6,19 +6,23 @@ import { HostMaintenancePreview } from './maintenance.schema.ts'
 import type { MaintenanceService } from './maintenance.service.ts'
 
 const PreviewQuery = z.object({
-  copyDisks: z.enum(['true', 'false']).default('false').meta({
-    description:
-      'with `moveVms`, also move running VMs with local disks, by copying these to a local pool of another host',
-  }),
+  copyDisks: z
+    .enum(['true', 'false'])
+    .default('false')
+    .meta({
+      description:
+        'with `moveVms`, also migrate running VMs with local disks, by copying the disks to a local pool of ' +
+        'another host',
+    }),
 })
 
 const EnterQuery = z.strictObject({
   moveVms: z.enum(['true', 'false']).default('false').meta({
-    description: 'move the VMs whose disks are in shared pools to other hosts, and start those that were running',
+    description: 'migrate the VMs whose disks are in shared pools to other hosts, and start those that were running',
   }),
   ...PreviewQuery.shape,
   maxShutdowns: z.coerce.number().int().min(0).optional().meta({
-    description: 'fail without shutting anything down when more VMs than these are left after the live migrations',
+    description: 'fail without shutting anything down if more than this many VMs are left after the live migrations',
   }),
 })
 
@@ -33,7 +37,7 @@ export const maintenanceRoutes =
         schema: {
           operationId: 'previewHostMaintenance',
           tags: ['hosts'],
-          summary: 'Get which VMs can move to other hosts before a maintenance, or are kept off by it',
+          summary: 'Preview which VMs can be migrated for maintenance mode, or list those shut down for it',
           params: IdParams,
           querystring: PreviewQuery,
           response: { 200: HostMaintenancePreview },
@@ -49,7 +53,9 @@ export const maintenanceRoutes =
         schema: {
           operationId: 'enterHostMaintenance',
           tags: ['hosts'],
-          summary: 'Shut down all guests of a host, and keep VMs from being created or started there',
+          summary:
+            'Enter maintenance mode: migrate or shut down the VMs of a host, and prevent creating or starting VMs ' +
+            'there',
           params: IdParams,
           querystring: EnterQuery,
           response: { 202: TaskAccepted },
@@ -70,7 +76,7 @@ export const maintenanceRoutes =
         schema: {
           operationId: 'exitHostMaintenance',
           tags: ['hosts'],
-          summary: 'End the maintenance of a host, and start the VMs that were shut down for it',
+          summary: 'Exit maintenance mode, and start the VMs that were shut down for it',
           params: IdParams,
           response: { 202: TaskAccepted },
         },

@@ -5,7 +5,7 @@ import { Maintenance } from '../overview/host.schema.ts'
 /** What a maintenance means for the VMs of a host. */
 export const HostMaintenancePreview = z.strictObject({
   phase: Maintenance,
-  shutdowns: z.number().int().optional().meta({ description: 'how many of the VMs do not move while they run' }),
+  shutdowns: z.number().int().optional().meta({ description: 'number of VMs that cannot be live-migrated' }),
   vms: z
     .array(
       z.strictObject({
@@ -13,14 +13,14 @@ export const HostMaintenancePreview = z.strictObject({
         name: z.string(),
         outcome: z.enum(['moves', 'restarts', 'stays']).meta({
           description:
-            'moves: to another host, while it runs; restarts: it is shut down, and starts there; stays: it is shut down until the maintenance ends',
+            'moves: it is live-migrated; restarts: it is shut down, and starts on another host; stays: it is shut down until maintenance ends',
         }),
-        hostName: z.string().nullable().meta({ description: 'the other host' }),
-        reason: z.string().nullable().meta({ description: 'why it cannot move while it runs' }),
-        localDiskBytes: z.number().nullable().meta({ description: 'data that `copyDisks` has to copy for its move' }),
+        hostName: z.string().nullable().meta({ description: 'the target host' }),
+        reason: z.string().nullable().meta({ description: 'why it cannot be live-migrated' }),
+        localDiskBytes: z.number().nullable().meta({ description: 'data that `copyDisks` has to copy to migrate it' }),
         poolName: z.string().nullable().meta({ description: 'the pool that it is copied to' }),
       }),
     )
-    .meta({ description: 'the VMs that are on; during the maintenance, those that it keeps off' }),
+    .meta({ description: 'the running VMs; in maintenance mode, those that were shut down for it' }),
 })
 export type HostMaintenancePreview = z.infer<typeof HostMaintenancePreview>

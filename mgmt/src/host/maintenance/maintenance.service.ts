@@ -32,7 +32,7 @@ export interface MaintenanceService extends Service, MaintenancePort {
 function refuseMore(left: readonly { name: string }[], agreed: number): void {
   if (left.length <= agreed) return
   const names = left.slice(0, 10).map(({ name }) => name)
-  const text = `More VMs would have to be shut down than the ${agreed} that you agreed to: ${names.join(', ')}${left.length > names.length ? ` and ${left.length - names.length} more` : ''}. None was shut down. The log of this task has the reasons.`
+  const text = `More VMs would have to be shut down than the ${agreed} you confirmed: ${names.join(', ')}${left.length > names.length ? ` and ${left.length - names.length} more` : ''}. None was shut down. The log of this task has the reasons.`
   throw new ApiError('illegal_state', text)
 }
 
@@ -63,7 +63,7 @@ export function createMaintenanceService(
   const enter: MaintenanceService['enter'] = async (hostId, { name: requestor }, options = {}) => {
     const { moveVms = false, copyDisks = false, maxShutdowns } = options
     const name = nameOf(hostId)
-    const spec = { kind: 'host.enter-maintenance', title: `Put ${name} into maintenance mode`, cancellable: true }
+    const spec = { kind: 'host.enter-maintenance', title: `Enter maintenance mode on ${name}`, cancellable: true }
     let hasAskedGuests = present.has(hostId)
     const task = await begin({ hostId, name, requestor }, spec, async task => {
       const running = async () => (await ports.guests.running(hostId)).map(({ id }) => id)
@@ -93,13 +93,13 @@ export function createMaintenanceService(
       if (!hasAskedGuests) await note(hostId, { phase: 'leaving', vmIds: [] })
       await exit(hostId, { name: requestor })
     }
-    takeBack().catch(error => core.log.error({ err: error, host: name }, 'maintenance could not be taken back'))
+    takeBack().catch(error => core.log.error({ err: error, host: name }, 'could not exit maintenance mode'))
     return task
   }
 
   const exit: MaintenanceService['exit'] = async (hostId, { name: requestor }) => {
     const name = nameOf(hostId)
-    const spec = { kind: 'host.exit-maintenance', title: `End the maintenance of ${name}`, cancellable: false }
+    const spec = { kind: 'host.exit-maintenance', title: `Exit maintenance mode on ${name}`, cancellable: false }
     return await begin({ hostId, name, requestor }, spec, async ({ signal }) => {
       const { vmIds } = present.get(hostId) ?? { vmIds: [] }
       await note(hostId, { phase: 'leaving', vmIds })
@@ -130,7 +130,7 @@ export function createMaintenanceService(
     whyNoVms: hostId =>
       stateOf(hostId) === 'off' ? undefined : `${ports.hosts.hostName(hostId)} is in maintenance mode`,
     async enter(hostId, by, options) {
-      if (present.get(hostId)?.phase === 'on') refuse(hostId, 'in maintenance mode already')
+      if (present.get(hostId)?.phase === 'on') refuse(hostId, 'already in maintenance mode')
       return await enter(hostId, by, options)
     },
     async outlook(hostId, { copyDisks } = { copyDisks: false }) {

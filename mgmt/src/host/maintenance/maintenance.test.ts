@@ -73,7 +73,7 @@ test('a host in maintenance has no running VMs, and starts the same ones afterwa
   expect(service.whyNoVms(core.hostId)).toBe('alpha is in maintenance mode')
   shutDown()
   expect([await ended(entering), running, service.stateOf(core.hostId)]).toEqual(['succeeded', [], 'on'])
-  await expect(service.enter(core.hostId, BY)).rejects.toThrow('alpha is in maintenance mode already.')
+  await expect(service.enter(core.hostId, BY)).rejects.toThrow('alpha is already in maintenance mode.')
 
   // The service, or the host, was restarted.
   service = create()

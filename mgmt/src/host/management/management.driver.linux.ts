@@ -55,7 +55,7 @@ export function createUplinkDriver(options: UplinkOptions): ManagementDriver {
       // The plan made from it is in use (rootfs-overlay/usr/lib/limiquantix/uplink).
       const config = understood(text ?? '')
       if (config !== undefined) return { config, state: { problem: said || null } }
-      const unreadable = `The file of the management network cannot be used (${found.problem}).`
+      const unreadable = `The configuration file of the management network cannot be used (${found.problem}).`
       return { config: DEFAULT_MANAGEMENT, state: { problem: said || unreadable } }
     },
 

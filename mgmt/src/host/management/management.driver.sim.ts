@@ -30,12 +30,12 @@ export function createSimManagement({ directory, stepMs = 0 }: SimManagementOpti
     const text = await readText(path(hostId))
     const found = text === undefined ? { config: DEFAULT_MANAGEMENT } : parseManagement(text)
     if ('config' in found) return { config: found.config, state: { problem: null } }
-    const problem = `The file of the management network cannot be used (${found.problem}).`
+    const problem = `The configuration file of the management network cannot be used (${found.problem}).`
     return { config: DEFAULT_MANAGEMENT, state: { problem } }
   }
   const refuseOnRequest = ({ card, bond }: ManagementConfig) => {
     const bad = [card ?? '', ...(bond?.cards ?? [])].find(name => name.startsWith('error503'))
-    if (bad !== undefined) throw new ApiError('unavailable', `The network interface ${bad} does not respond.`)
+    if (bad !== undefined) throw new ApiError('unavailable', `The network interface ${bad} is not responding.`)
   }
 
   return {

@@ -50,8 +50,8 @@ describe('the plan of the uplink', () => {
 
   it.each([
     ['', 'it is not valid JSON'],
-    ['{}', 'write dhcp or static'],
-    ['{"method":"static","addresses":["192.0.2.0/24"],"dns":[]}', 'addresses.0: is the name of the subnet'],
+    ['{}', 'use dhcp or static'],
+    ['{"method":"static","addresses":["192.0.2.0/24"],"dns":[]}', 'addresses.0: is the network address'],
     ['{"method":"dhcp","card":"eth0\\nAddress=1.2.3.4"}', 'card: '],
     ['{"method":"dhcp","vlan":4095}', 'vlan: '],
   ])('says why %j cannot be used', async (text, reason) => {

@@ -81,7 +81,7 @@ export function consoleText(facts: ConsoleFacts): string {
     RULE,
   ]
   if (facts.setupCode !== undefined && facts.fingerprint !== undefined) {
-    lines.push('Open the address in a browser. Its certificate is signed by this host itself:')
+    lines.push("Open the address in a browser. The host's certificate is self-signed:")
     lines.push('compare the fingerprint, then enter the setup code.')
   }
   return `${lines.join('\n')}\n`

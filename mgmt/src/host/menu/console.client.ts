@@ -14,7 +14,7 @@ const SYNC_TIMEOUT_MS = 300_000
 
 type ConsoleRequest = readonly ['GET' | 'POST', string]
 
-const isOver = (error: unknown) => new ServiceDown('the management service does not respond', { cause: error })
+const isOver = (error: unknown) => new ServiceDown('the management service is not responding', { cause: error })
 
 function openRequest(socketPath: string, [method, path]: ConsoleRequest, timeout = TIMEOUT_MS): ClientRequest {
   // The connection stays open, because an early response would otherwise be lost with it.

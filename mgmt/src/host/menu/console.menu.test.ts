@@ -142,11 +142,11 @@ describe('the menu', () => {
     ])
     expect(done).toEqual(['password a long password true'])
     expect(screen).not.toContain('a long password')
-    expect(screen).toContain('The two passwords differ')
+    expect(screen).toContain('The passwords do not match')
   })
 
   it('continues a cluster without its majority, and offers that only then', async () => {
-    const words = 'Continue the cluster without the other hosts'
+    const words = 'Force quorum without the other hosts'
     const stuck = { status: async () => ({ ...status, stuckCluster: 'rack-1' }) }
     expect((await dialogue([at(words), 'rack-1'], stuck)).done).toEqual(['continue rack-1'])
     expect((await dialogue([at(words), ''], stuck)).done).toEqual([])
@@ -156,7 +156,7 @@ describe('the menu', () => {
   it('changes the keyboard layout, and does not offer that on a serial line', async () => {
     const { done, screen } = await dialogue([at('Keyboard layout'), 'German'])
     expect(done).toEqual(['keyboard de'])
-    expect(screen).toContain('The keyboard is German now.')
+    expect(screen).toContain('The keyboard layout is now German.')
     expect((await dialogue([], { keyboard: undefined })).screen).not.toContain('Keyboard')
   })
 
@@ -221,7 +221,7 @@ describe('the menu', () => {
     ]) {
       const { done, left, screen } = await dialogue(typed, { note })
       expect([done, left]).toEqual([[], 'gone'])
-      expect(screen).toContain('Not done: the disk is full')
+      expect(screen).toContain('Failed: the disk is full')
     }
   })
 
@@ -231,7 +231,7 @@ describe('the menu', () => {
     }
     const { done, screen } = await dialogue([RESET, '2', 'alpha'], { reboot })
     expect(done).toEqual(['note factory-reset', 'reset erase', 'no reset'])
-    expect(screen).toContain('Not done: a unit refuses')
+    expect(screen).toContain('Failed: a unit refuses')
   })
 
   it('prints log lines without control characters', async () => {

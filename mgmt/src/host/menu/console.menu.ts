@@ -61,7 +61,7 @@ const resetPassword: Step = async (terminal, ports) => {
   if (chosen === undefined) return
   const revoke = yes(await terminal.line('Revoke all API tokens too? [y/N] '))
   await ports.resetPassword(chosen, revoke)
-  terminal.write('The password is set. All sessions were ended.\n')
+  terminal.write('The password is set. All sessions were logged out.\n')
 }
 
 const changeNetwork: Step = async (terminal, ports) => {
@@ -97,10 +97,11 @@ const continueAlone: Step = async (terminal, ports) => {
   const name = (await ports.status())?.stuckCluster
   if (name === undefined) return
   terminal.write(
-    '\nThe cluster then continues with what this host knows. Do this only if the others will not come back soon.\n',
+    "\nThe cluster will continue with this host's configuration. Do this only if the other hosts will not be " +
+      'back soon.\n',
   )
   terminal.write(
-    'Hosts that do come back follow it. Accounts, API tokens and bridged networks that were changed there in the\n',
+    'Hosts that come back rejoin it. Changes made on them to accounts, API tokens and bridged networks in the\n',
   )
   terminal.write('meantime are lost.\n')
   const typed = await terminal.line(`Type the name of the cluster, ${printable(name)}, to continue: `)
@@ -113,7 +114,7 @@ const changeKeyboard: Step = async (terminal, ports) => {
   if (ports.keyboard === undefined) return
   const chosen = await keyboard(terminal, await ports.keyboard.get())
   await ports.keyboard.set(chosen)
-  terminal.write(`The keyboard is ${layoutName(chosen)} now.\n`)
+  terminal.write(`The keyboard layout is now ${layoutName(chosen)}.\n`)
 }
 
 /** For actions that repair a host which cannot write any more: then the journal entry is enough. */
@@ -132,7 +133,7 @@ const logs: Step = async (terminal, ports) => {
   for (const line of await ports.lastLines()) terminal.write(`${printable(line)}\n`)
   const typed = await terminal.line('Enter to go back, "f" and Enter to follow: ')
   if (typed.trim() !== 'f') return
-  terminal.write('New lines follow. Press Enter to stop.\n')
+  terminal.write('Following the log. Press Enter to stop.\n')
   const end = new AbortController()
   const following = ports.follow(line => terminal.write(`${printable(line)}\n`), end.signal)
   await terminal.line('')
@@ -164,7 +165,7 @@ const update: Step = async (terminal, ports) =>
   (await updateFromUsb(terminal, ports.drives)) ? await power('reboot')(terminal, ports) : undefined
 
 const factoryReset: Step = async (terminal, ports) => {
-  const disks = await choose(terminal, 'Factory reset: settings, password, networks and definitions are lost', [
+  const disks = await choose(terminal, 'Factory reset: settings, password, networks and VM definitions are lost', [
     { words: "Keep the virtual machines' disks", value: 'keep' as const },
     { words: 'Erase them too', value: 'erase' as const },
     { words: 'Go back', value: undefined },
@@ -189,7 +190,7 @@ const factoryReset: Step = async (terminal, ports) => {
 }
 
 const rootShell: Step = async (terminal, ports) => {
-  terminal.write('\nA root shell can damage this host and everything on it. That it was opened is recorded.\n')
+  terminal.write('\nA root shell can damage this host and everything on it. Opening it is recorded.\n')
   if ((await terminal.line('Type "shell" to continue: ')).trim() !== 'shell') return
   await ports.note('shell')
   return 'shell'
@@ -210,7 +211,7 @@ const STEPS: { words: string; value: Step }[] = [
   { words: 'Shell', value: rootShell },
   { words: 'Keyboard layout', value: changeKeyboard },
   { words: 'Exit', value: async () => 'idle' },
-  { words: 'Continue the cluster without the other hosts', value: continueAlone },
+  { words: 'Force quorum without the other hosts', value: continueAlone },
 ]
 
 /** The menu items in order, numbered from 1. */
@@ -236,7 +237,7 @@ export async function menu(
       if (left !== undefined) return left
     } catch (error) {
       if (hasEnded(error)) throw error
-      terminal.write(`Not done: ${reasonOf(error)}\n`)
+      terminal.write(`Failed: ${reasonOf(error)}\n`)
     }
   }
 }

@@ -29,7 +29,7 @@ export function statusLines(status: ConsoleStatus | undefined, machine: MachineF
           `LimiQuantix ${machine.version}`,
           '-'.repeat(78),
           'State: THE MANAGEMENT SERVICE DOES NOT RESPOND.',
-          'Virtual machines keep running. Restart it, or read the logs, in the menu.',
+          'Virtual machines keep running. Use the menu to restart it or read the logs.',
         ]
       : [
           ...status.text.trim().split('\n'),

@@ -121,7 +121,7 @@ async function sendBundle({ content, sizeBytes, name }: BundleContent, reply: Se
 function failure(error: unknown): { status: number; message: string } {
   if (error instanceof z.ZodError) return { status: 400, message: error.issues[0]?.message ?? 'not allowed' }
   if (error instanceof ApiError) return { status: 409, message: error.message }
-  return { status: 500, message: 'The service could not do this. See its logs.' }
+  return { status: 500, message: 'The operation failed. See the logs of the service.' }
 }
 
 /**

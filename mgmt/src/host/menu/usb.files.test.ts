@@ -30,7 +30,7 @@ describe('a bundle on a USB drive', () => {
     await save(Readable.from([Buffer.from('abcd')]))
     expect(await readdir(drive)).toEqual([NAME])
     expect(await readFile(join(drive, NAME), 'utf8')).toBe('abcd')
-    await expect(save(Readable.from([Buffer.from('efgh')]))).rejects.toThrow('already exists')
+    await expect(save(Readable.from([Buffer.from('efgh')]))).rejects.toThrow('already written')
     expect(await readFile(join(drive, NAME), 'utf8')).toBe('abcd')
   })
 
@@ -57,7 +57,7 @@ describe('a bundle on a USB drive', () => {
 
   it('is not started without enough space, or with a path as its name', async () => {
     const content = Readable.from([Buffer.from('abcd')])
-    await expect(saveOn(drive, incoming(content, Number.MAX_SAFE_INTEGER), never)).rejects.toThrow('too little space')
+    await expect(saveOn(drive, incoming(content, Number.MAX_SAFE_INTEGER), never)).rejects.toThrow('not enough space')
     expect(content.destroyed).toBe(true)
     const file = { ...incoming(Readable.from(['abcd'])), name: '../elsewhere' }
     await expect(saveOn(drive, file, never)).rejects.toThrow('unexpected file name')

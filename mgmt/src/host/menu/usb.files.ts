@@ -12,7 +12,7 @@ import { isBundleName, updateNames } from './usb.rules.ts'
 const MB = 1e6
 const tooFull = (needed: number, free: number) =>
   new Error(
-    `There is too little space on the USB drive: the file takes ${Math.ceil(needed / MB)} MB, and ${Math.floor(free / MB)} MB are free. Nothing was written.`,
+    `There is not enough space on the USB drive: the file needs ${Math.ceil(needed / MB)} MB, and ${Math.floor(free / MB)} MB are free. Nothing was written.`,
   )
 
 export interface Incoming {
@@ -31,7 +31,7 @@ export async function saveOn(directory: string, file: Incoming, signal: AbortSig
     const { availableBytes } = await spaceOf(directory)
     if (availableBytes < sizeBytes) throw tooFull(sizeBytes, availableBytes)
     if ((await measure(path)) !== undefined)
-      throw new Error('A bundle of this minute already exists. Try again in a minute.')
+      throw new Error('A bundle was already written this minute. Try again in a minute.')
     // Left over from a drive that was removed too early.
     await removeTree(part)
     try {

@@ -75,7 +75,7 @@ describe('an update from a USB drive', () => {
     expect(result).toBe(true)
     expect(screen).toContain('1) a.lqxupdate: version 2.0.0, 500 MB, on SanDisk Ultra')
     expect(screen).toContain('2) old.lqxupdate: version 0.9.0, older, 500 MB')
-    expect(screen).toContain('beside version 1.0.0')
+    expect(screen).toContain('alongside version 1.0.0')
     expect(screen).toContain('verifying …\n  10 %\n  100 %\n')
   })
 

@@ -53,7 +53,7 @@ async function chosenUpdate(terminal: Terminal, ports: UsbPorts): Promise<FoundU
   }
   const found = await ports.updates.find(drives)
   if (found.length === 0) {
-    terminal.write('There is no update on the USB drive. Copy the .lqxupdate file into its top folder.\n')
+    terminal.write('There is no update on the USB drive. Copy the .lqxupdate file to its root folder.\n')
     return
   }
   const words = found.map(update => ({ words: describeUpdate(update), value: update }))
@@ -62,9 +62,9 @@ async function chosenUpdate(terminal: Terminal, ports: UsbPorts): Promise<FoundU
 
 /** Asks for confirmation: yes, or the word "older" for a downgrade. */
 async function confirm(terminal: Terminal, version: string, running: string, isOlder: boolean): Promise<boolean> {
-  terminal.write(`It is installed beside version ${running}, which keeps running until the next restart.\n`)
+  terminal.write(`It is installed alongside version ${running}, which keeps running until the next restart.\n`)
   if (!isOlder) return /^y(es)?$/i.test((await terminal.line(`Install version ${version}? [y/N] `)).trim())
-  terminal.write(`Version ${version} is OLDER. It may not understand what ${running} has stored.\n`)
+  terminal.write(`Version ${version} is OLDER. It may be unable to read data stored by ${running}.\n`)
   return (await terminal.line('Type "older" to install it anyway: ')).trim() === 'older'
 }
 
@@ -87,7 +87,7 @@ export async function updateFromUsb(terminal: Terminal, ports: UsbPorts): Promis
   const expected = chosen.isGood ? chosen.update.version : undefined
   if (staged === null || staged.version !== expected) {
     await ports.updates.discard()
-    terminal.write('The file was changed in between. Nothing was installed.\n')
+    terminal.write('The file changed while it was being read. Nothing was installed.\n')
     return false
   }
   if (staged.obstacle !== undefined) {

@@ -14,5 +14,5 @@ export function describeLoss({ members, lost }: Pick<HostMirror, 'members' | 'lo
   const [failed, left, gone] = [of('failed'), of('active'), lost[0]]
   if (failed !== undefined) return `${diskLabel(failed)} has failed.`
   if (gone !== undefined) return `${diskLabel(gone)} is missing.`
-  return left === undefined ? 'A disk is missing.' : `The other disk beside ${diskLabel(left)} is missing.`
+  return left === undefined ? 'A disk is missing.' : `The disk paired with ${diskLabel(left)} is missing.`
 }

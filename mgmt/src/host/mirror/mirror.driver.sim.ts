@@ -66,7 +66,7 @@ export function createSimMirrorDriver(options: SimMirrorOptions): MirrorDriver {
   const { hostIds, now = Date.now, prepareMs = 0, rebuildMs = 0, chaosPercent = 0, random = Math.random } = options
   const hosts = new Map<string, SimHost>()
   const host = async (hostId: string): Promise<SimHost> => {
-    if (random() * 100 < chaosPercent) throw new ApiError('unavailable', 'The host does not respond. Try again.')
+    if (random() * 100 < chaosPercent) throw new ApiError('unavailable', 'The host is not responding. Try again.')
     const known = hosts.get(hostId) ?? begin(Math.max(0, (await hostIds()).indexOf(hostId)))
     hosts.set(hostId, known)
     return known

@@ -36,7 +36,7 @@ export async function followRebuild(
     if (idle >= IDLE_READS) {
       throw new ApiError(
         'illegal_state',
-        'The rebuild stopped, and the mirror is degraded again. The new disk may have failed, or the other could not be read. Read the kernel messages, then use another disk.',
+        'The rebuild stopped, and the mirror is degraded again. The new disk may have failed, or the other could not be read. Check the kernel log, then use another disk.',
       )
     }
     await delay(everyMs, undefined, { signal: context.signal })

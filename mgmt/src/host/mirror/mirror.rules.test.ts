@@ -110,10 +110,10 @@ describe('the possible replacements for a missing disk', () => {
   })
 
   it.each<[Partial<HostDisk>, RegExp]>([
-    [{ readOnly: true }, /cannot be written to/],
+    [{ readOnly: true }, /is read-only/],
     [{ mountPoints: ['/mnt', '[SWAP]'] }, /in use: mounted at \/mnt, \[SWAP\]/],
     [{ holders: ['/dev/mapper/vg-data'] }, /in use by \/dev\/mapper\/vg-data/],
-    [{ sectorBytes: 4096 }, /sectors of 4096 bytes, the other disk of 512/],
+    [{ sectorBytes: 4096 }, /sector size is 4096 bytes, but the other disk’s is 512/],
   ])('are not those that are %j', (changes, problem) => {
     expect(problems(disk('vdc', changes))).toEqual([['/dev/vdc', expect.stringMatching(problem)]])
   })

@@ -56,11 +56,11 @@ export function lostOf(array: MirrorArray, members: readonly MirrorDisk[], whole
 function problemOf(disk: HostDisk, array: MirrorArray, sectorBytes: number | undefined): string | null {
   const needed = neededBytes(array)
   if (disk.sizeBytes < needed) return `It is too small: ${Math.ceil(needed / GIB)} GiB or more are needed.`
-  if (disk.readOnly) return 'It cannot be written to. Remove its write protection.'
+  if (disk.readOnly) return 'It is read-only. Remove its write protection.'
   if (disk.mountPoints.length > 0) return `It is in use: mounted at ${disk.mountPoints.join(', ')}.`
   if (disk.holders.length > 0) return `It is in use by ${disk.holders.join(', ')}.`
   if (sectorBytes !== undefined && disk.sectorBytes !== sectorBytes) {
-    return `It has sectors of ${disk.sectorBytes} bytes, the other disk of ${sectorBytes}.`
+    return `Its sector size is ${disk.sectorBytes} bytes, but the other disk’s is ${sectorBytes}.`
   }
   return null
 }
@@ -88,7 +88,7 @@ export function whyNotReplace({ state }: Pick<HostMirror, 'state'>): string | nu
     case 'degraded':
       return null
     case 'none':
-      return 'This host is installed on one disk. A mirror is set up when it is installed.'
+      return 'This host is installed on one disk. A mirror can only be set up during installation.'
     case 'healthy':
       return 'Both disks of the mirror are healthy. Remove the one that you want to replace first.'
     case 'rebuilding':

@@ -58,7 +58,7 @@ const PROBLEMS: Readonly<Record<ReplaceProblem, (cause: unknown) => ApiError>> =
   too_small: cause =>
     new ApiError('illegal_state', 'The disk is too small. Nothing was written to it. Choose a larger one.', { cause }),
   not_degraded: cause =>
-    new ApiError('illegal_state', 'The mirror has no missing disk any more. Nothing was written. Refresh the page.', {
+    new ApiError('illegal_state', 'The mirror is no longer missing a disk. Nothing was written. Refresh the page.', {
       cause,
     }),
   failed: cause =>
@@ -81,7 +81,7 @@ function choose(candidates: readonly MirrorCandidate[], { disk, confirmName }: R
   const name = confirmNameOf(found)
   if (confirmName === name) return found
   const what = found.serial === '' ? 'path' : 'serial number'
-  const message = `Everything on ${disk} is erased. Confirm with its ${what}: ${name}`
+  const message = `Everything on ${disk} will be erased. Confirm with its ${what}: ${name}`
   throw invalid(message, 'confirmName', `is not the ${what} of the disk`)
 }
 
@@ -134,7 +134,7 @@ export function createMirrorService(
     }
     // The kernel continues on its own, even after a reboot.
     context.unlock()
-    context.log('Rebuilding the mirror. You can use the host in the meantime.')
+    context.log('Rebuilding the mirror. You can keep using the host.')
     await followRebuild(() => watch.look(hostId), context, followMs)
     context.log('Both disks are healthy')
     // The mirror is whole all the same, and each start of the host tries this again.
@@ -185,7 +185,7 @@ export function createMirrorService(
       if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
       // Checked before the first await, so that only one of two concurrent requests succeeds.
       if (busy.has(hostId)) {
-        throw new ApiError('in_use', 'A disk of this mirror is being replaced. Wait until the task is over.')
+        throw new ApiError('in_use', 'A disk of this mirror is being replaced. Wait until the task has finished.')
       }
       busy.set(hostId, null)
       try {

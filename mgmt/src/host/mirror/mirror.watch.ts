@@ -83,7 +83,7 @@ export function watchMirrors(
           silent.delete(hostId)
         } catch (error) {
           if (!silent.has(hostId))
-            core.log.warn({ err: error, host: hosts.hostName(hostId) }, 'the boot mirror was not read')
+            core.log.warn({ err: error, host: hosts.hostName(hostId) }, 'the boot mirror could not be read')
           silent.add(hostId)
         }
       }

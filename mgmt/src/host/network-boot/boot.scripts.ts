@@ -32,8 +32,8 @@ exit 1
 /** Polls while the administrator assigns an answer file. */
 export const waitScript = (base: string, mac: string, attempt: number): string => `#!ipxe
 echo
-echo LimiQuantix: this machine, ${mac}, waits for its answer file.
-echo Assign it in the user interface of the host: Hosts, Network boot.
+echo LimiQuantix: this machine, ${mac}, is waiting for its answer file.
+echo Assign it in the web UI: Hosts, Network boot.
 prompt --key 0x1b --timeout ${WAIT_SECONDS * 1000} Press Esc to boot from the disk. && exit 1 ||
 chain --replace ${base}/boot.ipxe?${ASKED}&try=${attempt + 1} ||
 exit 1

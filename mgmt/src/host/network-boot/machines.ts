@@ -100,7 +100,7 @@ export function machineList(
       // its disk is unknown.
       if (own?.status === 'installing') {
         const message =
-          'The machine started again before the result of its installation was reported. Check it, and assign an answer file again to retry.'
+          'The machine rebooted before the result of its installation was reported. Check it, and assign an answer file again to retry.'
         await save({ ...own, status: 'failed', message, answers: null, token: null, changedAt: time() })
       }
       return assigned.get(mac)

@@ -75,7 +75,7 @@ describe('network boot', () => {
     expect(await (await fetch(`${base}/boot.ipxe`)).text()).toContain(
       `chain --replace ${base}/boot.ipxe?mac=\${mac:hexhyp}`,
     )
-    expect(await boot()).toContain('waits for its answer file')
+    expect(await boot()).toContain('is waiting for its answer file')
     expect(await machine()).toMatchObject({ status: 'asked', product: 'Box', address: '127.0.0.1' })
     expect(await boot(MAC, '&try=30')).toMatch(/\nexit 1\n$/)
     expect(await boot('01:00:5e:00:00:01')).toMatch(/\nexit 1\n$/)
@@ -125,7 +125,7 @@ describe('network boot', () => {
     await assign('version: 1', [{ mac: MAC, hostName: null }])
     await fetch(/set answers (\S+)/.exec(await boot())?.[1] ?? '')
     expect(await boot()).toMatch(/this machine is listed as failed\.\nexit 1\n$/)
-    expect((await machine())?.message).toContain('started again')
+    expect((await machine())?.message).toContain('rebooted before')
   })
 
   it('keeps assignments while it is off, and shows the menu if configured', async () => {

@@ -60,7 +60,7 @@ export function createLinuxPxeDriver(options: LinuxPxeOptions): PxeDriver {
     async open(): Promise<BootSystem> {
       const { root, verity } = partitionsOf((await readText('/proc/cmdline')) ?? '')
       const version = await imageVersion()
-      if (version === undefined) throw new ApiError('illegal_state', 'This host does not run an image of LimiQuantix.')
+      if (version === undefined) throw new ApiError('illegal_state', 'This host does not run a LimiQuantix image.')
       await systemctl.runUnit(KERNEL_UNIT, KERNEL_MS)
       const { dataBytes, hashBytes } = veritySizes(await readHead(verity, VERITY_HEAD))
       const parts = kernelParts(await readHead(kernel, HEAD_BYTES))

@@ -13,10 +13,10 @@ export function whyNotServe(config: PxeConfig, cidr: string): Record<string, str
   const own = parseAddress(cidr.split('/')[0] ?? '')
   const [start, end] = [parseAddress(config.dhcp.rangeStart), parseAddress(config.dhcp.rangeEnd)]
   const outside = (address: number) => address <= subnet.first || address >= subnet.last
-  if (outside(start)) return { 'dhcp.rangeStart': `is not an address of a machine in ${cidr}` }
-  if (outside(end)) return { 'dhcp.rangeEnd': `is not an address of a machine in ${cidr}` }
+  if (outside(start)) return { 'dhcp.rangeStart': `is not a host address in ${cidr}` }
+  if (outside(end)) return { 'dhcp.rangeEnd': `is not a host address in ${cidr}` }
   if (start > end) return { 'dhcp.rangeEnd': 'is before the first address' }
-  if (start <= own && own <= end) return { 'dhcp.rangeStart': 'the range holds the address of this host' }
+  if (start <= own && own <= end) return { 'dhcp.rangeStart': 'the range includes the address of this host' }
   if (end - start >= MAX_RANGE) return { 'dhcp.rangeEnd': `the range has more than ${MAX_RANGE} addresses` }
   return undefined
 }

@@ -63,7 +63,7 @@ export const Machine = z.strictObject({
   ...MachineFacts.shape,
   address: z.string().nullable().meta({ description: 'Address of its last request' }),
   askedAt: Timestamp.nullable().meta({ description: 'Time of its last request; null: none' }),
-  changedAt: Timestamp.meta({ description: 'Since when it has this status' }),
+  changedAt: Timestamp.meta({ description: 'When it entered this status' }),
   percent: z.number().int().min(0).max(100).nullable().meta({ description: 'Progress of its installation' }),
   message: z.string().nullable(),
 })

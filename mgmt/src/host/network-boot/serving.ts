@@ -44,7 +44,7 @@ export function startServing(options: ServingOptions) {
   const begin = async (uplink: Uplink): Promise<PxeState> => {
     const why = whyNotServe(config, uplink.cidr)
     if (why !== undefined)
-      throw new ApiError('illegal_state', `The address range does not fit: ${Object.values(why)[0]}.`)
+      throw new ApiError('illegal_state', `The address range is not valid: ${Object.values(why)[0]}.`)
     const system = await driver.open(hostId)
     const late: { handlers?: ReturnType<typeof bootHandlers> } = {}
     server = await listenForBoot(
@@ -73,7 +73,11 @@ export function startServing(options: ServingOptions) {
       const uplink = await driver.uplink(hostId)
       if (uplink === undefined) {
         await stop()
-        setState({ ...OFF, status: 'failed', problem: 'The uplink has no IPv4 address. It begins when there is one.' })
+        setState({
+          ...OFF,
+          status: 'failed',
+          problem: 'The uplink has no IPv4 address. Network boot starts as soon as it has one.',
+        })
         return
       }
       if (present === uplink.cidr && (await driver.isRunning(hostId))) return

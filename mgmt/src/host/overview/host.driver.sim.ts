@@ -101,13 +101,14 @@ export function createSimHostDriver(options: SimHostOptions): HostDriver {
     if (host === undefined) throw new Error(`simulated host ${hostId} does not exist`)
     const chaos = random() * 100 < chaosPercent
     if (chaos || now() < host.downUntil) {
-      throw new ApiError('unavailable', `The host ${host.name} does not respond. Try again in a moment.`)
+      throw new ApiError('unavailable', `The host ${host.name} is not responding. Try again in a moment.`)
     }
     return { host, index }
   }
 
   const refuseOnRequest = (name: string) => {
-    if (name.includes('error-503')) throw new ApiError('unavailable', 'The host could not do this. Try again later.')
+    if (name.includes('error-503'))
+      throw new ApiError('unavailable', 'The operation failed on the host. Try again later.')
   }
 
   return {

@@ -22,7 +22,7 @@ export async function renameHost(
       details: { name: hostName },
     })
   }
-  const title = `Host name: ${hostName} in place of ${host.name}`
+  const title = `Host name: ${hostName} instead of ${host.name}`
   const change = { hostId, kind: 'host-name' as const, title, confirmWithinSeconds, addresses: [] }
   return await changes.propose({ ...change, wanted: { hostName } }, requestor)
 }

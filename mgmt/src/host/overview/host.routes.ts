@@ -61,7 +61,7 @@ export function hostRoutes(service: HostService, ports: { readonly changes: Chan
         schema: {
           operationId: 'updateHost',
           tags: ['hosts'],
-          summary: 'Rename a host; the old name returns automatically unless the change is confirmed',
+          summary: 'Rename a host; the old name is restored automatically unless the change is confirmed',
           params: IdParams,
           body: HostRename,
           response: { 202: Change },

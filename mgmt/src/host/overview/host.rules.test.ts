@@ -53,7 +53,7 @@ describe('the difference between two samples', () => {
 describe('power actions', () => {
   it('are for hosts that are online', () => {
     expect(whyNotAct('reboot', 'online')).toBeUndefined()
-    expect(whyNotAct('reboot', 'offline')).toBe('Not possible to reboot the host: it does not respond')
+    expect(whyNotAct('reboot', 'offline')).toBe('Cannot reboot the host: it is not responding')
     expect(whyNotAct('power-off', 'shutting-down')).toMatch(/already shutting down/)
   })
 

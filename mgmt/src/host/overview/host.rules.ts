@@ -62,8 +62,8 @@ export function actionTitle(action: HostAction, name: string): string {
 /** Why the action is not possible now; undefined when it is. */
 export function whyNotAct(action: HostAction, status: Host['state']['status']): string | undefined {
   if (status === 'online') return undefined
-  const why = status === 'offline' ? 'it does not respond' : 'it is already shutting down'
-  return `Not possible to ${VERBS[action].doing} the host: ${why}`
+  const why = status === 'offline' ? 'it is not responding' : 'it is already shutting down'
+  return `Cannot ${VERBS[action].doing} the host: ${why}`
 }
 
 /** Error when the confirmation does not match the host's name; undefined when it does. */

@@ -52,7 +52,7 @@ export const Host = z.strictObject({
       sockets: z.number().int(),
       cores: z.number().int(),
       threads: z.number().int(),
-      level: z.number().int().optional().meta({ description: 'highest x86-64 level that its VMs can have' }),
+      level: z.number().int().optional().meta({ description: 'highest CPU level (x86-64-vN) that its VMs can use' }),
     }),
     memoryBytes: z.number(),
     disks: z.array(HostDiskSummary),

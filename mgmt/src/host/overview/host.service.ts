@@ -141,10 +141,7 @@ export function createHostService(
       core.log.info({ from: name, to: stored }, 'host name was changed on the host')
       await rename(known, validHostName(stored))
     } catch (error) {
-      core.log.warn(
-        { err: error, host: known.record.name },
-        'the name that was set on the host could not be taken over',
-      )
+      core.log.warn({ err: error, host: known.record.name }, 'could not adopt the name that was set on the host')
     }
   }
 

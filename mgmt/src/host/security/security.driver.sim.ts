@@ -50,7 +50,7 @@ export function createSimSecurityDriver(options: SimSecurityOptions): SecurityDr
   const { hostIds, chaosPercent = 0, random = Math.random } = options
   const hosts = new Map<string, SecurityFacts>()
   const host = async (hostId: string): Promise<SecurityFacts> => {
-    if (random() * 100 < chaosPercent) throw new ApiError('unavailable', 'The host does not respond. Try again.')
+    if (random() * 100 < chaosPercent) throw new ApiError('unavailable', 'The host is not responding. Try again.')
     const facts = hosts.get(hostId) ?? begin(Math.max(0, (await hostIds()).indexOf(hostId)))
     hosts.set(hostId, facts)
     return facts

@@ -38,7 +38,7 @@ it('reports why keys cannot be changed, and allows it otherwise', () => {
 const SIGNED = { subject: 'CN=x', fingerprint256: 'AB' }
 
 it.each<[HostSecurity['secureBoot'], boolean, HostSecurity['system']['state'], boolean, RegExp | null]>([
-  ['on', true, 'verified', false, /has the keys of this system already/],
+  ['on', true, 'verified', false, /already enrolled/],
   ['on', false, 'other-key', false, /only in setup mode/],
   ['off', true, 'unchecked', true, /take effect at the next boot/],
   ['off', false, 'unchecked', false, /only in setup mode/],

@@ -19,8 +19,8 @@ export function whyNotEnrol(facts: Firmware): string | null {
   if (facts.secureBoot === 'setup') return null
   if (facts.system.enrolled) {
     return isRestartDue(facts)
-      ? 'The firmware has the keys. They take effect at the next boot, unless Secure Boot is turned off in the firmware setup.'
-      : 'The firmware has the keys of this system already.'
+      ? 'The keys are enrolled. They take effect at the next boot, unless Secure Boot is turned off in the firmware setup.'
+      : 'The keys of this system are already enrolled in the firmware.'
   }
   if (facts.secureBoot === 'unsupported') return 'The firmware does not support Secure Boot.'
   return 'The firmware accepts new keys only in setup mode. Clear the Secure Boot keys in the firmware setup first.'
@@ -35,7 +35,7 @@ export function tpmBindingOf({ volumes }: Pick<Facts, 'volumes'>): HostSecurity[
 
 export const isEncrypted = ({ volumes }: Pick<Facts, 'volumes'>): boolean => volumes.some(({ encrypted }) => encrypted)
 
-const NOT_ENCRYPTED = 'Nothing on this host is encrypted. Encryption is chosen when it is installed.'
+const NOT_ENCRYPTED = 'Nothing on this host is encrypted. Encryption can only be set up during installation.'
 
 /** Why the encryption cannot be bound to the TPM; null when it can. */
 export function whyNotBind(facts: Facts): string | null {

@@ -54,7 +54,7 @@ const Secret = z
   .string()
   .min(1)
   .max(512)
-  .regex(/^[\x20-\x7e]*$/, 'use characters that every keyboard has')
+  .regex(/^[\x20-\x7e]*$/, 'use ASCII characters only')
   .meta({ description: 'The passphrase or the recovery key' })
 
 export const EnrolKeys = z.strictObject({

@@ -16,13 +16,9 @@ export interface SecurityService {
 }
 
 const PROBLEMS: Readonly<Record<KeyProblem, () => ApiError>> = {
-  wrong_secret: () =>
-    new ApiError('verification_failed', 'This is neither a valid passphrase nor a valid recovery key.'),
+  wrong_secret: () => new ApiError('verification_failed', 'The passphrase or recovery key is wrong.'),
   tpm_refused: () =>
-    new ApiError(
-      'verification_failed',
-      'The TPM does not unlock the volumes. Enter the passphrase or the recovery key.',
-    ),
+    new ApiError('verification_failed', 'The TPM cannot unlock the volumes. Enter the passphrase or the recovery key.'),
   failed: () =>
     new ApiError('unavailable', 'The keys could not be changed; the previous ones are still valid. See the logs.'),
 }
@@ -52,7 +48,7 @@ export function createSecurityService(driver: SecurityDriver, hosts: HostPort): 
     const reason = whyNot(await facts(hostId))
     if (reason !== null) throw new ApiError('illegal_state', reason)
     if (busy.has(hostId))
-      throw new ApiError('in_use', 'The keys of this host are being changed. Wait until it has finished.')
+      throw new ApiError('in_use', 'The keys of this host are being changed. Wait until that has finished.')
     busy.add(hostId)
     try {
       return await run()
@@ -82,7 +78,7 @@ export function createSecurityService(driver: SecurityDriver, hosts: HostPort): 
       if (confirmName !== name) {
         throw new ApiError(
           'invalid_request',
-          `From the next boot on, this host starts only software signed with these keys. Confirm with its name: ${name}`,
+          `From the next boot on, this host boots only software signed with these keys. Confirm with its name: ${name}`,
           { details: { confirmName: 'is not the name of the host' } },
         )
       }

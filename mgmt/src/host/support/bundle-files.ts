@@ -26,7 +26,10 @@ export function createBundleFiles({ directory, collect, leaveFree = LEAVE_FREE }
     async begin(hostId, bundleId) {
       await files.makeDirectory(directory, 0o700)
       if ((await files.spaceOf(directory)).availableBytes < leaveFree) {
-        throw new ApiError('no_space', 'The state partition is too full to collect anything. Delete old bundles first.')
+        throw new ApiError(
+          'no_space',
+          'The state partition is too full for a support bundle. Delete old bundles first.',
+        )
       }
       const draft = draftOf(bundleId)
       const unfinished = `${archive(hostId, bundleId)}.part`

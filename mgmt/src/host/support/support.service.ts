@@ -66,7 +66,8 @@ export function createSupportService(
     async start() {
       await driver.cleanUp()
       await removeOld()
-      const cleanUp = () => removeOld().catch(error => core.log.warn({ err: error }, 'old support bundles stay'))
+      const cleanUp = () =>
+        removeOld().catch(error => core.log.warn({ err: error }, 'old support bundles could not be deleted'))
       timer = setInterval(cleanUp, CLEANUP_EVERY_MS).unref()
     },
 
@@ -131,7 +132,7 @@ export function createSupportService(
       bundle.content.once('end', () => {
         driver.remove(hostId, bundleId).then(
           () => core.events.resource('hosts', hostId, 'updated'),
-          error => core.log.warn({ err: error }, 'a support bundle that was fetched stays'),
+          error => core.log.warn({ err: error }, 'a downloaded support bundle could not be deleted'),
         )
       })
       return bundle

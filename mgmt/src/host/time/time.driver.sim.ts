@@ -28,7 +28,7 @@ export function createSimTimeDriver(options: SimTimeOptions = {}): TimeDriver {
     read: async hostId => of(hostId).config,
 
     async write(hostId, config) {
-      if (random() * 100 < chaosPercent) throw new ApiError('unavailable', 'The host does not respond. Try again.')
+      if (random() * 100 < chaosPercent) throw new ApiError('unavailable', 'The host is not responding. Try again.')
       const same = JSON.stringify(of(hostId).config.ntpServers) === JSON.stringify(config.ntpServers)
       hosts.set(hostId, { config, since: same ? of(hostId).since : now() })
     },

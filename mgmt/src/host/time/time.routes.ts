@@ -17,7 +17,7 @@ export const timeRoutes =
         schema: {
           operationId: 'getHostTime',
           tags,
-          summary: 'Get time zone, time servers and the state of the clock of a host',
+          summary: 'Get the time zone, time servers and clock status of a host',
           params: IdParams,
           response: { 200: HostTime },
         },
@@ -36,7 +36,7 @@ export const timeRoutes =
         schema: {
           operationId: 'setHostTime',
           tags,
-          summary: 'Set time zone and time servers of a host',
+          summary: 'Set the time zone and time servers of a host',
           params: IdParams,
           body: TimeConfig,
           response: { 200: HostTime },
@@ -52,7 +52,7 @@ export const timeRoutes =
         schema: {
           operationId: 'listTimeZones',
           tags,
-          summary: 'List the time zones a host knows',
+          summary: 'List the time zones available on a host',
           params: IdParams,
           response: { 200: TimeZones },
         },

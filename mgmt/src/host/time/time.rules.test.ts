@@ -8,7 +8,7 @@ it('reports the problem of every time server, unless one is usable', () => {
   expect(syncProblem([['dc.example', good]])).toBeNull()
   expect(syncProblem([['a', 'silent']])).toBe('a does not respond on UDP port 123.')
   expect(syncProblem([['a', 'unknown-name']])).toContain('The name a cannot be resolved.')
-  expect(syncProblem([['a', { ...good, synchronised: false }]])).toContain('does not know the time')
+  expect(syncProblem([['a', { ...good, synchronised: false }]])).toContain('is not synchronised itself')
   expect(syncProblem([['a', { ...good, rootDistance: 20 }]])).toContain('wrong by 20 s')
   const both = syncProblem([
     ['a', 'silent'],

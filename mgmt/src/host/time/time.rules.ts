@@ -8,7 +8,7 @@ const MAX_DISTANCE = 16
 function problemOf(server: string, response: TimeServerResponse): string | undefined {
   if (response === 'unknown-name') return `The name ${server} cannot be resolved. Check it, and the host's DNS servers.`
   if (response === 'silent') return `${server} does not respond on UDP port 123.`
-  if (!response.synchronised) return `${server} responds, but does not know the time itself.`
+  if (!response.synchronised) return `${server} responds, but is not synchronised itself.`
   const { rootDistance } = response
   return rootDistance > MAX_DISTANCE
     ? `${server} responds, but its time may be wrong by ${rootDistance.toFixed(0)} s. The limit is ${MAX_DISTANCE} s.`

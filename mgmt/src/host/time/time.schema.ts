@@ -27,7 +27,7 @@ export const TimeState = z.strictObject({
   problem: z.string().nullable().meta({ description: 'Why the clock is not synchronised, and what to do' }),
   server: z.string().nullable(),
   address: z.string().nullable(),
-  offsetMs: z.number().nullable().meta({ description: 'How far the clock was from that of the server' }),
+  offsetMs: z.number().nullable().meta({ description: 'Offset of the clock from the server' }),
   networkServers: z.array(z.string()).meta({ description: 'Servers from DHCP' }),
 })
 export type TimeState = z.infer<typeof TimeState>

@@ -58,8 +58,8 @@ export async function writeDatabases(transact: Transact, { networks, peers, isHe
 
 async function findFailure(): Promise<string | null> {
   const dead = UNITS.find(unit => !systemctl.unitRuns(unit))
-  if (dead !== undefined) return `${dead} does not run`
-  if (!(await settles(databases, SETTLE_MS))) return 'OVN does not apply changes to the switch'
+  if (dead !== undefined) return `${dead} is not running`
+  if (!(await settles(databases, SETTLE_MS))) return 'OVN is not applying changes to the switch'
   const error = await tunnelError(switchDatabase)
   return error === undefined ? null : `Open vSwitch cannot create a tunnel (${error})`
 }

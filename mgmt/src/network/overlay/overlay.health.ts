@@ -39,12 +39,12 @@ export function createOverlayHealth(core: Pick<Core, 'hostId' | 'log'>, watched:
     const peers = members.filter(({ id, status }) => id !== core.hostId && status === 'online')
     const { failure, unreachable } = await driver.observe(peers.map(({ id }) => id)).catch(error => {
       core.log.warn({ err: error }, 'the state of overlay networks cannot be read')
-      return { failure: 'OVN does not respond', unreachable: missed }
+      return { failure: 'OVN is not responding', unreachable: missed }
     })
     const cutOff = peers.filter(({ id }) => unreachable.includes(id) && missed.includes(id))
     missed = unreachable
     if (failure !== null) {
-      const effect = 'VMs there get no addresses, and those that start or move are not connected'
+      const effect = 'VMs there get no addresses, and those that start or migrate are not connected'
       return { status: 'down', problem: `On ${host}, ${failure}. ${effect}. See the logs of the host.` }
     }
     if (hasFailed()) {

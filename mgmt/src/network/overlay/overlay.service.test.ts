@@ -101,14 +101,14 @@ describe('the state of an overlay network', () => {
     await using one = await startHost(store, 30)
     await using two = await startHost(store, 30)
     const record = await one.service.create({ name: 'app', config })
-    one.overlay.failure = 'ovn-northd does not run'
+    one.overlay.failure = 'ovn-northd is not running'
     await expect
       .poll(() => one.stateOf(record.id))
-      .toMatchObject({ status: 'down', problem: expect.stringContaining('On alpha, ovn-northd does not run.') })
+      .toMatchObject({ status: 'down', problem: expect.stringContaining('On alpha, ovn-northd is not running.') })
     await expect.poll(() => two.stateOf(record.id)).toMatchObject({ status: 'active' })
     expect(withOtherHosts(two.service.view(record), [one.service.view(record)]).state).toMatchObject({
       status: 'degraded',
-      problem: expect.stringContaining('ovn-northd does not run'),
+      problem: expect.stringContaining('ovn-northd is not running'),
     })
 
     const nat = [...one.networks.applied.values()].find(spec => spec.config.type === 'nat')?.id ?? ''

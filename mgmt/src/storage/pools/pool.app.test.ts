@@ -66,7 +66,7 @@ describe('a pool on a disk', () => {
 
   it('is never created on a disk that is in use, or contains data', async () => {
     for (const [serial, reason] of [
-      ['SYSTEM', 'The host runs from this disk'],
+      ['SYSTEM', 'This is the system disk of the host'],
       ['PHOTOS', 'is not blank'],
     ] as const) {
       const source = { type: 'disk', disk: (await disk(serial)).id }

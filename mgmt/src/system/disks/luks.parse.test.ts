@@ -39,5 +39,5 @@ it('marks unknown keys as such, and reads a header without tokens', () => {
 it('finds the first free slot, or reports that there is none', () => {
   expect(freeSlot(parseLuks(text()))).toBe(2)
   const all = Object.fromEntries(Array.from({ length: 32 }, (_, slot) => [String(slot), { type: 'luks2' }]))
-  expect(() => freeSlot(parseLuks(text({ keyslots: all })))).toThrow('every key slot')
+  expect(() => freeSlot(parseLuks(text({ keyslots: all })))).toThrow('all key slots')
 })

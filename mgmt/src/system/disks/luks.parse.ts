@@ -49,6 +49,6 @@ const SLOTS = 32
 export function freeSlot({ slots }: LuksHeader): number {
   const taken = new Set(slots.map(({ slot }) => slot))
   const free = Array.from({ length: SLOTS }, (_, slot) => slot).find(slot => !taken.has(slot))
-  if (free === undefined) throw new Error('every key slot of the volume is taken')
+  if (free === undefined) throw new Error('all key slots of the volume are in use')
   return free
 }

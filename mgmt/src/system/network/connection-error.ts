@@ -27,8 +27,8 @@ export function explainConnection(error: unknown, { server, port }: { server: st
     EAI_AGAIN: `The DNS servers of this host do not respond.`,
     EHOSTUNREACH: `There is no route to ${server}.`,
     ENETUNREACH: `There is no route to ${server}.`,
-    ECONNRESET: `${at} ended the connection.`,
-    ERR_TLS_CERT_ALTNAME_INVALID: `The certificate of the server is not for ${server}.`,
+    ECONNRESET: `${at} closed the connection.`,
+    ERR_TLS_CERT_ALTNAME_INVALID: `The certificate of the server is not valid for ${server}.`,
     CERT_HAS_EXPIRED: `The certificate of ${server} has expired.`,
   }
   const reason = error instanceof Error ? error.message : String(error)

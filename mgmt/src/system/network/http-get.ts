@@ -59,7 +59,7 @@ function unreachable({ url }: HttpProxy, error: unknown): ProxyError {
 function refusal({ url, authorization }: HttpProxy, target: URL, status = 0): ProxyError {
   const login =
     authorization === undefined ? 'requires a user name and a password' : 'rejects the user name or password'
-  const text = status === 407 || status === 401 ? login : `does not connect to ${target.host} (${status})`
+  const text = status === 407 || status === 401 ? login : `could not connect to ${target.host} (${status})`
   return new ProxyError(`The proxy ${url.host} ${text}.`, status)
 }
 

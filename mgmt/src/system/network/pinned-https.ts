@@ -30,7 +30,7 @@ const opened = (host: string, port: number, signal: AbortSignal): Promise<TLSSoc
       minVersion: 'TLSv1.2',
       ALPNProtocols: ['http/1.1'],
     })
-    const stop = () => socket.destroy(new Error('it does not respond'))
+    const stop = () => socket.destroy(new Error('it is not responding'))
     signal.addEventListener('abort', stop, { once: true })
     socket.once('secureConnect', () => {
       signal.removeEventListener('abort', stop)

@@ -43,7 +43,7 @@ function connectionOver(socket: TLSSocket, target: SyslogServer): SyslogConnecti
     send: frame =>
       new Promise((resolve, reject) => {
         if (lost.signal.aborted) return reject(lost.signal.reason)
-        const alarm = setTimeout(() => end(new Error(`nothing was taken for ${SEND_MS / 1000} s`)), SEND_MS)
+        const alarm = setTimeout(() => end(new Error(`the server accepted no data for ${SEND_MS / 1000} s`)), SEND_MS)
         const settle = (done: () => void) => {
           clearTimeout(alarm)
           lost.signal.removeEventListener('abort', onLost)

@@ -26,7 +26,7 @@ export async function readKernelNames(): Promise<KernelNames> {
   const words = text.split('\n').map(line => line.split(' '))
   const of = (kind: string) => words.filter(([first]) => first === kind).map(([, second = '']) => second)
   const running = of('running')[0]
-  if (running === undefined) throw new Error('limiquantix-update@status.service said nothing')
+  if (running === undefined) throw new Error('limiquantix-update@status.service produced no output')
   return { running, names: of('kernel'), chosen: of('chosen') }
 }
 

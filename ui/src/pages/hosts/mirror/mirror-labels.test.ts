@@ -18,7 +18,7 @@ const mirror = (changes: Partial<HostMirror>): HostMirror => ({
 })
 
 it('names the missing disk, by its known properties', () => {
-  expect(describeLoss(mirror({}))).toBe('The other disk beside /dev/sda (SSD, serial number A) is missing.')
+  expect(describeLoss(mirror({}))).toBe('The disk paired with /dev/sda (SSD, serial number A) is missing.')
   expect(describeLoss(mirror({ members: [] }))).toBe('A disk is missing.')
   expect(describeLoss(mirror({ lost: [second] }))).toBe('/dev/sdb (SSD, serial number B) is missing.')
   const failed = { ...second, serial: '', state: 'failed' as const }
