@@ -33,7 +33,7 @@ export interface BundleOptions {
   /** Disk image, and the kernel next to it. */
   image: string
   kernel: string
-  /** System extension for this image; it goes behind the root file system, where earlier versions accept it. */
+  /** System extension for this image; it is appended to the root file system, where earlier versions accept it. */
   extension?: string
   key: KeyObject
   output: string

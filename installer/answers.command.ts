@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { decodeText } from './answers.decode.ts'
 import { type AnswerProblem, parseAnswers } from './answers.ts'
 
-/** What the command line gets: text for both streams and the exit code. */
+/** The result of the command: text for both streams, and the exit code. */
 export interface CommandResult {
   stdout: string
   stderr: string

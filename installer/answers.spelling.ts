@@ -1,6 +1,6 @@
 import type { SchemaNode } from './answers.suggest.ts'
 
-/** Normalises differently spelled values according to the schema at their place in the file. Pure. */
+/** Normalises differently spelled values according to the schema at their path in the file. Pure. */
 
 /** A value of a YAML file: as YAML parses it, and as it is written. */
 export interface Written {

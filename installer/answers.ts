@@ -47,7 +47,7 @@ type Locate = (offset: number) => { line: number; column: number }
 export function parseAnswers(file: string): AnswersResult {
   if (file.length > MAX_CHARACTERS) return failed([{ line: 1, column: 1, message: 'the file is too large' }])
   const text = withLineFeeds(file)
-  // Version 1.2, core schema: `no` is a text and 1e3 a number, as users expect.
+  // Version 1.2, core schema: `no` is a string and 1e3 a number, as users expect.
   const parsed = parseBoundedYaml(text, { stringKeys: true, version: '1.2', maxTokens: MAX_TOKENS })
   const locate: Locate = offset => {
     const { line, col } = parsed.lines.linePos(offset)

@@ -21,8 +21,8 @@ export function normalisedValueOf(node: unknown, schema: SchemaNode, path: Path 
 }
 
 /**
- * A `#` after a text without quotes, where YAML begins a comment: `cut` when it stands directly before a character, as
- * in a password, `comment` when it looks like one; undefined when there is none.
+ * A `#` after an unquoted value, where YAML begins a comment: `cut` when it is directly followed by a character, as in
+ * a password, `comment` when it looks like one; undefined when there is none.
  */
 export function hashBehind(node: Node | undefined, text: string): 'cut' | 'comment' | undefined {
   if (!isScalar(node) || node.type !== Scalar.PLAIN) return undefined

@@ -34,7 +34,7 @@ export interface Partition {
   content: string | null
 }
 
-/** The part that two disks have in common: the array over their partitions `mirror`, when it runs. */
+/** The part that two disks share: the array over their `mirror` partitions, if it is running. */
 export interface MirrorArray {
   path: string
   partitions: Partition[]
@@ -63,7 +63,7 @@ export interface Disk {
   mountPoints: string[]
   memberOf: Membership[]
   /**
-   * Type and id of each group that has a member on this disk. Disks with a common one belong together, also while it is
+   * Type and id of each group that has a member on this disk. Disks with a common one belong together, even while it is
    * stopped.
    */
   partOf: string[]
@@ -237,7 +237,7 @@ const SPANNING = /^(btrfs|bcachefs|zfs_member|.*_raid_member)$/
 
 /**
  * The group that this is a member of. A member that does not name its group, as with some firmware RAIDs, or when LVM
- * does not respond, counts as one with all others of its type.
+ * does not respond, is grouped with all others of its type.
  */
 function wholeOf({ fstype, uuid }: Raw, groups: VolumeGroups): string[] {
   if (SPANNING.test(fstype)) return [`${fstype} ${uuid}`]

@@ -96,7 +96,7 @@ function machineRefusals({ machine }: Facts, { encryption }: Answers): Refusal[]
   return found
 }
 
-/** Also if it has several paths, or presents parts of itself as disks. */
+/** Even if it has several paths, or presents parts of itself as disks. */
 const isOneDisk = (a: Disk, b: Disk): boolean =>
   a.path === b.path || (a.serial !== '' && a.serial === b.serial && a.model === b.model)
 

@@ -1,6 +1,6 @@
 /**
- * A text that must not appear in a log, a plan or an error by accident. It is stored in a closure: printing the object,
- * copying it and writing it as JSON only show that there is a secret.
+ * A string that must not appear in a log, a plan or an error by accident. It is stored in a closure: printing the
+ * object, copying it and writing it as JSON only show that there is a secret.
  */
 export interface Secret {
   readonly secret: true

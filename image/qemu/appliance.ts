@@ -14,7 +14,7 @@ export interface ApplianceOptions extends MachineOptions {
   /** Directory for UEFI variables, sockets and the serial log. Created if necessary; existing content is kept. */
   dir: string
   /**
-   * The output of `save`, for a machine with a copy of its disk from that time. It continues from there, or boots if no
+   * The output of `save`, for a machine with a copy of its disk from that time. It resumes from there, or boots if no
    * memory was saved.
    */
   saved?: string
@@ -65,7 +65,7 @@ async function commandLine(pid: number): Promise<string> {
   return await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')
 }
 
-/** A machine that runs the appliance in QEMU. It continues when the process that started it ends. */
+/** A machine that runs the appliance in QEMU. It keeps running when the process that started it ends. */
 export class Appliance implements AsyncDisposable {
   readonly pid: number
   readonly httpsPort: number
@@ -100,7 +100,7 @@ export class Appliance implements AsyncDisposable {
     } else if (!existsSync(files.vars)) await copyFile(firmware.vars, files.vars)
     for (const socket of [files.qmp, files.serial, files.shell]) await rm(socket, { force: true })
     const state = saved !== undefined && existsSync(saved.state) ? saved.state : undefined
-    // A machine that continues includes the log of its boot.
+    // A resumed machine includes the log of its boot.
     const log = state === undefined ? (await serialText(files.serialLog)).length : 0
     const medium = options.medium && { ...options.medium, file: resolve(options.medium.file) }
     const writeLog = options.writeLog === undefined ? {} : { writeLog: resolve(options.writeLog) }

@@ -61,7 +61,7 @@ export interface MachineOptions {
   credentials?: Readonly<Record<string, string>>
   /** Additional arguments for QEMU. */
   extraArgs?: readonly string[]
-  /** The saved state of a machine with the same devices: this one continues from there instead of booting. */
+  /** The saved state of a machine with the same devices: this one resumes from there instead of booting. */
   state?: string
 }
 

@@ -6,7 +6,7 @@ import { linkWords } from '../plan.text.ts'
 import { ask, choose, numbered, type Terminal } from './terminal.ts'
 
 export type Card = Pick<Interface, 'name' | 'mac' | 'up'>
-/** The network interfaces that connect the host; neither for the first one with a link. */
+/** The network interfaces that connect the host; if both fields are absent, the first one with a link. */
 export type Link = Pick<z.input<typeof NetworkAnswer>, 'card' | 'bond'>
 
 const MODES = BOND_MODES.map(({ value, label, needs }) => ({ words: `${label}. ${needs}`, value }))
@@ -29,7 +29,7 @@ async function bond(terminal: Terminal, cards: readonly Card[]): Promise<Link> {
 }
 
 /**
- * Asks for the network interfaces that connect the host, unless there is only one. `present` is the current connection.
+ * Asks for the network interfaces that connect the host, unless there is only one. `current` is the current connection.
  */
 export async function link(terminal: Terminal, cards: readonly Card[], present: Link = {}): Promise<Link> {
   const isChosen = present.card !== undefined || present.bond !== undefined

@@ -5,7 +5,7 @@ import { problemOf } from './problem.ts'
 import { ask, choose, type Terminal } from './terminal.ts'
 
 /**
- * Asks for the network settings of the host: at the installation, and later on its console, where `present` is known.
+ * Asks for the network settings of the host: at the installation, and later on its console, where `current` is known.
  */
 export async function network(
   terminal: Terminal,

@@ -2,8 +2,8 @@
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /**
- * Runs `use` with a signal that is aborted when this process is asked to end. Until it returns, the process does not
- * end on its own, so that functions that write to a disk can stop in an orderly way and report it.
+ * Runs `use` with a signal that is aborted when this process is asked to terminate. Until it returns, the process does
+ * not exit, so that functions that write to a disk can stop cleanly and report it.
  */
 export async function interruptible<T>(use: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController()

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Answers } from '../answers.schema.ts'
 
 const ANSWER_MS = 10_000
-/** The result is worth waiting for: a machine that refuses at once may do so before its network is up. */
+/** The result is retried for longer: an installation that is refused immediately may end before the network is up. */
 const RESULT_MS = 60_000
 const RETRY_MS = 2_000
 

@@ -3,7 +3,7 @@ import { TIMING } from './conditions.rules.ts'
 import type { Problem } from './problems.rules.ts'
 import type { StoredAlert } from './stored-alert.schema.ts'
 
-/** A present problem with the id of its alert. */
+/** A current problem with the id of its alert. */
 export interface Seen {
   id: string
   /** The host that reports it; null when one host reports it for the whole cluster. */
@@ -14,9 +14,9 @@ export interface Seen {
 export interface Situation {
   stored: readonly StoredAlert[]
   seen: readonly Seen[]
-  /** Whether this host has looked for such problems, so that one that it has not seen has ended. */
+  /** Whether this host has checked for this kind of problem, so that one it did not find is resolved. */
   isObserved(alert: Pick<StoredAlert, 'kind' | 'hostId'>): boolean
-  /** Since when problems exist that are no alerts yet, by the ids of their alerts. */
+  /** When each problem that is not an alert yet was first seen, by alert id. */
   since: ReadonlyMap<string, number>
   /** Unix milliseconds. */
   now: number
@@ -26,13 +26,13 @@ export interface Situation {
 
 const KEEP_MS = 30 * 86_400_000
 const MAX_EARLIER = 50
-/** Texts contain numbers that change all the time. */
+/** Messages contain figures that change constantly. */
 const TEXT_MS = 600_000
 
 const ms = (time: string) => Date.parse(time)
 const iso = (time: number) => new Date(time).toISOString()
 
-/** Whether the end of an alert is final: until then, its problem may return, and is the same. */
+/** Whether an alert is resolved for good. Until then, a recurrence of its problem reopens it. */
 const isOver = ({ kind, endedAt }: Pick<StoredAlert, 'kind' | 'endedAt'>, now: number, scale: number): boolean =>
   endedAt !== null && now - ms(endedAt) >= TIMING[kind].quiet * 1000 * scale
 
@@ -47,7 +47,7 @@ const textOf = ({ severity, title, message, resource, page }: Omit<Problem, 'kin
 export const isWorse = (now: Pick<Alert, 'severity'>, before: Pick<Alert, 'severity'>): boolean =>
   Severity.options.indexOf(now.severity) > Severity.options.indexOf(before.severity)
 
-/** An acknowledgement was given for the lesser problem, and would hide a worse one. */
+/** The acknowledgement was for a lower severity, and would hide the escalation. */
 const continued = (known: StoredAlert, { problem, hostId }: Seen, now: number): StoredAlert => ({
   ...known,
   ...textOf(problem),
@@ -77,7 +77,7 @@ export function planAlerts({ stored, seen, isObserved, since, now, scale }: Situ
       if (hasChanged || isNew) puts.push(continued(known, each, now))
       continue
     }
-    // What has happened once does not happen again.
+    // An alert for a one-time event is not raised again.
     if (known !== undefined && isEvent) continue
     if (known !== undefined && !isOver(known, now, scale)) {
       puts.push(continued(known, each, now))

@@ -6,7 +6,7 @@ import type { AlertService } from './alert.service.ts'
 
 const tags = ['alerts']
 
-/** `/alerts`: present problems, and those of the last 30 days. */
+/** `/alerts`: active alerts, and those of the last 30 days. */
 export const alertRoutes =
   (service: AlertService): Routes =>
   api => {

@@ -17,7 +17,7 @@ export interface AlertTimes {
 
 export interface AlertService extends Service {
   list(): Alert[]
-  /** Throws `not_found`, and `illegal_state` when the problem has ended. */
+  /** Throws `not_found`, and `illegal_state` when the alert is resolved. */
   acknowledge(id: string, comment: string, by: Requestor): Promise<Alert>
 }
 
@@ -25,7 +25,7 @@ const LAST_MS = 3_000
 
 const view = ({ format: _, hostId: __, changedAt: ___, ...alert }: StoredAlert): Alert => alert
 
-/** Keeps the list of present and past problems. */
+/** Maintains the list of active and resolved alerts. */
 export function createAlertService(
   core: Pick<Core, 'log'>,
   parts: {
@@ -43,7 +43,7 @@ export function createAlertService(
   let working: Promise<void> = Promise.resolve()
   let hasReturned = false
 
-  /** Until it succeeds: a host may start before the cluster has a majority. */
+  /** Retries until it succeeds: a host may start before the cluster has quorum. */
   const noteReturn = async () => {
     if (hasReturned) return
     await stopped.note(false)

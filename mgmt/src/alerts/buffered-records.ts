@@ -12,7 +12,7 @@ export interface PatientRecords<T> {
    * when it is not.
    */
   put(key: string, value: T | undefined): Promise<boolean>
-  /** Stores what had to wait. */
+  /** Writes the buffered changes to the store. */
   catchUp(): Promise<void>
 }
 
@@ -22,8 +22,8 @@ interface Known<T> {
 }
 
 /**
- * Records that also change while the cluster has no majority: that is when alerts matter most. Until the store
- * accepts changes again, they count on this host only. What another host has stored in the meantime then wins.
+ * Records that can change even while the cluster has no quorum, which is when alerts matter most. Changes are buffered
+ * on this host until the store is writable again. What another host has stored in the meantime then wins.
  */
 export function bufferedRecords<T>(
   store: Store,
@@ -35,7 +35,7 @@ export function bufferedRecords<T>(
   const waiting = new Map<string, Known<T>>()
 
   const note = (key: string, value: unknown, revision = 0) => {
-    // The copy of this host may be behind its own changes.
+    // This host's copy of the store may lag behind its own writes.
     if (value !== undefined && revision < (saved.get(key)?.revision ?? 0)) return
     try {
       if (value === undefined) saved.delete(key)

@@ -1,11 +1,11 @@
 import type { AlertKind } from './alert.schema.ts'
 
 interface Timing {
-  /** How long the problem has to exist before it is an alert. */
+  /** How long the problem must persist before an alert is raised. */
   raiseAfter: number
-  /** If it returns within this time after its end, it is still the same occurrence. */
+  /** A recurrence within this time after it was resolved counts as the same occurrence. */
   quiet: number
-  /** It has happened, and does not end: it stays for a day, or until it is acknowledged. */
+  /** A one-time event that never resolves: it stays for a day, or until it is acknowledged. */
   isEvent?: true
 }
 
@@ -14,7 +14,7 @@ const MINUTE = 60
 /** In seconds. */
 export const TIMING: Readonly<Record<AlertKind, Timing>> = {
   'host-unreachable': { raiseAfter: MINUTE, quiet: 5 * MINUTE },
-  // Most hosts that are shut down are only restarted.
+  // Most hosts that go down are only rebooting.
   'host-off': { raiseAfter: 15 * MINUTE, quiet: 0 },
   'cut-off': { raiseAfter: MINUTE, quiet: 5 * MINUTE },
   service: { raiseAfter: 2 * MINUTE, quiet: 5 * MINUTE },
@@ -44,5 +44,5 @@ export const EXPIRES_DAYS = { warning: 14, critical: 3 }
 /** Average over ten minutes, in percent. */
 export const BUSY_PERCENT = { processor: 95, memory: 95 }
 
-/** Volumes of a pool may take more space than it has. That is usual, and a problem once they begin to fill it. */
+/** A pool can be overcommitted. That is normal, and only a problem once the pool begins to fill up. */
 export const OVERCOMMITTED = { provisionedShare: 1.2, usedShare: 0.6 }

@@ -19,13 +19,13 @@ function alertId({ kind, subject }: Pick<Problem, 'kind' | 'subject'>): string {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`
 }
 
-/** The host that reports what concerns the whole cluster: the first that responds. Each may take its place. */
+/** The host that reports cluster-wide problems: the first that is responding. Any other can take over. */
 function isReporter({ id, hostId, members }: Cluster): boolean {
   const online = members.filter(({ status }) => status === 'online').map(member => member.id)
   return id === null || online.sort()[0] === hostId
 }
 
-/** Looks at everything regularly, and remembers what it has seen until it looks again. */
+/** Polls all sources, and caches each result until the next poll. */
 export function createObserver(
   core: Pick<Core, 'hostId' | 'log'>,
   port: MonitoringPort,
@@ -46,7 +46,7 @@ export function createObserver(
       results.set(name, { hostId, kinds, at: performance.now(), seen })
       failures.delete(name)
     } catch (error) {
-      // What it saw last counts until it responds again.
+      // Its last result applies until it responds again.
       if (!failures.has(name)) core.log.debug({ err: error, source: name }, 'checking for problems failed')
       failures.add(name)
     } finally {
@@ -55,7 +55,7 @@ export function createObserver(
   }
 
   return {
-    /** Resolves with all present problems, and with whether this host reports those of the cluster. */
+    /** Resolves with all current problems, and with whether this host reports those of the cluster. */
     async look(): Promise<Pick<Situation, 'seen' | 'isObserved'> & { isReporter: boolean }> {
       const cluster = await port.cluster()
       const isFirst = isReporter(cluster)
@@ -75,7 +75,7 @@ export function createObserver(
       await Promise.race([looks, delay(PATIENCE_MS * scale, undefined, { ref: false })])
       const known = [...results.values()]
       const hostIds = new Set([...cluster.members, ...port.hosts()].map(({ id }) => id))
-      // A host that was removed cannot end its alerts any more.
+      // A removed host can no longer resolve its alerts.
       const isOrphan = (hostId: string | null) => isFirst && hostId !== null && !hostIds.has(hostId)
       return {
         seen: known.flatMap(({ seen }) => seen),

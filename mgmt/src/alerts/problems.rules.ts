@@ -21,7 +21,7 @@ import { BUSY_PERCENT, EXPIRES_DAYS, OVERCOMMITTED } from './conditions.rules.ts
 export interface Problem extends Pick<Alert, 'kind' | 'severity' | 'title' | 'message' | 'resource' | 'page'> {
   /** What distinguishes it from others of its kind. */
   subject: string
-  /** In seconds, instead of that of its kind. */
+  /** In seconds; overrides the default of its kind. */
   raiseAfter?: number
 }
 
@@ -166,7 +166,7 @@ const mean = (values: readonly (number | null)[]): number => {
   return known.reduce((sum, value) => sum + value, 0) / Math.max(1, known.length)
 }
 
-/** `load` covers ten minutes; nothing is said about a shorter time. */
+/** `load` covers ten minutes; a shorter period raises no alert. */
 export function loadProblems({ state, ...host }: Pick<Host, 'id' | 'name' | 'state'>, load: Metrics): Problem[] {
   const [first = 0, last = 0] = [load.timestamps[0], load.timestamps.at(-1)]
   if (last - first < 540) return []
@@ -181,7 +181,7 @@ export function loadProblems({ state, ...host }: Pick<Host, 'id' | 'name' | 'sta
   ]
 }
 
-/** The space of a pool. Of one that all hosts share, one of them reports it. */
+/** The free space of a pool. For a shared pool, only one host reports it. */
 export function spaceProblems({ id, name, state }: Pool): Problem[] {
   const { status, alert, problem, provisionedBytes = 0, capacityBytes, usedBytes } = state
   if (status === 'offline') return []
@@ -212,7 +212,7 @@ export function spaceProblems({ id, name, state }: Pool): Problem[] {
   ]
 }
 
-/** What only one host knows: whether it reaches the pool. */
+/** Whether this host can reach the pool, which only it can tell. */
 export function reachProblems(host: Named, { id, name, config, state }: Pool): Problem[] {
   const isIdle = state.phase === 'creating' || state.phase === 'deleting'
   if (state.status !== 'offline' || isIdle) return []
@@ -250,7 +250,7 @@ export function copiesProblems({ id, name }: Named, { problems }: CephCluster): 
   ]
 }
 
-/** A VM that has ended unexpectedly, or was paused because something is wrong. */
+/** A VM that stopped unexpectedly, or was paused because something is wrong. */
 export function vmProblems({ id, name, state }: Vm): Problem[] {
   if (state.problem === null || (state.power !== 'crashed' && state.power !== 'paused')) return []
   const title = state.power === 'crashed' ? `${name} stopped unexpectedly` : `${name} was paused`
@@ -264,7 +264,7 @@ const ofTask = (task: Task, host: Named) => ({
   subject: task.id,
 })
 
-/** VMs of a failed host that others have started. */
+/** VMs of a failed host that high availability restarted on other hosts. */
 export function takeOverProblem(task: Task, host: Named): Problem {
   const started = task.log.map(({ message }) => message).filter(message => message.includes(' starts on '))
   return {
@@ -277,8 +277,8 @@ export function takeOverProblem(task: Task, host: Named): Problem {
 }
 
 /**
- * Tasks that the service has started itself, newest first: no user waits for their end. What fails again and again,
- * such as an hourly snapshot, is one problem a day.
+ * Failures of tasks that the service started itself, newest first: no user is watching them. A task that fails
+ * repeatedly, such as an hourly snapshot, raises one alert a day.
  */
 export function failedTaskProblems(tasks: readonly Task[], host: Named): Problem[] {
   const all = tasks.map(

@@ -8,17 +8,17 @@ import { EVENT_SECONDS } from './conditions.rules.ts'
 import * as problems from './problems.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 
-/** Something to look at for problems. */
+/** A source of problems, which is polled. */
 export interface Source {
   kinds: readonly AlertKind[]
-  /** In seconds: some of it starts programs or wakes hardware. */
+  /** In seconds: some sources start programs or wake hardware. */
   every: number
   look(): Promise<problems.Problem[]> | problems.Problem[]
 }
 
 const MINUTE = 60
 const LOAD_SECONDS = 600
-/** A take-over that lasts longer has not found a place for all VMs. */
+/** A failover that takes longer has not found a host for every VM. */
 const TAKE_OVER_MS = 120_000
 
 /** A failing check of the pool is reported as a problem of that pool. */
@@ -55,7 +55,7 @@ export function sourcesOfHost(host: Host, port: MonitoringPort): Record<string, 
   }
 }
 
-/** What the service itself knows, for the host that it runs on. */
+/** Problems of the host that this service runs on. */
 export function ownSources(
   host: Host,
   port: MonitoringPort,
@@ -112,7 +112,7 @@ export function ownSources(
   }
 }
 
-/** What all hosts see, so that one of them reports it. */
+/** Cluster-wide problems, which only one host reports. */
 export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: StoppedHosts): Record<string, Source> {
   const copiesOf = async (pool: Parameters<typeof problems.spaceProblems>[0]) => {
     try {

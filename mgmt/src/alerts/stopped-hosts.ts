@@ -7,7 +7,7 @@ import type { Store } from '../core/store/store.ts'
 const PREFIX = `${kindPrefix('settings')}host-stopped-`
 const Stopped = z.strictObject({ format: z.literal(1), hostId: Id, at: Timestamp })
 
-/** A host that is shut down says so, so that the others do not take it for one that has failed. */
+/** A host announces its shutdown, so that the others do not mistake it for a failure. */
 export const stoppedHosts = (store: Store, hostId: string) => ({
   async note(isStopped: boolean): Promise<void> {
     const key = `${PREFIX}${hostId}`
@@ -16,7 +16,7 @@ export const stoppedHosts = (store: Store, hostId: string) => ({
       await store.commit([{ op: 'put', key, value }])
     } else if ((await store.get(key)) !== undefined) await store.commit([{ op: 'delete', key }])
   },
-  /** When each of them has stopped, by its id. */
+  /** When each host stopped, by its id. */
   async all(): Promise<ReadonlyMap<string, string>> {
     const { entries } = await store.list(PREFIX)
     return new Map(entries.map(({ value }) => parseStored(Stopped, value)).map(({ hostId, at }) => [hostId, at]))

@@ -4,7 +4,7 @@ import { Alert } from './alert.schema.ts'
 
 export const StoredAlert = Alert.extend({
   format: z.literal(1),
-  /** The host that reports it, and sees when it ends; null: one host does that for the whole cluster. */
+  /** The host that raises and resolves it; null for a cluster-wide alert, which one host handles. */
   hostId: Id.nullable(),
   changedAt: Timestamp,
 })

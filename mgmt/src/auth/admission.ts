@@ -4,7 +4,7 @@ import { asUserName, substituteNames } from './external-name.ts'
 import { isReserved, MAX_USERS } from './user.rules.ts'
 import { newAccessId, type StoredUser, type UserStore } from './user.store.ts'
 
-/** How often the record is written again when it changes at the same time. */
+/** Attempts to write the record when it is changed concurrently. */
 const ATTEMPTS = 5
 
 interface Admission {
@@ -14,7 +14,7 @@ interface Admission {
   settings: string
 }
 
-/** The name for a user who logs in for the first time. Throws `forbidden` when another user is called the same. */
+/** The name for a user who logs in for the first time. Throws `forbidden` when another user has the same name. */
 function newName(users: UserStore, user: ExternalUser): { name: string; isSubstitute: boolean } {
   if (users.list().length >= MAX_USERS) {
     throw new ApiError(
@@ -43,8 +43,8 @@ function fullNameOf({ fullName, names: [name = ''] }: ExternalUser): string {
 }
 
 /**
- * Creates the record of a user whose identity another service has checked, or brings it up to date. Returns the name.
- * Nobody gets the record of another user, even with the same name. Throws `forbidden` for users without a role.
+ * Creates or updates the record of a user authenticated by an external provider. Returns the name. A user never gets
+ * another user's record, even with the same name. Throws `forbidden` for users without a role.
  */
 export async function admit(
   users: UserStore,
@@ -60,7 +60,7 @@ export async function admit(
     const known = users.list().find(([, each]) => isSame(each))?.[0]
     const present = known === undefined ? undefined : await users.read(known)
     if (role === undefined) {
-      // The sessions of a time when the user had a role end too.
+      // Also ends the sessions from when the user still had a role.
       if (known !== undefined) await users.change(known, { accessId: newAccessId() })
       throw new ApiError('forbidden', noRole(user, settings))
     }

@@ -10,7 +10,7 @@ export const Role = z.enum(ROLES)
 /** 12 characters or more; length beats composition rules (NIST SP 800-63B). */
 export const Password = z.string().min(12, 'use 12 characters or more').max(256)
 
-/** A password to check. Decomposed, each of its characters may take several. */
+/** A password to verify. Longer, because each character may decompose into several. */
 const TypedPassword = z.string().max(1024)
 
 /** RFC 1123 label or dotted name, as `hostname(7)` allows. */
@@ -31,7 +31,7 @@ export type SetupStatus = z.infer<typeof SetupStatus>
 export const SetupRequest = z.strictObject({ setupCode: z.string().max(64), password: Password, hostName: HostName })
 export type SetupRequest = z.infer<typeof SetupRequest>
 
-/** Programs of the time when there was one user need not send its name. */
+/** Optional for clients that were written when there was only one user. */
 export const LoginRequest = z.strictObject({
   username: z.string().max(64).default(ADMINISTRATOR),
   password: TypedPassword,

@@ -11,7 +11,7 @@ export interface AuthPorts {
   version: string
   hostName(): string
   setHostName(name: string): Promise<void>
-  /** Name of the provider that can log users in too. */
+  /** Name of the single sign-on provider. */
   singleSignOn(): string | null
   /** The code on the console; undefined when setup is done. */
   setupCode(): string | undefined

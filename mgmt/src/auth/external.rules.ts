@@ -16,16 +16,16 @@ export const GroupRoles = z.strictObject({
 })
 export type GroupRoles = z.infer<typeof GroupRoles>
 
-/** A user whose identity another service has checked. */
+/** A user authenticated by an external provider. */
 export interface ExternalUser {
-  /** Identifies the service and the user there, whatever the user is called. */
+  /** Identifies the provider and the user there, regardless of the user's name. */
   readonly issuer: string
   readonly subject: string
-  /** What the user is called there, best first. Any text. */
+  /** The user's names at the provider, in order of preference. Not validated. */
   readonly names: readonly string[]
   readonly fullName: string
   readonly groups: readonly string[]
-  /** Set when the service could not tell the groups, which is not the same as being in none. */
+  /** Set when the service could not report the groups, which is not the same as being in none. */
   readonly whyGroupsUnknown?: string | undefined
 }
 
@@ -39,7 +39,9 @@ export const groupKey = (group: string): string =>
     .toLowerCase()
     .replace(/^\/(?=[^/])/, '')
 
-/** Whether a group with this role may do less than everybody else. The roles are listed from the one that may do the most. */
+/**
+ * Whether a group with this role has fewer privileges than the default role. Roles are listed from the most privileged.
+ */
 export const isRestriction = (role: Role, otherwise: Role | null): boolean =>
   otherwise !== null && ROLES.indexOf(role) > ROLES.indexOf(otherwise)
 

@@ -5,13 +5,13 @@ import { ADMINISTRATOR } from './user.rules.ts'
 import { type External, newAccessId, type UserStore } from './user.store.ts'
 
 /**
- * What every user has, whether it is `admin` or one that was added: the record of `admin` is that of the first version,
- * which knew no other user, so that a host that falls back still lets its administrator in.
+ * What `admin` and added users have in common. The record of `admin` keeps the format of the first version, which had
+ * no other users, so that the administrator can still log in after a rollback.
  */
 export function createLogins(
   accounts: AccountStore,
   users: UserStore,
-  /** False once a service that identified users is no longer used: their sessions end. */
+  /** False once an identity provider is turned off: the sessions of its users end. */
   isTrusted: (external: External) => boolean = () => true,
 ) {
   return {
@@ -22,7 +22,7 @@ export function createLogins(
       return user?.external === undefined || isTrusted(user.external) ? user?.accessId : undefined
     },
 
-    /** False for users whom another service identifies. */
+    /** False for users authenticated by an external provider. */
     hasPassword: (name: string): boolean => users.find(name)?.external === undefined,
 
     /** Undefined for a user who is disabled or deleted. */

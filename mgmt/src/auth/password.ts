@@ -15,8 +15,8 @@ const formsOf = (password: string): Set<string> =>
   new Set([password, password.normalize('NFC'), password.normalize('NFD')])
 
 /**
- * A normalised form, which every other one leads to. A decomposed password is not composed, because a version that is
- * rolled back to only checks it as it is typed.
+ * The canonical form of a password. A decomposed password is not composed, because after a rollback, an earlier version
+ * only checks it as typed.
  */
 const toHash = (password: string): string =>
   password === password.normalize('NFD') ? password : password.normalize('NFC')

@@ -31,7 +31,7 @@ interface Row {
   password_set_at: string | null
 }
 
-/** Begins the cookies of all users but `admin`. */
+/** Prefix of the cookies of all users except `admin`. */
 const OF_OTHERS = 'u.'
 /**
  * Earlier versions look for the plain hash of a cookie. The keys of other users are longer, so that no cookie, not even
@@ -45,7 +45,7 @@ const csrfOf = (token: string): string => createHmac('sha256', token).update('cs
 
 /**
  * Browser sessions. Only a hash of the cookie is stored, so the database does not reveal valid cookies. A session ends
- * when the access that its user had at the beginning ends, whichever host changes it: for `admin` with the password.
+ * when its user's access changes, on whichever host; for `admin`, when the password changes.
  */
 export function sessionStore(
   db: SqlDatabase,

@@ -1,10 +1,10 @@
-/** The user that every installation has. It cannot be disabled or deleted, so there always is an administrator. */
+/** The user that every installation has. It cannot be disabled or deleted, so there is always an administrator. */
 export const ADMINISTRATOR = 'admin'
 
-/** Names that tasks and the audit log use for others. */
+/** Names that tasks and the audit log reserve for actors that are not users. */
 const RESERVED = new Set(['anonymous', 'console', 'system', 'unknown'])
 
-/** With those of other services who have logged in here. */
+/** Includes users of external providers who have logged in here. */
 export const MAX_USERS = 5_000
 
 export const MAX_NAME_LENGTH = 64

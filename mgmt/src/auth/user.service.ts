@@ -63,7 +63,7 @@ export function createUserService(users: UserStore, logins: Logins) {
       return viewOf(name, user)
     },
 
-    /** Another role, and disabling, end the sessions of the user. */
+    /** Changing the role or disabling the user ends their sessions. */
     async update(name: string, change: UserUpdate, revision: number, by: Principal | undefined): Promise<User> {
       const { user } = await require(name)
       if (user.external !== undefined && (change.role ?? user.role) !== user.role) {

@@ -19,7 +19,7 @@ export interface SimNetworkOptions {
   hostSubnets?: readonly string[]
   /** Name of a network by id: names that end in `error-503` or `error-500` make its setup fail. */
   nameOf?: (id: string) => Promise<string | undefined>
-  /** What DNS knows. */
+  /** Simulated DNS records. */
   names?: Readonly<Record<string, string[]>>
   chaosPercent?: number
 }

@@ -19,7 +19,7 @@ export const BridgedConfig = z.strictObject({
 /** Long enough for every other VLAN. */
 const VlanList = z.string().max(12_000)
 
-/** Takes VLANs in the forms that other products use, and gives the stored one. */
+/** Accepts VLANs in the notations of other products, and converts them to the stored form. */
 const BridgedInput = BridgedConfig.extend({
   vlan: z.union([z.number().int(), VlanList]).nullable().default(null).meta({
     description: '1 to 4094; null or 0 for untagged. 4095 and lists such as `10,20` are taken as `trunk`',
@@ -47,7 +47,7 @@ export const NatConfig = z.strictObject({
   dnsServers: z.array(NameServer4).max(4).meta({ description: 'sent by DHCP; the host itself when empty' }),
 })
 
-/** A private network on all hosts of the cluster. VMs keep their addresses when they move. */
+/** A private network on all hosts of the cluster. VMs keep their addresses when they are migrated. */
 export const OverlayConfig = z.strictObject({
   type: z.literal('overlay'),
   description: Description,

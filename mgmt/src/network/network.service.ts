@@ -181,7 +181,7 @@ export function createNetworkService(
       await attempt('unfinished networks cannot be removed', removeUnfinished)
       await attempt('the built-in networks cannot be created', makeBuiltIn)
       await attempt('the packet filter cannot be set', () => guard.update(true))
-      // During the boot, the bridge may not exist yet. A switch that stays away fails the health check.
+      // During the boot, the bridge may not exist yet. A switch that stays down fails the health check.
       await driver.guardUplink().catch(error => core.log.warn({ err: error }, 'the uplink cannot be configured'))
       await attempt('overlay networks cannot be set up', async () => {
         const isWell = ({ id, config }: NetworkSpec) => config.type !== 'overlay' || watch.observed(id).up

@@ -78,7 +78,7 @@ export function createNetworkWatch(core: Core, driver: NetworkDriver): NetworkWa
       }
       const unwell = seen.filter(({ state }) => !isWell(state))
       if (unwell.length === 0) return
-      // All networks in one step: a filter without the healthy ones would open those.
+      // All networks in one step: a filter that omitted the healthy ones would leave them unprotected.
       await driver.filter(specs)
       for (const { spec, state } of unwell) {
         try {

@@ -5,7 +5,7 @@ import type { Pool } from '../storage/storage.schema.ts'
 import type { Vm } from '../vms/vm.schema.ts'
 import type { Family, Sample } from './exposition.rules.ts'
 
-/** What there is to measure, from values that the service has anyway. Pure. */
+/** The metric families, from values that the service already has. Pure. */
 
 const MIB = 1024 ** 2
 const PREFIX = 'limiquantix'

@@ -59,8 +59,8 @@ export async function selfSigned({ commonName, dnsNames, addresses, keyFile }: S
 }
 
 /**
- * The records of a cluster decide about its members. Expiry dates would only stop clusters, and so would a clock that
- * is years behind.
+ * Membership is decided by the cluster's records, not by certificates. An expiry date could only stop a cluster, and so
+ * could a clock that is years behind.
  */
 const WITHOUT_END: Validity = { fromMs: Date.UTC(2000, 0), days: 36_500 }
 

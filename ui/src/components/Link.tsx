@@ -27,7 +27,7 @@ export function Link({ href, onClick, ...rest }: Props) {
 /** Replaces the current page without an entry in the browser's history. */
 export function Redirect({ href }: { href: string }) {
   const router = useRouter()
-  // Only the first target counts: while the next page loads, this one already sees the new URL.
+  // Only the first target is used: while the next page loads, this one already sees the new URL.
   const [target] = useState(href)
   useEffect(() => router.history.replace(target), [router, target])
   return null

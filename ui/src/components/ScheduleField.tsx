@@ -17,7 +17,7 @@ type Props = {
   oneWeekday?: boolean
 }
 
-/** When something is done: once, or every hour, day or week. */
+/** Edits a schedule: once, hourly, daily or weekly. */
 export function ScheduleField({ value, onChange, errors = {}, withOnce = false, oneWeekday = false }: Props) {
   const { every, date, time, weekdays, timeZone } = value
   const set = (change: Partial<Schedule>) => onChange({ ...value, ...change })

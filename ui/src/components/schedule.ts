@@ -15,7 +15,7 @@ export const WEEKDAYS = (['monday', 'tuesday', 'wednesday', 'thursday', 'friday'
 
 export const ownZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone || 'UTC'
 
-/** Those that the browser knows; it omits UTC. */
+/** The time zones that the browser knows; it omits UTC. */
 export const TIME_ZONES = [...new Set(['UTC', ownZone(), ...Intl.supportedValuesOf('timeZone')])].map(value => ({
   value,
   label: value,

@@ -26,7 +26,7 @@ import { useLogout } from './UserMenu.tsx'
 
 const PER_GROUP = 6
 
-/** Results that are rarely meant: they never come before the others. */
+/** Low-priority groups: their results always come last. */
 function useFurtherItems(query: string): PaletteItem[] {
   const text = query.trim()
   const tasks = useQuery(queries.tasks()).data

@@ -14,7 +14,7 @@ import { paths } from '../util/paths.ts'
 import { Brand } from './Brand.tsx'
 import { isCurrent, NAV, type NavItem } from './nav-items.ts'
 
-/** With a tone, it asks for attention. */
+/** A tone highlights the entry as needing attention. */
 type Count = { value: number | undefined; tone?: Tone | undefined }
 
 function Counter({ value, tone }: Count) {

@@ -131,7 +131,7 @@ export const taskItem = ({ id, title, status }: Task): PaletteItem => ({
   run: { href: paths.task(id) },
 })
 
-/** A snapshot opens those of its VM. */
+/** A snapshot links to the Snapshots tab of its VM. */
 export const snapshotItem = ({ id, name, vmId, vmName }: SnapshotOfVm): PaletteItem => ({
   id,
   group: 'Snapshots',

@@ -14,10 +14,10 @@ type Props = {
   noun: string
   description: string
   names: readonly string[]
-  /** How many of the selected cannot take part now. */
+  /** Number of selected items that are skipped. */
   skipped: number
   pools: readonly Pool[]
-  /** Of the selected volumes; absent for images. */
+  /** The current pools of the selected volumes; absent for images. */
   volumeIds?: readonly string[]
   onClose: () => void
   onChoose: (poolId: string) => void

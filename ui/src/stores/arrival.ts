@@ -6,7 +6,7 @@ const KEY = 'limiquantix.next'
  */
 const arrivedWith = window.location.search
 
-/** What the provider of single sign-on has sent the browser back with; undefined when it did not come from there. */
+/** The query of the redirect from the single sign-on provider; undefined when the page was not opened that way. */
 export function returnedQuery(): string | undefined {
   const query = new URLSearchParams(arrivedWith)
   const isReturn = query.has('state') && (query.has('code') || query.has('error'))

@@ -61,7 +61,7 @@ type Input = {
   onZoom: ((from: number, to: number) => void) | undefined
 }
 
-/** Pixels; a click is no selection. */
+/** Pixels; a click is not a selection. */
 const MIN_MARKED = 5
 
 /** uPlot's options: thin lines, few ticks, no legend. */

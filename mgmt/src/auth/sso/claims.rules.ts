@@ -40,7 +40,7 @@ const GROUP_KEYS = ['value', 'id', 'gid', 'path', 'name']
 
 function groupsIn(entry: unknown): string[] {
   if (!isObject(entry)) return textsIn(entry)
-  // A subgroup has the name of a top-level group only by chance.
+  // Uses the path, because a subgroup can have the same name as a top-level group.
   const keys = GROUP_KEYS.filter(key => key !== 'name' || entry.path === undefined)
   const identifiers = keys.flatMap(key => textsIn(entry[key]))
   return identifiers.length > 0 ? identifiers : Object.keys(entry).filter(key => isGranted(entry[key]))
@@ -65,7 +65,7 @@ export function userFrom(
   const { idToken, userInfo, userInfoFailure } = identity
   const claims: Claims = { ...userInfo, ...idToken }
   const names = [claims.preferred_username, claims.upn].flatMap(textsIn)
-  // An address that the user has merely typed is no better than the name that it would replace.
+  // An unverified e-mail address is no more trustworthy than the name that it would replace.
   if (names.length === 0 || String(claims.email_verified) !== 'false') names.push(...textsIn(claims.email))
   names.push(...textsIn(claims.unique_name))
   const groups = claimNamed(idToken, groupsClaim) ?? claimNamed(userInfo, groupsClaim) ?? undefined

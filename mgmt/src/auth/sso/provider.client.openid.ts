@@ -113,7 +113,7 @@ export function createOpenIdClient(now: () => number = () => performance.now()):
         return { configuration, tokens }
       } catch (error) {
         if (provider.clientSecret === null || !isClientRefused(error)) {
-          // Should the first attempt have used up the code after all, the next login begins with this method.
+          // If the first attempt consumed the code after all, the next login starts with this method.
           if (refusal !== undefined) accepted = { key, method }
           throw error
         }
@@ -146,7 +146,7 @@ export function createOpenIdClient(now: () => number = () => performance.now()):
         const { configuration, tokens } = await redeem(provider, returned, secrets)
         const idToken = tokens.claims()
         if (idToken === undefined) throw new Error('it contains no ID token')
-        // Everybody without a subject would be one user.
+        // Otherwise all users without a subject would share one account.
         if (typeof idToken.sub !== 'string' || idToken.sub.trim() === '') throw new Error('the ID token has no subject')
         return { idToken, ...(await userInfoOf(configuration, tokens.access_token, idToken.sub)) }
       } catch (error) {

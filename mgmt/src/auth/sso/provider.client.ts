@@ -13,7 +13,7 @@ export interface LoginSecrets {
 
 /** An OpenID Connect provider. Everything rejects with an `ApiError` that says what to do. */
 export interface ProviderClient {
-  /** Asks the provider afresh whether users can log in with it. */
+  /** Checks, bypassing the cache, whether users can log in with this provider. */
   check(provider: Provider): Promise<void>
   /** Address of the page on which the user logs in. The provider then sends the browser to `redirectUri`. */
   loginUrl(provider: Provider, redirectUri: string, secrets: LoginSecrets): Promise<string>

@@ -10,7 +10,7 @@ export interface Metadata {
 export type SecretMethod = 'client_secret_post' | 'client_secret_basic'
 const SECRET_METHODS: readonly SecretMethod[] = ['client_secret_post', 'client_secret_basic']
 
-/** The document comes from the network: its types are only a promise. */
+/** The document comes from the network, so its types cannot be trusted. */
 const listed = (values: readonly string[] | undefined): string[] => (Array.isArray(values) ? values.map(String) : [])
 
 /** Both ways to send the client secret, the announced ones first. Providers often allow only one per client. */

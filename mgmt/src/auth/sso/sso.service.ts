@@ -25,7 +25,7 @@ const viewOf = ({ clientSecret, ...config }: SsoConfig): SsoSettings => ({
   hasClientSecret: clientSecret !== null,
 })
 
-/** Logs users in whom an OpenID Connect provider knows. */
+/** Logs users in through an OpenID Connect provider. */
 export function createSsoService(store: SsoStore, users: UserStore, provider: ProviderClient, throttle: Throttle) {
   const requireOn = (): SsoConfig => {
     const config = store.current()

@@ -59,7 +59,7 @@ function refusalOf({ status, text }: AcmeResponse): AcmeRefusal {
   try {
     problem = Problem.parse(JSON.parse(text))
   } catch {
-    // Not from the CA itself: the status is all there is.
+    // The response is not from the CA itself, so only the status is known.
   }
   return new AcmeRefusal('The CA refused', problem)
 }

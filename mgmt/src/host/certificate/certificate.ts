@@ -113,7 +113,7 @@ export interface CertificateStoreOptions {
 export function certificateStore(options: CertificateStoreOptions): CertificateStore {
   const { directory, signer, hostName, fullNames, log } = options
   let current: KeyPair | undefined
-  /** Of the current pair. Read every few seconds for the console, and parsing takes longer than all else for it. */
+  /** Cached for the current pair: the console reads it every few seconds, and parsing would dominate that. */
   let description: Certificate | undefined
   /** Created by this process. */
   let isNew = false

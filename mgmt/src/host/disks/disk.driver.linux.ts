@@ -23,7 +23,7 @@ export function createLinuxDiskDriver(): DiskDriver {
     },
     async poolOn(disk) {
       const { path, content } = disk
-      // A disk without a working path would keep the whole list waiting.
+      // A disk without a working path would block the whole list.
       if (content !== 'xfs' || !(await isReachable(path))) return null
       const found = await (isSeenByOthers(disk) ? readXfsLabel(path).catch(() => null) : fileSystemOn(path))
       return found !== null && isPoolLabel(found.label) ? found : null

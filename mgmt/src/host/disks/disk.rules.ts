@@ -3,7 +3,7 @@ import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { HostDisk } from './disk.schema.ts'
 
-/** Which disks there are, by names that stay, and whether they can be used. Pure. */
+/** Disks by their persistent names, and whether they can be used. Pure. */
 
 export type { Disk }
 
@@ -11,7 +11,7 @@ export type { Disk }
 export interface PoolOnDisks {
   ref: ResourceRef
   disks: readonly string[]
-  /** Of this host. Others' disks can be seen here too when a storage system has them. */
+  /** Pools of this host. Disks of other hosts' pools are visible too if they are on shared storage. */
   isOwn: boolean
 }
 
@@ -39,7 +39,7 @@ export const diskWithId = (disks: readonly Disk[], id: string): Disk | undefined
 const SYSTEM: readonly string[] = ['/', '/usr', '/var', '/srv/local', '/efi', '/boot']
 const isSystem = (disk: Disk) => isMedium(disk) || disk.mountPoints.some(point => SYSTEM.includes(point))
 
-/** The user of a disk; null when there is none. */
+/** What uses a disk; null when it is unused. */
 export function userOf(disk: Disk, pools: readonly PoolOnDisks[]): HostDisk['usedBy'] {
   const seenByOthers = isSeenByOthers(disk)
   const names = [...idsOf(disk), ...disk.partitions.map(({ path }) => baseName(path))]

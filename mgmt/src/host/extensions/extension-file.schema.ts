@@ -3,8 +3,9 @@ import { z } from 'zod'
 import { ExtensionName } from './extension.schema.ts'
 
 /**
- * An extension is one file: a signed line of text, filled up to a block, and the disk image that systemd merges. Media and
- * updates have the same file behind the root file system. `/usr/lib/limiquantix/extension` reads the line too. Pure.
+ * An extension is one file: a signed line of text, padded to a block, and the disk image that systemd merges. Media and
+ * updates have the same file appended to the root file system. `/usr/lib/limiquantix/extension` reads the line too.
+ * Pure.
  */
 
 /** Also the block size of the root file system, so that both begin at a whole block. */

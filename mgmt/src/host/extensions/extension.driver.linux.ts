@@ -46,7 +46,7 @@ export function createLinuxExtensionDriver(options: LinuxExtensionOptions): Exte
       try {
         await merge(name)
       } catch (error) {
-        // A host that uses it needs it all the same.
+        // A host that uses the extension still needs it.
         if (!wasUsed) await remove(mark(name))
         throw error
       }

@@ -8,11 +8,11 @@ export interface ExtensionDriver {
   /** Of the running system, which its extensions have to match. */
   version(hostId: string): Promise<string>
   read(hostId: string, name: ExtensionName): Promise<ExtensionStatus>
-  /** Merges it into the running system, and again at each boot. Does nothing when that is so. */
+  /** Merges it into the running system, and again at each boot. Does nothing when it is already merged. */
   activate(hostId: string, name: ExtensionName): Promise<void>
   /** Deactivates it permanently. Running programs are not ended. */
   deactivate(hostId: string, name: ExtensionName): Promise<void>
-  /** The extensions that are merged at each boot, also when that did not work this time. */
+  /** The extensions that are merged at each boot, even if that failed on this boot. */
   used(hostId: string): Promise<ExtensionName[]>
   /**
    * Stores an extension for the version that it belongs to. Rejects with `verification_failed`, `no_space`, or the error

@@ -2,7 +2,7 @@ import type { Readable } from 'node:stream'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { ExtensionName } from './extension.schema.ts'
 
-/** What the other hosts of the cluster have: each of them can give an extension to those that lack it. */
+/** The extensions on other hosts of the cluster, from which this host can copy those that it lacks. */
 export interface ExtensionPeers {
   hostIds(): string[]
   /** Undefined when that host has none for this version. Rejects when it does not respond. */

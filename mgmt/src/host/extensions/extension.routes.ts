@@ -10,7 +10,7 @@ import type { ExtensionService } from './extension.service.ts'
 const tags = ['updates']
 const MAX_BYTES = 1024 ** 3
 
-/** `/hosts/{id}/extensions`: programs that only some hosts use. */
+/** `/hosts/{id}/extensions`: system extensions, which only some hosts use. */
 export const extensionRoutes =
   (service: ExtensionService): Routes =>
   async api => {

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 
-/** Programs that LimiQuantix brings, and that are part of the running system only on hosts that use them. */
+/** Optional software that ships with LimiQuantix, and is merged into the running system only on hosts that use it. */
 export const ExtensionName = z.enum(['ceph'])
 export type ExtensionName = z.infer<typeof ExtensionName>
 

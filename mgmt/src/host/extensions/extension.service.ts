@@ -45,7 +45,7 @@ export function createExtensionService(
     core.events.resource('hosts', hostId, 'updated')
   }
 
-  /** Stores what another host of the cluster has: one upload serves all. */
+  /** Copies an extension from another host of the cluster, so that one upload serves all hosts. */
   const searchOnce = async (name: ExtensionName, version: string): Promise<'stored' | 'none' | 'interrupted'> => {
     if (key === undefined) return 'none'
     let isInterrupted = false
@@ -130,7 +130,7 @@ export function createExtensionService(
       }
       const running = await driver.version(hostId)
       const { name } = await driver.receive(hostId, stream, key, head => {
-        // One for a newer version is needed before the update to it, if that does not contain it.
+        // An extension for a newer version must be uploaded before an update that does not contain it.
         if (compareVersions(head.version, running) >= 0) return
         throw new ApiError(
           'illegal_state',

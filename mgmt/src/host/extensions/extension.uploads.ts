@@ -19,8 +19,8 @@ import type { ExtensionName } from './extension.schema.ts'
 import { type ExtensionHead, HEAD_BYTES, isSigned, parseExtensionHead } from './extension-file.schema.ts'
 
 /**
- * Extensions that were uploaded: one file for each version of the host, because it may return to the one before. They have
- * their name once everything was verified.
+ * Uploaded extensions: one file per version, because the host may roll back. A file gets its final name only after it
+ * is verified.
  */
 
 /** Milliseconds without data after which an upload is aborted. */
@@ -39,7 +39,7 @@ const REASONS = {
     'This file was not signed with the key that this host trusts, or it was modified. Get a new copy from the publisher of your images.',
 } as const
 
-/** Passes on an extension whose head `accept` takes, and throws at its end unless it is what the head says. */
+/** Streams an extension whose header passes `accept`, and throws at the end unless the content matches the header. */
 async function* verified(
   chunks: AsyncIterable<Buffer>,
   key: KeyObject,

@@ -23,11 +23,11 @@ const namesOf = (guests: readonly Guest[]): string => {
 const machines = (count: number): string => (count === 1 ? '1 virtual machine' : `${count} virtual machines`)
 
 /**
- * Shuts down all VMs of a host before it goes down, in the opposite order of their start: those of the same position, and
- * all without one, are asked at once. The next are asked when these are off, or have had their share of the time. Those
- * that still run at the deadline are forced off. Paused guests are resumed first, because they cannot react. An unresponsive hypervisor is retried
- * until the deadline and does not hold up the host any longer. Rejects only when the task is cancelled; the host then
- * stays up.
+ * Shuts down all VMs of a host before it goes down, in reverse start order: those with the same position, and all
+ * without one, are asked together. The next group is asked when these are off, or have used their share of the time.
+ * Those still running at the deadline are forced off. Paused guests are resumed first, because they cannot react. An
+ * unresponsive hypervisor is retried until the deadline and does not hold up the host any longer. Rejects only when the
+ * task is cancelled; the host then stays up.
  */
 export async function endGuests(
   guests: Pick<GuestPort, 'running' | 'act'>,

@@ -39,7 +39,7 @@ export const PciDevice = z.strictObject({
     .nullable()
     .meta({ description: 'null: the device has no SR-IOV' }),
 })
-/** Virtual functions that a PCI device is to have. */
+/** The desired number of virtual functions of a PCI device. */
 export const VirtualFunctions = z.strictObject({
   address: z.string().regex(/^[0-9a-f]{4}:[0-9a-f]{2}:[01][0-9a-f]\.[0-7]$/, 'use the form 0000:01:00.0'),
   count: z.number().int().min(0).max(1024),

@@ -5,7 +5,7 @@ export interface Session {
   target: string
   portal: Portal
   isConnected: boolean
-  /** Paths of the disks, of which several sessions have the same. */
+  /** Paths of the disks; several sessions can lead to the same disk. */
   disks: string[]
 }
 
@@ -30,11 +30,11 @@ export interface IscsiDriver {
     login: IscsiLogin | undefined,
     signal: AbortSignal,
   ): Promise<void>
-  /** A disk of the target on which something is. */
+  /** A disk of the target that is in use. */
   usedDisk(hostId: string, target: string): Promise<string | undefined>
-  /** Ends all sessions with a target. Throws `in_use` while something is on one of its disks. */
+  /** Ends all sessions with a target. Throws `in_use` while one of its disks is in use. */
   disconnect(hostId: string, target: string): Promise<void>
-  /** Has disks be used again whose connection is back. To be called every few seconds. */
+  /** Reinstates disks whose connection is back. To be called every few seconds. */
   revive(): Promise<void>
   /** Finds disks that were added, and new sizes. */
   rescan(hostId: string): Promise<void>

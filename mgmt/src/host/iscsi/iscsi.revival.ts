@@ -7,12 +7,12 @@ export interface RevivalTools {
   revivePaths(name: string): Promise<boolean>
 }
 
-/** multipathd may give up a path once more, by what it had seen before. */
+/** multipathd may fail a path again, based on an earlier check. */
 const STEADY_LOOKS = 3
 
-/** Looks after disks whose connection was lost, or is not known yet, until they are used again. */
+/** Monitors disks whose connection was lost, or is not known yet, until their paths are active again. */
 export function createRevival({ sessions, multipathOf, revivePaths }: RevivalTools): () => Promise<void> {
-  /** How often in a row each disk was seen in use. */
+  /** Consecutive checks in which each disk had an active path. */
   const looks = new Map<string, number>()
   return async () => {
     for (const { isConnected, disks } of await sessions()) {

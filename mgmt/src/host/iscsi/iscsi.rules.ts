@@ -44,11 +44,11 @@ export function usablePortals(reported: readonly Portal[], asked: Portal): strin
 export const discoveryRefused = (portal: Portal, hasLogin: boolean): string =>
   `${portalText(portal)} rejected the discovery. ${hasLogin ? 'Check the CHAP user and password for discovery' : 'If it requires CHAP for discovery, enter the user and password'}, or enter the name of the target.`
 
-/** Why a target stays connected. Pure. */
+/** Why a target cannot be disconnected. Pure. */
 export const usedText = (disk: string): string =>
   `The disk ${disk} is in use. Remove the pool on it, or detach it from its VM, and then disconnect the target.`
 
-/** A target of a host, as far as it can be reached. Pure. */
+/** A target of a host with its connection status. Pure. */
 export function connectionState(portals: readonly { connected: boolean }[]): 'connected' | 'degraded' | 'disconnected' {
   const connected = portals.filter(portal => portal.connected).length
   if (connected === 0) return 'disconnected'

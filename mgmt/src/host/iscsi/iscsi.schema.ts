@@ -75,7 +75,7 @@ export const ConnectTarget = z.strictObject({
 })
 export type ConnectTarget = z.infer<typeof ConnectTarget>
 
-/** The wish that every host of the cluster is connected to a target, without the password. */
+/** A target that every host of the cluster should be connected to, without the password. */
 export const SharedTarget = z.strictObject({
   ...TargetConfig.shape,
   /** Changes with every request: hosts then connect again. */

@@ -33,9 +33,9 @@ export interface IscsiService extends Service {
     requestor: Requestor,
     how?: { keep?: boolean },
   ): Promise<{ id: string; task: Task }>
-  /** Why a target cannot be disconnected: something is on one of its disks. Throws `not_found`. */
+  /** Why a target cannot be disconnected: one of its disks is in use. Throws `not_found`. */
   whyInUse(hostId: string, id: string): Promise<string | undefined>
-  /** Throws `not_found`, and `in_use` while something is on a disk of the target. */
+  /** Throws `not_found`, and `in_use` while a disk of the target is in use. */
   disconnect(hostId: string, id: string, requestor: Requestor): Promise<Task>
   /** Finds disks that were added on the storage system, and new sizes. */
   rescan(hostId: string): Promise<HostIscsi>

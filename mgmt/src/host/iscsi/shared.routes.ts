@@ -7,7 +7,7 @@ import type { SharedTargets } from './shared.service.ts'
 const tags = ['cluster']
 const by = (request: { principal?: { name: string } | undefined }) => ({ name: request.principal?.name ?? 'unknown' })
 
-/** `/cluster/iscsi`: targets that all hosts are connected to, also those that join later. */
+/** `/cluster/iscsi`: targets that all hosts are connected to, including those that join later. */
 export const sharedTargetRoutes =
   (service: SharedTargets): Routes =>
   api => {

@@ -16,7 +16,7 @@ import { followedStore, SHARED, sharedStore } from './shared.store.ts'
 export interface SharedTargets extends Service {
   /** The targets that all hosts are to be connected to, with the state on each. */
   get(): Promise<ClusterIscsi>
-  /** Connects this host first, which proves address and password, then all others, and later those that join. */
+  /** Connects this host first, which verifies address and password, then all others, and later those that join. */
   connect(wanted: ConnectTarget, requestor: Requestor): Promise<{ id: string; task: Task }>
   /** Throws `not_found`. Its task fails with `in_use` before any host is disconnected if one uses a disk of the target. */
   disconnect(id: string, requestor: Requestor): Promise<Task>
@@ -149,7 +149,7 @@ export function createSharedTargets(
       },
     )
   }
-  /** Of all hosts before any is disconnected: otherwise some would be, and others not. */
+  /** Checks all hosts before disconnecting any, so that a refusal leaves them all connected. */
   const refuseUsed = async (connected: readonly Connected[]) => {
     const reasons = await Promise.all(
       connected.map(async each => {

@@ -1,7 +1,7 @@
 import type { KeyboardDriver } from './keyboard.driver.ts'
 import { DEFAULT_LAYOUT } from './keyboard.rules.ts'
 
-/** Keyboards of imaginary hosts. */
+/** Keyboards of simulated hosts. */
 export function createSimKeyboardDriver(): KeyboardDriver {
   const layouts = new Map<string, string>()
   return {

@@ -1,4 +1,6 @@
-/** The keyboards of the hosts' own consoles. The host's file is the truth: it is read before the service runs. */
+/**
+ * The keyboards of the hosts' own consoles. The host's file is the source of truth: it is read before the service runs.
+ */
 export interface KeyboardDriver {
   /** Id of the layout. */
   read(hostId: string): Promise<string>

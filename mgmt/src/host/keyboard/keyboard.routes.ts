@@ -6,7 +6,7 @@ import type { KeyboardService } from './keyboard.service.ts'
 
 const tags = ['hosts']
 
-/** The place of the layout in the list changes whenever the layout does. */
+/** The layout's index in the list serves as its revision. */
 const tagOf = ({ config, layouts }: HostKeyboard): number => layouts.findIndex(({ id }) => id === config.layout)
 
 /** `/hosts/{id}/keyboard`: the layout of the keyboard at the host itself. */

@@ -80,7 +80,7 @@ export function findLayouts(text: string): KeyboardLayout[] {
   return found.flatMap(({ id }) => LAYOUTS.find(layout => layout.id === id) ?? [])
 }
 
-/** The one layout that is called so: `de`, `de-latin1`, `German`. */
+/** The layout with exactly this name: `de`, `de-latin1`, `German`. */
 export function layoutNamed(text: string): string | undefined {
   const typed = plain(text)
   return KNOWN.find(({ words }) => words.includes(typed))?.id

@@ -3,7 +3,7 @@ import { LAYOUTS, layoutNamed } from './keyboard.rules.ts'
 
 const IDS = LAYOUTS.map(({ id }) => id)
 
-/** A layout by its id or another usual name, such as `de-latin1` or `German`; the id comes out. */
+/** A layout by its id or another usual name, such as `de-latin1` or `German`; parses to the id. */
 export const LayoutName = z
   .string()
   .max(64)

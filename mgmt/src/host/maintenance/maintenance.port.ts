@@ -2,7 +2,7 @@ import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Host } from '../overview/host.schema.ts'
 
-/** Hosts in maintenance, on which no VM may run. */
+/** Hosts in maintenance mode, on which no VM may run. */
 export interface MaintenancePort {
   stateOf(hostId: string): Host['state']['maintenance']
   /** Why no VM may be created or started there now; undefined when it may. */

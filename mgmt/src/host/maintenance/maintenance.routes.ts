@@ -26,7 +26,7 @@ const EnterQuery = z.strictObject({
   }),
 })
 
-/** `/hosts/{id}/actions/…-maintenance`. The state is in the host's. */
+/** `/hosts/{id}/actions/…-maintenance`. The status is part of the host's state. */
 export const maintenanceRoutes =
   (service: MaintenanceService): Routes =>
   api => {

@@ -13,15 +13,15 @@ export type EnterOptions = Pick<MaintenanceRecord, 'moveVms' | 'copyDisks' | 'ma
 
 export interface MaintenanceService extends Service, MaintenancePort {
   /**
-   * Shuts down the VMs of a host; from then on none is created or started there, also after a reboot. With `moveVms`,
-   * other hosts take over as many as possible: while they run, or after their shutdown, and then start them again.
-   * The task fails before any shutdown when more than `maxShutdowns` VMs are left to shut down.
-   * Cancelling the task ends the maintenance and starts the other VMs again. Throws `not_found`, `illegal_state`.
+   * Enters maintenance mode: shuts down the VMs of a host, and from then on none is created or started there, even
+   * after a reboot. With `moveVms`, as many as possible are migrated to other hosts: live, or by shutting down and
+   * restarting there. The task fails before any shutdown when more than `maxShutdowns` VMs are left to shut down.
+   * Cancelling the task exits maintenance mode and starts the other VMs again. Throws `not_found`, `illegal_state`.
    */
   enter(hostId: string, requestor: Requestor, options?: EnterOptions): Promise<Task>
   /**
-   * What would happen to the running VMs if others were to take them over. During the maintenance: the VMs that it keeps
-   * off. Throws `not_found`.
+   * What would happen to the running VMs if the host were evacuated. In maintenance mode: the VMs that were shut down
+   * for it. Throws `not_found`.
    */
   outlook(hostId: string, options?: { copyDisks: boolean }): Promise<HostMaintenancePreview>
   /** Ends it, and starts the VMs that `enter` has shut down. Throws `not_found`, `illegal_state`. */
@@ -85,11 +85,11 @@ export function createMaintenanceService(
       await note(hostId, { phase: 'on', vmIds })
     })
     const takeBack = async () => {
-      // When the service stops, the next one continues with it.
+      // When the service stops, it resumes the task on its next start.
       const { status, error } = await core.tasks.wait(task.id)
       const isOver = status !== 'succeeded' && error?.code !== 'interrupted'
       if (!isOver || !present.has(hostId)) return
-      // Otherwise the end of the maintenance would wait for guests that nobody has asked to shut down.
+      // Otherwise exiting maintenance mode would wait for guests that were never asked to shut down.
       if (!hasAskedGuests) await note(hostId, { phase: 'leaving', vmIds: [] })
       await exit(hostId, { name: requestor })
     }

@@ -29,7 +29,7 @@ export interface MenuPorts {
     confirm(id: string): Promise<Change>
     revert(id: string): Promise<Change>
   }
-  /** Continues the cluster with the configuration of this host. */
+  /** Forces quorum with the configuration of this host. */
   continueAlone(confirmName: string): Promise<void>
   /** Allows management access from every network. */
   openFirewall(): Promise<void>

@@ -33,7 +33,7 @@ export interface ConsolePorts {
     change(hostId: string, config: ManagementConfig, withinSeconds: number, requestor: Requestor): Promise<Change>
   }
   cluster: {
-    /** Name of the cluster when it has lost the majority of its voters. */
+    /** Name of the cluster when it has lost quorum. */
     stuck(): Promise<string | undefined>
     continueAlone(confirmName: string, requestor: Requestor): Promise<Task>
   }

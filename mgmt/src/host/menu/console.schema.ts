@@ -19,7 +19,7 @@ export const ConsoleStatus = z.strictObject({
   text: z.string(),
   health: z.string(),
   runningVms: z.number().int(),
-  /** Name of the cluster when it has lost the majority of its voters. */
+  /** Name of the cluster when it has lost quorum. */
   stuckCluster: z.string().optional(),
 })
 export type ConsoleStatus = z.infer<typeof ConsoleStatus>

@@ -137,7 +137,7 @@ export function createMirrorService(
     context.log('Rebuilding the mirror. You can keep using the host.')
     await followRebuild(() => watch.look(hostId), context, followMs)
     context.log('Both disks are healthy')
-    // The mirror is whole all the same, and each start of the host tries this again.
+    // The mirror is complete anyway, and growing it is retried on every boot.
     await driver.grow(hostId).catch((error: unknown) => {
       core.log.warn({ err: error, host: hosts.hostName(hostId) }, 'the boot mirror did not grow with its disks')
       context.log('The mirror did not grow with its disks. Restart the host to try again.')

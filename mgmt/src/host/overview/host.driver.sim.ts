@@ -89,7 +89,7 @@ export function createSimHostDriver(options: SimHostOptions): HostDriver {
   const started = now()
   const hosts = names.map((name, index): SimHost => {
     const id = simHostId(name)
-    // The firmware of this one has AVX switched off, so it limits what VMs can have on all hosts.
+    // The firmware of this one has AVX disabled, so it limits the CPU baseline of the cluster.
     const cpuLevel = name.startsWith('bravo') ? 2 : 4
     return { id, name, stored: name, cpuLevel, bootedAt: started - (index * 11 + 3) * 86_400_000, downUntil: 0 }
   })

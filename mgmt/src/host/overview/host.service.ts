@@ -155,7 +155,7 @@ export function createHostService(
     return ticking
   }
 
-  /** A failure is only logged: the record counts, and is applied again on every start. */
+  /** A failure is only logged: the record is authoritative, and is applied again on every start. */
   const applyName = async ({ id, config }: HostRecord) => {
     await driver.setHostName(id, config.hostName, true).catch(error => {
       core.log.warn({ err: error, hostName: config.hostName }, 'host name was not applied')

@@ -10,7 +10,7 @@ export interface TimeService {
   get(hostId: string): Promise<{ time: HostTime; tag: number }>
   /**
    * Persisted and applied when it resolves. Throws `not_found`, `etag_mismatch`, `invalid_request` for a zone that the
-   * host does not know.
+   * host does not have.
    */
   set(hostId: string, config: TimeConfig, ifTag: (tag: number) => void): Promise<HostTime>
   zones(hostId: string): Promise<string[]>

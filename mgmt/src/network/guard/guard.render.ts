@@ -2,10 +2,10 @@ import { BRIDGE_PREFIX } from '../network.rules.ts'
 import { chain, REFUSE, table } from '../nft.render.ts'
 import { MESH, TUNNEL_PORT } from '../overlay/overlay.rules.ts'
 
-/** Rules that exist whichever networks there are. */
+/** Rules that apply regardless of which networks exist. */
 export const GUARD_TABLE = 'limiquantix_guard'
 
-/** IPv4 addresses of the machines that trust the address of this host, which guests behind it also have. */
+/** IPv4 addresses of servers that trust this host's address, which guests behind NAT share. */
 export interface Infrastructure {
   readonly members: readonly string[]
   readonly storage: readonly string[]

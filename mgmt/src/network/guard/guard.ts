@@ -4,7 +4,7 @@ import { follow } from '../../core/store/follow.ts'
 import type { NetworkDriver } from '../network.driver.ts'
 import { infrastructureRecords } from './guard.store.ts'
 
-/** Keeps guests from the cluster's hosts and storage servers, and unencrypted packets from the tunnels. */
+/** Blocks guests from the cluster's hosts and storage servers, and unencrypted packets from the tunnels. */
 export function createGuard(core: Core, driver: NetworkDriver, signal: AbortSignal) {
   const records = infrastructureRecords(core)
   /** The last known addresses of servers: they stay protected while DNS fails. */

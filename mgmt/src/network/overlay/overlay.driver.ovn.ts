@@ -29,7 +29,7 @@ const NORTHD = 'limiquantix-ovn-northd.service'
 const CONTROLLER = 'limiquantix-ovn-controller.service'
 /** In the order in which they start. */
 const UNITS = [DATABASES, NORTHD, CONTROLLER]
-/** A restarted ovn-controller leaves the old flows in place for so long, while it computes the new ones. */
+/** A restarted ovn-controller leaves the old flows in place for this long, while it computes the new ones. */
 const KEEP_FLOWS_MS = 2_000
 /** A second on a server; more than 30 s on a busy emulated host, as that of `make run` can be. */
 const START_MS = 120_000
@@ -37,7 +37,7 @@ const SETTLE_MS = 20_000
 const TUNNEL_MS = 3_000
 const Keys = z.object({ privateKey: z.string(), publicKey: z.string() })
 
-/** Makes both databases of OVN as `state` says. Each is changed in one transaction. */
+/** Reconciles both OVN databases with `state`. Each is changed in one transaction. */
 export async function writeDatabases(transact: Transact, { networks, peers, isHere }: OverlayState): Promise<void> {
   const read = async (database: string, tables: readonly string[]) => {
     const rows = await transact(
@@ -118,7 +118,7 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
       'ovn-remote': `unix:${SOCKET}`,
       'ovn-encap-type': 'geneve',
       'ovn-encap-ip': meshAddressOf(hostId),
-      // Otherwise it makes no tunnels to hosts that have other databases.
+      // Otherwise it creates no tunnels to hosts that have other databases.
       'ovn-is-interconn': 'true',
       'ovn-ofctrl-wait-before-clear': String(KEEP_FLOWS_MS),
     })

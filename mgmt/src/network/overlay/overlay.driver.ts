@@ -3,7 +3,7 @@ import type { OverlayNetwork } from './ovn.render.ts'
 /** Another host of the cluster. */
 export interface OverlayPeer {
   readonly hostId: string
-  /** Undefined until it has an overlay network too. */
+  /** Undefined until that host has an overlay network too. */
   readonly publicKey: string | undefined
   /** Undefined while it is unknown. */
   readonly address: string | undefined
@@ -14,7 +14,7 @@ export interface OverlayState {
   readonly hostId: string
   readonly networks: readonly OverlayNetwork[]
   readonly peers: readonly OverlayPeer[]
-  /** Whether the VMs of a host are on this one. */
+  /** Whether a host is this one. */
   isHere(hostId: string): boolean
 }
 
@@ -30,8 +30,8 @@ export interface OverlayDriver {
   /** The key by which the other hosts recognise this one. It is created the first time. */
   publicKey(): Promise<string>
   /**
-   * Makes this host as `state` says; without networks, nothing runs. Changes what differs, so that it can be called
-   * often. `isCheck` also repairs what something else has changed.
+   * Reconciles this host with `state`; without networks, nothing runs. Only changes what differs, so it can be called
+   * often. `isCheck` also repairs external changes.
    */
   apply(state: OverlayState, isCheck: boolean): Promise<void>
   /** Tests whether a change still gets through to the switch, and the tunnels to these hosts. Takes seconds when not. */

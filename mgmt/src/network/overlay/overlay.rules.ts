@@ -1,6 +1,6 @@
 import { formatAddress, parseSubnet } from '../../core/lib/ipv4.ts'
 
-/** Names and numbers of overlay networks, which are the same on all hosts without being agreed on. Pure. */
+/** Names and numbers of overlay networks, which every host derives without coordination. Pure. */
 
 /** The bridge of OVN, to which network adapters in all overlay networks are connected. */
 export const INTEGRATION_BRIDGE = 'br-int'
@@ -16,7 +16,7 @@ const ENCRYPTION = 80
 /** IPv6, UDP, Geneve with OVN's option, and the Ethernet header of the guest. */
 const TUNNEL = 78
 export const MESH_MTU = ETHERNET_MTU - ENCRYPTION
-/** The same on all hosts, because VMs move. */
+/** The same on all hosts, because VMs migrate. */
 export const GUEST_MTU = MESH_MTU - TUNNEL
 
 /** A private prefix (RFC 4193) that only exists between the hosts. */
@@ -27,10 +27,10 @@ const MESH_DIGITS = 24
 export const meshAddressOf = (hostId: string): string =>
   [MESH_PREFIX, ...(hostId.replaceAll('-', '').slice(-MESH_DIGITS).match(/.{4}/g) ?? [])].join(':')
 
-/** OVN keeps the numbers above for itself. */
+/** OVN reserves higher numbers. */
 const KEYS = 16_000_000
 
-/** The number of a network in tunnels. The end of its id is random, so that two networks hardly ever have the same. */
+/** The tunnel key of a network. The end of its id is random, so collisions are very rare. */
 export const tunnelKeyOf = (networkId: string): number =>
   (Number.parseInt(networkId.replaceAll('-', '').slice(-12), 16) % KEYS) + 1
 
@@ -65,7 +65,7 @@ export interface Adapter {
 
 export const placeOf = ({ networkId, mac }: Pick<Adapter, 'networkId' | 'mac'>): string => `${networkId} ${mac}`
 
-/** The number of each adapter. If one got two, the lower counts, on all hosts. */
+/** The number of each adapter. If one got two, all hosts use the lower. */
 export function numbersOf(assignments: readonly Assignment[]): Map<string, number> {
   const numbers = new Map<string, number>()
   for (const each of assignments) {

@@ -19,8 +19,7 @@ export interface OverlayRecord {
 
 export interface OverlayService extends Service {
   /**
-   * Makes this host as the records say. Throws when that is not possible. `isCheck` also repairs what something else has
-   * changed.
+   * Reconciles this host with the records. Throws when that is not possible. `isCheck` also repairs external changes.
    */
   sync(isCheck?: boolean): Promise<void>
   /** The address of an adapter in an overlay network, by its MAC address. */
@@ -35,7 +34,7 @@ export interface OverlayService extends Service {
   look(): Promise<void>
   /** Waits a short time until those of these adapters that are in overlay networks are connected. Never rejects. */
   awaitConnected(adapters: readonly { id: string; networkId: string }[]): Promise<void>
-  /** Throws when a new network would have the number of another one in tunnels. */
+  /** Throws when a new network would have the same tunnel key as another. */
   checkKey(networkId: string): Promise<void>
 }
 
@@ -66,7 +65,7 @@ export function createOverlayService(
   let full: readonly string[] = []
   let hasFailed = false
 
-  /** Assigns and releases addresses. Without a majority of the hosts, the present ones stay. */
+  /** Assigns and releases addresses. Without quorum, the current ones are kept. */
   const assign = async (records: readonly OverlayRecord[]) => {
     // Before the VMs: an address is only assigned to an adapter that is recorded already.
     const present = await store.assignments()
@@ -120,7 +119,7 @@ export function createOverlayService(
     )
   }
 
-  /** One at a time. Calls during one share the next. */
+  /** One sync at a time. Calls that arrive during one share the next. */
   let running: Promise<void> = Promise.resolve()
   let next: Promise<void> | undefined
   let isCheckDue = false

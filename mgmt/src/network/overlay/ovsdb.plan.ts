@@ -1,4 +1,4 @@
-/** Changes of a database of OVN, so that it has the wanted rows. Pure. */
+/** Plans the changes that give an OVN database the desired rows. Pure. */
 
 /** A reference to another wanted row, by its key. */
 interface Reference {
@@ -16,7 +16,7 @@ export interface Row {
 }
 
 export type PresentRow = Readonly<Record<string, unknown>>
-/** The present rows of each table, with the columns `_uuid` and `external_ids`. */
+/** The current rows of each table, with the columns `_uuid` and `external_ids`. */
 export type PresentRows = ReadonlyMap<string, readonly PresentRow[]>
 
 /** The column `external_ids` of our rows has their key under this name. */

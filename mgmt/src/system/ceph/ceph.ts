@@ -235,7 +235,7 @@ export async function areSafeToDestroy(
 
 const hasNumber = (error: unknown, number: number) => error instanceof ExecError && error.exitCode === number
 
-/** No manager, or no majority of the monitors, responded in time. */
+/** No manager, or no quorum of monitors, responded in time. */
 export const isSilent = (error: unknown): boolean =>
   hasNumber(error, 110) || (error instanceof ExecError && error.timedOut)
 

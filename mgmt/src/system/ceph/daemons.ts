@@ -65,7 +65,7 @@ function placeOf(address: string): string {
 }
 
 /**
- * Changes what a monitor knows of all monitors, while it is stopped. `change` gets their names, and the file to change with
+ * Edits the monitor map of a stopped monitor. `change` gets the names of the monitors, and the file to edit with
  * `monmaptool`.
  */
 async function changeMonitorMap(name: string, change: (names: string[]) => Promise<string[][]>): Promise<void> {
@@ -90,7 +90,10 @@ export const moveMonitor = (name: string, address: string): Promise<void> =>
     ['--addv', name, placeOf(address)],
   ])
 
-/** Lets a monitor continue without the others. `check` gets their names, and throws when that must not be. */
+/**
+ * Removes all other monitors from the map, so that this one has quorum alone. `check` gets their names, and throws to
+ * prevent it.
+ */
 export const keepOnlyMonitor = (name: string, check: (others: string[]) => Promise<void>): Promise<void> =>
   changeMonitorMap(name, async names => {
     const others = names.filter(each => each !== name)
@@ -98,7 +101,7 @@ export const keepOnlyMonitor = (name: string, check: (others: string[]) => Promi
     return others.map(other => ['--rm', other])
   })
 
-/** Creates a further monitor, which gets the rest from the others. */
+/** Creates an additional monitor, which synchronises from the others. */
 export async function makeMonitor(name: string, map: string, keys: string): Promise<void> {
   const keysFile = join(STATE, 'new.keyring')
   const directory = directoryOf(`mon.${name}`)
@@ -139,7 +142,7 @@ export const startDaemon = (daemon: Daemon): Promise<void> => startUnit(unitOf(d
 /** Starts the daemons with the host, and disconnects the disks of guests before they stop. */
 export const startWithHost = (): Promise<void> => startUnit('limiquantix-ceph.service')
 
-/** Stops a daemon permanently, and deletes its directory. A missing one is no error. */
+/** Stops a daemon permanently, and deletes its directory. A missing one is not an error. */
 export async function removeDaemon(daemon: Daemon): Promise<void> {
   await stopUnit(unitOf(daemon), STOP_MS)
   await files.removeTree(directoryOf(daemon))

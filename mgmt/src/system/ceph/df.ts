@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { commands, type OsdUse, osdsIn } from './ceph.ts'
 import type { RbdPool } from './rbd.ts'
 
-/** The space of a pool, as the monitors tell its user. Sizes are in bytes. */
+/** The space of a pool, as the monitors report it to its user. Sizes are in bytes. */
 
 const READ_MS = 30_000
 

@@ -75,7 +75,7 @@ export async function connectImage(at: RbdPool, image: string): Promise<void> {
 export const isConnected = async (pool: string, image: string): Promise<boolean> =>
   (await linkTarget(devicePath(pool, image))) !== undefined
 
-/** Removes the device of an image; a missing one is no error. Rejects while a program has it open (`isBusy`). */
+/** Removes the device of an image; a missing one is not an error. Rejects while a program has it open (`isBusy`). */
 export async function disconnectImage(at: RbdPool, image: string): Promise<void> {
   if (await isConnected(at.pool, image))
     await runOutside('rbd', ['device', 'unmap', '--image', image, '--pool', at.pool, ...access(at)], KERNEL)
@@ -92,7 +92,7 @@ export async function hasDevices(): Promise<boolean> {
 
 const GOES_MS = 15_000
 
-/** Removes the devices of all images of a pool that no program has open, also when Ceph is unavailable. */
+/** Removes the devices of all images of a pool that no program has open, even when Ceph is unavailable. */
 export async function disconnectAll(pool: string): Promise<void> {
   for (const image of await connectedImages(pool)) {
     const unmap = ['device', 'unmap', devicePath(pool, image)]

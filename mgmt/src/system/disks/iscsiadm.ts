@@ -148,7 +148,7 @@ async function writeLogin(target: string, { address, port }: Portal, login: Logi
   }
 }
 
-/** Connects one path to a target; an existing connection is no error. */
+/** Connects one path to a target; an existing connection is not an error. */
 export async function connect(
   target: string,
   portal: Portal,

@@ -55,7 +55,7 @@ export const lock = async (name: string): Promise<void> => void (await cryptsetu
 export const lockLater = async (name: string): Promise<void> =>
   void (await cryptsetup(['close', '--deferred', '--', name]))
 
-/** Enlarges an unlocked device to the size of its disk, also while it is in use. */
+/** Enlarges an unlocked device to the size of its disk, even while it is in use. */
 export const resize = async (name: string): Promise<void> => void (await cryptsetup(['resize', '--', name]))
 
 /** The slot that a secret unlocks; undefined for a wrong one. */

@@ -75,7 +75,7 @@ const addingTags = (tags: readonly string[]) => tags.flatMap(tag => ['--addtag',
  */
 export async function isAtWork(places: readonly string[], proc?: string): Promise<boolean> {
   const names = (arg: string) => places.some(place => arg === place || arg.startsWith(`${place}/`))
-  // Making volumes usable writes nothing.
+  // Activating volumes writes nothing.
   const changes = (args: readonly string[]) => args.some(names) && !args.includes('--activate')
   return (await readArgumentsOf('lvm', proc)).some(args => args === undefined || changes(args))
 }
@@ -102,20 +102,20 @@ export const createSharedGroup = (group: string, disk: string, tags: readonly st
 /** Adds a blank disk, in the same way. */
 export const extendGroup = (group: string, disk: string): Promise<void> => run('vgextend', ...METADATA, group, disk)
 
-/** Uses all space of a disk that was enlarged, also while it is in use. */
+/** Uses all space of a disk that was enlarged, even while it is in use. */
 export const resizeDisk = (disk: string): Promise<void> => change('pvresize', disk)
 
 /** Makes this host use a group that is already on its disks. */
 export const adoptGroup = (group: string): Promise<void> => change('vgimportdevices', group)
 
 /**
- * Makes this host use a disk with a group, and stop to. Nothing is written to the disk: `adoptGroup` would write the
- * group's metadata.
+ * Adds a disk of a group to this host's list of devices, or removes it. Nothing is written to the disk: `adoptGroup`
+ * would write the group's metadata.
  */
 export const useDisk = (disk: string): Promise<void> => change('lvmdevices', '--adddev', disk)
 export const forgetDisk = (disk: string): Promise<void> => change('lvmdevices', '--deldev', disk)
 
-/** Writes a tag into the group, also when this host does not use it yet. */
+/** Writes a tag into the group, even when this host does not use it yet. */
 export const addTag = (group: string, tag: string): Promise<void> =>
   change('vgchange', '--devicesfile', '', '--addtag', tag, group)
 export const removeTag = (group: string, ...tags: string[]): Promise<void> =>
@@ -132,13 +132,16 @@ export async function changeTags(
   else await change('lvchange', ...tags, ...volumes.map(name => `${group}/${name}`))
 }
 
-/** Makes single volumes usable on this host, and unusable when no program has them open. Writes nothing to the disk. */
+/**
+ * Activates individual volumes on this host, or deactivates them when no program has them open. Writes nothing to the
+ * disk.
+ */
 export const activateVolumes = (group: string, names: readonly string[]): Promise<void> =>
   change('lvchange', '--activate', 'y', ...names.map(name => `${group}/${name}`))
 export const deactivateVolumes = (group: string, names: readonly string[]): Promise<void> =>
   change('lvchange', '--activate', 'n', ...names.map(name => `${group}/${name}`))
 
-/** Makes the volumes of a group usable; idempotent. */
+/** Activates the volumes of a group; idempotent. */
 export const activateGroup = (group: string): Promise<void> => change('vgchange', '--activate', 'y', group)
 export const deactivateGroup = (group: string): Promise<void> => change('vgchange', '--activate', 'n', group)
 
@@ -158,7 +161,7 @@ export async function removeLabels(disks: readonly string[]): Promise<void> {
   await probeAgain(disks).catch(() => {})
 }
 
-/** Makes this host use disks no longer, and keeps their content. */
+/** Removes disks from this host's list of devices, and keeps their content. */
 export async function ignoreDisks(disks: readonly string[]): Promise<void> {
   for (const disk of disks) await change('lvmdevices', '--deldev', disk)
 }
@@ -177,7 +180,7 @@ export async function createThinPool(group: string, pool: string, size: ThinPool
   await change('lvcreate', '--type', 'thin-pool', '--zero', 'y', ...sizes, '--name', pool, group)
 }
 
-/** Makes a thin pool zero each chunk that it allocates from now on, also while it is in use. */
+/** Makes a thin pool zero each chunk that it allocates from now on, even while it is in use. */
 export const enableZeroing = (group: string, pool: string): Promise<void> =>
   change('lvchange', '--zero', 'y', `${group}/${pool}`)
 
@@ -185,7 +188,7 @@ export const enableZeroing = (group: string, pool: string): Promise<void> =>
 export const createVolume = (group: string, pool: string, name: string, sizeBytes: number): Promise<void> =>
   change('lvcreate', '--type', 'thin', '--virtualsize', `${sizeBytes}b`, '--thinpool', pool, '--name', name, group)
 
-/** Creates a volume that has all of its space, in which other volumes may have left data. */
+/** Creates a thick volume, which may contain data left by other volumes. */
 export const createThickVolume = (
   group: string,
   name: string,
@@ -198,7 +201,7 @@ export const createThickVolume = (
 export const createWholeVolume = (group: string, name: string): Promise<void> =>
   change('lvcreate', '--extents', '100%FREE', '--name', name, group)
 
-/** Enlarges a volume or a pool, also while it is in use. */
+/** Enlarges a volume or a pool, even while it is in use. */
 export const growVolume = (group: string, name: string, sizeBytes: number): Promise<void> =>
   change('lvextend', '--size', `${sizeBytes}b`, `${group}/${name}`)
 

@@ -12,7 +12,7 @@ export async function makeXfs(device: string, label: string, uuid: string, signa
   await settled()
 }
 
-/** Enlarges the XFS file system at `path` to the size of its device, also while it is in use. */
+/** Enlarges the XFS file system at `path` to the size of its device, even while it is in use. */
 export async function growXfs(path: string): Promise<void> {
   await runOutside('xfs_growfs', ['-d', path], { capabilities: ['CAP_SYS_ADMIN'], timeoutMs: 60_000 })
 }

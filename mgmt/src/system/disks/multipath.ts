@@ -3,7 +3,7 @@ import { startUnit } from '../systemd/systemctl.ts'
 
 const CAPABILITIES = ['CAP_SYS_ADMIN', 'CAP_SYS_RAWIO']
 
-/** From now on, several paths to a disk are joined to one device. */
+/** Starts multipathd, which combines the paths to a disk into one device. */
 export async function startMultipath(): Promise<void> {
   await startUnit('multipathd.service')
 }
@@ -18,7 +18,7 @@ export const parsePaths = (status: string): { path: string; isActive: boolean }[
   [...status.matchAll(/ (\d+:\d+) ([AF])(?= )/g)].map(([, path = '', state]) => ({ path, isActive: state === 'A' }))
 
 /**
- * Makes the kernel use a disk again whose paths have all failed. multipathd does the same, unless a thin pool is on the
+ * Reinstates the paths of a disk when all of them have failed. multipathd does the same, unless a thin pool is on the
  * disk: then it queries the kernel about the pool too, which writes to the disk first, and so waits for the very path
  * that multipathd should restore. Returns whether a path was in use before.
  */

@@ -69,7 +69,7 @@ const CHECK_MS = 10 * 60_000
 /** Exit code of `check` for clusters that are allocated and not used, which a failed write can leave. */
 const LEAKS = 3
 
-/** The offset after the last cluster that a qcow2 disk uses on its device; also while a paused VM has it open. */
+/** The offset after the last cluster that a qcow2 disk uses on its device; even while a paused VM has it open. */
 export async function endOf(path: string): Promise<number> {
   // The VM bypasses the host's cache, which may have tables of an earlier check.
   const check = ['check', '-U', '-T', 'none', '-f', 'qcow2', '--output=json', path]

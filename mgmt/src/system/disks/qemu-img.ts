@@ -52,7 +52,7 @@ export async function createQcow2(
 }
 
 /**
- * The content of a file of this format; also while a VM has it open. For files of unknown origin, this is only safe
+ * The content of a file of this format; even while a VM has it open. For files of unknown origin, this is only safe
  * after a check of their header: qemu-img opens the external data file that a qcow2 header names.
  */
 export async function info(path: string, format: DiskFormat): Promise<QemuImgInfo> {

@@ -62,7 +62,7 @@ export const peerOf = (hostId: string): Peer => ({ hostId, peerUrl: `https://${h
 
 /**
  * `/etc/hosts` of the member: the current addresses of the others. etcd knows its members by name, so a host can change
- * its address without a change of the membership, which needs a majority.
+ * its address without a change of the membership, which needs quorum.
  */
 export const hostsFile = (addresses: Addresses): string =>
   [

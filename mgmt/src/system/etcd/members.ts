@@ -33,7 +33,7 @@ export interface Member {
   id: string
   peerUrl: string
   isStarted: boolean
-  /** Copies everything, but does not count for the majority yet. */
+  /** A learner: it replicates everything, but does not count towards quorum yet. */
   isLearner: boolean
 }
 
@@ -42,7 +42,7 @@ export interface MemberStatus {
   /** The cluster's number in etcd. */
   cluster: bigint
   version: string
-  /** Whether there is a leader, and so a majority. */
+  /** Whether there is a leader, and so quorum. */
   hasLeader: boolean
   isLeader: boolean
   isLearner: boolean
@@ -76,7 +76,7 @@ export async function memberStatus(
   }
 }
 
-/** Needs a majority, like all functions below. `cluster` is etcd's number of the cluster that the members belong to. */
+/** Needs quorum, like all functions below. `cluster` is etcd's number of the cluster that the members belong to. */
 export async function listMembers(
   client: EtcdClient,
   endpoint: Endpoint,

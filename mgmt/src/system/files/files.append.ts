@@ -23,7 +23,7 @@ export type AppendEnd = 'complete' | 'broken' | 'too-large' | 'no-space'
  * time.
  */
 const SYNC_EVERY = 64 * 1024 * 1024
-/** Bytes between two questions whether there still is space. */
+/** Bytes between two checks for free space. */
 const LOOK_EVERY = 16 * 1024 * 1024
 
 export async function writeAll(handle: FileHandle, chunk: Buffer, position: number): Promise<void> {

@@ -20,7 +20,7 @@ import {
 import { basename, dirname, resolve } from 'node:path'
 import type { Readable } from 'node:stream'
 
-/** Verbs on files whose result is on the disk when they resolve, and the few questions asked about them. */
+/** File operations that are durable when they resolve, and a few queries. */
 
 const codeOf = (error: unknown): unknown => (error instanceof Error && 'code' in error ? error.code : undefined)
 
@@ -69,13 +69,13 @@ export async function copy(from: string, to: string): Promise<void> {
   await copyFile(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL)
 }
 
-/** Gives a file the content of another. Who owns it, and may read it, stays. */
+/** Replaces the content of a file with that of another, keeping its owner and permissions. */
 export async function overwrite(from: string, to: string): Promise<void> {
   await copyFile(from, to)
   await sync(to)
 }
 
-/** Removes a file; one that is gone is fine. */
+/** Removes a file; does nothing when it is missing. */
 export async function remove(path: string): Promise<void> {
   try {
     await rm(path)
@@ -86,7 +86,7 @@ export async function remove(path: string): Promise<void> {
   await sync(dirname(path))
 }
 
-/** Removes a directory; one that is gone, or has something in it, is fine. */
+/** Removes a directory; does nothing when it is missing or not empty. */
 export async function removeIfEmpty(path: string): Promise<void> {
   try {
     await rmdir(path)
@@ -95,7 +95,7 @@ export async function removeIfEmpty(path: string): Promise<void> {
   }
 }
 
-/** Where the symbolic link `path` leads to; undefined for a file, and for nothing. */
+/** The target of the symbolic link `path`; undefined for a regular or missing file. */
 export async function linkTarget(path: string): Promise<string | undefined> {
   try {
     return resolve(dirname(path), await readlink(path))
@@ -105,7 +105,7 @@ export async function linkTarget(path: string): Promise<string | undefined> {
   }
 }
 
-/** Makes `path` a symbolic link to a file in its directory, in the place of whatever had that name. */
+/** Makes `path` a symbolic link to a file in its directory, replacing whatever had that name. */
 export async function pointTo(path: string, target: string): Promise<void> {
   const fresh = `${path}.new`
   await rm(fresh, { force: true })
@@ -114,13 +114,13 @@ export async function pointTo(path: string, target: string): Promise<void> {
   await sync(dirname(path))
 }
 
-/** True when two names in one directory are of the same file. */
+/** True when two names in one directory are hard links to the same file. */
 export async function isSame(path: string, name: string): Promise<boolean> {
   const [one, other] = [await stat(path), await stat(name).catch(() => undefined)]
   return one.ino === other?.ino
 }
 
-/** Gives a file a second name; one that it has already is fine. */
+/** Creates a hard link; does nothing when it already exists. */
 export async function addName(path: string, name: string): Promise<void> {
   try {
     await link(path, name)
@@ -261,8 +261,8 @@ export async function readText(path: string): Promise<string | undefined> {
 }
 
 /**
- * The same at once, for a file that is read every few seconds and rarely changes: handing the read to a thread and back
- * costs far more than the read.
+ * The same synchronously, for a file that is read every few seconds and rarely changes: handing the read to a thread
+ * and back costs far more than the read.
  */
 export function readTextNow(path: string): string | undefined {
   try {
@@ -289,7 +289,7 @@ export async function modifiedAt(path: string): Promise<number | undefined> {
   }
 }
 
-/** Removes a file or a directory with everything in it; one that is gone is fine. Not synced. */
+/** Removes a file or a directory with everything in it; does nothing when it is missing. Not synced. */
 export async function removeTree(path: string): Promise<void> {
   await rm(path, { recursive: true, force: true })
 }

@@ -3,8 +3,8 @@ import { ExecError, exec } from '../exec.ts'
 const DEADLINE_MS = 4_000
 
 /**
- * Size and free space of a file system that may hang, such as one of a server. A child process asks, because a call that
- * hangs would keep one of the few threads in which Node reads files.
+ * Size and free space of a file system that may hang, such as one of a server. Uses a child process, because a call
+ * that hangs would block one of the few threads in which Node reads files.
  */
 export async function spaceByChild(path: string): Promise<{ capacityBytes: number; availableBytes: number }> {
   const { stdout } = await exec('stat', ['--file-system', '--format=%S %b %a', '--', path], { timeoutMs: DEADLINE_MS })

@@ -37,7 +37,7 @@ export async function* unpack(packed: AsyncIterable<Uint8Array>, signal: AbortSi
     const [exitCode] = await ended
     either.throwIfAborted()
     if (exitCode === 0) return
-    // Everything else, a lack of memory too, is no fault of the file.
+    // Any other failure, including lack of memory, is not the file's fault.
     if (exitCode === 1 && !/memory|allocate/i.test(messages)) throw new DamagedData(messages)
     throw new Error(`bsdcat failed (${exitCode ?? 'by a signal'}): ${messages}`)
   } finally {

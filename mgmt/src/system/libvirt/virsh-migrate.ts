@@ -1,7 +1,7 @@
 import type { Virsh } from './virsh.ts'
 import { isNotFound, isNotRunning, VirshError } from './virsh-error.ts'
 
-/** virsh commands that move a running domain to another host through Unix sockets (libvirt's docs/migration.rst). */
+/** virsh commands that live-migrate a domain to another host through Unix sockets (libvirt's docs/migration.rst). */
 
 const SHORT_MS = 60_000
 /** It takes as long as the memory, and the changes that the guest makes in the meantime, require. */
@@ -39,11 +39,11 @@ export const migrateArgs = (
   { control, memory, disks }: MigrationSockets,
   { differences, name }: { differences?: Differences | undefined; name?: string | undefined } = {},
 ): string[] => [
-  // libvirtd does it itself, and the domain has a definition on one host at the end.
+  // Peer-to-peer: libvirtd drives the migration, and the domain ends up defined on one host only.
   ...['--live', '--p2p', '--persistent', '--undefinesource'],
-  // Both copies would run if the last response of the other host was lost. So that one waits until it is resumed.
+  // Both copies would run if the target's last response was lost, so the target stays paused until it is resumed.
   '--suspend',
-  // A guest that changes its memory faster than it can be sent is slowed down.
+  // Auto-converge: a guest that dirties its memory faster than it can be sent is throttled.
   '--auto-converge',
   ...['--parallel', '--parallel-connections', '2', '--comp-methods', 'zstd', '--comp-zstd-level', '1'],
   ...(differences?.targets.length

@@ -194,7 +194,7 @@ export class Virsh {
     await this.withFile(xml, file => this.#run({ name: 'update-device', options, args: [domain, file] }))
   }
 
-  /** Plugs processors into the running domain, or asks the guest to release them. */
+  /** Hot-plugs CPUs into the running domain, or asks the guest to release them. */
   async setCpus(domain: string, count: number): Promise<void> {
     await this.#run({ name: 'setvcpus', options: ['--live'], args: [domain, String(count)] })
   }

@@ -1,6 +1,6 @@
 /**
- * Features of each x86-64 level, as the kernel names them in `/proc/cpuinfo`. Beside those of the level, they are what
- * libvirt's processor models for it need (`vms/domain-xml/options.ts`): a processor without AES is one of level 1.
+ * Features of each x86-64 level, as the kernel names them in `/proc/cpuinfo`. They include what libvirt's CPU models
+ * for that level need (`vms/domain-xml/options.ts`): a CPU without AES counts as level 1.
  */
 const LEVELS = [
   'lm cmov cx8 fpu fxsr mmx syscall sse sse2',

@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 
 export interface PciUse {
-  /** Devices that only one system can use together; null without an IOMMU. */
+  /** The IOMMU group: devices that must be passed through together; null without an IOMMU. */
   iommuGroup: number | null
   /** What the host needs the device for, such as `sda` or `enp1s0`. */
   usedBy: string | null

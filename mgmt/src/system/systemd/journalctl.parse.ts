@@ -22,7 +22,7 @@ export interface JournalEntry {
   fields: Map<string, string>
 }
 
-/** Parses a line of `journalctl --output=json`; undefined when it is no entry. */
+/** Parses a line of `journalctl --output=json`; undefined when it is not an entry. */
 export function parseJournalLine(line: string): JournalEntry | undefined {
   if (!line.startsWith('{')) return undefined
   let raw: unknown

@@ -65,7 +65,7 @@ async function* entries(args: readonly string[], signal: AbortSignal): AsyncGene
     const error = await failed
     if (signal.aborted) return
     if (error !== undefined) throw new Error('journalctl could not be started', { cause: error })
-    // An unknown boot is no error, because its journal may have been deleted.
+    // An unknown boot is not an error, because its journal may have been deleted.
     if (child.exitCode !== 0 && problem.trim() !== '' && !/\bboot\b/i.test(problem)) {
       throw new Error(`journalctl: ${problem.trim().slice(0, 500)}`)
     }

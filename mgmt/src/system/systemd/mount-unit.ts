@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { ExecError, exec } from '../exec.ts'
 
-/** File systems that stay mounted, also while this service restarts: systemd units, which every process sees. */
+/** File systems that stay mounted, even while this service restarts: systemd units, which every process sees. */
 
 export interface MountedAs {
   type: string
@@ -67,7 +67,7 @@ export async function mountAt(path: string, what: string, { type, options, ...us
 /** Exit code of systemctl for an unknown unit. */
 const NOT_LOADED = 5
 
-/** Unmounts the file system at `path`; a missing one is no error. */
+/** Unmounts the file system at `path`; a missing one is not an error. */
 export async function unmountAt(path: string): Promise<void> {
   try {
     await exec('systemctl', ['stop', mountUnitOf(path)])

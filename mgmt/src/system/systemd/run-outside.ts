@@ -66,7 +66,7 @@ export async function runOutside(
       shownAs: [command, ...args].join(' '),
     })
   } catch (error) {
-    // Killing `systemd-run` does not stop its unit. A unit that has ended is unknown by now, which is no error.
+    // Killing `systemd-run` does not stop its unit. A unit that has ended is unknown by now, which is not an error.
     await exec('systemctl', ['stop', unit], { timeoutMs: ENDED_MS }).catch(() => {})
     throw error
   }

@@ -18,7 +18,7 @@ const rememberedKeyboard = (): KeyboardName =>
 
 type Props = {
   keyboard: () => Keyboard | null
-  /** Puts text into the clipboard of the guest, where that is shared. */
+  /** Copies text to the guest's clipboard, if clipboard sharing is on. */
   onCopy: ((text: string) => void) | undefined
   whyNoCopy: string | null
   onClose: () => void

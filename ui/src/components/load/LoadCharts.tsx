@@ -8,7 +8,7 @@ import { chartOf, type LoadChart, type LoadSubject } from './load-charts.ts'
 import type { TimeRange } from './time-range.ts'
 
 type Props = {
-  /** The first one, and others to compare it with. */
+  /** The host or VM of the page, followed by those it is compared with. */
   subjects: readonly [LoadSubject, ...LoadSubject[]]
   range: TimeRange
   which: readonly LoadChart[]

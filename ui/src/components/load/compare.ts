@@ -22,7 +22,7 @@ export function compared(spec: ChartSpec, subjects: readonly LoadSubject[], all:
       if (parts.length > 0) values[positions.get(onGrid(time)) ?? 0] = value
     })
     const sampled = new Set(metrics?.timestamps.map(onGrid))
-    // A sample just outside the grid is no gap.
+    // A sample just outside the grid is not a gap.
     const shown = values.map((value, at) => {
       const isBetween = !sampled.has(timestamps[at] ?? 0) && values[at + 1] != null
       return isBetween ? (values[at - 1] ?? value) : value

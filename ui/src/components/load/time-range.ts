@@ -1,6 +1,6 @@
 import { useSearchParam } from '../page.ts'
 
-/** The `seconds` before `end`, in Unix seconds; without `end` it is now, and charts move on. */
+/** The `seconds` before `end`, in Unix seconds. Without `end`, the range ends now and charts keep scrolling. */
 export type TimeRange = { seconds: number; end?: number }
 
 export const SPANS = [
@@ -17,7 +17,7 @@ export const SPANS = [
 const FINE_SECONDS = 3600
 const MIN_SECONDS = { fine: 60, coarse: 3600 }
 
-/** The selected part of a chart, with enough around it to show a line. */
+/** The selected part of a chart, widened if necessary to contain enough points for a line. */
 export function zoomedTo(from: number, to: number, now: number): TimeRange {
   const least = from > now - FINE_SECONDS ? MIN_SECONDS.fine : MIN_SECONDS.coarse
   const seconds = Math.max(least, Math.round(to - from))

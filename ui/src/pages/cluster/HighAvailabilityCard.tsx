@@ -9,7 +9,7 @@ import { Notice } from '../../ui/Notice.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { Switch } from '../../ui/Switch.tsx'
 
-/** The host without which the others cannot decide anything. */
+/** The only voting host: without it, there is no quorum. */
 const onlyVoter = ({ members }: Cluster): string | undefined => {
   const [first, ...more] = members.filter(({ voter }) => voter)
   return more.length === 0 ? first?.name : undefined
@@ -37,7 +37,7 @@ function Hosts({ state }: { state: FailoverState }) {
   )
 }
 
-/** Whether the VMs of a failed host start on others. */
+/** Turns high availability on and off, and shows which hosts and VMs it protects. */
 export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
   const denied = useDenied('settings:write')
   const state = useQuery(highAvailability()).data

@@ -9,7 +9,7 @@ const List = ({ items }: { items: readonly string[] }) => (
   </ul>
 )
 
-/** The VMs and resources that a host brings, the changes when it joins, and the reasons against it. */
+/** Preview of a join: the host's VMs and resources, what changes, and what prevents it. */
 export function PlanSummary({ plan }: { plan: JoinPlan }) {
   const { host, changes, obstacles } = plan
   const vms = host.vms === 0 ? 'no virtual machines' : host.vms === 1 ? 'one virtual machine' : `${host.vms} VMs`

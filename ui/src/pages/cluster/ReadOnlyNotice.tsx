@@ -8,7 +8,7 @@ import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 
-/** Explains why nothing can be changed, and offers a solution when the other hosts are lost. */
+/** Explains why the cluster is read-only, and offers to force quorum when the other hosts are lost. */
 export function ReadOnlyNotice({ cluster }: { cluster: Cluster }) {
   const denied = useDenied('settings:write')
   const isProtecting = useQuery(highAvailability()).data?.enabled

@@ -86,7 +86,7 @@ function Current({ current }: { current: RollingRestart }) {
   )
 }
 
-/** Updates and restarts of all hosts, one after another. */
+/** Rolling updates and restarts. */
 export function RollingCard({ cluster }: { cluster: Cluster }) {
   const denied = useDenied('settings:write')
   const [asks, setAsks] = useState<'update' | 'restart'>()

@@ -41,8 +41,8 @@ export function failureText({ members }: Pick<Cluster, 'members'>): string {
 const vms = (count: number, one: string, several: string) => `${plural(count, 'VM')} ${count === 1 ? one : several}`
 
 /**
- * The effect of a failure of this host now, while others may have failed already. `running` are its VMs. With high
- * availability, `protection` are the hosts with the VMs that others start when they fail.
+ * The impact if this host fails now, given that others may already have failed. `running` are its VMs. With high
+ * availability, `protection` lists the hosts and their protected VMs.
  */
 export function failureOf(
   member: ClusterMember,
@@ -61,7 +61,7 @@ export function failureOf(
     stopped > 0 && vms(stopped, 'stops', 'stop'),
   ].filter(effect => effect !== false)
   if (hasMajority) return effects.join(', ') || 'No impact'
-  // Without quorum, each host forces its protected VMs off, because others could start them.
+  // Without quorum, each host fences itself: it forces its protected VMs off, because other hosts could restart them.
   const fenced = members.filter(
     each => each.id !== member.id && responds(each) && protection.some(({ id, vms }) => id === each.id && vms > 0),
   )

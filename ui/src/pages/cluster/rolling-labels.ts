@@ -15,7 +15,7 @@ const STEPS: Record<HostOfAll['step'], string> = {
 export const rollingTitle = ({ version }: Pick<RollingRestart, 'version'>): string =>
   version === null ? 'Rolling restart' : `Rolling update to version ${version}`
 
-/** The state of a host in the restart of all. */
+/** The status of a host in a rolling restart. */
 export function stepBadge(
   { id, step, isSkipped }: Pick<HostOfAll, 'id' | 'step' | 'isSkipped'>,
   { status, error, version }: Pick<RollingRestart, 'status' | 'error' | 'version'>,

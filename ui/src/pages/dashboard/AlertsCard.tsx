@@ -14,7 +14,7 @@ export function AlertsCard() {
   const query = useQuery(activeAlerts())
   const cluster = useQuery(queries.cluster()).data
   if (query.isError && !query.data) return <QueryError query={query} what="the alerts" />
-  // The banner above every page says that of this host.
+  // For this host, the banner above every page already shows it.
   const alerts = query.data?.filter(({ kind, resource }) => kind !== 'cut-off' || resource.id !== cluster?.hostId) ?? []
   if (alerts.length === 0) return null
   return (

@@ -6,7 +6,7 @@ import { paths } from '../../util/paths.ts'
 import { formatBytes, plural } from '../../util/units.ts'
 import { hostUsage, poolUsage } from './summary.ts'
 
-/** Usage of processors, memory and storage on all hosts. */
+/** Usage of CPU, memory and storage on all hosts. */
 export function CapacityCard({ hosts, pools }: { hosts: readonly Host[]; pools: readonly Pool[] }) {
   const { online, cpu, memory } = hostUsage(hosts)
   const storage = poolUsage(pools)

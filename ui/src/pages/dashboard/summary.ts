@@ -10,7 +10,7 @@ function shareOf(used: number, total: number): Share {
 const sum = <T>(items: readonly T[], value: (item: T) => number) =>
   items.reduce((total, item) => total + value(item), 0)
 
-/** Processor and memory usage of all online hosts, weighted by their threads and memory. */
+/** CPU and memory usage of all online hosts, weighted by their threads and memory. */
 export function hostUsage(hosts: readonly Host[]): { online: number; cpu: Share; memory: Share } {
   const online = hosts.filter(host => host.state.status === 'online')
   const threads = sum(online, host => host.state.cpu.threads)

@@ -58,7 +58,7 @@ const TEXTS = {
   volumes: 'A qcow2 file with the full contents of the volume.',
 }
 
-/** Requests a copy of a VM or a volume, and downloads it when it is ready. */
+/** Exports a VM or a volume, and downloads the file when it is ready. */
 export function ExportDialog({ of, kind, onClose }: Props) {
   const client = useQueryClient()
   const [begun, setBegun] = useState<TaskAccepted>()

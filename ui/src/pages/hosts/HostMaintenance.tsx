@@ -11,7 +11,7 @@ import { Notice } from '../../ui/Notice.tsx'
 import { type EnterOptions, MaintenanceDialog } from './MaintenanceDialog.tsx'
 import { KeptOff } from './MaintenancePreview.tsx'
 
-/** Puts a host into maintenance mode, and ends that. */
+/** Enters and exits maintenance mode. */
 export function HostMaintenance({ host }: { host: Host }) {
   const { status, maintenance } = host.state
   const denied = useDenied('hosts:power')

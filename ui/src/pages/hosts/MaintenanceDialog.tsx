@@ -25,7 +25,7 @@ type Props = {
 
 const CHECKING = 'Checking which virtual machines can be migrated…'
 
-/** Asks before a host is put into maintenance mode, and says what that does to its virtual machines. */
+/** Confirms entering maintenance mode, with a preview of what happens to the host's virtual machines. */
 export function MaintenanceDialog({ host, hasOthers, onClose, onEnter }: Props) {
   const [wantsMoves, setMoves] = useState(true)
   const [copies, setCopies] = useState(false)

@@ -4,7 +4,7 @@ import { Notice } from '../../ui/Notice.tsx'
 import { plural } from '../../util/units.ts'
 import type { Group, MaintenancePlan } from './maintenance-plan.ts'
 
-/** More names than these are behind a click. */
+/** Further names are collapsed. */
 const SHOWN = 6
 
 function Names({ names }: { names: readonly string[] }) {
@@ -22,11 +22,11 @@ function fateOf({ restarts, names: { length } }: Group): string {
   return restarts ? `${verb('restart')} on another host.` : `${verb('stay')} off until the host exits maintenance mode.`
 }
 
-/** The service words a reason for one VM. */
+/** The API phrases each reason for a single VM. */
 const reasonOf = ({ reason, names }: Group): string =>
   names.length === 1 ? reason : `For each: ${reason.replace(/^(It|Its|Only|No|There)\b/, word => word.toLowerCase())}`
 
-/** Says before a maintenance how many virtual machines are migrated, and why the others are shut down. */
+/** Shows how many virtual machines maintenance mode will migrate, and why the others will be shut down. */
 export function MaintenancePreview({ plan }: { plan: MaintenancePlan }) {
   const { migrated, shutDown, groups, targets } = plan
   if (migrated + shutDown === 0) return <p role="status">No virtual machines are running on this host.</p>
@@ -54,7 +54,7 @@ export function MaintenancePreview({ plan }: { plan: MaintenancePlan }) {
   )
 }
 
-/** The VMs that are off because of the current maintenance. */
+/** The VMs that were shut down for maintenance. */
 export function KeptOff({ hostId }: { hostId: string }) {
   const names = useQuery(hostMaintenance(hostId)).data?.vms.map(({ name }) => name) ?? []
   return names.length === 0 ? null : <> Shut down for maintenance: {names.join(', ')}.</>

@@ -6,14 +6,14 @@ type Vm = HostMaintenancePreview['vms'][number]
 /** VMs that are shut down for the same reason. */
 export type Group = { restarts: boolean; reason: string; names: string[] }
 
-/** What a maintenance does to the VMs that are on. */
+/** What entering maintenance mode does to the running VMs. */
 export type MaintenancePlan = {
   migrated: number
-  /** With those that then restart on another host. */
+  /** Includes those that then restart on another host. */
   shutDown: number
   /** The largest first. */
   groups: Group[]
-  /** VMs whose disks have to be copied for a move. */
+  /** VMs whose disks must be copied to migrate them. */
   local: { vms: number; bytes: number }
   /** The pools that disks are copied to. */
   targets: string[]
@@ -38,6 +38,6 @@ export function planOf(vms: readonly Vm[]): MaintenancePlan {
   }
 }
 
-/** The button says what it costs. */
+/** The label of the button names the number of VMs that will be shut down. */
 export const enterLabel = (shutDown: number): string =>
   shutDown === 0 ? 'Enter maintenance mode' : `Shut down ${plural(shutDown, 'VM')} and enter maintenance mode`

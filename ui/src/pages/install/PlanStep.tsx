@@ -2,7 +2,7 @@ import type { InstallationPlan } from '../../api/types.ts'
 import { Notice } from '../../ui/Notice.tsx'
 import { SkeletonPage } from '../../ui/Skeleton.tsx'
 
-/** The plan, before anything is written; or the reasons against it. */
+/** The plan, before anything is written; or what prevents the installation. */
 export function PlanStep({ answer, pending }: { answer: InstallationPlan | undefined; pending: boolean }) {
   if (pending) return <SkeletonPage label="Creating the plan" />
   if (answer === undefined) return null

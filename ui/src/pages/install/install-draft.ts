@@ -65,7 +65,7 @@ export function withDisk(draft: InstallDraft, disk: InstallationDisk): InstallDr
 /** For another attempt: the content of the disks has changed, the other settings are kept. */
 export const withoutDisk = (draft: InstallDraft): InstallDraft => ({ ...draft, disk: '', mirror: '', policy: null })
 
-/** Whether there can be a second disk: kept data is not extended to two. */
+/** Whether a mirror disk can be chosen: a disk whose data is kept cannot be converted to a mirror. */
 export const allowsMirror = ({ policy }: InstallDraft): boolean => policy === 'refuse' || policy === 'wipe'
 
 /** The selected second disk, while there can be one. */

@@ -9,7 +9,7 @@ import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { paths } from '../../util/paths.ts'
 
-/** Sets up a host as a member of a cluster, whose accounts then count here too. */
+/** Sets up a host as a member of a cluster, whose accounts it then uses. */
 export function JoinForm() {
   const [setupCode, setSetupCode] = useState('')
   const [address, setAddress] = useState('')

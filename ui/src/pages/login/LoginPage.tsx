@@ -23,7 +23,7 @@ import { SingleSignOn } from './SingleSignOn.tsx'
 
 const pending = pendingReturn(returnedQuery)
 
-/** Completes a login with which the provider of single sign-on has sent the browser back: once, also when it fails. */
+/** Completes a login after the redirect from the single sign-on provider. Runs once, even if it fails. */
 function useReturn(query: string | undefined, accept: (session: Session) => void) {
   return useQuery({
     queryKey: ['single-sign-on', query],

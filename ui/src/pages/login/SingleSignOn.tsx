@@ -4,7 +4,7 @@ import { useAction } from '../../components/useAction.ts'
 import { rememberNext } from '../../stores/arrival.ts'
 import { Button } from '../../ui/Button.tsx'
 
-/** Leaves for the login page of the provider, which sends the browser back to ours. */
+/** Redirects to the provider's login page, which redirects back to ours. */
 export function SingleSignOn({ provider, next }: { provider: string; next: string }) {
   const begin = useAction({
     title: 'Log in',

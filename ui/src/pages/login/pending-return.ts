@@ -1,6 +1,6 @@
 /**
- * The query with which the provider of single sign-on has sent the browser back, until the user is logged in. The login
- * page is shown again after a logout, and must not send the used code once more.
+ * The query of the redirect from the single sign-on provider, until the user is logged in. The login page is shown
+ * again after a logout, and must not send the used code again.
  */
 export function pendingReturn(read: () => string | undefined) {
   let isEnded = false

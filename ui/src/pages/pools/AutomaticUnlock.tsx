@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { queries } from '../../api/queries.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 
-/** Whether a host has an encrypted place for the keys of pools; undefined while that is not known. */
+/** Whether a host has encrypted storage for pool keys; undefined while that is unknown. */
 export function useKeepsKeys(hostId: string | undefined): boolean | undefined {
   const { data } = useQuery({ ...queries.security(hostId ?? ''), enabled: hostId !== undefined })
   return data?.volumes.some(({ name, encrypted }) => name === 'state' && encrypted)

@@ -35,7 +35,7 @@ export function CephFields({ hostId, onChange, errors }: SourceFieldsProps) {
     setCluster(next)
     const { monitors, user, pool, key } = next
     const isComplete = [monitors.trim(), user, pool, key].every(value => value !== '')
-    // The service takes the list apart, and names what is wrong with it.
+    // The API parses the list and reports errors in it.
     onChange(isComplete ? { type: 'ceph', monitors: [monitors], user, pool } : null, key)
   }
   const hostsWithDisks = hosts.filter(({ disks }) => disks.length > 0).length

@@ -11,14 +11,14 @@ import { poolApi } from './pool-api.ts'
 type CephHost = CephCluster['hosts'][number]
 type Removal = { host: CephHost; name: string; acceptLoss: boolean }
 
-/** Also one that is no member of the cluster any more: it cannot be asked to copy its data. */
+/** Includes a host that has left the cluster: it cannot be asked to drain its disks. */
 const isLost = ({ hostId, status }: CephHost) => hostId === null || status === 'missing'
 
 const RETURNS = 'If the host comes back, it is no longer part of the pool. Erase its disks before you reuse them.'
 
 type Props = { pool: Pool; cluster: CephCluster; nameOf: (host: CephHost) => string; denied: string | null }
 
-/** The hosts of a Ceph pool, and removing one: also when it is lost. */
+/** The hosts of a Ceph pool, and removing one, even if it is lost. */
 export function CephHosts({ pool, cluster, nameOf, denied }: Props) {
   const { hosts, disks, onlyMissingPercent } = cluster
   const remove = useAction({

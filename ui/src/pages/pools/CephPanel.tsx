@@ -84,7 +84,7 @@ export function CephPanel({ pool, onClose }: { pool: Pool; onClose: () => void }
                         {disk.device && <p className="font-mono text-xs wrap-anywhere text-ink-2">{disk.device}</p>}
                       </div>,
                       nameOf(disk.hostId),
-                      // Only a manager knows them, and the previous one may have failed.
+                      // Only a Ceph manager reports them, and the active one may have failed.
                       ...[disk.sizeBytes, disk.usedBytes].map(bytes =>
                         formatBytes(disk.sizeBytes === 0 ? null : bytes),
                       ),

@@ -7,7 +7,7 @@ import { Notice } from '../../ui/Notice.tsx'
 import { formatBytes } from '../../util/units.ts'
 import { poolApi } from './pool-api.ts'
 
-/** A disk of a storage system with the pool of another host, and how to take it over. */
+/** A shared disk that contains another host's pool, with a button to release it. */
 export function ClaimedDisk({ hostId, disk }: { hostId: string; disk: HostDisk }) {
   const { id, model, path, sizeBytes, poolOwner } = disk
   const denied = useDenied('storage:write')

@@ -12,7 +12,7 @@ import { formatBytes } from '../../util/units.ts'
 import { otherVolumes } from './other-volumes.ts'
 import { poolApi } from './pool-api.ts'
 
-/** Makes logical volumes that were created with other tools volumes of a pool. */
+/** Imports logical volumes that were created with other tools into a pool. */
 export function ImportVolumes({ pool, onClose }: { pool: Pool; onClose: () => void }) {
   const query = useQuery(otherVolumes(pool.id))
   const [chosen, setChosen] = useState<readonly string[]>([])

@@ -14,7 +14,7 @@ import { formatBytes } from '../../util/units.ts'
 import { poolApi } from './pool-api.ts'
 import { contentsOf, placesIn, releaseQuestion } from './volume-groups.ts'
 
-/** One that cannot contain a pool now, and what to do about that. */
+/** A volume group that cannot be used for a pool, with the remedy. */
 function Unusable({ hostId, group }: { hostId: string; group: HostVolumeGroup }) {
   const denied = useDenied('storage:write')
   const release = useAction({
@@ -45,7 +45,7 @@ function Unusable({ hostId, group }: { hostId: string; group: HostVolumeGroup })
 
 type Props = { hostId: string; type: 'lvm-thin' | 'shared-disk'; onChange: (source: PoolSource) => void }
 
-/** Chooses one of the places for a pool of this type in the volume groups on the disks of a host. */
+/** Chooses a location for a pool of this type in the volume groups of a host. */
 export function VolumeGroups({ hostId, type, onChange }: Props) {
   const query = useQuery(queries.volumeGroups(hostId))
   const [chosen, setChosen] = useState<string | null>(null)

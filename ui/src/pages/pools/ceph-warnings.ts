@@ -1,4 +1,4 @@
-/** The risk of a number of copies; undefined when there is none to name. */
+/** The warning for this number of copies; undefined when there is none. */
 export function copiesWarning(copies: number): string | undefined {
   if (copies === 1) return 'All volumes in the pool are lost when one disk fails.'
   if (copies > 2) return undefined

@@ -1,5 +1,5 @@
 import { readItems } from '../../api/query.ts'
 
-/** The logical volumes of other tools beside those of a pool. */
+/** Logical volumes in a pool's volume group that were created with other tools. */
 export const otherVolumes = (poolId: string) =>
   readItems(['pools', 'one', poolId, 'other-volumes'], '/pools/{id}/other-volumes', { params: { id: poolId } })

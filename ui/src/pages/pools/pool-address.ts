@@ -2,7 +2,7 @@ import { parseMonitors } from '../../../../mgmt/src/storage/types/ceph/access.ru
 import { readExport } from '../../../../mgmt/src/storage/types/nfs/export.rules.ts'
 import type { Pool, PoolUpdate } from '../../api/types.ts'
 
-/** The address of storage that the hosts do not run themselves, as entered. */
+/** The address of external storage (NFS, an existing Ceph cluster), as entered. */
 export type PoolAddress =
   | { type: 'nfs'; server: string; path: string }
   | { type: 'ceph'; monitors: string; key: string }
@@ -14,7 +14,7 @@ export function addressOf({ config: { source } }: Pool): PoolAddress | null {
   return { type: 'ceph', monitors: source.monitors.join(', '), key: '' }
 }
 
-/** The part of a request that changes the address, or what is wrong with it. Nothing when it is the present one. */
+/** The part of a request that changes the address, or what is wrong with it. Nothing when it is the current one. */
 export function addressChange(
   pool: Pool,
   address: PoolAddress | null,

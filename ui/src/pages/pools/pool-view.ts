@@ -60,7 +60,7 @@ export function removalEffect(pool: Pool): string {
     : 'Its disks are erased and can be reused.'
 }
 
-/** Whether volumes are only recovered on request. In a cluster that was created here, none can be without a record. */
+/** Whether volume recovery is offered. In a Ceph cluster that was created here, every volume has a record. */
 export const canRecover = (pool: Pool): boolean => pool.config.shared && !isCluster(pool)
 
 export const whyNotRecover = (pool: Pool): string | null =>

@@ -12,7 +12,7 @@ import { ProxyCard } from './ProxyCard.tsx'
 
 function PrivateAddresses({ present }: { present: Tagged<DownloadSettings> }) {
   const denied = useDenied('settings:write')
-  // Shown from the click until the saved settings are read again, which then have another ETag.
+  // Shown from the click until the saved settings are reloaded with a new ETag.
   const [chosen, setChosen] = useState<{ allow: boolean; instead: string }>()
   const isSaving = chosen?.instead === present.etag
   const save = useAction({
@@ -36,7 +36,7 @@ function PrivateAddresses({ present }: { present: Tagged<DownloadSettings> }) {
   )
 }
 
-/** The sources from which hosts may download, and the way there. */
+/** Allowed download sources, and the HTTP proxy. */
 export function DownloadsTab() {
   const query = useQuery(queries.downloadSettings())
   return (

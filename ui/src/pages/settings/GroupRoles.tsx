@@ -20,7 +20,7 @@ type Props = {
   onChange: (change: { rows?: GroupRow[]; otherwise?: Role | null }) => void
 }
 
-/** Gives the groups of another service a role here. */
+/** Maps the groups of an identity provider to roles. */
 export function GroupRoles({ rows, otherwise, error, onChange }: Props) {
   const change = (row: GroupRow) => onChange({ rows: rows.map(each => (each.id === row.id ? row : each)) })
   const add = () => {

@@ -78,7 +78,7 @@ function Provider({ settings }: { settings: Tagged<SsoSettings> }) {
   )
 }
 
-/** Lets users log in with an OpenID Connect provider, beside their passwords. */
+/** Lets users log in with an OpenID Connect provider, in addition to local passwords. */
 export function SsoTab() {
   const query = useQuery(singleSignOn())
   return (

@@ -14,13 +14,13 @@ const whole = (present: CloudInit | undefined, draft: AccessDraft) => ({
   ...draft,
 })
 
-/** Keys of the original are passed on as they are, also those that would be refused today. */
+/** Keys of the source VM are sent unchanged, even those that would fail validation. */
 const hasSameKeys = (present: CloudInit | undefined, draft: AccessDraft) =>
   draft.sshKeys.trim() === (present?.sshKeys.join('\n') ?? '')
 
-/** Errors of the users for clones, by field. */
+/** Errors in the user and access fields, by field. */
 export function accessIssues(present: CloudInit | undefined, draft: AccessDraft): CloudInitIssues {
-  // Users of the original can log in to its clones.
+  // Users of the source VM can log in to its clones.
   if (present)
     return cloudInitIssues(whole(present, hasSameKeys(present, draft) ? { ...draft, sshKeys: '' } : draft), true)
   if (draft.user !== '') return cloudInitIssues(whole(present, draft))
@@ -28,7 +28,7 @@ export function accessIssues(present: CloudInit | undefined, draft: AccessDraft)
   return isEmpty ? {} : { user: 'Enter the user for the password and SSH keys.' }
 }
 
-/** Only differences from the original; undefined when there are none. */
+/** Only differences from the source VM; undefined when there are none. */
 export function accessOf(present: CloudInit | undefined, draft: AccessDraft): VmClone['access'] {
   const { user, password, sshKeys } = cloudInitRequest(whole(present, draft))
   const keepsKeys = hasSameKeys(present, draft)
@@ -50,7 +50,7 @@ export function CloneAccess({ byAgent, draft, onChange, errors }: Props) {
   return (
     <details open={isOpen} onToggle={event => setOpen(event.currentTarget.open)}>
       <summary className="text-sm font-medium select-none">User and access</summary>
-      {/* The field for keys offers those of the account: they are only used when they are visible. */}
+      {/* The SSH key field is prefilled with the account's keys; they are only used when the field is visible. */}
       {isOpen && (
         <div className="mt-3 flex flex-col gap-4">
           <AccessFields

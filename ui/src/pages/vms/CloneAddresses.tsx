@@ -4,11 +4,11 @@ import type { CloudInit, VmClone } from '../../api/types.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 
-/** The first fixed address of each adapter of the original; undefined where it uses DHCP. */
+/** The first static address of each adapter of the source VM; undefined where it uses DHCP. */
 const fixedOf = (cloudInit: CloudInit | undefined) =>
   cloudInit === undefined ? [] : networksOf(cloudInit).map(network => network?.addresses[0])
 
-/** What is typed for an adapter, for each clone; undefined when the subnet does not have that many addresses. */
+/** The consecutive addresses of an adapter, one per clone; undefined when the subnet does not have that many. */
 const addressesOf = (typed = '', count: number) =>
   typed.trim() === '' ? ('dhcp' as const) : consecutiveAddresses(typed.trim(), count)
 
@@ -24,7 +24,7 @@ const problemsOf = (cloudInit: CloudInit | undefined, typed: readonly string[], 
 export const addressProblem = (cloudInit: CloudInit | undefined, typed: readonly string[], count: number) =>
   problemsOf(cloudInit, typed, count).find(problem => problem !== undefined)
 
-/** The part of the request about addresses: a fixed one is never copied. */
+/** The addresses in the request: a static address is never copied. */
 export function addressRequest(
   cloudInit: CloudInit | undefined,
   typed: readonly string[],
@@ -46,7 +46,7 @@ type Props = {
   count: number
 }
 
-/** New addresses for the adapters that have fixed ones in the original. */
+/** New addresses for the adapters that have static ones in the source VM. */
 export function CloneAddresses({ cloudInit, typed, onChange, count }: Props) {
   const all = fixedOf(cloudInit)
   const problems = problemsOf(cloudInit, typed, count)

@@ -43,7 +43,7 @@ export function MoveToPool({ vms, onClose, onMoved }: Props) {
     title: 'Move to another pool',
     run: async () => {
       const [only] = vms
-      // The dialog stays open with the reason when a single one is refused.
+      // With a single VM, the dialog stays open and shows why it was refused.
       if (only !== undefined && vms.length === 1) return await vmApi.moveDisks(only.id, poolId)
       reportBulk(await inBulk(vms, vm => vmApi.moveDisks(vm.id, poolId)), 'Moving')
     },

@@ -4,7 +4,7 @@ import { plural } from '../../util/units.ts'
 
 export type BulkResult = { done: number; failed: { name: string; message: string }[] }
 
-/** Few enough not to delay other requests, enough to finish a hundred VMs in a moment. */
+/** Low enough not to delay other requests, high enough to finish a hundred VMs quickly. */
 const MAX_CONCURRENT = 6
 
 /** Runs the same action for many resources, a few at a time; a failure of one does not stop the others. */

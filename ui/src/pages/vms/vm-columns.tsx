@@ -12,7 +12,7 @@ import { UsageBar } from './UsageBar.tsx'
 import { VmRowActions } from './VmRowActions.tsx'
 import { isOn, stateView, uptimeSeconds } from './vm-state.ts'
 
-/** Whether others start it when its host fails; nothing while high availability is off. */
+/** Whether high availability protects the VM; nothing while it is off. */
 function Protection({ vm }: { vm: Vm }) {
   const { highAvailability } = vm.state
   if (highAvailability === undefined) return null

@@ -104,7 +104,7 @@ export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) 
       id: 'created',
       header: 'Created',
       width: '7.5rem',
-      // Beside the pool, it would leave no room for the name.
+      // With the pool column shown, it would leave no room for the name.
       from: pools.length > 1 ? '2xl' : 'xl',
       search: false,
       value: volume => Date.parse(volume.createdAt),

@@ -75,7 +75,7 @@ function Recommendations({ state, isAutomatic }: { state: Balancing['state']; is
   )
 }
 
-/** Whether VMs move from busy hosts to others, and which moves are recommended. */
+/** Load balancing settings, and the recommended migrations. */
 export function BalancingCard({ cluster }: { cluster: Cluster }) {
   const denied = useDenied('settings:write') ?? cluster.readOnlyReason
   const { data } = useQuery(balancing())

@@ -26,7 +26,7 @@ function missing(name: string, { type, vmIds, tags, hostIds }: Config): string |
   return vmIds.length < 2 && tags.length === 0 ? 'Choose at least two virtual machines, or a tag' : null
 }
 
-/** Creates a placement rule, or changes one. */
+/** Creates or edits an affinity rule. */
 export function RuleDialog({ cluster, rule, onClose }: Props) {
   const [name, setName] = useState(rule?.name ?? '')
   const [config, setConfig] = useState<Config>(rule?.config ?? EMPTY)

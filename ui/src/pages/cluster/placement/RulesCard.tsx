@@ -29,7 +29,7 @@ function State({ rule: { config, state } }: { rule: PlacementRule }) {
   )
 }
 
-/** Which VMs belong on the same host, on different ones, or on certain ones. */
+/** The affinity rules of the cluster. */
 export function RulesCard({ cluster }: { cluster: Cluster }) {
   const denied = useDenied('settings:write') ?? cluster.readOnlyReason
   const rules = useQuery(placementRules()).data ?? []

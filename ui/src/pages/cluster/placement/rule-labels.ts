@@ -18,7 +18,7 @@ export const RULE_TYPES: Record<Config['type'], { label: string; description: st
   },
 }
 
-/** What a rule is about, in a few words. */
+/** The VMs, tags and hosts that a rule applies to, in a few words. */
 export function ruleText({ config, state }: PlacementRule, hostName: (id: string) => string | undefined): string {
   const what = plural(state.vms, 'VM')
   const { type, hostIds, tags } = config

@@ -7,7 +7,7 @@ const STORAGE_SYSTEMS: readonly string[] = ['iscsi', 'fc', 'fcoe', 'sas']
 /** Whether several hosts can be connected to it. */
 export const isOfStorageSystem = ({ transport }: HostDisk): boolean => STORAGE_SYSTEMS.includes(transport ?? '')
 
-/** The user of a disk, or its content. */
+/** What uses a disk, or else its contents. */
 export function describeUse({ contents, formerPool, formerEncryptedPool, poolOwner, usedBy }: HostDisk): string {
   if (usedBy?.what === 'system') return 'System'
   if (usedBy?.pool) return `Pool ${usedBy.pool.name}`

@@ -54,7 +54,7 @@ function Row({ host, device }: { host: Host; device: Device }) {
   )
 }
 
-/** Devices that support virtual functions (SR-IOV), each for another VM. */
+/** Devices that support SR-IOV, and their number of virtual functions. */
 export function VirtualFunctionsCard({ host, devices }: { host: Host; devices: readonly Device[] }) {
   const able = devices.filter(device => device.virtualFunctions !== null)
   if (able.length === 0) return null

@@ -4,7 +4,7 @@ import { Input } from '../../../ui/Input.tsx'
 export type Login = { user: string; password: string }
 export const NO_LOGIN: Login = { user: '', password: '' }
 
-/** The part of a request; nothing without a user. */
+/** The CHAP part of a request; empty without a user. */
 export const chapIn = ({ user, password }: Login) =>
   user.trim() === '' ? {} : { chap: { user: user.trim(), password } }
 

@@ -1,7 +1,7 @@
 import { queryOptions } from '@tanstack/react-query'
 import { read } from '../../../api/query.ts'
 
-/** The iSCSI names of all hosts, and their connections. These change without an event. */
+/** The initiator names of all hosts, and their connections. These change without an event. */
 export const clusterIscsi = queryOptions({
   ...read(['cluster', 'iscsi'], '/cluster/iscsi'),
   refetchInterval: 5_000,

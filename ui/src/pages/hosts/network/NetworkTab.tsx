@@ -77,7 +77,7 @@ function Management({ host, network, busy }: { host: Host; network: Tagged<Manag
   )
 }
 
-/** Host name, network and firewall of the management; all changes have to be confirmed. */
+/** Host name, management network and firewall; all changes must be confirmed. */
 export function NetworkTab({ host }: { host: Host }) {
   const network = useQuery(queries.managementNetwork(host.id))
   const firewall = useQuery(queries.firewall(host.id))
@@ -90,7 +90,7 @@ export function NetworkTab({ host }: { host: Host }) {
       ))}
       <Card title="Management network">
         <QueryState query={network} what="the management network">
-          {/* What was changed elsewhere replaces what was typed. */}
+          {/* A change made elsewhere resets the form. */}
           {data => <Management key={data.etag} host={host} network={data} busy={busy} />}
         </QueryState>
       </Card>

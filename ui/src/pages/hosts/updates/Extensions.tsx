@@ -14,7 +14,7 @@ const STATES = {
   active: { tone: 'ok', label: 'In use' },
 } as const
 
-/** The programs of Ceph, which only hosts with Ceph storage use. */
+/** The Ceph extension, which only hosts with Ceph storage use. */
 function Ceph({ host, extension }: { host: Host; extension: HostExtension }) {
   const denied = useDenied('settings:write')
   const { state, version, sizeBytes } = extension

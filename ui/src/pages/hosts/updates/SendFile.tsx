@@ -11,7 +11,7 @@ type Props = {
   hostId: string
   /** Noun in messages. */
   what: string
-  /** Ending of the file's name. */
+  /** File name extension. */
   accept: string
   denied: string | null
   label?: string

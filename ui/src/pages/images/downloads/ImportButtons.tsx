@@ -5,7 +5,7 @@ import { Button } from '../../../ui/Button.tsx'
 import { CloudImages } from './CloudImages.tsx'
 import { ImportDialog } from './ImportDialog.tsx'
 
-/** Adds images that are not on this computer. */
+/** Buttons that import an image from a URL or from the list of cloud images. */
 export function ImportButtons() {
   const [open, setOpen] = useState<'url' | 'cloud' | null>(null)
   const denied = useDenied('storage:write')

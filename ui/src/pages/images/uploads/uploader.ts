@@ -20,7 +20,7 @@ export type NewUpload = Pick<UploadItem, 'file' | 'name' | 'kind' | 'poolId'> & 
   vm?: UploadItem['vm']
 }
 
-/** More at once would only share the same connection. */
+/** More parallel uploads would only share the same bandwidth. */
 const MAX_CONCURRENT = 2
 const TASK_POLL_MS = 1500
 const controllers = new Map<number, AbortController>()

@@ -22,7 +22,7 @@ type Props = {
 const NO_ACCESS =
   'Neither this form nor the user data sets a password or an SSH key, so you will not be able to log in.'
 
-/** Who may log in; and below a heading the settings that are rarely changed. */
+/** The login settings, followed by the rarely changed ones under a heading. */
 export function CloudInitFields({ draft, onChange, errors, suggestedHostName, adapters, hasPassword = false }: Props) {
   const [opened, setOpened] = useState(false)
   const { problem: yamlProblem, keyWarning, grantsAccess } = useUserDataCheck(draft.userData)

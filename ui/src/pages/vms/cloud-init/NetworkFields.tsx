@@ -12,7 +12,7 @@ type Props = {
   errors: CloudInitIssues
 }
 
-/** Fixed addresses of each network adapter. */
+/** Static addresses of each network adapter. */
 export function NetworkFields({ networks, onChange, adapters, errors }: Props) {
   const all = Array.from({ length: Math.max(adapters, 1) }, (_, index) => networks[index] ?? DHCP)
   return all.map((network, index) => {

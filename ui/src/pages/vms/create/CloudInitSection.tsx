@@ -4,7 +4,7 @@ import { Switch } from '../../../ui/Switch.tsx'
 import { CloudInitFields } from '../cloud-init/CloudInitFields.tsx'
 import type { VmCreateForm } from './useVmCreate.ts'
 
-/** Who may log in to a copied system, and further settings; only for disk images. */
+/** cloud-init settings; only for disk images. */
 export function CloudInitSection({ form }: { form: VmCreateForm }) {
   const { draft, dispatch, cloudInit } = form
   if (draft.source !== 'image') return null

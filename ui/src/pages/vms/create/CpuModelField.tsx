@@ -4,7 +4,7 @@ import { Field } from '../../../ui/Field.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import type { VmCreateForm } from './useVmCreate.ts'
 
-/** The processor model: in a cluster, one that all hosts have is preset. */
+/** The CPU model. In a cluster, the default is the CPU baseline that all hosts support. */
 export function CpuModelField({ form: { draft, dispatch, cpuModel, members } }: { form: VmCreateForm }) {
   const isPreset = draft.cpuModel === undefined && cpuModel !== 'host'
   return (

@@ -24,7 +24,7 @@ export function HostField({ form }: { form: VmCreateForm }) {
     }))
   const choose = (value: string) => {
     const isHost = value !== 'spread' && value !== 'pack'
-    // The disk follows to the pool of the new host.
+    // The disk moves to a pool of the new host.
     const isLeftBehind = isCluster && isHost && pool?.config.shared === false && pool.config.hostId !== value
     const disk = isLeftBehind && { poolId: null }
     dispatch({ type: 'set', values: isHost ? { hostId: value, ...disk } : { hostId: null, placement: value } })

@@ -52,7 +52,7 @@ export function useVmCreate(
   const pools = useQuery(queries.pools()).data
   const [showAll, setShowAll] = useState(false)
   const [touched, setTouched] = useState<ReadonlySet<DraftField>>(new Set())
-  // One key per opened form: pressing the button again after a lost response does not create a second VM.
+  // One idempotency key per opened form: pressing the button again after a lost response does not create a second VM.
   const idempotencyKey = useRef(crypto.randomUUID())
 
   const taken = useMemo(() => takenNames(vms), [vms])
@@ -124,7 +124,7 @@ export function useVmCreate(
   useEffect(() => {
     if (create.error) focusFirstError()
   }, [create.error])
-  /** A change by the user: earlier errors of the API no longer count, and another request is another intention. */
+  /** After an edit, earlier API errors no longer apply, and the request needs a new idempotency key. */
   const change: typeof dispatch = action => {
     if (create.isError) {
       create.reset()

@@ -80,7 +80,7 @@ export function NameFolder(props: {
   )
 }
 
-/** Chooses the new folder for VMs or a folder. A folder cannot be moved into its own ones. */
+/** Chooses the new folder for VMs or a folder. A folder cannot be moved into its own subfolders. */
 export function ChooseFolder(props: {
   actions: FolderActions
   title: string

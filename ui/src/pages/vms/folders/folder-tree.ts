@@ -21,7 +21,7 @@ export const outside = <V extends Filed>(vms: readonly V[], folders: readonly Fo
   return vms.filter(vm => !ids.has(vm.config.folderId ?? ''))
 }
 
-/** The folders as a list: each before its inner ones, which are shown when it is expanded. */
+/** The folders as a flat list: each is followed by its subfolders if it is expanded. */
 export function treeRows(folders: readonly Folder[], vms: readonly Filed[], open: ReadonlySet<string>): TreeRow[] {
   const ids = new Set(folders.map(({ id }) => id))
   const inner = Map.groupBy(folders, ({ parentId }) => (parentId !== null && ids.has(parentId) ? parentId : ''))

@@ -87,7 +87,7 @@ export function useFolderActions() {
   }
   const askToRemove = useAction({
     title: (folder: Folder) => `Delete ${folder.name}`,
-    // The page may show an older list. This one also has the VMs of inner folders, which stay where they are.
+    // The page may show an older list. This one also has the VMs of subfolders, which stay where they are.
     run: async ({ id }) =>
       (await listAll('/vms', { query: { folderId: id } })).filter(({ config }) => config.folderId === id),
     onSuccess: (vms, folder) => void confirmRemoval(folder, vms),

@@ -53,7 +53,7 @@ function check(draft: Draft, imageBytes: number | undefined): { problem: string 
     : { request: { sizeGiB, imageId, ...target } }
 }
 
-/** Adds a disk to a VM, while it runs too: a new one, a copy of an image, or an existing volume. */
+/** Adds a disk to a VM, even while it is running: a new one, a copy of an image, or an existing volume. */
 export function AddDisk({ vm, onClose }: { vm: Vm; onClose: () => void }) {
   const [draft, setDraft] = useState<Draft>({
     source: 'new',

@@ -11,7 +11,7 @@ import { Select } from '../../../ui/Select.tsx'
 import { type VmNic, vmApi } from '../vm-api.ts'
 import { MODEL_OPTIONS } from './device-options.ts'
 
-/** Connects an adapter to another network, also while the VM runs. */
+/** Connects an adapter to another network, even while the VM is running. */
 export function EditNic({ vm, nic, onClose }: { vm: Vm; nic: VmNic; onClose: () => void }) {
   const networks = useQuery(queries.networks()).data ?? []
   const [networkId, setNetworkId] = useState(nic.networkId)

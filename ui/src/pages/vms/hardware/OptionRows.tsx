@@ -19,7 +19,7 @@ import { SettingRow } from './SettingRow.tsx'
 const labelOf = (list: readonly { value: string; label: string }[], value: string) =>
   list.find(each => each.value === value)?.label ?? value
 
-/** The CPU model of the VM, and its share of the host's processors. */
+/** The CPU model of the VM, and its share of the host's CPU time. */
 export function ProcessorOptions({ vm }: { vm: Tagged<Vm> }) {
   const { cpuModel, sockets, threads, cpuPriority, cpuLimitPercent } = withPresets(vm.config)
   const limit = cpuLimitPercent === 100 ? 'no limit' : `at most ${cpuLimitPercent} %`

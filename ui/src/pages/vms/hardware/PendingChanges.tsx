@@ -4,7 +4,7 @@ import { Button } from '../../../ui/Button.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { useVmPower } from '../useVmPower.ts'
 
-/** Changes that the running guest does not have yet, and the restart that applies them. */
+/** Pending changes of a running VM, and the restart that applies them. */
 export function PendingChanges({ vm }: { vm: Vm }) {
   const power = useVmPower(vm)
   if (!vm.state.restartRequired) return null

@@ -21,7 +21,7 @@ export type RowProps<D> = {
   change: (draft: D) => VmUpdate | string
 }
 
-/** A setting in a list, which is edited in its place. */
+/** A setting in a list, which is edited in place. */
 export function SettingRow<D>(props: RowProps<D>) {
   const { vm, label, value } = props
   const [editing, setEditing] = useState(false)

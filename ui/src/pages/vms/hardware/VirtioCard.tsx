@@ -13,7 +13,7 @@ import { vmApi } from '../vm-api.ts'
 import { isOn } from '../vm-state.ts'
 import { PrepareVirtio, SwitchToVirtio } from './VirtioDialogs.tsx'
 
-/** Offers the switch to VirtIO to a VM with emulated devices, and afterwards the way back. */
+/** Offers to switch a VM with emulated devices to VirtIO, and afterwards to switch back. */
 export function VirtioCard({ vm }: { vm: Vm }) {
   const snapshots = useQuery(queries.snapshots(vm.id)).data?.items ?? []
   const before = snapshots.findLast(({ config, state }) => config.beforeVirtio && state.phase === 'ready')

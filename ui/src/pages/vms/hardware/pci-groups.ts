@@ -2,7 +2,7 @@ import type { Inventory } from '../../../api/types.ts'
 
 type PciDevice = Inventory['pci'][number]
 
-/** Devices that only one system can use together. */
+/** An IOMMU group: devices that must be passed through together. */
 export type PciGroup = { id: number; devices: readonly PciDevice[]; usedBy: string | null }
 
 /** Bridges stay with the host, whatever group they are in. */

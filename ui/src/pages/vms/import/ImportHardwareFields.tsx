@@ -62,7 +62,7 @@ export function ImportHardwareFields({ preview, choices, onChange }: Props) {
 
 const HINTS = { absent: 'Not included in the export.', 'in-use': 'Already in use by another VM.', free: undefined }
 
-/** What makes it the same machine for DHCP servers and licences. */
+/** The VM's identity for DHCP servers and licences. */
 export function ImportIdentityFields({ preview: { identity, nics }, choices, onChange }: Props) {
   return (
     <>

@@ -78,7 +78,7 @@ function Disks({ plan, onChange }: { plan: MovePlan; onChange: (poolId: string) 
   )
 }
 
-/** Moves VMs to another host of the cluster. */
+/** Migrates VMs to another host of the cluster. */
 export function MoveToHost({
   vms,
   onClose,

@@ -2,7 +2,7 @@ import type { MovePlan } from './move-plan.ts'
 
 const REASONS = 3
 
-/** What happens to the running ones among the VMs that move. */
+/** Which running VMs are live-migrated, and which are shut down. */
 export function RunningVms({ plan: { live, shutDown } }: { plan: MovePlan }) {
   const [first] = shutDown
   return (

@@ -3,7 +3,7 @@ import type { Candidate, MovePlan } from './move-plan.ts'
 
 const SHOWN = 8
 
-/** Why a VM cannot leave its host, or which of several stay. */
+/** The VMs that cannot be migrated, and why. */
 export function StayingVms({ candidates, stays }: { candidates: readonly Candidate[]; stays: MovePlan['stays'] }) {
   const [only] = candidates
   if (only !== undefined && candidates.length === 1) {

@@ -1,33 +1,31 @@
 import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
 import type { Vm, VmMoveOptions } from '../../../api/types.ts'
 
-/** A VM to move, with the options that its host reports. */
+/** A VM to migrate, with the options that its host reports. */
 export type Candidate = { vm: Pick<Vm, 'id' | 'name' | 'state'>; options: VmMoveOptions }
 
-/**
- * The target: null stands for the host that the cluster chooses, and for a shared pool, the one with the most space.
- */
+/** The target. null lets the cluster choose the host, or selects a shared pool with the most free space. */
 export type Choice = { hostId: string | null; poolId: string | null }
 
 export type MovePlan = {
   able: Candidate[]
-  /** Those that run, and go on doing so. */
+  /** Running VMs that are live-migrated. */
   live: Candidate[]
-  /** Those that run and have to be shut down for the move, with the reason. */
+  /** Running VMs that must be shut down to migrate, with the reason. */
   shutDown: { name: string; reason: string }[]
   stays: { name: string; reason: string }[]
-  /** Pools that all disks to copy can be copied to. */
+  /** Pools that can take all disks that must be copied. */
   pools: VmMoveOptions['pools']
   poolId: string | null
   copiedBytes: number
   copiedDisks: number
 }
 
-/** Why a VM cannot be moved now. A running one moves as it is, or is shut down for that. */
+/** Why a VM cannot be migrated now. A running one is live-migrated, or shut down first. */
 export const whyNotMove = (vm: Pick<Vm, 'state'>): string | undefined =>
   vm.state.power === 'running' ? whyNot('shutdown', vm) : whyNot('migrate', vm)
 
-/** Why a VM cannot move to the target. */
+/** Why a VM cannot be migrated to the target. */
 function whyItStays({ vm, options }: Candidate, hostId: string | null): string | null {
   if (options.problem !== null) return options.problem
   const notNow = whyNotMove(vm)
@@ -39,7 +37,7 @@ function whyItStays({ vm, options }: Candidate, hostId: string | null): string |
   return host === undefined ? 'The host no longer exists.' : host.problem
 }
 
-/** Why a running VM has to be shut down for the move; null when it can run on, or is off. */
+/** Why a running VM must be shut down to migrate; null when it can be live-migrated, or is off. */
 function whyShutDown({ vm, options }: Candidate, hostId: string | null): string | null {
   if (vm.state.power !== 'running') return null
   const host = options.hosts.find(({ id }) => id === (hostId ?? options.bestHostId))
@@ -76,7 +74,7 @@ export function planMove(candidates: readonly Candidate[], { hostId, poolId }: C
   }
 }
 
-/** All hosts that one of them could move to, with the reason where none can. */
+/** All possible target hosts, with the reason for those that can take none of the VMs. */
 export function hostsFor(candidates: readonly Candidate[]): { id: string; name: string; problem: string | null }[] {
   const names = new Map(candidates.flatMap(({ options }) => options.hosts.map(({ id, name }) => [id, name])))
   return [...names]

@@ -7,13 +7,13 @@ import { inBulk, reportBulk } from '../bulk.ts'
 import { vmApi } from '../vm-api.ts'
 import type { Candidate, MovePlan } from './move-plan.ts'
 
-/** Whether there are other hosts that VMs could move to. */
+/** Whether there are other hosts that VMs could be migrated to. */
 export function useHasOtherHosts(): boolean {
   const cluster = useQuery({ ...queries.cluster(), refetchInterval: false })
   return (cluster.data?.members.length ?? 0) > 1
 }
 
-/** The options for moving these VMs, read from their hosts a few at a time. */
+/** The migration options of these VMs, read from their hosts a few at a time. */
 export function useCandidates(vms: readonly Vm[]) {
   return useQuery({
     queryKey: ['vms', 'move-options', vms.map(vm => vm.id)],
@@ -32,7 +32,7 @@ export function useCandidates(vms: readonly Vm[]) {
   })
 }
 
-/** Moves VMs one after another: the placement of each considers those before it. */
+/** Migrates VMs one after another: the placement of each considers those before it. */
 export function useMove(onDone: () => void) {
   return useAction({
     title: 'Migrate',
@@ -55,7 +55,7 @@ export function useMove(onDone: () => void) {
         })
       }
       const [only] = able
-      // The dialog stays open with the reason when a single one is refused.
+      // With a single VM, the dialog stays open and shows why it was refused.
       if (only !== undefined && able.length === 1) return await move(only)
       const moves = able.map(candidate => ({ candidate, name: candidate.vm.name }))
       reportBulk(await inBulk(moves, ({ candidate }) => move(candidate), 1), 'Moving')

@@ -1,7 +1,7 @@
 import { queryOptions } from '@tanstack/react-query'
 import { fetchBlob } from '../../../api/client.ts'
 
-/** The host takes each picture with a process of its own. */
+/** The host starts a process for each screenshot. */
 const MAX_CONCURRENT = 3
 const AGE_MS = 60_000
 const WIDTH = 320

@@ -7,7 +7,7 @@ export const NEW_SNAPSHOT: Readonly<SnapshotCreate> = { name: '', description: '
 export const whyNoSnapshot = (vm: Vm): string | null =>
   whyNot('snapshot', vm) ?? (vm.config.disks.length === 0 ? 'It has no disk' : null)
 
-/** A snapshot with memory continues the guest, so its file systems need no preparation. */
+/** A snapshot with memory resumes the guest, so its file systems need not be quiesced. */
 export const requestOf = (draft: SnapshotCreate): SnapshotCreate => ({
   ...draft,
   quiesce: draft.quiesce && !draft.memory,

@@ -6,7 +6,7 @@ import { Button } from '../../../ui/Button.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { vmApi } from '../vm-api.ts'
 
-/** That a clone is disconnected until it has its own identity. */
+/** Explains that a clone is disconnected until it has its own identity. */
 export function CustomisationNotice({ vm }: { vm: Tagged<Vm> }) {
   const denied = useDenied('vms:write')
   const connect = useAction({

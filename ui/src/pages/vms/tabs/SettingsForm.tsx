@@ -11,7 +11,7 @@ type Props = {
   errors: Partial<Record<string, string>>
   /** Why parts of the form cannot be changed now. */
   locked: { all: string | null; name: string | null }
-  /** Whether the cluster starts VMs of failed hosts on others. */
+  /** Whether high availability is on. */
   hasHighAvailability: boolean
 }
 
