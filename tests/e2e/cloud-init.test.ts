@@ -29,7 +29,7 @@ describe('Linux from a cloud image', () => {
     await choose('web_1', 'debian-13-generic')
     await page.getByRole('switch', { name: /^Set up with cloud-init/ }).waitFor()
     await page.getByRole('button', { name: 'Create only' }).click()
-    await page.getByText(/or you will not be able to log in/).waitFor()
+    await page.getByText(/otherwise no user can log in/).waitFor()
     await page.getByText(/^Host name, network/).click()
     const yaml = page.getByRole('textbox', { name: 'Custom cloud-config' })
     const warning = page.getByText(/you will not be able to log in/)

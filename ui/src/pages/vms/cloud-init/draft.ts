@@ -84,7 +84,7 @@ export function cloudInitIssues(draft: CloudInitDraft, hasPassword = false): Clo
     problem === undefined &&
     draft.userData.trim() === ''
   )
-    issues.password = 'Set a password or add an SSH key, or you will not be able to log in.'
+    issues.password = 'Set a password or add an SSH key; otherwise no user can log in.'
   if (draft.hostName.trim() !== '' && !HOST_NAME.test(draft.hostName.trim()))
     issues.hostName = 'Use letters, digits and "-", with dots between names.'
   for (const [index, { fixed, addresses }] of draft.networks.entries())
