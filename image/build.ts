@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { alone } from './alone.ts'
+import { buildLock } from './build-lock.ts'
 import { inputsHash } from './inputs.ts'
 import { makeKeymaps } from './keymaps.ts'
 import { ensureKeys } from './keys.ts'
@@ -28,7 +28,7 @@ function step(file: string, args: readonly string[]): Promise<void> {
 
 /** Builds the image if it is out of date. Returns whether it was built. */
 export async function ensureImage(): Promise<boolean> {
-  await using _ = await alone('image')
+  await using _ = await buildLock('image')
   if (await ensureKeys()) console.log('=> created signing keys in keys/; keep them, see make keys')
   const hash = await inputsHash(ROOT)
   const stamp = await readFile(IMAGE_STAMP, 'utf8').catch(() => '')

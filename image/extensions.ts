@@ -6,8 +6,8 @@ import { existsSync } from 'node:fs'
 import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { encodeExtensionHead } from '../mgmt/src/host/extensions/extension-file.schema.ts'
-import { alone } from './alone.ts'
 import { ensureImage } from './build.ts'
+import { buildLock } from './build-lock.ts'
 import { appendTo, imageVersionOf, partitionsOf, SECTOR, sha256, wholeFile } from './disk-image.ts'
 import { inputsHash } from './inputs.ts'
 import { signingKey } from './keys.ts'
@@ -22,7 +22,7 @@ const INPUTS = [`image/extensions/${NAME}/**`, 'image/extensions.ts', 'scripts/e
 /** Builds the image, and the extension for it, if they are out of date. Returns the extension's path. */
 export async function ensureExtension(): Promise<string> {
   await ensureImage()
-  await using _ = await alone('extensions')
+  await using _ = await buildLock('extensions')
   const { esp, root } = partitionsOf(await program('sfdisk', ['--json', IMAGE]))
   const version = await imageVersionOf(IMAGE, esp)
   const output = join(ROOT, `build/limiquantix-${NAME}-${version}.lqxextension`)

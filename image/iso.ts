@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto'
 import { mkdir, mkdtemp, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { alone } from './alone.ts'
+import { buildLock } from './build-lock.ts'
 import { appendTo, type Partition, partitionsOf, SECTOR, sha256, TYPES, wholeFile } from './disk-image.ts'
 import { ensureExtension } from './extensions.ts'
 import { IMAGE, IMAGE_ADDON_STUB, IMAGE_UKI, ROOT, SECURE_BOOT_CERTIFICATE, SECURE_BOOT_KEY } from './paths.ts'
@@ -205,7 +205,7 @@ async function writeIso(output: string, extension: string): Promise<void> {
 /** Builds image, extension and ISO if they are out of date. Returns the ISO's path. */
 export async function ensureIso(): Promise<string> {
   const extension = await ensureExtension()
-  await using _ = await alone('iso')
+  await using _ = await buildLock('iso')
   const output = await isoPath()
   const changed = async (path: string) => (await stat(path).catch(() => undefined))?.mtimeMs ?? 0
   const made = await changed(output)

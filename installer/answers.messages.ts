@@ -30,7 +30,7 @@ const SYNTAX: Partial<Record<ErrorCode, string>> = {
 }
 
 /** A message for an error of the parser. */
-export const syntaxWords = (code: ErrorCode): string => SYNTAX[code] ?? 'this is not valid YAML'
+export const syntaxMessage = (code: ErrorCode): string => SYNTAX[code] ?? 'this is not valid YAML'
 
 /** For a secret without quotes that is followed by a `#`. */
 export const hashWords = (hash: 'cut' | 'comment'): string =>
@@ -48,28 +48,28 @@ const KINDS: Readonly<Record<string, string>> = {
 }
 
 /** A message for a value that the schema refuses; `input` is only inspected, never quoted. */
-export function schemaWords(issue: Issue, input: unknown): string {
+export function schemaMessage(issue: Issue, input: unknown): string {
   switch (issue.code) {
     case 'invalid_type':
       if (input === undefined) return 'is missing'
       return `must be ${KINDS[issue.expected] ?? issue.expected}`
     case 'invalid_value':
-      return ownWords(issue) ?? `must be ${issue.values.map(String).join(' or ')}`
+      return ownMessage(issue) ?? `must be ${issue.values.map(String).join(' or ')}`
     case 'invalid_union':
-      return ownWords(issue) ?? 'must have one of the documented forms'
+      return ownMessage(issue) ?? 'must have one of the documented forms'
     case 'too_small':
     case 'too_big':
-      return ownWords(issue) ?? limitWords(issue)
+      return ownMessage(issue) ?? limitMessage(issue)
     default:
-      return ownWords(issue) ?? 'is not valid'
+      return ownMessage(issue) ?? 'is not valid'
   }
 }
 
 /** The message of our schema; zod's own ones begin with "Invalid" or "Too". */
-const ownWords = (issue: Issue): string | undefined =>
+const ownMessage = (issue: Issue): string | undefined =>
   /^(Invalid|Too|Unrec)/.test(issue.message) ? undefined : issue.message
 
-function limitWords(issue: Extract<Issue, { code: 'too_small' | 'too_big' }>): string {
+function limitMessage(issue: Extract<Issue, { code: 'too_small' | 'too_big' }>): string {
   const least = issue.code === 'too_small'
   const limit = Number(least ? issue.minimum : issue.maximum)
   const what = { string: 'character', array: 'entry' }[String(issue.origin)]

@@ -2,7 +2,7 @@ import { type Document, isAlias, isMap, isNode, isScalar, isSeq, type Node, visi
 import { z } from 'zod'
 import { parseBoundedYaml, pasteDamage } from '../mgmt/src/core/lib/bounded-yaml.ts'
 import { withLineFeeds } from './answers.decode.ts'
-import { hashWords, schemaWords, syntaxWords } from './answers.messages.ts'
+import { hashWords, schemaMessage, syntaxMessage } from './answers.messages.ts'
 import { Answers } from './answers.schema.ts'
 import { closest, knownKeys, type SchemaNode } from './answers.suggest.ts'
 import { hashBehind, normalisedValueOf } from './answers.values.ts'
@@ -95,12 +95,12 @@ const failed = (problems: AnswerProblem[]): AnswersResult => ({
 function syntaxProblems(document: Document.Parsed, text: string, locate: Locate): AnswerProblem[] {
   const problems = [...document.errors, ...document.warnings].slice(0, MAX_PROBLEMS).map(({ code, pos }) => ({
     ...locate(pos[0]),
-    message: pasteDamage(text, pos[0]) ?? syntaxWords(code),
+    message: pasteDamage(text, pos[0]) ?? syntaxMessage(code),
   }))
-  if (document.directives.yaml.explicit) problems.push({ line: 1, column: 1, message: syntaxWords('BAD_DIRECTIVE') })
+  if (document.directives.yaml.explicit) problems.push({ line: 1, column: 1, message: syntaxMessage('BAD_DIRECTIVE') })
   visit(document, {
     Node: (_, node) => {
-      if (isAlias(node)) problems.push({ ...locate(startOf(node) ?? 0), message: syntaxWords('BAD_ALIAS') })
+      if (isAlias(node)) problems.push({ ...locate(startOf(node) ?? 0), message: syntaxMessage('BAD_ALIAS') })
     },
   })
   return problems
@@ -154,7 +154,7 @@ function problemsOf(
     })
   }
   const { key, value: node } = nodesAt(document, issue.path)
-  const message = sentence(issue.path, schemaWords(issue, valueAt(value, issue.path)))
+  const message = sentence(issue.path, schemaMessage(issue, valueAt(value, issue.path)))
   return [{ ...locate(startOf(node) ?? startOf(key) ?? 0), message }]
 }
 

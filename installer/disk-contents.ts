@@ -63,7 +63,7 @@ function contents(disk: Disk, policy: WipePolicy): Refusal[] {
       return refusal(code, disk, `${nameOf(disk)} ${words}.`, WIPE)
     })
   }
-  return [refusal('not_empty', disk, `${nameOf(disk)} is not empty: ${contentWords(disk)}.`, WIPE)]
+  return [refusal('not_empty', disk, `${nameOf(disk)} is not empty: ${describeContents(disk)}.`, WIPE)]
 }
 
 function installationRefusals(disk: Disk, policy: WipePolicy): Refusal[] {
@@ -92,7 +92,7 @@ const nothingToRepair = (disk: Disk): Refusal =>
 export const isFree = (disk: Disk): boolean => isBlank(disk) || wasInterrupted(disk)
 
 /** `1 esp (vfat, 512 MiB), 2 (ext4, 4.0 GiB)` or `xfs without partitions`. */
-export function contentWords(disk: Disk): string {
+export function describeContents(disk: Disk): string {
   if (wasInterrupted(disk)) return 'an incomplete installation'
   if (disk.content !== null && disk.partitions.length === 0) return `${disk.content} without partitions`
   const parts = disk.partitions.map(({ path, label, content }) =>

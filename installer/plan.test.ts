@@ -5,7 +5,7 @@ import { isBlank } from './disks.ts'
 import { earlierInstallation } from './existing-installation.ts'
 import { ARRAY, MIRROR_MINIMUM_BYTES, SIZE, uuidsOf } from './layout.ts'
 import { bytesOf, type Step, type StepOf } from './plan.steps.ts'
-import { stepWords } from './plan.text.ts'
+import { stepText } from './plan.text.ts'
 import { type Plan, planInstallation } from './plan.ts'
 import { repartFiles } from './repart.render.ts'
 import { GIB, MIB } from './size.ts'
@@ -19,7 +19,7 @@ function planOf(disks: readonly Disk[], lines = ''): Plan {
   if (!result.ok) throw new Error(JSON.stringify(result.refusals))
   return result.plan
 }
-const words = (plan: Plan) => plan.steps.map(stepWords)
+const words = (plan: Plan) => plan.steps.map(stepText)
 const only = <Kind extends Step['kind']>(plan: Plan, kind: Kind): StepOf<Kind>[] =>
   plan.steps.filter((step): step is StepOf<Kind> => step.kind === kind)
 

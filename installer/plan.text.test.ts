@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Disk } from './disks.ts'
-import { planWords, refusalWords } from './plan.text.ts'
+import { planText, refusalText } from './plan.text.ts'
 import { planInstallation } from './plan.ts'
 import { answersFrom, blank, factsOf, recordedDisk } from './test-machine.ts'
 
@@ -8,7 +8,7 @@ const INSTALLED = recordedDisk('lsblk-2.41-machine', 'LQX-INSTALLED')
 
 function wordsOf(disks: readonly Disk[], lines: string): string {
   const result = planInstallation(factsOf(disks), answersFrom(lines))
-  return result.ok ? planWords(result.plan) : refusalWords(result.refusals)
+  return result.ok ? planText(result.plan) : refusalText(result.refusals)
 }
 
 it('describes an installation on one disk completely', () => {

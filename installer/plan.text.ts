@@ -1,6 +1,6 @@
 import { layoutName } from '../mgmt/src/host/keyboard/keyboard.rules.ts'
 import { bondModeOf } from './bond.labels.ts'
-import { contentWords } from './disk-contents.ts'
+import { describeContents } from './disk-contents.ts'
 import type { Disk } from './disks.ts'
 import { earlierInstallation } from './existing-installation.ts'
 import { ARRAY, SIZE } from './layout.ts'
@@ -19,28 +19,28 @@ const TITLES: Readonly<Record<Plan['mode'], string>> = {
 }
 
 /** The full plan. */
-export function planWords(plan: Plan): string {
+export function planText(plan: Plan): string {
   const sections = [
     `${TITLES[plan.mode]} ${plan.version}`,
-    diskWords(plan, plan.system, 'Disk'),
-    ...(plan.mirror === null ? [] : [diskWords(plan, plan.mirror, 'Mirror')]),
+    diskText(plan, plan.system, 'Disk'),
+    ...(plan.mirror === null ? [] : [diskText(plan, plan.mirror, 'Mirror')]),
     ...(plan.unread.length === 0
       ? []
-      : [`Not checked\n${plan.unread.map(path => `  ${unreadWords(path)}`).join('\n')}`]),
-    layoutWords(plan),
-    ...(plan.mode === 'repair' ? [] : [settingWords(plan)]),
-    `Steps (${formatSize(plan.bytes)} to copy and verify)\n${numbered(plan.steps.map(stepWords))}`,
+      : [`Not checked\n${plan.unread.map(path => `  ${unreadDiskText(path)}`).join('\n')}`]),
+    layoutText(plan),
+    ...(plan.mode === 'repair' ? [] : [settingsText(plan)]),
+    `Steps (${formatSize(plan.bytes)} to copy and verify)\n${numbered(plan.steps.map(stepText))}`,
     `Afterwards the machine ${plan.after === 'reboot' ? 'restarts' : 'powers off'}.`,
   ]
   return `${sections.join('\n\n')}\n`
 }
 
 /** How to solve a problem with a disk that does not respond. */
-export const unreadWords = (path: string): string =>
+export const unreadDiskText = (path: string): string =>
   `${path} does not respond. Remove it before this machine boots again: if it holds an installation, the two would conflict and could corrupt each other.`
 
 /** Why nothing is done, and what to do. */
-export const refusalWords = (refusals: readonly Refusal[]): string =>
+export const refusalText = (refusals: readonly Refusal[]): string =>
   `Nothing was written.\n\n${refusals.map(({ message, remedy }) => `- ${message}\n  ${remedy}`).join('\n')}\n`
 
 const numbered = (lines: readonly string[]): string => lines.map((line, index) => `  ${index + 1}. ${line}`).join('\n')
@@ -50,9 +50,9 @@ const table = (rows: readonly (readonly [string, string])[]): string => {
   return rows.map(([name, text]) => `  ${name.padEnd(width)}  ${text}`).join('\n')
 }
 
-function diskWords({ mode }: Plan, disk: Disk, title: string): string {
+function diskText({ mode }: Plan, disk: Disk, title: string): string {
   const blank = disk.partitionTable === null && disk.content === null
-  const now = blank ? 'nothing' : contentWords(disk)
+  const now = blank ? 'nothing' : describeContents(disk)
   const what = earlierInstallation(disk) === undefined ? now : `an earlier installation: ${now}`
   const fate = mode !== 'install' ? 'state and VM disks are kept, the system is replaced' : 'everything on it is erased'
   const lines = [nameOf(disk), `holds ${what}`, blank ? 'nothing is lost' : fate.toUpperCase()]
@@ -61,7 +61,7 @@ function diskWords({ mode }: Plan, disk: Disk, title: string): string {
   return `${title}\n${lines.map(line => `  ${line}`).join('\n')}`
 }
 
-function layoutWords({ mode, system, mirror, answers, earlier }: Plan): string {
+function layoutText({ mode, system, mirror, answers, earlier }: Plan): string {
   if (mode !== 'install' && earlier !== null) {
     return `Kept\n${table([
       ['state', `${formatSize(earlier.state?.sizeBytes ?? 0)}${earlier.encrypted ? ', encrypted' : ''}`],
@@ -76,38 +76,38 @@ function layoutWords({ mode, system, mirror, answers, earlier }: Plan): string {
     ['system', `${formatSize(system_)}${mirrored}, with room for the next version`],
     ['state', `${formatSize(SIZE.state)}${mirrored}: configuration and logs`],
     ['local', `${formatSize(rest)}: disks of virtual machines${mirrored}`],
-    ['encryption', encryptionWords(answers.encryption.mode)],
+    ['encryption', encryptionText(answers.encryption.mode)],
   ])}`
 }
 
-function encryptionWords(mode: Plan['answers']['encryption']['mode']): string {
+function encryptionText(mode: Plan['answers']['encryption']['mode']): string {
   const recovery = 'a recovery key will be shown once'
   if (mode === 'tpm') return `state and local, unlocked by this machine's TPM; ${recovery}`
   return mode === 'passphrase' ? `state and local, unlocked by the passphrase at every boot; ${recovery}` : 'none'
 }
 
-function settingWords({ answers, mode }: Plan): string {
+function settingsText({ answers, mode }: Plan): string {
   const { hostName, keyboard, timeZone, ntp, network, administrator, webhook } = answers
   const unsaid = (fresh: string) => (mode === 'reinstall' ? 'as it was' : fresh)
   return `Settings\n${table([
     ['host name', hostName ?? unsaid('chosen at setup')],
     ['time', `${timeZone}, ${ntp === undefined ? 'public time servers' : ntp.servers.join(', ')}`],
     ...(keyboard === undefined ? [] : [['keyboard', layoutName(keyboard)] as const]),
-    ['network', networkWords(network)],
+    ['network', networkText(network)],
     ['password', administrator === undefined ? unsaid('chosen at setup, with the code on the console') : 'as given'],
     ...(webhook === undefined ? [] : [['reports to', new URL(webhook.url).origin] as const]),
   ])}`
 }
 
 /** The network interfaces of the host, without its address. */
-export const linkWords = ({ card, bond }: Pick<NetworkAnswer, 'card' | 'bond'>): string =>
+export const describeLink = ({ card, bond }: Pick<NetworkAnswer, 'card' | 'bond'>): string =>
   bond !== undefined
     ? `${bondModeOf(bond)} bond of ${bond.cards.join(', ')}`
     : (card ?? 'the first network interface with a link')
 
-function networkWords(network: NetworkAnswer): string {
+function networkText(network: NetworkAnswer): string {
   const { vlan } = network
-  const over = linkWords(network)
+  const over = describeLink(network)
   const tagged = vlan === undefined ? '' : `, VLAN ${vlan}`
   if (network.method === 'dhcp') return `DHCP over ${over}${tagged}`
   const gateways = [network.gateway, network.gateway6].filter(gateway => gateway !== undefined)
@@ -118,18 +118,18 @@ function networkWords(network: NetworkAnswer): string {
 const placeOf = (disk: string): string => (disk === ARRAY.path ? 'the mirror' : disk)
 const on = ({ label, disk }: PartitionRef): string => `${label} on ${placeOf(disk)}`
 
-function partitionWords({ disk, definitions }: StepOf<'partition'>): string {
+function partitionText({ disk, definitions }: StepOf<'partition'>): string {
   const labels = definitions.map(({ label }) => label).join(', ')
   return disk === ARRAY.path ? `create ${labels} in the mirror` : `ERASE ${disk} and create ${labels}`
 }
 
 /** One step in a line. */
-export function stepWords(step: Step): string {
+export function stepText(step: Step): string {
   switch (step.kind) {
     case 'release':
       return `stop ${step.device} (${step.holder})`
     case 'partition':
-      return partitionWords(step)
+      return partitionText(step)
     case 'setPartitionUuid':
       return `set the id of the new version for ${on(step.partition)}`
     case 'finish':

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { percentOf, progressWords, throttledProgress } from './progress.text.ts'
+import { percentOf, progressText, throttledProgress } from './progress.text.ts'
 import type { Progress } from './progress.ts'
 
 const MIB = 1024 ** 2
@@ -13,7 +13,7 @@ const at = (changes: Partial<Progress> = {}): Progress => ({
 })
 
 it('says step, percent, bytes and time', () => {
-  expect(progressWords(at(), 12.4)).toBe('Step 2 of 8,  39 %: copy (134 MiB of 340 MiB, 12 s)')
+  expect(progressText(at(), 12.4)).toBe('Step 2 of 8,  39 %: copy (134 MiB of 340 MiB, 12 s)')
 })
 
 it('never exceeds the total, and counts steps when nothing is copied', () => {

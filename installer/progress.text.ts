@@ -11,7 +11,7 @@ export function percentOf({ step, steps, doneBytes, totalBytes }: Progress): num
 }
 
 /** `Step 3 of 9,  41 %: copy 328 MiB to root-A on /dev/vda (134 MiB of 340 MiB, 12 s)` */
-export function progressWords(progress: Progress, seconds: number): string {
+export function progressText(progress: Progress, seconds: number): string {
   const { step, steps, words, doneBytes, totalBytes } = progress
   const percent = String(percentOf(progress)).padStart(3)
   const bytes = `${formatSize(Math.min(doneBytes, totalBytes))} of ${formatSize(totalBytes)}`

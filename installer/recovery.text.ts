@@ -1,6 +1,6 @@
 /** The text that is shown with a recovery key, only on the user's terminal. Pure. */
 
-export const recoveryKeyWords = (key: string): string =>
+export const recoveryKeyText = (key: string): string =>
   `
 RECOVERY KEY, shown once:
 

@@ -4,7 +4,7 @@ import { execute, InstallError } from '../execute/execute.ts'
 import { planId } from '../execute/plan-id.ts'
 import type { Tools } from '../execute/tools.ts'
 import type { Facts } from '../facts.ts'
-import { refusalWords } from '../plan.text.ts'
+import { refusalText } from '../plan.text.ts'
 import { planInstallation } from '../plan.ts'
 import type { Progress } from '../progress.ts'
 
@@ -58,7 +58,7 @@ async function attempt(text: string, wanted: string, ports: BrowserPorts): Promi
   const parsed = parseAnswers(text)
   if (!parsed.ok) return failed(`Nothing was written. ${parsed.problems.map(({ message }) => message).join('; ')}`)
   const result = planInstallation(await ports.facts(), parsed.answers)
-  if (!result.ok) return failed(refusalWords(result.refusals))
+  if (!result.ok) return failed(refusalText(result.refusals))
   const { plan } = result
   if (planId(plan) !== wanted) {
     return failed('Nothing was written. This machine has changed since the plan was made. Review the plan.')

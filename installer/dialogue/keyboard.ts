@@ -23,7 +23,7 @@ const meant = (typed: string): KeyboardLayout[] =>
   /^\d+$/.test(typed) ? LAYOUTS.filter((_, index) => index + 1 === Number(typed)) : findLayouts(typed)
 
 /** Asks for the layout of the keyboard at a screen. Returns its id. */
-export async function keyboard(terminal: Terminal, present: string): Promise<string> {
+export async function keyboard(terminal: Terminal, current: string): Promise<string> {
   terminal.write(`\nKeyboard layout\n${table()}`)
   const check = (typed: string) => {
     const found = meant(typed)
@@ -32,6 +32,6 @@ export async function keyboard(terminal: Terminal, present: string): Promise<str
       ? 'There is no such layout. Type a number from the list.'
       : `Which one? ${found.map(numbered).join(', ')}`
   }
-  const typed = await ask(terminal, 'Number or name', { standard: layoutName(present), check })
-  return meant(typed)[0]?.id ?? present
+  const typed = await ask(terminal, 'Number or name', { standard: layoutName(current), check })
+  return meant(typed)[0]?.id ?? current
 }

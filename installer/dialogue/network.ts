@@ -10,7 +10,7 @@ import { ask, choose, type Terminal } from './terminal.ts'
 export async function network(
   terminal: Terminal,
   cards: readonly Card[],
-  present?: Link,
+  current?: Link,
 ): Promise<z.input<typeof NetworkAnswer>> {
   const dhcp = await choose(terminal, 'Management network', [
     { words: 'DHCP', value: true },
@@ -23,7 +23,7 @@ export async function network(
     return typed === '' ? {} : { vlan: Number(typed) }
   }
   for (;;) {
-    const over = await link(terminal, cards, present)
+    const over = await link(terminal, cards, current)
     const answer = dhcp
       ? { method: 'dhcp' as const, ...over, ...(await vlan()) }
       : {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Disk } from '../disks.ts'
 import { bytesOf, type Step } from '../plan.steps.ts'
-import { stepWords, unreadWords } from '../plan.text.ts'
+import { stepText, unreadDiskText } from '../plan.text.ts'
 import type { Plan } from '../plan.ts'
 import type { Progress } from '../progress.ts'
 import { nameOf } from '../refusals.ts'
@@ -30,8 +30,8 @@ export class InstallError extends Error {
 const isOptional = (step: Step): boolean => step.kind === 'registerBootEntry'
 
 function whyChanged(planned: Disk, now: readonly Disk[]): string | undefined {
-  const present = now.find(({ path }) => path === planned.path)
-  if (present !== undefined && isDeepStrictEqual(present, planned)) return undefined
+  const current = now.find(({ path }) => path === planned.path)
+  if (current !== undefined && isDeepStrictEqual(current, planned)) return undefined
   return `${nameOf(planned)} has changed since the plan was made. Start again and review the plan.`
 }
 
@@ -65,13 +65,13 @@ export async function execute(plan: Plan, tools: Tools, options: ExecuteOptions 
     .find(reason => reason !== undefined)
   if (changed !== undefined) throw new InstallError(changed, false)
 
-  const warnings = plan.unread.map(unreadWords)
+  const warnings = plan.unread.map(unreadDiskText)
   let doneBytes = 0
   let written = false
   for (const [index, step] of plan.steps.entries()) {
     if (signal.aborted) throw new InstallError(cancelled(written), written)
     written ||= isWriting(step)
-    const words = stepWords(step)
+    const words = stepText(step)
     const tell = () =>
       onProgress({ step: index + 1, steps: plan.steps.length, words, doneBytes, totalBytes: plan.bytes })
     const before = doneBytes

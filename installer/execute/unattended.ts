@@ -1,9 +1,9 @@
 import type { Answers } from '../answers.schema.ts'
 import { type AnswerProblem, parseAnswers } from '../answers.ts'
 import type { Facts } from '../facts.ts'
-import { planWords, refusalWords } from '../plan.text.ts'
-import { percentOf, progressWords, throttledProgress } from '../progress.text.ts'
-import { recoveryKeyWords } from '../recovery.text.ts'
+import { planText, refusalText } from '../plan.text.ts'
+import { percentOf, progressText, throttledProgress } from '../progress.text.ts'
+import { recoveryKeyText } from '../recovery.text.ts'
 import type { Report } from '../tools/webhook.ts'
 import { execute } from './execute.ts'
 import { type LookPorts, planWithAllDisks } from './late-disks.ts'
@@ -27,7 +27,7 @@ export interface UnattendedPorts extends LookPorts {
 /** The result of an unattended installation. */
 export type Outcome = { ok: true; after: Answers['after'] } | { ok: false; message: string }
 
-const problemWords = (from: string, problems: readonly AnswerProblem[]): string =>
+const problemsText = (from: string, problems: readonly AnswerProblem[]): string =>
   problems.map(({ line, column, message }) => `${from}:${line}:${column}: ${message}`).join('\n')
 
 /** The data in every report, as far as it is known by then. */
@@ -37,9 +37,9 @@ type Tell = (event: Report['event'], percent: number, message: string) => Promis
 /** Installs according to an answer file: asks only for a confirmation, reports everything, and never guesses. */
 export async function installUnattended(text: string, from: string, ports: UnattendedPorts): Promise<Outcome> {
   const parsed = parseAnswers(text)
-  if (!parsed.ok) return { ok: false, message: `Nothing was written.\n${problemWords(from, parsed.problems)}` }
+  if (!parsed.ok) return { ok: false, message: `Nothing was written.\n${problemsText(from, parsed.problems)}` }
   const { answers, notes } = parsed
-  if (notes.length > 0) ports.say(problemWords(from, notes))
+  if (notes.length > 0) ports.say(problemsText(from, notes))
   const about: About = { version: null, hostName: answers.hostName ?? null, serial: null }
   const tell: Tell = async (event, percent, message) => {
     const problem = await ports.report(answers, { event, ...about, percent, message })
@@ -61,22 +61,22 @@ async function attempt(answers: Answers, about: About, tell: Tell, ports: Unatte
   const source = await ports.source()
   const { facts, result } = await planWithAllDisks(answers, source.facts, ports)
   about.version = facts.image.version
-  if (!result.ok) throw new Error(refusalWords(result.refusals))
+  if (!result.ok) throw new Error(refusalText(result.refusals))
   const { plan } = result
   about.serial = plan.system.serial
-  say(planWords(plan))
+  say(planText(plan))
   if (!(await ports.confirm())) return { ok: false, message: 'Nothing was written.' }
   await tell('started', 0, `Installing on ${plan.system.path}`)
   const begun = ports.now()
   const reports: Promise<void>[] = []
   let warnings: string[]
   const onProgress = throttledProgress(progress => {
-    const words = progressWords(progress, (ports.now() - begun) / 1000)
+    const words = progressText(progress, (ports.now() - begun) / 1000)
     say(words)
     reports.push(tell('progress', percentOf(progress), words))
   })
   // On the consoles only, never in reports or the journal.
-  const showRecoveryKey = async (key: string) => say(recoveryKeyWords(key))
+  const showRecoveryKey = async (key: string) => say(recoveryKeyText(key))
   try {
     warnings = await ports.interruptible(signal => execute(plan, source.tools, { onProgress, signal, showRecoveryKey }))
     for (const warning of warnings) say(`Warning: ${warning}`)

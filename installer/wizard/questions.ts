@@ -6,7 +6,7 @@ import { network } from '../dialogue/network.ts'
 import { password } from '../dialogue/password.ts'
 import { problemOf } from '../dialogue/problem.ts'
 import { ask, choose, type Terminal } from '../dialogue/terminal.ts'
-import { contentWords, isFree } from '../disk-contents.ts'
+import { describeContents, isFree } from '../disk-contents.ts'
 import { type Disk, isBlank, isMedium } from '../disks.ts'
 import { earlierInstallation } from '../existing-installation.ts'
 import type { Facts } from '../facts.ts'
@@ -17,8 +17,8 @@ import { encryption } from './encryption.ts'
 
 type Input = z.input<typeof Answers>
 
-function diskWords(disk: Disk): string {
-  const now = isBlank(disk) ? 'empty' : contentWords(disk)
+function diskText(disk: Disk): string {
+  const now = isBlank(disk) ? 'empty' : describeContents(disk)
   const ours = earlierInstallation(disk) === undefined ? '' : 'a LimiQuantix installation: '
   return `${nameOf(disk)}\n     ${ours}${now}`
 }
@@ -33,7 +33,7 @@ async function mayErase(terminal: Terminal, chosen: Disk): Promise<boolean> {
 }
 
 async function disk(terminal: Terminal, disks: readonly Disk[]): Promise<Disk> {
-  const choices = disks.filter(each => !isMedium(each)).map(value => ({ words: diskWords(value), value }))
+  const choices = disks.filter(each => !isMedium(each)).map(value => ({ words: diskText(value), value }))
   return await choose(terminal, 'Disk to install on', choices)
 }
 
@@ -61,7 +61,7 @@ async function mirrorDisk(terminal: Terminal, disks: readonly Disk[], chosen: Di
   if (others.length === 0) return null
   const second = await choose<Disk | null>(terminal, 'Mirror everything to a second disk', [
     { words: 'No: one disk', value: null },
-    ...others.map(value => ({ words: diskWords(value), value })),
+    ...others.map(value => ({ words: diskText(value), value })),
   ])
   return second === null || (await mayErase(terminal, second)) ? second : undefined
 }

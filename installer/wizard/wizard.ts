@@ -7,10 +7,10 @@ import { isMedium } from '../disks.ts'
 import { execute } from '../execute/execute.ts'
 import type { Tools } from '../execute/tools.ts'
 import type { Facts } from '../facts.ts'
-import { planWords, refusalWords } from '../plan.text.ts'
+import { planText, refusalText } from '../plan.text.ts'
 import { type Plan, planInstallation } from '../plan.ts'
-import { progressWords, throttledProgress } from '../progress.text.ts'
-import { lastGroup, recoveryKeyWords } from '../recovery.text.ts'
+import { progressText, throttledProgress } from '../progress.text.ts'
+import { lastGroup, recoveryKeyText } from '../recovery.text.ts'
 import { questions } from './questions.ts'
 
 export interface WizardPorts {
@@ -56,11 +56,11 @@ export async function wizard(terminal: Terminal, ports: WizardPorts): Promise<An
     if (answers === undefined) continue
     const result = planInstallation(facts, answers)
     if (!result.ok) {
-      terminal.write(`\n${refusalWords(result.refusals)}`)
+      terminal.write(`\n${refusalText(result.refusals)}`)
       await terminal.line('Press Enter to start again. ')
       continue
     }
-    terminal.write(`\n${planWords(result.plan)}\n`)
+    terminal.write(`\n${planText(result.plan)}\n`)
     const typed = await terminal.line('Type "install" to continue, anything else to start over: ')
     if (typed.trim() !== 'install') continue
     if (await carryOutPlan(terminal, ports, result.plan)) return result.plan.after
@@ -77,9 +77,9 @@ async function carryOutPlan(terminal: Terminal, ports: WizardPorts, plan: Plan):
   }
   const begun = ports.now()
   const seconds = () => (ports.now() - begun) / 1000
-  const onProgress = throttledProgress(progress => terminal.write(`${progressWords(progress, seconds())}\n`))
+  const onProgress = throttledProgress(progress => terminal.write(`${progressText(progress, seconds())}\n`))
   const showRecoveryKey = async (key: string) => {
-    terminal.write(recoveryKeyWords(key))
+    terminal.write(recoveryKeyText(key))
     const check = (typed: string) =>
       typed === lastGroup(key) ? undefined : 'That is not the last block. Type the characters after the last dash.'
     await ask(terminal, 'Type the last block of the key to continue', { check })

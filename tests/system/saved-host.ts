@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { alone } from '../../image/alone.ts'
+import { buildLock } from '../../image/build-lock.ts'
 import { IMAGE_STAMP } from '../../image/paths.ts'
 import { copyDisk } from '../../image/qemu/disk.ts'
 import { ApiClient } from '../lib/api.ts'
@@ -58,7 +58,7 @@ async function matchingHost(): Promise<SavedHost | undefined> {
 }
 
 /** While one test holds this, others that need the saved host wait. */
-const savingHost = async () => await alone('saved-host')
+const savingHost = async () => await buildLock('saved-host')
 
 /** Saves a machine that was booted with `TO_BE_SAVED` and is set up. It continues afterwards. */
 async function saveHost(machine: EmulatedMachine): Promise<void> {

@@ -3,7 +3,7 @@ import { createHash, type KeyObject } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { alone } from '../../image/alone.ts'
+import { buildLock } from '../../image/build-lock.ts'
 import { appendTo, readExtent, wholeFile } from '../../image/disk-image.ts'
 import { ensureExtension } from '../../image/extensions.ts'
 import { inputsHash } from '../../image/inputs.ts'
@@ -25,7 +25,7 @@ const BUILD_MS = 900_000
 /** Builds an image of this version unless it exists; `words` are added to the kernel's command line. */
 async function image(name: string, version: string, words: string[]): Promise<{ image: string; kernel: string }> {
   const output = inRepo(`build/image-${name}`)
-  await using _ = await alone(`image-${name}`)
+  await using _ = await buildLock(`image-${name}`)
   const stamp = join(output, 'stamp')
   const hash = createHash('sha256')
     .update(await inputsHash(inRepo('.')))

@@ -8,7 +8,7 @@ import { setUnauthenticatedHandler } from './api/client.ts'
 import { queryClient } from './api/query-client.ts'
 import { router } from './routes.tsx'
 // Reads the URL before the router changes it.
-import './stores/arrival.ts'
+import './stores/initial-query.ts'
 import { sessionEndedStore } from './stores/panels.ts'
 import { initTheme } from './stores/theme.ts'
 import { paths } from './util/paths.ts'

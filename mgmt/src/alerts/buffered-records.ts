@@ -3,7 +3,7 @@ import { ApiError } from '../core/api/errors.ts'
 import { follow } from '../core/store/follow.ts'
 import type { Store } from '../core/store/store.ts'
 
-export interface PatientRecords<T> {
+export interface BufferedRecords<T> {
   start(signal: AbortSignal): Promise<void>
   all(): T[]
   get(key: string): T | undefined
@@ -29,7 +29,7 @@ export function bufferedRecords<T>(
   store: Store,
   prefix: string,
   options: { parse(value: unknown): T; changed(): void; log: Pick<Logger, 'error' | 'warn'> },
-): PatientRecords<T> {
+): BufferedRecords<T> {
   const { parse, changed, log } = options
   const saved = new Map<string, Known<T>>()
   const waiting = new Map<string, Known<T>>()

@@ -265,7 +265,7 @@ const ofTask = (task: Task, host: Named) => ({
 })
 
 /** VMs of a failed host that high availability restarted on other hosts. */
-export function takeOverProblem(task: Task, host: Named): Problem {
+export function failoverProblem(task: Task, host: Named): Problem {
   const started = task.log.map(({ message }) => message).filter(message => message.includes(' starts on '))
   return {
     ...ofTask(task, host),

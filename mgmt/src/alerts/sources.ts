@@ -106,7 +106,7 @@ export function ownSources(
         ...port
           .takeOvers()
           .filter(task => isRecent(task) && (task.endedAt ?? Date.now() - Date.parse(task.createdAt) > TAKE_OVER_MS))
-          .map(task => problems.takeOverProblem(task, host)),
+          .map(task => problems.failoverProblem(task, host)),
       ],
     },
   }

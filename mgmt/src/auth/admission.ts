@@ -58,7 +58,7 @@ export async function admit(
   const isSame = ({ external }: StoredUser) => external?.issuer === issuer && external.subject === subject
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const known = users.list().find(([, each]) => isSame(each))?.[0]
-    const present = known === undefined ? undefined : await users.read(known)
+    const current = known === undefined ? undefined : await users.read(known)
     if (role === undefined) {
       // Also ends the sessions from when the user still had a role.
       if (known !== undefined) await users.change(known, { accessId: newAccessId() })
@@ -70,11 +70,11 @@ export async function admit(
       const access = { role, disabled: false, passwordHash: null, accessId: newAccessId() }
       const origin = { external: { source, issuer, subject }, ...(isSubstitute && { hasSubstituteName: true }) }
       if (await users.create(name, { fullName, ...access, ...origin })) return name
-    } else if (present !== undefined && isSame(present.user)) {
-      const isUnchanged = present.user.role === role && present.user.fullName === fullName
+    } else if (current !== undefined && isSame(current.user)) {
+      const isUnchanged = current.user.role === role && current.user.fullName === fullName
       if (isUnchanged) return known
-      const accessId = present.user.role === role ? present.user.accessId : newAccessId()
-      if (await users.put(known, { ...present.user, role, fullName, accessId }, present.revision)) return known
+      const accessId = current.user.role === role ? current.user.accessId : newAccessId()
+      if (await users.put(known, { ...current.user, role, fullName, accessId }, current.revision)) return known
     }
   }
   throw new ApiError('etag_mismatch', 'Your account is being changed. Try again.')

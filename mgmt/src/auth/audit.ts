@@ -45,9 +45,9 @@ export function auditStore(
   let anonymous = 0
 
   const tooManyAnonymous = (): boolean => {
-    const present = Math.floor(now() / 60_000)
-    if (present !== minute) anonymous = 0
-    minute = present
+    const current = Math.floor(now() / 60_000)
+    if (current !== minute) anonymous = 0
+    minute = current
     anonymous += 1
     return anonymous > ANONYMOUS_PER_MINUTE
   }

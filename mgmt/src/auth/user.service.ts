@@ -32,9 +32,9 @@ export function createUserService(users: UserStore, logins: Logins) {
       const text = `The user "${ADMINISTRATOR}" is the built-in administrator. Only its password can be changed.`
       throw new ApiError('illegal_state', text)
     }
-    const present = await users.read(name)
-    if (present === undefined) throw new ApiError('not_found', `There is no user named "${name}".`)
-    return present
+    const current = await users.read(name)
+    if (current === undefined) throw new ApiError('not_found', `There is no user named "${name}".`)
+    return current
   }
 
   return {

@@ -56,11 +56,11 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
   const applyDhcp = async (spec: NetworkSpec) => {
     const wanted = await wantedDhcp(spec)
     if (wanted === undefined) return await stopDhcp(spec.id)
-    const present = await files.readText(configFile(spec.id))
-    if (present === wanted) return await systemctl.startUnit(unit(spec.id))
+    const current = await files.readText(configFile(spec.id))
+    if (current === wanted) return await systemctl.startUnit(unit(spec.id))
     const rangeOf = (text: string) => /^dhcp-range=.*$/m.exec(text)?.[0]
     // Leases of another subnet are useless. After a boot there is no old file, and the leases are kept.
-    if (present !== undefined && rangeOf(present) !== rangeOf(wanted)) {
+    if (current !== undefined && rangeOf(current) !== rangeOf(wanted)) {
       await systemctl.stopUnit(unit(spec.id))
       await files.remove(leaseFile(spec.id))
     }

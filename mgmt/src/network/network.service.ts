@@ -7,7 +7,6 @@ import { newId } from '../core/lib/id.ts'
 import { withFreeName } from '../core/store/own.ts'
 import type { NetworkUsagePort } from '../vms/vm.port.ts'
 import { createGuard } from './guard/guard.ts'
-import { limitedRate } from './limited-rate.ts'
 import { natOf, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
 import { overlayNetworkKind } from './network.kind.ts'
@@ -19,6 +18,7 @@ import { createNetworkWatch } from './network.watch.ts'
 import type { OverlayDriver } from './overlay/overlay.driver.ts'
 import { INTEGRATION_BRIDGE } from './overlay/overlay.rules.ts'
 import { createOverlayService } from './overlay/overlay.service.ts'
+import { rateLimited } from './rate-limited.ts'
 import { portVlanOf } from './vlan.rules.ts'
 
 export interface NetworkService extends Service, NetworkPort {
@@ -158,8 +158,8 @@ export function createNetworkService(
   }
 
   const makeBuiltIn = async () => {
-    const present = (await records.list()).filter(record => record.config.builtIn && isHere(record))
-    const has = (type: NetworkConfig['type']) => present.some(record => record.config.network.type === type)
+    const current = (await records.list()).filter(record => record.config.builtIn && isHere(record))
+    const has = (type: NetworkConfig['type']) => current.some(record => record.config.network.type === type)
     if (!has('bridged')) {
       await make('uplink', { type: 'bridged', description: 'The physical network of the host', vlan: null }, true)
     }
@@ -196,17 +196,17 @@ export function createNetworkService(
     inTurn(() =>
       attempt('changes of overlay networks cannot be applied', async () => {
         const specs = await readySpecs()
-        const present = specs.filter(({ config }) => config.type === 'overlay')
-        const gone = overlays.filter(({ id }) => !present.some(each => each.id === id))
-        overlays = present
+        const current = specs.filter(({ config }) => config.type === 'overlay')
+        const gone = overlays.filter(({ id }) => !current.some(each => each.id === id))
+        overlays = current
         await attempt('overlay networks cannot be set up', overlay.sync)
         if (overlay.hasFailed()) await overlay.look()
         for (const spec of gone) await removeHere(spec)
         await watch.converge(specs)
-        for (const { id } of present) changed(id, 'updated')
+        for (const { id } of current) changed(id, 'updated')
       }),
     )
-  const leases = limitedRate(
+  const leases = rateLimited(
     () => attempt('leases cannot be read', async () => watch.refreshLeases(await readySpecs())),
     LEASES_PAUSE_MS,
     ended.signal,

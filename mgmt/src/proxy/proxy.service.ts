@@ -25,7 +25,7 @@ const shown = ({ password, ...settings }: StoredProxy): ProxySettings => ({ ...s
 const invalid = (path: string, message: string) =>
   new ApiError('invalid_request', message, { details: { issues: [{ in: 'body', path, message }] } })
 
-function toStore({ exceptions, ca, ...wanted }: ProxyUpdate, present: StoredProxy): StoredProxy {
+function toStore({ exceptions, ca, ...wanted }: ProxyUpdate, current: StoredProxy): StoredProxy {
   const address = wanted.url === null ? undefined : parseProxyUrl(wanted.url)
   if (address === undefined) return NONE
   try {
@@ -38,9 +38,9 @@ function toStore({ exceptions, ca, ...wanted }: ProxyUpdate, present: StoredProx
   const given = address.password || wanted.password
   if (user === '' && given) throw invalid('user', 'Enter the user name that the password belongs to.')
   // Otherwise whoever may change the settings could have the stored password sent to a server of their own.
-  if (user !== '' && given === undefined && present.password !== '' && (url !== present.url || user !== present.user))
+  if (user !== '' && given === undefined && current.password !== '' && (url !== current.url || user !== current.user))
     throw invalid('password', 'Enter the password again, because the proxy or the user name has changed.')
-  return { url, user, password: user === '' ? '' : (given ?? present.password), exceptions, ca }
+  return { url, user, password: user === '' ? '' : (given ?? current.password), exceptions, ca }
 }
 
 export function createProxyService({ store, events }: Pick<Core, 'store' | 'events'>): ProxyService {

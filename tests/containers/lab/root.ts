@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { alone } from '../../../image/alone.ts'
 import { ensureImage } from '../../../image/build.ts'
+import { buildLock } from '../../../image/build-lock.ts'
 import { inputsHash } from '../../../image/inputs.ts'
 import { IMAGE_STAMP, ROOT } from '../../../image/paths.ts'
 import { unpackImage } from '../../lib/image-root.ts'
@@ -52,7 +52,7 @@ async function packSources(): Promise<void> {
 }
 
 export async function prepareRoot(): Promise<void> {
-  await using _ = await alone('containers')
+  await using _ = await buildLock('containers')
   if (QUICK && existsSync(IMAGE_STAMP)) await packSources()
   else if (QUICK) throw new Error('QUICK=1 needs an image to begin with; run make image')
   else await ensureImage()

@@ -42,8 +42,8 @@ export function createSsoService(store: SsoStore, users: UserStore, provider: Pr
       })
     }
   }
-  const endSessionsInDoubt = async (present: SsoConfig, next: SsoConfig) => {
-    const roles = rolesInDoubt(present, next)
+  const endSessionsInDoubt = async (current: SsoConfig, next: SsoConfig) => {
+    const roles = rolesInDoubt(current, next)
     for (const [name, { external, role }] of users.list()) {
       if (external?.issuer === next.issuer && roles.includes(role))
         await users.change(name, { accessId: newAccessId() })
@@ -61,15 +61,15 @@ export function createSsoService(store: SsoStore, users: UserStore, provider: Pr
 
     /** Asks the provider before it turns single sign-on on, so that a wrong address is noticed at once. */
     async change({ clientSecret, ...update }: SsoUpdate, revision: number): Promise<SsoSettings> {
-      const { config: present } = await store.get()
+      const { config: current } = await store.get()
       // Another provider must not get the secret.
-      const kept = present.issuer === update.issuer ? present.clientSecret : null
+      const kept = current.issuer === update.issuer ? current.clientSecret : null
       const next: SsoConfig = { ...update, clientSecret: clientSecret === '' ? null : (clientSecret ?? kept) }
       checkCa(next.ca)
       if (next.enabled) {
         await provider.check(next)
         // First: a crash in between must not leave a session that the new settings do not allow.
-        await endSessionsInDoubt(present, next)
+        await endSessionsInDoubt(current, next)
       }
       if (!(await store.put(next, revision))) {
         throw new ApiError('etag_mismatch', 'The settings were changed by someone else. Reload the page and try again.')

@@ -25,8 +25,8 @@ export function createHttpAcmeDriver({ directory }: { directory: string }): Acme
 
   const readAccount = async (url: string) => {
     const file = accountFile(url)
-    const present = await readText(file)
-    if (present !== undefined) return accountKey(present)
+    const current = await readText(file)
+    if (current !== undefined) return accountKey(current)
     const pem = newAccountKey()
     await makeDirectory(directory, 0o700)
     await replaceFile(file, pem, 0o600)

@@ -204,8 +204,8 @@ export function certificateStore(options: CertificateStoreOptions): CertificateS
       use(await read(staged(fingerprint256)))
     },
     async makePermanent(fingerprint256) {
-      const present = await read(path).catch(() => undefined)
-      const done = present !== undefined && new X509Certificate(present.cert).fingerprint256 === fingerprint256
+      const saved = await read(path).catch(() => undefined)
+      const done = saved !== undefined && new X509Certificate(saved.cert).fingerprint256 === fingerprint256
       if (!done) await rename(staged(fingerprint256), path)
       use(await read(path))
       await discardStaged()

@@ -67,7 +67,7 @@ export function whyNotRevert(status: ChangeStatus): string | undefined {
 }
 
 /** Why no other setting of this host can be changed now; undefined when it can. */
-export function whyNotChange(present: Pick<Change, 'status' | 'title'> | undefined): string | undefined {
-  if (present === undefined || isOver(present.status)) return undefined
-  return `Not possible now: "${present.title}" is pending. Confirm or revert it first.`
+export function whyNotChange(current: Pick<Change, 'status' | 'title'> | undefined): string | undefined {
+  if (current === undefined || isOver(current.status)) return undefined
+  return `Not possible now: "${current.title}" is pending. Confirm or revert it first.`
 }

@@ -177,9 +177,9 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
   }
 
   const requireNone = (hostId: string) => {
-    const present = slots.get(hostId)?.change
-    const reason = whyNotChange(present)
-    if (reason !== undefined) throw new ApiError('illegal_state', reason, { details: { changeId: present?.id } })
+    const current = slots.get(hostId)?.change
+    const reason = whyNotChange(current)
+    if (reason !== undefined) throw new ApiError('illegal_state', reason, { details: { changeId: current?.id } })
   }
 
   return {

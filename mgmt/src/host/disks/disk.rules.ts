@@ -1,4 +1,11 @@
-import { belongTogether, contentWords, type Disk, isArray, isBlank, isMedium } from '../../../../installer/planning.ts'
+import {
+  belongTogether,
+  type Disk,
+  describeContents,
+  isArray,
+  isBlank,
+  isMedium,
+} from '../../../../installer/planning.ts'
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { HostDisk } from './disk.schema.ts'
@@ -56,7 +63,7 @@ export function userOf(disk: Disk, pools: readonly PoolOnDisks[]): HostDisk['use
 }
 
 /** The contents of a disk as text; null when it is blank. */
-export const contentsOf = (disk: Disk): string | null => (isBlank(disk) ? null : contentWords(disk))
+export const contentsOf = (disk: Disk): string | null => (isBlank(disk) ? null : describeContents(disk))
 
 /** Paths of the other disks in the RAIDs and volume groups of a disk, whose data depends on it. */
 export const partnersOf = (disk: Disk, disks: readonly Disk[]): string[] =>
@@ -78,6 +85,6 @@ export function requireBlank(disks: readonly Disk[], id: string, pools: readonly
   if (isBlank(disk)) return disk
   throw new ApiError(
     'in_use',
-    `${disk.path} is not blank: ${contentWords(disk)}. Erase it first, on the host’s Disks tab.`,
+    `${disk.path} is not blank: ${describeContents(disk)}. Erase it first, on the host’s Disks tab.`,
   )
 }

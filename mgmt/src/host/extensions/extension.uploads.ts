@@ -14,7 +14,7 @@ import {
   removeTree,
   stream,
 } from '../../system/files/files.ts'
-import { SilentSenderError, untilSilent } from '../../system/until-silent.ts'
+import { IdleTimeoutError, withIdleTimeout } from '../../system/idle-timeout.ts'
 import type { ExtensionName } from './extension.schema.ts'
 import { type ExtensionHead, HEAD_BYTES, isSigned, parseExtensionHead } from './extension-file.schema.ts'
 
@@ -93,7 +93,7 @@ export function extensionUploads(directory: string, { idleMs = IDLE_MS }: { idle
       }
       await makeDirectory(directory, 0o700)
       try {
-        const chunks = Readable.from(verified(untilSilent(stream, idleMs), key, take), { objectMode: false })
+        const chunks = Readable.from(verified(withIdleTimeout(stream, idleMs), key, take), { objectMode: false })
         await pipeline(chunks, createWriteStream(incoming, { mode: 0o600 }))
         if (head === undefined) throw failed(REASONS.not_an_extension)
         await makeDirectory(join(directory, head.version), 0o700)
@@ -106,7 +106,7 @@ export function extensionUploads(directory: string, { idleMs = IDLE_MS }: { idle
           const message = 'The system disk of the host is full. Delete support bundles or old logs.'
           throw new ApiError('no_space', message, { cause: error })
         }
-        if (error instanceof SilentSenderError) {
+        if (error instanceof IdleTimeoutError) {
           const message = `The upload was interrupted: ${error.message}. Upload it again.`
           throw new ApiError('unavailable', message, { cause: error })
         }

@@ -23,9 +23,9 @@ export const guestShutdownRoutes =
         },
       },
       async (request, reply) => {
-        const present = await service.get(request.params.id)
-        reply.header('etag', etagOf(present.timeoutSeconds))
-        return present
+        const current = await service.get(request.params.id)
+        reply.header('etag', etagOf(current.timeoutSeconds))
+        return current
       },
     )
 
@@ -43,6 +43,6 @@ export const guestShutdownRoutes =
         },
       },
       async request =>
-        await service.set(request.params.id, request.body, present => requireIfMatch(request, present.timeoutSeconds)),
+        await service.set(request.params.id, request.body, current => requireIfMatch(request, current.timeoutSeconds)),
     )
   }

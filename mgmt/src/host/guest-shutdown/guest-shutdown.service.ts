@@ -15,7 +15,7 @@ export interface GuestShutdownService extends GuestShutdownPort {
   /** Throws `not_found`. */
   get(hostId: string): Promise<GuestShutdown>
   /** Persisted when it resolves. `checkCurrent` gets the current setting and throws when the client has not seen it. */
-  set(hostId: string, config: GuestShutdown, checkCurrent: (present: GuestShutdown) => void): Promise<GuestShutdown>
+  set(hostId: string, config: GuestShutdown, checkCurrent: (current: GuestShutdown) => void): Promise<GuestShutdown>
 }
 
 /** `ports` are read late, so that they may be created after this. */

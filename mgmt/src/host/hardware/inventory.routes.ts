@@ -37,9 +37,9 @@ export const inventoryRoutes =
         },
       },
       async request => {
-        const present = await functions.set(request.params.id, request.body)
+        const current = await functions.set(request.params.id, request.body)
         service.forget(request.params.id)
-        return present
+        return current
       },
     )
   }

@@ -28,8 +28,8 @@ export function createInventoryService(
   return {
     async get(hostId) {
       if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-      const present = latest.get(hostId)
-      if (present !== undefined && now() - present.at < maxAgeMs) return await present.inventory
+      const current = latest.get(hostId)
+      if (current !== undefined && now() - current.at < maxAgeMs) return await current.inventory
       const inventory = collect(hostId)
       latest.set(hostId, { at: now(), inventory })
       // A failure is not cached.

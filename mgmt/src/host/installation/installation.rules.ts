@@ -1,7 +1,7 @@
 import type { Answers, WipePolicy } from '../../../../installer/answers.schema.ts'
 import {
-  contentWords,
   type Disk,
+  describeContents,
   earlierInstallation,
   type Facts,
   isBlank,
@@ -41,7 +41,7 @@ export function diskView(disk: Disk, facts: Facts): InstallationDisk {
     rotational,
     removable,
     holds: isBlank(disk) ? 'nothing' : earlier === undefined ? 'other' : 'installation',
-    contents: isBlank(disk) ? 'nothing' : contentWords(disk),
+    contents: isBlank(disk) ? 'nothing' : describeContents(disk),
     encrypted: earlier?.encrypted ?? false,
     policies: policiesOf(disk),
     unsuitable: whyUnsuitable(disk, facts),

@@ -1,5 +1,5 @@
 import { planId } from '../../../../installer/execute/plan-id.ts'
-import { type Facts, planWords, revealed, stepWords } from '../../../../installer/planning.ts'
+import { type Facts, planText, revealed, stepText } from '../../../../installer/planning.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
@@ -149,9 +149,9 @@ export function createInstallationService(
           mode,
           disk: system.path,
           bytes,
-          steps: steps.map(stepWords),
+          steps: steps.map(stepText),
           // The final action is chosen in the browser.
-          text: planWords(plan).replace(/\n\nAfterwards [^\n]*\n$/, '\n'),
+          text: planText(plan).replace(/\n\nAfterwards [^\n]*\n$/, '\n'),
         },
         refusals: [],
       }

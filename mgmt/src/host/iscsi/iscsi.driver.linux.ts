@@ -2,9 +2,9 @@ import { randomBytes } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
 import { iscsiSessions, multipathOf } from '../../system/disks/iscsi.sysfs.ts'
 import * as iscsiadm from '../../system/disks/iscsiadm.ts'
-import { removeMultipath, revivePaths, startMultipath } from '../../system/disks/multipath.ts'
+import { reinstatePaths, removeMultipath, startMultipath } from '../../system/disks/multipath.ts'
 import type { IscsiDriver } from './iscsi.driver.ts'
-import { createRevival } from './iscsi.revival.ts'
+import { createPathRecovery } from './iscsi.path-recovery.ts'
 import { discoveryRefused, type Portal, portalText, usedText } from './iscsi.rules.ts'
 
 /** The domain is Debian's, whose initiator this is. */
@@ -40,8 +40,8 @@ function explained(error: unknown, portal: Portal): unknown {
 }
 
 async function initiatorName(): Promise<string> {
-  const present = await iscsiadm.readInitiatorName()
-  if (present !== undefined) return present
+  const current = await iscsiadm.readInitiatorName()
+  if (current !== undefined) return current
   const name = `${NAME_PREFIX}${randomBytes(6).toString('hex')}`
   await iscsiadm.writeInitiatorName(name)
   return name
@@ -49,7 +49,7 @@ async function initiatorName(): Promise<string> {
 
 /** The machine that this process runs on. */
 export function createLinuxIscsiDriver(): IscsiDriver {
-  const revive = createRevival({ sessions: iscsiSessions, multipathOf, revivePaths })
+  const revive = createPathRecovery({ sessions: iscsiSessions, multipathOf, reinstatePaths })
   let isTidy = false
   const pathOf = async (disk: string) => {
     const joined = await multipathOf(disk)

@@ -132,8 +132,8 @@ export function createSharedTargets(
     const found = hostIds().map(async hostId => {
       const host = await ask(hostId)
       if (host === undefined) log(`${nameOf(hostId)} is not responding and stays connected`)
-      const present = host?.targets.find(each => each.target === target)
-      return present === undefined ? [] : [{ hostId, targetId: present.id }]
+      const current = host?.targets.find(each => each.target === target)
+      return current === undefined ? [] : [{ hostId, targetId: current.id }]
     })
     return (await Promise.all(found)).flat()
   }

@@ -26,9 +26,9 @@ export const keyboardRoutes =
         },
       },
       async (request, reply) => {
-        const present = await service.get(request.params.id)
-        reply.header('etag', etagOf(tagOf(present)))
-        return present
+        const current = await service.get(request.params.id)
+        reply.header('etag', etagOf(tagOf(current)))
+        return current
       },
     )
 
@@ -46,6 +46,6 @@ export const keyboardRoutes =
         },
       },
       async request =>
-        await service.set(request.params.id, request.body.layout, present => requireIfMatch(request, tagOf(present))),
+        await service.set(request.params.id, request.body.layout, current => requireIfMatch(request, tagOf(current))),
     )
   }

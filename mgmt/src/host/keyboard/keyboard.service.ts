@@ -9,9 +9,9 @@ export interface KeyboardService {
   /** Throws `not_found`. */
   get(hostId: string): Promise<HostKeyboard>
   /**
-   * Persisted and in effect when it resolves; `ifPresent` throws when the layout is no longer the one that was read.
+   * Persisted and in effect when it resolves; `checkCurrent` throws when the layout is no longer the one that was read.
    */
-  set(hostId: string, layout: string, ifPresent?: (present: HostKeyboard) => void): Promise<HostKeyboard>
+  set(hostId: string, layout: string, checkCurrent?: (current: HostKeyboard) => void): Promise<HostKeyboard>
 }
 
 export function createKeyboardService(
@@ -25,8 +25,8 @@ export function createKeyboardService(
   }
   return {
     get,
-    async set(hostId, layout, ifPresent) {
-      ifPresent?.(await get(hostId))
+    async set(hostId, layout, checkCurrent) {
+      checkCurrent?.(await get(hostId))
       try {
         await driver.write(hostId, layout)
       } catch (error) {

@@ -42,12 +42,12 @@ export function createMaintenanceService(
   ports: { readonly hosts: HostPort; readonly guests: GuestPort; readonly guestShutdown: GuestShutdownPort },
 ): MaintenanceService {
   const store = maintenanceStore(core.hostStore)
-  const present = new Map<string, MaintenanceRecord>()
+  const current = new Map<string, MaintenanceRecord>()
 
   const note = async (hostId: string, record: MaintenanceRecord | undefined) => {
     await store.put(hostId, record)
-    if (record === undefined) present.delete(hostId)
-    else present.set(hostId, record)
+    if (record === undefined) current.delete(hostId)
+    else current.set(hostId, record)
     core.events.resource('hosts', hostId, 'updated')
   }
   const nameOf = (hostId: string) => {
@@ -64,10 +64,10 @@ export function createMaintenanceService(
     const { moveVms = false, copyDisks = false, maxShutdowns } = options
     const name = nameOf(hostId)
     const spec = { kind: 'host.enter-maintenance', title: `Enter maintenance mode on ${name}`, cancellable: true }
-    let hasAskedGuests = present.has(hostId)
+    let hasAskedGuests = current.has(hostId)
     const task = await begin({ hostId, name, requestor }, spec, async task => {
       const running = async () => (await ports.guests.running(hostId)).map(({ id }) => id)
-      const { vmIds } = present.get(hostId) ?? { vmIds: await running() }
+      const { vmIds } = current.get(hostId) ?? { vmIds: await running() }
       await note(hostId, {
         phase: 'entering',
         vmIds,
@@ -88,7 +88,7 @@ export function createMaintenanceService(
       // When the service stops, it resumes the task on its next start.
       const { status, error } = await core.tasks.wait(task.id)
       const isOver = status !== 'succeeded' && error?.code !== 'interrupted'
-      if (!isOver || !present.has(hostId)) return
+      if (!isOver || !current.has(hostId)) return
       // Otherwise exiting maintenance mode would wait for guests that were never asked to shut down.
       if (!hasAskedGuests) await note(hostId, { phase: 'leaving', vmIds: [] })
       await exit(hostId, { name: requestor })
@@ -101,7 +101,7 @@ export function createMaintenanceService(
     const name = nameOf(hostId)
     const spec = { kind: 'host.exit-maintenance', title: `Exit maintenance mode on ${name}`, cancellable: false }
     return await begin({ hostId, name, requestor }, spec, async ({ signal }) => {
-      const { vmIds } = present.get(hostId) ?? { vmIds: [] }
+      const { vmIds } = current.get(hostId) ?? { vmIds: [] }
       await note(hostId, { phase: 'leaving', vmIds })
       await ports.guests.startAgain(vmIds, signal)
       await note(hostId, undefined)
@@ -112,7 +112,7 @@ export function createMaintenanceService(
     throw new ApiError('illegal_state', `${nameOf(hostId)} is ${what}.`)
   }
   const stateOf: MaintenancePort['stateOf'] = hostId => {
-    const phase = present.get(hostId)?.phase
+    const phase = current.get(hostId)?.phase
     return phase === undefined || phase === 'leaving' ? 'off' : phase
   }
   return {
@@ -120,7 +120,7 @@ export function createMaintenanceService(
       for (const hostId of ports.hosts.hostIds()) {
         const record = await store.get(hostId)
         if (record === undefined) continue
-        present.set(hostId, record)
+        current.set(hostId, record)
         if (record.phase === 'entering') await enter(hostId, { name: 'system' }, record)
         if (record.phase === 'leaving') await exit(hostId, { name: 'system' })
       }
@@ -130,13 +130,13 @@ export function createMaintenanceService(
     whyNoVms: hostId =>
       stateOf(hostId) === 'off' ? undefined : `${ports.hosts.hostName(hostId)} is in maintenance mode`,
     async enter(hostId, by, options) {
-      if (present.get(hostId)?.phase === 'on') refuse(hostId, 'already in maintenance mode')
+      if (current.get(hostId)?.phase === 'on') refuse(hostId, 'already in maintenance mode')
       return await enter(hostId, by, options)
     },
     async outlook(hostId, { copyDisks } = { copyDisks: false }) {
       nameOf(hostId)
       const phase = stateOf(hostId)
-      const vmIds = phase === 'on' ? present.get(hostId)?.vmIds : undefined
+      const vmIds = phase === 'on' ? current.get(hostId)?.vmIds : undefined
       const vms = await ports.guests.outlook(hostId, { vmIds, copyDisks })
       // Guests that are being created or deleted, or that another tool has defined, are shut down too.
       for (const { id, name } of phase === 'on' ? [] : await ports.guests.running(hostId)) {
@@ -148,7 +148,7 @@ export function createMaintenanceService(
     },
     async exit(hostId, by) {
       nameOf(hostId)
-      if (!present.has(hostId)) refuse(hostId, 'not in maintenance mode')
+      if (!current.has(hostId)) refuse(hostId, 'not in maintenance mode')
       return await exit(hostId, by)
     },
   }

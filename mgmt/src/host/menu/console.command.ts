@@ -77,8 +77,8 @@ function portsOn(tty: string, atScreen: boolean): MenuPorts {
       change: config => post('/network', ConsoleChange, { config }),
       async applied(id) {
         for (;;) {
-          const present = await change(id)
-          if (present.status === 'waiting' || isOver(present.status)) return present
+          const current = await change(id)
+          if (current.status === 'waiting' || isOver(current.status)) return current
           await delay(500)
         }
       },

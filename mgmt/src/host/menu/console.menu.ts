@@ -66,8 +66,8 @@ const resetPassword: Step = async (terminal, ports) => {
 
 const changeNetwork: Step = async (terminal, ports) => {
   const [{ card, bond }, interfaces] = await Promise.all([ports.network.get(), ports.network.interfaces()])
-  const present = { ...(card && { card }), ...(bond && { bond }) }
-  const config = ManagementConfig.parse(await network(terminal, interfaces, present))
+  const current = { ...(card && { card }), ...(bond && { bond }) }
+  const config = ManagementConfig.parse(await network(terminal, interfaces, current))
   if (!yes(await terminal.line('Apply these settings? They are reverted unless you confirm them. [y/N] '))) return
   terminal.write('Applying …\n')
   const { id } = await ports.network.change(config)

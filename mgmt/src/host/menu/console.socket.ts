@@ -151,7 +151,7 @@ export async function listenForConsole(
       else send(status, { message })
     })
   })
-  // USB drives can be slow; idle clients are disconnected by the readers (system/until-silent.ts).
+  // USB drives can be slow; idle clients are disconnected by the readers (system/idle-timeout.ts).
   server.requestTimeout = 0
   await mkdir(dirname(path), { recursive: true })
   await rm(path, { force: true })

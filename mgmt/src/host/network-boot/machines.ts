@@ -64,9 +64,9 @@ export function machineList(
     onChange()
   }
   const isFlood = () => {
-    const present = Math.floor(now() / 60_000)
-    if (present !== minute) fresh = 0
-    minute = present
+    const current = Math.floor(now() / 60_000)
+    if (current !== minute) fresh = 0
+    minute = current
     fresh += 1
     return fresh > NEW_PER_MINUTE
   }

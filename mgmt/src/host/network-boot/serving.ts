@@ -27,7 +27,7 @@ export function startServing(options: ServingOptions) {
   const { hostId, config, driver, machines, onChange, onError } = options
   let state: PxeState = { ...OFF, status: 'starting' }
   let server: { port: number; close(): Promise<void> } | undefined
-  let present: string | undefined
+  let current: string | undefined
   let isClosed = false
 
   const setState = (next: PxeState) => {
@@ -36,7 +36,7 @@ export function startServing(options: ServingOptions) {
     onChange()
   }
   const stop = async () => {
-    present = undefined
+    current = undefined
     await server?.close()
     server = undefined
     await driver.stop(hostId)
@@ -65,7 +65,7 @@ export function startServing(options: ServingOptions) {
       isNeighbour: (address, mac) => driver.isNeighbour(hostId, address, mac),
     })
     await driver.startDhcp(hostId, { cidr: uplink.cidr, base, dhcp: config.dhcp })
-    present = uplink.cidr
+    current = uplink.cidr
     return { status: 'running', problem: null, uplink: uplink.cidr, url: `${base}/boot.ipxe`, version: system.version }
   }
   const check = async () => {
@@ -80,7 +80,7 @@ export function startServing(options: ServingOptions) {
         })
         return
       }
-      if (present === uplink.cidr && (await driver.isRunning(hostId))) return
+      if (current === uplink.cidr && (await driver.isRunning(hostId))) return
       await stop()
       setState(await begin(uplink))
     } catch (error) {

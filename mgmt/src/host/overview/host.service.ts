@@ -12,10 +12,10 @@ import type { GuestShutdownPort } from '../guest-shutdown/guest-shutdown.port.ts
 import type { MaintenancePort } from '../maintenance/maintenance.port.ts'
 import type { HostDriver } from './host.driver.ts'
 import { HostMonitor } from './host.monitor.ts'
+import { offlineView } from './host.offline.ts'
 import type { HostPort, PlatformPort } from './host.port.ts'
 import { actionTitle, countersOf, virtualisationOf, visibleState, whyNotAct, whyNotConfirmed } from './host.rules.ts'
 import type { Host, HostAction } from './host.schema.ts'
-import { silentView } from './host.silent.ts'
 import { type HostRecord, hostStore, validHostName } from './host.store.ts'
 
 export interface HostPorts {
@@ -180,10 +180,10 @@ export function createHostService(
   return {
     async start() {
       for (const { id, name, isEmulated } of await driver.hosts()) {
-        const present = await records.get(id)
+        const current = await records.get(id)
         const make = (hostName: string) =>
           records.create({ id, name: hostName, config: { hostName }, phase: 'ready', hostId: id })
-        const record = present ?? (await withFreeName(validHostName(name), id, make))
+        const record = current ?? (await withFreeName(validHostName(name), id, make))
         await applyName(record)
         const stored = await driver.storedHostName(id).catch(() => undefined)
         hosts.set(id, { record, monitor: new HostMonitor(id, driver, core.metrics), isEmulated, stored, published: '' })
@@ -203,7 +203,7 @@ export function createHostService(
 
     async ofUnreachableHost(host) {
       const record = await records.get(host.id)
-      return record === undefined ? [] : [silentView(record, host, ports.usage.vmsOnHost(host.id).total)]
+      return record === undefined ? [] : [offlineView(record, host, ports.usage.vmsOnHost(host.id).total)]
     },
 
     get(id) {

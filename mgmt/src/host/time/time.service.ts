@@ -36,9 +36,9 @@ export function createTimeService(
   }
 
   const set = async (hostId: string, config: TimeConfig, ifTag: (tag: number) => void): Promise<HostTime> => {
-    const present = await driver.read(hostId)
-    ifTag(tagOf(present))
-    const isKnown = config.timeZone === present.timeZone || (await driver.zones(hostId)).includes(config.timeZone)
+    const current = await driver.read(hostId)
+    ifTag(tagOf(current))
+    const isKnown = config.timeZone === current.timeZone || (await driver.zones(hostId)).includes(config.timeZone)
     if (!isKnown) {
       throw new ApiError('invalid_request', `There is no time zone ${config.timeZone}.`, {
         details: { timeZone: 'is not in the time zone database of this version' },

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
 import { isNoSpace, modifiedAt, readText, replaceFile, spaceOf, stream, sync } from '../../system/files/files.ts'
-import { SilentSenderError, untilSilent } from '../../system/until-silent.ts'
+import { IdleTimeoutError, withIdleTimeout } from '../../system/idle-timeout.ts'
 import { HEAD_REASONS, Manifest, PART_NAMES, type PartName, readHead, totalBytes } from './bundle.format.ts'
 import { extensionsIn } from './staged-extensions.ts'
 import { levelIn } from './staged-level.ts'
@@ -47,7 +47,7 @@ class Source {
   private rest: Buffer = Buffer.alloc(0)
 
   constructor(stream: Readable, idleMs: number) {
-    this.chunks = untilSilent(stream, idleMs)
+    this.chunks = withIdleTimeout(stream, idleMs)
   }
 
   /** Releases the stream. Unread data stays in it. */
@@ -169,7 +169,7 @@ export function stagingArea(directory: string, { idleMs = IDLE_MS }: { idleMs?: 
         return await receive(source, options)
       } catch (error) {
         await rm(incoming, { recursive: true, force: true })
-        if (error instanceof SilentSenderError) {
+        if (error instanceof IdleTimeoutError) {
           throw new ApiError('unavailable', `The upload was interrupted: ${error.message}. Upload it again.`, {
             cause: error,
           })

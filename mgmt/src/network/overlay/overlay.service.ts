@@ -68,10 +68,10 @@ export function createOverlayService(
   /** Assigns and releases addresses. Without quorum, the current ones are kept. */
   const assign = async (records: readonly OverlayRecord[]) => {
     // Before the VMs: an address is only assigned to an adapter that is recorded already.
-    const present = await store.assignments()
+    const current = await store.assignments()
     const { adapters, areAll } = await store.adapters()
     const subnets = records.map(({ id, config }) => ({ id, subnet: config.subnet }))
-    const plan = planAssignments(subnets, adapters, present, core.owns)
+    const plan = planAssignments(subnets, adapters, current, core.owns)
     full = plan.full
     try {
       for (const each of plan.assign) await store.assign(each)
@@ -80,7 +80,7 @@ export function createOverlayService(
       core.log.warn({ err: error }, 'addresses in overlay networks cannot be assigned')
     }
     const hasChanged = plan.assign.length + plan.release.length > 0
-    return { adapters, assignments: hasChanged ? await store.assignments() : present }
+    return { adapters, assignments: hasChanged ? await store.assignments() : current }
   }
 
   const read = async (): Promise<OverlayNetwork[]> => {
@@ -99,22 +99,22 @@ export function createOverlayService(
   }
 
   const change = async (isCheck: boolean) => {
-    const present = await read()
-    const peers = present.length === 0 ? [] : await store.peers(core.hostId)
+    const current = await read()
+    const peers = current.length === 0 ? [] : await store.peers(core.hostId)
     if (peers.length > 0) {
       await store.publish(core.hostId, await driver.publicKey()).catch(error => {
         core.log.warn({ err: error }, 'the other hosts do not know the key for overlay networks yet')
       })
     }
-    shown = present
+    shown = current
     addresses = new Map()
-    for (const { config, ports } of present) {
+    for (const { config, ports } of current) {
       for (const { mac, number } of ports)
         addresses.set(mac, [...(addresses.get(mac) ?? []), addressAt(config.subnet, number)])
     }
-    if (present.length > 0) await requireGuard()
+    if (current.length > 0) await requireGuard()
     await driver.apply(
-      { hostId: core.hostId, networks: present, peers, isHere: hostId => core.owns({ hostId }) },
+      { hostId: core.hostId, networks: current, peers, isHere: hostId => core.owns({ hostId }) },
       isCheck,
     )
   }

@@ -1,7 +1,7 @@
 import { gatewayOf, type OverlayConfig } from '../nat.rules.ts'
 import { bridgeMac } from '../network.rules.ts'
 import { type Adapter, addressAt, GATEWAY_NUMBER, GUEST_MTU, meshAddressOf, tunnelKeyOf } from './overlay.rules.ts'
-import type { PresentRows, Row } from './ovsdb.plan.ts'
+import type { CurrentRows, Row } from './ovsdb.plan.ts'
 
 /** A network adapter with its address. */
 export interface OverlayPort extends Adapter {
@@ -101,8 +101,8 @@ export function renderNorthbound(networks: readonly OverlayNetwork[], isHere: (h
 }
 
 /** Changes of the other hosts in the southbound database. Everything that depends on a host is derived from its id. */
-export function planChassis(present: PresentRows, hostIds: readonly string[]): object[] {
-  const rows = (present.get('Chassis') ?? []).filter(row => JSON.stringify(row.other_config).includes('"is-remote"'))
+export function planChassis(current: CurrentRows, hostIds: readonly string[]): object[] {
+  const rows = (current.get('Chassis') ?? []).filter(row => JSON.stringify(row.other_config).includes('"is-remote"'))
   const known = new Set(rows.map(row => String(row.name)))
   const added = hostIds
     .filter(id => !known.has(id))

@@ -15,9 +15,9 @@ export interface Row {
   readonly columns: Readonly<Record<string, Column>>
 }
 
-export type PresentRow = Readonly<Record<string, unknown>>
+export type CurrentRow = Readonly<Record<string, unknown>>
 /** The current rows of each table, with the columns `_uuid` and `external_ids`. */
-export type PresentRows = ReadonlyMap<string, readonly PresentRow[]>
+export type CurrentRows = ReadonlyMap<string, readonly CurrentRow[]>
 
 /** The column `external_ids` of our rows has their key under this name. */
 const KEY = 'limiquantix'
@@ -32,18 +32,18 @@ function canonical(value: unknown): string {
   return JSON.stringify([JSON.stringify(value)])
 }
 
-const keyOf = ({ external_ids: ids }: PresentRow): string | undefined => {
+const keyOf = ({ external_ids: ids }: CurrentRow): string | undefined => {
   const pairs: unknown = Array.isArray(ids) ? ids[1] : undefined
   const found = Array.isArray(pairs) ? pairs.find(pair => Array.isArray(pair) && pair[0] === KEY) : undefined
   return Array.isArray(found) ? String(found[1]) : undefined
 }
 
 /** The operations of one transaction; none when the database is as wanted. Rows without a key of ours are not touched. */
-export function planRows(present: PresentRows, wanted: readonly Row[]): object[] {
-  const known = new Map<string, PresentRow>()
+export function planRows(current: CurrentRows, wanted: readonly Row[]): object[] {
+  const known = new Map<string, CurrentRow>()
   const surplus: object[] = []
   const keys = new Set(wanted.map(({ table, key }) => `${table} ${key}`))
-  for (const [table, rows] of present) {
+  for (const [table, rows] of current) {
     for (const row of rows) {
       const key = keyOf(row)
       if (key === undefined) continue

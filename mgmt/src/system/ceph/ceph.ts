@@ -188,9 +188,9 @@ export function osdsIn(reply: unknown): OsdUse[] {
   const { nodes } = Use.parse(reply)
   return nodes
     .filter(({ type }) => type === 'osd')
-    .map(({ id, status: present, reweight = 0, kb, kb_used, crush_weight }) => ({
+    .map(({ id, status: current, reweight = 0, kb, kb_used, crush_weight }) => ({
       id,
-      isUp: present === 'up',
+      isUp: current === 'up',
       isIn: reweight > 0,
       sizeBytes: kb * 1024,
       usedBytes: kb_used * 1024,

@@ -45,8 +45,8 @@ export async function addRule(at: Administration, name: string, steps: readonly 
 
   await using directory = await mkdtempDisposable(join(tmpdir(), 'crush-'))
   const [compiled, text] = [join(directory.path, 'map'), join(directory.path, 'map.txt')]
-  const [present = ''] = await send(at, [[{ prefix: 'osd getcrushmap' }, '']])
-  await writeFile(compiled, present)
+  const [current = ''] = await send(at, [[{ prefix: 'osd getcrushmap' }, '']])
+  await writeFile(compiled, current)
   const { stdout } = await exec('crushtool', ['--decompile', compiled])
   // Rules come before the weights that the balancer may have added.
   const end = /^# (choose_args|end crush map)$/m.exec(stdout)?.index ?? stdout.length

@@ -22,7 +22,7 @@ export const parsePaths = (status: string): { path: string; isActive: boolean }[
  * disk: then it queries the kernel about the pool too, which writes to the disk first, and so waits for the very path
  * that multipathd should restore. Returns whether a path was in use before.
  */
-export async function revivePaths(name: string): Promise<boolean> {
+export async function reinstatePaths(name: string): Promise<boolean> {
   const dmsetup = async (...args: string[]) =>
     (await runOutside('dmsetup', args, { capabilities: CAPABILITIES, timeoutMs: 10_000 })).stdout
   const paths = parsePaths(await dmsetup('status', '--noflush', name))

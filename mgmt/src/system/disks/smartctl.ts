@@ -14,8 +14,8 @@ const DISK = /^[a-z][a-z0-9]{1,31}$/
 export async function smartReport(disk: string, maxAgeMs: number, dir = REPORTS): Promise<SmartReport | undefined> {
   if (!DISK.test(disk)) return undefined
   const path = join(dir, `${disk}.json`)
-  const present = await modifiedAt(path)
-  if (present === undefined || Date.now() - present > maxAgeMs) await startUnit(`limiquantix-smart@${disk}.service`)
+  const current = await modifiedAt(path)
+  if (current === undefined || Date.now() - current > maxAgeMs) await startUnit(`limiquantix-smart@${disk}.service`)
   const size = (await measure(path))?.sizeBytes ?? 0
   if (size === 0 || size > 4 * 1024 * 1024) return undefined
   return parseSmart((await readText(path)) ?? '')

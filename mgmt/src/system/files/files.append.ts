@@ -1,7 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { Readable } from 'node:stream'
-import { untilSilent } from '../until-silent.ts'
+import { withIdleTimeout } from '../idle-timeout.ts'
 import { isNoSpace, sync } from './files.ts'
 
 export interface AppendOptions {
@@ -60,7 +60,7 @@ export async function appendStream(
     options.onSynced?.(position)
   }
   try {
-    for await (const bytes of untilSilent(body, options.idleMs)) {
+    for await (const bytes of withIdleTimeout(body, options.idleMs)) {
       if (position + bytes.length > offset + options.maxBytes) {
         end = 'too-large'
         break

@@ -39,7 +39,7 @@ export interface AgentRunner {
 }
 
 /** A host that the agent knows. One that has changed its address is listed twice for a while. */
-export interface HeardNode {
+export interface GossipNode {
   hostId: string
   isAlive: boolean
   addresses: string[]
@@ -48,7 +48,7 @@ export interface HeardNode {
 }
 
 export interface AgentCommands {
-  list(signal: AbortSignal): Promise<HeardNode[]>
+  list(signal: AbortSignal): Promise<GossipNode[]>
   /** Connects to other hosts. Rejects when none of them responds. */
   join(endpoints: readonly string[], signal: AbortSignal): Promise<void>
   /** Calls `onChange` when something may have changed, until the agent ends. */
@@ -125,7 +125,7 @@ const Listed = z.object({
 })
 
 /** What `serf members` prints. */
-export const parseNodes = (text: string): HeardNode[] => Listed.parse(JSON.parse(text)).members
+export const parseNodes = (text: string): GossipNode[] => Listed.parse(JSON.parse(text)).members
 
 export function agentCommands(program: string, control: string, key: string): AgentCommands {
   // Not as arguments, which every process can read.

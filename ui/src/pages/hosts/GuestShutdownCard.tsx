@@ -13,11 +13,11 @@ import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { wholeNumber } from '../vms/create/draft.ts'
 
-function Form({ host, present }: { host: Host; present: Tagged<GuestShutdown> }) {
+function Form({ host, current }: { host: Host; current: Tagged<GuestShutdown> }) {
   const denied = useDenied('settings:write')
-  const [text, setText] = useState(String(present.timeoutSeconds))
+  const [text, setText] = useState(String(current.timeoutSeconds))
   // ETag of the displayed values, so that changes by others are not overwritten.
-  const [etag, setEtag] = useState(present.etag)
+  const [etag, setEtag] = useState(current.etag)
   const timeoutSeconds = wholeNumber(text)
   const isValid = timeoutSeconds !== undefined && timeoutSeconds >= 10 && timeoutSeconds <= 600
   const save = useAction({
@@ -35,7 +35,7 @@ function Form({ host, present }: { host: Host; present: Tagged<GuestShutdown> })
     refresh: [['hosts']],
     onSuccess: fresh => setEtag(fresh.etag),
   })
-  const reason = denied ?? (timeoutSeconds === present.timeoutSeconds ? 'No changes to save' : null)
+  const reason = denied ?? (timeoutSeconds === current.timeoutSeconds ? 'No changes to save' : null)
   const submit = (event: FormEvent) => {
     event.preventDefault()
     if (reason === null && isValid) save.mutate(timeoutSeconds)
@@ -65,7 +65,7 @@ export function GuestShutdownCard({ host }: { host: Host }) {
   return (
     <Card title="Virtual machines at shutdown">
       <QueryState query={query} what="the shutdown timeout">
-        {present => <Form host={host} present={present} />}
+        {current => <Form host={host} current={current} />}
       </QueryState>
     </Card>
   )

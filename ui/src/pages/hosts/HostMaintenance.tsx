@@ -9,7 +9,7 @@ import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { type EnterOptions, MaintenanceDialog } from './MaintenanceDialog.tsx'
-import { KeptOff } from './MaintenancePreview.tsx'
+import { ShutDownVms } from './MaintenancePreview.tsx'
 
 /** Enters and exits maintenance mode. */
 export function HostMaintenance({ host }: { host: Host }) {
@@ -61,7 +61,7 @@ export function MaintenanceNotice({ host }: { host: Host }) {
   return (
     <Notice tone="warn" title="This host is in maintenance mode">
       Virtual machines cannot be created or started on it. You can reboot, power off or service it.
-      <KeptOff hostId={host.id} />
+      <ShutDownVms hostId={host.id} />
     </Notice>
   )
 }

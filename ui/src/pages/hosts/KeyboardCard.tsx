@@ -12,9 +12,9 @@ import { Card } from '../../ui/Card.tsx'
 import { Combobox } from '../../ui/Combobox.tsx'
 import { Field } from '../../ui/Field.tsx'
 
-function Form({ host, present }: { host: Host; present: Tagged<HostKeyboard> }) {
+function Form({ host, current }: { host: Host; current: Tagged<HostKeyboard> }) {
   const denied = useDenied('settings:write')
-  const [layout, setLayout] = useState(present.config.layout)
+  const [layout, setLayout] = useState(current.config.layout)
   // ETag of the displayed values, so that changes by others are not overwritten.
   const [etag, setEtag] = useState(present.etag)
   const save = useAction({
@@ -28,7 +28,7 @@ function Form({ host, present }: { host: Host; present: Tagged<HostKeyboard> }) 
     refresh: [['hosts']],
     onSuccess: fresh => setEtag(fresh.etag),
   })
-  const reason = denied ?? (layout === present.config.layout ? 'No changes to save' : null)
+  const reason = denied ?? (layout === current.config.layout ? 'No changes to save' : null)
   const submit = (event: FormEvent) => {
     event.preventDefault()
     if (reason === null) save.mutate()
@@ -40,7 +40,7 @@ function Form({ host, present }: { host: Host; present: Tagged<HostKeyboard> }) 
         hint="For the keyboard attached to the host: used in the console menu, and to type the passphrase or recovery key of an encrypted host. A passphrase set there keeps the characters of the layout it was typed with."
       >
         <Combobox
-          items={present.layouts.map(({ id, name }) => ({ value: id, label: name }))}
+          items={current.layouts.map(({ id, name }) => ({ value: id, label: name }))}
           value={layout}
           onChange={chosen => setLayout(chosen ?? layout)}
         />
@@ -61,7 +61,7 @@ export function KeyboardCard({ host }: { host: Host }) {
   return (
     <Card title="Console">
       <QueryState query={query} what="the keyboard layout">
-        {present => <Form host={host} present={present} />}
+        {current => <Form host={host} current={current} />}
       </QueryState>
     </Card>
   )

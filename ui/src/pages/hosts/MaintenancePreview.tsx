@@ -17,7 +17,7 @@ function Names({ names }: { names: readonly string[] }) {
   )
 }
 
-function fateOf({ restarts, names: { length } }: Group): string {
+function outcomeOf({ restarts, names: { length } }: Group): string {
   const verb = (one: string) => `${plural(length, 'VM')} ${one}${length === 1 ? 's' : ''}`
   return restarts ? `${verb('restart')} on another host.` : `${verb('stay')} off until the host exits maintenance mode.`
 }
@@ -43,7 +43,7 @@ export function MaintenancePreview({ plan }: { plan: MaintenancePlan }) {
           <ul aria-label="Why VMs are shut down" className="flex flex-col gap-2">
             {groups.map(group => (
               <li key={`${group.restarts} ${group.reason}`}>
-                <span className="font-medium text-ink">{fateOf(group)}</span> {reasonOf(group)}
+                <span className="font-medium text-ink">{outcomeOf(group)}</span> {reasonOf(group)}
                 <Names names={group.names} />
               </li>
             ))}
@@ -55,7 +55,7 @@ export function MaintenancePreview({ plan }: { plan: MaintenancePlan }) {
 }
 
 /** The VMs that were shut down for maintenance. */
-export function KeptOff({ hostId }: { hostId: string }) {
+export function ShutDownVms({ hostId }: { hostId: string }) {
   const names = useQuery(hostMaintenance(hostId)).data?.vms.map(({ name }) => name) ?? []
   return names.length === 0 ? null : <> Shut down for maintenance: {names.join(', ')}.</>
 }

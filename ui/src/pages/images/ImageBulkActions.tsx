@@ -6,8 +6,8 @@ import { queries } from '../../api/queries.ts'
 import type { Image } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
-import { DeleteSeveral } from '../DeleteSeveral.tsx'
-import { SeveralToPool } from '../SeveralToPool.tsx'
+import { BulkDelete } from '../BulkDelete.tsx'
+import { BulkToPool } from '../BulkToPool.tsx'
 import { inBulk, reportBulk, splitByReason } from '../vms/bulk.ts'
 import { imageApi, whyNotDelete } from './image-api.ts'
 
@@ -53,7 +53,7 @@ export function ImageBulkActions({ selected, clear }: { selected: Image[]; clear
         Delete
       </Button>
       {asked === 'copy' && (
-        <SeveralToPool
+        <BulkToPool
           action="Copy"
           noun="image"
           description="Images that are already in the pool are skipped."
@@ -68,7 +68,7 @@ export function ImageBulkActions({ selected, clear }: { selected: Image[]; clear
         />
       )}
       {asked === 'delete' && (
-        <DeleteSeveral
+        <BulkDelete
           noun="image"
           message="All their copies are deleted. VMs created from them keep their disks."
           names={deletable.able.map(({ name }) => name)}

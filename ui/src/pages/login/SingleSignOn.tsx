@@ -1,7 +1,7 @@
 import { api } from '../../api/client.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { rememberNext } from '../../stores/arrival.ts'
+import { rememberNext } from '../../stores/initial-query.ts'
 import { Button } from '../../ui/Button.tsx'
 
 /** Redirects to the provider's login page, which redirects back to ours. */

@@ -95,7 +95,7 @@ export function CertificateTab() {
         </QueryState>
       </Card>
       <AcmeCard />
-      {certificate.data && <ReplaceCertificate present={certificate.data} />}
+      {certificate.data && <ReplaceCertificate current={certificate.data} />}
     </div>
   )
 }

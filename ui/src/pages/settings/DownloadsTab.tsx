@@ -10,11 +10,11 @@ import { Card } from '../../ui/Card.tsx'
 import { Switch } from '../../ui/Switch.tsx'
 import { ProxyCard } from './ProxyCard.tsx'
 
-function PrivateAddresses({ present }: { present: Tagged<DownloadSettings> }) {
+function PrivateAddresses({ current }: { current: Tagged<DownloadSettings> }) {
   const denied = useDenied('settings:write')
   // Shown from the click until the saved settings are reloaded with a new ETag.
   const [chosen, setChosen] = useState<{ allow: boolean; instead: string }>()
-  const isSaving = chosen?.instead === present.etag
+  const isSaving = chosen?.instead === current.etag
   const save = useAction({
     title: 'Change the download settings',
     run: (allowPrivateAddresses: boolean) =>
@@ -26,9 +26,9 @@ function PrivateAddresses({ present }: { present: Tagged<DownloadSettings> }) {
     <Switch
       label="Allow private addresses"
       hint="Images can then be imported from servers in your own network. Anyone who can import images can then also make the host send requests to services there that trust it."
-      checked={isSaving ? chosen.allow : present.allowPrivateAddresses}
+      checked={isSaving ? chosen.allow : current.allowPrivateAddresses}
       onChange={allow => {
-        setChosen({ allow, instead: present.etag })
+        setChosen({ allow, instead: current.etag })
         save.mutate(allow, { onError: () => setChosen(undefined) })
       }}
       disabled={denied !== null || isSaving}
@@ -43,7 +43,7 @@ export function DownloadsTab() {
     <div className="flex max-w-180 flex-col gap-4 px-5 py-4">
       <Card title="Image downloads">
         <QueryState query={query} what="the download settings">
-          {present => <PrivateAddresses present={present} />}
+          {current => <PrivateAddresses current={current} />}
         </QueryState>
       </Card>
       <ProxyCard />

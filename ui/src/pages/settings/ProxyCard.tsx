@@ -33,12 +33,12 @@ const updateOf = ({ url, user, password, exceptions, ca }: Fields): ProxyUpdate 
   ca: ca.trim() === '' ? null : ca,
 })
 
-function ProxyForm({ present }: { present: Tagged<ProxySettings> }) {
+function ProxyForm({ current }: { current: Tagged<ProxySettings> }) {
   const denied = useDenied('settings:write')
-  const [fields, setFields] = useState(() => fieldsOf(present))
+  const [fields, setFields] = useState(() => fieldsOf(current))
   const save = useAction({
     title: 'Change the proxy',
-    run: () => api('PUT', '/settings/proxy', { body: updateOf(fields), ifMatch: present.etag }),
+    run: () => api('PUT', '/settings/proxy', { body: updateOf(fields), ifMatch: current.etag }),
     done: 'Proxy settings saved',
     refresh: [proxyQuery.queryKey],
     quiet: true,
@@ -70,7 +70,7 @@ function ProxyForm({ present }: { present: Tagged<ProxySettings> }) {
             <Field
               label="Password"
               error={errors.password}
-              hint={present.hasPassword ? 'Leave empty to keep the current one.' : undefined}
+              hint={current.hasPassword ? 'Leave empty to keep the current one.' : undefined}
             >
               <Input type="password" autoComplete="new-password" {...bind('password')} />
             </Field>
@@ -103,7 +103,7 @@ export function ProxyCard() {
   return (
     <Card title="HTTP proxy">
       <QueryState query={query} what="the proxy settings">
-        {present => <ProxyForm key={present.etag} present={present} />}
+        {current => <ProxyForm key={current.etag} current={current} />}
       </QueryState>
     </Card>
   )

@@ -12,7 +12,7 @@ import { TextArea } from '../../ui/Input.tsx'
 import { ConfirmWithin } from '../hosts/network/ConfirmWithin.tsx'
 
 /** Uploads a certificate, which has to be confirmed. */
-export function ReplaceCertificate({ present }: { present: Certificate }) {
+export function ReplaceCertificate({ current }: { current: Certificate }) {
   const denied = useDenied('settings:write')
   const [certificate, setCertificate] = useState('')
   const [key, setKey] = useState('')
@@ -22,7 +22,7 @@ export function ReplaceCertificate({ present }: { present: Certificate }) {
     run: () =>
       api('PUT', '/certificate', {
         body: { certificate, key, confirmWithinSeconds: Number(seconds) },
-        ifMatch: `"${present.fingerprint256}"`,
+        ifMatch: `"${current.fingerprint256}"`,
       }),
     refresh: [['hosts'], ['settings', 'one', 'certificate']],
     onSuccess: () => {

@@ -39,7 +39,7 @@ function RedirectAddresses() {
 
 function Provider({ settings }: { settings: Tagged<SsoSettings> }) {
   const denied = useDenied('settings:write')
-  const { etag, ...present } = settings
+  const { etag, ...current } = settings
   // ETag of the displayed values, so that changes by others are not overwritten.
   const seen = useRef(etag)
   const save = useAction<SsoUpdate, SsoSettings>({
@@ -56,7 +56,7 @@ function Provider({ settings }: { settings: Tagged<SsoSettings> }) {
   const turnOff = async () => {
     const message = 'The sessions of its users end immediately. The settings are kept.'
     if (!(await confirm({ title: 'Turn off single sign-on?', message, action: 'Turn off' }))) return
-    const { hasClientSecret: _, ...rest } = present
+    const { hasClientSecret: _, ...rest } = current
     save.mutate({ ...rest, enabled: false, clientSecret: null })
   }
   return (
@@ -64,8 +64,8 @@ function Provider({ settings }: { settings: Tagged<SsoSettings> }) {
       title="OpenID Connect provider"
       actions={
         <>
-          <StateBadge tone={present.enabled ? 'ok' : 'neutral'} label={present.enabled ? 'On' : 'Off'} />
-          {present.enabled && (
+          <StateBadge tone={current.enabled ? 'ok' : 'neutral'} label={current.enabled ? 'On' : 'Off'} />
+          {current.enabled && (
             <Button disabledReason={denied} busy={save.isPending} onClick={() => void turnOff()}>
               Turn off
             </Button>
@@ -73,7 +73,7 @@ function Provider({ settings }: { settings: Tagged<SsoSettings> }) {
         </>
       }
     >
-      <SsoForm settings={present} save={save.mutate} error={save.error} busy={save.isPending} denied={denied} />
+      <SsoForm settings={current} save={save.mutate} error={save.error} busy={save.isPending} denied={denied} />
     </Card>
   )
 }

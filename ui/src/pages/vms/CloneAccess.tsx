@@ -9,30 +9,30 @@ import {
   EMPTY_CLOUD_INIT,
 } from './cloud-init/draft.ts'
 
-const whole = (present: CloudInit | undefined, draft: AccessDraft) => ({
-  ...(present ? cloudInitDraftOf(present, '') : EMPTY_CLOUD_INIT),
+const whole = (current: CloudInit | undefined, draft: AccessDraft) => ({
+  ...(current ? cloudInitDraftOf(current, '') : EMPTY_CLOUD_INIT),
   ...draft,
 })
 
 /** Keys of the source VM are sent unchanged, even those that would fail validation. */
-const hasSameKeys = (present: CloudInit | undefined, draft: AccessDraft) =>
-  draft.sshKeys.trim() === (present?.sshKeys.join('\n') ?? '')
+const hasSameKeys = (current: CloudInit | undefined, draft: AccessDraft) =>
+  draft.sshKeys.trim() === (current?.sshKeys.join('\n') ?? '')
 
 /** Errors in the user and access fields, by field. */
-export function accessIssues(present: CloudInit | undefined, draft: AccessDraft): CloudInitIssues {
+export function accessIssues(current: CloudInit | undefined, draft: AccessDraft): CloudInitIssues {
   // Users of the source VM can log in to its clones.
-  if (present)
-    return cloudInitIssues(whole(present, hasSameKeys(present, draft) ? { ...draft, sshKeys: '' } : draft), true)
-  if (draft.user !== '') return cloudInitIssues(whole(present, draft))
+  if (current)
+    return cloudInitIssues(whole(current, hasSameKeys(current, draft) ? { ...draft, sshKeys: '' } : draft), true)
+  if (draft.user !== '') return cloudInitIssues(whole(current, draft))
   const isEmpty = draft.password === '' && draft.sshKeys.trim() === ''
   return isEmpty ? {} : { user: 'Enter the user for the password and SSH keys.' }
 }
 
 /** Only differences from the source VM; undefined when there are none. */
-export function accessOf(present: CloudInit | undefined, draft: AccessDraft): VmClone['access'] {
-  const { user, password, sshKeys } = cloudInitRequest(whole(present, draft))
-  const keepsKeys = hasSameKeys(present, draft)
-  if (user === (present?.user ?? '') && keepsKeys && password === undefined) return undefined
+export function accessOf(current: CloudInit | undefined, draft: AccessDraft): VmClone['access'] {
+  const { user, password, sshKeys } = cloudInitRequest(whole(current, draft))
+  const keepsKeys = hasSameKeys(current, draft)
+  if (user === (current?.user ?? '') && keepsKeys && password === undefined) return undefined
   return { user, ...(!keepsKeys && { sshKeys }), ...(password !== undefined && { password }) }
 }
 

@@ -15,7 +15,7 @@ type Props = { vms: readonly Vm[]; onClose: () => void; onSave: (change: TagChan
 export function EditTags({ vms, onClose, onSave }: Props) {
   const [add, setAdd] = useState<readonly string[]>([])
   const [remove, setRemove] = useState<readonly string[]>([])
-  const present = useMemo(() => countTags(vms), [vms])
+  const current = useMemo(() => countTags(vms), [vms])
   const formId = useId()
   const reason = add.length + remove.length === 0 ? 'Add a tag, or select one to remove' : null
   const submit = (event: FormEvent) => {
@@ -42,10 +42,10 @@ export function EditTags({ vms, onClose, onSave }: Props) {
         <Field label="Add">
           <TagInput value={add} onChange={setAdd} />
         </Field>
-        {present.length > 0 && (
+        {current.length > 0 && (
           <fieldset className="flex flex-col gap-1.5">
             <legend className="mb-1.5 font-medium">Remove</legend>
-            {present.map(({ tag, count }) => (
+            {current.map(({ tag, count }) => (
               <Checkbox
                 key={tag}
                 label={tag}

@@ -37,8 +37,8 @@ export function MoveToPool({ vms, onClose, onMoved }: Props) {
     vms.map(vm => vm.state.hostId),
   )
   const used = new Set(vms.flatMap(vm => vm.config.disks.map(disk => disk.volumeId)))
-  const present = new Set(volumes.filter(({ id }) => used.has(id)).map(({ config }) => config.poolId))
-  const others = common.filter(({ id }) => present.size !== 1 || !present.has(id))
+  const current = new Set(volumes.filter(({ id }) => used.has(id)).map(({ config }) => config.poolId))
+  const others = common.filter(({ id }) => current.size !== 1 || !current.has(id))
   const move = useAction({
     title: 'Move to another pool',
     run: async () => {

@@ -33,8 +33,8 @@ export function CloneVolume({ volume, onClose }: { volume: Volume; onClose: () =
   const [provisioning, setProvisioning] = useState<Provisioning | null>(null)
   const key = useRef(crypto.randomUUID())
   const formId = useId()
-  const present = pools.find(pool => pool.id === volume.config.poolId)
-  const choices = pools.filter(({ config }) => config.shared || config.hostId === present?.config.hostId)
+  const current = pools.find(pool => pool.id === volume.config.poolId)
+  const choices = pools.filter(({ config }) => config.shared || config.hostId === current?.config.hostId)
   const gib = wholeNumber(text)
   const sizeProblem =
     gib === undefined || gib < least || gib > 65_536 ? `Use whole GiB, from ${least} to 65,536.` : undefined

@@ -21,9 +21,9 @@ export function MoveVolume({ volume, onClose }: { volume: Volume; onClose: () =>
   const [chosen, setChosen] = useState('')
   const [provisioning, setProvisioning] = useState<Provisioning | null>(null)
   const formId = useId()
-  const present = pools.find(pool => pool.id === volume.config.poolId)
+  const current = pools.find(pool => pool.id === volume.config.poolId)
   const others = pools.filter(
-    ({ id, config }) => id !== present?.id && (config.shared || config.hostId === present?.config.hostId),
+    ({ id, config }) => id !== current?.id && (config.shared || config.hostId === current?.config.hostId),
   )
   const move = useAction({
     title: `Move ${volume.name}`,

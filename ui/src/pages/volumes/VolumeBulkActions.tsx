@@ -6,8 +6,8 @@ import { queries } from '../../api/queries.ts'
 import type { Vm, Volume } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
-import { DeleteSeveral } from '../DeleteSeveral.tsx'
-import { SeveralToPool } from '../SeveralToPool.tsx'
+import { BulkDelete } from '../BulkDelete.tsx'
+import { BulkToPool } from '../BulkToPool.tsx'
 import { inBulk, reportBulk, splitByReason } from '../vms/bulk.ts'
 import { useHasOtherPools } from '../vms/MoveToPool.tsx'
 import { moveVolumes } from './move-volumes.ts'
@@ -60,7 +60,7 @@ export function VolumeBulkActions({ selected, clear }: { selected: Volume[]; cle
         Delete
       </Button>
       {asked === 'move' && (
-        <SeveralToPool
+        <BulkToPool
           action="Move"
           noun="volume"
           description="They are copied to the other pool, then deleted from their current pool. Running VMs keep running, but cannot be changed or stopped in the meantime."
@@ -76,7 +76,7 @@ export function VolumeBulkActions({ selected, clear }: { selected: Volume[]; cle
         />
       )}
       {asked === 'delete' && (
-        <DeleteSeveral
+        <BulkDelete
           noun="volume"
           message="All data on them will be lost. This cannot be undone."
           names={deletable.able.map(({ name }) => name)}

@@ -15,8 +15,8 @@ import { errorOf, splitList } from './management-form.ts'
 /** Management firewall; changes have to be confirmed. */
 export function FirewallForm({ host, firewall, busy }: { host: Host; firewall: Tagged<Firewall>; busy: boolean }) {
   const denied = useDenied('settings:write')
-  const present = firewall.config.sources
-  const [text, setText] = useState(present.join('\n'))
+  const current = firewall.config.sources
+  const [text, setText] = useState(current.join('\n'))
   const [seconds, setSeconds] = useState('120')
   const sources = splitList(text)
   const attempt = useAction({
@@ -30,7 +30,7 @@ export function FirewallForm({ host, firewall, busy }: { host: Host; firewall: T
     refresh: [['hosts']],
     quiet: true,
   })
-  const unchanged = sources.join(' ') === present.join(' ') ? 'No changes to save' : null
+  const unchanged = sources.join(' ') === current.join(' ') ? 'No changes to save' : null
   const reason = denied ?? (busy ? 'Confirm or revert the pending change first' : unchanged)
   const submit = (event: FormEvent) => {
     event.preventDefault()

@@ -56,11 +56,11 @@ export function configOf(draft: ManagementDraft): ManagementConfig {
 }
 
 /** Why the form cannot be submitted; null when it can. */
-export function whyNotSubmit(draft: ManagementDraft, present: ManagementConfig): string | null {
+export function whyNotSubmit(draft: ManagementDraft, current: ManagementConfig): string | null {
   if (draft.over === 'card' && draft.card === '') return 'Select a network interface'
   if (draft.over === 'bond' && draft.cards.length < 2) return 'A bond needs two or more interfaces'
   if (draft.method === 'static' && splitList(draft.addresses).length === 0) return 'Enter an address'
-  return JSON.stringify(configOf(draft)) === JSON.stringify(configOf(draftOf(present))) ? 'No changes to save' : null
+  return JSON.stringify(configOf(draft)) === JSON.stringify(configOf(draftOf(current))) ? 'No changes to save' : null
 }
 
 /** The first error of a config field, including nested ones. */

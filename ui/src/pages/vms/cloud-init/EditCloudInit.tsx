@@ -16,12 +16,12 @@ type Props = { vm: Tagged<Vm>; userData: string; onClose: () => void }
 
 /** Changes the cloud-init settings. */
 export function EditCloudInit({ vm, userData, onClose }: Props) {
-  const present = vm.config.cloudInit
-  const [draft, setDraft] = useState(() => (present ? cloudInitDraftOf(present, userData) : EMPTY_CLOUD_INIT))
+  const existing = vm.config.cloudInit
+  const [draft, setDraft] = useState(() => (existing ? cloudInitDraftOf(existing, userData) : EMPTY_CLOUD_INIT))
   const formId = useId()
   // The VM as it was when the panel was opened, so that changes by others are not overwritten.
   const [etag] = useState(vm.etag)
-  const hasPassword = present?.hasPassword ?? false
+  const hasPassword = existing?.hasPassword ?? false
   const issues = cloudInitIssues(draft, hasPassword)
   const save = useAction({
     title: `Change cloud-init of ${vm.name}`,

@@ -40,8 +40,8 @@ export const EMPTY_CLOUD_INIT: CloudInitDraft = {
 }
 
 /** The form for the existing settings of a VM. */
-export function cloudInitDraftOf(present: CloudInit, userData: string): CloudInitDraft {
-  const { user, sshKeys, hostName, network, otherNetworks = [], packages, guestAgent } = present
+export function cloudInitDraftOf(current: CloudInit, userData: string): CloudInitDraft {
+  const { user, sshKeys, hostName, network, otherNetworks = [], packages, guestAgent } = current
   return {
     user,
     password: '',

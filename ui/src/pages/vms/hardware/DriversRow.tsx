@@ -9,13 +9,13 @@ import { SettingRow } from './SettingRow.tsx'
 /** The second CD drive, which only exists with a medium. */
 export function DriversRow({ vm }: { vm: Tagged<Vm> }) {
   const isos = (useQuery(queries.images()).data ?? []).filter(image => image.state.kind === 'iso')
-  const present = vm.config.driversImageId ?? ''
+  const current = vm.config.driversImageId ?? ''
   return (
     <SettingRow
       vm={vm}
       label="Driver CD"
-      value={present === '' ? 'None' : (isos.find(iso => iso.id === present)?.name ?? 'An image')}
-      draft={{ imageId: present }}
+      value={current === '' ? 'None' : (isos.find(iso => iso.id === current)?.name ?? 'An image')}
+      draft={{ imageId: current }}
       fields={(draft, set) => (
         <Field label="Driver CD" hint="A second CD drive, for example for virtio-win.iso.">
           <Select

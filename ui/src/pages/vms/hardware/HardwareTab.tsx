@@ -10,7 +10,7 @@ import { ProcessorOptions, SecurityOptions } from './OptionRows.tsx'
 import { PciRow } from './PciRow.tsx'
 import { PendingChanges } from './PendingChanges.tsx'
 import { PlatformRows } from './PlatformRows.tsx'
-import { MemoryRow, ProcessorRow } from './SizeRows.tsx'
+import { CpuRow, MemoryRow } from './SizeRows.tsx'
 import { UsbRow } from './UsbRow.tsx'
 import { VirtioCard } from './VirtioCard.tsx'
 
@@ -21,7 +21,7 @@ export function HardwareTab({ vm }: { vm: Tagged<Vm> }) {
       <PendingChanges vm={vm} />
       <Card title="CPU and memory" padded={false}>
         <ul>
-          <ProcessorRow vm={vm} />
+          <CpuRow vm={vm} />
           <MemoryRow vm={vm} />
         </ul>
       </Card>

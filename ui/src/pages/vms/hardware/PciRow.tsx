@@ -8,13 +8,13 @@ import { SettingRow } from './SettingRow.tsx'
 
 /** PCI devices of the host that only this VM uses: graphics cards, network adapters, controllers. */
 export function PciRow({ vm }: { vm: Tagged<Vm> }) {
-  const present = vm.config.pciDevices ?? []
+  const current = vm.config.pciDevices ?? []
   return (
     <SettingRow
       vm={vm}
       label="PCI devices"
-      value={present.join(', ') || 'None'}
-      draft={{ chosen: present }}
+      value={current.join(', ') || 'None'}
+      draft={{ chosen: current }}
       fields={(draft, set) => <PciChoice vm={vm} chosen={draft.chosen} onChange={chosen => set({ chosen })} />}
       change={({ chosen }) => ({ pciDevices: chosen })}
     />

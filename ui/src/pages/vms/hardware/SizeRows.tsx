@@ -11,7 +11,7 @@ import { SettingRow } from './SettingRow.tsx'
 
 const MAXIMUM_HINT = 'The VM can grow to this value without a restart. Changing the maximum requires a restart.'
 
-export function ProcessorRow({ vm }: { vm: Tagged<Vm> }) {
+export function CpuRow({ vm }: { vm: Tagged<Vm> }) {
   const { cpus, maxCpus = cpus } = vm.config
   return (
     <SettingRow
@@ -44,20 +44,20 @@ export function ProcessorRow({ vm }: { vm: Tagged<Vm> }) {
 }
 
 export function MemoryRow({ vm }: { vm: Tagged<Vm> }) {
-  const { memoryMiB: present, maxMemoryMiB = present } = vm.config
+  const { memoryMiB: current, maxMemoryMiB = current } = vm.config
   return (
     <SettingRow
       vm={vm}
       label="Memory"
       value={
         <>
-          {formatMiB(present)}{' '}
-          {maxMemoryMiB > present && (
+          {formatMiB(current)}{' '}
+          {maxMemoryMiB > current && (
             <span className="text-ink-3">up to {formatMiB(maxMemoryMiB)} without a restart</span>
           )}
         </>
       }
-      draft={{ memory: memoryOf(present), most: memoryOf(maxMemoryMiB) }}
+      draft={{ memory: memoryOf(current), most: memoryOf(maxMemoryMiB) }}
       fields={(draft, set) => (
         <div className="grid gap-4 sm:grid-cols-2">
           <Field label="Memory">

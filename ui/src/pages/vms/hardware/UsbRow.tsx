@@ -17,14 +17,14 @@ function useNames(vm: Vm, enabled: boolean): ReadonlyMap<string, string> {
 
 /** Devices that are plugged into the host and used by the VM. */
 export function UsbRow({ vm }: { vm: Tagged<Vm> }) {
-  const present = (vm.config.usbDevices ?? []).map(idOf)
-  const names = useNames(vm, present.length > 0)
+  const current = (vm.config.usbDevices ?? []).map(idOf)
+  const names = useNames(vm, current.length > 0)
   return (
     <SettingRow
       vm={vm}
       label="USB devices"
-      value={present.map(id => names.get(id) || id).join(', ') || 'None'}
-      draft={{ chosen: present }}
+      value={current.map(id => names.get(id) || id).join(', ') || 'None'}
+      draft={{ chosen: current }}
       fields={(draft, set) => <UsbChoice vm={vm} chosen={draft.chosen} onChange={chosen => set({ chosen })} />}
       change={({ chosen }) => ({
         usbDevices: chosen.map(id => ({ vendorId: id.slice(0, 4), productId: id.slice(5) })),

@@ -10,9 +10,9 @@ import { Select } from '../../../ui/Select.tsx'
 import { Spinner } from '../../../ui/Spinner.tsx'
 import { formatBytes, plural } from '../../../util/units.ts'
 import { UnencryptedNotice, volumeIdsOf } from '../../pools/UnencryptedNotice.tsx'
+import { BlockedVms } from './BlockedVms.tsx'
 import { type Candidate, type Choice, hostsFor, type MovePlan, planMove } from './move-plan.ts'
 import { RunningVms } from './RunningVms.tsx'
-import { StayingVms } from './StayingVms.tsx'
 import { useCandidates, useMove } from './useMove.ts'
 
 const AUTOMATIC = 'automatic'
@@ -129,7 +129,7 @@ export function MoveToHost({
         )}
         {candidates !== undefined && (
           <>
-            <StayingVms candidates={candidates} stays={plan.stays} />
+            <BlockedVms candidates={candidates} stays={plan.stays} />
             {candidates.some(({ options }) => options.problem === null) && (
               <HostChoice
                 candidates={candidates}

@@ -15,14 +15,14 @@ import { newSchedule } from './schedule.ts'
 /** When snapshots of a VM are taken automatically, and how many are kept. */
 export function EditSchedule({
   vm,
-  present,
+  current,
   onClose,
 }: {
   vm: Vm
-  present: Tagged<SnapshotScheduleView>
+  current: Tagged<SnapshotScheduleView>
   onClose: () => void
 }) {
-  const [draft, setDraft] = useState<SnapshotSchedule>(present.config ?? newSchedule())
+  const [draft, setDraft] = useState<SnapshotSchedule>(current.config ?? newSchedule())
   const { every, time, weekday, timeZone } = draft
   const [keep, setKeep] = useState(String(draft.keep))
   const formId = useId()
@@ -59,7 +59,7 @@ export function EditSchedule({
       description="Snapshots are taken on schedule, even while the VM is running. If any were missed while the host was off, one is taken as soon as it is back."
       footer={
         <>
-          {present.config !== null && (
+          {current.config !== null && (
             <Button variant="danger" busy={remove.isPending} onClick={() => remove.mutate()}>
               Remove schedule
             </Button>

@@ -40,7 +40,7 @@ export function ScheduleCard({ vm }: { vm: Vm }) {
           </p>
         )}
       </QueryState>
-      {isOpen && query.data && <EditSchedule vm={vm} present={query.data} onClose={() => setIsOpen(false)} />}
+      {isOpen && query.data && <EditSchedule vm={vm} current={query.data} onClose={() => setIsOpen(false)} />}
     </Card>
   )
 }

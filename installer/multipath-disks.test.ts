@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { parseDisks } from './disks.ts'
-import { joinPaths, namesWhenJoined } from './joined-paths.ts'
+import { joinPaths, namesWhenJoined } from './multipath-disks.ts'
 
 const path = (name: string, children: object[] = []) => ({
   path: `/dev/${name}`,

@@ -21,7 +21,7 @@ const NOTHING: Omit<Host['state'], 'version' | 'addresses'> = {
 }
 
 /** A host that does not respond: its hardware as it was last seen, or nothing. */
-export function silentView(record: HostRecord, host: SilentHost, vms: number): Host {
+export function offlineView(record: HostRecord, host: SilentHost, vms: number): Host {
   const { id, name, config, createdAt, updatedAt } = record
   const last = Host.safeParse(host.last).data?.state
   const state = last ?? { ...NOTHING, version: host.version, addresses: [...host.addresses] }

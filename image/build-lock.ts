@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { ROOT } from './paths.ts'
 
 /** Waits for other processes that build the same output, and blocks them until this is disposed. */
-export async function alone(name: string): Promise<AsyncDisposable> {
+export async function buildLock(name: string): Promise<AsyncDisposable> {
   mkdirSync(join(ROOT, 'build'), { recursive: true })
   const holder = spawn('flock', [join(ROOT, `build/${name}.lock`), 'sh', '-c', 'echo mine; cat'], {
     stdio: ['pipe', 'pipe', 'inherit'],

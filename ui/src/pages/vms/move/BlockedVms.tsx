@@ -4,7 +4,7 @@ import type { Candidate, MovePlan } from './move-plan.ts'
 const SHOWN = 8
 
 /** The VMs that cannot be migrated, and why. */
-export function StayingVms({ candidates, stays }: { candidates: readonly Candidate[]; stays: MovePlan['stays'] }) {
+export function BlockedVms({ candidates, stays }: { candidates: readonly Candidate[]; stays: MovePlan['stays'] }) {
   const [only] = candidates
   if (only !== undefined && candidates.length === 1) {
     const { problem } = only.options

@@ -1,22 +1,22 @@
 import type { Readable } from 'node:stream'
 
 /** A request body ended because the client sent nothing for too long. */
-export class SilentSenderError extends Error {
+export class IdleTimeoutError extends Error {
   constructor(idleMs: number) {
     super(`no data for ${idleMs / 1000} s`)
-    this.name = 'SilentSenderError'
+    this.name = 'IdleTimeoutError'
   }
 }
 
 /**
- * The chunks of a body as buffers. Throws `SilentSenderError` and destroys the body when the next chunk takes longer
+ * The chunks of a body as buffers. Throws `IdleTimeoutError` and destroys the body when the next chunk takes longer
  * than `idleMs`. The time for processing a chunk does not count, so a slow disk is no problem. A body that is not read
  * completely is left open, so that a response can still be sent on its connection.
  */
-export async function* untilSilent(body: Readable, idleMs: number): AsyncGenerator<Buffer, undefined> {
+export async function* withIdleTimeout(body: Readable, idleMs: number): AsyncGenerator<Buffer, undefined> {
   let isWaiting = true
   const silence: NodeJS.Timeout = setTimeout(() => {
-    if (isWaiting) body.destroy(new SilentSenderError(idleMs))
+    if (isWaiting) body.destroy(new IdleTimeoutError(idleMs))
   }, idleMs)
   try {
     for await (const chunk of body.iterator({ destroyOnReturn: false })) {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { parsePaths } from '../../system/disks/multipath.ts'
-import { createRevival } from './iscsi.revival.ts'
+import { createPathRecovery } from './iscsi.path-recovery.ts'
 
 test('the paths to a disk are read from its status', () => {
   const status = '0 4194304 multipath 2 0 0 0 1 2 E 0 2 2 8:0 F 1 0 1 8:16 A 0 0 1 \n'
@@ -14,10 +14,10 @@ test('a disk is looked after when its connection is back, until it is used for g
   const session = { isConnected: true, disks: ['sda'] }
   const used = [true, true, true]
   const asked: string[] = []
-  const revive = createRevival({
+  const revive = createPathRecovery({
     sessions: async () => [session],
     multipathOf: async disk => ({ name: `joined-${disk}` }),
-    async revivePaths(name) {
+    async reinstatePaths(name) {
       asked.push(name)
       return used.shift() ?? true
     },

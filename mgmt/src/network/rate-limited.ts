@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 
 /** Runs `work` after every request, with a pause between two runs. Requests in the meantime share the next run. */
-export function limitedRate(work: () => Promise<void>, pauseMs: number, signal: AbortSignal) {
+export function rateLimited(work: () => Promise<void>, pauseMs: number, signal: AbortSignal) {
   let running: Promise<void> | undefined
   let isDue = false
   let startedAt = Number.NEGATIVE_INFINITY

@@ -19,7 +19,7 @@ type Props = {
 }
 
 /** Asks before the selected volumes or images are deleted. */
-export function DeleteSeveral({ noun, message, names, skipped, typed = false, onClose, onDelete }: Props) {
+export function BulkDelete({ noun, message, names, skipped, typed = false, onClose, onDelete }: Props) {
   const [text, setText] = useState('')
   const input = useRef<HTMLInputElement>(null)
   const formId = useId()

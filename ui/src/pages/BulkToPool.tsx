@@ -24,17 +24,7 @@ type Props = {
 }
 
 /** Asks for the pool to which the selected volumes or images are moved or copied. */
-export function SeveralToPool({
-  action,
-  noun,
-  description,
-  names,
-  skipped,
-  pools,
-  volumeIds,
-  onClose,
-  onChoose,
-}: Props) {
+export function BulkToPool({ action, noun, description, names, skipped, pools, volumeIds, onClose, onChoose }: Props) {
   const [poolId, setPoolId] = useState('')
   const formId = useId()
   const reason = pools.length === 0 ? 'Their hosts share no other pool' : poolId === '' ? 'Choose a pool' : null
