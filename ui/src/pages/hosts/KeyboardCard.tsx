@@ -16,7 +16,7 @@ function Form({ host, current }: { host: Host; current: Tagged<HostKeyboard> }) 
   const denied = useDenied('settings:write')
   const [layout, setLayout] = useState(current.config.layout)
   // ETag of the displayed values, so that changes by others are not overwritten.
-  const [etag, setEtag] = useState(present.etag)
+  const [etag, setEtag] = useState(current.etag)
   const save = useAction({
     title: 'Change the keyboard layout',
     quiet: true,

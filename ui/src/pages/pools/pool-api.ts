@@ -9,7 +9,10 @@ export const poolApi = {
     const { etag } = await getTagged('/pools/{id}', { params: { id } })
     return api('PATCH', '/pools/{id}', { params: { id }, body, ifMatch: etag })
   },
-  /** `hostId` is the host that contains them: any host serves a shared pool, and would look for them in itself. */
+  /**
+   * `hostId` is the host that has the disks: any host can serve a shared pool, and would otherwise look for them
+   * locally.
+   */
   addDisks: ({ id, config }: Pool, hostId: string, disks: readonly string[], passphrase?: string) => {
     const body = { disks: [...disks], passphrase }
     return config.shared
@@ -31,7 +34,7 @@ export const poolApi = {
         }),
   increaseCopies: (id: string, copies: number) =>
     api('POST', '/pools/{id}/actions/increase-copies', { params: { id }, body: { copies } }),
-  /** Of other tools, by their names in LVM. */
+  /** Volumes created with other tools, by their LVM names. */
   importVolumes: (id: string, names: readonly string[]) =>
     api('POST', '/pools/{id}/actions/import-volumes', { params: { id }, body: { names: [...names] } }),
   /** Removes all disks of a host that responds. */

@@ -18,7 +18,7 @@ function PrivateAddresses({ current }: { current: Tagged<DownloadSettings> }) {
   const save = useAction({
     title: 'Change the download settings',
     run: (allowPrivateAddresses: boolean) =>
-      api('PUT', '/settings/downloads', { body: { allowPrivateAddresses }, ifMatch: present.etag }),
+      api('PUT', '/settings/downloads', { body: { allowPrivateAddresses }, ifMatch: current.etag }),
     done: 'Download settings saved',
     refresh: [['settings', 'one', 'downloads']],
   })

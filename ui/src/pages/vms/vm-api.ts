@@ -31,7 +31,7 @@ export const vmApi = {
   /** `etag` is that of the displayed VM. */
   update: (id: string, body: VmUpdate, etag: string) =>
     api('PATCH', '/vms/{id}', { params: { id }, body, ifMatch: etag }),
-  /** The user has named the VM to delete, whatever its current settings: any ETag is accepted. */
+  /** The user has confirmed the VM by name, so any ETag is accepted. */
   delete: (id: string, deleteVolumes: boolean) =>
     api('DELETE', '/vms/{id}', { params: { id }, query: { deleteVolumes }, ifMatch: '*' }),
   addDisk: (id: string, body: DiskRequest) => api('POST', '/vms/{id}/disks', { params: { id }, body }),

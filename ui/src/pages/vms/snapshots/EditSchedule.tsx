@@ -35,14 +35,14 @@ export function EditSchedule({
       api('PUT', '/vms/{id}/snapshot-schedule', {
         params: { id: vm.id },
         body: { ...draft, enabled: true, keep: Number(keep) },
-        ifMatch: present.etag,
+        ifMatch: current.etag,
       }),
   })
   const remove = useAction({
     ...shared,
     title: 'Remove the schedule',
     done: 'Schedule removed',
-    run: () => api('DELETE', '/vms/{id}/snapshot-schedule', { params: { id: vm.id }, ifMatch: present.etag }),
+    run: () => api('DELETE', '/vms/{id}/snapshot-schedule', { params: { id: vm.id }, ifMatch: current.etag }),
   })
   const submit = (event: FormEvent) => {
     event.preventDefault()
