@@ -21,7 +21,7 @@ export type Acme = {
 }
 
 export type AcmeConfig = {
-  /** Renews automatically what was requested with these settings */
+  /** Automatically renews certificates requested with these settings */
   enabled: boolean
   /** URL of the CA's directory (RFC 8555) */
   directory: string
@@ -43,9 +43,9 @@ export type AcmeOrder = {
 }
 
 export type AcmeState = {
-  /** Names for which a request now would be made */
+  /** Names that a new request would cover */
   names: string[]
-  /** The certificate in place was ordered with these settings */
+  /** The current certificate was ordered with these settings */
   inPlace: boolean
   /** When the next automatic request is due; null: never */
   nextRenewal: string | null
@@ -62,7 +62,7 @@ export type AcmeState = {
 }
 
 export type AcmeUpdate = {
-  /** Renews automatically what was requested with these settings */
+  /** Automatically renews certificates requested with these settings */
   enabled: boolean
   /** URL of the CA's directory (RFC 8555) */
   directory: string
@@ -81,7 +81,7 @@ export type AcmeUpdate = {
 }
 
 export type Alert = {
-  /** the same whenever the same problem occurs again */
+  /** identifies the problem; the same each time it recurs */
   id: string
   kind: AlertKind
   severity: Severity
@@ -92,7 +92,7 @@ export type Alert = {
   /** page of the web UI that shows more */
   page: string
   raisedAt: string
-  /** null while the problem is present */
+  /** null while the alert is active */
   endedAt: string | null
   acknowledged: Acknowledgement | null
   /** when the same problem occurred in the last 30 days, oldest first */
@@ -249,7 +249,7 @@ export type BridgedConfig = {
   description: string
   /** null for untagged traffic, and in a trunk */
   vlan: number | null
-  /** VLANs that the guests tag themselves: `all`, or a list such as `10,20-30`, in which 0 is untagged */
+  /** VLANs that guests tag on their own: `all`, or a list such as `10,20-30`, in which 0 is untagged */
   trunk?: string | undefined
 }
 
@@ -541,7 +541,7 @@ export type ConnectTarget = {
   target: string
   /** Each is a path to the same disks */
   portals: string[]
-  /** Not needed if the target requires only the iSCSI name of this host */
+  /** Not needed if the target checks only the initiator name */
   chap?: {
     user: string
     password: string
@@ -883,7 +883,7 @@ export type GuestPasswordChange = {
 }
 
 export type GuestShutdown = {
-  /** Time for all of them together; VMs that are still running then are forced off */
+  /** Total time for all VMs to shut down; those still running are then forced off */
   timeoutSeconds: number
 }
 
@@ -934,7 +934,7 @@ export type Host = {
       sockets: number
       cores: number
       threads: number
-      /** highest x86-64 level that its VMs can have */
+      /** highest CPU level (x86-64-vN) that its VMs can use */
       level?: number | undefined
     }
     memoryBytes: number
@@ -978,7 +978,7 @@ export type HostDisk = {
   health: 'good' | 'failing' | 'unknown'
   /** its contents as text; null when it is blank */
   contents: string | null
-  /** paths of other disks in the same RAID or volume group, which can lose what they hold when it is erased */
+  /** paths of other disks in the same RAID or volume group, which may lose data when it is erased */
   partners?: string[] | undefined
   /** file system of a pool that is on it and not in use, for example from before an installation */
   formerPool: string | null
@@ -1009,7 +1009,7 @@ export type HostDisks = {
 
 export type HostExtension = {
   name: ExtensionName
-  /** missing: the host has none that fits its version, and it has to be uploaded; available: on the host, but not used; active: its programs can be run */
+  /** missing: the host has none for its version, so it must be uploaded; available: on the host, but not used; active: its programs can be run */
   state: 'missing' | 'available' | 'active'
   /** The version of the host that it belongs to */
   version: string | null
@@ -1021,7 +1021,7 @@ export type HostExtensions = {
 }
 
 export type HostIscsi = {
-  /** iSCSI name of this host, which storage systems have to allow */
+  /** Initiator name of this host, which storage systems must allow */
   initiatorName: string
   targets: IscsiTarget[]
 }
@@ -1463,7 +1463,7 @@ export type InstallationRequest = {
   answers: InstallationAnswers
   /** Id of the plan that was shown; a different plan is refused */
   planId: string
-  /** Path of the disk that is written to, as the plan names it */
+  /** Path of the target disk, as named in the plan */
   confirm: string
 }
 
@@ -1475,7 +1475,7 @@ export type InstallationStatus = {
 } | {
   phase: 'running'
   disk: string
-  /** From 1; 0: it is about to begin */
+  /** Counts from 1; 0 means that it is about to begin */
   step: number
   steps: number
   /** What the step does */
@@ -1486,7 +1486,7 @@ export type InstallationStatus = {
 } | {
   phase: 'failed'
   message: string
-  /** The disk was changed, and does not boot */
+  /** The disk was modified and is not bootable */
   written: boolean
 } | {
   phase: 'succeeded'
@@ -1796,7 +1796,7 @@ export type Machine = {
   address: string | null
   /** Time of its last request; null: none */
   askedAt: string | null
-  /** Since when it has this status */
+  /** When it entered this status */
   changedAt: string
   /** Progress of its installation */
   percent: number | null
@@ -1815,7 +1815,7 @@ export type Maintenance = 'off' | 'entering' | 'on'
 
 export type ManagementConfig = {
   method: 'dhcp'
-  /** the first network interface with a link, when absent */
+  /** default: the first network interface with a link */
   card?: string | undefined
   bond?: {
     /** 802.3ad: the switch groups the ports by LACP; active-backup and balance-slb: it does not group them. balance-xor is an older name of balance-slb */
@@ -1825,7 +1825,7 @@ export type ManagementConfig = {
   vlan?: number | undefined
 } | {
   method: 'static'
-  /** the first network interface with a link, when absent */
+  /** default: the first network interface with a link */
   card?: string | undefined
   bond?: {
     /** 802.3ad: the switch groups the ports by LACP; active-backup and balance-slb: it does not group them. balance-xor is an older name of balance-slb */
@@ -1841,7 +1841,7 @@ export type ManagementConfig = {
 
 export type ManagementConfigInput = {
   method: 'dhcp'
-  /** the first network interface with a link, when absent */
+  /** default: the first network interface with a link */
   card?: string | undefined
   bond?: {
     /** 802.3ad: the switch groups the ports by LACP; active-backup and balance-slb: it does not group them. balance-xor is an older name of balance-slb */
@@ -1851,7 +1851,7 @@ export type ManagementConfigInput = {
   vlan?: number | undefined
 } | {
   method: 'static'
-  /** the first network interface with a link, when absent */
+  /** default: the first network interface with a link */
   card?: string | undefined
   bond?: {
     /** 802.3ad: the switch groups the ports by LACP; active-backup and balance-slb: it does not group them. balance-xor is an older name of balance-slb */
@@ -1965,7 +1965,7 @@ export type NetworkCreate = {
     description: string
     /** 1 to 4094; null or 0 for untagged. 4095 and lists such as `10,20` are taken as `trunk` */
     vlan?: number | string | null | undefined
-    /** VLANs that the guests tag themselves: `all`, or a list such as `10,20-30`, in which 0 is untagged */
+    /** VLANs that guests tag on their own: `all`, or a list such as `10,20-30`, in which 0 is untagged */
     trunk?: string | null | undefined
   } | NatConfigInput | OverlayConfigInput
 }
@@ -1983,7 +1983,7 @@ export type NetworkUpdate = {
     description: string
     /** 1 to 4094; null or 0 for untagged. 4095 and lists such as `10,20` are taken as `trunk` */
     vlan?: number | string | null | undefined
-    /** VLANs that the guests tag themselves: `all`, or a list such as `10,20-30`, in which 0 is untagged */
+    /** VLANs that guests tag on their own: `all`, or a list such as `10,20-30`, in which 0 is untagged */
     trunk?: string | null | undefined
   } | NatConfigInput | OverlayConfigInput | undefined
 }
@@ -2110,7 +2110,7 @@ export type PciDevice = {
   /** Empty when not reported */
   kind: string
   driver: string | null
-  /** Devices of one group can only be given to a VM together; null without an IOMMU */
+  /** Devices in the same group must be passed through together; null without an IOMMU */
   iommuGroup: number | null
   /** What the host needs it for, such as sda or enp1s0 */
   usedBy: string | null
@@ -2276,7 +2276,7 @@ export type PoolDisks = {
 export type PoolOwner = {
   /** null when it is not known */
   hostName: string | null
-  /** it responds: the disk can neither be released nor erased */
+  /** that host is responding, so the disk can be neither released nor erased */
   isRunning: boolean
   problem: string
 }
@@ -2322,7 +2322,7 @@ export type ProxySettings = {
   url: string | null
   user: string
   exceptions: string[]
-  /** CA certificates (PEM) of a proxy that inspects TLS; trusted besides the public CAs */
+  /** CA certificates (PEM) of a proxy that inspects TLS; trusted in addition to the public CAs */
   ca: string | null
   hasPassword: boolean
 }
@@ -2331,11 +2331,11 @@ export type ProxyUpdate = {
   /** HTTP or HTTPS; credentials in it replace `user` and `password`. null for no proxy */
   url: string | null
   user?: string | undefined
-  /** never returned; when absent the stored one stays, if `url` and `user` do */
+  /** never returned; when absent, the stored one is kept if `url` and `user` are unchanged */
   password?: string | undefined
-  /** reached directly: names with their subdomains, addresses, subnets; as in no_proxy */
+  /** hosts that bypass the proxy: domains (including subdomains), addresses and subnets, as in no_proxy */
   exceptions?: string[] | undefined
-  /** CA certificates (PEM) of a proxy that inspects TLS; trusted besides the public CAs */
+  /** CA certificates (PEM) of a proxy that inspects TLS; trusted in addition to the public CAs */
   ca?: string | null | undefined
   /** ignored, so that a response can be sent back */
   hasPassword?: boolean | undefined
@@ -2511,7 +2511,7 @@ export type Session = {
   username: string
   role: Role
   csrfToken: string
-  /** False for users whom another service identifies */
+  /** False for users authenticated by an external provider */
   hasPassword: boolean
   expiresAt: string
   hostName: string
@@ -2534,7 +2534,7 @@ export type SetupStatus = {
   required: boolean
   hostName: string
   version: string
-  /** Name of the provider that can log users in too */
+  /** Name of the single sign-on provider */
   singleSignOn: string | null
 }
 
@@ -2683,11 +2683,11 @@ export type SsoSettings = {
   issuer: string
   clientId: string
   scope: string
-  /** Claim with the groups of a user; with dots for one inside another */
+  /** Claim that lists the groups of a user; use dots for a nested claim */
   groupsClaim: string
   /** CA certificates (PEM) for the provider; null: public CAs */
   ca: string | null
-  /** Who is in several of these groups has the role that may do the most */
+  /** A user in several of these groups gets the most privileged role */
   groups: Array<{
     group: string
     role: 'administrator' | 'operator' | 'viewer'
@@ -2705,11 +2705,11 @@ export type SsoUpdate = {
   issuer: string
   clientId: string
   scope?: string | undefined
-  /** Claim with the groups of a user; with dots for one inside another */
+  /** Claim that lists the groups of a user; use dots for a nested claim */
   groupsClaim?: string | undefined
   /** CA certificates (PEM) for the provider; null: public CAs */
   ca?: string | null | undefined
-  /** Who is in several of these groups has the role that may do the most */
+  /** A user in several of these groups gets the most privileged role */
   groups?: Array<{
     group: string
     role: 'administrator' | 'operator' | 'viewer'
@@ -2843,7 +2843,7 @@ export type TimeState = {
   problem: string | null
   server: string | null
   address: string | null
-  /** How far the clock was from that of the server */
+  /** Offset of the clock from the server */
   offsetMs: number | null
   /** Servers from DHCP */
   networkServers: string[]
@@ -2914,7 +2914,7 @@ export type User = {
   fullName: string
   role: Role
   disabled: boolean
-  /** Where the password is checked. Other services also decide about name and role. */
+  /** Where the user is authenticated. An external provider also determines the name and role. */
   source: 'local' | 'single-sign-on'
 }
 
