@@ -70,7 +70,7 @@ it("rates disks by their worst value, and sensors by their manufacturers' limits
   expect(label({})).toBe('Healthy')
   expect(label({ passed: false, badSectors: 3 })).toBe('Failing')
   expect(label({ badSectors: 3 })).toBe('3 bad sectors')
-  expect(label({ wearPercent: 95 })).toBe('95 % worn')
+  expect(label({ wearPercent: 95 })).toBe('95 % wear')
   expect([label({ temperatureCelsius: 60 }), label({ temperatureCelsius: 60 }, true)]).toEqual(['Healthy', 'Too hot'])
   expect(label({ passed: null })).toBe('Not reported')
   const sensor = { chip: 'c', label: 'l', celsius: 70, highCelsius: 70, criticalCelsius: 90 }
