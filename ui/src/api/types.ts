@@ -1057,20 +1057,20 @@ export type HostList = {
 
 export type HostMaintenancePreview = {
   phase: Maintenance
-  /** how many of the VMs do not move while they run */
+  /** number of VMs that cannot be live-migrated */
   shutdowns?: number | undefined
-  /** the VMs that are on; during the maintenance, those that it keeps off */
+  /** the running VMs; in maintenance mode, those that were shut down for it */
   vms: Array<{
     /** Resource identifier (UUID) */
     id: string
     name: string
-    /** moves: to another host, while it runs; restarts: it is shut down, and starts there; stays: it is shut down until the maintenance ends */
+    /** moves: it is live-migrated; restarts: it is shut down, and starts on another host; stays: it is shut down until maintenance ends */
     outcome: 'moves' | 'restarts' | 'stays'
-    /** the other host */
+    /** the target host */
     hostName: string | null
-    /** why it cannot move while it runs */
+    /** why it cannot be live-migrated */
     reason: string | null
-    /** data that `copyDisks` has to copy for its move */
+    /** data that `copyDisks` has to copy to migrate it */
     localDiskBytes: number | null
     /** the pool that it is copied to */
     poolName: string | null
@@ -2667,7 +2667,7 @@ export type SnapshotUpdate = {
 }
 
 export type SsoCallback = {
-  /** Query with which the provider sent the browser back */
+  /** Query string of the redirect from the provider */
   query: string
 }
 

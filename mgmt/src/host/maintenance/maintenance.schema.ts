@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 import { Maintenance } from '../overview/host.schema.ts'
 
-/** What a maintenance means for the VMs of a host. */
+/** Preview of what maintenance mode does to the VMs of a host. */
 export const HostMaintenancePreview = z.strictObject({
   phase: Maintenance,
   shutdowns: z.number().int().optional().meta({ description: 'number of VMs that cannot be live-migrated' }),

@@ -24,7 +24,7 @@ export interface MaintenanceService extends Service, MaintenancePort {
    * for it. Throws `not_found`.
    */
   outlook(hostId: string, options?: { copyDisks: boolean }): Promise<HostMaintenancePreview>
-  /** Ends it, and starts the VMs that `enter` has shut down. Throws `not_found`, `illegal_state`. */
+  /** Exits maintenance mode, and starts the VMs that `enter` has shut down. Throws `not_found`, `illegal_state`. */
   exit(hostId: string, requestor: Requestor): Promise<Task>
 }
 
