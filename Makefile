@@ -1,7 +1,7 @@
 # LimiQuantix. `make help` lists what there is; every recipe calls one script.
 
 .DEFAULT_GOAL := help
-.PHONY: help run stop image extensions iso pxe keys update-bundle test test-due test-full check powercut dev bench clean
+.PHONY: help run stop image extensions iso pxe keys update-bundle test test-due test-full check powercut dev screenshots bench clean
 export PORT MEMORY CPUS DISK_SIZE FRESH PXE_URL
 
 help: ## Show this list
@@ -48,6 +48,9 @@ powercut: image ## Cut the power CUTS=200 times during an update, check the disk
 
 dev: ## Run the service on simulated hosts, and the UI with live reload; needs Node only
 	@exec env IMAGE=no scripts/node.sh mgmt/scripts/dev.ts
+
+screenshots: ## Take the pictures of the manual from `make dev`; needs Chromium
+	@IMAGE=no scripts/node.sh tests/screenshots.ts
 
 bench: image ## Measure, and print the goals beside the figures (PARTS=api,vms for some)
 	@scripts/node.sh tests/bench/main.ts --only="$(PARTS)"

@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 
 /** For simulated hosts on the loopback interface only. */
 export const PASSWORD = 'development only'
+const PATIENCE_MS = 600_000
 
 export interface DevHost {
   name: string
@@ -20,8 +21,9 @@ interface Reply {
     csrfToken?: string
     taskId?: string
     status?: string
-    members?: unknown[]
-    error?: { message: string } | null
+    code?: string
+    message?: string
+    error?: { code: string; message: string } | null
   }
 }
 
@@ -58,30 +60,59 @@ async function codeOf({ port, codeFile }: DevHost, signal: AbortSignal): Promise
   }
 }
 
-/** Sets up the first host and adds the others, unless that was done in an earlier run. */
-export async function formDevCluster(hosts: readonly DevHost[], signal: AbortSignal): Promise<void> {
+/** The API of a host, as its administrator. */
+function apiOf(port: number, login: Reply, signal: AbortSignal) {
+  const headers = { cookie: login.cookie, 'x-csrf-token': login.body.csrfToken ?? '' }
+  async function call<T = Reply['body']>(method: string, path: string, body?: object): Promise<T> {
+    const reply = await ask(port, method, path, headers, body)
+    if (reply.status >= 400) throw new Error(`${method} ${path}: ${reply.body.message}`, { cause: reply.body.code })
+    return reply.body as T
+  }
+  /** Reads until there is a value. On a busy computer, hosts are unavailable now and then. */
+  async function until<T>(read: () => Promise<T | undefined>): Promise<T> {
+    const deadline = AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)])
+    for (;;) {
+      const value = await read().catch((error: Error) => {
+        if (error.cause !== 'unavailable') throw error
+      })
+      if (value !== undefined) return value
+      await delay(500, undefined, { signal: deadline })
+    }
+  }
+  /** Sends a request, and waits for its task if it starts one. */
+  async function run(method: string, path: string, body: object): Promise<void> {
+    const { taskId } = await call(method, path, body)
+    if (taskId === undefined) return
+    const { error } = await until(async () => {
+      const task = await call('GET', `/tasks/${taskId}`)
+      return task.status === 'pending' || task.status === 'running' ? undefined : task
+    })
+    if (error) throw new Error(`${method} ${path}: ${error.message}`, { cause: error.code })
+  }
+  return { call, until, run }
+}
+export type DevApi = ReturnType<typeof apiOf>
+
+/** Sets up the first host and adds the others, unless that was done in an earlier run. Returns the API of a new cluster. */
+export async function formDevCluster(hosts: readonly DevHost[], signal: AbortSignal): Promise<DevApi | undefined> {
   const [first, ...others] = hosts
-  if (first === undefined) return
+  if (first === undefined) return undefined
   const setupCode = await codeOf(first, signal)
   const login =
     setupCode === undefined
       ? await ask(first.port, 'POST', '/session', {}, { username: 'admin', password: PASSWORD })
       : await ask(first.port, 'POST', '/setup', {}, { setupCode, password: PASSWORD, hostName: first.name })
   // The user chose another password, and adds hosts in the browser.
-  if (login.status !== 200) return
-  const headers = { cookie: login.cookie, 'x-csrf-token': login.body.csrfToken ?? '' }
+  if (login.status !== 200) return undefined
+  const api = apiOf(first.port, login, signal)
+  let isNew = false
   for (const host of others) {
     const code = await codeOf(host, signal)
     if (code === undefined) continue
-    const access = { address: `127.0.0.1:${host.port}`, code }
-    const { body } = await ask(first.port, 'POST', '/cluster/members', headers, access)
-    for (let status = 'running'; status === 'running'; ) {
-      await delay(250, undefined, { signal })
-      const task = (await ask(first.port, 'GET', `/tasks/${body.taskId}`, headers)).body
-      status = task.status ?? ''
-      if (task.error) throw new Error(`${host.name} was not added: ${task.error.message}`)
-    }
+    await api.run('POST', '/cluster/members', { address: `127.0.0.1:${host.port}`, code })
+    isNew = true
   }
+  return isNew ? api : undefined
 }
 
 export const devHosts = (names: readonly string[], port: number, directory: string): DevHost[] =>

@@ -1,14 +1,17 @@
 /**
  * `make dev`: three hosts of one cluster, each a process with the real service on simulated drivers, and the user interface
- * with live reload, without root. All end on Ctrl-C, and when one ends. Arguments go to the services, for example
- * `--seed 1000`. `CUT=bravo` ends that host when the cluster has formed. `ONE=1`, or a machine on which etcd cannot be
- * fetched, gives one service that looks after three hosts.
+ * with live reload, without root. All end on Ctrl-C, and when one ends. A new cluster is filled with a demo. Arguments go to
+ * the services: `--seed 1000` gives each host that many VMs instead. `CUT=bravo` kills that host when the cluster is
+ * ready. `ONE=1`, or a machine on which etcd cannot be fetched, gives one service that manages three hosts.
  */
-import { mkdir } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { existsSync } from 'node:fs'
+import { mkdir, symlink } from 'node:fs/promises'
+import { join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { simExportDirectory } from '../src/storage/types/nfs/pool.type.sim.ts'
 import { exec, start } from '../src/system/exec.ts'
 import { type DevHost, devHosts, formDevCluster, PASSWORD } from './dev-cluster.ts'
+import { fillDevCluster, NFS } from './dev-demo.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const SERVICE_PORT = 9443
@@ -33,8 +36,9 @@ function run(
     CHAOS: process.env.CHAOS ?? '0',
     HOME: root,
   }
-  const signal = AbortSignal.any([stop.signal, end.signal])
-  const child = start(process.execPath, args, { signal, env: { ...fixed, ...more } })
+  const child = start(process.execPath, args, { signal: stop.signal, env: { ...fixed, ...more } })
+  // As in a power failure: a host that shuts down tells the others, and is not failed over.
+  end.signal.addEventListener('abort', () => child.kill('SIGKILL'))
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding('utf8').on('data', (text: string) => {
       process.stdout.write(text.replace(/^(?=.)/gm, `[${name}] `))
@@ -48,14 +52,28 @@ function run(
   })
 }
 
-const watched = ['--watch', '--watch-preserve-output', 'mgmt/src/main.ts', 'serve', '--sim']
+const serve = ['mgmt/src/main.ts', 'serve', '--sim']
+const watched = ['--watch', '--watch-preserve-output', ...serve]
 const given = process.argv.slice(2)
+const isDemo = !given.some(argument => argument.startsWith('--seed'))
+const cut = process.env.CUT ?? ''
+
+/** Gives a host the directory that all hosts use for the simulated NFS export. */
+async function linkExport(state: string): Promise<void> {
+  const [server, pools] = [join(STATE, 'nas'), join(state, 'pool', 'pools')]
+  for (const directory of [server, pools]) await mkdir(directory, { recursive: true })
+  const link = join(pools, simExportDirectory(NFS))
+  if (!existsSync(link)) await symlink(relative(pools, server), link)
+}
 
 async function runHost({ name, port, codeFile }: DevHost, tools: string, end: AbortController): Promise<void> {
   const state = join(STATE, name)
-  await mkdir(state, { recursive: true })
+  await linkExport(state)
   const args = ['--port', String(port), '--state', state, '--setup-code-file', codeFile]
-  await run(name, [...watched, ...args, ...given], { HOSTS: name, CLUSTER_TOOLS: tools }, end)
+  // Under a watcher, the service would outlive the process that is killed.
+  const command = name === cut ? serve : watched
+  const env = { HOSTS: name, CLUSTER_TOOLS: tools, DEMO: isDemo ? '1' : '0' }
+  await run(name, [...command, ...args, ...given], env, end)
 }
 
 async function runCluster(tools: string): Promise<void> {
@@ -63,9 +81,9 @@ async function runCluster(tools: string): Promise<void> {
   const ends = new Map(hosts.map(({ name }) => [name, new AbortController()]))
   const running = hosts.map(host => runHost(host, tools, ends.get(host.name) ?? new AbortController()))
   try {
-    await formDevCluster(hosts, stop.signal)
+    const api = await formDevCluster(hosts, stop.signal)
+    if (api !== undefined && isDemo) await fillDevCluster(api)
     say(`${NAMES.join(', ')} are a cluster. Log in as admin with the password "${PASSWORD}".`)
-    const cut = process.env.CUT ?? ''
     if (ends.has(cut)) say(`${cut} is cut off.`)
     ends.get(cut)?.abort()
   } catch (error) {

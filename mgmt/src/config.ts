@@ -45,6 +45,8 @@ export const Config = z.strictObject({
     .strictObject({
       /** Virtual machines to begin with. */
       seed: z.number().int().min(0).max(20_000).default(40),
+      /** The host is one of the demo of `make dev`: it differs from the others, and the first one has images. */
+      demo: z.boolean().default(false),
       /** Names of the hosts, from which their ids follow. The service runs on the first, and looks after all. */
       hosts: z.array(z.string()).min(1).optional(),
       /** How long a host is away when it reboots, in milliseconds. */

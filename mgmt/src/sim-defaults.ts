@@ -22,6 +22,7 @@ const clusterPorts = (port: number) => ({
 export function simDefaults({ seed, state, port, ui }: SimOptions): z.input<typeof Config> {
   const directory = resolve(state ?? 'build/dev')
   const uiDir = resolve(ui ?? 'build/ui')
+  const demo = process.env.DEMO === '1'
   return {
     mode: 'sim',
     listen: { address: '127.0.0.1', port: Number(port ?? 9443), redirectPort: null },
@@ -40,7 +41,8 @@ export function simDefaults({ seed, state, port, ui }: SimOptions): z.input<type
       ...(process.env.CLUSTER_TOOLS === undefined ? {} : { tools: process.env.CLUSTER_TOOLS }),
     },
     sim: {
-      seed: Number(seed ?? 40),
+      seed: Number(seed ?? (demo ? 0 : 40)),
+      demo,
       ...(process.env.HOSTS === undefined ? {} : { hosts: process.env.HOSTS.split(',') }),
       chaos: Number(process.env.CHAOS ?? 0),
       live: process.env.LIVE === '1',

@@ -11,7 +11,7 @@ import { createSimDisks } from './host/disks/index.ts'
 import { createSimManagement } from './host/management/index.ts'
 import type { ManagementDriver } from './host/management/management.driver.ts'
 import type { HostDriver } from './host/overview/host.driver.ts'
-import { createSimHostDriver } from './host/overview/index.ts'
+import { createSimHostDriver, SIM_HOST_NAMES } from './host/overview/index.ts'
 import { createSimUpdateDriver } from './host/updates/index.ts'
 import type { UpdateDriver } from './host/updates/update.driver.ts'
 import { createSimNetworks } from './network/index.ts'
@@ -85,6 +85,7 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
   const disks = createSimDisks()
   const volumeGroups = createSimGroups()
   const hostName = sim.hosts?.[0] ?? 'sim-host'
+  const number = sim.demo ? SIM_HOST_NAMES.findIndex(name => name === hostName) : 0
   const hostIds = async () => (await hosts.hosts()).map(({ id }) => id)
   const simHosts = async () => {
     const responds = async (id: string) =>
@@ -133,6 +134,7 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
     live: sim.live,
     emulated: sim.emulated,
     downMs: sim.rebootMs,
+    firstNumber: number,
     ...(sim.hosts && { names: sim.hosts }),
     addressesOf: management.addressesNow,
     onReboot: updates.restart,
@@ -151,7 +153,7 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
     networks,
     vms,
     seedStorage: async core => {
-      if (sim.seed > 0) await seedSimStorage(core, pool)
+      if (sim.seed > 0 || (sim.demo && number === 0)) await seedSimStorage(core, pool, { withSharedPool: !sim.demo })
     },
     seedVms: async (core, ports) => {
       await seedSimVms(core, vms, ports, sim.seed)

@@ -15,13 +15,14 @@ const IMAGES = [
 ] as const
 
 /** Fills an empty simulated pool, before the service starts. Does nothing when there are images. */
-export async function seedSimStorage(core: Core, pool: SimPool): Promise<void> {
+export async function seedSimStorage(core: Core, pool: SimPool, { withSharedPool = true } = {}): Promise<void> {
   const { pools, images } = storageRecords(core)
   if ((await images.list()).length > 0) return
   const hostId = core.hostId
   const mine = (await pools.list()).find(record => record.hostId === hostId)
   const local = mine ?? (await pools.create({ name: 'local', config: { type: 'directory' }, phase: 'ready', hostId }))
-  await pools.create({ name: 'shared', config: { type: 'directory', shared: true }, phase: 'ready', hostId })
+  if (withSharedPool)
+    await pools.create({ name: 'shared', config: { type: 'directory', shared: true }, phase: 'ready', hostId })
   for (const { name, kind, sizeBytes, description } of IMAGES) {
     const id = newId()
     await pool.seedImage(id, kind, sizeBytes)

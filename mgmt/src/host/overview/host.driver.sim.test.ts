@@ -6,7 +6,7 @@ import { pointBetween } from './host.rules.ts'
 
 const START = Date.parse('2026-11-20T12:00:00Z')
 
-function simulation(options: { names?: string[]; chaosPercent?: number } = {}) {
+function simulation(options: { names?: string[]; chaosPercent?: number; firstNumber?: number } = {}) {
   const clock = { now: START }
   const driver = createSimHostDriver({ version: '1', now: () => clock.now, downMs: 20_000, ...options })
   return { driver, clock }
@@ -16,6 +16,13 @@ const idOf = async (driver: HostDriver, index: number) => (await driver.hosts())
 
 describe('simulated hosts', () => {
   hostContract(async () => createSimHostDriver({ version: '1' }))
+
+  it('have their own address and model in a process of their own', async () => {
+    const { driver } = simulation({ names: ['charlie'], firstNumber: 2 })
+    const id = await idOf(driver, 0)
+    expect((await driver.nics(id)).flatMap(({ addresses }) => addresses)).toEqual(['192.0.2.12'])
+    expect((await driver.facts(id)).system.product).toBe('SR-18 Gen2')
+  })
 
   it('are three, with different hardware', async () => {
     const { driver } = simulation()

@@ -12,6 +12,8 @@ export interface SimHostOptions {
   emulated?: boolean
   /** Names of the hosts; the first is the one the service runs on. A name with `error-503` refuses every change. */
   names?: readonly string[]
+  /** The number of the first host, from which its model, address and load follow. */
+  firstNumber?: number
   /** Unix milliseconds; tests use their own clock. */
   now?: () => number
   /** Called when a host is powered off or rebooted. */
@@ -79,6 +81,7 @@ export function createSimHostDriver(options: SimHostOptions): HostDriver {
   const {
     version,
     names = SIM_HOST_NAMES,
+    firstNumber = 0,
     now = Date.now,
     downMs = 20_000,
     chaosPercent = 0,
@@ -91,7 +94,14 @@ export function createSimHostDriver(options: SimHostOptions): HostDriver {
     const id = simHostId(name)
     // The firmware of this one has AVX disabled, so it limits the CPU baseline of the cluster.
     const cpuLevel = name.startsWith('bravo') ? 2 : 4
-    return { id, name, stored: name, cpuLevel, bootedAt: started - (index * 11 + 3) * 86_400_000, downUntil: 0 }
+    return {
+      id,
+      name,
+      stored: name,
+      cpuLevel,
+      bootedAt: started - ((firstNumber + index) * 11 + 3) * 86_400_000,
+      downUntil: 0,
+    }
   })
 
   /** Returns the host, or throws while it is offline. */
@@ -103,7 +113,7 @@ export function createSimHostDriver(options: SimHostOptions): HostDriver {
     if (chaos || now() < host.downUntil) {
       throw new ApiError('unavailable', `The host ${host.name} is not responding. Try again in a moment.`)
     }
-    return { host, index }
+    return { host, index: firstNumber + index }
   }
 
   const refuseOnRequest = (name: string) => {

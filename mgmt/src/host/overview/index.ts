@@ -5,7 +5,7 @@ import { hostRoutes } from './host.routes.ts'
 import { createHostService, type HostService } from './host.service.ts'
 
 export { createLinuxHostDriver } from './host.driver.linux.ts'
-export { createSimHostDriver } from './host.driver.sim.ts'
+export { createSimHostDriver, SIM_HOST_NAMES } from './host.driver.sim.ts'
 
 export function hostsFeature(
   { core }: FeatureContext,

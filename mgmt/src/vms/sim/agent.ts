@@ -6,6 +6,9 @@ export const noAgent = () => new ApiError('illegal_state', 'The guest agent is n
 
 const GIB = 2 ** 30
 
+/** An address above those of the simulated hosts, which differs between most guests. */
+const addressOf = (mac: string) => `192.0.2.${50 + (Number.parseInt(mac.slice(-2), 16) % 200)}`
+
 /** The agent of a simulated Linux: it stores files, and echoes the commands that it is told to run. */
 export function createSimAgent() {
   const files = new Map<string, Buffer>()
@@ -34,7 +37,7 @@ export function createSimAgent() {
         return spec.nics.map(({ mac }, index) => ({
           name: `eth${index}`,
           'hardware-address': mac,
-          'ip-addresses': [{ 'ip-address-type': 'ipv4', 'ip-address': `192.0.2.${10 + index}`, prefix: 24 }],
+          'ip-addresses': [{ 'ip-address-type': 'ipv4', 'ip-address': addressOf(mac), prefix: 24 }],
         }))
       case 'guest-get-users':
         return [{ user: spec.config.cloudInit?.user ?? 'root', 'login-time': 1_767_225_600 }]

@@ -7,6 +7,10 @@ import { exportName, type NfsSource } from './source.schema.ts'
 const GIB = 1024 ** 3
 const TIB = 1024 * GIB
 
+/** Where an export is kept, as if all servers were addresses of one. */
+export const simExportDirectory = ({ path = '' }: Pick<NfsSource, 'path'>): string =>
+  `export${path.replace(/[^A-Za-z0-9.-]+/g, '_')}`
+
 /**
  * Servers that respond, unless `error` is in their name, or `not-` with the name of this host; they export every directory
  * without `private` in its path. Those with `former` have a volume from before.
@@ -23,8 +27,7 @@ export function createSimNfsType(
       throw new ApiError('unavailable', `${exportName(source)} is not exported to this host.`)
     }
   }
-  // As if all of them were addresses of one server.
-  const placeOf = ({ path = '' }: NfsSource) => `export${path.replace(/[^A-Za-z0-9.-]+/g, '_')}`
+  const placeOf = simExportDirectory
   const common = { ...options, shared: true, capacityBytes: () => 4 * TIB, check: reach, reach, placeOf }
   const type = createSimType<NfsSource>(common)
   return {
