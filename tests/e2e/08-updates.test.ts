@@ -2,13 +2,22 @@ import { createHash } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { levelStore, NO_RECORD } from '../../mgmt/src/cluster/level/level.store.ts'
+import { openSqliteStore } from '../../mgmt/src/core/store/sqlite.ts'
 import { encodeExtensionHead } from '../../mgmt/src/host/extensions/extension-file.schema.ts'
 import type { HostUpdate } from '../../mgmt/src/host/updates/update.schema.ts'
 import { KEYS, testBundle } from '../../mgmt/src/testing/update-bundle.ts'
 import { fixture } from './fixture.ts'
 
+/** As after an update from a version of level 1. */
+async function atLevel1(stateDir: string): Promise<void> {
+  const store = openSqliteStore(join(stateDir, 'state.db'))
+  await levelStore(store).put(NO_RECORD)
+  await store.close()
+}
+
 describe('updating a host', () => {
-  const at = fixture({ setUp: true, updateKey: KEYS.publicKey })
+  const at = fixture({ setUp: true, updateKey: KEYS.publicKey, prepare: atLevel1 })
   const bravo = () => at.hostNamed('bravo')
   const send = async (name: string, bytes: Buffer) => {
     const file = join(at.service.stateDir, name)
@@ -26,6 +35,27 @@ describe('updating a host', () => {
     await dialog.getByRole('textbox').fill('bravo')
     await dialog.getByRole('button', { name: 'Restart' }).click()
   }
+
+  it('raises the feature level on confirmation, and then refuses a version below it', async () => {
+    const { page } = at.visitor
+    await page.goto('/cluster')
+    await page.getByText('Feature level 2 is available').waitFor()
+    await at.visitor.screenshot('feature level in the cluster')
+    await page.goto(`/hosts/${(await bravo()).id}`)
+    await page.getByRole('tab', { name: 'Updates' }).click()
+    await page.getByText('Feature level 2 is available').waitFor()
+    expect(await at.visitor.accessibilityFindings()).toEqual([])
+    await at.visitor.screenshot('feature level of a host')
+    await page.getByRole('button', { name: 'Confirm update' }).click()
+    await page.getByRole('alertdialog').getByRole('button', { name: 'Confirm update' }).click()
+    await page.getByText('Feature level 2 is available').waitFor({ state: 'detached' })
+    await send('level-1.lqxupdate', testBundle('0.0.8', { level: 1 }))
+    await page.getByText('Version 0.0.8 supports only feature level 1').first().waitFor()
+    expect(await install().getAttribute('aria-disabled')).toBe('true')
+    await at.visitor.screenshot('update below the feature level')
+    await page.getByRole('button', { name: 'Discard' }).click()
+    await page.getByRole('button', { name: 'Choose a file' }).waitFor()
+  })
 
   it('shows a single version', async () => {
     const { page } = at.visitor

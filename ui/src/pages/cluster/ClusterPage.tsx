@@ -14,6 +14,7 @@ import { CertificatesCard } from './CertificatesCard.tsx'
 import { FoundHosts } from './FoundHosts.tsx'
 import { HighAvailabilityCard } from './HighAvailabilityCard.tsx'
 import { JoinCodeCard } from './JoinCodeCard.tsx'
+import { LevelNotice } from './LevelNotice.tsx'
 import { MembersCard } from './MembersCard.tsx'
 import { BalancingCard } from './placement/BalancingCard.tsx'
 import { RulesCard } from './placement/RulesCard.tsx'
@@ -51,6 +52,7 @@ export function ClusterPage() {
           <div className="flex flex-col gap-4 px-5 py-4">
             <ReadOnlyNotice cluster={cluster} />
             {cluster.notice !== null && <Notice tone="warn">{cluster.notice}</Notice>}
+            <LevelNotice />
             <MembersCard cluster={cluster} />
             {cluster.members.length > 1 && <RulesCard cluster={cluster} />}
             {cluster.members.length > 1 && <HighAvailabilityCard cluster={cluster} />}

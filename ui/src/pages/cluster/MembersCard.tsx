@@ -108,6 +108,9 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
       <div className="border-t px-4 py-3 text-pretty text-ink-2">
         {isDegraded ? <Notice tone="warn">{failureText(cluster)}</Notice> : failureText(cluster)}
       </div>
+      <p className="border-t px-4 py-3 text-pretty text-ink-2">
+        Feature level {cluster.level.current}. A host must support it to join.
+      </p>
       {processors && <p className="border-t px-4 py-3 text-pretty text-ink-2">{processors}</p>}
     </Card>
   )

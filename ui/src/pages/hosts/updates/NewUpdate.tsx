@@ -14,6 +14,7 @@ import { Card } from '../../../ui/Card.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
+import { Notice } from '../../../ui/Notice.tsx'
 import { ProgressBar } from '../../../ui/ProgressBar.tsx'
 import { PropertiesTable } from '../../../ui/PropertiesTable.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'
@@ -97,7 +98,7 @@ function Staged({
     done: 'Update discarded',
     refresh: [['hosts']],
   })
-  const isUnconfirmed = update.isOnTrial ? 'Wait until the running version is healthy, or roll back first' : null
+  const onTrial = update.isOnTrial ? 'Wait until the running version is healthy, or roll back first' : null
   const older = staged.isOlder && !allowOlder ? 'Confirm the downgrade first' : null
   return (
     <div className="flex flex-col gap-4">
@@ -108,7 +109,8 @@ function Staged({
           { label: 'Signature', value: <StateBadge tone="ok" label="Verified" /> },
         ]}
       />
-      {staged.isOlder && (
+      {staged.obstacle && <Notice tone="warn">{staged.obstacle}</Notice>}
+      {staged.isOlder && !staged.obstacle && (
         <Checkbox
           label={`Install even though it is older than ${update.running}`}
           hint="An older version may not be able to read data that newer versions have stored."
@@ -125,7 +127,7 @@ function Staged({
           variant="primary"
           icon={<HardDriveDownload />}
           busy={install.isPending}
-          disabledReason={denied ?? isUnconfirmed ?? older}
+          disabledReason={denied ?? staged.obstacle ?? onTrial ?? older}
           onClick={() => install.mutate()}
         >
           Install

@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { queries } from '../../../api/queries.ts'
 import type { Host } from '../../../api/types.ts'
 import { QueryState } from '../../../components/QueryState.tsx'
+import { LevelNotice } from '../../cluster/LevelNotice.tsx'
 import { Extensions } from './Extensions.tsx'
 import { NewUpdate } from './NewUpdate.tsx'
 import { LastUpdate, Versions } from './Versions.tsx'
@@ -13,6 +14,7 @@ export function UpdatesTab({ host }: { host: Host }) {
       {data => (
         <div className="flex flex-col gap-4 px-5 py-4">
           <LastUpdate host={host} update={data} />
+          <LevelNotice />
           <div className="grid items-start gap-4 xl:grid-cols-2">
             <div className="flex flex-col gap-4">
               <Versions host={host} update={data} />

@@ -83,7 +83,7 @@ export function LastUpdate({ host, update }: { host: Host; update: HostUpdate })
 /** The running version and the one in the other slot. */
 export function Versions({ host, update }: { host: Host; update: HostUpdate }) {
   const denied = useDenied('settings:write')
-  const { running, other, next } = update
+  const { running, other, next, level } = update
   const back = useAction({
     title: 'Boot the other version',
     run: () => api('POST', '/hosts/{id}/update/actions/start-other', { params: { id: host.id } }),
@@ -91,6 +91,7 @@ export function Versions({ host, update }: { host: Host; update: HostUpdate }) {
   })
   const reason =
     denied ??
+    other?.obstacle ??
     (other === null
       ? 'There is no other version on this host'
       : next === other.version
@@ -108,11 +109,13 @@ export function Versions({ host, update }: { host: Host; update: HostUpdate }) {
       <PropertiesTable
         items={[
           { label: 'Running', value: <span className="num">{running}</span> },
+          ...(level === undefined ? [] : [{ label: 'Feature level', value: String(level.current) }]),
           { label: 'Other slot', value: other === null ? 'Empty' : <span className="num">{other.version}</span> },
           ...(other === null ? [] : [{ label: 'Status', value: <StateBadge {...OTHER[other.state]} /> }]),
           ...(other?.triesLeft == null ? [] : [{ label: 'Boot attempts left', value: String(other.triesLeft) }]),
         ]}
       />
+      {other?.obstacle && <p className="pt-3 text-xs text-pretty text-ink-3">{other.obstacle}</p>}
     </Card>
   )
 }
