@@ -11,7 +11,8 @@ export interface Named {
 }
 
 export const USER_PASSWORD = 'another long password'
-const SSH_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8g admin@example.org'
+export const SSH_KEY =
+  'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8g admin@example.org'
 const GIB = 1024 ** 3
 
 export const listOf = async <T = Named>(api: ApiClient, path: string): Promise<T[]> =>

@@ -1,5 +1,8 @@
 import { readFileSync } from 'node:fs'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { mkdir, symlink } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import type { Cluster, JoinPlan } from '../../mgmt/src/cluster/cluster.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { ApiClient } from '../lib/api.ts'
 import type { OpenApi } from '../lib/openapi.ts'
@@ -8,6 +11,7 @@ import { PREVIOUS, RELEASES, type Release, releasedFile } from '../lib/releases.
 import { PASSWORD, SimService } from '../lib/service.ts'
 import { until } from '../lib/wait.ts'
 import { type Inventory, inventoryOf, losses } from './inventory.ts'
+import { expectLevel2ToBeRefused, expectLevel2ToWork } from './level-2.ts'
 import { createWithNewValues } from './new-values.ts'
 import { finished, idOf, listOf, type Named, populate, type Secrets, USER_PASSWORD } from './populate.ts'
 
@@ -23,6 +27,9 @@ async function logIn(service: SimService): Promise<ApiClient> {
   await api.login(PASSWORD)
   return api
 }
+
+const levelOn = async (api: ApiClient) => (await api.get<Cluster>('/api/v1/cluster')).level
+const CONFIRM = '/api/v1/cluster/actions/confirm-update'
 
 async function expectAccess(api: ApiClient, { token, user }: Secrets): Promise<void> {
   expect(await listOf(api.as(token), '/vms')).not.toEqual([])
@@ -50,8 +57,10 @@ async function writeWithCurrent(api: ApiClient) {
       await finished(api, api.change('PATCH', `/api/v1${list}/${id}`, { name: `${name}-renamed` }))
   const secrets = await populate(api, CURRENT, 'new', 1)
   const inventory = await inventoryOf(api, apiOf(PREVIOUS))
-  const added = await createWithNewValues(api, apiOf(PREVIOUS), CURRENT, await idOf(api, '/networks', 'new-nat'))
-  return { secrets, inventory, added }
+  const networkId = await idOf(api, '/networks', 'new-nat')
+  const { created, refused } = await createWithNewValues(api, apiOf(PREVIOUS), CURRENT, networkId)
+  expect(refused).toEqual(expect.arrayContaining(['disks.0.bus: nvme', 'nics.0.model: vmxnet3']))
+  return { secrets, inventory, added: created }
 }
 type Written = Awaited<ReturnType<typeof writeWithCurrent>>
 
@@ -95,6 +104,21 @@ describe.each(RELEASES)('a lone host that ran %s', release => {
     await service.restart()
     expect(losses(beforeRollback, await inventoryOf(await logIn(service), CURRENT))).toEqual([])
   })
+
+  it('gets the features of level 2 when the update is confirmed', { timeout: LONG }, async () => {
+    const api = await logIn(service)
+    const info = () => api.get<{ level: number; features: string[] }>('/api/v1/')
+    expect(await info()).toMatchObject({ level: 1, features: expect.not.arrayContaining(['vm-identity']) })
+    await expectLevel2ToBeRefused(api, 'new-web', 'Confirm the update of alpha first.')
+    // Guests that tag their own VLANs have worked on the release, so they need no confirmation.
+    await api.post('/api/v1/networks', {
+      name: 'all-vlans',
+      config: { type: 'bridged', description: '', trunk: 'all' },
+    })
+    await api.post(CONFIRM)
+    expect(await info()).toMatchObject({ level: 2, features: expect.arrayContaining(['vm-identity']) })
+    await expectLevel2ToWork(api, 'new-web')
+  })
 })
 
 describe(`a cluster that ran ${PREVIOUS}`, () => {
@@ -127,14 +151,27 @@ describe(`a cluster that ran ${PREVIOUS}`, () => {
 
   beforeAll(async () => {
     alpha = await SimService.start({ release: PREVIOUS, seed: 0, host: 'alpha' })
-    bravo = await SimService.start({ release: PREVIOUS, seed: 0, host: 'bravo' })
+    /** Both hosts see the same files in the simulated NFS pool. */
+    const prepare = async (stateDir: string) => {
+      const exports = join(alpha.stateDir, 'pool/pools')
+      for (const directory of [exports, join(stateDir, 'pool')]) await mkdir(directory, { recursive: true })
+      await symlink(exports, join(stateDir, 'pool/pools'))
+    }
+    bravo = await SimService.start({ release: PREVIOUS, seed: 0, host: 'bravo', prepare })
     const first = await alpha.setUp()
     const access = { address: new URL(bravo.url).host, code: bravo.setupCode }
     await finished(first, first.post('/api/v1/cluster/members', access))
     const api = await whenWhole(alpha)
     secrets = await populate(api, apiOf(PREVIOUS), 'old', 0)
     const vm = { name: 'old-remote', hostId: await idOf(api, '/hosts', 'bravo'), memoryMiB: 512, nics: [] }
-    await finished(api, api.post('/api/v1/vms', { ...vm, disks: [{ sizeGiB: 1 }] }))
+    await finished(
+      api,
+      api.post('/api/v1/vms', {
+        ...vm,
+        disks: [{ sizeGiB: 1, poolId: await idOf(api, '/pools', 'old-nfs') }],
+        start: true,
+      }),
+    )
     await api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: true })
     stored = await inventoryOf(api, apiOf(PREVIOUS))
   }, LONG)
@@ -146,8 +183,40 @@ describe(`a cluster that ran ${PREVIOUS}`, () => {
     await expectAllOn(bravo)
   })
 
-  it('has all its data when both are updated', { timeout: LONG }, async () => {
+  it('serves the reads that a member of the release forwards', { timeout: LONG }, async () => {
+    const api = await whenWhole(bravo)
+    const id = await idOf(api, '/vms', 'old-db')
+    // Each of them offers the release's own protocol, which later ones would use if it were accepted.
+    for (let count = 0; count < 5; count++) {
+      const { status, body, headers } = await api.call<Vm>('GET', `/api/v1/vms/${id}`)
+      expect([status, body.state.hostName, headers.etag]).toEqual([200, 'alpha', expect.any(String)])
+    }
+  })
+
+  it('stays at level 1, and names the host to update', { timeout: LONG }, async () => {
+    const api = await whenWhole(alpha)
+    expect(await levelOn(api)).toMatchObject({ current: 1, supported: 2 })
+    await expectLevel2ToBeRefused(api, 'old-web', 'Update bravo first.')
+    const { status, body } = await api.call<{ message: string }>('POST', CONFIRM)
+    expect([status, body.message]).toEqual([409, expect.stringContaining('Update bravo first.')])
+  })
+
+  it('keeps a VM running while the other member is updated, and has all its data', { timeout: LONG }, async () => {
+    const api = await whenWhole(alpha)
+    const path = `/api/v1/vms/${await idOf(api, '/vms', 'old-remote')}`
+    const place = async () => {
+      const { hostName, power } = (await api.get<Vm>(path)).state
+      return `${power} on ${hostName}`
+    }
+    expect(await place()).toBe('running on bravo')
+    const hostId = await idOf(api, '/hosts', 'alpha')
+    await finished(api, api.post(`${path}/actions/migrate`, { hostId, live: true }))
     await bravo.restart()
+    await whenWhole(bravo)
+    expect(await place()).toBe('running on alpha')
+    const back = { hostId: await idOf(api, '/hosts', 'bravo'), live: true }
+    await finished(api, api.post(`${path}/actions/migrate`, back))
+    await until('it is back', async () => (await place()) === 'running on bravo', SOON)
     await expectAllOn(bravo)
     await expectVmsToStart(await whenWhole(alpha), 'old')
   })
@@ -159,5 +228,37 @@ describe(`a cluster that ran ${PREVIOUS}`, () => {
       await expectPreviousToRead(await whenWhole(member), written)
     }
     await expectVmsToStart(await whenWhole(alpha), 'new')
+  })
+
+  it('reaches level 2 when both are updated again and that is confirmed', { timeout: LONG }, async () => {
+    for (const member of [bravo, alpha]) {
+      await member.restart()
+      await whenWhole(member)
+    }
+    const api = await whenWhole(alpha)
+    const awaitsConfirmation = async () => {
+      const { current, obstacles } = await levelOn(api)
+      return current === 1 && obstacles.filter(({ needs }) => needs === 'confirmation').length === 2
+    }
+    await until('both await the confirmation', awaitsConfirmation, SOON)
+    expect((await api.post<Cluster>(CONFIRM)).level).toEqual({ current: 2, supported: 2, obstacles: [] })
+    const other = await whenWhole(bravo)
+    await until('the other member has the level', async () => (await levelOn(other)).current === 2, SOON)
+  })
+
+  it('then refuses a host of the release, whichever side asks', { timeout: LONG }, async () => {
+    const charlie = await SimService.start({ release: PREVIOUS, seed: 0, host: 'charlie' })
+    onTestFinished(() => charlie.stop())
+    const [api, old] = [await whenWhole(alpha), await charlie.setUp()]
+    const accessTo = async (service: SimService, its: ApiClient) => ({
+      address: new URL(service.url).host,
+      code: (await its.post<{ code: string }>('/api/v1/cluster/code')).code,
+    })
+    const access = await accessTo(charlie, old)
+    const { obstacles } = await api.post<JoinPlan>('/api/v1/cluster/plans', access)
+    expect(obstacles).toEqual([expect.stringContaining('Update charlie first')])
+    await expect(finished(api, api.post('/api/v1/cluster/members', access))).rejects.toThrow('Update charlie first')
+    const joining = old.post('/api/v1/cluster/actions/join', await accessTo(alpha, api))
+    await expect(finished(old, joining)).rejects.toThrow('Update charlie first')
   })
 })

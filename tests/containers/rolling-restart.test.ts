@@ -1,15 +1,15 @@
-import { it } from 'vitest'
 import { TIMES } from '../../mgmt/src/cluster/failover/failover.rules.ts'
 import { until } from '../lib/wait.ts'
 import { rollingRestartStage } from '../system/stages/rolling-restart.ts'
 import { BRAVO, soon } from '../system/three-hosts.ts'
+import { featureLevelStage } from './lab/feature-level.ts'
 import { tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
 const secondsAgo = (ms: number) => `@${Math.floor((Date.now() - ms) / 1000)}`
 
 onContainers('hosts restart one after another', { name: 'rolling-restart' }, hosts => {
-  it('two form a cluster', async () => await hosts.bootAndJoin(BRAVO))
+  featureLevelStage(hosts)
 
   /** Until the other host has failed to renew its lease for so long that it would have fenced itself. */
   const untilLeaseWouldExpire = async (since: string) => {

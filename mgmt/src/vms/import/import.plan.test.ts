@@ -125,3 +125,9 @@ it.each([
   const { files } = plan({ files: [file('f1', name, attributes)] }, {}, present)
   expect([files.needed, files.missingDisks]).toEqual(isComplete ? [present, []] : [[], [name]])
 })
+
+it('chooses devices that every host knows while the feature level is 1', () => {
+  const text = ovf(machine('rhel7_64Guest', 'bios', 'VirtualSCSI', 'VmxNet3'))
+  const { disks, nics } = planImport({ format: 'ovf', text, files: undefined }, { networks: { LAN: 'id' } }, 1)
+  expect([disks[0]?.bus, nics[0]?.model]).toEqual(['sata', 'e1000e'])
+})

@@ -1,0 +1,62 @@
+import { expect } from 'vitest'
+import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { ApiClient } from '../lib/api.ts'
+import { finished, idOf, SSH_KEY } from './populate.ts'
+
+interface Request {
+  method: string
+  path: string
+  body: object
+}
+
+/** One request for each place where a setting of feature level 2 can be given. They change the VM `vmName`. */
+async function requestsOfLevel2(api: ApiClient, vmName: string): Promise<Request[]> {
+  const vm = `/vms/${await idOf(api, '/vms', vmName)}`
+  type Devices = Record<'disks' | 'nics', { id: string }[]>
+  const { disks, nics } = (await api.get<{ config: Devices }>(`/api/v1${vm}`)).config
+  const networkId = await idOf(api, '/networks', 'uplink')
+  const hostId = await idOf(api, '/hosts', 'alpha')
+  const post = (path: string, body: object) => ({ method: 'POST', path, body })
+  const patch = (path: string, body: object) => ({ method: 'PATCH', path, body })
+  const create = (name: string, body: object) => post('/vms', { name, hostId, memoryMiB: 512, ...body })
+  const sshKeys = [`restrict ${SSH_KEY}`]
+  const target = { target: 'Storage_1', portals: ['192.0.2.9'] }
+  const trunk = { type: 'bridged', description: '', trunk: '10,20' }
+  return [
+    create('with-uuid', { biosUuid: '564d1c2a-7f3b-09e4-d1a0-5c6b7e8f9a0b' }),
+    create('with-serial', { serialNumber: 'A-1' }),
+    create('with-template', { cloudInit: { userData: '## template: jinja\n#cloud-config\npackages: [git]\n' } }),
+    post(`${vm}/disks`, { sizeGiB: 1, bus: 'nvme' }),
+    patch(`${vm}/disks/${disks[1]?.id}`, { bus: 'pvscsi' }),
+    post(`${vm}/nics`, { networkId, model: 'vmxnet3' }),
+    patch(`${vm}/nics/${nics[0]?.id}`, { model: 'e1000' }),
+    patch(vm, { cloudInit: { sshKeys } }),
+    post(`${vm}/actions/clone`, { name: 'with-options', access: { sshKeys } }),
+    post('/networks', { name: 'some-vlans', config: trunk }),
+    patch(`/networks/${await idOf(api, '/networks', 'old-vlan')}`, { config: trunk }),
+    post(`/hosts/${hostId}/iscsi/targets`, target),
+    post('/cluster/iscsi/targets', target),
+  ]
+}
+
+const send = (api: ApiClient, { method, path, body }: Request) =>
+  api.call<{ message?: string }>(method, `/api/v1${path}`, { body, headers: { 'if-match': '*' } })
+
+export async function expectLevel2ToBeRefused(api: ApiClient, vmName: string, remedy: string): Promise<void> {
+  for (const request of await requestsOfLevel2(api, vmName)) {
+    const { status, body } = await send(api, request)
+    expect([request, status, body.message]).toEqual([request, 409, expect.stringContaining(`level is 1. ${remedy}`)])
+  }
+}
+
+/** Without iSCSI, for which there is no storage system, and the network that the VM uses. */
+export async function expectLevel2ToWork(api: ApiClient, vmName: string): Promise<void> {
+  // The simulator switches some VMs on when it starts.
+  const vm = `/api/v1/vms/${await idOf(api, '/vms', vmName)}`
+  if ((await api.get<Vm>(vm)).state.power === 'running') await finished(api, api.post(`${vm}/actions/stop`))
+  for (const request of (await requestsOfLevel2(api, vmName)).slice(0, -3)) {
+    const { status, body } = await send(api, request)
+    expect([request, status < 300, body.message]).toEqual([request, true, undefined])
+    await finished(api, Promise.resolve(body))
+  }
+}

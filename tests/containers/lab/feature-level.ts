@@ -1,0 +1,63 @@
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { confirmedStore, levelStore } from '../../../mgmt/src/cluster/level/level.store.ts'
+import { openSqliteStore } from '../../../mgmt/src/core/store/sqlite.ts'
+import type { HostUpdate } from '../../../mgmt/src/host/updates/update.schema.ts'
+import { until } from '../../lib/wait.ts'
+import { HOST_NAME } from '../../system/context.ts'
+import { BRAVO, soon } from '../../system/three-hosts.ts'
+import { type Container, SHARED } from './container.ts'
+import type { ContainerHosts } from './container-hosts.ts'
+
+const STATE = '/var/lib/limiquantix/state.db'
+const OLD = '0.0.1'
+const OTHER_SLOT = `[Service]
+ExecStart=
+ExecStart=/bin/sh -c "/usr/lib/limiquantix/update %i && echo kernel limiquantix_${OLD}.efi"`
+
+/** Leaves a host as an update from level 1 does: no level is stored, and the old version is in the other slot. */
+async function asUpdated(host: Container): Promise<void> {
+  const run = async (command: string) => expect(await host.sh(command)).toMatchObject({ code: 0 })
+  await run(`systemctl stop limiquantixd && mv ${STATE}* /lab/shared/`)
+  const store = openSqliteStore(join(SHARED, 'state.db'))
+  await levelStore(store).delete()
+  await confirmedStore(store).delete()
+  await store.close()
+  const dropIns = '/run/systemd/system/limiquantix-update@.service.d'
+  await run(`mkdir -p ${dropIns} && echo '${OTHER_SLOT}' >${dropIns}/other-slot.conf && systemctl daemon-reload`)
+  await run(`mv /lab/shared/state.db* /var/lib/limiquantix/ && systemctl start limiquantixd`)
+  await host.started()
+}
+
+/** Ends with a cluster of the first host and bravo. */
+export function featureLevelStage(hosts: ContainerHosts): void {
+  const updatePath = async () => `/api/v1/hosts/${(await hosts.cluster()).hostId}/update`
+  const trunk = { name: 'some-vlans', config: { type: 'bridged', description: '', trunk: '10,20' } }
+
+  it('a new host has feature level 2, and an updated one level 1 and its rollback', async () => {
+    expect((await hosts.cluster()).level).toEqual({ current: 2, supported: 2, obstacles: [] })
+    await asUpdated(hosts.first)
+    const { level, other } = await hosts.api.get<HostUpdate>(await updatePath())
+    expect(level).toEqual({ current: 1, supported: 2, confirmed: 1 })
+    expect(other).toEqual({ version: OLD, state: 'ready', triesLeft: null })
+  })
+
+  it('a new host joins it, and the cluster keeps feature level 1', async () => {
+    await hosts.bootAndJoin(BRAVO)
+    const bravo = await hosts.loggedIn(BRAVO)
+    const { status, body } = await bravo.call<{ message: string }>('POST', '/api/v1/networks', { body: trunk })
+    expect([status, body.message]).toEqual([409, expect.stringContaining(`Confirm the update of ${HOST_NAME} first.`)])
+  })
+
+  it('the feature level rises with the confirmation, and the rollback is refused', async () => {
+    const bravo = await hosts.loggedIn(BRAVO)
+    expect(await bravo.post('/api/v1/cluster/actions/confirm-update')).toMatchObject({ level: { current: 2 } })
+    await until('the first host has it', async () => (await hosts.cluster()).level.current === 2, soon)
+    await bravo.post('/api/v1/networks', trunk)
+    const { status, body } = await hosts.api.call<{ message: string }>(
+      'POST',
+      `${await updatePath()}/actions/start-other`,
+    )
+    expect([status, body.message]).toEqual([409, expect.stringContaining(`${OLD} supports only feature level 1`)])
+  })
+}
