@@ -101,7 +101,7 @@ it('a shared pool is created once for all hosts, and shows which of them cannot 
   await page.goto('/pools')
   await page.getByRole('row', { name: 'nas' }).getByText('Online').waitFor()
   await page.getByRole('row', { name: 'half' }).getByText('Partly offline').waitFor()
-  await page.getByText('Offline on bravo. not-bravo.example does not respond.').waitFor()
+  await page.getByText('Offline on bravo. not-bravo.example is not responding.').waitFor()
   await at.visitor.screenshot('a shared pool that a host does not reach')
 })
 
@@ -118,7 +118,7 @@ it('a host that stops responding is shown as such, with its VMs', async () => {
     await page.getByText('Not responding').first().waitFor()
     await at.visitor.screenshot('a host that does not respond')
     const lost = (await list<Vm>(at.api, 'vms')).find(vm => vm.name.endsWith('-bravo'))
-    expect(lost?.state).toMatchObject({ power: 'unknown', problem: expect.stringContaining('bravo does not respond') })
+    expect(lost?.state).toMatchObject({ power: 'unknown', problem: expect.stringContaining('bravo is not responding') })
   } finally {
     process.kill(bravo.pid, 'SIGCONT')
   }

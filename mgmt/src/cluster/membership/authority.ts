@@ -3,7 +3,7 @@ import { pemBlocks } from '../../core/lib/pem.parse.ts'
 import { memberCertificate, newAuthority } from '../../system/openssl.ts'
 import type { MembershipFiles } from './membership.ts'
 
-/** The CA of a cluster in PEM, as a member passes it on to a new host. */
+/** The CA of a cluster in PEM, as a member sends it to a new host. */
 export interface Authority {
   certificate: string
   key: string

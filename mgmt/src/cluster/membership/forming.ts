@@ -102,12 +102,12 @@ export async function formCluster(local: LocalMember, self: Self): Promise<void>
 }
 
 /**
- * Continues a cluster that has lost the majority of its voters, with this host's copy. The others remain members, and
+ * Continues a cluster that has lost quorum, with this host's copy. The others remain members, and
  * follow when they respond.
  */
 export async function continueAlone(local: LocalMember, self: Self): Promise<void> {
   const { current, voter } = local
-  if (current === undefined) throw new Error('this host belongs to no cluster')
+  if (current === undefined) throw new Error('this host is not in a cluster')
   await voter.stop()
   await voter.erase()
   const { clusterId, generation } = current.membership

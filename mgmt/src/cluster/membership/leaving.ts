@@ -24,7 +24,7 @@ export async function leaveCluster(local: LocalMember): Promise<void> {
   })
   if (isMember)
     await removeRecordsOf(current.store, hostId).catch(error =>
-      log.warn({ err: error }, 'the cluster does not respond; declare this host gone on another one'),
+      log.warn({ err: error }, 'the cluster is not responding; force the removal of this host on another one'),
     )
   await current.store.close()
   await voter.stop()

@@ -123,7 +123,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       }),
     async admission() {
       const { current } = local
-      if (current === undefined) throw new Error('this host belongs to no cluster')
+      if (current === undefined) throw new Error('this host is not in a cluster')
       const { clusterId, generation } = current.membership
       const members = await memberStore(store).list()
       // As other hosts reach them: `hostId` is not one of them.
@@ -173,19 +173,19 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
     },
     async resume(members) {
       // It may have been removed while it was off.
-      await keepOwn().catch(error => log.warn({ err: error }, 'the records of this host cannot be kept at home'))
+      await keepOwn().catch(error => log.warn({ err: error }, 'own records cannot be copied to the local store'))
       const { current } = local
       if (current === undefined) return
       // A recreated copy contains no members. A member of etcd without data ends on its own.
       const known = members.length > 0 ? members : [{ id: hostId, ...self(), voter: true }]
       const own = known.find(({ id }) => id === hostId)
-      // It may have become a voter just before it was switched off. Without it there is no majority, so no record would
+      // It may have become a voter just before it was switched off. Without it there is no quorum, so no record would
       // contain that.
       if (own !== undefined && (own.voter || voter.hasData())) {
         const peers = known.filter(each => each.voter || each === own).map(peerOfMember)
         const token = current.membership.clusterId
         await voter.start({ hostId, token, peers, joins: true }, addressesFor(known, hostId))
-        // The services that start next may write. Without a majority they have to start without.
+        // The services that start next may write. Without quorum, they start read-only.
         const end = performance.now() + READY_MS
         while (local.writable() !== true && performance.now() < end) await delay(POLL_MS)
       }
@@ -198,7 +198,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
         const { contactOf, unknownEndpoints } = surroundings
         const known = { members, contacts: members.map(({ id }) => contactOf(id)), unknownEndpoints }
         const votes = members.some(({ id, voter }) => voter && id === hostId)
-        // One that begins or ends to vote has something to do, and one without a majority looks for the others.
+        // A host has work to do when it gains or loses its vote, and searches for the others when it has no quorum.
         const isWell = () => votes === local.votes && local.writable() === true && !mayBeUnfinished
         if (isWell() && rounds.canSkip(known)) return false
         const hasMore = await settleVoters(local, client, members, { ...surroundings, silence })

@@ -56,7 +56,7 @@ export interface LocalMember extends LocalMemberOptions {
   isCutOff(): boolean
 }
 
-/** Opens the store of the cluster when this host is a member. Needs neither the network nor a majority. */
+/** Opens the store of the cluster when this host is a member. Needs neither the network nor quorum. */
 export async function openLocalMember(options: LocalMemberOptions): Promise<LocalMember> {
   const { files, hostId, store, voter, log } = options
   const listeners = new Set<() => void>()
@@ -89,7 +89,9 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
       log.error('the copy of the cluster was damaged or missing, and is recreated')
     const copy = openCopy(membership)
     // Before any information arrives from the others, which may have removed this host.
-    await keepOwnRecords(options, copy).catch(error => log.warn({ err: error }, 'own records cannot be kept at home'))
+    await keepOwnRecords(options, copy).catch(error =>
+      log.warn({ err: error }, 'own records cannot be copied to the local store'),
+    )
     await store.exchange(async () => copy)
     current = { membership, store: copy }
   }

@@ -25,10 +25,10 @@ async function interrupted(after: number, remove: (store: Store) => Promise<unkn
   await store.commit(putsOf(RECORDS))
   let commits = 0
   const commit: Store['commit'] = async (...args) => {
-    if (++commits > after) throw new Error('no majority')
+    if (++commits > after) throw new Error('no quorum')
     return await store.commit(...args)
   }
-  await expect(remove({ ...store, commit })).rejects.toThrow('no majority')
+  await expect(remove({ ...store, commit })).rejects.toThrow('no quorum')
   const left = async () =>
     recordsIn((await readShared(store)).entries).map(({ id, value }) => [id, (value as { hostId?: string }).hostId])
   const names = async () => (await store.list('/limiquantix/v1/names/')).entries.length

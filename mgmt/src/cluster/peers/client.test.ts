@@ -22,7 +22,7 @@ it('reports that a member does not respond while this host has no network', asyn
     signal: ending.signal,
   })
   // An error of the connection that nobody listens to would fail this test.
-  await expect(client.request('bravo', { path: '/' })).rejects.toThrow('The host bravo does not respond')
+  await expect(client.request('bravo', { path: '/' })).rejects.toThrow('The host bravo is not responding')
   ending.abort()
 })
 

@@ -58,7 +58,7 @@ export interface PeerClient {
 /** The message for requests that need a host that does not respond. */
 export function silentHost(name: string, since: string | null, cause?: unknown): ApiError {
   const when = since === null ? '' : ` (since ${since.slice(0, 16).replace('T', ' ')} UTC)`
-  return new ApiError('unavailable', `The host ${name} does not respond${when}. Try again when it does.`, { cause })
+  return new ApiError('unavailable', `The host ${name} is not responding${when}. Try again when it is back.`, { cause })
 }
 
 /**

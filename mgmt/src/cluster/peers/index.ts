@@ -64,7 +64,7 @@ interface Running {
   listener: { close(): Promise<void> } | undefined
 }
 
-const ALONE = 'This host belongs to no cluster.'
+const ALONE = 'This host is not in a cluster.'
 
 export function createPeers(options: {
   core: Pick<Core, 'store' | 'owns' | 'hostId' | 'log'> & { events: NumberedEventHub }
@@ -127,7 +127,7 @@ export function createPeers(options: {
         application && (await listenForMembers(application, { ca, cert, key }, members, { address, port }))
       // Every host determines for itself which others respond, so this event is not forwarded.
       client.contacts.onChange((id, { responds, since }) => {
-        if (!responds) core.log.warn({ host: client.nameOf(id) }, 'another host does not respond')
+        if (!responds) core.log.warn({ host: client.nameOf(id) }, 'another host is not responding')
         else if (since !== null) core.log.info({ host: client.nameOf(id) }, 'another host responds')
         const at = since ?? new Date().toISOString()
         core.events.relay({ type: 'resource', seq: 0, at, kind: 'members', id, change: 'updated' })

@@ -93,7 +93,7 @@ async function exclusivePool(store: Store, references: readonly Reference[]): Pr
 }
 
 /** The other hosts with what they have left, and what stands against each. */
-async function roomsFor(
+async function capacitiesFor(
   vm: MovingVm,
   references: readonly Reference[],
   coming: readonly ComingVm[],
@@ -107,30 +107,30 @@ async function roomsFor(
   const hasLowerLevel = await lowerLevelThan(store, vm.hostId)
   /** A host of a lower level may not understand the transfer of snapshots and disks. */
   const isTooOld = (hostId: string) => ((vm.snapshots ?? []).length > 0 || isSent) && hasLowerLevel(hostId)
-  const rooms = capacitiesOf(others, vms, pools).map(room => {
-    const pool = away.get(room.id)
-    const host = others.find(({ id }) => id === room.id)
+  const candidates = capacitiesOf(others, vms, pools).map(candidate => {
+    const pool = away.get(candidate.id)
+    const host = others.find(({ id }) => id === candidate.id)
     const { copies, stuck } = imagesMissingOn(host, images, hosts)
     const virtualisation = host?.state.virtualisation
     const cannotRun = virtualisation !== undefined && whyHostCannotRun(vm.config, virtualisation) !== undefined
     const problem =
-      room.problem ??
+      candidate.problem ??
       (pool === undefined ? null : `does not reach the pool "${pool}"`) ??
       (cannotRun ? 'runs in an emulator, which cannot run it' : null) ??
       (stuck ? `does not have the image "${stuck.name}", and cannot copy it` : null) ??
-      (isTooOld(room.id) ? 'has an older version, which cannot take this VM: update it first' : null) ??
+      (isTooOld(candidate.id) ? 'has an older version, which cannot take this VM: update it first' : null) ??
       (vm.running && host ? (whyNotWhileRunning(vm, host, hosts, exclusive) ?? null) : null)
-    const arriving = coming.filter(({ hostId }) => hostId === room.id)
+    const arriving = coming.filter(({ hostId }) => hostId === candidate.id)
     return {
-      ...room,
+      ...candidate,
       problem,
       copies,
-      vms: room.vms + arriving.length,
-      givenCpus: arriving.reduce((sum, { cpus }) => sum + cpus, room.givenCpus),
-      givenMemoryMiB: arriving.reduce((sum, { memoryMiB }) => sum + memoryMiB, room.givenMemoryMiB),
+      vms: candidate.vms + arriving.length,
+      givenCpus: arriving.reduce((sum, { cpus }) => sum + cpus, candidate.givenCpus),
+      givenMemoryMiB: arriving.reduce((sum, { memoryMiB }) => sum + memoryMiB, candidate.givenMemoryMiB),
     }
   })
-  return await withRules(store, vm, { rooms, vms })
+  return await withRules(store, vm, { rooms: candidates, vms })
 }
 
 /** Why a host cannot take a VM that runs, as text that follows its name. */
@@ -168,8 +168,7 @@ const needsOf = ({ config }: MovingVm) => ({
 })
 
 /**
- * Chooses another host for a VM that exists, or checks the one that is named. Throws `illegal_state` with what stands against
- * it.
+ * Chooses another host for a VM that exists, or checks the one that is named. Throws `illegal_state` with the reason.
  */
 export async function chooseOtherHost(
   vm: MovingVm,
@@ -191,14 +190,14 @@ export async function chooseOtherHost(
   const bound = await boundBy(store, vm, [...references, ...networksOf(vm)])
   if (bound !== undefined) throw refuse(bound)
   const lists = await listsOf(cluster)
-  const rooms = (
-    await roomsFor(vm, [...references, ...othersOf(vm)], coming, { store, lists, isSent: onlyId !== undefined })
+  const candidates = (
+    await capacitiesFor(vm, [...references, ...othersOf(vm)], coming, { store, lists, isSent: onlyId !== undefined })
   ).filter(({ id }) => (hostId ?? onlyId ?? id) === id)
-  if (rooms.length === 0)
+  if (candidates.length === 0)
     throw refuse(hostId === undefined ? 'there is no other host.' : 'there is no such other host.')
-  const placement = placeVm(needsOf(vm), rooms, 'spread')
+  const placement = placeVm(needsOf(vm), candidates, 'spread')
   if (placement.hostId === undefined) throw refuse(`${placement.refusals.join('; ')}.`)
-  const chosen = rooms.find(({ id }) => id === placement.hostId)
+  const chosen = candidates.find(({ id }) => id === placement.hostId)
   const name = chosen?.name ?? placement.hostId
   return {
     id: placement.hostId,
@@ -237,23 +236,23 @@ export async function judgeOtherHosts(
       : config.hostId === id && state.status === 'online' && !hasLowerLevel(id)
   const { running, ...withoutState } = vm
   const exclusive = running && (await exclusivePool(store, references))
-  const rooms = (await roomsFor(withoutState, references, coming, { store, lists })).map(room => {
-    const poolIds = pools.filter(pool => takes(room.id, pool)).map(({ id }) => id)
+  const candidates = (await capacitiesFor(withoutState, references, coming, { store, lists })).map(candidate => {
+    const poolIds = pools.filter(pool => takes(candidate.id, pool)).map(({ id }) => id)
     const problem = copied.length > 0 && poolIds.length === 0 ? 'has no pool that takes its disks' : null
-    const host = hostOf(room.id)
+    const host = hostOf(candidate.id)
     const whileRunning = (running && host && whyNotWhileRunning(vm, host, lists.hosts, exclusive)) ?? null
-    return { ...room, problem: room.problem ?? problem, poolIds, whileRunning }
+    return { ...candidate, problem: candidate.problem ?? problem, poolIds, whileRunning }
   })
-  const able = running ? rooms.filter(({ whileRunning }) => whileRunning === null) : []
+  const able = running ? candidates.filter(({ whileRunning }) => whileRunning === null) : []
   const best = placeVm(needsOf(vm), able, 'spread')
-  const placement = best.hostId === undefined ? placeVm(needsOf(vm), rooms, 'spread') : best
+  const placement = best.hostId === undefined ? placeVm(needsOf(vm), candidates, 'spread') : best
   const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
   const sources = await Promise.all(idsOf(copied).map(async id => (await placed(store, 'volumes', id))?.config.poolId))
   return {
     bound: bound === undefined ? null : sentence(bound),
-    hosts: rooms.map(room => {
-      const { id, name, poolIds, whileRunning } = room
-      const reason = whyNotOn(room, needsOf(vm))
+    hosts: candidates.map(candidate => {
+      const { id, name, poolIds, whileRunning } = candidate
+      const reason = whyNotOn(candidate, needsOf(vm))
       const [problem, liveProblem] = [reason, reason ?? whileRunning].map(text => (text ? `${name} ${text}.` : null))
       return { id, name, problem: problem ?? null, liveProblem: liveProblem ?? null, poolIds }
     }),
@@ -261,7 +260,7 @@ export async function judgeOtherHosts(
     copied: idsOf(copied),
     ...(lists.pools.some(({ id, state }) => sources.includes(id) && state.encrypted) && { hasEncryptedCopies: true }),
     pools: pools
-      .filter(({ id }) => rooms.some(({ poolIds }) => poolIds.includes(id)))
+      .filter(({ id }) => candidates.some(({ poolIds }) => poolIds.includes(id)))
       .map(({ id, name, config, state }) => ({
         id,
         name,

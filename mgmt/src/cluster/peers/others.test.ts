@@ -103,7 +103,7 @@ describe('lists of a cluster', () => {
     await bravo.cutOff()
     const shown = async () => (await vms()).find(({ id }) => id === vm?.id)?.state
     await expect.poll(shown, PATIENCE).toMatchObject({ power: 'unknown', hostName: 'bravo' })
-    expect((await shown())?.problem).toMatch(/^The host bravo does not respond \(since .* UTC\)/)
+    expect((await shown())?.problem).toMatch(/^The host bravo is not responding \(since .* UTC\)/)
     const one = await alpha.send('GET', `/api/v1/vms/${vm?.id}`, headers)
     expect([one.statusCode, one.json().state.power, one.json().name]).toEqual([200, 'unknown', vm?.name])
     for (const kind of ['volumes', 'images', 'pools', 'networks', 'hosts', 'tasks']) await get(kind)
@@ -115,7 +115,7 @@ describe('lists of a cluster', () => {
     const started = performance.now()
     const change = await alpha.send('POST', `/api/v1/vms/${vm?.id}/actions/start`, headers)
     expect([change.statusCode, change.json().code, change.headers['retry-after']]).toEqual([503, 'unavailable', '5'])
-    expect(change.json().message).toContain('The host bravo does not respond')
+    expect(change.json().message).toContain('The host bravo is not responding')
     expect(performance.now() - started).toBeLessThan(1_000)
     await bravo.reconnect()
     await expect.poll(shown, PATIENCE).toMatchObject({ power: vm?.state.power, problem: null })

@@ -22,6 +22,6 @@ export function judgeAbsence(
   if (member.status !== 'unreachable' || member.since === null) return undefined
   const minutes = Math.round((now - Date.parse(member.since)) / 60_000)
   if (now - Date.parse(member.since) < awayMs) return undefined
-  const advice = 'See its screen. When it is online again, continue.'
+  const advice = 'Check its console. When it is online again, continue.'
   return failPlan(plan, turn.id, `It has not responded for ${minutes} minutes. ${advice}`)
 }

@@ -10,7 +10,7 @@ import { HostRestartCheck, type RollingCheck } from './rolling.schema.ts'
 const withLevel = <T extends { level?: number | undefined }>(of: T) => ({ ...of, level: of.level ?? FIRST_LEVEL })
 
 export interface RollingChecks {
-  /** What stands against restarting all hosts now, and what it means. */
+  /** The blockers and warnings for a rolling restart. */
   check(update: boolean): Promise<RollingCheck>
   /** The same for a host alone, as it says itself. Throws `not_found`. */
   readiness(hostId: string, updateBytes?: number): Promise<HostRestartCheck>
@@ -24,12 +24,12 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
     const { state, name } = ports.hosts.get(id).host
     const { running, isOnTrial } = await ports.updates.get(id)
     const task = core.tasks.holder(id)
-    const room = updateBytes === undefined ? undefined : await ports.updates.whyNoRoom(id, updateBytes)
+    const noSpace = updateBytes === undefined ? undefined : await ports.updates.whyNoRoom(id, updateBytes)
     const obstacles = [
       task && `${name} is busy: ${task.title}.`,
-      state.live && `${name} runs from a medium, and would lose everything.`,
+      state.live && `${name} runs a live system, and would lose its configuration.`,
       isOnTrial && `Version ${running} of ${name} has not passed its health check yet.`,
-      room && `${name}: ${room}`,
+      noSpace && `${name}: ${noSpace}`,
     ].filter(obstacle => typeof obstacle === 'string')
     try {
       ports.changes.requireNone(id)
@@ -51,7 +51,7 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
       )
     } catch (error) {
       const isOld = error instanceof ApiError && error.code === 'not_found'
-      const advice = 'Its version cannot do this: update it on its own page first.'
+      const advice = 'Its version does not support rolling restarts. Update it individually first.'
       return { version: '', obstacles: [`${name}: ${isOld ? advice : error instanceof Error ? error.message : error}`] }
     }
   }

@@ -8,10 +8,10 @@ type State = Pick<Cluster, 'members' | 'readOnlyReason'>
 const STATUS = {
   joining: 'is joining the cluster',
   leaving: 'is leaving the cluster',
-  unreachable: 'does not respond',
+  unreachable: 'is not responding',
 } as const
 
-/** What stands against restarting a host now: another one is missing, or the others would have no majority. */
+/** What prevents a host from restarting now: another one is missing, or the others would have no quorum. */
 export function whyStay({ members, readOnlyReason }: State, hostId: string): string[] {
   const missing = members.flatMap(({ name, status }) => (status === 'online' ? [] : [`${name} ${STATUS[status]}.`]))
   if (missing.length > 0) return missing
@@ -21,7 +21,7 @@ export function whyStay({ members, readOnlyReason }: State, hostId: string): str
   const voters = members.filter(({ voter }) => voter)
   const left = voters.filter(({ id }) => id !== hostId).length
   if (left > 1 && 2 * left > voters.length) return []
-  return ['The other hosts would have no majority: a voting host does not take part yet.']
+  return ['The other hosts would have no quorum: a voting host is not in sync yet.']
 }
 
 /** What a restart of all hosts means for the users of this cluster. */

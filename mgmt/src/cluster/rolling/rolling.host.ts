@@ -26,7 +26,7 @@ export function ownHost({ core, health }: FeatureContext, ports: Ports): OwnHost
     if (isOnTrial) return `Version ${running} has not passed its health check yet.`
     const [missing] = whyStay(await ports.cluster.get(), id)
     if (missing !== undefined) return missing
-    return (await ports.cluster.takesPart()) ? undefined : 'It does not take part in the decisions of the cluster yet.'
+    return (await ports.cluster.takesPart()) ? undefined : 'It is not in sync with the cluster yet.'
   }
   return {
     id,

@@ -110,7 +110,7 @@ export const rollingRoutes =
         schema: {
           operationId: 'checkHostRestart',
           tags: ['hosts'],
-          summary: 'Check whether a host can be restarted, and has room for an update',
+          summary: 'Check whether a host can be restarted, and has enough free space for an update',
           params: IdParams,
           querystring: ReadinessQuery,
           response: { 200: HostRestartCheck },

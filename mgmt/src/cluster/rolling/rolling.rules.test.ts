@@ -24,10 +24,10 @@ const three = (...changes: Partial<ClusterMember>[]) =>
 const state = (members: ClusterMember[]) => ({ members, readOnlyReason: null })
 
 describe('a host may restart', () => {
-  it('while the others respond and have a majority', () => {
+  it('while the others respond and have quorum', () => {
     expect(whyStay(state(three()), 'a')).toEqual([])
-    expect(whyStay(state(three({}, { status: 'unreachable' })), 'a')).toEqual(['b does not respond.'])
-    expect(whyStay(state(three({}, { voter: false })), 'a')).toEqual([expect.stringContaining('no majority')])
+    expect(whyStay(state(three({}, { status: 'unreachable' })), 'a')).toEqual(['b is not responding.'])
+    expect(whyStay(state(three({}, { voter: false })), 'a')).toEqual([expect.stringContaining('no quorum')])
     expect(whyStay(state([...three(), member('d', { voter: false })]), 'd')).toEqual([])
   })
 

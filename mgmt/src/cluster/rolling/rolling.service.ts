@@ -32,14 +32,16 @@ export function createRollingService(
   /** Until all hosts are as they were before, another plan could not tell who has put them into maintenance mode. */
   const requireOver = (plan: Plan | undefined) => {
     if (plan === undefined) return
-    if (isActive(plan)) throw refuse(`This is in progress already: ${titleOf(plan)}.`)
+    if (isActive(plan)) throw refuse(`Already in progress: ${titleOf(plan)}.`)
     const busy = plan.hosts.find(({ hasBegun }) => hasBegun)
     if (busy !== undefined)
-      throw refuse(`${busy.name} has not returned to normal after the last time. Try again when it has.`)
+      throw refuse(
+        `${busy.name} is still recovering from the previous rolling restart. Try again when it has finished.`,
+      )
   }
   const requirePlan = async (): Promise<StoredPlan> => {
     const found = await plans.get()
-    if (found === undefined) throw refuse('No restart of all hosts is in progress.')
+    if (found === undefined) throw refuse('No rolling restart is in progress.')
     return found
   }
   const put = async (plan: Plan, revision: number): Promise<string> => {

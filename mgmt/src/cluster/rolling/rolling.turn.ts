@@ -55,7 +55,7 @@ export function createTurn(
   log: Pick<Logger, 'info' | 'warn'>,
   { waitMs, copyMs, looks }: TurnLimits = TURN_LIMITS,
 ) {
-  /** Since when something stands against the next step. */
+  /** Since when the next step is blocked. */
   let blockedAt: number | undefined
   /** Since when a step has been tried in vain. */
   let triedAt: number | undefined
@@ -65,10 +65,10 @@ export function createTurn(
   const stamp = () => new Date().toISOString()
 
   const fail = async (message: string) => {
-    log.warn({ reason: message }, 'the restart of all hosts has stopped at this one')
+    log.warn({ reason: message }, 'the rolling restart has stopped at this host')
     await plans.change(plan => (turnOf(plan)?.id === host.id ? failPlan(plan, host.id, message) : undefined))
   }
-  /** Resolves with true while something stands against the next step, and stores what. */
+  /** Resolves with true while the next step is blocked, and stores the reason. */
   const waits = async (
     { plan, revision }: StoredPlan,
     own: Turn,
@@ -132,7 +132,7 @@ export function createTurn(
       if (now.bootId !== own.bootId) return await enter('returning')
       // The service was restarted before it could restart the host.
       if (leftBoot !== now.bootId) return await enter('emptying')
-      const text = 'The host does not restart. See its screen and its logs.'
+      const text = 'The host has not restarted. Check its console and its logs.'
       return await waits(stored, { ...own, waitsFor: text }, { text, isSlow: false })
     }
     if (own.step === 'returning' && now.version !== own.nextVersion && now.rolledBack?.version === own.nextVersion)

@@ -52,7 +52,7 @@ export function createRollingWorker(
         hasMore = stored !== undefined && (await work(stored))
         failure = ''
       } catch (error) {
-        // Without a majority nothing can be stored; the step is repeated.
+        // Without quorum nothing can be stored; the step is repeated.
         if (String(error) !== failure) core.log.warn({ err: error }, 'the restart of all hosts waits')
         failure = String(error)
         await delay(lookMs, undefined, { signal }).catch(() => {})

@@ -89,7 +89,7 @@ export const eventRoutes =
           reply
             .header('content-type', 'text/event-stream; charset=utf-8')
             .header('cache-control', 'no-store')
-            // nginx would collect events before it passes them on.
+            // nginx would buffer the events.
             .header('x-accel-buffering', 'no')
             .send(stream)
         )

@@ -37,7 +37,7 @@ describe('an upload of an update', () => {
     expect(await stagingArea(directory).staged()).toMatchObject({ manifest: { version: '1.2.3' } })
   })
 
-  it('can be passed on as the same file', async () => {
+  it('can be forwarded as the same file', async () => {
     const bundle = testBundle('1.2.3')
     await receive(bundle)
     const { version, sizeBytes, file } = (await stagingArea(directory).open()) ?? expect.fail('nothing is staged')

@@ -72,7 +72,7 @@ export function createSimUpdateDriver({
     restart(hostId) {
       const before = machine(hostId)
       const running = nextOf(before)
-      // Healthy versions are confirmed at once.
+      // Healthy versions are marked good at once.
       const isWell = !running.includes('error')
       change(hostId, {
         running,

@@ -56,7 +56,7 @@ export interface UpdateDriver {
   isInstalling(hostId: string): Promise<boolean>
   /**
    * Selects the other version for the next boot. If it passes its health check it stays selected, even if it is older.
-   * An unconfirmed version is replaced by a confirmed one permanently.
+   * A version on trial is replaced by a known good one permanently.
    */
   startOther(hostId: string): Promise<void>
 }

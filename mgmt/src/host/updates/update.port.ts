@@ -8,7 +8,7 @@ export interface UpdatePort {
   get(hostId: string): Promise<HostUpdate>
   /** Another one after each boot. */
   bootId(hostId: string): Promise<string>
-  /** The staged update as one file, for another host; undefined when there is none that can be passed on. */
+  /** The staged update as one file, for another host; undefined when there is none that can be forwarded. */
   open(hostId: string): Promise<{ version: string; sizeBytes: number; file: Readable } | undefined>
   /** Why an update of this size cannot be stored; undefined when it can. */
   whyNoRoom(hostId: string, sizeBytes: number): Promise<string | undefined>

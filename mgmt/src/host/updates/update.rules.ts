@@ -4,7 +4,7 @@ import { compareVersions } from './version.rules.ts'
 
 export interface Kernel {
   version: string
-  /** Remaining boot attempts; null when the version is confirmed. */
+  /** Remaining boot attempts; null when the version is known good. */
   triesLeft: number | null
 }
 
@@ -51,7 +51,7 @@ export function outcomeOf({ to, bootId }: Attempt, facts: SlotFacts): Outcome {
   return { outcome: 'failed', reason: `Version ${to} did not become healthy${why}` }
 }
 
-/** True while the running version is not confirmed: systemd then removes the counter from the name of its kernel. */
+/** True until the running version has passed its health check: systemd then removes the counter from the name of its kernel. */
 export function isOnTrial({ running, kernels }: Pick<SlotFacts, 'running' | 'kernels'>): boolean {
   return kernels.some(({ version, triesLeft }) => version === running && triesLeft !== null)
 }

@@ -108,12 +108,11 @@ export function createUpdateService(
   const requireFree = (hostId: string) => {
     const task = core.tasks.holder(hostId)
     if (task !== undefined) {
-      throw new ApiError('locked', `The host is busy: ${task.title}. Wait until it is done.`, {
+      throw new ApiError('locked', `The host is busy: ${task.title}. Wait for it to finish.`, {
         details: { taskId: task.id },
       })
     }
-    if (receiving.has(hostId))
-      throw new ApiError('locked', 'Another update is being uploaded. Wait until it has finished.')
+    if (receiving.has(hostId)) throw new ApiError('locked', 'Another update is being uploaded. Wait for it to finish.')
   }
 
   const receive = async (
@@ -234,7 +233,7 @@ export function createUpdateService(
     if (isOnTrial(facts)) {
       throw new ApiError(
         'illegal_state',
-        `Version ${running} has not passed its health check, and an update would overwrite the version to roll back to. Wait until ${running} is healthy, or go to the other version, restart, and install the update there.`,
+        `Version ${running} has not passed its health check, and an update would overwrite the version to roll back to. Wait until ${running} is healthy, or switch to the other version, restart, and install the update there.`,
       )
     }
     refuse((await view(hostId)).staged?.obstacle)
