@@ -132,8 +132,25 @@ export async function addName(path: string, name: string): Promise<void> {
 /** The name that a file has while `replaceFile` writes it. */
 export const unfinished = (path: string): string => `${path}.new`
 
-/** Writes a small file so that readers and crashes see the old or the new content, never a part of it. */
+/** The latest replacement of each file that is being written. */
+const replacements = new Map<string, Promise<void>>()
+
+/**
+ * Writes a small file so that readers and crashes see the old or the new content, never a part of it. Calls for one path
+ * take effect in their order: they share a temporary file, which one would truncate while the other renames it.
+ */
 export async function replaceFile(path: string, content: string | Buffer, mode = 0o644): Promise<void> {
+  const write = () => writeAndRename(path, content, mode)
+  const written = replacements.get(path)?.then(write, write) ?? write()
+  replacements.set(path, written)
+  try {
+    await written
+  } finally {
+    if (replacements.get(path) === written) replacements.delete(path)
+  }
+}
+
+async function writeAndRename(path: string, content: string | Buffer, mode: number): Promise<void> {
   const fresh = unfinished(path)
   const handle = await open(fresh, 'w', mode)
   try {
