@@ -41,7 +41,7 @@ export async function measurePause(context: StageContext): Promise<PauseResult> 
   const longestDuring = async (work: () => Promise<unknown>) => {
     await serial.command(`sh (${WATCH}) & echo watching`, /\nwatching/, TASK_MS)
     await work()
-    const [, longest] = await serial.command(`sh touch /tmp/end; ${END}`, /\nlongest=(\d+)/, TASK_MS)
+    const [, longest] = await serial.command(`sh touch /tmp/end; ${END}`, /\nlongest=(\d+)\s/, TASK_MS)
     return Number(longest) * 10
   }
   const result: PauseResult = { during: [], without: [] }

@@ -46,7 +46,7 @@ async function ourGuest(context: StageContext, poolId: string, cdromImageId: str
   const vm = await context.createVm({ name: 'ours', memoryMiB: MEMORY_MIB, cdromImageId, disks, start: true })
   const serial = await guestConsole(context, vm)
   return async command => {
-    const [, number] = await serial.command(`sh ${command}`, /\nnumber=([\d.]+)/, TASK_MS)
+    const [, number] = await serial.command(`sh ${command}`, /\nnumber=([\d.]+)\s/, TASK_MS)
     return Number(number)
   }
 }
@@ -65,7 +65,7 @@ async function bareGuest(context: StageContext, cdromImageId: string): Promise<I
     )
   const isReady = async () => (await type('echo ready', '^ready', 5)) !== ''
   await until('the guest of virsh is at its prompt', isReady, { deadlineMs: GUEST_MS })
-  return async command => Number(/number=([\d.]+)/.exec(await type(`sh ${command}`, `^${NUMBER}`, 120))?.[1])
+  return async command => Number(/number=([\d.]+)\s/.exec(await type(`sh ${command}`, `^${NUMBER}`, 120))?.[1])
 }
 
 async function measure(context: StageContext): Promise<{ ours: number[]; bare: number[] }> {

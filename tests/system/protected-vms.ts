@@ -102,7 +102,7 @@ export class ProtectedVms {
 
   async expectData(vm: Vm): Promise<void> {
     using serial = await guestConsole(this.context, vm)
-    expect((await serial.command('read', /note=(.*)/, BUSY_MS))[1]).toContain(`${vm.name} was here`)
+    expect((await serial.command('read', /note=(.*)[\r\n]/, BUSY_MS))[1]).toContain(`${vm.name} was here`)
   }
 
   /** By the kernel of the guest: it stays the same across live migrations. */

@@ -28,7 +28,7 @@ export function acrossHostsStage(hosts: ThreeHosts): void {
       const onCharlie = await hosts.loggedIn(CHARLIE)
       using serial = await ConsoleClient.open(onCharlie, (await vmNamed(GUEST)).id, 'serial')
       await serial.prompt(BUSY_MS)
-      expect((await serial.command('read', /note=(.*)/, BUSY_MS))[1]).toContain(NOTE)
+      expect((await serial.command('read', /note=(.*)[\r\n]/, BUSY_MS))[1]).toContain(NOTE)
 
       const bravo = (await hosts.list<Host>('hosts', onCharlie)).find(({ name }) => name === 'bravo')?.id
       const pool = (await hosts.list<Pool>('pools', onCharlie)).find(({ config }) => config.hostId === bravo)
@@ -83,7 +83,7 @@ export function acrossHostsStage(hosts: ThreeHosts): void {
       context.machine = machine
       context.api = api
       using serial = await guestConsole(context, vm)
-      expect((await serial.command('read', /note=(.*)/, BUSY_MS))[1]).toContain(NOTE)
+      expect((await serial.command('read', /note=(.*)[\r\n]/, BUSY_MS))[1]).toContain(NOTE)
     }, 2_400_000)
   })
 }

@@ -89,7 +89,7 @@ export function deviceChangesStage(context: StageContext): void {
       // QEMU cannot allocate space in an immutable file, and others do not find it.
       await context.run(`mv ${file} ${file}.away && chattr +i ${file}.away`)
       const write = 'sh dd if=/dev/urandom of=/dev/vda bs=4k seek=200000 count=1 conv=fsync; echo code=$?'
-      const written = serial.command(write, /code=(\d+)/, 2 * GUEST_MS)
+      const written = serial.command(write, /code=(\d+)\s/, 2 * GUEST_MS)
       await context.expectPower(vm, 'paused')
       const isRaised = async () =>
         (await context.api.get<{ items: Alert[] }>('/api/v1/alerts')).items.some(alert =>

@@ -91,7 +91,7 @@ export function fullPoolStage(context: StageContext): void {
       await until('the space is free again', async () => (await used()) < before - 4, { deadlineMs: 60_000 })
       const [volumeId] = (await context.api.get<Vm>(`/api/v1/vms/${vm.id}`)).config.disks.map(disk => disk.volumeId)
       await context.api.change('PATCH', `/api/v1/volumes/${volumeId}`, { sizeBytes: 1536 * MIB })
-      const size = async () => (await serial.command('sh cat /sys/block/vda/size', /\n(\d+)/, TASK_MS))[1]
+      const size = async () => (await serial.command('sh cat /sys/block/vda/size', /\n(\d+)\s/, TASK_MS))[1]
       await until('the guest sees the new size', async () => Number(await size()) * 512 === 1536 * MIB, {
         deadlineMs: 60_000,
       })

@@ -28,7 +28,7 @@ const COMPARE = [
   'disk=$(dd if=/dev/vda bs=4k skip=160000 count=$n 2>/dev/null | sha256sum)',
   '[ "$memory" = "$disk" ] && echo same=$n || echo differs=$n',
 ].join('; ')
-const BLOCKS = /blocks=(\d+)/
+const BLOCKS = /blocks=(\d+)\s/
 
 /** A guest that runs all the time moves between two hosts, with its disk on an NFS server. */
 export function movingRunningVmsStage(hosts: ThreeHosts): void {
@@ -103,7 +103,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       await expectOn(BRAVO.name)
       expect(await uptime()).toBeGreaterThan(before)
       using serial = await ConsoleClient.open(hosts.api, vm.id, 'serial')
-      expect((await serial.command('read', /note=(.*)/, BUSY_MS))[1]).toContain(NOTE)
+      expect((await serial.command('read', /note=(.*)[\r\n]/, BUSY_MS))[1]).toContain(NOTE)
       const left = 'ls /run/limiquantix/migrate /var/lib/libvirt/qemu/nvram /var/lib/limiquantix/serial 2>/dev/null'
       expect((await hosts.first.sh(left)).output).not.toContain(vm.id)
     }, 1_800_000)
@@ -165,7 +165,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       await expectOn(BRAVO.name)
       await expectNothingOn(hosts.first)
       using serial = await ConsoleClient.open(hosts.api, vm.id, 'serial')
-      const [, result, blocks] = await serial.command(COMPARE, /(same|differs)=(\d+)/, BUSY_MS)
+      const [, result, blocks] = await serial.command(COMPARE, /(same|differs)=(\d+)\s/, BUSY_MS)
       expect(result).toBe('same')
       expect(Number(blocks)).toBeGreaterThan(before)
     }, 1_800_000)

@@ -97,7 +97,7 @@ export function sharedDiskStage(hosts: ThreeHosts): void {
       console.log(`moved after ${Math.round((performance.now() - since) / 1000)} s`)
       await hosts.allOnline()
       using serial = await guestConsole(contextOn(hosts.machineOf(BRAVO)), vm)
-      expect((await serial.command('read', /note=(.*)/, BUSY_MS))[1]).toContain(`${NOTE}, after a snapshot`)
+      expect((await serial.command('read', /note=(.*)[\r\n]/, BUSY_MS))[1]).toContain(`${NOTE}, after a snapshot`)
       expect(await volumesOn(hosts.machineOf(BRAVO))).toContain(`owner=${bravo?.id}`)
       await until(
         'the first host has no device for it',

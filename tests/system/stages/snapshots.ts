@@ -81,7 +81,7 @@ export function snapshotsStage(context: StageContext): void {
       const [first] = (await list()).items
       await done(context.api.post(`${path()}/${first?.id}/actions/revert`, { saveAs: 'the other way' }))
       using serial = await guestConsole(context, vm)
-      expect(await ask(serial, 'sh echo word=$(cat /tmp/word)', /word=(\w+)/)).toBe('before')
+      expect(await ask(serial, 'sh echo word=$(cat /tmp/word)', /word=(\w+)\s/)).toBe('before')
       expect(await ask(serial, SUMS, SUM)).toBe(sums[0])
       expect(await readFromTpm(serial)).toBe('then')
     }, 600_000)
