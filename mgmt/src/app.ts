@@ -7,6 +7,7 @@ import { eventRoutes } from './core/events/index.ts'
 import { auditRequests } from './core/http/audit-hook.ts'
 import { guardRoutes } from './core/http/auth-guard.ts'
 import { connectionOf, recordConnectionTimes } from './core/http/connections.ts'
+import { guardDryRuns } from './core/http/dry-run.ts'
 import { acceptEmptyBodies } from './core/http/empty-bodies.ts'
 import { handleErrors } from './core/http/errors.ts'
 import { forwardedBy, refuseForgedCallers } from './core/http/forwarded.ts'
@@ -60,6 +61,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
     setupDone: deps.auth.setupDone,
     allowedOrigins: config.allowedOrigins,
   })
+  guardDryRuns(app, core.level)
   const holdings = {
     tasks: core.tasks.get,
     changes: changes.get,

@@ -21,6 +21,7 @@ const VlanList = z.string().max(12_000)
 
 /** Accepts VLANs in the notations of other products, and converts them to the stored form. */
 const BridgedInput = BridgedConfig.extend({
+  description: Description.default(''),
   vlan: z.union([z.number().int(), VlanList]).nullable().default(null).meta({
     description: '1 to 4094; null or 0 for untagged. 4095 and lists such as `10,20` are taken as `trunk`',
   }),
@@ -58,7 +59,14 @@ export const OverlayConfig = z.strictObject({
 export const NetworkConfig = z.discriminatedUnion('type', [BridgedConfig, NatConfig, OverlayConfig])
 export type NetworkConfig = z.infer<typeof NetworkConfig>
 
-const NetworkInput = z.discriminatedUnion('type', [BridgedInput, NatConfig, OverlayConfig])
+const NetworkInput = z.discriminatedUnion('type', [
+  BridgedInput,
+  NatConfig.extend({ description: Description.default(''), dnsServers: NatConfig.shape.dnsServers.default([]) }),
+  OverlayConfig.extend({
+    description: Description.default(''),
+    dnsServers: OverlayConfig.shape.dnsServers.default([]),
+  }),
+])
 
 export const Network = z.strictObject({
   id: Id,

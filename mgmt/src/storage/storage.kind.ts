@@ -34,6 +34,8 @@ const VolumeRecord = z.strictObject({
   description: Description,
   /** Absent for thin volumes. */
   provisioning: Provisioning.optional(),
+  /** The image that it was created from, by the id that users know. */
+  sourceImageId: Id.optional(),
   /** Limits of the last disk that it was, for the next one. */
   limits: DiskLimits.optional(),
   /** The current file, when it is not the one that the volume was created with. */

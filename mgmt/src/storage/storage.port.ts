@@ -4,7 +4,7 @@ import type { DiskLimits } from '../vms/hardware/hardware.schema.ts'
 import type { ArchivePort } from './archive/archive.port.ts'
 import type { ExportPort } from './export/export.port.ts'
 import type { TransferPort, VolumeMovePort } from './migration/move.port.ts'
-import type { BootFirmware } from './storage.schema.ts'
+import type { BootFirmware, Volume } from './storage.schema.ts'
 import type { CopyTask, LayerPort } from './volumes/layer.port.ts'
 import type { Provisioning } from './volumes/provisioning.schema.ts'
 
@@ -25,6 +25,8 @@ export interface VolumeForVm extends DiskFile {
 export interface VolumePort {
   /** The volume's current file. Throws `not_found` / `illegal_state` when it does not exist or is not ready. */
   volumeForVm(volumeId: string): Promise<VolumeForVm>
+  /** From memory, for lists. Undefined when the volume does not exist. */
+  describeVolume(volumeId: string): Volume['config'] | undefined
   /** Stores the limits of a disk with its volume, so that the next disk with this volume gets them. */
   keepLimits(volumeId: string, limits: DiskLimits | undefined): Promise<void>
   /**

@@ -153,6 +153,10 @@ export const Volume = z.strictObject({
     sizeBytes: z.number().int(),
     description: Description,
     provisioning: Provisioning.optional(),
+    sourceImageId: Id.optional().meta({
+      description: 'image that it was created from, which may have been deleted since',
+      readOnly: true,
+    }),
   }),
   state: z.strictObject({
     phase: z.enum(['creating', 'ready', 'deleting']),

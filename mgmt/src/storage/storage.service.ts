@@ -138,6 +138,7 @@ export function createStorageService(
     exports,
     ofUnreachableHost: storageOfUnreachableHost(context, images),
     volumeForVm: volumes.volumeForVm,
+    describeVolume: volumes.describeVolume,
     keepLimits: volumes.keepLimits,
     refuseIncomplete: (volumeId, named) => refuseIncomplete(context, volumeId, named),
     noteCurrentFile: (volumeId, file) => noteCurrentFile(context, volumeId, file),
@@ -183,6 +184,7 @@ export function createStorageService(
 
     async start() {
       await records.images.load(closing.signal)
+      await records.volumes.load(closing.signal)
       await poolChanges.finishInterrupted()
       await pools.start()
       await maintain(pools.localId())

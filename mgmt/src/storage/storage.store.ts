@@ -12,17 +12,18 @@ export type StoredUpload = StoredRecord<z.infer<typeof uploadKind.config>>
 
 export interface StorageRecords {
   pools: KindStore<z.infer<typeof poolKind.config>>
-  volumes: KindStore<z.infer<typeof volumeKind.config>>
-  /** The cache is for the uses that do not wait; it is empty until it is loaded. */
+  /** The caches are for the uses that do not wait; they are empty until they are loaded. */
+  volumes: KindStore<z.infer<typeof volumeKind.config>> & CachedRecords<z.infer<typeof volumeKind.config>>
   images: KindStore<z.infer<typeof imageKind.config>> & CachedRecords<z.infer<typeof imageKind.config>>
   uploads: KindStore<z.infer<typeof uploadKind.config>>
 }
 
 export function storageRecords(core: RecordKeeper & Pick<Core, 'hostStore'>): StorageRecords {
   const images = openKind(core, imageKind)
+  const volumes = openKind(core, volumeKind)
   return {
     pools: openKind(core, poolKind),
-    volumes: openKind(core, volumeKind),
+    volumes: { ...volumes, ...cachedRecords(core, volumeKind, volumes) },
     images: { ...images, ...cachedRecords(core, imageKind, images) },
     uploads: openKind(core, uploadKind),
   }

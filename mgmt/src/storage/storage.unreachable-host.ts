@@ -20,11 +20,11 @@ export function storageOfUnreachableHost(
       (await records.volumes.list())
         .filter(({ hostId }) => hostId === host.id)
         .map(({ id, name, config, phase, createdAt, updatedAt }): Volume => {
-          const { poolId, sizeBytes, description, file } = config
+          const { poolId, sizeBytes, description, sourceImageId, file } = config
           const [attachedTo = null] = usage().usersOfVolume(id)
           const unknown = { allocatedBytes: 0, files: [], taskId: null, problem: host.problem }
           const state = { phase, format: file?.format ?? ('qcow2' as const), attachedTo, ...unknown }
-          return { id, name, config: { poolId, sizeBytes, description }, state, createdAt, updatedAt }
+          return { id, name, config: { poolId, sizeBytes, description, sourceImageId }, state, createdAt, updatedAt }
         }),
 
     pools: async host =>

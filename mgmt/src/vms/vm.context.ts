@@ -169,6 +169,7 @@ export function createContext(
     const point = sampler.latest(record.id)
     return viewOf(shownMedia(record, storage), {
       observed: observer.get(record.id),
+      volumeOf: volumeId => storage.describeVolume(volumeId),
       hypervisorKnown: observer.known,
       hostName: ports.hosts.hostName(record.hostId),
       hostRefusal: whyHostCannotRun(record.config, ports.hosts.virtualisation(record.hostId)),
@@ -254,8 +255,10 @@ export function createContext(
       if (verb !== 'console') assertFree(record.id, record.name)
       if (verb !== 'console' && moving.has(record.id)) throw locked(record.name, 'a snapshot is being finished')
       const hostRefusal = () => whyHostCannotRun(record.config, ports.hosts.virtualisation(record.hostId))
-      const reason = whyNot(verb, view(record)) ?? (verb === 'start' ? hostRefusal() : undefined)
-      if (reason !== undefined) throw new ApiError('illegal_state', reason)
+      const vm = view(record)
+      const reason = whyNot(verb, vm) ?? (verb === 'start' ? hostRefusal() : undefined)
+      // With the power state, a client can tell a VM that is already where it should be from a failure.
+      if (reason !== undefined) throw new ApiError('illegal_state', reason, { details: { power: vm.state.power } })
       const maintenance = verb === 'start' || verb === 'revert' ? ports.maintenance.whyNoVms(record.hostId) : undefined
       if (maintenance !== undefined) throw new ApiError('illegal_state', `Not possible: ${maintenance}`)
     },

@@ -37,6 +37,8 @@ export interface VmSpec {
   }[]
   /** For a VM that was defined before, here or on another host. An existing definition keeps its own. */
   layout?: Layout | undefined
+  /** Removes the cloud-init CD, which a definition otherwise keeps. Only for a VM that is off. */
+  removeSeed?: true
 }
 
 /** What the hypervisor reports about a VM, whichever tool created it. */

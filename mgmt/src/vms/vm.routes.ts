@@ -1,22 +1,24 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { accepted } from '../core/api/accepted.ts'
-import { Id, IdParams, Metrics, MetricsQuery, TaskAccepted } from '../core/api/common.schema.ts'
+import { DryRunQuery, Id, IdParams, Metrics, MetricsQuery, TaskAccepted } from '../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../core/api/etag.ts'
-import type { Routes } from '../core/api/http.ts'
+import type { Api, Routes } from '../core/api/http.ts'
 import { fromOtherHosts } from '../core/api/other-hosts.ts'
 import { paginateAll } from '../core/api/page.ts'
+import { isDryRun } from '../core/http/dry-run.ts'
 import { UserData } from './cloud-init/cloud-init.schema.ts'
 import { consoleRoutes } from './console/console.routes.ts'
+import { NewNic, VmNicUpdate } from './devices/device-config.schema.ts'
 import { virtioRoutes } from './devices/virtio.routes.ts'
 import { diskRoutes } from './devices/vm.disks.routes.ts'
 import { folderRoutes } from './folders/folder.routes.ts'
 import { guestRoutes } from './guest/guest.routes.ts'
+import { updateRoutes } from './lifecycle/vm.update.routes.ts'
 import { VmMigrate, VmMoveOptions } from './migration/migration.schema.ts'
 import { scheduleRoutes } from './schedule/schedule.routes.ts'
 import { snapshotRoutes } from './snapshots/snapshot.routes.ts'
 import {
-  NewNic,
   Vm,
   VmAction,
   VmClone,
@@ -25,8 +27,7 @@ import {
   VmDeleteQuery,
   VmList,
   VmListQuery,
-  VmNicUpdate,
-  VmUpdate,
+  VmPreview,
 } from './vm.schema.ts'
 import type { VmService } from './vm.service.ts'
 
@@ -87,12 +88,15 @@ export function vmRoutes(service: VmService): Routes {
           operationId: 'createVm',
           tags: ['vms'],
           summary: 'Create a VM',
+          description: 'A dry run responds with status 200 and the VM that would be created.',
+          querystring: DryRunQuery,
           body: VmCreate,
-          response: { 202: TaskAccepted },
+          response: { 200: VmPreview, 202: TaskAccepted },
         },
-        config: { permission: 'vms:write', audit: 'vm.create' },
+        config: { permission: 'vms:write', audit: 'vm.create', dryRun: true },
       },
       async (request, reply) => {
+        if (isDryRun(request)) return await service.previewCreate(request.body)
         const { task, vmId } = await service.create(request.body, {
           ...by(request),
           because: request.placedBecause,
@@ -110,32 +114,6 @@ export function vmRoutes(service: VmService): Routes {
       async (request, reply) => {
         const { vm, revision } = service.get(request.params.id)
         reply.header('etag', etagOf(revision))
-        return vm
-      },
-    )
-
-    api.patch(
-      '/vms/:id',
-      {
-        schema: {
-          operationId: 'updateVm',
-          tags: ['vms'],
-          summary: 'Change a VM',
-          description:
-            'An ISO that only another host has is copied first. The response then names the task in `Location`, and the other changes apply at once.',
-          params: IdParams,
-          body: VmUpdate,
-          response: { 200: Vm },
-        },
-        config: { permission: 'vms:write', audit: 'vm.update' },
-      },
-      async (request, reply) => {
-        const { id } = request.params
-        const before = service.get(id)
-        requireIfMatch(request, before.revision)
-        const { vm, revision, task } = await service.update(id, request.body, before.revision, by(request))
-        reply.header('etag', etagOf(revision))
-        if (task !== undefined) reply.header('location', `/api/v1/tasks/${task.id}`)
         return vm
       },
     )
@@ -275,7 +253,7 @@ export function vmRoutes(service: VmService): Routes {
         schema: {
           operationId: 'updateVmNic',
           tags: ['vms'],
-          summary: 'Connect a network adapter to another network, or plug its cable in or out',
+          summary: 'Change the name, network, link state or model of a network adapter',
           params: NicParams,
           body: VmNicUpdate,
           response: { 200: Vm },
@@ -343,6 +321,8 @@ export function vmRoutes(service: VmService): Routes {
       },
     )
 
+    // In a scope of its own, because only this route accepts merge patches.
+    await api.register(async (scope: Api) => await updateRoutes(service)(scope))
     await diskRoutes(service)(api)
     await virtioRoutes(service)(api)
     await folderRoutes(service.folders)(api)

@@ -17,6 +17,7 @@ export type VmVerb =
   | 'growDisk'
   | 'moveDisk'
   | 'changeMedia'
+  | 'removeCloudInit'
   | 'snapshot'
   | 'revert'
 
@@ -50,6 +51,7 @@ export const VM_RULES: Record<VmVerb, Rule> = {
   attachDisk: { states: [...OFF, 'running', 'paused'], reason: 'its state is not known' },
   detachDisk: { states: [...OFF, 'running'], reason: 'only a running guest can release a disk; resume it first' },
   changeBus: { states: OFF, reason: 'it is on; shut it down to change the bus of a disk' },
+  removeCloudInit: { states: OFF, reason: 'it is on; shut it down to remove its cloud-init drive' },
   growDisk: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or not known' },
   moveDisk: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or not known' },
   snapshot: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or not known' },

@@ -1,7 +1,5 @@
 import { z } from 'zod'
-import { UnicastMac } from '../core/api/address.schema.ts'
 import { Description, Id, ListQuery, listOf, Name, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
-import { Provisioning } from '../storage/volumes/provisioning.schema.ts'
 import {
   AddressWithPrefix,
   CloudInit,
@@ -10,8 +8,18 @@ import {
   StoredCloudInit,
 } from './cloud-init/cloud-init.schema.ts'
 import { Customisation, StoredCustomisation } from './customisation/customisation.schema.ts'
-import { DiskBus, Identity, NicModel, StoredBus, StoredModel } from './devices/devices.schema.ts'
-import { Cpus, DiskLimits, HardwareOptions, MemoryMiB } from './hardware/hardware.schema.ts'
+import {
+  NewDisk,
+  NewNic,
+  VmDisk,
+  VmDiskEntry,
+  VmNic,
+  VmNicEntry,
+  VmShownDisk,
+  VmShownNic,
+} from './devices/device-config.schema.ts'
+import { DiskBus, Identity, NicModel } from './devices/devices.schema.ts'
+import { Cpus, HardwareOptions, HardwareUpdate, MemoryMiB } from './hardware/hardware.schema.ts'
 import { LIMITS } from './hardware/limits.rules.ts'
 
 export const Firmware = z.enum(['uefi', 'bios'])
@@ -46,31 +54,9 @@ const RestartElsewhere = z.boolean().optional().meta({
   description: 'false keeps it off when its host fails; by default, high availability starts it on another one',
 })
 
-/** What happens to the volume of a removed disk. */
-export const DiskRemoval = z.enum(['keep-volume', 'delete-volume'])
-export const VmDisk = z.strictObject({
-  id: Id,
-  volumeId: Id,
-  ...StoredBus.shape,
-  limits: DiskLimits.optional(),
-  // Earlier versions drop it when they change a VM: the disk is then an ordinary one.
-  temporary: z.boolean().optional().meta({ description: 'added to prepare the switch to VirtIO, which deletes it' }),
-  removal: DiskRemoval.optional().meta({
-    description:
-      'set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off',
-  }),
-})
-/** The settings of a disk that can be changed. */
-export const VmDiskUpdate = z.strictObject({
-  limits: DiskLimits.optional().meta({ description: 'replaces the current ones; an empty list removes all' }),
-  bus: DiskBus.optional().meta({ description: 'only while the VM is off; the guest needs a driver for it' }),
-})
-export const VmNic = z.strictObject({
-  id: Id,
-  networkId: Id,
-  mac: UnicastMac,
-  ...StoredModel.shape,
-  connected: z.boolean().optional().meta({ description: 'false when its cable is unplugged' }),
+const GenerationId = z.guid().optional().meta({
+  description: 'VM generation ID; a revert and a clone get a new one',
+  readOnly: true,
 })
 
 /** The settings that users choose; the only part that is stored permanently. The API shows it as `VmShownConfig`. */
@@ -106,14 +92,14 @@ export const VmConfig = z.strictObject({
   customisation: StoredCustomisation.optional(),
   ...Identity.shape,
   // Earlier versions drop it when they change a VM; it stays in its definition.
-  generationId: z.guid().optional().meta({ description: 'VM generation ID; a revert and a clone get a new one' }),
+  generationId: GenerationId,
 })
 export type VmConfig = z.infer<typeof VmConfig>
 
-/** The config without secrets. */
+/** The config without secrets, and with the effective value of each optional setting. */
 export const VmShownConfig = VmConfig.extend({
-  disks: z.array(VmDisk.omit({ controller: true }).extend({ bus: DiskBus })).max(LIMITS.disks.max),
-  nics: z.array(VmNic.omit({ emulates: true }).extend({ model: NicModel })).max(LIMITS.nics.max),
+  disks: z.array(VmShownDisk).max(LIMITS.disks.max),
+  nics: z.array(VmShownNic).max(LIMITS.nics.max),
   cloudInit: CloudInit.optional(),
   customisation: Customisation.optional().meta({
     description:
@@ -164,21 +150,6 @@ export const Vm = z.strictObject({
 })
 export type Vm = z.infer<typeof Vm>
 
-/** A disk to create with the VM: empty of `sizeGiB`, or a copy of a disk image enlarged to `sizeGiB`. */
-export const NewDisk = z.strictObject({
-  sizeGiB: z.number().int().min(LIMITS.diskGiB.min).max(LIMITS.diskGiB.max),
-  imageId: Id.nullable().default(null),
-  poolId: Id.optional().meta({ description: 'pool for the new volume; the one of the host when absent' }),
-  provisioning: Provisioning.optional().meta({ description: 'how the new volume takes space; thin when absent' }),
-  bus: DiskBus.default('virtio'),
-})
-
-export const NewNic = z.strictObject({
-  networkId: Id,
-  mac: UnicastMac.optional(),
-  model: NicModel.default('virtio'),
-})
-
 export const VmCreate = z.strictObject({
   name: Name,
   description: Description.default(''),
@@ -195,7 +166,12 @@ export const VmCreate = z.strictObject({
   disks: z.array(NewDisk).max(LIMITS.disks.max, `a VM has at most ${LIMITS.disks.max} disks`).default([]),
   nics: z.array(NewNic).max(LIMITS.nics.max, `a VM has at most ${LIMITS.nics.max} network adapters`).default([]),
   ...Identity.shape,
+  generationId: GenerationId,
   tags: TagsInput.default([]),
+  template: VmConfig.shape.template,
+  protected: VmConfig.shape.protected,
+  startOrder: VmConfig.shape.startOrder,
+  restartElsewhere: RestartElsewhere,
   folderId: FolderId,
   cloudInit: CloudInitInput.optional().meta({ description: 'sets up the guest of a cloud image at its first start' }),
   hostId: Id.optional().meta({ description: 'host to run on; when absent, the cluster chooses one' }),
@@ -207,46 +183,59 @@ export const VmCreate = z.strictObject({
 })
 export type VmCreate = z.infer<typeof VmCreate>
 
-/** The settings of a network adapter that can be changed, also while the VM runs. */
-export const VmNicUpdate = z.strictObject({
-  networkId: Id.optional(),
-  connected: z.boolean().optional(),
-  model: NicModel.optional().meta({ description: 'changed by the next start' }),
+/** The VM that a request would create. It lacks the values that are generated at creation: ids and MAC addresses. */
+export const VmPreview = z.strictObject({
+  name: Name,
+  hostId: Id,
+  config: VmShownConfig.extend({
+    disks: z.array(VmShownDisk.partial({ id: true, volumeId: true })),
+    nics: z.array(VmShownNic.partial({ id: true, mac: true })),
+  }),
 })
+export type VmPreview = z.infer<typeof VmPreview>
 
-/** Any part of the config; `name` only while the VM is off. Disks and network adapters have routes of their own. */
+/** Any part of the config. `null` resets an optional setting; read-only fields are accepted while they are unchanged. */
 export const VmUpdate = z.strictObject({
   name: Name.optional(),
   description: Description.optional(),
   guestType: GuestType.optional(),
   cpus: Cpus.optional(),
   memoryMiB: MemoryMiB.optional(),
-  ...HardwareOptions.shape,
+  ...HardwareUpdate.shape,
   firmware: Firmware.optional(),
   hardwareVirtualisation: z.boolean().optional(),
   autostart: z.boolean().optional(),
   bootOrder: z.array(BootDevice).min(1).max(3).optional(),
   cdromImageId: Id.nullable().optional(),
   driversImageId: DriversImageId,
+  disks: z.array(VmDiskEntry).max(LIMITS.disks.max).optional().meta({
+    description: 'all disks in their order, each with its id or name; changes their names, buses and limits',
+  }),
+  nics: z.array(VmNicEntry).max(LIMITS.nics.max).optional().meta({
+    description: 'all network adapters in their order, each with its id or name; their MAC addresses cannot change',
+  }),
+  ...Identity.shape,
+  generationId: GenerationId,
   tags: TagsInput.optional(),
   folderId: FolderId,
-  template: z.boolean().optional().meta({ description: 'only of a VM that is off' }),
-  protected: z.boolean().optional(),
+  template: z.boolean().nullish().meta({ description: 'only of a VM that is off' }),
+  protected: z.boolean().nullish(),
   startOrder: StartOrder.nullable().optional().meta({
     description:
       'order in which the VMs with `autostart` start with their host; they are shut down in the opposite order',
   }),
-  restartElsewhere: RestartElsewhere,
-  cloudInit: CloudInitInput.optional().meta({ description: 'applied when the VM is next started' }),
-  customisation: z
-    .null()
-    .optional()
-    .meta({ description: 'null connects a clone to its networks with the identity of its original' }),
+  restartElsewhere: z
+    .boolean()
+    .nullish()
+    .meta(RestartElsewhere.meta() ?? {}),
+  cloudInit: CloudInitInput.nullish().meta({
+    description: 'applied when the VM is next started; null removes it from a VM that is off',
+  }),
+  customisation: Customisation.nullish().meta({
+    description: 'null connects a clone to its networks with the identity of its original',
+  }),
 })
 export type VmUpdate = z.infer<typeof VmUpdate>
-
-/** Attach an existing volume, or create a new one of `sizeGiB` (optionally from an image). Exactly one of the two. */
-export const VmDiskAdd = z.union([z.strictObject({ volumeId: Id, bus: DiskBus.default('virtio') }), NewDisk])
 
 export const VmMoveDisks = z.strictObject({
   poolId: Id.meta({ description: 'a pool that the host of the VM uses' }),

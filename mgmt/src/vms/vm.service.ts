@@ -26,10 +26,10 @@ import { previewImport } from './import/preview.ts'
 import { importVm } from './import/vm.import.ts'
 import { createLayouts } from './layout/layouts.ts'
 import { createChecks } from './lifecycle/vm.checks.ts'
-import { createVm, deleteVm } from './lifecycle/vm.create.ts'
+import { createVm, deleteVm, previewVm } from './lifecycle/vm.create.ts'
 import { finishChanges } from './lifecycle/vm.defining.ts'
-import { adjust, updateVm } from './lifecycle/vm.edit.ts'
 import { requireLevelFor } from './lifecycle/vm.level.ts'
+import { adjust, previewUpdate, updateVm } from './lifecycle/vm.edit.ts'
 import { repairInterrupted } from './lifecycle/vm.recovery.ts'
 import { createMetricsMoves, type MovedMetrics } from './metrics/moves.ts'
 import { createSampler } from './metrics/sampler.ts'
@@ -50,7 +50,7 @@ import { createContext, type VmPorts } from './vm.context.ts'
 import type { VmDriver } from './vm.driver.ts'
 import { createObserver } from './vm.observer.ts'
 import type { GuestPort, ImportPort, UsagePort } from './vm.port.ts'
-import type { PowerState, Vm, VmAction, VmClone, VmCreate, VmMoveDisks, VmUpdate } from './vm.schema.ts'
+import type { PowerState, Vm, VmAction, VmClone, VmCreate, VmMoveDisks, VmPreview, VmUpdate } from './vm.schema.ts'
 import { type StoredVm, vmRecords } from './vm.store.ts'
 import { followVolume, usageOf } from './vm.usage.ts'
 import { viewOfUnreachable } from './vm.view.ts'
@@ -70,6 +70,8 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   ofUnreachableHost(host: SilentHost): Vm[]
   get(id: string): VmWithRevision
   create(wanted: VmCreate, by: Requestor): Promise<{ task: Task; vmId: string }>
+  /** Validates like `create`, and returns the result without creating anything. */
+  previewCreate(wanted: VmCreate): Promise<VmPreview>
   import(wanted: VmImport, by: Requestor): Promise<{ task: Task; vmId: string }>
   /** Downloads the archive first. */
   importFrom(
@@ -82,6 +84,8 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   export(id: string, by: Requestor): Promise<{ task: Task; exportId: string }>
   /** With a `task` when an image for a CD drive has to be copied from another host first: it is inserted after that. */
   update(id: string, change: VmUpdate, revision: number, by?: Requestor): Promise<VmWithRevision & { task?: Task }>
+  /** Validates like `update`, and returns the result without storing it. */
+  previewUpdate(id: string, change: VmUpdate): Promise<Vm>
   /** The custom cloud-config of a VM. */
   userData(id: string): string
   clone(id: string, wanted: VmClone, by: Requestor): Promise<{ task: Task; vmId: string }>
@@ -286,9 +290,10 @@ export function createVmService(
     ofUnreachableHost: host =>
       [...records.all()]
         .filter(({ hostId }) => hostId === host.id)
-        .map(record => viewOfUnreachable(shownMedia(record, storage), host)),
+        .map(record => viewOfUnreachable(shownMedia(record, storage), host, storage.describeVolume)),
     get: view,
     create: (wanted, by) => createVm(context, wanted, by),
+    previewCreate: wanted => previewVm(context, wanted),
     import: (wanted, by) => importVm(context, wanted, by),
     async importFrom({ url, checksum }, wanted, by) {
       requireLevelFor(core.level, { disks: [{ bus: wanted.diskBus }], nics: [{ model: wanted.nicModel }] })
@@ -313,6 +318,7 @@ export function createVmService(
       const task = await insertLater(context, context.require(id), far, by)
       return { ...view(id), task }
     },
+    previewUpdate: async (id, change) => await previewUpdate(context, context.require(id), change),
     userData: id => context.require(id).config.cloudInit?.userData ?? '',
     clone: async (id, wanted, by) =>
       await cloneTo(context, { snapshots, placement, migration }, context.require(id), wanted, by),

@@ -1,4 +1,7 @@
 import type { SilentHost } from '../core/api/silent-host.ts'
+import type { Volume } from '../storage/storage.schema.ts'
+import type { VmDisk, VmShownDisk } from './devices/device-config.schema.ts'
+import { withEffectiveValues } from './lifecycle/vm.settings.ts'
 import { shownCloudInit } from './cloud-init/cloud-init.ts'
 import { shownCustomisation } from './customisation/customisation.schema.ts'
 import { busOf, modelOf } from './devices/devices.rules.ts'
@@ -9,9 +12,13 @@ import type { ObservedVm, VmSpec } from './vm.driver.ts'
 import type { PowerState, Vm, VmConfig, VmShownConfig, VmState } from './vm.schema.ts'
 import type { StoredVm } from './vm.store.ts'
 
-/** What is known about a VM besides its record. */
-export interface ViewContext {
+interface ConfigContext {
   observed: ObservedVm | undefined
+  volumeOf(volumeId: string): Volume['config'] | undefined
+}
+
+/** What is known about a VM besides its record. */
+export interface ViewContext extends ConfigContext {
   /** False while the hypervisor does not respond. */
   hypervisorKnown: boolean
   hostName: string
@@ -75,19 +82,40 @@ function problemOf(record: StoredVm, around: ViewContext): string | null {
 const pendingOf = (observed: ObservedVm | undefined) =>
   observed?.restartRequired && observed.live !== null ? pendingChanges(observed.live, observed.hardware) : []
 
-const shownConfig = ({ cloudInit, customisation, ...config }: VmConfig): VmShownConfig => ({
-  ...config,
-  disks: config.disks.map(({ controller, ...disk }) => ({ ...disk, bus: busOf({ ...disk, controller }) })),
-  nics: config.nics.map(({ emulates, ...nic }) => ({ ...nic, model: modelOf({ ...nic, emulates }) })),
-  ...(cloudInit && { cloudInit: shownCloudInit(cloudInit) }),
-  ...(customisation && { customisation: shownCustomisation(customisation) }),
+function shownDisk({ controller, ...disk }: VmDisk, { observed, volumeOf }: ConfigContext): VmShownDisk {
+  const limits = disk.limits ?? observed?.hardware.disks.find(({ id }) => id === disk.id)?.limits ?? {}
+  const volume = volumeOf(disk.volumeId)
+  return { ...disk, bus: busOf({ bus: disk.bus, controller }), limits, ...(volume && shownVolume(volume)) }
+}
+
+/** The properties of a volume that its disk reports. */
+export const shownVolume = ({ sizeBytes, poolId, provisioning, sourceImageId }: Volume['config']) => ({
+  sizeGiB: Math.ceil(sizeBytes / 1024 ** 3),
+  poolId,
+  provisioning,
+  ...(sourceImageId && { sourceImageId }),
 })
 
+export function shownConfig(stored: VmConfig, around: ConfigContext): VmShownConfig {
+  const { cloudInit, customisation, ...config } = withEffectiveValues(stored, around.observed?.hardware)
+  return {
+    ...config,
+    disks: config.disks.map(disk => shownDisk(disk, around)),
+    nics: config.nics.map(({ emulates, connected = true, ...nic }) => ({
+      ...nic,
+      model: modelOf({ model: nic.model, emulates }),
+      connected,
+    })),
+    ...(cloudInit && { cloudInit: shownCloudInit(cloudInit) }),
+    ...(customisation && { customisation: shownCustomisation(customisation) }),
+  }
+}
+
 /** A VM whose host does not respond: its guest may be running. */
-export const viewOfUnreachable = (record: StoredVm, host: SilentHost): Vm => {
+export const viewOfUnreachable = (record: StoredVm, host: SilentHost, volumeOf: ConfigContext['volumeOf']): Vm => {
   const nothing = { observed: undefined, hypervisorKnown: false, hostRefusal: undefined, addresses: [], taskId: null }
   const idle = { isShuttingDown: false, drift: undefined, cpuPercent: null, memoryUsedMiB: null }
-  const vm = viewOf(record, { ...nothing, ...idle, hostName: host.name })
+  const vm = viewOf(record, { ...nothing, ...idle, hostName: host.name, volumeOf })
   return { ...vm, state: { ...vm.state, problem: host.problem } }
 }
 
@@ -99,7 +127,7 @@ export function viewOf(record: StoredVm, around: ViewContext): Vm {
   return {
     id: record.id,
     name: record.name,
-    config: shownConfig(record.config),
+    config: shownConfig(record.config, around),
     state: {
       power,
       phase: record.phase,

@@ -70,7 +70,7 @@ test('each VM says whether others start it when its host fails', async () => {
   expect(await alpha.api('PATCH', PATH, { enabled: true })).toMatchObject({ status: 200, body: { enabled: true } })
   const { id } = await find('stays')
   const current = (await alpha.api('GET', `/vms/${id}`)).body as Vm
-  expect(current.config.restartElsewhere).toBeUndefined()
+  expect(current.config.restartElsewhere).toBe(true)
   const { features } = bravo.deps
   const { revision } = features.vms.service.get(id)
   await features.vms.service.update(id, { restartElsewhere: false }, revision)

@@ -28,7 +28,15 @@ const Wanted = z.object({
   cpuModel: CpuModel.optional(),
   hardwareVirtualisation: z.boolean().optional(),
   disks: z
-    .array(z.object({ sizeGiB: z.number(), poolId: z.string().optional(), imageId: z.string().nullish() }))
+    .array(
+      z.object({
+        volumeId: z.string().optional(),
+        sizeGiB: z.number().default(0),
+        poolId: z.string().optional(),
+        imageId: z.string().nullish(),
+        sourceImageId: z.string().nullish(),
+      }),
+    )
     .default([]),
   nics: z.array(z.object({ networkId: z.string() })).default([]),
   cdromImageId: z.string().nullish(),
@@ -92,6 +100,17 @@ export async function onOneHost(store: Store, references: readonly Reference[]):
     return isEverywhere ? [] : [{ hostId, what: `the ${noun} "${image?.name ?? name}"` }]
   })
   return (await Promise.all(found)).flat()
+}
+
+/** Only its own host can attach a volume, even in a shared pool. */
+async function hostsOfVolumes(
+  store: Store,
+  disks: readonly { volumeId?: string | undefined }[],
+): Promise<Needs['only']> {
+  const volumes = await Promise.all(
+    disks.flatMap(({ volumeId }) => (volumeId ? placed(store, 'volumes', volumeId) : [])),
+  )
+  return volumes.flatMap(volume => (volume ? { hostId: volume.hostId, what: `the volume "${volume.name}"` } : []))
 }
 
 /** The name of a referenced pool that a host does not reach, by the id of the host. */
@@ -170,20 +189,25 @@ export async function chooseForVm(body: unknown, store: Store, all: AllHosts): P
   const existing = duplicateId === undefined ? undefined : await placed(store, 'vms', duplicateId)
   if (existing !== undefined) return { hostId: existing.hostId }
 
-  const imageIds = [...wanted.disks.map(({ imageId }) => imageId), wanted.cdromImageId, wanted.driversImageId]
+  const newDisks = wanted.disks.filter(({ volumeId }) => volumeId === undefined)
+  const imageIds = [
+    ...newDisks.map(disk => disk.sourceImageId ?? disk.imageId),
+    wanted.cdromImageId,
+    wanted.driversImageId,
+  ]
   const images = await neededImages(
     store,
     imageIds.flatMap(id => id ?? []),
   )
   const references: Reference[] = [
-    ...wanted.disks.map(({ poolId }): Reference => ['pools', 'pool', poolId]),
+    ...newDisks.map(({ poolId }): Reference => ['pools', 'pool', poolId]),
     ...wanted.nics.map(({ networkId }): Reference => ['networks', 'network', networkId]),
   ]
-  const only = await onOneHost(store, references)
+  const only = [...(await onOneHost(store, references)), ...(await hostsOfVolumes(store, wanted.disks))]
 
   const sizes = new Map<string, number>()
   let diskGiB = 0
-  for (const { poolId, sizeGiB } of wanted.disks) {
+  for (const { poolId, sizeGiB } of newDisks) {
     if (poolId === undefined) diskGiB += sizeGiB
     else sizes.set(poolId, (sizes.get(poolId) ?? 0) + sizeGiB)
   }

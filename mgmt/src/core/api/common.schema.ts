@@ -45,6 +45,13 @@ export const HostChoice = z.strictObject({
   hostId: Id.optional().meta({ description: 'host of the cluster; by default, the responding host' }),
 })
 
+/** Query of a change that can be previewed. Other parameters are ignored, as they were before it had any. */
+export const DryRunQuery = z.object({
+  dryRun: z.enum(['true', 'false', '']).optional().meta({
+    description: 'validate the request and return its result, but change nothing; an empty value means true',
+  }),
+})
+
 export const IdParams = z.strictObject({ id: Id })
 
 /** Query of every list: at most `limit` items, starting at the opaque `pageToken` of the previous page. */

@@ -1,4 +1,5 @@
 import type { FastifyInstance, FastifyRequest, onSendHookHandler, preHandlerHookHandler } from 'fastify'
+import { isDryRun } from './dry-run.ts'
 import { forwardedBy } from './forwarded.ts'
 
 export interface AuditEntry {
@@ -74,7 +75,7 @@ export function auditRequests(app: FastifyInstance, audit: AuditLog): void {
     if (action === undefined) return
     const note = (request: FastifyRequest, status: number) => {
       try {
-        record(request, action, status)
+        record(request, route.config?.dryRun && isDryRun(request) ? `${action}.dry-run` : action, status)
       } catch (error) {
         // The change cannot be undone, so the missing record is at least logged.
         request.log.error({ err: error, action, requestId: request.id }, 'audit record was not written')

@@ -8,6 +8,7 @@ import type {
 } from 'fastify'
 import { ApiError } from '../api/errors.ts'
 import type { SqlDatabase } from '../store/database.ts'
+import { isDryRun } from './dry-run.ts'
 
 const KEEP_MS = 24 * 3_600_000
 const MAX_BODY = 256 * 1024
@@ -63,7 +64,8 @@ export function registerIdempotency(app: FastifyInstance, db: SqlDatabase, now: 
 
   const before: preHandlerAsyncHookHandler = async (request, reply) => {
     const key = keyOf(request)
-    if (key === undefined) return
+    // A dry run must not use up the key of the real request.
+    if (key === undefined || isDryRun(request)) return
     const text = `${request.method} ${request.url}\n${JSON.stringify(request.body, withoutSecrets)}`
     const fingerprint = createHash('sha256').update(text).digest('base64')
     expire.run(now() - KEEP_MS)

@@ -42,3 +42,22 @@ describe('a task is cancelled', () => {
     expect(await cancel(own, await server.logIn())).toBe(200)
   })
 })
+
+describe('a request with `wait`', () => {
+  const get = async (id: string, wait: string) =>
+    await server.send('GET', `/api/v1/tasks/${id}?wait=${wait}`, await server.token('viewer'))
+
+  it('returns when the task ends, or with the running task when the time is up', async () => {
+    const id = await endless('admin')
+    const waiting = get(id, '60')
+    expect((await get(id, '0.05')).json().status).toBe('running')
+    server.deps.core.tasks.cancel(id)
+    expect((await waiting).json().status).toBe('cancelled')
+    expect((await get(id, '60')).json().status).toBe('cancelled')
+  })
+
+  it('does not wait for an unknown task, or longer than a minute', async () => {
+    const unknown = '01890000-0000-7000-8000-000000000001'
+    expect([(await get(unknown, '60')).statusCode, (await get(unknown, '61')).statusCode]).toEqual([404, 400])
+  })
+})

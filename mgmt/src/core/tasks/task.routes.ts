@@ -1,9 +1,10 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { IdParams } from '../api/common.schema.ts'
 import { ApiError } from '../api/errors.ts'
 import type { Routes } from '../api/http.ts'
 import { fromOtherHosts } from '../api/other-hosts.ts'
 import { decodePageToken, encodePageToken } from '../api/page.ts'
-import { Task, TaskList, TaskListQuery } from './task.schema.ts'
+import { Task, TaskList, TaskListQuery, TaskQuery } from './task.schema.ts'
 import type { TaskRunner } from './task-runner.ts'
 
 export const taskRoutes =
@@ -51,10 +52,20 @@ export const taskRoutes =
           summary: 'Get a task',
           tags: ['tasks'],
           params: IdParams,
+          querystring: TaskQuery,
           response: { 200: Task },
         },
       },
-      ({ params }) => tasks.get(params.id),
+      async ({ params: { id }, query: { wait } }) => {
+        if (wait === 0) return tasks.get(id)
+        const timer = new AbortController()
+        try {
+          await Promise.race([tasks.wait(id), delay(wait * 1000, undefined, { signal: timer.signal, ref: false })])
+        } finally {
+          timer.abort()
+        }
+        return tasks.get(id)
+      },
     )
 
     api.post(

@@ -28,5 +28,11 @@ export const Task = z.strictObject({
 })
 export type Task = z.infer<typeof Task>
 
+export const TaskQuery = z.object({
+  wait: z.coerce.number().min(0).max(60).default(0).meta({
+    description: 'seconds to wait for the task to end; the response has its state at that time, ended or not',
+  }),
+})
+
 export const TaskListQuery = ListQuery.extend({ status: TaskStatus.optional(), target: z.string().max(64).optional() })
 export const TaskList = listOf(Task)

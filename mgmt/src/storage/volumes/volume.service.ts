@@ -5,6 +5,7 @@ import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { shownImage } from '../images/image.copies.rules.ts'
 import { deleteLeftovers, noteLeftovers } from '../migration/volume.leftovers.ts'
 import { localVolume, refOf, refuseLocked, refuseUsed, type StorageContext, taskOn } from '../storage.context.ts'
 import type { DiskFile, VolumeInfo } from '../storage.driver.ts'
@@ -18,7 +19,10 @@ import { volumeCache } from './volume.cache.ts'
 import { undoVolume } from './volume.undo.ts'
 
 export interface VolumeService
-  extends Pick<StoragePort, 'createVolume' | 'volumeForVm' | 'keepLimits' | 'deleteVolume' | 'volumesOwnedBy'> {
+  extends Pick<
+    StoragePort,
+    'createVolume' | 'volumeForVm' | 'describeVolume' | 'keepLimits' | 'deleteVolume' | 'volumesOwnedBy'
+  > {
   list(filter: { poolId?: string | undefined; attached?: boolean | undefined }): Promise<StoredVolume[]>
   get(id: string): Promise<StoredVolume>
   view(record: StoredVolume): Promise<Volume>
@@ -28,6 +32,11 @@ export interface VolumeService
   ): Promise<{ task: Task; volumeId: string }>
   update(id: string, change: VolumeUpdate, revision: number): Promise<StoredVolume>
   remove(id: string, revision: number, requestor: Requestor): Promise<Task>
+}
+
+function shownConfig({ config }: StoredVolume): Volume['config'] {
+  const { poolId, sizeBytes, description, provisioning = 'thin', sourceImageId } = config
+  return { poolId, sizeBytes, description, provisioning, ...(sourceImageId && { sourceImageId }) }
 }
 
 export function createVolumeService(context: StorageContext, bringImage: StoragePort['bringImage']): VolumeService {
@@ -44,7 +53,6 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
   const seen = volumeCache()
 
   const view = async (record: StoredVolume): Promise<Volume> => {
-    const { poolId, sizeBytes, description, provisioning = 'thin' } = record.config
     let format: DiskFile['format'] = record.config.file?.format ?? 'qcow2'
     let problem: string | null = null
     let info: Pick<VolumeInfo, 'allocatedBytes' | 'files' | 'missing'> | undefined
@@ -69,7 +77,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     return {
       id: record.id,
       name: record.name,
-      config: { poolId, sizeBytes, description, provisioning },
+      config: shownConfig(record),
       state: {
         phase: record.phase,
         format,
@@ -102,6 +110,8 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     checkNewVolume(sizeBytes, content, space, provisioning)
     return image
   }
+
+  const originOf = (image: StoredImage | undefined) => image && { sourceImageId: shownImage(images, image.id) }
 
   /** QEMU cannot allocate space in advance for a disk that it enlarges while its VM runs. */
   const checkThickGrowth = async ({ id, name, config }: StoredVolume, sizeBytes: number) => {
@@ -172,7 +182,13 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     async create(input, requestor) {
       const { name, sizeBytes, description, poolId = pools.localId(), provisioning } = input
       const image = await source(poolId, input.imageId, sizeBytes, provisioning)
-      const config = { poolId, sizeBytes, description, ...(provisioning === 'thick' && { provisioning }) }
+      const config = {
+        poolId,
+        sizeBytes,
+        description,
+        ...(provisioning === 'thick' && { provisioning }),
+        ...originOf(image),
+      }
       const record = await volumes.create({ name, config, phase: 'creating', hostId: core.hostId })
       changed(record.id, 'created')
       try {
@@ -199,7 +215,13 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     async createVolume(input, task) {
       const { name, owner, sizeBytes, poolId = pools.localId(), provisioning } = input
       const image = await source(poolId, input.imageId, sizeBytes, provisioning)
-      const config = { poolId, sizeBytes, description: '', ...(provisioning === 'thick' && { provisioning }) }
+      const config = {
+        poolId,
+        sizeBytes,
+        description: '',
+        ...(provisioning === 'thick' && { provisioning }),
+        ...originOf(image),
+      }
       const record = await volumes.create({ id: newId(), name, config, phase: 'creating', hostId: core.hostId, owner })
       changed(record.id, 'created')
       return await make(record, image, task)
@@ -232,6 +254,8 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         config: { ...now.config, sizeBytes: Math.max(sizeBytes, now.config.sizeBytes) },
       }))
       changed(id, 'updated')
+      // A VM reports the sizes of its disks.
+      for (const vm of usage.usersOfVolume(id)) core.events.resource('vms', vm.id, 'updated')
       return grown
     },
 
@@ -275,6 +299,11 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         ...(provisioning === 'thick' && { isThick: true }),
         ...(limits && { limits }),
       }
+    },
+
+    describeVolume(id) {
+      const record = volumes.find(id)
+      return record && shownConfig(record)
     },
 
     async keepLimits(id, limits) {

@@ -4,7 +4,8 @@ import { expect, test } from 'vitest'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import { BY, testVms } from '../../testing/vms.ts'
 import { SnapshotCreate } from '../snapshots/snapshot.schema.ts'
-import { VmClone, VmDiskAdd, VmUpdate } from '../vm.schema.ts'
+import { NewDisk } from '../devices/device-config.schema.ts'
+import { VmClone, VmUpdate } from '../vm.schema.ts'
 
 async function original() {
   const t = await testVms()
@@ -194,7 +195,7 @@ test('a kept volume that linked clones are based on is not deleted with another 
   const volumeId = s.t.service.get(s.id).vm.config.disks[0]?.volumeId ?? ''
   await s.t.ended(s.t.service.remove(s.id, false, BY))
   const other = await s.t.make({ name: 'other', disks: [] })
-  await s.t.ended(s.t.service.addDisk(other, VmDiskAdd.parse({ volumeId }), BY))
+  await s.t.ended(s.t.service.addDisk(other, NewDisk.parse({ volumeId }), BY))
   const diskId = s.t.service.get(other).vm.config.disks[0]?.id ?? ''
   await expect(s.t.service.removeDisk(other, diskId, true, BY)).rejects.toThrow(/copy/)
   await expect(s.t.storage.deleteVolume(volumeId)).rejects.toMatchObject({ code: 'in_use' })

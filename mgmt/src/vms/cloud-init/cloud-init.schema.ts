@@ -69,6 +69,8 @@ const Form = z.strictObject({
   guestAgent: z.boolean().meta({ description: 'install and start the QEMU guest agent' }),
 })
 
+const IGNORED = { description: 'ignored, so that settings that were read can be sent back', readOnly: true }
+
 /** Settings that users choose for cloud-init. */
 export const CloudInitInput = z.strictObject({
   user: GuestUser.default('admin'),
@@ -94,6 +96,9 @@ export const CloudInitInput = z.strictObject({
     .meta({
       description: 'cloud-config, a script, a Jinja template or MIME multipart; when absent the current one stays',
     }),
+  hasPassword: z.boolean().optional().meta(IGNORED),
+  hasUserData: z.boolean().optional().meta(IGNORED),
+  changedAt: Timestamp.optional().meta(IGNORED),
 })
 export type CloudInitInput = z.infer<typeof CloudInitInput>
 

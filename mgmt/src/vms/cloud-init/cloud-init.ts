@@ -6,37 +6,39 @@ import { withNetworks } from './networks.rules.ts'
 import { sshKeysOf, storedSshKeys } from './ssh-key.rules.ts'
 
 /**
- * The stored form of a request; `present` is what the VM had. Its password, custom YAML and the networks of further
+ * The stored form of a request; `current` is what the VM had. Its password, custom YAML and the networks of further
  * adapters are kept when the request has none.
  */
 export async function storedCloudInit(
   driver: Pick<VmDriver, 'hashPassword'>,
   wanted: CloudInitInput,
   vm: { name: string; isNew: boolean },
-  present?: StoredCloudInit,
+  current?: StoredCloudInit,
 ): Promise<StoredCloudInit> {
-  const { password, userData = present?.userData ?? '', hostName = hostNameFrom(vm.name), ...form } = wanted
-  const kept = present?.passwordHash ?? null
+  const { password, userData = current?.userData ?? '', hostName = hostNameFrom(vm.name) } = wanted
+  const { user, sshKeys, network, otherNetworks, packages, guestAgent } = wanted
+  const kept = current?.passwordHash ?? null
   const passwordHash =
     typeof password === 'string' ? await driver.hashPassword(password) : password === null ? null : kept
-  const networks = [form.network, ...(form.otherNetworks ?? present?.otherNetworks ?? [])]
-  const settled = withNetworks({ ...form, ...storedSshKeys(form.sshKeys), hostName, userData, passwordHash }, networks)
+  const networks = [network, ...(otherNetworks ?? current?.otherNetworks ?? [])]
+  const form = { user, hostName, network, packages, guestAgent, userData, passwordHash }
+  const settled = withNetworks({ ...form, ...storedSshKeys(sshKeys) }, networks)
   const changed = { ...settled, changedAt: new Date().toISOString(), keepHostKeys: !vm.isNew }
-  if (present === undefined) return changed
+  if (current === undefined) return changed
   // Saved without a change, it must not be applied again.
-  const { changedAt, keepHostKeys } = present
-  return isDeepStrictEqual({ ...changed, changedAt, keepHostKeys }, present) ? present : changed
+  const { changedAt, keepHostKeys } = current
+  return isDeepStrictEqual({ ...changed, changedAt, keepHostKeys }, current) ? current : changed
 }
 
 /** The settings of a VM, with other users who may log in. */
 export async function withAccess(
   driver: Pick<VmDriver, 'hashPassword'>,
-  present: StoredCloudInit,
-  { user = present.user, sshKeys = sshKeysOf(present), password }: GuestAccess,
+  current: StoredCloudInit,
+  { user = current.user, sshKeys = sshKeysOf(current), password }: GuestAccess,
 ): Promise<StoredCloudInit> {
-  const kept = password === undefined ? present.passwordHash : null
+  const kept = password === undefined ? current.passwordHash : null
   const passwordHash = typeof password === 'string' ? await driver.hashPassword(password) : kept
-  const { sshKeysWithOptions: _, ...others } = present
+  const { sshKeysWithOptions: _, ...others } = current
   return { ...others, ...storedSshKeys(sshKeys), user, passwordHash }
 }
 

@@ -1,9 +1,9 @@
-import type { z } from 'zod'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmContext } from '../vm.context.ts'
-import type { NewNic, Vm, VmDiskAdd, VmDiskUpdate, VmNicUpdate } from '../vm.schema.ts'
+import type { Vm } from '../vm.schema.ts'
+import type { NewDisk, NewNic, VmDiskUpdate, VmNicUpdate } from './device-config.schema.ts'
 import type { VirtioPrepare, VirtioUndo } from './virtio.schema.ts'
 import { prepareVirtio, switchToVirtio, undoVirtio } from './virtio.ts'
 import { addDisk, addNic, removeDisk, removeNic, updateDisk, updateNic } from './vm.devices.ts'
@@ -16,11 +16,11 @@ export interface VmWithRevision {
 
 /** Use cases of the disks and network adapters of a VM. */
 export interface DeviceService {
-  addDisk(id: string, disk: z.infer<typeof VmDiskAdd>, by: Requestor): Promise<Task>
+  addDisk(id: string, disk: NewDisk, by: Requestor): Promise<Task>
   removeDisk(id: string, diskId: string, deleteVolume: boolean, by: Requestor): Promise<Task>
-  updateDisk(id: string, diskId: string, change: z.infer<typeof VmDiskUpdate>): Promise<VmWithRevision>
-  addNic(id: string, nic: z.infer<typeof NewNic>): Promise<VmWithRevision>
-  updateNic(id: string, nicId: string, change: z.infer<typeof VmNicUpdate>): Promise<VmWithRevision>
+  updateDisk(id: string, diskId: string, change: VmDiskUpdate): Promise<VmWithRevision>
+  addNic(id: string, nic: NewNic): Promise<VmWithRevision>
+  updateNic(id: string, nicId: string, change: VmNicUpdate): Promise<VmWithRevision>
   removeNic(id: string, nicId: string): Promise<VmWithRevision>
   prepareVirtio(id: string, wanted: VirtioPrepare, by: Requestor): Promise<Task>
   switchToVirtio(id: string, by: Requestor): Promise<Task>

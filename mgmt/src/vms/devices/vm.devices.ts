@@ -1,4 +1,3 @@
-import type { z } from 'zod'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
@@ -6,20 +5,18 @@ import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { refuseOriginal } from '../clones/vm.original.ts'
 import { networksOf, withNetworks } from '../cloud-init/networks.rules.ts'
-import { burstProblem } from '../hardware/hardware.rules.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
-import { newMac } from '../lifecycle/vm.checks.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
-import { planAddDisk, planRemoveDisk, type Step, volumeName } from '../lifecycle/vm.plan.ts'
+import { planAddDisk, planDisk, planRemoveDisk, volumeName } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import type { VmContext } from '../vm.context.ts'
-import type { NewNic, VmConfig, VmDiskAdd, VmDiskUpdate, VmNicUpdate } from '../vm.schema.ts'
+import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { busOf, storedModel, whyNoHotPlug, withBus, withModel } from './devices.rules.ts'
+import type { NewDisk, NewNic, VmDiskUpdate, VmNicUpdate } from './device-config.schema.ts'
+import { changedDisk, changedNic, checkChangedDevices, checkNames, checkNewDisk, newNic } from './device-config.ts'
+import { busOf, whyNoHotPlug } from './devices.rules.ts'
 import type { DiskBus } from './devices.schema.ts'
-
-const GIB = 1024 ** 3
 
 const isOn = (context: VmContext, record: StoredVm) => ['running', 'paused'].includes(context.view(record).state.power)
 
@@ -29,12 +26,7 @@ function refuseHotPlug(bus: DiskBus): void {
 }
 
 /** Adds a new or an existing volume as a disk, to the running guest too. */
-export async function addDisk(
-  context: VmContext,
-  record: StoredVm,
-  wanted: z.infer<typeof VmDiskAdd>,
-  by: Requestor,
-): Promise<Task> {
+export async function addDisk(context: VmContext, record: StoredVm, wanted: NewDisk, by: Requestor): Promise<Task> {
   context.assertCan('attachDisk', record)
   if (record.config.disks.length >= LIMITS.disks.max)
     throw new ApiError('illegal_state', `A VM has at most ${LIMITS.disks.max} disks.`)
@@ -42,7 +34,10 @@ export async function addDisk(
   requireLevelFor(context.core.level, { disks: [wanted] })
   if (on) refuseHotPlug(wanted.bus)
   context.checks.disks(record.config, [...record.config.disks.map(busOf), wanted.bus])
-  const disk = await diskStep(context, record, wanted)
+  const { disks } = record.config
+  checkNames(context, 'disk', [...disks, wanted], disks)
+  await checkNewDisk(context, wanted)
+  const disk = planDisk(wanted, volumeName(record.name, disks.length + 1), newId())
   const run = async (task: TaskContext) => {
     await runSteps(context.tools, record.id, planAddDisk(disk, on), task)
     await context.observer.refresh(record.id)
@@ -50,22 +45,6 @@ export async function addDisk(
   // Locked too: two VMs that request one volume at the same time must not both get it.
   const volumeIds = disk.kind === 'attachVolume' ? [disk.volumeId] : []
   return await context.task('vm.add-disk', `Add a disk to ${record.name}`, record, by, run, { volumeIds })
-}
-
-type DiskStep = Extract<Step, { kind: 'createVolume' | 'attachVolume' }>
-
-async function diskStep({ checks }: VmContext, record: StoredVm, wanted: z.infer<typeof VmDiskAdd>): Promise<DiskStep> {
-  const { bus } = wanted
-  if ('volumeId' in wanted) {
-    await checks.volume(wanted.volumeId)
-    return { kind: 'attachVolume', diskId: newId(), volumeId: wanted.volumeId, bus }
-  }
-  const { imageId, sizeGiB, poolId, provisioning } = wanted
-  await checks.pool(poolId, provisioning)
-  if (imageId !== null) await checks.diskImage(imageId, sizeGiB)
-  const name = volumeName(record.name, record.config.disks.length + 1)
-  const sizeBytes = sizeGiB * GIB
-  return { kind: 'createVolume', diskId: newId(), name, sizeBytes, imageId, poolId, provisioning, bus }
 }
 
 /** Removes a disk, from the running guest too; its volume is kept unless it is to be deleted. */
@@ -95,29 +74,33 @@ export async function removeDisk(
 }
 
 /**
- * Changes the limits of a disk, or its bus. The bus cannot be a pending change: libvirt matches the disks of the running
+ * Changes the name, limits or bus of a disk. The bus cannot be a pending change: libvirt matches the disks of the running
  * VM and of its definition by their target names, so a snapshot would leave the definition with the old file.
  */
 export async function updateDisk(
   context: VmContext,
   record: StoredVm,
   diskId: string,
-  { limits, bus }: z.infer<typeof VmDiskUpdate>,
+  change: VmDiskUpdate,
 ): Promise<StoredVm> {
-  const present = record.config.disks.find(disk => disk.id === diskId)
-  if (present === undefined) throw notFound('disk', diskId)
-  const problem = limits && burstProblem(limits)
-  if (problem !== undefined) throw new ApiError('invalid_request', problem, { details: { limits: problem } })
-  const changed = (disks: VmConfig['disks']) =>
-    disks.map(disk => (disk.id === diskId ? { ...withBus(disk, bus ?? busOf(disk)), ...(limits && { limits }) } : disk))
+  const current = context.view(record).config.disks.find(disk => disk.id === diskId)
+  if (current === undefined) throw notFound('disk', diskId)
+  return await updateDevices(context, record, config => ({
+    ...config,
+    disks: config.disks.map(disk => (disk.id === diskId ? changedDisk(disk, change, current.limits) : disk)),
+  }))
+}
+
+async function updateDevices(
+  context: VmContext,
+  record: StoredVm,
+  change: (config: VmConfig) => VmConfig,
+): Promise<StoredVm> {
+  const next = change(record.config)
   context.assertCan('editHardware', record)
-  if (bus !== undefined && bus !== busOf(present)) {
-    requireLevelFor(context.core.level, { disks: [{ bus }] })
-    context.assertCan('changeBus', record)
-    context.checks.disks(record.config, changed(record.config.disks).map(busOf))
-  }
+  await checkChangedDevices(context, record, next)
   return await context.exclusively(record.id, () =>
-    redefine(context, record, ({ config }) => ({ config: { ...config, disks: changed(config.disks) } })),
+    redefine(context, record, ({ config }) => ({ config: change(config) })),
   )
 }
 
@@ -137,17 +120,15 @@ export async function growDisk(context: VmContext, volumeId: string, sizeBytes: 
 }
 
 /** Adds a network adapter, to the running guest too. */
-export async function addNic(context: VmContext, record: StoredVm, wanted: z.infer<typeof NewNic>): Promise<StoredVm> {
+export async function addNic(context: VmContext, record: StoredVm, wanted: NewNic): Promise<StoredVm> {
   context.assertCan('editHardware', record)
   if (record.config.nics.length >= LIMITS.nics.max)
     throw new ApiError('illegal_state', `A VM has at most ${LIMITS.nics.max} network adapters.`)
   requireLevelFor(context.core.level, { nics: [wanted] })
-  const { networkId, model, mac = newMac() } = wanted
-  await context.checks.network(networkId)
-  context.checks.mac(mac, [])
-  const nic = { id: newId(), networkId, mac, ...storedModel(model) }
+  checkNames(context, 'network adapter', [...record.config.nics, wanted], record.config.nics)
+  const nic = await newNic(context, wanted)
   return await context.exclusively(record.id, () =>
-    redefine(context, record, present => ({ config: { ...present.config, nics: [...present.config.nics, nic] } })),
+    redefine(context, record, current => ({ config: { ...current.config, nics: [...current.config.nics, nic] } })),
   )
 }
 
@@ -156,23 +137,13 @@ export async function updateNic(
   context: VmContext,
   record: StoredVm,
   nicId: string,
-  change: z.infer<typeof VmNicUpdate>,
+  change: VmNicUpdate,
 ): Promise<StoredVm> {
   if (!record.config.nics.some(nic => nic.id === nicId)) throw notFound('network adapter', nicId)
-  context.assertCan('editHardware', record)
-  if (change.networkId !== undefined) await context.checks.network(change.networkId)
-  requireLevelFor(context.core.level, { nics: [change] })
-  const { networkId, connected, model } = change
-  const changed = (nic: VmConfig['nics'][number]): VmConfig['nics'][number] => ({
-    ...(model === undefined ? nic : withModel(nic, model)),
-    ...(networkId !== undefined && { networkId }),
-    ...(connected !== undefined && { connected }),
-  })
-  return await context.exclusively(record.id, () =>
-    redefine(context, record, ({ config }) => ({
-      config: { ...config, nics: config.nics.map(nic => (nic.id === nicId ? changed(nic) : nic)) },
-    })),
-  )
+  return await updateDevices(context, record, config => ({
+    ...config,
+    nics: config.nics.map(nic => (nic.id === nicId ? changedNic(nic, change) : nic)),
+  }))
 }
 
 /** The config without an adapter; the others keep their fixed addresses. */
@@ -193,6 +164,6 @@ export async function removeNic(context: VmContext, record: StoredVm, nicId: str
   if (!record.config.nics.some(nic => nic.id === nicId)) throw notFound('network adapter', nicId)
   context.assertCan('editHardware', record)
   return await context.exclusively(record.id, () =>
-    redefine(context, record, present => ({ config: withoutNic(present.config, nicId) })),
+    redefine(context, record, current => ({ config: withoutNic(current.config, nicId) })),
   )
 }

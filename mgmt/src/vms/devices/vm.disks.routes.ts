@@ -4,8 +4,9 @@ import { accepted } from '../../core/api/accepted.ts'
 import { Id, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import { etagOf } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
-import { Vm, VmDiskAdd, VmDiskUpdate, VmMoveDisks } from '../vm.schema.ts'
+import { Vm, VmMoveDisks } from '../vm.schema.ts'
 import type { VmService } from '../vm.service.ts'
+import { NewDisk, VmDiskUpdate } from './device-config.schema.ts'
 
 const DiskParams = z.strictObject({ id: Id, diskId: Id })
 const DiskDeleteQuery = z.strictObject({
@@ -25,7 +26,7 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
           tags: ['vms'],
           summary: 'Add a disk: an existing volume or a new one',
           params: IdParams,
-          body: VmDiskAdd,
+          body: NewDisk,
           response: { 202: TaskAccepted },
         },
         config: { permission: 'vms:write', audit: 'vm.add-disk' },
@@ -42,7 +43,7 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
         schema: {
           operationId: 'updateVmDisk',
           tags: ['vms'],
-          summary: 'Change the bus of a disk, or limit how much it may read and write',
+          summary: 'Change the name, bus or I/O limits of a disk',
           params: DiskParams,
           body: VmDiskUpdate,
           response: { 200: Vm },

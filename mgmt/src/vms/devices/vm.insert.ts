@@ -54,7 +54,7 @@ async function insert(context: VmContext, vmId: string, media: FarMedia): Promis
     redefine(
       context,
       record,
-      present => ({ config: { ...present.config, ...media } }),
+      current => ({ config: { ...current.config, ...media } }),
       undefined,
       media.cdromImageId !== undefined,
     ),

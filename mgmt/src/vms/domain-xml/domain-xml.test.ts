@@ -286,6 +286,7 @@ describe('a CD for cloud-init', () => {
   test('is kept when a version that does not know it has dropped it from the config', () => {
     const { cloudInit: _, ...config } = withSeed.config
     expect(seeds(patchDomain(buildDomain(withSeed), { ...withSeed, config }))).toBe(1)
+    expect(seeds(patchDomain(buildDomain(withSeed), { ...withSeed, config, removeSeed: true }))).toBe(0)
   })
 })
 

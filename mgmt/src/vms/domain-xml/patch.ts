@@ -150,6 +150,7 @@ function patchDisks(root: El, devices: El, spec: VmSpec, hardware: Hardware): vo
   // An existing one is kept: without it, cloud-init would treat the guest as a new instance.
   const hasSeed = existing.some(device => aliasOf(device) === alias.seed)
   if (hardware.hasSeed && !hasSeed) devices.children.push(seedElement(spec.id, takeTarget('scsi', taken)))
+  if (spec.removeSeed) remove(devices, device => aliasOf(device) === alias.seed)
 
   const limited = new Set(spec.disks.flatMap(({ id, limits }) => (limits === undefined ? [] : [id])))
   for (const disk of hardware.disks) {

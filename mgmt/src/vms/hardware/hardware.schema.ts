@@ -53,3 +53,12 @@ export const HardwareOptions = z.strictObject({
     .meta({ description: 'addresses of PCI devices of the host, which the VM has for itself' }),
 })
 export type HardwareOptions = z.infer<typeof HardwareOptions>
+
+type Resettable<Shape extends z.ZodRawShape> = { [Key in keyof Shape]: z.ZodNullable<Shape[Key]> }
+
+/** The same in a change, where `null` resets an option to the value that a new VM would get. */
+export const HardwareUpdate = z.strictObject(
+  Object.fromEntries(
+    Object.entries(HardwareOptions.shape).map(([key, option]) => [key, option.nullable().meta(option.meta() ?? {})]),
+  ) as Resettable<typeof HardwareOptions.shape>,
+)

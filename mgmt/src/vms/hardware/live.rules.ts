@@ -40,17 +40,17 @@ export function planLive(live: Hardware, wanted: Hardware): LiveChange[] {
   for (const nic of live.nics.filter(isOurs))
     if (!wanted.nics.some(sameNic(nic))) changes.push({ kind: 'unplugNic', nic })
   for (const nic of wanted.nics) {
-    const present = live.nics.find(sameNic(nic))
-    if (present === undefined) changes.push({ kind: 'plugNic', nic })
-    else if (present.model === nic.model && !isSame({ ...present, id: nic.id }, nic))
-      changes.push({ kind: present.bridge === nic.bridge ? 'changeNic' : 'replugNic', nic })
+    const current = live.nics.find(sameNic(nic))
+    if (current === undefined) changes.push({ kind: 'plugNic', nic })
+    else if (current.model === nic.model && !isSame({ ...current, id: nic.id }, nic))
+      changes.push({ kind: current.bridge === nic.bridge ? 'changeNic' : 'replugNic', nic })
   }
   const [now, next] = [withPresets(live.options), withPresets(wanted.options)]
   if (now.cpuPriority !== next.cpuPriority || now.cpuLimitPercent !== next.cpuLimitPercent)
     changes.push({ kind: 'tuneCpus', options: next })
   for (const disk of wanted.disks) {
-    const present = live.disks.find(each => each.path === disk.path)
-    if (present !== undefined && !isSame(present.limits, disk.limits)) changes.push({ kind: 'limitDisk', disk })
+    const current = live.disks.find(each => each.path === disk.path)
+    if (current !== undefined && !isSame(current.limits, disk.limits)) changes.push({ kind: 'limitDisk', disk })
   }
   const among = (list: readonly UsbDevice[]) => (usb: UsbDevice) => list.some(each => isSame(each, usb))
   for (const usb of now.usbDevices) if (!among(next.usbDevices)(usb)) changes.push({ kind: 'unplugUsb', usb })

@@ -151,6 +151,7 @@ class LibvirtDriver implements VmDriver {
       if (name !== before) this.#ids.delete(name)
       throw asApiError(error)
     }
+    if (spec.removeSeed) await removeSeed(files.seed(spec.id))
     return existing === undefined
   }
 

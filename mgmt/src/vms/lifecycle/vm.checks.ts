@@ -37,6 +37,8 @@ export interface Checks {
   /** The MAC address is unused, also among `more` of the same request. */
   mac(mac: string, more: readonly string[]): void
   folder(folderId: string): Promise<void>
+  /** For dry runs; the store enforces unique names when it writes. Throws `name_taken`. */
+  name(name: string, ownId?: string): void
   /** The volume exists, is ready, and is not used by a VM. */
   volume(volumeId: string): Promise<void>
 }
@@ -97,6 +99,15 @@ export function createChecks(
     },
     async folder(folderId) {
       await refers('folderId', folders.get(folderId))
+    },
+    name(name, ownId) {
+      const isTaken = [...records.complete()].some(
+        vm => vm.id !== ownId && vm.name.toLowerCase() === name.toLowerCase(),
+      )
+      if (isTaken)
+        throw new ApiError('name_taken', `There is already a virtual machine named "${name}". Choose another name.`, {
+          details: { name },
+        })
     },
     mac(mac, more) {
       const owner = [...records.complete()].find(vm => vm.config.nics.some(nic => nic.mac === mac))

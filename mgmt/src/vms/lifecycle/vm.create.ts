@@ -1,33 +1,35 @@
+import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { refuseOriginal } from '../clones/vm.original.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
-import { storedModel, whyUefiCannotBoot } from '../devices/devices.rules.ts'
+import { checkNames, checkNewDisk, newNic } from '../devices/device-config.ts'
+import { whyUefiCannotBoot } from '../devices/devices.rules.ts'
 import { newIdentity } from '../devices/identity.ts'
 import { bringMedia } from '../devices/vm.media.ts'
 import { presetCpuModel } from '../hardware/cpu-level.rules.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
 import { presetGrowth, presetPlatform, presetSecurity } from '../hardware/presets.rules.ts'
 import type { VmContext } from '../vm.context.ts'
-import type { VmConfig, VmCreate } from '../vm.schema.ts'
+import type { VmConfig, VmCreate, VmPreview } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type Medium, newMac } from './vm.checks.ts'
 import { requireLevelFor } from './vm.level.ts'
+import { shownConfig, shownVolume } from '../vm.view.ts'
+import type { Medium } from './vm.checks.ts'
 import { planCreate, planDelete, planFinishDelete, planUndoCreate } from './vm.plan.ts'
 import { runSteps } from './vm.steps.ts'
 
-/**
- * Creates a VM: its record at once, in the phase `creating`, everything else in a task. Throws `invalid_request` for
- * impossible settings and `name_taken`, before anything is changed.
- */
-export async function createVm(
-  context: VmContext,
-  wanted: VmCreate,
-  by: Requestor,
-): Promise<{ task: Task; vmId: string }> {
-  const { records, core, tools, checks } = context
+const existingVolumes = ({ disks }: VmCreate): string[] => disks.flatMap(disk => disk.volumeId ?? [])
+
+/** Validates a request, and returns the config of the new VM. Its disks are added later, one by one. */
+async function newConfig(context: VmContext, wanted: VmCreate): Promise<{ hostId: string; config: VmConfig }> {
+  const { core, checks } = context
+  if (wanted.template && wanted.start)
+    throw new ApiError('invalid_request', 'A template cannot be started.', { details: { field: 'start' } })
+  checkNames(context, 'disk', wanted.disks)
+  checkNames(context, 'network adapter', wanted.nics)
   const hostId = wanted.hostId ?? core.hostId
   checks.host(hostId)
   const buses = wanted.disks.map(disk => disk.bus)
@@ -37,13 +39,14 @@ export async function createVm(
     {
       guestType: wanted.guestType,
       virtualisation: context.virtualisation(hostId),
-      bootFirmware: (await checkImages(context, wanted))?.bootFirmware,
+      bootFirmware: (await checkMedia(context, wanted))?.bootFirmware,
     },
   )
   checks.platform({ ...platform, guestType: wanted.guestType }, hostId)
   requireLevelFor(core.level, wanted)
   checks.disks({ ...wanted, ...platform }, buses)
-  const nics = await chooseNics(context, wanted)
+  const nics: VmConfig['nics'] = []
+  for (const nic of wanted.nics) nics.push(await newNic(context, nic, nics))
   if (wanted.folderId) await checks.folder(wanted.folderId)
 
   const { name, description, guestType, cpus, memoryMiB, autostart, bootOrder, tags } = wanted
@@ -64,28 +67,72 @@ export async function createVm(
     disks: [],
     nics,
     tags,
+    ...(wanted.template && { template: true }),
+    ...(wanted.protected && { protected: true }),
+    ...(wanted.startOrder && { startOrder: wanted.startOrder }),
+    ...(wanted.restartElsewhere === false && { restartElsewhere: false }),
     ...newIdentity(wanted),
     ...(wanted.folderId && { folderId: wanted.folderId }),
     ...(wanted.cloudInit && {
       cloudInit: await storedCloudInit(context.driver, wanted.cloudInit, { name, isNew: true }),
     }),
   }
+  return { hostId, config }
+}
+
+/** The VM that `createVm` would create. Throws what that would throw before it starts its task. */
+export async function previewVm(context: VmContext, wanted: VmCreate): Promise<VmPreview> {
+  const { storage } = context.tools
+  const { hostId, config } = await newConfig(context, wanted)
+  context.checks.name(wanted.name)
+  const { generationId: _, ...shown } = shownConfig(config, { observed: undefined, volumeOf: () => undefined })
+  const disks = wanted.disks.map(async ({ id: _id, imageId, sourceImageId, ...disk }) => {
+    if (disk.volumeId === undefined)
+      return {
+        provisioning: 'thin' as const,
+        limits: {},
+        ...disk,
+        sourceImageId: sourceImageId ?? imageId ?? undefined,
+      }
+    const volume = storage.describeVolume(disk.volumeId)
+    const { limits = {} } = await storage.volumeForVm(disk.volumeId)
+    return { limits, ...disk, ...(volume && shownVolume(volume)) }
+  })
+  const nics = shown.nics.map(({ id: _id, ...nic }, index) => ({ ...nic, mac: wanted.nics[index]?.mac }))
+  return { name: wanted.name, hostId, config: { ...shown, disks: await Promise.all(disks), nics } }
+}
+
+/**
+ * Creates a VM: its record at once, in the phase `creating`, everything else in a task. Throws `invalid_request` for
+ * impossible settings and `name_taken`, before anything is changed.
+ */
+export async function createVm(
+  context: VmContext,
+  wanted: VmCreate,
+  by: Requestor,
+): Promise<{ task: Task; vmId: string }> {
+  const { records, core, tools } = context
+  const { name } = wanted
+  const { hostId, config } = await newConfig(context, wanted)
   const record = await records.create({ name, config, phase: 'creating', hostId })
   core.events.resource('vms', record.id, 'created')
   const steps = planCreate(name, wanted, newId)
+  const run = async (task: TaskContext) => {
+    if (by.because !== undefined) task.log(by.because)
+    try {
+      await bringMedia(tools, record, task)
+      await runSteps(tools, record.id, steps, task)
+    } catch (error) {
+      await undoCreate(context, record.id, task)
+      throw error
+    } finally {
+      await context.observer.refresh(record.id).catch(() => {})
+    }
+  }
   try {
-    const task = await context.task('vm.create', `Create virtual machine ${name}`, record, by, async task => {
-      if (by.because !== undefined) task.log(by.because)
-      try {
-        await bringMedia(tools, record, task)
-        await runSteps(tools, record.id, steps, task)
-      } catch (error) {
-        await undoCreate(context, record.id, task)
-        throw error
-      } finally {
-        await context.observer.refresh(record.id).catch(() => {})
-      }
-    })
+    // Locked too: two VMs that request one volume at the same time must not both get it.
+    const volumeIds = existingVolumes(wanted)
+    const task = await context.task('vm.create', `Create virtual machine ${name}`, record, by, run, { volumeIds })
     return { task, vmId: record.id }
   } catch (error) {
     await records.delete(record.id)
@@ -102,32 +149,17 @@ export async function undoCreate(context: VmContext, id: string, task: TaskConte
   context.forget(id)
 }
 
-/** Checks all images, and returns the one that the VM boots from: a copied disk, or else the CD. */
-async function checkImages(
-  { checks }: VmContext,
-  { disks, cdromImageId, driversImageId }: VmCreate,
-): Promise<Medium | undefined> {
-  const images: Medium[] = []
-  for (const { poolId, imageId, sizeGiB, provisioning } of disks) {
-    await checks.pool(poolId, provisioning)
-    if (imageId !== null) images.push(await checks.diskImage(imageId, sizeGiB))
-  }
-  if (cdromImageId !== null) images.push(await checks.iso(cdromImageId))
-  if (driversImageId) await checks.iso(driversImageId)
-  return images[0]
-}
-
-async function chooseNics({ checks }: VmContext, wanted: VmCreate): Promise<VmConfig['nics']> {
-  const nics: VmConfig['nics'] = []
-  for (const { networkId, model, mac = newMac() } of wanted.nics) {
-    await checks.network(networkId)
-    checks.mac(
-      mac,
-      nics.map(nic => nic.mac),
-    )
-    nics.push({ id: newId(), networkId, mac, ...storedModel(model) })
-  }
-  return nics
+/** Checks disks and CDs, and returns the image that the VM boots from: a copied disk, or else the CD. */
+async function checkMedia(context: VmContext, wanted: VmCreate): Promise<Medium | undefined> {
+  const { disks, cdromImageId, driversImageId } = wanted
+  const volumeIds = existingVolumes(wanted)
+  if (new Set(volumeIds).size < volumeIds.length)
+    throw new ApiError('invalid_request', 'A volume can be attached only once.', { details: { field: 'volumeId' } })
+  const images: (Medium | undefined)[] = []
+  for (const disk of disks) images.push(await checkNewDisk(context, disk))
+  if (cdromImageId !== null) images.push(await context.checks.iso(cdromImageId))
+  if (driversImageId) await context.checks.iso(driversImageId)
+  return images.find(image => image !== undefined)
 }
 
 /**

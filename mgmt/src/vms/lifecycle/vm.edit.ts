@@ -1,29 +1,30 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { RecordChange } from '../../core/kinds/kind-store.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
+import { changedDevices, checkChangedDevices, refuseChanged } from '../devices/device-config.ts'
 import { busOf } from '../devices/devices.rules.ts'
 import { DRIVES, type Drive, isImageHere, mediaHere } from '../devices/vm.media.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
-import { presetGrowth } from '../hardware/presets.rules.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmVerb } from '../vm.rules.ts'
-import type { VmConfig, VmUpdate } from '../vm.schema.ts'
+import type { Vm, VmConfig, VmUpdate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { notingChange } from './vm.defining.ts'
 import { requireLevelFor } from './vm.level.ts'
+import { withSettings } from './vm.settings.ts'
 
 const HARDWARE = [
   ...Object.keys(HardwareOptions.shape),
-  ...[
-    'customisation',
-    'guestType',
-    'cpus',
-    'memoryMiB',
-    'firmware',
-    'hardwareVirtualisation',
-    'bootOrder',
-    'driversImageId',
-  ],
+  'customisation',
+  'guestType',
+  'cpus',
+  'memoryMiB',
+  'firmware',
+  'hardwareVirtualisation',
+  'bootOrder',
+  'driversImageId',
+  'disks',
+  'nics',
 ]
 
 interface Changes {
@@ -32,35 +33,34 @@ interface Changes {
   changed: Set<string>
 }
 
-/** The fields of `update` that differ from the record. */
-async function changesOf({ core, driver, tools }: VmContext, record: StoredVm, wantedHere: VmUpdate): Promise<Changes> {
-  const update = mediaHere(wantedHere, tools.storage)
+/** The record after `update`, and the fields in which it differs. */
+async function changesOf(context: VmContext, record: StoredVm, update: VmUpdate): Promise<Changes> {
   const {
     name = record.name,
-    cloudInit: wanted,
+    cloudInit,
     customisation,
-    ...given
-  } = { ...newRoom(record.config, update), ...update }
-  const present = Object.entries(given).filter(([, value]) => value !== undefined)
-  const config: VmConfig = { ...record.config, ...Object.fromEntries(present) }
-  requireLevelFor(core.level, { cloudInit: wanted })
+    disks,
+    nics,
+    ...rest
+  } = mediaHere(update, context.tools.storage)
+  const { biosUuid, serialNumber, generationId, ...settings } = rest
+  const shown = context.view(record).config
+  const readOnly = { biosUuid, serialNumber, generationId, customisation: customisation ?? undefined }
+  refuseChanged(shown, readOnly, 'Omit it, or send its current value.')
+  const defined = context.observer.get(record.id)?.hardware
+  const config: VmConfig = {
+    ...withSettings(record.config, settings, { defined, commonCpuLevel: context.commonCpuLevel() }),
+    ...changedDevices(record.config, shown, { disks, nics }),
+  }
+  requireLevelFor(context.core.level, { cloudInit: cloudInit ?? undefined })
   if (customisation === null) delete config.customisation
-  if (wanted !== undefined)
-    config.cloudInit = await storedCloudInit(driver, wanted, { name, isNew: false }, record.config.cloudInit)
+  if (cloudInit === null) delete config.cloudInit
+  else if (cloudInit !== undefined)
+    config.cloudInit = await storedCloudInit(context.driver, cloudInit, { name, isNew: false }, record.config.cloudInit)
   const keys = Object.keys({ ...record.config, ...config }) as (keyof VmConfig)[]
   const changed = new Set<string>(keys.filter(key => !isDeepStrictEqual(config[key], record.config[key])))
   if (name !== record.name) changed.add('name')
   return { config, name, changed }
-}
-
-/** A VM that outgrows its maximum gets a new one. */
-function newRoom(config: VmConfig, update: VmUpdate): VmUpdate {
-  const { guestType, cpus = config.cpus, memoryMiB = config.memoryMiB } = { guestType: config.guestType, ...update }
-  const { maxCpus, maxMemoryMiB } = presetGrowth({ guestType: guestType ?? config.guestType, cpus, memoryMiB })
-  return {
-    ...(config.maxCpus !== undefined && cpus > config.maxCpus && { maxCpus }),
-    ...(config.maxMemoryMiB !== undefined && memoryMiB > config.maxMemoryMiB && { maxMemoryMiB }),
-  }
 }
 
 /** The actions that a set of changed fields requires; texts, tags, folder and autostart can always be changed. */
@@ -74,7 +74,7 @@ function verbsFor(changed: ReadonlySet<string>): VmVerb[] {
 }
 
 /** Inserts the images that this host has. Returns those that have to be copied first, and leaves their drives as they are. */
-async function insertPresent(
+async function insertAvailable(
   { tools }: VmContext,
   before: VmConfig,
   { config, changed }: Changes,
@@ -94,6 +94,30 @@ async function insertPresent(
   return far
 }
 
+const removesCloudInit = ({ config, changed }: Changes) => changed.has('cloudInit') && config.cloudInit === undefined
+
+async function checkedChanges(context: VmContext, record: StoredVm, update: VmUpdate): Promise<Changes> {
+  const changes = await changesOf(context, record, update)
+  const { config, changed } = changes
+  for (const verb of verbsFor(changed)) context.assertCan(verb, record)
+  if (removesCloudInit(changes)) context.assertCan('removeCloudInit', record)
+  if (['guestType', 'firmware', 'hardwareVirtualisation'].some(key => changed.has(key)))
+    context.checks.platform(config, record.hostId)
+  if (changed.has('firmware') || changed.has('bootOrder')) context.checks.disks(config, config.disks.map(busOf))
+  if (changed.has('cdromImageId') && config.cdromImageId !== null) await context.checks.iso(config.cdromImageId)
+  if (changed.has('driversImageId') && config.driversImageId) await context.checks.iso(config.driversImageId)
+  if (changed.has('folderId') && config.folderId) await context.checks.folder(config.folderId)
+  await checkChangedDevices(context, record, config)
+  return changes
+}
+
+/** The VM with the config that `updateVm` would give it, and its current state. */
+export async function previewUpdate(context: VmContext, record: StoredVm, update: VmUpdate): Promise<Vm> {
+  const { name, config } = await checkedChanges(context, record, update)
+  context.checks.name(name, record.id)
+  return { ...context.view({ ...record, name, config }), state: context.view(record).state }
+}
+
 /**
  * Changes the config of a VM that had `revision` when the client read it. Returns the images for its CD drives that only
  * other hosts have: they are not inserted yet. Throws `etag_mismatch`, `illegal_state`.
@@ -104,22 +128,25 @@ export async function updateVm(
   update: VmUpdate,
   revision: number,
 ): Promise<{ [Key in Drive]?: string }> {
-  const changes = await changesOf(context, record, update)
+  const changes = await checkedChanges(context, record, update)
   const { config, name, changed } = changes
-  for (const verb of verbsFor(changed)) context.assertCan(verb, record)
-  if (['guestType', 'firmware', 'hardwareVirtualisation'].some(key => changed.has(key)))
-    context.checks.platform(config, record.hostId)
-  if (changed.has('firmware') || changed.has('bootOrder')) context.checks.disks(config, config.disks.map(busOf))
-  if (changed.has('cdromImageId') && config.cdromImageId !== null) await context.checks.iso(config.cdromImageId)
-  if (changed.has('driversImageId') && config.driversImageId) await context.checks.iso(config.driversImageId)
-  if (changed.has('folderId') && config.folderId) await context.checks.folder(config.folderId)
-  const far = await insertPresent(context, record.config, changes)
+  const remote = await insertAvailable(context, record.config, changes)
   await context.exclusively(record.id, async () => {
     if (verbsFor(changed).length === 0 && !changed.has('cloudInit'))
       return await context.records.update(record.id, { config }, revision)
+    if (removesCloudInit(changes)) await removeSeed(context, record)
     return await redefine(context, record, { name, config }, revision, changed.has('cdromImageId'))
   })
-  return far
+  return remote
+}
+
+/**
+ * Runs before the record changes: while the record has cloud-init, the next start restores the CD. In the opposite
+ * order, a crash would leave the CD and its secrets behind.
+ */
+async function removeSeed({ driver, tools }: VmContext, record: StoredVm): Promise<void> {
+  const { cloudInit: _, ...config } = record.config
+  await driver.define({ ...(await tools.specOf(record)), config, removeSeed: true })
 }
 
 /**
@@ -131,7 +158,7 @@ export const redefine = (context: VmContext, record: StoredVm, ...change: Change
   notingChange(context.core, record.id, () => storeAndDefine(context, record, ...change))
 
 type Change = [
-  change: RecordChange<VmConfig> | ((present: StoredVm) => RecordChange<VmConfig>),
+  change: RecordChange<VmConfig> | ((current: StoredVm) => RecordChange<VmConfig>),
   revision?: number,
   isMediaChange?: boolean,
 ]

@@ -2,17 +2,25 @@ import type { z } from 'zod'
 import type { ArchivedFile } from '../../storage/archive/archive.port.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
 import type { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
+import type { DiskRemoval, NewDisk } from '../devices/device-config.schema.ts'
 import { busOf } from '../devices/devices.rules.ts'
 import type { DiskLimits } from '../hardware/hardware.schema.ts'
-import type { DiskBus, DiskRemoval, VmClone, VmConfig, VmCreate } from '../vm.schema.ts'
+import type { DiskBus, VmClone, VmConfig, VmCreate } from '../vm.schema.ts'
 
 type Removal = z.infer<typeof DiskRemoval>
 
+/** The settings of the disk that a step adds. */
+interface DiskSettings {
+  diskId: string
+  diskName?: string | undefined
+  bus: z.infer<typeof DiskBus>
+  limits?: DiskLimits | undefined
+}
+
 /** A single step for a VM. `vm.steps.ts` implements each, and its undo. */
 export type Step =
-  | {
+  | (DiskSettings & {
       kind: 'createVolume'
-      diskId: string
       name: string
       sizeBytes: number
       imageId: string | null
@@ -21,19 +29,15 @@ export type Step =
       poolId: string | undefined
       provisioning?: Provisioning | undefined
       temporary?: true
-      bus: z.infer<typeof DiskBus>
-    }
-  | {
+    })
+  | (DiskSettings & {
       kind: 'cloneVolume'
-      diskId: string
       name: string
       source: { volumeId: string; file: DiskFile }
       linked: boolean
       poolId?: string | undefined
-      bus: z.infer<typeof DiskBus>
-      limits?: DiskLimits | undefined
-    }
-  | { kind: 'attachVolume'; diskId: string; volumeId: string; bus: z.infer<typeof DiskBus> }
+    })
+  | (DiskSettings & { kind: 'attachVolume'; volumeId: string })
   | { kind: 'plugDisk'; diskId: string; ifTakenBack: Removal }
   | { kind: 'markRemoval'; diskId: string; removal: Removal }
   | { kind: 'unplugDisk'; diskId: string }
@@ -57,24 +61,24 @@ export const volumeName = (vmName: string, number: number): string => {
   return vmName.slice(0, 63 - suffix.length) + suffix
 }
 
+export type DiskStep = Extract<Step, { kind: 'createVolume' | 'attachVolume' }>
+
+/** The step that adds a requested disk. `name` is for its volume, if that is new. */
+export function planDisk(disk: NewDisk, name: string, diskId: string): DiskStep {
+  const { volumeId, sizeGiB, poolId, provisioning, bus, limits } = disk
+  const settings = { diskId, diskName: disk.name, bus, limits }
+  if (volumeId !== undefined) return { kind: 'attachVolume', volumeId, ...settings }
+  if (sizeGiB === undefined) throw new TypeError('a new disk has neither a volume nor a size')
+  const imageId = disk.sourceImageId ?? disk.imageId ?? null
+  return { kind: 'createVolume', name, sizeBytes: sizeGiB * GIB, imageId, poolId, provisioning, ...settings }
+}
+
 /**
  * Creating: the record exists already, in the phase `creating`. Volumes come first, because they are the most likely to
  * fail. When the start fails, the VM is kept: the user wants to know the reason, not to begin again.
  */
 export function planCreate(vmName: string, wanted: Pick<VmCreate, 'disks' | 'start'>, newId: () => string): Step[] {
-  const volumes = wanted.disks.map((disk, index): Step => {
-    const name = volumeName(vmName, index + 1)
-    return {
-      kind: 'createVolume',
-      diskId: newId(),
-      name,
-      sizeBytes: disk.sizeGiB * GIB,
-      imageId: disk.imageId,
-      poolId: disk.poolId,
-      provisioning: disk.provisioning,
-      bus: disk.bus,
-    }
-  })
+  const volumes = wanted.disks.map((disk, index) => planDisk(disk, volumeName(vmName, index + 1), newId()))
   return [...volumes, { kind: 'define' }, { kind: 'setReady' }, ...(wanted.start ? [{ kind: 'start' } as const] : [])]
 }
 
@@ -95,7 +99,8 @@ export function planClone(
     const name = volumeName(vmName, index + 1)
     if (file === undefined) return []
     const { linked, poolId } = wanted
-    return [{ kind: 'cloneVolume', diskId: newId(), name, source: { volumeId, file }, linked, poolId, bus, limits }]
+    const settings = { diskId: newId(), diskName: disk.name, bus, limits }
+    return [{ kind: 'cloneVolume', name, source: { volumeId, file }, linked, poolId, ...settings }]
   })
   const { snapshotId, start } = wanted
   return [
@@ -139,7 +144,7 @@ export function planUndoCreate(): Step[] {
 }
 
 /** Adds a new or an existing disk, to the running guest too. */
-export function planAddDisk(disk: Extract<Step, { kind: 'createVolume' | 'attachVolume' }>, isOn: boolean): Step[] {
+export function planAddDisk(disk: DiskStep, isOn: boolean): Step[] {
   const ifTakenBack = disk.kind === 'createVolume' ? 'delete-volume' : 'keep-volume'
   const plug: Step[] = isOn ? [{ kind: 'plugDisk', diskId: disk.diskId, ifTakenBack }] : []
   return [disk, ...plug, { kind: 'define' }]

@@ -45,8 +45,8 @@ const NOT_RELEASED =
   'The guest has not released the disk yet. The removal is pending: it ends when the guest releases the disk, restarts or is switched off.'
 
 /** The part of the config that follows from adding or removing a disk. */
-const withDisks = (change: (disks: VmConfig['disks']) => VmConfig['disks']) => (present: StoredVm) => ({
-  config: { ...present.config, disks: change(present.config.disks) },
+const withDisks = (change: (disks: VmConfig['disks']) => VmConfig['disks']) => (current: StoredVm) => ({
+  config: { ...current.config, disks: change(current.config.disks) },
 })
 
 /** The implementation of each step; the returned function undoes it. The compiler checks that no kind is missing. */
@@ -89,7 +89,7 @@ function executors({
   /** Creates a volume for a disk. The default name may belong to a volume that an earlier VM of this name left. */
   const makeDisk = async (
     vm: StoredVm,
-    { name, diskId, bus, ...step }: Extract<Step, { kind: 'createVolume' | 'cloneVolume' }>,
+    { name, diskId, diskName, bus, limits, ...step }: Extract<Step, { kind: 'createVolume' | 'cloneVolume' }>,
     make: (name: string) => Promise<{ id: string }>,
   ): Promise<Undo> => {
     const volume = await make(name).catch(error => {
@@ -97,9 +97,14 @@ function executors({
         return make(`${name.slice(0, 54)}-${diskId.slice(-8)}`)
       throw error
     })
-    const { limits, temporary } = { limits: undefined, temporary: undefined, ...step }
+    const temporary = 'temporary' in step && step.temporary
     const settings = { ...storedBus(bus), ...(limits && { limits }), ...(temporary && { temporary }) }
-    const forget = await noteDisk(vm, { id: diskId, volumeId: volume.id, ...settings })
+    const forget = await noteDisk(vm, {
+      id: diskId,
+      ...(diskName && { name: diskName }),
+      volumeId: volume.id,
+      ...settings,
+    })
     return async () => {
       await forget()
       await storage.deleteVolume(volume.id)
@@ -120,12 +125,18 @@ function executors({
           : storage.archives.toVolume(content, { name: asName, owner, poolId }, task)
       return await makeDisk(vm, step, make)
     },
-    async attachVolume({ diskId, volumeId, bus }, vm) {
+    async attachVolume({ diskId, diskName, volumeId, bus, ...step }, vm) {
       // Checked again now that the volume is locked: another request may have been first.
       await checks.volume(volumeId)
       await storage.layers.settle(volumeId)
-      const { limits } = await storage.volumeForVm(volumeId)
-      return await noteDisk(vm, { id: diskId, volumeId, ...storedBus(bus), ...(limits && { limits }) })
+      const limits = step.limits ?? (await storage.volumeForVm(volumeId)).limits
+      return await noteDisk(vm, {
+        id: diskId,
+        ...(diskName && { name: diskName }),
+        volumeId,
+        ...storedBus(bus),
+        ...(limits && { limits }),
+      })
     },
     async plugDisk({ diskId, ifTakenBack }, vm, _, undos) {
       const disk = await diskOf(vm, diskId)

@@ -7,7 +7,7 @@ import { createOverlay } from '../../system/disks/qemu-img.layers.ts'
 import { readQcow2 } from '../../system/disks/qemu-img.ts'
 import { exec } from '../../system/exec.ts'
 import { BY, type TestVmsOptions, testVms } from '../../testing/vms.ts'
-import { VmDiskAdd } from '../vm.schema.ts'
+import { NewDisk } from '../devices/device-config.schema.ts'
 import { vmRecords } from '../vm.store.ts'
 import { SnapshotCreate } from './snapshot.schema.ts'
 
@@ -274,7 +274,7 @@ test('a disk that was added after a snapshot keeps its limits with its volume wh
   await using t = await testVms()
   const id = await t.make()
   await t.ended(t.service.snapshots.take(id, wanted('before'), BY))
-  await t.ended(t.service.addDisk(id, VmDiskAdd.parse({ sizeGiB: 1 }), BY))
+  await t.ended(t.service.addDisk(id, NewDisk.parse({ sizeGiB: 1 }), BY))
   const added = t.service.get(id).vm.config.disks[1]
   const limits = { iops: 500 }
   await t.service.updateDisk(id, added?.id ?? '', { limits })

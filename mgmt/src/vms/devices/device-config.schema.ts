@@ -1,0 +1,120 @@
+import { z } from 'zod'
+import { UnicastMac } from '../../core/api/address.schema.ts'
+import { Id, Name } from '../../core/api/common.schema.ts'
+import { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
+import { DiskLimits } from '../hardware/hardware.schema.ts'
+import { LIMITS } from '../hardware/limits.rules.ts'
+import { DiskBus, NicModel, StoredBus, StoredModel } from './devices.schema.ts'
+
+const DeviceName = Name.refine(name => !Id.safeParse(name).success, 'use a name that is not a UUID').meta({
+  description: 'unique among the disks, or the network adapters, of its VM; can be used instead of its id',
+})
+const NewName = DeviceName.nullable().optional().meta({ description: 'null removes the name' })
+const IgnoredId = Id.optional().meta({ description: 'ignored: a new device gets a new id', readOnly: true })
+
+/** What happens to the volume of a removed disk. */
+export const DiskRemoval = z.enum(['keep-volume', 'delete-volume'])
+
+/** A disk as it is stored. */
+export const VmDisk = z.strictObject({
+  id: Id,
+  // Requires level 2.
+  name: DeviceName.optional(),
+  volumeId: Id,
+  ...StoredBus.shape,
+  limits: DiskLimits.optional(),
+  // Earlier versions drop it when they change a VM: the disk is then an ordinary one.
+  temporary: z.boolean().optional().meta({ description: 'added to prepare the switch to VirtIO, which deletes it' }),
+  removal: DiskRemoval.optional().meta({
+    description:
+      'set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off',
+  }),
+})
+export type VmDisk = z.infer<typeof VmDisk>
+
+/** A disk in a response, with the properties of its volume. */
+export const VmShownDisk = VmDisk.omit({ controller: true }).extend({
+  bus: DiskBus,
+  sizeGiB: z.number().int().optional().meta({ description: 'size of the volume, rounded up' }),
+  poolId: Id.optional(),
+  provisioning: Provisioning.optional(),
+  sourceImageId: Id.optional().meta({ description: 'image that the volume was created from' }),
+})
+export type VmShownDisk = z.infer<typeof VmShownDisk>
+
+/** An existing volume, or a new one: empty, or a copy of a disk image enlarged to `sizeGiB`. */
+export const NewDisk = z
+  .strictObject({
+    id: IgnoredId,
+    name: DeviceName.optional(),
+    volumeId: Id.optional().meta({
+      description: 'existing volume to attach; size, pool, provisioning and image must match it if they are given',
+    }),
+    sizeGiB: z.number().int().min(LIMITS.diskGiB.min).max(LIMITS.diskGiB.max).optional().meta({
+      description: 'required for a new volume',
+    }),
+    sourceImageId: Id.nullable().optional().meta({ description: 'disk image to copy into the new volume' }),
+    imageId: Id.nullable().optional().meta({ description: 'alias of `sourceImageId`' }),
+    poolId: Id.optional().meta({ description: 'pool for the new volume; the one of the host when absent' }),
+    provisioning: Provisioning.optional().meta({ description: 'how the new volume takes space; thin when absent' }),
+    bus: DiskBus.default('virtio'),
+    limits: DiskLimits.optional(),
+  })
+  .refine(({ volumeId, sizeGiB }) => volumeId !== undefined || sizeGiB !== undefined, {
+    path: ['sizeGiB'],
+    error: 'give the size of a new volume, or the volumeId of an existing one',
+  })
+  .refine(({ imageId, sourceImageId }) => !imageId || !sourceImageId || imageId === sourceImageId, {
+    path: ['imageId'],
+    error: 'set either imageId or sourceImageId',
+  })
+export type NewDisk = z.infer<typeof NewDisk>
+
+/** The settings of a disk that can be changed. */
+export const VmDiskUpdate = z.strictObject({
+  name: NewName,
+  limits: DiskLimits.optional().meta({ description: 'replaces the current ones; an empty object removes all' }),
+  bus: DiskBus.optional().meta({ description: 'only while the VM is off; the guest needs a driver for it' }),
+})
+export type VmDiskUpdate = z.infer<typeof VmDiskUpdate>
+
+/** A disk in a change of its VM. */
+export const VmDiskEntry = VmShownDisk.partial().extend(VmDiskUpdate.shape)
+export type VmDiskEntry = z.infer<typeof VmDiskEntry>
+
+/** A network adapter as it is stored. */
+export const VmNic = z.strictObject({
+  id: Id,
+  // Requires level 2.
+  name: DeviceName.optional(),
+  networkId: Id,
+  mac: UnicastMac,
+  ...StoredModel.shape,
+  connected: z.boolean().optional().meta({ description: 'false when its cable is unplugged' }),
+})
+export type VmNic = z.infer<typeof VmNic>
+
+export const VmShownNic = VmNic.omit({ emulates: true }).extend({ model: NicModel })
+
+export const NewNic = z.strictObject({
+  id: IgnoredId,
+  name: DeviceName.optional(),
+  networkId: Id,
+  mac: UnicastMac.optional(),
+  model: NicModel.default('virtio'),
+  connected: VmNic.shape.connected,
+})
+export type NewNic = z.infer<typeof NewNic>
+
+/** The settings of a network adapter that can be changed, even while the VM runs. */
+export const VmNicUpdate = z.strictObject({
+  name: NewName,
+  networkId: Id.optional(),
+  connected: z.boolean().optional(),
+  model: NicModel.optional().meta({ description: 'changed by the next start' }),
+})
+export type VmNicUpdate = z.infer<typeof VmNicUpdate>
+
+/** A network adapter in a change of its VM. */
+export const VmNicEntry = VmShownNic.partial().extend(VmNicUpdate.shape)
+export type VmNicEntry = z.infer<typeof VmNicEntry>

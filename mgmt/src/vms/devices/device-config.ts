@@ -1,0 +1,176 @@
+import { isDeepStrictEqual } from 'node:util'
+import { ApiError } from '../../core/api/errors.ts'
+import { newId } from '../../core/lib/id.ts'
+import { burstProblem } from '../hardware/hardware.rules.ts'
+import type { DiskLimits } from '../hardware/hardware.schema.ts'
+import { newMac } from '../lifecycle/vm.checks.ts'
+import { requireLevelFor } from '../lifecycle/vm.level.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { VmConfig, VmShownConfig } from '../vm.schema.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { shownVolume } from '../vm.view.ts'
+import type {
+  NewDisk,
+  NewNic,
+  VmDisk,
+  VmDiskEntry,
+  VmDiskUpdate,
+  VmNic,
+  VmNicEntry,
+  VmNicUpdate,
+} from './device-config.schema.ts'
+import { busOf, modelOf, storedModel, withBus, withModel } from './devices.rules.ts'
+
+type Noun = 'disk' | 'network adapter'
+type Named = { name?: string | null | undefined }
+
+const invalid = (message: string, field: string) => new ApiError('invalid_request', message, { details: { field } })
+
+/** Throws when a request repeats a read-only field with another value than the `current` one. */
+export function refuseChanged(current: object, given: object, advice: string, path = ''): void {
+  const values = new Map(Object.entries(current))
+  for (const [key, value] of Object.entries(given)) {
+    if (value !== undefined && !isDeepStrictEqual(value, values.get(key)))
+      throw invalid(`${path}${key} cannot be changed here. ${advice}`, `${path}${key}`)
+  }
+}
+
+/** Throws when two of `devices` have the same name, or one has a name that is new and the level does not allow it. */
+export function checkNames(
+  { core }: VmContext,
+  noun: Noun,
+  devices: readonly Named[],
+  before: readonly Named[] = [],
+): void {
+  const seen = new Set<string>()
+  for (const { name } of devices) {
+    if (!name) continue
+    if (!before.some(device => device.name === name)) core.level.require(2, `Naming a ${noun}`)
+    if (seen.has(name.toLowerCase()))
+      throw new ApiError('name_taken', `The VM already has a ${noun} named "${name}". Choose another name.`, {
+        details: { name },
+      })
+    seen.add(name.toLowerCase())
+  }
+}
+
+function checkLimits(limits: DiskLimits | undefined): void {
+  const problem = limits && burstProblem(limits)
+  if (problem !== undefined) throw new ApiError('invalid_request', problem, { details: { limits: problem } })
+}
+
+/** Validates a disk to add. Returns the image that it is copied from, if any. */
+export async function checkNewDisk({ checks, tools }: VmContext, disk: NewDisk) {
+  const { volumeId, sizeGiB, poolId, provisioning } = disk
+  const sourceImageId = disk.sourceImageId ?? disk.imageId ?? undefined
+  checkLimits(disk.limits)
+  if (volumeId !== undefined) {
+    await checks.volume(volumeId)
+    const volume = tools.storage.describeVolume(volumeId)
+    const actual = volume === undefined ? {} : shownVolume(volume)
+    refuseChanged(actual, { sizeGiB, poolId, provisioning, sourceImageId }, 'The existing volume has another value.')
+    return undefined
+  }
+  await checks.pool(poolId, provisioning)
+  return sourceImageId === undefined || sizeGiB === undefined
+    ? undefined
+    : await checks.diskImage(sourceImageId, sizeGiB)
+}
+
+/** Validates a network adapter to add beside `others` of the same request, and returns its stored form. */
+export async function newNic({ checks }: VmContext, wanted: NewNic, others: readonly VmNic[] = []): Promise<VmNic> {
+  const { name, networkId, model, mac = newMac(), connected } = wanted
+  await checks.network(networkId)
+  checks.mac(
+    mac,
+    others.map(nic => nic.mac),
+  )
+  return {
+    id: newId(),
+    ...(name && { name }),
+    networkId,
+    mac,
+    ...storedModel(model),
+    ...(connected === false && { connected }),
+  }
+}
+
+function renamed<Device extends { name?: string | undefined }>(device: Device, name: Named['name']): Device {
+  const result = { ...device, ...(name && { name }) }
+  if (name === null) delete result.name
+  return result
+}
+
+/** `currentLimits` are the effective ones: those that another tool has set stay its own until they are changed. */
+export function changedDisk(disk: VmDisk, { name, bus, limits }: VmDiskUpdate, currentLimits?: DiskLimits): VmDisk {
+  checkLimits(limits)
+  return {
+    ...withBus(renamed(disk, name), bus ?? busOf(disk)),
+    ...(limits && !isDeepStrictEqual(limits, currentLimits) && { limits }),
+  }
+}
+
+export const changedNic = (nic: VmNic, { name, networkId, connected, model }: VmNicUpdate): VmNic => ({
+  ...withModel(renamed(nic, name), model ?? modelOf(nic)),
+  ...(networkId !== undefined && { networkId }),
+  ...(connected !== undefined && connected !== (nic.connected ?? true) && { connected }),
+})
+
+/** Pairs each device with its entry in a request. A position alone never identifies one: lists shift. */
+function paired<Device extends Named & { id: string }, Entry extends Named & { id?: string | undefined }>(
+  field: 'disks' | 'nics',
+  devices: readonly Device[],
+  entries: readonly Entry[],
+): [Device, Entry][] {
+  const pairs = devices.flatMap((device, index): [Device, Entry][] => {
+    const entry = entries[index]
+    if (entry === undefined) return []
+    const isSame =
+      entry.id === undefined
+        ? !!entry.name && entry.name.toLowerCase() === device.name?.toLowerCase()
+        : entry.id === device.id
+    return isSame ? [[device, entry]] : []
+  })
+  if (pairs.length === devices.length && pairs.length === entries.length) return pairs
+  throw invalid(
+    `${field} must list all devices in their current order, each with its id or name. Add and remove them at /vms/{id}/${field}.`,
+    field,
+  )
+}
+
+/** The devices of a VM after a change that lists them. `shown` is the config as the API reports it. */
+export function changedDevices(
+  config: VmConfig,
+  shown: VmShownConfig,
+  { disks, nics }: { disks?: readonly VmDiskEntry[] | undefined; nics?: readonly VmNicEntry[] | undefined },
+): Pick<VmConfig, 'disks' | 'nics'> {
+  const applyToDisk = ([disk, { name, bus, limits, ...readOnly }]: [VmDisk, VmDiskEntry], index: number) => {
+    refuseChanged(shown.disks[index] ?? {}, readOnly, 'Resize or move the volume at /volumes/{id}.', `disks.${index}.`)
+    return changedDisk(disk, { name, bus, limits }, shown.disks[index]?.limits)
+  }
+  const applyToNic = ([nic, entry]: [VmNic, VmNicEntry], index: number) => {
+    refuseChanged(nic, { mac: entry.mac }, 'Remove the network adapter and add another.', `nics.${index}.`)
+    return changedNic(nic, entry)
+  }
+  return {
+    disks: disks === undefined ? config.disks : paired('disks', config.disks, disks).map(applyToDisk),
+    nics: nics === undefined ? config.nics : paired('nics', config.nics, nics).map(applyToNic),
+  }
+}
+
+/** Validates changed settings of the devices that a VM has. */
+export async function checkChangedDevices(context: VmContext, record: StoredVm, next: VmConfig): Promise<void> {
+  const { disks, nics } = record.config
+  checkNames(context, 'disk', next.disks, disks)
+  checkNames(context, 'network adapter', next.nics, nics)
+  requireLevelFor(context.core.level, {
+    disks: next.disks.flatMap((disk, index) => (disk.controller === disks[index]?.controller ? [] : { bus: busOf(disk) })),
+    nics: next.nics.flatMap((nic, index) => (nic.emulates === nics[index]?.emulates ? [] : { model: modelOf(nic) })),
+  })
+  if (!isDeepStrictEqual(next.disks.map(busOf), disks.map(busOf))) {
+    context.assertCan('changeBus', record)
+    context.checks.disks(next, next.disks.map(busOf))
+  }
+  for (const [index, { networkId }] of next.nics.entries())
+    if (networkId !== nics[index]?.networkId) await context.checks.network(networkId)
+}
