@@ -13,6 +13,7 @@ import { handleErrors } from './core/http/errors.ts'
 import { forwardedBy, refuseForgedCallers } from './core/http/forwarded.ts'
 import { healthRoutes } from './core/http/health.routes.ts'
 import { registerIdempotency } from './core/http/idempotency.ts'
+import { resolveNames } from './core/http/names.ts'
 import { openApiRoutes } from './core/http/openapi.routes.ts'
 import { API_HEADERS, SECURITY_HEADERS } from './core/http/security-headers.ts'
 import { useSchemas } from './core/http/serializer.ts'
@@ -23,6 +24,7 @@ import { taskRoutes } from './core/tasks/index.ts'
 import type { Deps } from './deps.ts'
 import type { Feature } from './feature.ts'
 import type { KeyPair } from './host/certificate/index.ts'
+import { nameLookups } from './name-lookups.ts'
 import { prometheusRoutes } from './prometheus/index.ts'
 
 /** Largest WebSocket message from a console client: keystrokes and pasted text. */
@@ -62,6 +64,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
     allowedOrigins: config.allowedOrigins,
   })
   guardDryRuns(app, core.level)
+  resolveNames(app, nameLookups(deps))
   const holdings = {
     tasks: core.tasks.get,
     changes: changes.get,

@@ -1,3 +1,5 @@
+import { Id } from '../../src/core/api/common.schema.ts'
+import { collectionOfField } from '../../src/core/api/references.ts'
 import { JSON_TYPE, mapInner, mapValues, type Operation, type Paths, SCHEMAS, type Schema } from './model.ts'
 
 /** `networkId`, `cdromImageId`, `vmIds`. Other ids state `x-reference` with `meta()`. */
@@ -14,10 +16,17 @@ export function referenceOf(name: string): Schema {
   return noun === undefined ? {} : { 'x-reference': `${noun.toLowerCase()}s` }
 }
 
+/** In a request, the name of a resource can stand for its id. */
+export function acceptingNames(schema: Schema): Schema {
+  const { format, ...rest } = mapInner(schema, acceptingNames)
+  if (format !== 'uuid') return { ...rest, ...(format !== undefined && { format }) }
+  return { ...rest, 'x-accepts-name': true, ...(rest.description === Id.description && { description: 'id or name' }) }
+}
+
 /** Adds what follows from the names of properties. */
 export function annotated(schema: Schema, options: { isRequestOnly: boolean }): Schema {
   return mapInner(schema, (inner, property = '') => ({
-    ...annotated(inner, options),
+    ...annotated(options.isRequestOnly && collectionOfField(property) ? acceptingNames(inner) : inner, options),
     ...(inner['x-reference'] === undefined && referenceOf(property)),
     ...(options.isRequestOnly && SECRET.test(property) && { writeOnly: true }),
   }))

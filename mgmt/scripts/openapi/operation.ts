@@ -1,7 +1,8 @@
 import { STATUS_CODES } from 'node:http'
 import { z } from 'zod'
+import { collectionOfParameter } from '../../src/core/api/references.ts'
 import type { Route } from '../../src/testing/route-table.ts'
-import { referenceOf } from './annotations.ts'
+import { acceptingNames, referenceOf } from './annotations.ts'
 import type { Components } from './components.ts'
 import { errorsOf } from './errors.ts'
 import { headerReferences, headersOf } from './headers.ts'
@@ -31,18 +32,23 @@ function parametersOf({ url, options: { schema = {} } }: Route, components: Comp
       in: place,
       required: place === 'path' || required.includes(name),
       ...(description !== undefined && { description }),
-      schema: { ...(place === 'path' && name === 'id' ? { 'x-reference': collection } : referenceOf(name)), ...value },
+      schema: {
+        ...(place === 'path' && name === 'id' ? { 'x-reference': collection } : referenceOf(name)),
+        ...(collectionOfParameter(url, name) === undefined ? value : acceptingNames(value)),
+      },
     }))
   })
 }
 
 function requestBodyOf({ options: { schema = {} } }: Route, components: Components, name: string) {
-  if (schema.consumes !== undefined) return { required: true, content: rawContent(schema.consumes) }
+  const { consumes = [JSON_TYPE] } = schema
+  if (!consumes.includes(JSON_TYPE)) return { required: true, content: rawContent(consumes) }
   if (!(schema.body instanceof z.ZodType)) return undefined
+  const body = { schema: components.body(schema.body, 'input', `${name}Request`) }
   return {
     // fastify validates a missing body as null.
     required: !schema.body.safeParse(null).success,
-    content: { [JSON_TYPE]: { schema: components.body(schema.body, 'input', `${name}Request`) } },
+    content: Object.fromEntries(consumes.map(type => [type, body])),
   }
 }
 

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { IdParams, ListQuery } from '../core/api/common.schema.ts'
+import { IdParams, NamedListQuery } from '../core/api/common.schema.ts'
 import type { Routes } from '../core/api/http.ts'
 import { paginate } from '../core/api/page.ts'
 import type { EventHub } from '../core/events/event-hub.ts'
@@ -19,7 +19,7 @@ export const tokenRoutes =
           operationId: 'listTokens',
           summary: 'List API tokens',
           tags,
-          querystring: ListQuery,
+          querystring: NamedListQuery,
           response: { 200: ApiTokenList },
         },
       },

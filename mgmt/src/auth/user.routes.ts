@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { ListQuery } from '../core/api/common.schema.ts'
+import { NamedListQuery } from '../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
 import { paginate } from '../core/api/page.ts'
@@ -23,7 +23,7 @@ export const userRoutes =
           operationId: 'listUsers',
           summary: 'List users',
           tags,
-          querystring: ListQuery,
+          querystring: NamedListQuery,
           response: { 200: UserList },
         },
       },

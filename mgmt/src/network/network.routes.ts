@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { IdParams, ListQuery } from '../core/api/common.schema.ts'
+import { IdParams, ListQuery, NamedListQuery } from '../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
 import { fromOtherHosts } from '../core/api/other-hosts.ts'
@@ -20,7 +20,7 @@ export function networkRoutes(networks: NetworkService): Routes {
           operationId: 'listNetworks',
           tags,
           summary: 'List networks',
-          querystring: ListQuery,
+          querystring: NamedListQuery,
           response: { 200: NetworkList },
         },
         config: { permission: 'networks:read' },

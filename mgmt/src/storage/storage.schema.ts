@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Description, Id, ListQuery, listOf, Name, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
+import { Description, Id, NamedListQuery, listOf, Name, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
 import { Firmware } from '../vms/vm.schema.ts'
 import { NewPassphrase, Passphrase } from './encryption/encryption.schema.ts'
 import { POOL_TYPES, PoolSource, PoolSourceInput } from './types/source.schema.ts'
@@ -220,7 +220,7 @@ export const VolumeClone = z.strictObject({
   }),
 })
 export type VolumeClone = z.infer<typeof VolumeClone>
-export const VolumeListQuery = ListQuery.extend({
+export const VolumeListQuery = NamedListQuery.extend({
   poolId: Id.optional(),
   attached: z.enum(['true', 'false']).optional(),
 })

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Description, Id, ListQuery, listOf, Name, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
+import { Description, Id, NamedListQuery, listOf, Name, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
 import {
   AddressWithPrefix,
   CloudInit,
@@ -291,7 +291,7 @@ export const VmDeleteQuery = z.strictObject({
 const Repeatable = <T extends z.ZodArray>(list: T) =>
   z.preprocess(value => (typeof value === 'string' ? [value] : value), list)
 
-export const VmListQuery = ListQuery.extend({
+export const VmListQuery = NamedListQuery.extend({
   name: z.string().max(63).optional().meta({ description: 'part of the name' }),
   power: PowerState.optional(),
   hostId: Id.optional(),

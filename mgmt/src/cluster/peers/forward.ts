@@ -127,6 +127,7 @@ export function forwardRequests(app: FastifyInstance, { core, owners, peers, oth
     const choose = async () => {
       const body = await readBody(payload, request.routeOptions.bodyLimit)
       const wanted = parseBody(body)
+      await request.resolveNames?.(wanted)
       const isVm = request.routeOptions.url === '/api/v1/vms'
       const named = await namedHost(wanted, request.query, owners)
       const choice = named ?? (isVm ? await chooseForVm(wanted, core.store, all) : undefined)

@@ -60,6 +60,11 @@ export const ListQuery = z.strictObject({
   pageToken: z.string().max(512).optional(),
 })
 
+/** Query of a list whose items have names. */
+export const NamedListQuery = ListQuery.extend({
+  exactName: z.string().max(253).optional().meta({ description: 'the whole name; case is ignored' }),
+})
+
 /** A page of a list. `nextPage` is absent on the last page; `total` counts all items that match the filters. */
 export const listOf = <T extends z.ZodType>(item: T) =>
   z.strictObject({ items: z.array(item), total: z.number().int(), nextPage: z.string().optional() })

@@ -16,6 +16,18 @@ export function decodePageToken(token: string): string {
   return key
 }
 
+interface PageQuery {
+  limit: number
+  pageToken?: string | undefined
+  exactName?: string | undefined
+}
+
+/** Matches the items that have this name, ignoring case; all items when there is none. */
+export const hasName =
+  (name: string | undefined) =>
+  (item: unknown): boolean =>
+    name === undefined || (item as { name?: string }).name?.toLowerCase() === name.toLowerCase()
+
 /**
  * One page of this host's records, each converted by `show`, and of the items of other hosts. Shared resources, which
  * several hosts list, are returned as this host sees them.
@@ -23,11 +35,12 @@ export function decodePageToken(token: string): string {
 export async function paginateAll<R extends { id: string }, T extends { id: string }>(
   records: readonly R[],
   shownByOthers: readonly T[],
-  query: { limit: number; pageToken?: string | undefined },
+  { exactName, ...query }: PageQuery,
   show: (record: R) => T | Promise<T>,
 ): Promise<{ items: T[]; total: number; nextPage?: string }> {
-  const all = new Map<string, () => T | Promise<T>>(shownByOthers.map(item => [item.id, () => item]))
-  for (const record of records) all.set(record.id, () => show(record))
+  const isWanted = hasName(exactName)
+  const all = new Map<string, () => T | Promise<T>>(shownByOthers.filter(isWanted).map(item => [item.id, () => item]))
+  for (const record of records.filter(isWanted)) all.set(record.id, () => show(record))
   const page = paginate([...all], query, ([id]) => id)
   return { ...page, items: await Promise.all(page.items.map(([, shown]) => shown())) }
 }
@@ -40,12 +53,15 @@ const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
  */
 export function paginate<T>(
   items: readonly T[],
-  query: { limit: number; pageToken?: string | undefined },
+  query: PageQuery,
   keyOf: (item: T) => string,
   order: 'ascending' | 'descending' = 'ascending',
 ): { items: T[]; total: number; nextPage?: string } {
   const sign = order === 'ascending' ? 1 : -1
-  const sorted = items.map(item => ({ item, key: keyOf(item) })).sort((a, b) => sign * compare(a.key, b.key))
+  const sorted = items
+    .filter(hasName(query.exactName))
+    .map(item => ({ item, key: keyOf(item) }))
+    .sort((a, b) => sign * compare(a.key, b.key))
   let from = 0
   if (query.pageToken !== undefined) {
     const last = decodePageToken(query.pageToken)
@@ -54,7 +70,7 @@ export function paginate<T>(
   }
   const page = sorted.slice(from, from + query.limit)
   const last = page.at(-1)
-  const result = { items: page.map(entry => entry.item), total: items.length }
+  const result = { items: page.map(entry => entry.item), total: sorted.length }
   if (last === undefined || from + page.length >= sorted.length) return result
   return { ...result, nextPage: encodePageToken(last.key) }
 }

@@ -3,7 +3,7 @@ import { z } from 'zod'
 const visited = new WeakSet<object>()
 
 /** The schemas and checks directly inside a definition, whatever its kind. */
-function partsOf(definition: object): unknown[] {
+export function partsOf(definition: object): unknown[] {
   const { shape = {} } = definition as { shape?: object }
   return [...Object.values(definition).flat(), ...Object.values(shape)]
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { ResourceKind } from '../api/common.schema.ts'
-import { HostChoice, IdParams, ListQuery, listOf } from '../api/common.schema.ts'
+import { HostChoice, IdParams, NamedListQuery, listOf } from '../api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../api/etag.ts'
 import type { Routes } from '../api/http.ts'
 import { fromOtherHosts } from '../api/other-hosts.ts'
@@ -50,7 +50,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
     api.get(
       path,
       {
-        schema: { ...describe('list', `List ${kind.noun}s`), querystring: ListQuery, response: { 200: List } },
+        schema: { ...describe('list', `List ${kind.noun}s`), querystring: NamedListQuery, response: { 200: List } },
         config: { permission: read, servedBy: 'any' },
       },
       async request => {

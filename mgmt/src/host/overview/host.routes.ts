@@ -1,5 +1,5 @@
 import { accepted } from '../../core/api/accepted.ts'
-import { IdParams, ListQuery, Metrics, MetricsQuery, TaskAccepted } from '../../core/api/common.schema.ts'
+import { IdParams, NamedListQuery, Metrics, MetricsQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
@@ -25,7 +25,7 @@ export function hostRoutes(service: HostService, ports: { readonly changes: Chan
           operationId: 'listHosts',
           tags: ['hosts'],
           summary: 'List hosts',
-          querystring: ListQuery,
+          querystring: NamedListQuery,
           response: { 200: HostList },
         },
         config: { permission: 'hosts:read' },

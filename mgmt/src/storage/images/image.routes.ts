@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
-import { IdParams, ListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
+import { IdParams, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
@@ -22,7 +22,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
           operationId: 'listImages',
           tags,
           summary: 'List images',
-          querystring: ListQuery,
+          querystring: NamedListQuery,
           response: { 200: ImageList },
         },
         config: { permission: 'storage:read' },

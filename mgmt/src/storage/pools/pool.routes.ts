@@ -1,5 +1,5 @@
 import { accepted } from '../../core/api/accepted.ts'
-import { IdParams, ListQuery, listOf, TaskAccepted } from '../../core/api/common.schema.ts'
+import { IdParams, NamedListQuery, listOf, TaskAccepted } from '../../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
@@ -34,7 +34,7 @@ export function poolRoutes({
           operationId: 'listPools',
           tags,
           summary: 'List pools',
-          querystring: ListQuery,
+          querystring: NamedListQuery,
           response: { 200: PoolList },
         },
         config: { permission: 'storage:read' },

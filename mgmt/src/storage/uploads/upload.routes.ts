@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
-import { IdParams, ListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
+import { IdParams, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Api, Routes } from '../../core/api/http.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
@@ -71,7 +71,7 @@ export function uploadRoutes(uploads: UploadService): Routes {
           operationId: 'listUploads',
           tags,
           summary: 'List unfinished uploads',
-          querystring: ListQuery,
+          querystring: NamedListQuery,
           response: { 200: UploadList },
         },
         config: { permission: 'storage:read' },

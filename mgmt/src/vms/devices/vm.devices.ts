@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
@@ -99,8 +100,10 @@ async function updateDevices(
   const next = change(record.config)
   context.assertCan('editHardware', record)
   await checkChangedDevices(context, record, next)
+  // The store skips an unchanged record only when it is given the revision.
+  const revision = isDeepStrictEqual(next, record.config) ? record.revision : undefined
   return await context.exclusively(record.id, () =>
-    redefine(context, record, ({ config }) => ({ config: change(config) })),
+    redefine(context, record, ({ config }) => ({ config: change(config) }), revision),
   )
 }
 

@@ -13,7 +13,7 @@ let imageId: string
 let count = 0
 
 beforeAll(async () => {
-  host = await testApp({ host: 'alpha' })
+  host = await testApp({ host: 'alpha', seed: 1 })
   api = apiClient(host, await host.token('administrator'))
   networkId = await api.idOf('/networks', 'nat')
   imageId = await api.idOf('/images', 'debian-13-cloud')

@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
-import { Id, IdParams, ListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
+import { Id, IdParams, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { paginate } from '../../core/api/page.ts'
 import {
@@ -45,7 +45,7 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
           tags,
           summary: 'List the snapshots of a VM',
           params: IdParams,
-          querystring: ListQuery,
+          querystring: NamedListQuery,
           response: { 200: SnapshotList },
         },
         config: { permission: 'vms:read' },

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Description, Id, ListQuery, listOf, Timestamp } from '../../core/api/common.schema.ts'
+import { Description, Id, NamedListQuery, listOf, Timestamp } from '../../core/api/common.schema.ts'
 
 /** Users write sentences here: "before the update of the database". */
 export const SnapshotName = z.string().trim().min(1).max(100)
@@ -47,7 +47,7 @@ export const SnapshotOfVm = z.strictObject({
 })
 export type SnapshotOfVm = z.infer<typeof SnapshotOfVm>
 export const SnapshotOfVmList = listOf(SnapshotOfVm)
-export const SnapshotOfVmQuery = ListQuery.extend({
+export const SnapshotOfVmQuery = NamedListQuery.extend({
   name: z.string().max(100).optional().meta({ description: 'part of the name' }),
 })
 

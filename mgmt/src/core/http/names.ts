@@ -1,0 +1,127 @@
+import type { FastifyInstance, FastifyRequest, preValidationAsyncHookHandler } from 'fastify'
+import { z } from 'zod'
+import { Id } from '../api/common.schema.ts'
+import { ApiError } from '../api/errors.ts'
+import { collectionOfField, collectionOfParameter } from '../api/references.ts'
+import { partsOf } from './length-limits.ts'
+
+/** Finds the items of a collection by name, ignoring case. */
+export interface NameLookup {
+  readonly noun: string
+  /** Which texts can be names; any other is left to the validation of the route. */
+  readonly name: z.ZodType
+  ids(name: string, request: FastifyRequest): Promise<string[]> | string[]
+}
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Replaces names with ids in a body that is read before the route parses it. Set for all routes. */
+    resolveNames?(body: unknown): Promise<void>
+  }
+}
+
+type Place = 'params' | 'querystring' | 'body'
+type Path = readonly PropertyKey[]
+type Values = Record<PropertyKey, unknown>
+
+/** More than any valid request has. Beyond it nothing is looked up, and validation refuses the request. */
+const MAX_NAMES = 500
+
+const hasIds = (schema: unknown): schema is z.ZodType =>
+  schema instanceof z.core.$ZodType &&
+  (('format' in schema._zod.def && schema._zod.def.format === 'uuid') || partsOf(schema._zod.def).some(hasIds))
+
+/** The paths at which `schema` expects an id, and `value` has another text. */
+function pathsOfNames(schema: z.ZodType, value: unknown): Path[] {
+  const issues = schema.safeParse(value).error?.issues ?? []
+  const paths = issues.flatMap(issue =>
+    issue.code === 'invalid_format' && issue.format === 'uuid' ? [issue.path] : [],
+  )
+  return paths.length > MAX_NAMES ? [] : paths
+}
+
+/** Makes the URL name the id, for forwarding, the audit log and `Idempotency-Key`. */
+function rewriteUrl({ raw, url, routeOptions }: FastifyRequest, place: Place, key: string, id: string): void {
+  const end = url.includes('?') ? url.indexOf('?') : url.length
+  const [path, query] = [url.slice(0, end), url.slice(end)]
+  if (place === 'params') {
+    const index = (routeOptions.url ?? '').split('/').indexOf(`:${key}`)
+    raw.url = path.split('/').with(index, id).join('/') + query
+  } else if (place === 'querystring') {
+    const parameters = new URLSearchParams(query)
+    parameters.set(key, id)
+    raw.url = `${path}?${parameters}`
+  }
+}
+
+function unresolved(noun: string, name: string, ids: readonly string[], place: Place, path: Path): ApiError {
+  const message =
+    ids.length === 0
+      ? `There is no ${noun} named "${name}".`
+      : `${ids.length} ${noun}s are named "${name}". Use one of their ids: ${ids.join(', ')}.`
+  if (ids.length === 0 && place === 'params') return new ApiError('not_found', message)
+  const issues = [{ in: place, path: path.join('.'), message }]
+  return new ApiError('invalid_request', message, { details: { issues, ...(ids.length > 0 && { ids }) } })
+}
+
+/**
+ * Accepts a name wherever a request has an id, and replaces it, so that routes only see ids. A UUID is always an id. To
+ * be registered after the guard and before forwarding.
+ */
+export function resolveNames(app: FastifyInstance, lookupOf: (collection: string) => NameLookup): void {
+  const resolve = async (request: FastifyRequest, place: Place, root: unknown, path: Path) => {
+    const key = path.at(-1) ?? ''
+    const holder = path.slice(0, -1).reduce((value, each) => (value as Values | undefined)?.[each], root) as
+      | Values
+      | undefined
+    const name = holder?.[key]
+    const collection =
+      place === 'params'
+        ? collectionOfParameter(request.routeOptions.url ?? '', String(key))
+        : path.map(each => collectionOfField(String(each))).find(Boolean)
+    if (holder === undefined || typeof name !== 'string' || collection === undefined) return
+    const lookup = lookupOf(collection)
+    if (!lookup.name.safeParse(name).success) return
+    const ids = await lookup.ids(name, request)
+    const [id] = ids
+    if (id === undefined || ids.length > 1) throw unresolved(lookup.noun, name, ids, place, path)
+    holder[key] = id
+    rewriteUrl(request, place, String(key), id)
+  }
+  const resolveAll = async (request: FastifyRequest, place: Place, value: unknown) => {
+    const schema = request.routeOptions.schema?.[place]
+    if (!(schema instanceof z.ZodType)) return
+    for (const path of pathsOfNames(schema, value)) await resolve(request, place, value, path)
+  }
+  const isName = (value: unknown) => typeof value === 'string' && !Id.safeParse(value).success
+
+  // The two ids that select the host of a request. That host resolves the others.
+  app.addHook('onRequest', (request, _reply, done) => {
+    if (request.principal === undefined) return done()
+    const { params, query } = request as { params: Values; query: Values }
+    const [isInPath, isInQuery] = [isName(params.id), isName(query.hostId)]
+    if (!isInPath && !isInQuery) return done()
+    const run = async () => {
+      if (isInPath) await resolve(request, 'params', params, ['id'])
+      if (isInQuery) await resolve(request, 'querystring', query, ['hostId'])
+    }
+    run().then(() => done(), done)
+  })
+
+  app.decorateRequest('resolveNames', async function (this: FastifyRequest, body: unknown) {
+    await resolveAll(this, 'body', body)
+  })
+
+  app.addHook('onRoute', route => {
+    // Whether a name exists is not public.
+    if (route.config?.permission === 'public') return
+    const places = (['params', 'querystring', 'body'] as const).filter(place =>
+      place === 'params' ? /:\w+Id\b/.test(route.url) : hasIds(route.schema?.[place]),
+    )
+    if (places.length === 0) return
+    const hook: preValidationAsyncHookHandler = async request => {
+      for (const place of places) await resolveAll(request, place, request[place === 'querystring' ? 'query' : place])
+    }
+    route.preValidation = [hook, route.preValidation ?? []].flat()
+  })
+}
