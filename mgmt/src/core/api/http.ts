@@ -13,7 +13,7 @@ declare module 'fastify' {
     description?: string
     tags?: readonly string[]
     deprecated?: boolean
-    /** Content types of a request body that is not JSON. */
+    /** Content types of a request body, if there are others than JSON. */
     consumes?: readonly string[]
     /** Content types of a response that is not JSON. */
     produces?: readonly string[]
