@@ -1,6 +1,6 @@
 import type { VmAction } from '../../../../mgmt/src/vms/vm.schema.ts'
 import { api } from '../../api/client.ts'
-import type { Vm, VmClone, VmCreate, VmMigrate, VmUpdate } from '../../api/types.ts'
+import type { TaskAccepted, Vm, VmClone, VmCreate, VmMigrate, VmUpdate } from '../../api/types.ts'
 
 /** A disk to add: an existing volume, or a new one. */
 export type DiskRequest =
@@ -18,7 +18,9 @@ export const changedText = (vm: Vm, wanted: VmUpdate, text: string): string =>
 
 /** Changes to VMs. All throw `ApiFailure`. */
 export const vmApi = {
-  create: (body: VmCreate, idempotencyKey: string) => api('POST', '/vms', { body, idempotencyKey }),
+  // Only a dry run has another response.
+  create: (body: VmCreate, idempotencyKey: string) =>
+    api('POST', '/vms', { body, idempotencyKey }) as Promise<TaskAccepted>,
   clone: (id: string, body: VmClone) => api('POST', '/vms/{id}/actions/clone', { params: { id }, body }),
   migrate: (id: string, body: VmMigrate) => api('POST', '/vms/{id}/actions/migrate', { params: { id }, body }),
   /** All disks, or those with the volumes `volumeIds`. */
