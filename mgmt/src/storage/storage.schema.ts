@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Description, Id, NamedListQuery, listOf, Name, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
+import { Description, Id, listOf, Name, NamedListQuery, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
 import { Firmware } from '../vms/vm.schema.ts'
 import { NewPassphrase, Passphrase } from './encryption/encryption.schema.ts'
 import { POOL_TYPES, PoolSource, PoolSourceInput } from './types/source.schema.ts'

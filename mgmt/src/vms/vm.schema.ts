@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Description, Id, NamedListQuery, listOf, Name, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
+import { Description, Id, listOf, Name, NamedListQuery, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
 import {
   AddressWithPrefix,
   CloudInit,

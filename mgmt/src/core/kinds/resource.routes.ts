@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { ResourceKind } from '../api/common.schema.ts'
-import { HostChoice, IdParams, NamedListQuery, listOf } from '../api/common.schema.ts'
+import { HostChoice, IdParams, listOf, NamedListQuery } from '../api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../api/etag.ts'
 import type { Routes } from '../api/http.ts'
 import { fromOtherHosts } from '../api/other-hosts.ts'

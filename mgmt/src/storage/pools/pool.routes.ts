@@ -1,5 +1,5 @@
 import { accepted } from '../../core/api/accepted.ts'
-import { IdParams, NamedListQuery, listOf, TaskAccepted } from '../../core/api/common.schema.ts'
+import { IdParams, listOf, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'

@@ -3,8 +3,8 @@ import { dirname } from 'node:path'
 import { expect, test } from 'vitest'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import { BY, testVms } from '../../testing/vms.ts'
-import { SnapshotCreate } from '../snapshots/snapshot.schema.ts'
 import { NewDisk } from '../devices/device-config.schema.ts'
+import { SnapshotCreate } from '../snapshots/snapshot.schema.ts'
 import { VmClone, VmUpdate } from '../vm.schema.ts'
 
 async function original() {

@@ -164,7 +164,9 @@ export async function checkChangedDevices(context: VmContext, record: StoredVm, 
   checkNames(context, 'disk', next.disks, disks)
   checkNames(context, 'network adapter', next.nics, nics)
   requireLevelFor(context.core.level, {
-    disks: next.disks.flatMap((disk, index) => (disk.controller === disks[index]?.controller ? [] : { bus: busOf(disk) })),
+    disks: next.disks.flatMap((disk, index) =>
+      disk.controller === disks[index]?.controller ? [] : { bus: busOf(disk) },
+    ),
     nics: next.nics.flatMap((nic, index) => (nic.emulates === nics[index]?.emulates ? [] : { model: modelOf(nic) })),
   })
   if (!isDeepStrictEqual(next.disks.map(busOf), disks.map(busOf))) {

@@ -15,9 +15,9 @@ import { presetGrowth, presetPlatform, presetSecurity } from '../hardware/preset
 import type { VmContext } from '../vm.context.ts'
 import type { VmConfig, VmCreate, VmPreview } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { requireLevelFor } from './vm.level.ts'
 import { shownConfig, shownVolume } from '../vm.view.ts'
 import type { Medium } from './vm.checks.ts'
+import { requireLevelFor } from './vm.level.ts'
 import { planCreate, planDelete, planFinishDelete, planUndoCreate } from './vm.plan.ts'
 import { runSteps } from './vm.steps.ts'
 

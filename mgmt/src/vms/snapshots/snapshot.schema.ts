@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Description, Id, NamedListQuery, listOf, Timestamp } from '../../core/api/common.schema.ts'
+import { Description, Id, listOf, NamedListQuery, Timestamp } from '../../core/api/common.schema.ts'
 
 /** Users write sentences here: "before the update of the database". */
 export const SnapshotName = z.string().trim().min(1).max(100)
