@@ -347,7 +347,7 @@ export type CephSourceInput = {
   disks?: string[] | undefined
   /** additional hosts with blank disks, to create the pool on several hosts */
   otherHosts?: Array<{
-    /** Resource identifier (UUID) */
+    /** id or name */
     hostId: string
     disks: string[]
   }> | undefined
@@ -459,6 +459,12 @@ export type CloudInitInput = {
   guestAgent?: boolean | undefined
   /** cloud-config, a script, a Jinja template or MIME multipart; when absent the current one stays */
   userData?: string | undefined
+  /** ignored, so that settings that were read can be sent back */
+  hasPassword?: boolean | undefined
+  /** ignored, so that settings that were read can be sent back */
+  hasUserData?: boolean | undefined
+  /** ignored, so that settings that were read can be sent back */
+  changedAt?: string | undefined
 }
 
 export type Cluster = {
@@ -1243,7 +1249,7 @@ export type Image = {
 }
 
 export type ImageCopy = {
-  /** Resource identifier (UUID) */
+  /** id or name */
   poolId: string
 }
 
@@ -1916,19 +1922,6 @@ export type NatConfig = {
   dnsServers: string[]
 }
 
-export type NatConfigInput = {
-  type: 'nat'
-  description: string
-  /** for example 10.77.0.0/24; the first address is the gateway */
-  subnet: string
-  dhcp: {
-    rangeStart: string
-    rangeEnd: string
-  } | null
-  /** sent by DHCP; the host itself when empty */
-  dnsServers: string[]
-}
-
 export type Network = {
   /** Resource identifier (UUID) */
   id: string
@@ -1962,12 +1955,30 @@ export type NetworkCreate = {
   name: string
   config: {
     type: 'bridged'
-    description: string
+    description?: string | undefined
     /** 1 to 4094; null or 0 for untagged. 4095 and lists such as `10,20` are taken as `trunk` */
     vlan?: number | string | null | undefined
     /** VLANs that guests tag on their own: `all`, or a list such as `10,20-30`, in which 0 is untagged */
     trunk?: string | null | undefined
-  } | NatConfigInput | OverlayConfigInput
+  } | {
+    type: 'nat'
+    description?: string | undefined
+    /** for example 10.77.0.0/24; the first address is the gateway */
+    subnet: string
+    dhcp: {
+      rangeStart: string
+      rangeEnd: string
+    } | null
+    /** sent by DHCP; the host itself when empty */
+    dnsServers?: string[] | undefined
+  } | {
+    type: 'overlay'
+    description?: string | undefined
+    /** between /17 and /29; the first address is the gateway, on each host */
+    subnet: string
+    /** sent by DHCP; the host of the VM when empty */
+    dnsServers?: string[] | undefined
+  }
 }
 
 export type NetworkList = {
@@ -1980,29 +1991,64 @@ export type NetworkUpdate = {
   name?: string | undefined
   config?: {
     type: 'bridged'
-    description: string
+    description?: string | undefined
     /** 1 to 4094; null or 0 for untagged. 4095 and lists such as `10,20` are taken as `trunk` */
     vlan?: number | string | null | undefined
     /** VLANs that guests tag on their own: `all`, or a list such as `10,20-30`, in which 0 is untagged */
     trunk?: string | null | undefined
-  } | NatConfigInput | OverlayConfigInput | undefined
+  } | {
+    type: 'nat'
+    description?: string | undefined
+    /** for example 10.77.0.0/24; the first address is the gateway */
+    subnet: string
+    dhcp: {
+      rangeStart: string
+      rangeEnd: string
+    } | null
+    /** sent by DHCP; the host itself when empty */
+    dnsServers?: string[] | undefined
+  } | {
+    type: 'overlay'
+    description?: string | undefined
+    /** between /17 and /29; the first address is the gateway, on each host */
+    subnet: string
+    /** sent by DHCP; the host of the VM when empty */
+    dnsServers?: string[] | undefined
+  } | undefined
 }
 
 export type NewDisk = {
-  sizeGiB: number
+  /** ignored: a new device gets a new id */
+  id?: string | undefined
+  /** unique among the disks, or the network adapters, of its VM; can be used instead of its id */
+  name?: string | undefined
+  /** existing volume to attach; size, pool, provisioning and image must match it if they are given */
+  volumeId?: string | undefined
+  /** required for a new volume */
+  sizeGiB?: number | undefined
+  /** disk image to copy into the new volume */
+  sourceImageId?: string | null | undefined
+  /** alias of `sourceImageId` */
   imageId?: string | null | undefined
   /** pool for the new volume; the one of the host when absent */
   poolId?: string | undefined
   /** how the new volume takes space; thin when absent */
   provisioning?: Provisioning | undefined
   bus?: DiskBus | undefined
+  limits?: DiskLimits | undefined
 }
 
 export type NewNic = {
-  /** Resource identifier (UUID) */
+  /** ignored: a new device gets a new id */
+  id?: string | undefined
+  /** unique among the disks, or the network adapters, of its VM; can be used instead of its id */
+  name?: string | undefined
+  /** id or name */
   networkId: string
   mac?: string | undefined
   model?: NicModel | undefined
+  /** false when its cable is unplugged */
+  connected?: boolean | undefined
 }
 
 export type NfsSource = {
@@ -2049,15 +2095,6 @@ export type OtherVolumeList = {
 }
 
 export type OverlayConfig = {
-  type: 'overlay'
-  description: string
-  /** between /17 and /29; the first address is the gateway, on each host */
-  subnet: string
-  /** sent by DHCP; the host of the VM when empty */
-  dnsServers: string[]
-}
-
-export type OverlayConfigInput = {
   type: 'overlay'
   description: string
   /** between /17 and /29; the first address is the gateway, on each host */
@@ -3032,28 +3069,8 @@ export type VmConfig = {
   cdromImageId: string | null
   /** ISO in a second CD drive, such as the VirtIO drivers that the setup of Windows needs */
   driversImageId?: string | null | undefined
-  disks: Array<{
-    /** Resource identifier (UUID) */
-    id: string
-    /** Resource identifier (UUID) */
-    volumeId: string
-    bus: DiskBus
-    limits?: DiskLimits | undefined
-    /** added to prepare the switch to VirtIO, which deletes it */
-    temporary?: boolean | undefined
-    /** set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off */
-    removal?: DiskRemoval | undefined
-  }>
-  nics: Array<{
-    /** Resource identifier (UUID) */
-    id: string
-    /** Resource identifier (UUID) */
-    networkId: string
-    mac: string
-    model: NicModel
-    /** false when its cable is unplugged */
-    connected?: boolean | undefined
-  }>
+  disks: VmShownDisk[]
+  nics: VmShownNic[]
   tags: string[]
   /** cannot be started, only cloned */
   template?: boolean | undefined
@@ -3124,7 +3141,16 @@ export type VmCreate = {
   biosUuid?: string | undefined
   /** system serial number as the guest sees it */
   serialNumber?: string | undefined
+  /** VM generation ID; a revert and a clone get a new one */
+  generationId?: string | undefined
   tags?: string[] | undefined
+  /** cannot be started, only cloned */
+  template?: boolean | undefined
+  /** cannot be deleted */
+  protected?: boolean | undefined
+  startOrder?: StartOrderInput | null | undefined
+  /** false keeps it off when its host fails; by default, high availability starts it on another one */
+  restartElsewhere?: boolean | undefined
   /** folder that it is kept in; null or absent at the top */
   folderId?: string | null | undefined
   /** sets up the guest of a cloud image at its first start */
@@ -3137,14 +3163,34 @@ export type VmCreate = {
   start?: boolean | undefined
 }
 
-export type VmDiskAdd = {
+export type VmDiskEntry = {
   /** Resource identifier (UUID) */
-  volumeId: string
+  id?: string | undefined
+  /** null removes the name */
+  name?: string | null | undefined
+  /** id or name */
+  volumeId?: string | undefined
+  /** only while the VM is off; the guest needs a driver for it */
   bus?: DiskBus | undefined
-} | NewDisk
+  /** replaces the current ones; an empty object removes all */
+  limits?: DiskLimits | undefined
+  /** added to prepare the switch to VirtIO, which deletes it */
+  temporary?: boolean | undefined
+  /** set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off */
+  removal?: DiskRemoval | undefined
+  /** size of the volume, rounded up */
+  sizeGiB?: number | undefined
+  /** id or name */
+  poolId?: string | undefined
+  provisioning?: Provisioning | undefined
+  /** image that the volume was created from */
+  sourceImageId?: string | undefined
+}
 
 export type VmDiskUpdate = {
-  /** replaces the current ones; an empty list removes all */
+  /** null removes the name */
+  name?: string | null | undefined
+  /** replaces the current ones; an empty object removes all */
   limits?: DiskLimits | undefined
   /** only while the VM is off; the guest needs a driver for it */
   bus?: DiskBus | undefined
@@ -3249,12 +3295,161 @@ export type VmMoveOptions = {
   }>
 }
 
-export type VmNicUpdate = {
+export type VmNicEntry = {
   /** Resource identifier (UUID) */
+  id?: string | undefined
+  /** null removes the name */
+  name?: string | null | undefined
+  /** id or name */
+  networkId?: string | undefined
+  mac?: string | undefined
+  /** changed by the next start */
+  model?: NicModel | undefined
+  connected?: boolean | undefined
+}
+
+export type VmNicUpdate = {
+  /** null removes the name */
+  name?: string | null | undefined
+  /** id or name */
   networkId?: string | undefined
   connected?: boolean | undefined
   /** changed by the next start */
   model?: NicModel | undefined
+}
+
+export type VmPreview = {
+  name: string
+  /** Resource identifier (UUID) */
+  hostId: string
+  config: {
+    description: string
+    guestType: GuestType
+    cpus: number
+    memoryMiB: number
+    /** CPUs that it can have without a restart */
+    maxCpus?: number | undefined
+    /** memory that it can have without a restart */
+    maxMemoryMiB?: number | undefined
+    /** what the guest may use; a baseline runs on different hosts */
+    cpuModel?: CpuModel | undefined
+    sockets?: number | undefined
+    /** per core */
+    threads?: number | undefined
+    /** share of the processors when the host is busy */
+    cpuPriority?: CpuPriority | undefined
+    /** of its CPUs; 100 is no limit */
+    cpuLimitPercent?: number | undefined
+    /** what happens when the guest stops feeding its watchdog */
+    watchdog?: Watchdog | undefined
+    /** that the display asks the guest for */
+    resolution?: Resolution | undefined
+    /** an emulated TPM 2.0 */
+    tpm?: boolean | undefined
+    /** with UEFI firmware; changing it resets the boot entries */
+    secureBoot?: boolean | undefined
+    /** its console and the guest have one clipboard for text; its memory cannot be saved then */
+    clipboard?: boolean | undefined
+    /** devices of the host */
+    usbDevices?: UsbDevice[] | undefined
+    /** addresses of PCI devices of the host, which the VM has for itself */
+    pciDevices?: string[] | undefined
+    firmware: Firmware
+    /** false runs the guest under emulation: slow, but anywhere */
+    hardwareVirtualisation: boolean
+    autostart: boolean
+    bootOrder: BootDevice[]
+    cdromImageId: string | null
+    /** ISO in a second CD drive, such as the VirtIO drivers that the setup of Windows needs */
+    driversImageId?: string | null | undefined
+    disks: Array<{
+      /** Resource identifier (UUID) */
+      id?: string | undefined
+      /** unique among the disks, or the network adapters, of its VM; can be used instead of its id */
+      name?: string | undefined
+      /** Resource identifier (UUID) */
+      volumeId?: string | undefined
+      bus: DiskBus
+      limits?: DiskLimits | undefined
+      /** added to prepare the switch to VirtIO, which deletes it */
+      temporary?: boolean | undefined
+      /** set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off */
+      removal?: DiskRemoval | undefined
+      /** size of the volume, rounded up */
+      sizeGiB?: number | undefined
+      /** Resource identifier (UUID) */
+      poolId?: string | undefined
+      provisioning?: Provisioning | undefined
+      /** image that the volume was created from */
+      sourceImageId?: string | undefined
+    }>
+    nics: Array<{
+      /** Resource identifier (UUID) */
+      id?: string | undefined
+      /** unique among the disks, or the network adapters, of its VM; can be used instead of its id */
+      name?: string | undefined
+      /** Resource identifier (UUID) */
+      networkId: string
+      mac?: string | undefined
+      model: NicModel
+      /** false when its cable is unplugged */
+      connected?: boolean | undefined
+    }>
+    tags: string[]
+    /** cannot be started, only cloned */
+    template?: boolean | undefined
+    /** cannot be deleted */
+    protected?: boolean | undefined
+    startOrder?: StartOrder | null | undefined
+    /** false keeps it off when its host fails; by default, high availability starts it on another one */
+    restartElsewhere?: boolean | undefined
+    /** folder that it is kept in; null or absent at the top */
+    folderId?: string | null | undefined
+    cloudInit?: CloudInit | undefined
+    /** identity that the guest agent gives this clone at its first start; its network adapters are disconnected until then */
+    customisation?: Customisation | undefined
+    /** system UUID as the guest sees it; the id of the VM when absent */
+    biosUuid?: string | undefined
+    /** system serial number as the guest sees it */
+    serialNumber?: string | undefined
+    /** VM generation ID; a revert and a clone get a new one */
+    generationId?: string | undefined
+  }
+}
+
+export type VmShownDisk = {
+  /** Resource identifier (UUID) */
+  id: string
+  /** unique among the disks, or the network adapters, of its VM; can be used instead of its id */
+  name?: string | undefined
+  /** Resource identifier (UUID) */
+  volumeId: string
+  bus: DiskBus
+  limits?: DiskLimits | undefined
+  /** added to prepare the switch to VirtIO, which deletes it */
+  temporary?: boolean | undefined
+  /** set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off */
+  removal?: DiskRemoval | undefined
+  /** size of the volume, rounded up */
+  sizeGiB?: number | undefined
+  /** Resource identifier (UUID) */
+  poolId?: string | undefined
+  provisioning?: Provisioning | undefined
+  /** image that the volume was created from */
+  sourceImageId?: string | undefined
+}
+
+export type VmShownNic = {
+  /** Resource identifier (UUID) */
+  id: string
+  /** unique among the disks, or the network adapters, of its VM; can be used instead of its id */
+  name?: string | undefined
+  /** Resource identifier (UUID) */
+  networkId: string
+  mac: string
+  model: NicModel
+  /** false when its cable is unplugged */
+  connected?: boolean | undefined
 }
 
 export type VmState = {
@@ -3293,32 +3488,32 @@ export type VmUpdate = {
   cpus?: number | undefined
   memoryMiB?: number | undefined
   /** CPUs that it can have without a restart */
-  maxCpus?: number | undefined
+  maxCpus?: number | null | undefined
   /** memory that it can have without a restart */
-  maxMemoryMiB?: number | undefined
+  maxMemoryMiB?: number | null | undefined
   /** what the guest may use; a baseline runs on different hosts */
-  cpuModel?: CpuModel | undefined
-  sockets?: number | undefined
+  cpuModel?: CpuModel | null | undefined
+  sockets?: number | null | undefined
   /** per core */
-  threads?: number | undefined
+  threads?: number | null | undefined
   /** share of the processors when the host is busy */
-  cpuPriority?: CpuPriority | undefined
+  cpuPriority?: CpuPriority | null | undefined
   /** of its CPUs; 100 is no limit */
-  cpuLimitPercent?: number | undefined
+  cpuLimitPercent?: number | null | undefined
   /** what happens when the guest stops feeding its watchdog */
-  watchdog?: Watchdog | undefined
+  watchdog?: Watchdog | null | undefined
   /** that the display asks the guest for */
-  resolution?: Resolution | undefined
+  resolution?: Resolution | null | undefined
   /** an emulated TPM 2.0 */
-  tpm?: boolean | undefined
+  tpm?: boolean | null | undefined
   /** with UEFI firmware; changing it resets the boot entries */
-  secureBoot?: boolean | undefined
+  secureBoot?: boolean | null | undefined
   /** its console and the guest have one clipboard for text; its memory cannot be saved then */
-  clipboard?: boolean | undefined
+  clipboard?: boolean | null | undefined
   /** devices of the host */
-  usbDevices?: UsbDevice[] | undefined
+  usbDevices?: UsbDevice[] | null | undefined
   /** addresses of PCI devices of the host, which the VM has for itself */
-  pciDevices?: string[] | undefined
+  pciDevices?: string[] | null | undefined
   firmware?: Firmware | undefined
   hardwareVirtualisation?: boolean | undefined
   autostart?: boolean | undefined
@@ -3326,20 +3521,30 @@ export type VmUpdate = {
   cdromImageId?: string | null | undefined
   /** ISO in a second CD drive, such as the VirtIO drivers that the setup of Windows needs */
   driversImageId?: string | null | undefined
+  /** all disks in their order, each with its id or name; changes their names, buses and limits */
+  disks?: VmDiskEntry[] | undefined
+  /** all network adapters in their order, each with its id or name; their MAC addresses cannot change */
+  nics?: VmNicEntry[] | undefined
+  /** system UUID as the guest sees it; the id of the VM when absent */
+  biosUuid?: string | undefined
+  /** system serial number as the guest sees it */
+  serialNumber?: string | undefined
+  /** VM generation ID; a revert and a clone get a new one */
+  generationId?: string | undefined
   tags?: string[] | undefined
   /** folder that it is kept in; null or absent at the top */
   folderId?: string | null | undefined
   /** only of a VM that is off */
-  template?: boolean | undefined
-  protected?: boolean | undefined
+  template?: boolean | null | undefined
+  protected?: boolean | null | undefined
   /** order in which the VMs with `autostart` start with their host; they are shut down in the opposite order */
   startOrder?: StartOrderInput | null | undefined
   /** false keeps it off when its host fails; by default, high availability starts it on another one */
-  restartElsewhere?: boolean | undefined
-  /** applied when the VM is next started */
-  cloudInit?: CloudInitInput | undefined
+  restartElsewhere?: boolean | null | undefined
+  /** applied when the VM is next started; null removes it from a VM that is off */
+  cloudInit?: CloudInitInput | null | undefined
   /** null connects a clone to its networks with the identity of its original */
-  customisation?: null | undefined
+  customisation?: Customisation | null | undefined
 }
 
 export type Volume = {
@@ -3352,6 +3557,8 @@ export type Volume = {
     sizeBytes: number
     description: string
     provisioning?: Provisioning | undefined
+    /** image that it was created from, which may have been deleted since */
+    sourceImageId?: string | undefined
   }
   state: {
     phase: 'creating' | 'ready' | 'deleting'
@@ -3399,7 +3606,7 @@ export type VolumeList = {
 }
 
 export type VolumeMove = {
-  /** Resource identifier (UUID) */
+  /** id or name */
   poolId: string
   /** by default unchanged, if the other pool supports it */
   provisioning?: Provisioning | undefined
@@ -3515,6 +3722,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
         }
       }
       response: PlacementRuleList
@@ -3570,6 +3778,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
         }
       }
       response: FolderList
@@ -3588,6 +3797,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
         }
       }
       response: HostList
@@ -3873,6 +4083,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
         }
       }
       response: ImageList
@@ -3911,6 +4122,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
         }
       }
       response: NetworkList
@@ -3945,6 +4157,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
         }
       }
       response: ListPoolsResponse
@@ -4006,6 +4219,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
           name?: string | undefined
         }
       }
@@ -4027,6 +4241,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          wait?: number | undefined
+        }
       }
       response: Task
     }
@@ -4035,6 +4252,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
         }
       }
       response: ApiTokenList
@@ -4044,6 +4262,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
         }
       }
       response: UploadList
@@ -4061,6 +4280,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
         }
       }
       response: UserList
@@ -4079,6 +4299,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
           name?: string | undefined
           power?: PowerState | undefined
           hostId?: string | undefined
@@ -4185,6 +4406,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
         }
       }
       response: SnapshotList
@@ -4194,6 +4416,7 @@ export interface Operations {
         query?: {
           limit?: number | undefined
           pageToken?: string | undefined
+          exactName?: string | undefined
           poolId?: string | undefined
           attached?: boolean | undefined
         }
@@ -4880,10 +5103,13 @@ export interface Operations {
     }
     '/vms': {
       request: {
+        query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
+        }
         body: VmCreate
         idempotencyKey?: string
       }
-      response: TaskAccepted
+      response: VmPreview | TaskAccepted
     }
     '/vms/actions/import': {
       request: {
@@ -5051,7 +5277,7 @@ export interface Operations {
         params: {
           id: string
         }
-        body: VmDiskAdd
+        body: NewDisk
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -5464,6 +5690,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
         }
         body: VmUpdate
         ifMatch: string
