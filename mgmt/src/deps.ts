@@ -30,13 +30,13 @@ import { openLevels, openLocalMember, voterOf } from './cluster/index.ts'
 import type { Config } from './config.ts'
 import type { Core } from './core/api/ports.ts'
 import { createEventHub, type NumberedEventHub } from './core/events/index.ts'
+import { checkStore } from './core/kinds/raw-records.ts'
 import { startServices } from './core/lib/start-services.ts'
 import { version } from './core/lib/version.ts'
 import { openMetricsArchive } from './core/metrics/archive.ts'
 import type { SqlDatabase } from './core/store/database.ts'
 import { type ExchangeableStore, exchangeableStore } from './core/store/exchangeable.ts'
 import { openHostDatabase } from './core/store/host-database.ts'
-import { kindPrefix } from './core/store/keys.ts'
 import { openSqliteStore } from './core/store/sqlite.ts'
 import { createTaskRunner, type TaskRunner } from './core/tasks/index.ts'
 import type { Feature, FeatureContext } from './feature.ts'
@@ -166,7 +166,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   const background = Object.fromEntries(all.flatMap(({ background = {} }) => Object.entries(background)))
   const services = startServices(background, log)
   const checks = {
-    store: async () => void (await store.get(kindPrefix('settings'))),
+    store: async () => await checkStore(store),
     services: async () => services.check(),
     ...Object.fromEntries(all.flatMap(({ checks = {} }) => Object.entries(checks))),
   }

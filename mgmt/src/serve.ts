@@ -7,8 +7,8 @@ import type { Logger } from 'pino'
 import { buildApp } from './app.ts'
 import type { Config } from './config.ts'
 import { createRedirectServer } from './core/http/redirect.ts'
+import { checkStore } from './core/kinds/raw-records.ts'
 import { createLog } from './core/lib/log.ts'
-import { kindPrefix } from './core/store/keys.ts'
 import { createDeps, type Deps } from './deps.ts'
 import { createSupervisor } from './host/health/index.ts'
 import {
@@ -132,7 +132,7 @@ export async function serve(config: Config, { setupCodeFile }: { setupCodeFile?:
   const supervisor = createSupervisor({
     watchdogMs: supervision.watchdogMs,
     send: assignments => notify(supervision, assignments),
-    selfCheck: async () => void (await deps.core.store.get(kindPrefix('settings'))),
+    selfCheck: async () => await checkStore(deps.core.store),
     log,
   })
   let state: ConsoleFacts['state'] = 'starting'

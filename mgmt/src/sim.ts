@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import type { Config } from './config.ts'
-import type { ResourceKind } from './core/api/common.schema.ts'
 import type { Core } from './core/api/ports.ts'
 import type { ApiEvent } from './core/events/event.schema.ts'
-import { kindPrefix, recordKey } from './core/store/keys.ts'
+import type { Kind } from './core/kinds/declarations.ts'
+import { readKind } from './core/kinds/kind-reader.ts'
 import type { Store } from './core/store/store.ts'
 import type { Ports } from './feature.ts'
 import type { DiskDriver } from './host/disks/disk.driver.ts'
@@ -16,6 +16,7 @@ import { createSimUpdateDriver } from './host/updates/index.ts'
 import type { UpdateDriver } from './host/updates/update.driver.ts'
 import { createSimNetworks } from './network/index.ts'
 import type { NetworkDriver } from './network/network.driver.ts'
+import { networkKind } from './network/network.kind.ts'
 import {
   copySimDisk,
   createSimGroups,
@@ -26,11 +27,12 @@ import {
   simPoolTypes,
 } from './storage/index.ts'
 import type { OpenPool } from './storage/storage.driver.ts'
+import { imageKind, uploadKind, volumeKind } from './storage/storage.kind.ts'
 import type { VolumeGroupDriver } from './storage/types/lvm-thin/volume-group.driver.ts'
 import type { PoolTypes } from './storage/types/pool.types.ts'
 import { createSimVmDriver, seedSimVms } from './vms/index.ts'
 import type { VmDriver } from './vms/vm.driver.ts'
-import { VmConfig } from './vms/vm.schema.ts'
+import { vmKind } from './vms/vm.kind.ts'
 
 const TIB = 1024 ** 4
 /** Delay until the simulated DHCP notices that VMs were started, in milliseconds. */
@@ -63,10 +65,10 @@ export interface Simulation {
 }
 
 /** Name of a stored resource, because names can make simulated steps fail. */
-const nameIn = (store: Store, kinds: readonly ResourceKind[]) => async (id: string) => {
+const nameIn = (store: Store, kinds: readonly Kind<unknown>[]) => async (id: string) => {
   for (const kind of kinds) {
-    const value = (await store.get(recordKey(kind, id)))?.value
-    if (typeof value === 'object' && value !== null && 'name' in value) return String(value.name)
+    const header = await readKind(store, kind).header(id)
+    if (header !== undefined) return header.name
   }
   return undefined
 }
@@ -76,7 +78,7 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
   const chaosPercent = sim.chaos
   const files = { mergeFiles: mergeSimDisk, growFile: growSimDisk, copyFile: copySimDisk }
   const vms = createSimVmDriver({ chaosPercent, ...files })
-  const nameOf = nameIn(store, ['volumes', 'uploads', 'images'])
+  const nameOf = nameIn(store, [volumeKind, uploadKind, imageKind])
   const makePool = (root: string, capacityBytes: number) =>
     createSimPool({ root, capacityBytes, chaosPercent, stepMs: 200, nameOf })
   const pool = makePool(poolDir, Math.ceil(2 + sim.seed / 100) * TIB)
@@ -108,18 +110,13 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
   /** Network adapters of running VMs, for the simulated DHCP. */
   let adapters: { networkId: string; mac: string; hostName: string }[] = []
   const readAdapters = async () => {
-    const prefix = kindPrefix('vms')
     const running = new Set((await vms.list()).filter(vm => vm.power === 'running').map(vm => vm.id))
-    adapters = (await store.list(prefix)).entries.flatMap(({ key, value }) => {
-      const record = typeof value === 'object' && value !== null ? value : {}
-      const config = VmConfig.safeParse('config' in record ? record.config : undefined)
-      if (!config.success || !running.has(key.slice(prefix.length))) return []
-      const hostName = 'name' in record ? String(record.name) : ''
-      return config.data.nics.map(({ networkId, mac }) => ({ networkId, mac, hostName }))
-    })
+    adapters = (await readKind(store, vmKind).list()).flatMap(({ id, name, config }) =>
+      running.has(id) ? config.nics.map(({ networkId, mac }) => ({ networkId, mac, hostName: name })) : [],
+    )
     networks.adaptersChanged()
   }
-  const networks = createSimNetworks({ adapters: () => adapters, nameOf: nameIn(store, ['networks']), chaosPercent })
+  const networks = createSimNetworks({ adapters: () => adapters, nameOf: nameIn(store, [networkKind]), chaosPercent })
 
   const management = createSimManagement({ directory: join(stateDir, 'management-network'), stepMs: 200 })
 

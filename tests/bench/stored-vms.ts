@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { putsOf } from '../../mgmt/src/cluster/records/shared-records.ts'
+import { putsOf } from '../../mgmt/src/core/kinds/raw-records.ts'
 import { newId } from '../../mgmt/src/core/lib/id.ts'
 import { openSqliteStore } from '../../mgmt/src/core/store/sqlite.ts'
 import { simHostId } from '../../mgmt/src/host/overview/host.driver.sim.ts'

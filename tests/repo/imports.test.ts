@@ -18,7 +18,7 @@ const featureOf = (path: string) => {
   return folder === undefined || /^(core|system|testing)$/.test(folder) ? undefined : folder
 }
 /** The part of a feature that others may import: its schemas, its rules, and the ports that describe its behaviour. */
-const isPublic = (path: string) => /\.(schema|rules|port)\.ts$/.test(path)
+const isPublic = (path: string) => /\.(schema|rules|kind|port)\.ts$/.test(path)
 
 const broken = (rule: (edge: Import) => boolean) =>
   imports.filter(rule).map(({ from, to, typeOnly }) => `${from} imports ${typeOnly ? 'type ' : ''}${to}`)

@@ -2,9 +2,8 @@ import type { Logger } from 'pino'
 import { z } from 'zod'
 import { Timestamp } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
-import { parseStored } from '../core/lib/parse-stored.ts'
-import { follow } from '../core/store/follow.ts'
-import { recordKey } from '../core/store/keys.ts'
+import { defineRecord } from '../core/kinds/declarations.ts'
+import { openSingleton } from '../core/kinds/record-store.ts'
 import type { Store } from '../core/store/store.ts'
 import { hashPassword, verifyPassword } from './password.ts'
 import { ADMINISTRATOR } from './user.rules.ts'
@@ -16,10 +15,11 @@ const Stored = z.strictObject({
   // Earlier versions drop them when the password changes.
   sshKeys: z.array(z.string()).optional(),
 })
-const KEY = recordKey('settings', 'administrator')
+const accountRecord = defineRecord({ key: 'settings/administrator', schema: Stored, scope: 'installation' })
 
 /** The account of `admin`. It exists when setup is done. */
 export function accountStore(store: Store) {
+  const record = openSingleton(store, accountRecord)
   let done = false
   /** Hash that is checked for unknown user names, so that they take as long to reject as known ones. */
   const decoy = hashPassword('nobody has this password')
@@ -33,8 +33,8 @@ export function accountStore(store: Store) {
   }
 
   const read = async () => {
-    const entry = await store.get(KEY)
-    return entry === undefined ? undefined : { revision: entry.revision, ...parseStored(Stored, entry.value) }
+    const found = await record.get()
+    return found && { revision: found.revision, ...found.value }
   }
   const newValue = async (password: string): Promise<z.infer<typeof Stored>> => ({
     format: 1,
@@ -55,10 +55,7 @@ export function accountStore(store: Store) {
     },
 
     async follow(log: Logger, signal: AbortSignal): Promise<void> {
-      const note = (key: string, value: unknown) => {
-        if (key === KEY && value !== undefined) noteSetAt(parseStored(Stored, value).changedAt)
-      }
-      await follow(store, KEY, note, { signal, log })
+      await record.follow(found => found && noteSetAt(found.value.changedAt), { signal, log })
     },
 
     /** False until the administrator's password is set. */
@@ -70,8 +67,8 @@ export function accountStore(store: Store) {
     /** Throws `illegal_state` when the account exists. */
     async create(password: string): Promise<void> {
       const value = await newValue(password)
-      const result = await store.commit([{ op: 'put', key: KEY, value }], [{ key: KEY, revision: 0 }])
-      if (!result.ok) throw new ApiError('illegal_state', 'This host is already set up. Log in instead.')
+      const result = await record.put(value, 0)
+      if (result === undefined) throw new ApiError('illegal_state', 'This host is already set up. Log in instead.')
       noteSetAt(value.changedAt)
       done = true
     },
@@ -79,8 +76,7 @@ export function accountStore(store: Store) {
     /** Sets the password from its hash, whether or not there was one: used on the first boot after an installation. */
     async setPasswordHash(passwordHash: string): Promise<void> {
       const value: z.infer<typeof Stored> = { format: 1, passwordHash, changedAt: new Date().toISOString() }
-      const result = await store.commit([{ op: 'put', key: KEY, value }], [])
-      if (!result.ok) throw new Error('a change without a condition was refused')
+      await record.put(value)
       noteSetAt(value.changedAt)
       done = true
     },
@@ -99,20 +95,18 @@ export function accountStore(store: Store) {
       const account = await read()
       if (account === undefined) throw new ApiError('illegal_state', 'This host is not set up yet.')
       const { revision, ...value } = account
-      const result = await store.commit(
-        [{ op: 'put', key: KEY, value: { ...value, sshKeys } }],
-        [{ key: KEY, revision }],
-      )
-      if (!result.ok) throw new ApiError('etag_mismatch', 'The account was changed at the same time. Try again.')
+      const result = await record.put({ ...value, sshKeys }, revision)
+      if (result === undefined)
+        throw new ApiError('etag_mismatch', 'The account was changed at the same time. Try again.')
     },
 
     /** Throws `etag_mismatch` when the password was changed at the same time. */
     async changePassword(password: string): Promise<void> {
       const account = await read()
       const value = { ...(await newValue(password)), ...(account?.sshKeys && { sshKeys: account.sshKeys }) }
-      const operation = { op: 'put' as const, key: KEY, value }
-      const result = await store.commit([operation], [{ key: KEY, revision: account?.revision ?? 0 }])
-      if (!result.ok) throw new ApiError('etag_mismatch', 'The password was changed by someone else. Try again.')
+      const result = await record.put(value, account?.revision ?? 0)
+      if (result === undefined)
+        throw new ApiError('etag_mismatch', 'The password was changed by someone else. Try again.')
       noteSetAt(value.changedAt)
     },
   }

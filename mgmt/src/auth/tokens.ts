@@ -1,15 +1,14 @@
 import type { Logger } from 'pino'
 import { z } from 'zod'
-import { Id, Timestamp } from '../core/api/common.schema.ts'
+import { Timestamp } from '../core/api/common.schema.ts'
 import { ApiError, notFound } from '../core/api/errors.ts'
 import type { Role } from '../core/api/permissions.ts'
+import { defineCollection, defineRecord } from '../core/kinds/declarations.ts'
 import { nameTaken } from '../core/kinds/names.ts'
+import { openRecords } from '../core/kinds/record-store.ts'
 import { newId } from '../core/lib/id.ts'
-import { parseStored } from '../core/lib/parse-stored.ts'
 import { hexHashOf, randomSecret } from '../core/lib/secrets.ts'
 import type { SqlDatabase } from '../core/store/database.ts'
-import { follow } from '../core/store/follow.ts'
-import { kindPrefix, recordKey } from '../core/store/keys.ts'
 import type { Store } from '../core/store/store.ts'
 import { type ApiToken, type ApiTokenCreate, Role as RoleSchema } from './auth.schema.ts'
 
@@ -28,11 +27,20 @@ const Stored = z.strictObject({
 })
 type Stored = z.infer<typeof Stored>
 
+const tokenRecord = defineRecord({ key: 'tokens/', schema: Stored, scope: 'installation' })
+const collection = defineCollection({
+  name: 'tokens',
+  noun: 'token',
+  servedBy: 'any',
+  permissions: { read: 'settings:read', write: 'settings:write' },
+})
+
 /** Hash by which tokens are looked up. Empty if the secret cannot be a token. */
 export const hashOfToken = (secret: string): string => (secret.startsWith(PREFIX) ? hexHashOf(secret) : '')
 
 /** API tokens: stored as hashes, looked up in memory, which `follow` keeps up to date. */
 export function tokenStore(store: Store, db: SqlDatabase, now: () => number = Date.now) {
+  const records = openRecords(store, tokenRecord)
   const tokens = new Map<string, Stored>()
   const byHash = new Map<string, string>()
   const lastUsed = new Map<string, number>()
@@ -70,18 +78,7 @@ export function tokenStore(store: Store, db: SqlDatabase, now: () => number = Da
   return {
     /** Reads all tokens. When another host creates or revokes one later, this takes effect at once. */
     async follow(log: Logger, signal: AbortSignal): Promise<void> {
-      const prefix = kindPrefix('tokens')
-      const note = (key: string, value: unknown) => {
-        const id = Id.parse(key.slice(prefix.length))
-        if (value === undefined) return drop(id)
-        try {
-          keep(id, parseStored(Stored, value))
-        } catch (error) {
-          drop(id)
-          log.warn({ err: error, token: id }, 'a token created by a newer version cannot be used')
-        }
-      }
-      await follow(store, prefix, note, { signal, log })
+      await records.follow((id, found) => (found === undefined ? drop(id) : keep(id, found.value)), { signal, log })
       for (const { token, used_at } of readUse.all()) if (tokens.has(token)) lastUsed.set(token, used_at)
     },
 
@@ -92,7 +89,7 @@ export function tokenStore(store: Store, db: SqlDatabase, now: () => number = Da
      * its name.
      */
     async create({ name, role, expiresInDays }: z.output<typeof ApiTokenCreate>) {
-      if ([...tokens.values()].some(token => token.name === name)) throw nameTaken({ noun: 'token' }, name)
+      if ([...tokens.values()].some(token => token.name === name)) throw nameTaken(collection, name)
       if (tokens.size >= MAX_TOKENS)
         throw new ApiError('illegal_state', 'The limit of API tokens has been reached. Delete unused ones.')
       const id = newId()
@@ -105,15 +102,14 @@ export function tokenStore(store: Store, db: SqlDatabase, now: () => number = Da
         createdAt: new Date(now()).toISOString(),
         expiresAt: expiresInDays === null ? null : new Date(now() + expiresInDays * 86_400_000).toISOString(),
       }
-      const result = await store.commit([{ op: 'put', key: recordKey('tokens', id), value: stored }])
-      if (!result.ok) throw new Error('a commit without conditions was refused')
+      await records.put(id, stored)
       keep(id, stored)
       return { token: toApi(id, stored), secret }
     },
 
     async delete(id: string): Promise<void> {
       if (!tokens.has(id)) throw notFound('token', id)
-      await store.commit([{ op: 'delete', key: recordKey('tokens', id) }])
+      await records.delete(id)
       drop(id)
     },
 

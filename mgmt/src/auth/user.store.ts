@@ -1,10 +1,9 @@
 import type { Logger } from 'pino'
 import { z } from 'zod'
 import { ApiError } from '../core/api/errors.ts'
+import { defineCollection, defineRecord } from '../core/kinds/declarations.ts'
+import { openRecords } from '../core/kinds/record-store.ts'
 import { newId } from '../core/lib/id.ts'
-import { parseStored } from '../core/lib/parse-stored.ts'
-import { follow } from '../core/store/follow.ts'
-import { kindPrefix, recordKey } from '../core/store/keys.ts'
 import type { Store } from '../core/store/store.ts'
 import { Role } from './auth.schema.ts'
 
@@ -26,8 +25,15 @@ type Stored = z.infer<typeof Stored>
 export type StoredUser = Omit<Stored, 'format'>
 export type External = NonNullable<Stored['external']>
 
-const PREFIX = `${kindPrefix('settings')}user-`
-const keyOf = (name: string) => recordKey('settings', `user-${name}`)
+const userRecord = defineRecord({ key: 'settings/user-', schema: Stored, scope: 'installation' })
+defineCollection({
+  name: 'users',
+  noun: 'user',
+  servedBy: 'any',
+  permissions: { read: 'settings:read', write: 'settings:write' },
+})
+
+const userIn = ({ format: _, ...user }: Stored): StoredUser => user
 
 /** How often a change is tried again when others change the same user. */
 const ATTEMPTS = 5
@@ -40,17 +46,15 @@ export const newAccessId = newId
  * for the user of its session.
  */
 export function userStore(store: Store) {
+  const records = openRecords(store, userRecord)
   const users = new Map<string, StoredUser>()
 
   const read = async (name: string) => {
-    const entry = await store.get(keyOf(name))
-    if (entry === undefined) return undefined
-    const { format: _, ...user } = parseStored(Stored, entry.value)
-    return { user, revision: entry.revision }
+    const found = await records.get(name)
+    return found && { user: userIn(found.value), revision: found.revision }
   }
   const put = async (name: string, user: StoredUser, revision: number): Promise<boolean> => {
-    const value: Stored = { format: 1, ...user }
-    const { ok } = await store.commit([{ op: 'put', key: keyOf(name), value }], [{ key: keyOf(name), revision }])
+    const ok = (await records.put(name, { format: 1, ...user }, revision)) !== undefined
     if (ok) users.set(name, user)
     return ok
   }
@@ -58,18 +62,10 @@ export function userStore(store: Store) {
   return {
     /** Reads all users. When another host changes one later, this takes effect at once. */
     async follow(log: Logger, signal: AbortSignal): Promise<void> {
-      const note = (key: string, value: unknown) => {
-        const name = key.slice(PREFIX.length)
-        users.delete(name)
-        if (value === undefined) return
-        try {
-          const { format: _, ...user } = parseStored(Stored, value)
-          users.set(name, user)
-        } catch (error) {
-          log.warn({ err: error, user: name }, 'a user that a newer version stored cannot log in')
-        }
-      }
-      await follow(store, PREFIX, note, { signal, log })
+      await records.follow((name, found) => (found ? users.set(name, userIn(found.value)) : users.delete(name)), {
+        signal,
+        log,
+      })
     },
 
     find: (name: string): StoredUser | undefined => users.get(name),
@@ -93,7 +89,7 @@ export function userStore(store: Store) {
 
     /** False when the user was changed since `revision`. */
     async delete(name: string, revision: number): Promise<boolean> {
-      const { ok } = await store.commit([{ op: 'delete', key: keyOf(name) }], [{ key: keyOf(name), revision }])
+      const ok = await records.delete(name, revision)
       if (ok) users.delete(name)
       return ok
     },

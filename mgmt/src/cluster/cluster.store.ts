@@ -1,22 +1,21 @@
 import { z } from 'zod'
-import { parseStored } from '../core/lib/parse-stored.ts'
-import { recordKey } from '../core/store/keys.ts'
+import { defineRecord } from '../core/kinds/declarations.ts'
+import { openSingleton } from '../core/kinds/record-store.ts'
 import type { Store } from '../core/store/store.ts'
 
-const KEY = recordKey('settings', 'cluster')
-const Stored = z.strictObject({ name: z.string() })
+const clusterRecord = defineRecord({
+  key: 'settings/cluster',
+  schema: z.strictObject({ name: z.string() }),
+  scope: 'cluster',
+})
 
 /** The default name of a cluster. */
 const UNNAMED = 'cluster'
 
 export function clusterStore(store: Store) {
+  const record = openSingleton(store, clusterRecord)
   return {
-    async name(): Promise<string> {
-      const entry = await store.get(KEY)
-      return entry === undefined ? UNNAMED : parseStored(Stored, entry.value).name
-    },
-    async rename(name: string): Promise<void> {
-      await store.commit([{ op: 'put', key: KEY, value: Stored.parse({ name }) }])
-    },
+    name: async (): Promise<string> => (await record.get())?.value.name ?? UNNAMED,
+    rename: async (name: string): Promise<void> => void (await record.put({ name })),
   }
 }

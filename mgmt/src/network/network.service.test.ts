@@ -5,6 +5,7 @@ import { recordKey } from '../core/store/keys.ts'
 import type { Store } from '../core/store/store.ts'
 import { testCore } from '../testing/core.ts'
 import { clusterOf } from '../testing/networks.ts'
+import { storedMember, storedValue } from '../testing/stored-values.ts'
 import type { NetworkUsagePort } from '../vms/vm.port.ts'
 import { createSimNetworks, type SimNetworkOptions } from './network.driver.sim.ts'
 import type { NetworkConfig } from './network.schema.ts'
@@ -81,17 +82,26 @@ it('guests are kept from the members and storage servers that the records name, 
   await using t = await make({ names: { 'nas.example': ['192.0.2.20', '192.0.2.21'] } }, 60_000)
   expect(t.driver.guarded).toEqual({ members: [], storage: [] })
   const put = (key: string, value: object) => ({ op: 'put', key, value }) as const
-  const pool = (source: object) => put(recordKey('pools', newId()), { config: { source } })
-  const nfs = pool({ type: 'nfs', server: 'nas.example:2050' })
+  const pool = (source: object) => put(recordKey('pools', newId()), storedValue('pools', 'pool', newId(), { source }))
+  const target = (portal: string) => ({ target: 'iqn.2026-01.example:vms', portals: [portal], user: null })
+  const nfs = pool({ type: 'nfs', server: 'nas.example:2050', path: '/vms' })
   await t.core.store.commit([
-    put(recordKey('members', newId()), { addresses: ['192.0.2.7', '2001:db8::7'] }),
+    put(recordKey('members', newId()), storedMember(['192.0.2.7', '2001:db8::7'])),
     nfs,
-    pool({ type: 'nfs', server: 'unknown.example' }),
-    pool({ type: 'ceph', monitors: ['192.0.2.30:6789', '[v2:192.0.2.31:3300/0,v1:192.0.2.31:6789/0]'] }),
-    pool({ type: 'disk' }),
+    pool({ type: 'nfs', server: 'unknown.example', path: '/vms' }),
+    pool({
+      type: 'ceph',
+      monitors: ['192.0.2.30:6789', '[v2:192.0.2.31:3300/0,v1:192.0.2.31:6789/0]'],
+      user: 'vms',
+      pool: 'vms',
+    }),
+    put(recordKey('pools', newId()), storedValue('pools', 'local', newId())),
   ])
-  await t.core.hostStore.commit([put(recordKey('settings', 'iscsi-target-1'), { portals: ['192.0.2.40:3260'] })])
-  const others = ['192.0.2.30', '192.0.2.31', '192.0.2.40']
+  await t.core.hostStore.commit([
+    put(recordKey('settings', 'iscsi-target-1'), target('192.0.2.40:3260')),
+    put(recordKey('settings', 'iscsi-other-shared-1'), { ...target('192.0.2.41:3260'), version: newId() }),
+  ])
+  const others = ['192.0.2.30', '192.0.2.31', '192.0.2.40', '192.0.2.41']
   await expect
     .poll(() => t.driver.guarded)
     .toEqual({ members: ['192.0.2.7'], storage: ['192.0.2.20', '192.0.2.21', ...others] })

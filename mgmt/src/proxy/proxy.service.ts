@@ -1,9 +1,9 @@
 import { getCACertificates } from 'node:tls'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core } from '../core/api/ports.ts'
+import { defineRecord } from '../core/kinds/declarations.ts'
+import { openSingleton } from '../core/kinds/record-store.ts'
 import { checkCaCertificates, readCertificates } from '../core/lib/certificates.ts'
-import { parseStored } from '../core/lib/parse-stored.ts'
-import { recordKey } from '../core/store/keys.ts'
 import type { ProxyPort } from '../core/web/proxy.port.ts'
 import { isException } from './exceptions.ts'
 import { parseProxyUrl } from './proxy.rules.ts'
@@ -17,7 +17,7 @@ export interface ProxyService extends ProxyPort {
   change(wanted: ProxyUpdate, revision: number): Promise<ProxySettings>
 }
 
-const KEY = recordKey('settings', 'proxy')
+const proxyRecord = defineRecord({ key: 'settings/proxy', schema: StoredProxy, scope: 'installation' })
 const NONE: StoredProxy = { url: null, user: '', password: '', exceptions: [], ca: null }
 
 const shown = ({ password, ...settings }: StoredProxy): ProxySettings => ({ ...settings, hasPassword: password !== '' })
@@ -44,9 +44,10 @@ function toStore({ exceptions, ca, ...wanted }: ProxyUpdate, current: StoredProx
 }
 
 export function createProxyService({ store, events }: Pick<Core, 'store' | 'events'>): ProxyService {
+  const record = openSingleton(store, proxyRecord)
   const read = async () => {
-    const entry = await store.get(KEY)
-    return { stored: entry ? parseStored(StoredProxy, entry.value) : NONE, revision: entry?.revision ?? 0 }
+    const entry = await record.get()
+    return { stored: entry?.value ?? NONE, revision: entry?.revision ?? 0 }
   }
   return {
     async get() {
@@ -56,8 +57,7 @@ export function createProxyService({ store, events }: Pick<Core, 'store' | 'even
 
     async change(wanted, revision) {
       const value = toStore(wanted, (await read()).stored)
-      const { ok } = await store.commit([{ op: 'put', key: KEY, value }], [{ key: KEY, revision }])
-      if (!ok)
+      if ((await record.put(value, revision)) === undefined)
         throw new ApiError('etag_mismatch', 'These settings were changed by someone else. Reload them and try again.')
       events.resource('settings', 'proxy', 'updated')
       return shown(value)

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Description, Id } from '../core/api/common.schema.ts'
-import { defineKind } from '../core/kinds/declarations.ts'
+import { defineCollection, defineKind } from '../core/kinds/declarations.ts'
 import { DiskLimits } from '../vms/hardware/hardware.schema.ts'
 import { DownloadSource } from './download/download.schema.ts'
 import { BootFirmware, ImageKind } from './storage.schema.ts'
@@ -113,3 +113,6 @@ export const uploadKind = defineKind({
   scope: 'host',
   config: UploadRecord,
 })
+
+/** An export only exists in the memory of the host that prepares it. */
+defineCollection({ name: 'exports', noun: 'export', servedBy: 'holder', permissions: common.permissions })

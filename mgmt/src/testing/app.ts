@@ -7,6 +7,7 @@ import { buildApp } from '../app.ts'
 import { readConfig } from '../config.ts'
 import type { Role } from '../core/api/permissions.ts'
 import { createDeps, type Deps } from '../deps.ts'
+import type { Feature, FeatureContext } from '../feature.ts'
 import { simDefaults } from '../sim-defaults.ts'
 
 export const TEST_PASSWORD = 'correct horse battery staple'
@@ -46,6 +47,8 @@ export interface TestAppOptions {
   rebootMs?: number
   /** Listens on this port of the loopback interface, with TLS, and finds etcd in `tools`. */
   listen?: { port: number; tools: string }
+  /** Features beside those of `features.ts`, without background work. */
+  features?: (context: Pick<FeatureContext, 'core'>) => Record<string, Feature>
   /** Called before the application is ready, to add routes. */
   prepare?: (app: FastifyInstance, deps: Deps) => unknown
 }
@@ -63,6 +66,7 @@ export async function testApp(options: TestAppOptions = {}): Promise<TestApp> {
     cluster: { ...defaults.cluster, ...(listen && { tools: listen.tools }) },
   })
   const deps = await createDeps(config, pino({ level: process.env.LOG_LEVEL ?? 'silent' }))
+  Object.assign(deps.features, options.features?.(deps))
   const pair = await deps.certificate.load()
   const app = await buildApp(deps, tls || listen !== undefined ? pair : undefined)
   await prepare?.(app, deps)

@@ -14,7 +14,8 @@ import { exchangeableStore } from '../core/store/exchangeable.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import { processMember } from '../system/etcd/member.process.ts'
 import { vmKind } from '../vms/vm.kind.ts'
-import { VmConfig } from '../vms/vm.schema.ts'
+import type { VmConfig } from '../vms/vm.schema.ts'
+import { SMALL_VM } from './stored-values.ts'
 
 const log = pino({ level: process.env.LOG_LEVEL ?? 'silent' })
 
@@ -41,20 +42,6 @@ export interface LocalHost {
   leave(): Promise<void>
   close(): Promise<void>
 }
-
-const VM = VmConfig.parse({
-  description: '',
-  cpus: 1,
-  memoryMiB: 512,
-  firmware: 'bios',
-  hardwareVirtualisation: true,
-  autostart: false,
-  bootOrder: ['disk'],
-  cdromImageId: null,
-  disks: [],
-  nics: [],
-  tags: [],
-})
 
 /** Starts a host with its persistent data. `change` lets a test interfere. */
 export async function startHost(settings: HostSettings, change = (local: LocalMember) => local): Promise<LocalHost> {
@@ -86,7 +73,7 @@ export async function startHost(settings: HostSettings, change = (local: LocalMe
     self,
     vms,
     vmNames: async () => (await vms.list()).map(vm => vm.name).sort(),
-    createVm: vm => vms.create({ name: vm, config: VM, phase: 'ready', hostId }),
+    createVm: vm => vms.create({ name: vm, config: SMALL_VM, phase: 'ready', hostId }),
     form: () => formCluster(local, self),
     async admission() {
       if (local.current === undefined) throw new Error(`${name} is no member`)

@@ -1,3 +1,5 @@
+import '../host/overview/host.kind.ts'
+import '../vms/vm.kind.ts'
 import { Readable } from 'node:stream'
 import type { Members } from '../cluster/membership/members.ts'
 import type { PeerClient } from '../cluster/peers/client.ts'

@@ -30,7 +30,11 @@ export async function simulatedHost(
     port,
     rebootMs,
     prepare,
-  }: { isNew?: boolean; port?: number } & Pick<TestAppOptions, 'seed' | 'directory' | 'rebootMs' | 'prepare'> = {},
+    features,
+  }: { isNew?: boolean; port?: number } & Pick<
+    TestAppOptions,
+    'seed' | 'directory' | 'rebootMs' | 'prepare' | 'features'
+  > = {},
 ): Promise<SimulatedHost> {
   const [free = 0] = await freePorts(1)
   const app = await testApp({
@@ -38,6 +42,7 @@ export async function simulatedHost(
     host: name,
     ...(directory && { directory }),
     ...(prepare && { prepare }),
+    ...(features && { features }),
     ...(rebootMs && { rebootMs }),
     listen: { port: port ?? 20_000 + (free % 10_000), tools: await clusterTools() },
   })

@@ -1,10 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
-import { follow } from '../../core/store/follow.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Balancing, BalancingUpdate, Recommendation } from './balancing.schema.ts'
-import { type BalancingPlan, balancingStore, CONFIG_KEY } from './balancing.store.ts'
+import { type BalancingPlan, balancingStore } from './balancing.store.ts'
 import type { Mover } from './mover.ts'
 import type { createPlanner, PlannerLimits } from './planner.ts'
 
@@ -164,13 +163,11 @@ export function createBalancingService(
       return await begin(moves, by)
     },
     async start() {
-      const note = (key: string) => {
-        // The plan has the same prefix.
-        if (key !== CONFIG_KEY) return
+      const note = () => {
         changed.resolve()
         changed = Promise.withResolvers<void>()
       }
-      await follow(core.store, CONFIG_KEY, note, { signal, log: core.log })
+      await store.followConfig(note, { signal, log: core.log })
       working = run()
     },
     async close() {

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { recordKey } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openSingleton } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
 import { BalancingConfig, Recommendation } from './balancing.schema.ts'
 
@@ -19,8 +19,8 @@ const StoredPlan = z.strictObject({
 })
 export type BalancingPlan = Omit<z.infer<typeof StoredPlan>, 'format'>
 
-export const CONFIG_KEY = recordKey('settings', 'balancing')
-const PLAN_KEY = recordKey('settings', 'balancing-plan')
+const settingsRecord = defineRecord({ key: 'settings/balancing', schema: StoredConfig, scope: 'cluster' })
+const planRecord = defineRecord({ key: 'settings/balancing-plan', schema: StoredPlan, scope: 'cluster' })
 
 export interface Revised<T> {
   readonly value: T
@@ -33,25 +33,26 @@ export interface Revised<T> {
  * hosts that plan at the same time, or carry out the same moves, one is refused.
  */
 export function balancingStore(store: Store) {
-  const put = async (key: string, value: unknown, revision: number): Promise<boolean> =>
-    (await store.commit([{ op: 'put', key, value }], [{ key, revision }])).ok
+  const settings = openSingleton(store, settingsRecord)
+  const plans = openSingleton(store, planRecord)
   return {
+    followConfig: settings.follow,
     async config(): Promise<Revised<BalancingConfig>> {
-      const entry = await store.get(CONFIG_KEY)
+      const entry = await settings.get()
       if (entry === undefined) return { value: { mode: 'off', threshold: 'clear' }, revision: 0 }
-      const { mode, threshold } = parseStored(StoredConfig, entry.value)
+      const { mode, threshold } = entry.value
       return { value: { mode, threshold }, revision: entry.revision }
     },
     putConfig: async (config: BalancingConfig, revision: number) =>
-      await put(CONFIG_KEY, StoredConfig.parse({ format: 1, ...config }), revision),
+      (await settings.put({ format: 1, ...config }, revision)) !== undefined,
     async plan(): Promise<Revised<BalancingPlan | undefined>> {
-      const entry = await store.get(PLAN_KEY)
+      const entry = await plans.get()
       if (entry === undefined) return { value: undefined, revision: 0 }
-      const { format: _, ...plan } = parseStored(StoredPlan, entry.value)
+      const { format: _, ...plan } = entry.value
       return { value: plan, revision: entry.revision }
     },
     putPlan: async (plan: BalancingPlan, revision: number) =>
-      await put(PLAN_KEY, StoredPlan.parse({ format: 1, ...plan }), revision),
+      (await plans.put({ format: 1, ...plan }, revision)) !== undefined,
   }
 }
 export type BalancingStore = ReturnType<typeof balancingStore>

@@ -2,16 +2,15 @@ import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core, Requestor } from '../../core/api/ports.ts'
-import { recordKey } from '../../core/store/keys.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import { askPeer, runOnPeer } from '../../core/tasks/run-on-peer.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { VmMovePort } from '../../vms/migration/migration.port.ts'
+import { vmKind } from '../../vms/vm.kind.ts'
 import type { Recommendation } from './balancing.schema.ts'
 
 /** A host that takes longer does not take part in this plan. */
 const RESPONSE_MS = 30_000
-
-const Owned = z.object({ hostId: z.string() })
 
 /** The part of `VmMoveOptions` that matters here, also from a host with a newer version. */
 const Options = z.object({
@@ -23,8 +22,7 @@ const Options = z.object({
 
 /** Migrates VMs of any host. The source host validates and runs each migration. */
 export function createMover(core: Core, peers: MemberPort, moves: () => VmMovePort) {
-  const ownerOf = async (vmId: string) =>
-    Owned.safeParse((await core.store.get(recordKey('vms', vmId)))?.value).data?.hostId
+  const ownerOf = async (vmId: string) => (await readKind(core.store, vmKind).header(vmId))?.hostId
 
   const optionsOf = async (vmId: string, hostId: string) =>
     Options.parse(

@@ -3,7 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { FailoverPort } from '../../vms/failover/failover.port.ts'
 import { distributorOf, silenceOf, type Times, type Watch } from './failover.rules.ts'
-import { type FailoverStore, leaseKey, type StoredLease } from './failover.store.ts'
+import { type FailoverStore, type StoredLease } from './failover.store.ts'
 
 export interface Distribution {
   /** Restarts the VMs of failed hosts on others, if this host is responsible for that. Call it after each renewal. */
@@ -42,7 +42,7 @@ export function createDistribution(options: {
           if ((await store.lease(hostId))?.turn !== turn)
             return task.log(`${name} is back online, and keeps the remaining VMs`)
           try {
-            const to = await vms().takeOver(vm.id, { id: hostId, name }, { key: leaseKey(hostId), revision })
+            const to = await vms().takeOver(vm.id, { id: hostId, name }, store.fence(hostId, revision))
             if (to !== undefined) task.log(`"${vm.name}" starts on ${to}`)
           } catch (error) {
             if (!(error instanceof ApiError)) throw error

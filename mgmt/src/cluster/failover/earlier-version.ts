@@ -5,7 +5,7 @@ import type { Core } from '../../core/api/ports.ts'
 import type { Store } from '../../core/store/store.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import { memberStore } from '../membership/member.store.ts'
-import { type FailoverStore, SETTINGS_KEY } from './failover.store.ts'
+import { type FailoverStore, failoverStore } from './failover.store.ts'
 
 /**
  * Planned downtime of the voting host in a two-host cluster, while one host runs an earlier version. Such a host
@@ -69,8 +69,5 @@ export async function suspendEarlierVersion(store: Store, hostId: string): Promi
     await members.put(hostId, { ...record, voter: true }, found.revision)
   }
   // Any write of the setting makes it renew its lease at once.
-  const settings = await store.get(SETTINGS_KEY)
-  if (settings === undefined) return
-  const { key, value, revision } = settings
-  await store.commit([{ op: 'put', key, value }], [{ key, revision }])
+  await failoverStore(store).touch()
 }

@@ -2,14 +2,14 @@ import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
-import { follow } from '../../core/store/follow.ts'
-import { recordKey } from '../../core/store/keys.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { FailoverPort } from '../../vms/failover/failover.port.ts'
+import { vmKind } from '../../vms/vm.kind.ts'
 import { type Member, memberStore } from '../membership/member.store.ts'
 import { createDistribution } from './distribution.ts'
 import { type Times, type Watch, watchLeases } from './failover.rules.ts'
 import type { FailoverSettings, FailoverState } from './failover.schema.ts'
-import { failoverStore, readSettings, SETTINGS_KEY } from './failover.store.ts'
+import { failoverStore } from './failover.store.ts'
 import type { GuardDriver } from './guard.driver.ts'
 import { createPlannedDowntime, type DowntimePorts } from './planned-downtime.ts'
 import type { ProtectionPort } from './protection.port.ts'
@@ -152,18 +152,18 @@ export function createFailoverService(
       if (!isOn() || (isOnlyHere && !(await fencing.covers(vmId)))) return undefined
       if (!fencing.holdsLease())
         return 'It is protected by high availability, and may have been restarted on another host. It can start here when quorum is restored.'
-      const owner = (await core.store.get(recordKey('vms', vmId)))?.value
-      const isOwn = owner === undefined || core.owns(owner as { hostId: string })
+      const hostId = (await readKind(core.store, vmKind).header(vmId))?.hostId
+      const isOwn = hostId === undefined || core.owns({ hostId })
       return isOwn ? undefined : 'It has failed over to another host.'
     },
 
     async start() {
-      const note = (_: string, value: unknown) => {
-        enabled = readSettings(value).enabled
+      const note = (settings: FailoverSettings) => {
+        enabled = settings.enabled
         lookNow()
       }
       enabled = (await store.settings()).enabled
-      await follow(core.store, SETTINGS_KEY, note, { signal, log: core.log })
+      await store.followSettings(note, { signal, log: core.log })
       await downtime.watch(lookNow, signal)
       core.events.subscribe(
         undefined,

@@ -1,43 +1,45 @@
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { kindPrefix, recordKey } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { type FollowOptions, openRecords, openSingleton } from '../../core/kinds/record-store.ts'
+import { transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
 import { FailoverSettings, Lease } from './failover.schema.ts'
 
-export const SETTINGS_KEY = recordKey('settings', 'high-availability')
-export const LEASES = `${kindPrefix('settings')}failover-lease-`
-export const leaseKey = (hostId: string): string => `${LEASES}${hostId}`
+const settingsRecord = defineRecord({ key: 'settings/high-availability', schema: FailoverSettings, scope: 'cluster' })
+const leaseRecord = defineRecord({ key: 'settings/failover-lease-', schema: Lease, scope: 'cluster' })
+
+const DISABLED: FailoverSettings = { enabled: false }
 
 export interface StoredLease {
   lease: Lease
   revision: number
 }
 
-export const readSettings = (value: unknown): FailoverSettings =>
-  value === undefined ? { enabled: false } : parseStored(FailoverSettings, value)
-
-export const failoverStore = (store: Store) => ({
-  settings: async () => readSettings((await store.get(SETTINGS_KEY))?.value),
-  async put(settings: FailoverSettings): Promise<void> {
-    await store.commit([{ op: 'put', key: SETTINGS_KEY, value: FailoverSettings.parse(settings) }])
-  },
-  async lease(hostId: string): Promise<Lease | undefined> {
-    const value = (await store.get(leaseKey(hostId)))?.value
-    return value === undefined ? undefined : parseStored(Lease, value)
-  },
-  async leases(): Promise<StoredLease[]> {
-    const { entries } = await store.list(LEASES)
-    return entries.map(({ value, revision }) => ({ lease: parseStored(Lease, value), revision }))
-  },
-  /** Resolves when the copy of this host has all that the cluster has decided so far. Throws without quorum. */
-  async catchUp(hostId: string): Promise<void> {
-    // Whether the condition holds does not matter: without one, etcd would respond without asking the majority.
-    await store.commit([], [{ key: leaseKey(hostId), revision: 0 }])
-  },
-  async renew(lease: Lease): Promise<void> {
-    await store.commit([{ op: 'put', key: leaseKey(lease.hostId), value: Lease.parse(lease) }])
-  },
-  async remove(hostId: string): Promise<void> {
-    await store.commit([{ op: 'delete', key: leaseKey(hostId) }])
-  },
-})
+export function failoverStore(store: Store) {
+  const settings = openSingleton(store, settingsRecord)
+  const leases = openRecords(store, leaseRecord)
+  return {
+    settings: async () => (await settings.get())?.value ?? DISABLED,
+    followSettings: (tell: (current: FailoverSettings) => void, options: FollowOptions) =>
+      settings.follow(found => tell(found?.value ?? DISABLED), options),
+    put: async (next: FailoverSettings): Promise<void> => void (await settings.put(next)),
+    /** Writes the settings again, unchanged, which wakes the hosts that follow them. */
+    async touch(): Promise<void> {
+      const found = await settings.get()
+      if (found !== undefined) await settings.put(found.value, found.revision)
+    },
+    lease: async (hostId: string): Promise<Lease | undefined> => (await leases.get(hostId))?.value,
+    leases: async (): Promise<StoredLease[]> =>
+      (await leases.list()).map(({ value, revision }) => ({ lease: value, revision })),
+    followLeases: leases.follow,
+    /** The condition that a host has not renewed its lease since `revision`. */
+    fence: leases.condition,
+    /** Resolves when this host's copy has everything that the cluster has committed so far. Throws without quorum. */
+    async catchUp(hostId: string): Promise<void> {
+      // Whether the condition holds does not matter: without one, etcd would respond without asking the majority.
+      await transact(store, [leases.unchanged(hostId, 0)])
+    },
+    renew: async (lease: Lease): Promise<void> => void (await leases.put(lease.hostId, lease)),
+    remove: async (hostId: string): Promise<void> => void (await leases.delete(hostId)),
+  }
+}
 export type FailoverStore = ReturnType<typeof failoverStore>

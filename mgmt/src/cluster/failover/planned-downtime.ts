@@ -1,14 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core } from '../../core/api/ports.ts'
-import { follow } from '../../core/store/follow.ts'
+import type { Revised } from '../../core/kinds/record-store.ts'
 import type { Cluster } from '../cluster.schema.ts'
 import { memberStore } from '../membership/member.store.ts'
 import { hostGoingDown } from '../rolling/rolling.rules.ts'
-import { PLAN_KEY, planStore } from '../rolling/rolling.store.ts'
+import { planStore } from '../rolling/rolling.store.ts'
 import { suspendEarlierVersion, watchEarlierVoter } from './earlier-version.ts'
 import { losesQuorum } from './failover.rules.ts'
-import { type FailoverStore, LEASES } from './failover.store.ts'
+import type { Lease } from './failover.schema.ts'
+import { type FailoverStore } from './failover.store.ts'
 
 const POLL_MS = 100
 
@@ -61,15 +62,15 @@ export function createPlannedDowntime(
 
     async watch(changed, signal) {
       const announced = new Set<string>()
-      const noteLease = (key: string, value: unknown) => {
-        const isShuttingDown = (value as { shuttingDown?: unknown } | undefined)?.shuttingDown === true
-        if (isShuttingDown === announced.has(key)) return
-        if (isShuttingDown) announced.add(key)
-        else announced.delete(key)
+      const noteLease = (hostId: string, found: Revised<Lease> | undefined) => {
+        const isShuttingDown = found?.value.shuttingDown === true
+        if (isShuttingDown === announced.has(hostId)) return
+        if (isShuttingDown) announced.add(hostId)
+        else announced.delete(hostId)
         changed()
       }
-      await follow(core.store, LEASES, noteLease, { signal, log: core.log })
-      await follow(core.store, PLAN_KEY, changed, { signal, log: core.log })
+      await store.followLeases(noteLease, { signal, log: core.log })
+      await plans.follow(changed, { signal, log: core.log })
       void earlierVoter.run(changed, signal)
     },
 

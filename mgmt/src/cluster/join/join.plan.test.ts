@@ -1,5 +1,8 @@
+import '../../auth/tokens.ts'
 import { describe, expect, test } from 'vitest'
-import { type HostRecord, incompatibilities, type JoiningHost, recordPlan } from './join.plan.ts'
+import type { RawRecord } from '../../core/kinds/scope.rules.ts'
+import { SMALL_VM } from '../../testing/stored-values.ts'
+import { incompatibilities, type JoiningHost, recordPlan } from './join.plan.ts'
 import type { JoinInventory } from './join.schema.ts'
 
 const HOST = '0192d4f0-0000-7000-8000-0000000000aa'
@@ -7,17 +10,20 @@ const EMPTY: JoinInventory = { hostIds: [], names: [], macs: {}, bridged: [] }
 const idOf = (number: number) => `0192d4f0-0000-7000-8000-${number.toString(16).padStart(12, '0')}`
 const macOf = (number: number) => `52:54:00:00:00:${number.toString(16).padStart(2, '0')}`
 
-const record = (kind: string, id: string, name: string, config: object = {}): HostRecord => ({
+const record = (kind: string, id: string, name: string, config: object = {}): RawRecord => ({
   kind,
   id,
   isUnique: kind !== 'snapshots',
   value: { name, hostId: HOST, config },
 })
 const vm = (id: string, name: string, macs: string[] = [], networkId = idOf(0)) =>
-  record('vms', id, name, { nics: macs.map(mac => ({ mac, networkId })) })
+  record('vms', id, name, {
+    ...SMALL_VM,
+    nics: macs.map((mac, at) => ({ id: idOf(100 + at), mac, networkId, model: 'virtio' })),
+  })
 const network = (id: string, name: string, vlan: number | null) =>
-  record('networks', id, name, { network: { type: 'bridged', vlan } })
-const host = (records: HostRecord[], isOff = true): JoiningHost => ({
+  record('networks', id, name, { network: { type: 'bridged', description: '', vlan }, builtIn: false })
+const host = (records: RawRecord[], isOff = true): JoiningHost => ({
   id: HOST,
   name: 'bravo',
   records,
@@ -101,7 +107,7 @@ test('in 5,000 random clusters, no name occurs twice afterwards, and nothing is 
     const taken = new Set(some(8, () => `${kinds[below(3)]}/${names[below(6)]?.toLowerCase()}`))
     const macs = Object.fromEntries(some(6, () => [macOf(below(8)), 'db']))
     const inventory = { ...EMPTY, names: [...taken], macs, bridged: [{ id: idOf(99), name: 'lan', vlan: below(3) }] }
-    const own = new Map<string, HostRecord>()
+    const own = new Map<string, RawRecord>()
     const networks = some(3, index => network(idOf(200 + index), `net${index}`, index))
     for (const [index] of some(9, index => [index])) {
       const name = names[below(6)] ?? ''

@@ -1,53 +1,53 @@
-import { z } from 'zod'
+import {
+  configOf,
+  headerOf,
+  kindOf,
+  leaderOf,
+  namespaceOfRecord,
+  pathOf,
+  type RawRecord,
+  scopeOf,
+} from '../../core/kinds/scope.rules.ts'
+import { networkKind } from '../../network/network.kind.ts'
 import { isSameVlans } from '../../network/vlan.rules.ts'
-import { resourceOf } from '../records/settings.rules.ts'
+import { vmKind } from '../../vms/vm.kind.ts'
 import type { JoinInventory } from './join.schema.ts'
-
-/** A record of the joining host, as it is stored. */
-export interface HostRecord {
-  kind: string
-  id: string
-  value: unknown
-  /** Names of this type are unique. */
-  isUnique: boolean
-}
 
 export interface JoiningHost {
   id: string
   name: string
-  records: readonly HostRecord[]
+  records: readonly RawRecord[]
   isOff(vmId: string): boolean
 }
 
 export interface RecordPlan {
   /** The resources that a host brings into the cluster. */
-  records: HostRecord[]
+  records: RawRecord[]
   /** Its name there. */
   hostName: string
   changes: string[]
   obstacles: string[]
 }
 
-const Named = z.looseObject({ name: z.string(), hostId: z.string() })
-const Vm = z.looseObject({ config: z.looseObject({ nics: z.array(z.looseObject({ mac: z.string() })) }) })
-const Bridged = z.looseObject({
-  config: z.looseObject({
-    network: z.looseObject({ type: z.literal('bridged'), vlan: z.number().nullable(), trunk: z.string().optional() }),
-  }),
-})
+const nameOf = ({ value }: RawRecord) => headerOf(value)?.name ?? ''
+
+export const macsOf = (record: RawRecord): string[] =>
+  record.kind === vmKind.name ? (configOf(vmKind, record.value)?.nics.map(({ mac }) => mac) ?? []) : []
+
+export function bridgedOf(record: RawRecord): JoinInventory['bridged'][number] | undefined {
+  const network = record.kind === networkKind.name ? configOf(networkKind, record.value)?.network : undefined
+  if (network?.type !== 'bridged') return undefined
+  const { vlan, trunk } = network
+  return { id: record.id, name: nameOf(record), vlan, ...(trunk !== undefined && { trunk }) }
+}
+
+/** Listed among the names of a cluster for each resource without an owner, which a returning host has too. */
+export const knownKey = (record: RawRecord): string => `ids/${pathOf(record)}`
 
 const NAME_LENGTH = 63
 /** Accounts and settings of all hosts: the cluster keeps its own. Those of a resource come with it. */
-const isLeftBehind = (record: HostRecord): boolean =>
-  ['tokens', 'members'].includes(record.kind) || (record.kind === 'settings' && resourceOf(record) === undefined)
-
-const NOUNS: Readonly<Record<string, string>> = {
-  vms: 'VM',
-  volumes: 'volume',
-  images: 'image',
-  pools: 'pool',
-  networks: 'network',
-}
+const isLeftBehind = (record: RawRecord): boolean =>
+  !['owner', 'shared'].includes(scopeOf(record)) && leaderOf(record) === undefined
 
 /** `name` with a suffix that makes it unique, within the maximum length. */
 function freeName(name: string, end: string, isTaken: (name: string) => boolean): string {
@@ -88,44 +88,35 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
   const obstacles: string[] = []
   const taken = new Set(inventory.names)
   const own = host.records.filter(record => !isLeftBehind(record))
-  for (const { kind, value, isUnique } of own) {
-    const named = Named.safeParse(value).data
-    // A name that the host releases is not given to another of its records, which would be confusing.
-    if (isUnique && named !== undefined) taken.add(`own ${kind}/${named.name.toLowerCase()}`)
-  }
-  const isFree = (kind: string, name: string) => !taken.has(`${kind}/${name.toLowerCase()}`)
-  const isTaken = (kind: string) => (name: string) =>
-    !isFree(kind, name) || taken.has(`own ${kind}/${name.toLowerCase()}`)
+  // A name that the host releases is not given to another of its records, which would be confusing.
+  for (const record of own) taken.add(`own ${namespaceOfRecord(record)}${nameOf(record).toLowerCase()}`)
+  const isFree = (namespace: string, name: string) => !taken.has(namespace + name.toLowerCase())
+  const isTaken = (namespace: string) => (name: string) =>
+    !isFree(namespace, name) || taken.has(`own ${namespace}${name.toLowerCase()}`)
 
-  const hostName = isFree('hosts', host.name) ? host.name : freeName(host.name, host.id.slice(-6), isTaken('hosts'))
+  const hostName = isFree('hosts/', host.name) ? host.name : freeName(host.name, host.id.slice(-6), isTaken('hosts/'))
   if (hostName !== host.name)
     changes.push(`The host is renamed to ${hostName}, because the name ${host.name} is in use.`)
 
   const replacements = new Map<string, string>()
   const merged = new Set<string>()
-  for (const { kind, id, value } of own) {
-    const bridged = kind === 'networks' ? Bridged.safeParse(value).data : undefined
-    if (bridged === undefined) continue
-    const { vlan, trunk } = bridged.config.network
+  for (const { id, name, vlan, trunk } of own.flatMap(record => bridgedOf(record) ?? [])) {
     const same = inventory.bridged.find(network => network.id === id || isSameVlans(network, { vlan, trunk }))
     if (same === undefined) continue
     merged.add(id)
     if (same.id !== id) replacements.set(id, same.id)
     const where = trunk ? `a trunk (${trunk})` : vlan === null ? 'without a VLAN' : `in VLAN ${vlan}`
-    const { name } = Named.parse(value)
     if (name !== same.name) changes.push(`The network "${name}" becomes "${same.name}" of the cluster, also ${where}.`)
   }
 
   const macs = new Map(Object.entries(inventory.macs))
-  const vms = own.filter(({ kind }) => kind === 'vms')
-  const macsOf = (value: unknown) => Vm.safeParse(value).data?.config.nics.map(({ mac }) => mac) ?? []
-  const ownMacs = new Set(vms.flatMap(({ value }) => macsOf(value)))
-  for (const { id, value } of vms) {
-    for (const mac of macsOf(value)) {
+  const ownMacs = new Set(own.flatMap(macsOf))
+  for (const record of own) {
+    for (const mac of macsOf(record)) {
       const user = macs.get(mac)
       if (user === undefined) continue
-      const { name } = Named.parse(value)
-      if (!host.isOff(id)) {
+      const name = nameOf(record)
+      if (!host.isOff(record.id)) {
         obstacles.push(`The VM "${name}" runs with the MAC address ${mac}, which "${user}" has too. Shut it down.`)
         continue
       }
@@ -136,18 +127,18 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
     }
   }
 
-  const rename = (record: HostRecord): unknown => {
-    const { kind, value, isUnique } = record
-    const named = Named.safeParse(value).data
-    if (named === undefined || !isUnique) return value
-    if (kind === 'hosts') {
-      return record.id === host.id ? { ...named, name: hostName, config: { hostName } } : value
-    }
-    if (isFree(kind, named.name)) return value
-    const name = freeName(named.name, hostName, isTaken(kind))
-    taken.add(`${kind}/${name.toLowerCase()}`)
-    changes.push(`The ${NOUNS[kind] ?? kind} "${named.name}" is renamed to "${name}", because its name is in use.`)
-    return { ...named, name }
+  const rename = (record: RawRecord): unknown => {
+    const value = record.value as { config?: object }
+    if (record.kind === 'hosts')
+      return record.id === host.id ? { ...value, name: hostName, config: { ...value.config, hostName } } : value
+    const [namespace, before] = [namespaceOfRecord(record), nameOf(record)]
+    if (namespace === undefined || isFree(namespace, before) || taken.has(knownKey(record))) return value
+    const name = freeName(before, hostName, isTaken(namespace))
+    taken.add(namespace + name.toLowerCase())
+    const kind = kindOf(record)
+    const noun = kind?.abbreviation ?? kind?.noun ?? record.kind
+    changes.push(`The ${noun} "${before}" is renamed to "${name}", because its name is in use.`)
+    return { ...value, name }
   }
   const records = own
     .filter(({ id }) => !merged.has(id))

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import type { SetupPort } from '../../auth/setup.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor } from '../../core/api/ports.ts'
+import type { RawRecord } from '../../core/kinds/scope.rules.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { HostNamePort, HostPort } from '../../host/overview/host.port.ts'
 import type { GuestPort } from '../../vms/vm.port.ts'
@@ -10,7 +11,7 @@ import { whyNotAtLevel } from '../level/level.rules.ts'
 import type { Levels } from '../level/levels.ts'
 import type { LocalActions } from '../membership/local-actions.ts'
 import type { JoinCodes } from './codes.ts'
-import { type HostRecord, incompatibilities, type RecordPlan, recordPlan } from './join.plan.ts'
+import { incompatibilities, type RecordPlan, recordPlan } from './join.plan.ts'
 import {
   JoinAdmission,
   JoinedHost,
@@ -95,7 +96,7 @@ export function createJoinService(
       there.inventory.hostIds,
     )
     if (local.isMember()) obstacles.push(`${name} belongs to a cluster. Remove it there first, then add it here.`)
-    return (inventory: JoinInventory, records: readonly HostRecord[]): RecordPlan => {
+    return (inventory: JoinInventory, records: readonly RawRecord[]): RecordPlan => {
       const plan = recordPlan(inventory, { id: core.hostId, name, records, isOff: id => !running.has(id) })
       // Now, because a feature of a higher level may have been used since the first check.
       const own = { name, supported: level, confirmed: levels.confirmed.get(), used: levels.used() }

@@ -1,10 +1,12 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { deletesOf, putsOf, readShared, recordsIn } from '../../core/kinds/raw-records.ts'
+import type { RawRecord } from '../../core/kinds/scope.rules.ts'
 import type { Entry, Operation, Store } from '../../core/store/store.ts'
-import type { HostRecord, RecordPlan } from '../join/join.plan.ts'
+import type { RecordPlan } from '../join/join.plan.ts'
 import type { JoinAdmission, JoinInventory } from '../join/join.schema.ts'
 import { commitInBatches } from '../records/batches.ts'
 import { becomeMember, openCurrentCopy } from '../records/current-copy.ts'
-import { deletesOf, inventoryOf, putsOf, readShared, recordsIn, withoutKnown } from '../records/shared-records.ts'
+import { inventoryOf, withoutKnown } from '../records/shared-records.ts'
 import { volumesToTakeBack, withoutKnownImages } from '../records/shared-volumes.ts'
 import { writeCertificates } from './authority.ts'
 import type { Self } from './forming.ts'
@@ -26,7 +28,7 @@ export async function enterCluster(
   local: LocalMember,
   admission: JoinAdmission,
   self: Self,
-  plan: (inventory: JoinInventory, own: HostRecord[]) => RecordPlan,
+  plan: (inventory: JoinInventory, own: RawRecord[]) => RecordPlan,
 ): Promise<RecordPlan> {
   const { hostId, files, addresses, store } = local
   const { clusterId, generation, authority, endpoints } = admission

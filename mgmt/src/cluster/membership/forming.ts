@@ -1,17 +1,19 @@
 import { randomInt } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import { keyOf } from '../../core/kinds/keys.ts'
+import { readAll, readShared } from '../../core/kinds/raw-records.ts'
+import { withUnknownFields } from '../../core/kinds/unknown-fields.ts'
 import { newId } from '../../core/lib/id.ts'
-import { ALL_RECORDS } from '../../core/store/keys.ts'
 import { fillCluster } from '../../core/store/replicated/fill.ts'
 import { firstRevision } from '../../core/store/revisions.ts'
 import type { Entry } from '../../core/store/store.ts'
 import { type Endpoint, etcdClient } from '../../system/etcd/client.ts'
 import { memberStatus } from '../../system/etcd/members.ts'
-import { GOSSIP_KEY } from '../gossip/gossip.store.ts'
-import { readShared } from '../records/shared-records.ts'
+import { gossipRecord } from '../gossip/gossip.store.ts'
 import { writeCertificates } from './authority.ts'
 import type { LocalMember } from './local-member.ts'
 import { addressesFor, endpointsOf, peerOfMember } from './member.addresses.ts'
+import { memberRecord } from './member.kind.ts'
 import { MEMBERS, type MemberRecord, memberKey } from './member.store.ts'
 import { type Membership, removeCopy, writeMembership } from './membership.ts'
 
@@ -58,13 +60,14 @@ async function begin(local: LocalMember, self: Self, clusterId: string, generati
   const membership: Membership = { format: 1, clusterId, generation, endpoints }
   await store.exchange(async lone => {
     // Everything in the store of a cluster is shared.
-    const { entries, revision } = current === undefined ? await readShared(lone) : await lone.list(ALL_RECORDS)
+    const { entries, revision } = current === undefined ? await readShared(lone) : await readAll(lone)
     const before = entries.find(({ key }) => key === memberKey(hostId))
     const record: MemberRecord = { format: 1, ...self, state: 'active', voter: true, joinedAt }
-    const value = before === undefined ? record : { ...record, joinedAt: (before.value as MemberRecord).joinedAt }
+    const since = (before?.value as MemberRecord | undefined)?.joinedAt ?? joinedAt
+    const value = withUnknownFields(memberRecord.schema, before?.value, { ...record, joinedAt: since })
     const member: Entry = { key: memberKey(hostId), value, revision: 0, createRevision: 0 }
     const others = entries.flatMap(entry => {
-      if (entry.key === member.key || entry.key === GOSSIP_KEY) return []
+      if (entry.key === member.key || entry.key === keyOf(gossipRecord)) return []
       return entry.key.startsWith(MEMBERS)
         ? [{ ...entry, value: { ...(entry.value as object), voter: false } }]
         : [entry]

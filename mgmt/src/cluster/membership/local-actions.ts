@@ -1,11 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
+import { readShared, recordsIn } from '../../core/kinds/raw-records.ts'
+import type { RawRecord } from '../../core/kinds/scope.rules.ts'
 import { etcdClient } from '../../system/etcd/client.ts'
 import { memberStatus } from '../../system/etcd/members.ts'
-import type { HostRecord, RecordPlan } from '../join/join.plan.ts'
+import type { RecordPlan } from '../join/join.plan.ts'
 import type { JoinAdmission, JoinInventory } from '../join/join.schema.ts'
 import { keepOwnRecords, watchForOwnStore } from '../records/own-store.ts'
-import { inventoryOf, readShared, recordsIn } from '../records/shared-records.ts'
+import { inventoryOf } from '../records/shared-records.ts'
 import { idleRounds } from '../voters/idle-rounds.ts'
 import { voterSilence } from '../voters/voter.silence.ts'
 import { type ClusterConditions, settleVoters } from '../voters/voters.ts'
@@ -34,11 +36,8 @@ export interface LocalActions {
   admission(): Promise<JoinAdmission>
   inventory(joiningId: string): Promise<JoinInventory>
   /** This host's own records, while it is on its own. */
-  records(): Promise<HostRecord[]>
-  enter(
-    admission: JoinAdmission,
-    plan: (inventory: JoinInventory, own: HostRecord[]) => RecordPlan,
-  ): Promise<RecordPlan>
+  records(): Promise<RawRecord[]>
+  enter(admission: JoinAdmission, plan: (inventory: JoinInventory, own: RawRecord[]) => RecordPlan): Promise<RecordPlan>
   leave(): Promise<void>
   continueAlone(): Promise<void>
   /**
@@ -159,7 +158,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
         // This one may be interrupted, or one of the host that is gone.
         mayBeUnfinished = true
       })
-      const nameOf = ({ value }: HostRecord) => Named.parse(value).name
+      const nameOf = ({ value }: RawRecord) => Named.parse(value).name
       return { lostVms: removed.filter(({ kind }) => kind === 'vms').map(nameOf), kept: forwardedBy.map(nameOf) }
     },
     isCutOff: local.isCutOff,

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import type { Logger } from 'pino'
+import { readShared } from '../../core/kinds/raw-records.ts'
 import type { ExchangeableStore } from '../../core/store/exchangeable.ts'
 import { repairCopy } from '../../core/store/replicated/repair.ts'
 import type { ReplicatedStore } from '../../core/store/replicated/replicated.ts'
@@ -8,7 +9,6 @@ import type { SqliteStore } from '../../core/store/sqlite.ts'
 import type { MemberRunner } from '../../system/etcd/member.config.ts'
 import { openClusterStore } from '../records/cluster.copy.ts'
 import { keepOwnRecords } from '../records/own-store.ts'
-import { readShared } from '../records/shared-records.ts'
 import { memberKey } from './member.store.ts'
 import {
   DamagedMembershipError,

@@ -1,7 +1,8 @@
 import type { Logger } from 'pino'
-import { follow } from '../../core/store/follow.ts'
+import { openRecords, type Revised } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
-import { MEMBERS, type Member, toMember } from './member.store.ts'
+import { memberRecord } from './member.kind.ts'
+import { type Member, type MemberRecord } from './member.store.ts'
 
 /** The hosts of the cluster according to their records, in memory. */
 export interface Members {
@@ -19,17 +20,13 @@ export async function followMembers(
 ): Promise<Members> {
   const members = new Map<string, Member>()
   const listeners = new Set<() => void>()
-  const note = (key: string, value: unknown) => {
-    const id = key.slice(MEMBERS.length)
-    try {
-      if (value === undefined) members.delete(id)
-      else members.set(id, toMember(key, value))
-    } catch (error) {
-      options.log.warn({ err: error, key }, 'the record of a member cannot be read')
-    }
+  const records = openRecords(store, memberRecord)
+  const note = (id: string, found: Revised<MemberRecord> | undefined) => {
+    if (found === undefined) members.delete(id)
+    else members.set(id, { ...found.value, id })
     for (const listener of listeners) listener()
   }
-  await follow(store, MEMBERS, note, options)
+  await records.follow(note, options)
   return {
     all: () => [...members.values()],
     get: hostId => members.get(hostId),

@@ -1,19 +1,21 @@
 import { expect, test } from 'vitest'
+import { putsOf, readShared, recordsIn } from '../../core/kinds/raw-records.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
 import type { Store } from '../../core/store/store.ts'
-import { putsOf, readShared, recordsIn } from '../records/shared-records.ts'
+import { storedValue } from '../../testing/stored-values.ts'
 import { finishRemovals, removeGoneHost, removeRecordsOf } from './removing.ts'
 
+const NAS = '01890000-0000-7000-8000-0000000000a5'
 const record = (kind: string, id: string, hostId: string, config: object = {}) => ({
   kind,
   id,
   isUnique: true,
-  value: { name: `name-${id}`, hostId, config },
+  value: storedValue(kind, `name-${id}`, hostId, config),
 })
 const RECORDS = [
   ...['alpha', 'bravo', 'charlie'].map(id => ({ kind: 'members', id, isUnique: false, value: { name: id } })),
-  record('pools', 'nas', 'alpha', { shared: true }),
-  record('volumes', 'on-nas', 'alpha', { poolId: 'nas' }),
+  record('pools', NAS, 'alpha', { shared: true }),
+  record('volumes', 'on-nas', 'alpha', { poolId: NAS }),
   record('vms', 'mail', 'bravo'),
   // More than fits into one commit.
   ...Array.from({ length: 500 }, (_, index) => record('vms', `vm-${index}`, 'alpha')),
@@ -42,7 +44,7 @@ test.each([1, 2, 3, 4])('another host removes what is left of one that is gone, 
   await finishRemovals(store, 'charlie')
   const found = await left()
   expect(found).toContainEqual(['mail', 'bravo'])
-  expect(found.map(([id]) => id).sort()).toEqual(['bravo', 'charlie', 'mail', 'nas', 'on-nas'])
+  expect(found.map(([id]) => id).sort()).toEqual([NAS, 'bravo', 'charlie', 'mail', 'on-nas'])
   expect(found.filter(([, hostId]) => hostId === 'alpha')).toEqual([])
   expect(await names()).toBe(3)
   await store.close()

@@ -1,34 +1,31 @@
+import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
-import { ALL_RECORDS } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { deletesOf, putsOf, readShared, recordsIn } from '../../core/kinds/raw-records.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { pathOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
+import { transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
-import type { HostRecord } from '../join/join.plan.ts'
 import { commitInBatches } from '../records/batches.ts'
-import {
-  deletesOf,
-  inheritedFrom,
-  pathOf,
-  putsOf,
-  readShared,
-  recordsIn,
-  recordsOfHost,
-} from '../records/shared-records.ts'
+import { inheritedFrom, recordsOfHost } from '../records/shared-records.ts'
 import { leftInSharedPools } from '../records/shared-volumes.ts'
+import { memberRecord } from './member.kind.ts'
 import { memberKey } from './member.store.ts'
 
 /** How often others may change what is removed. */
 const ATTEMPTS = 5
 /** Hosts that were declared gone and whose records are not all removed yet, by their ids. */
-const REMOVALS = `${ALL_RECORDS}removals/`
+const removalRecord = defineRecord({ key: 'removals/', schema: z.strictObject({}), scope: 'cluster' })
 
 export interface Removed {
-  removed: HostRecord[]
-  forwardedBy: HostRecord[]
+  removed: RawRecord[]
+  forwardedBy: RawRecord[]
 }
 
 /** `volumeOwnerId` gets the volumes and images of a lost host in shared pools; a leaving host keeps them. */
 async function remove(store: Store, hostId: string, volumeOwnerId?: string): Promise<Removed> {
-  const removed = new Map<string, HostRecord>()
-  const forwardedBy = new Map<string, HostRecord>()
+  const removed = new Map<string, RawRecord>()
+  const forwardedBy = new Map<string, RawRecord>()
   const member = memberKey(hostId)
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const { entries } = await readShared(store)
@@ -60,7 +57,7 @@ export const removeRecordsOf = async (store: Store, hostId: string): Promise<voi
 
 const finish = async (store: Store, hostId: string, newOwnerId: string): Promise<Removed> => {
   const done = await remove(store, hostId, newOwnerId)
-  await store.commit([{ op: 'delete', key: `${REMOVALS}${hostId}` }])
+  await openRecords(store, removalRecord).delete(hostId)
   return done
 }
 
@@ -70,15 +67,14 @@ const finish = async (store: Store, hostId: string, newOwnerId: string): Promise
  * them. After an interruption it is not listed any more, so `finishRemovals` does the rest.
  */
 export async function removeGoneHost(store: Store, hostId: string, newOwnerId: string): Promise<Removed> {
-  await store.commit([
-    { op: 'put', key: `${REMOVALS}${hostId}`, value: {} },
-    { op: 'delete', key: memberKey(hostId) },
+  await transact(store, [
+    openRecords(store, removalRecord).putting(hostId, {}),
+    openRecords(store, memberRecord).deleting(hostId),
   ])
   return await finish(store, hostId, newOwnerId)
 }
 
 /** Without it, names would stay taken, and the volumes in shared pools could not be used. */
 export async function finishRemovals(store: Store, newOwnerId: string): Promise<void> {
-  const { entries } = await store.list(REMOVALS)
-  for (const { key } of entries) await finish(store, key.slice(REMOVALS.length), newOwnerId)
+  for (const hostId of await openRecords(store, removalRecord).ids()) await finish(store, hostId, newOwnerId)
 }

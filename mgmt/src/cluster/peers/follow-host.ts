@@ -5,13 +5,15 @@ import type { Logger } from 'pino'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import { ApiEvent } from '../../core/events/event.schema.ts'
+import { allCollections, collectionNamed } from '../../core/kinds/registry.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
+import { taskCollection } from '../../core/tasks/task.kind.ts'
 import type { PeerClient } from './client.ts'
 import { afterWaiting } from './patience.ts'
 
 /** Lists that are kept in memory. */
-export const FOLLOWED = ['vms', 'volumes', 'images', 'pools', 'networks', 'hosts', 'tasks'] as const
-export type Followed = (typeof FOLLOWED)[number]
+const followedLists = () => allCollections().flatMap(({ name, isFollowed }) => (isFollowed ? name : []))
+export const isFollowed = (kind: string): boolean => collectionNamed(kind)?.isFollowed === true
 
 /** A resource in the format of its host, which may run a newer version. */
 const Item = z.looseObject({ id: z.string() })
@@ -19,6 +21,9 @@ export type Item = z.infer<typeof Item>
 /** A VM that has moved: its previous host still knows its record, but not whether it runs. */
 const OnHost = z.object({ state: z.object({ hostId: z.string() }) })
 const Page = z.object({ items: z.array(Item), nextPage: z.string().optional() })
+
+/** An earlier version does not know every kind. */
+const NO_PAGE = { items: [] }
 
 const PAGE = 1_000
 /** The newest tasks; only their own host lists older ones. */
@@ -45,9 +50,9 @@ export interface HostViews {
   /** Resolves when everything was read once. */
   readonly ready: Promise<void>
   isReady(): boolean
-  of(kind: Followed): ReadonlyMap<string, Item>
+  of(kind: string): ReadonlyMap<string, Item>
   /** Reads the load again, unless it was read recently. */
-  refresh(kind: Followed): void
+  refresh(kind: string): void
   /** Reports that everything may have changed. */
   tellAll(): void
   /** The same, after a reader that could not wait received old data. */
@@ -65,10 +70,9 @@ export function followHost(
   },
 ): HostViews {
   const { peers, tell, log, signal } = options
-  const views = new Map<Followed, Map<string, Item>>(FOLLOWED.map(kind => [kind, new Map()]))
-  const of = (kind: Followed) => views.get(kind) ?? new Map<string, Item>()
-  const isFollowed = (kind: string): kind is Followed => views.has(kind as Followed)
-  const refreshAt = new Map<Followed, number>()
+  const views = new Map<string, Map<string, Item>>(followedLists().map(kind => [kind, new Map()]))
+  const of = (kind: string) => views.get(kind) ?? new Map<string, Item>()
+  const refreshAt = new Map<string, number>()
   let isReady = false
   let isConnected = false
   let becomeReady = () => {}
@@ -92,15 +96,17 @@ export function followHost(
     return JSON.parse(body)
   }
 
-  const readList = async (kind: Followed) => {
+  const readList = async (kind: string) => {
     const started = performance.now()
     const found = new Map<string, Item>()
     let token: string | undefined
     do {
       const next = token === undefined ? '' : `&pageToken=${token}`
-      const page = Page.parse(await get(`${kind}?limit=${kind === 'tasks' ? TASKS : PAGE}${next}`))
+      const page = Page.parse(
+        (await get(`${kind}?limit=${kind === taskCollection.name ? TASKS : PAGE}${next}`)) ?? NO_PAGE,
+      )
       for (const item of page.items) found.set(item.id, item)
-      token = kind === 'tasks' ? undefined : page.nextPage
+      token = kind === taskCollection.name ? undefined : page.nextPage
     } while (token !== undefined)
     views.set(kind, found)
     const now = performance.now()
@@ -108,7 +114,7 @@ export function followHost(
   }
 
   /** A list that cannot be read must not affect the others. */
-  const skip = (kind: Followed, error: unknown) => {
+  const skip = (kind: string, error: unknown) => {
     if (error instanceof ApiError) throw error
     log.warn({ err: error, host: hostId, kind }, 'a list of another host cannot be read')
   }
@@ -135,8 +141,8 @@ export function followHost(
   let isLate = false
   const tellAll = () => {
     const at = new Date().toISOString()
-    for (const kind of FOLLOWED) {
-      if (kind === 'tasks') continue
+    for (const kind of followedLists()) {
+      if (kind === taskCollection.name) continue
       for (const id of of(kind).keys()) tell({ type: 'resource', seq: 0, at, kind, id, change: 'updated' })
     }
   }
@@ -164,7 +170,7 @@ export function followHost(
       heard()
       // Events wait until it is complete.
       const reading = inTurn(async () => {
-        for (const kind of FOLLOWED) await readList(kind).catch(error => skip(kind, error))
+        for (const kind of followedLists()) await readList(kind).catch(error => skip(kind, error))
         if (isLate) tellAll()
         isReady = true
         becomeReady()

@@ -1,8 +1,6 @@
 import type { Duplex } from 'node:stream'
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify'
-import type { ResourceKind } from '../../core/api/common.schema.ts'
 import { notFound } from '../../core/api/errors.ts'
-import type { ListedKind } from '../../core/api/other-hosts.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { type ServedBy, servedBy } from '../../core/api/serving.rules.ts'
 import { forwardedBy } from '../../core/http/forwarded.ts'
@@ -61,14 +59,14 @@ export function forwardRequests(app: FastifyInstance, { core, owners, peers, oth
     return undefined
   }
 
-  app.decorateRequest('listOthers', async function (this: FastifyRequest, kind: ListedKind) {
+  app.decorateRequest('listOthers', async function (this: FastifyRequest, kind: string) {
     return forwardedBy(this.raw) === undefined ? ((await others()?.list(kind)) ?? []) : []
   })
   app.decorateRequest('askOthers', async function (this: FastifyRequest, path: string) {
     return forwardedBy(this.raw) === undefined ? ((await others()?.ask(path)) ?? []) : []
   })
 
-  app.decorateRequest('elsewhere', async function (this: FastifyRequest, kind: ResourceKind, id: string) {
+  app.decorateRequest('elsewhere', async function (this: FastifyRequest, kind: string, id: string) {
     const client = peers()
     const hostId = client && (await owners.ofRecord(kind, id))
     if (client === undefined || hostId === undefined || !client.knows(hostId)) return undefined
@@ -77,7 +75,7 @@ export function forwardRequests(app: FastifyInstance, { core, owners, peers, oth
 
   /** A resource can be read without its host, because its record is shared. */
   const fromRecord = async ({ method, url }: FastifyRequest, hostId: string) => {
-    const [, kind = '', id = ''] = (method === 'GET' && /^\/api\/v1\/([a-z]+)\/([^/?]+)$/.exec(url)) || []
+    const [, kind = '', id = ''] = (method === 'GET' && /^\/api\/v1\/([a-z-]+)\/([^/?]+)$/.exec(url)) || []
     return await others()?.find(hostId, kind, id)
   }
 

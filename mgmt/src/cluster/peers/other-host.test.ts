@@ -5,6 +5,7 @@ import type { Host } from '../../host/overview/host.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { testCore } from '../../testing/core.ts'
 import { testSpec } from '../../testing/domain-spec.ts'
+import { storedValue } from '../../testing/stored-values.ts'
 import type { MovingVm } from '../placement/placement.port.ts'
 import { chooseOtherHost, judgeOtherHosts } from './other-host.ts'
 
@@ -12,7 +13,7 @@ test('a VM is moved to a host that reaches the pools with its disks', async () =
   const core = testCore()
   const [alpha, bravo, charlie, poolId, volumeId] = [core.hostId, newId(), newId(), newId(), newId()]
   const put = (kind: 'pools' | 'volumes', id: string, config: object) =>
-    ({ op: 'put', key: recordKey(kind, id), value: { name: kind, hostId: alpha, config } }) as const
+    ({ op: 'put', key: recordKey(kind, id), value: storedValue(kind, kind, alpha, config) }) as const
   await core.store.commit([put('pools', poolId, { shared: true }), put('volumes', volumeId, { poolId })])
   const host = (id: string, name: string) =>
     ({ id, name, state: { status: 'online', cpu: { threads: 8 }, memoryBytes: 2 ** 35 } }) as Host
@@ -75,7 +76,7 @@ test('a disk that only its host has goes to a pool that the other host reaches, 
   const core = testCore()
   const [alpha, bravo, charlie, own, nas, volumeId] = [core.hostId, newId(), newId(), newId(), newId(), newId()]
   const put = (kind: 'pools' | 'volumes', id: string, config: object) =>
-    ({ op: 'put', key: recordKey(kind, id), value: { name: 'data', hostId: alpha, config } }) as const
+    ({ op: 'put', key: recordKey(kind, id), value: storedValue(kind, 'data', alpha, config) }) as const
   await core.store.commit([
     put('pools', own, {}),
     put('pools', nas, { shared: true }),
@@ -86,7 +87,7 @@ test('a disk that only its host has goes to a pool that the other host reaches, 
   const hosts = [alpha, bravo, charlie].map(hostId => ({ hostId, status: 'online', problem: null }))
   const [itsPool, state] = [newId(), { status: 'online', availableBytes: 2 ** 40 }]
   await core.store.commit([
-    { op: 'put', key: recordKey('pools', itsPool), value: { name: 'local-bravo', hostId: bravo, config: {} } },
+    { op: 'put', key: recordKey('pools', itsPool), value: storedValue('pools', 'local-bravo', bravo) },
   ])
   const local = { id: itsPool, name: 'local-bravo', config: { shared: false, hostId: bravo }, state } as Pool
   const pool = { id: nas, name: 'nas', config: { shared: true }, state: { hosts, availableBytes: 2 ** 40 } } as Pool
@@ -146,8 +147,8 @@ test('a running VM goes to a host whose processor and version it can continue on
 
   const [poolId, volumeId] = [newId(), newId()]
   const put = (kind: 'pools' | 'volumes', id: string, config: object) =>
-    ({ op: 'put', key: recordKey(kind, id), value: { name: 'san', hostId: alpha, config } }) as const
-  const source = { type: 'shared-disk' }
+    ({ op: 'put', key: recordKey(kind, id), value: storedValue(kind, 'san', alpha, config) }) as const
+  const source = { type: 'shared-disk', group: 'san' }
   await core.store.commit([put('pools', poolId, { shared: true, source }), put('volumes', volumeId, { poolId })])
   vm.config.disks = [{ id: newId(), volumeId, bus: 'virtio' }]
   await expect(moving(false)).rejects.toThrow('can open the disks in the pool "san" only after the VM was shut down')

@@ -8,7 +8,7 @@ import type { ApiEvent } from '../../core/events/event.schema.ts'
 import type { Members } from '../membership/members.ts'
 import type { PeerClient } from './client.ts'
 import { silentHost } from './client.ts'
-import { FOLLOWED, type Followed, followHost, type HostViews, type Item } from './follow-host.ts'
+import { followHost, type HostViews, type Item, isFollowed } from './follow-host.ts'
 
 /** How long the first reader waits. Later data is published as a change. */
 const FIRST_MS = 1_500
@@ -30,8 +30,6 @@ export interface Others {
   /** Starts to follow them before the first request. */
   follow(): void
 }
-
-const isFollowed = (kind: string): kind is Followed => (FOLLOWED as readonly string[]).includes(kind)
 
 export function followOthers(options: {
   core: Pick<Core, 'owns' | 'log'>
@@ -91,7 +89,7 @@ export function followOthers(options: {
   }
   const fromRecords = async (hostId: string, kind: string) => await (withoutHost[kind]?.(describe(hostId)) ?? [])
 
-  const listOf = async (kind: Followed, hostId: string, views: HostViews, firstMs: number): Promise<Iterable<Item>> => {
+  const listOf = async (kind: string, hostId: string, views: HostViews, firstMs: number): Promise<Iterable<Item>> => {
     const responds = () => peers.contacts.of(hostId).responds
     if (!views.isReady() && responds()) {
       await Promise.race([views.ready, delay(firstMs, undefined, { ref: false })])

@@ -1,8 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
-import { z } from 'zod'
-import { ResourceKind } from '../../core/api/common.schema.ts'
 import type { Core } from '../../core/api/ports.ts'
-import { ALL_RECORDS, recordKey } from '../../core/store/keys.ts'
+import { cachedOwners } from '../../core/kinds/owners.ts'
 import type { PeerClient } from './client.ts'
 
 /** Throws or rejects when this host has nothing with this id. */
@@ -11,9 +8,6 @@ export type Holds = (id: string) => unknown
 export type Holdings = Readonly<Record<string, Holds>>
 
 const MAX_KNOWN = 10_000
-const RETRY_MS = 1_000
-
-const Owned = z.object({ hostId: z.string(), config: z.object({ shared: z.boolean().optional() }).optional() })
 
 export interface Owners {
   /** The other host that a resource belongs to; undefined when that is this host, or the resource is unknown. */
@@ -39,41 +33,11 @@ export function createOwners(
   }
   /** Cached locations, because each piece of an upload needs one. */
   const known = new Map<string, string>()
-  /**
-   * The other host, or undefined for this one, by the key of the record, until that changes: pages read the same
-   * resource repeatedly.
-   */
-  const owned = new Map<string, string | undefined>()
-  let isFollowing = false
-  const forgetChanged = async () => {
-    while (!signal.aborted) {
-      try {
-        const { revision } = await core.store.list(ALL_RECORDS, { limit: 1 })
-        owned.clear()
-        isFollowing = true
-        for await (const { key } of core.store.watch(ALL_RECORDS, revision, signal)) owned.delete(key)
-      } catch {
-        // The store was exchanged, or the history was deleted.
-      }
-      isFollowing = false
-      owned.clear()
-      await delay(RETRY_MS, undefined, { signal, ref: false }).catch(() => {})
-    }
-  }
-  void forgetChanged()
+  const ownerOf = cachedOwners(core.store, signal)
   return {
     async ofRecord(collection, id) {
-      const kind = ResourceKind.safeParse(collection)
-      if (!kind.success) return undefined
-      const key = recordKey(kind.data, id)
-      if (owned.has(key)) return owned.get(key)
-      const { hostId = undefined, config } = Owned.safeParse((await core.store.get(key))?.value).data ?? {}
-      if (hostId === undefined) return undefined
-      // Shared resources can be read from any host.
-      const other = config?.shared === true || core.owns({ hostId }) ? undefined : hostId
-      if (owned.size >= MAX_KNOWN) owned.clear()
-      if (isFollowing) owned.set(key, other)
-      return other
+      const hostId = await ownerOf(collection, id)
+      return hostId === undefined || core.owns({ hostId }) ? undefined : hostId
     },
     async ofHolding(collection, id) {
       const holds = holdings[collection]

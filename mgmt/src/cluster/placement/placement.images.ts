@@ -1,15 +1,7 @@
-import { z } from 'zod'
-import { kindPrefix } from '../../core/store/keys.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
-
-const Stored = z.object({
-  name: z.string(),
-  hostId: z.string(),
-  phase: z.string(),
-  config: z.object({ poolId: z.string(), copyOf: z.string().optional() }),
-})
-const Pool = z.object({ config: z.object({ shared: z.literal(true) }) })
+import { imageKind, poolKind } from '../../storage/storage.kind.ts'
 
 /** An image that a VM needs, and where it is. */
 export interface NeededImage {
@@ -23,14 +15,9 @@ export interface NeededImage {
 /** The images with these ids, or with copies that have them. Unknown ones are left out. */
 export async function neededImages(store: Store, ids: readonly string[]): Promise<NeededImage[]> {
   if (ids.length === 0) return []
-  const prefix = kindPrefix('images')
-  const all = new Map(
-    (await store.list(prefix)).entries.flatMap(({ key, value }) => {
-      const image = Stored.safeParse(value).data
-      return image?.phase === 'ready' ? [[key.slice(prefix.length), image] as const] : []
-    }),
-  )
-  const isShared = async (id: string) => Pool.safeParse((await store.get(`${kindPrefix('pools')}${id}`))?.value).success
+  const ready = (await readKind(store, imageKind).list()).filter(({ phase }) => phase === 'ready')
+  const all = new Map(ready.map(image => [image.id, image]))
+  const isShared = async (id: string) => (await readKind(store, poolKind).get(id))?.config.shared === true
   const found = ids.map(async id => {
     const copyOf = all.get(id)?.config.copyOf
     const shown = copyOf !== undefined && all.has(copyOf) ? copyOf : id

@@ -4,6 +4,7 @@ import { recordKey } from '../../core/store/keys.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { testCore } from '../../testing/core.ts'
+import { storedValue } from '../../testing/stored-values.ts'
 import { chooseForVm } from './placement.ts'
 
 const GIB = 1024 ** 3
@@ -12,7 +13,7 @@ test('a new VM is placed where its pools are online and have space', async () =>
   const core = testCore()
   const [alpha, bravo, nas, own] = [core.hostId, newId(), newId(), newId()]
   const put = (id: string, name: string, config: object) =>
-    ({ op: 'put', key: recordKey('pools', id), value: { name, hostId: bravo, config } }) as const
+    ({ op: 'put', key: recordKey('pools', id), value: storedValue('pools', name, bravo, config) }) as const
   await core.store.commit([put(nas, 'nas', { shared: true }), put(own, 'disk', {})])
 
   const host = (id: string, name: string) =>

@@ -1,12 +1,14 @@
 import { z } from 'zod'
-import type { ResourceKind } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import { nameKey, recordKey } from '../../core/store/keys.ts'
+import { idsByName, readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
+import { networkKind } from '../../network/network.kind.ts'
+import { imageKind, poolKind, volumeKind } from '../../storage/storage.kind.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { neededCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
 import { CpuModel } from '../../vms/hardware/hardware.schema.ts'
+import { vmKind } from '../../vms/vm.kind.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
 import type { Choice } from '../peers/chosen.ts'
 import type { Others } from '../peers/others.ts'
@@ -45,17 +47,6 @@ const Wanted = z.object({
   tags: z.array(z.string()).default([]),
 })
 
-const Placed = z.object({
-  name: z.string(),
-  hostId: z.string(),
-  config: z.object({
-    shared: z.boolean().optional(),
-    poolId: z.string().optional(),
-    network: z.object({ type: z.string() }).optional(),
-    source: z.object({ type: z.string() }).optional(),
-  }),
-})
-
 /** The data of all hosts, including this one. */
 export interface AllHosts {
   hosts(): Promise<Host[]>
@@ -81,11 +72,25 @@ export function allHosts(own: OwnLists, others: () => Pick<Others, 'list'> | und
   }
 }
 
-export const placed = async (store: Store, kind: ResourceKind, id: string) =>
-  Placed.safeParse((await store.get(recordKey(kind, id)))?.value).data
+/** Where a resource is, and what makes it available on other hosts. */
+interface Placed {
+  readonly name: string
+  readonly hostId: string
+  readonly config: {
+    readonly shared?: boolean | undefined
+    readonly poolId?: string
+    readonly network?: { readonly type: string }
+    readonly source?: { readonly type: string } | undefined
+  }
+}
+
+const PLACED = { pools: poolKind, volumes: volumeKind, images: imageKind, networks: networkKind }
+
+export const placed = (store: Store, kind: keyof typeof PLACED, id: string): Promise<Placed | undefined> =>
+  readKind<Placed['config'], 'owner'>(store, PLACED[kind]).get(id)
 
 /** Something that a VM refers to, with a name for the user. */
-export type Reference = [kind: ResourceKind, noun: string, id: string | null | undefined]
+export type Reference = [kind: keyof typeof PLACED, noun: string, id: string | null | undefined]
 
 /** The reference that only one host has. */
 export async function onOneHost(store: Store, references: readonly Reference[]): Promise<Needs['only']> {
@@ -185,9 +190,9 @@ export async function chooseForVm(body: unknown, store: Store, all: AllHosts): P
   if (wanted === undefined) return undefined
 
   // Its host detects whether this is a repeated request, or the name is in use.
-  const duplicateId = z.string().safeParse((await store.get(nameKey('vms', wanted.name)))?.value).data
-  const existing = duplicateId === undefined ? undefined : await placed(store, 'vms', duplicateId)
-  if (existing !== undefined) return { hostId: existing.hostId }
+  const [duplicate] = await idsByName(store, vmKind.name, wanted.name)
+  const hostId = duplicate && (await readKind(store, vmKind).header(duplicate))?.hostId
+  if (hostId) return { hostId }
 
   const newDisks = wanted.disks.filter(({ volumeId }) => volumeId === undefined)
   const imageIds = [

@@ -1,17 +1,18 @@
 import { expect, it } from 'vitest'
+import { putsOf } from '../../core/kinds/raw-records.ts'
 import { recordKey } from '../../core/store/keys.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
+import { storedValue } from '../../testing/stored-values.ts'
 import { bringRecords } from './bring-records.ts'
-import { putsOf } from './shared-records.ts'
 
 const record = (kind: string, id: string, name: string, config: object, hostId = 'alpha') => ({
   kind,
   id,
   isUnique: true,
-  value: { name, hostId, config },
+  value: storedValue(kind, name, hostId, config),
 })
 const bridged = (id: string, vlan: number, hostId?: string) =>
-  record('networks', id, `name-${id}`, { network: { type: 'bridged', vlan } }, hostId)
+  record('networks', id, `name-${id}`, { network: { type: 'bridged', description: '', vlan } }, hostId)
 const vm = (...networkIds: string[]) =>
   record('vms', 'vm-1', 'web', {
     nics: networkIds.map((networkId, index) => ({ networkId, mac: `52:54:00:00:00:0${index}` })),

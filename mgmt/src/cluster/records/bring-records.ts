@@ -1,19 +1,11 @@
 import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
+import { deletesOf, putsOf, readShared, recordsIn } from '../../core/kinds/raw-records.ts'
+import type { RawRecord } from '../../core/kinds/scope.rules.ts'
 import type { Store } from '../../core/store/store.ts'
-import { type HostRecord, recordPlan } from '../join/join.plan.ts'
+import { recordPlan } from '../join/join.plan.ts'
 import { commitInBatches } from './batches.ts'
-import {
-  deletesOf,
-  inheritedFrom,
-  inventoryOf,
-  putsOf,
-  readShared,
-  recordsIn,
-  recordsOfHost,
-  withoutKnown,
-  withSettings,
-} from './shared-records.ts'
+import { inheritedFrom, inventoryOf, recordsOfHost, withFollowers, withoutKnown } from './shared-records.ts'
 
 /** Retries when other hosts use a name at the same moment. */
 const ATTEMPTS = 5
@@ -22,11 +14,11 @@ const ATTEMPTS = 5
  * The records of a host, and the bridged networks and shared pools that it uses. In its own store, all of these belong
  * to it.
  */
-function recordsToBring(atHome: readonly HostRecord[], hostId: string): HostRecord[] {
+function recordsToBring(atHome: readonly RawRecord[], hostId: string): RawRecord[] {
   const own = recordsOfHost(atHome, hostId)
   const text = JSON.stringify(own)
   const used = inheritedFrom(atHome, hostId, hostId).filter(({ id }) => text.includes(id))
-  return [...own, ...withSettings(used, atHome)]
+  return [...own, ...withFollowers(used, atHome)]
 }
 
 /**
@@ -36,7 +28,7 @@ function recordsToBring(atHome: readonly HostRecord[], hostId: string): HostReco
 export async function bringRecords(
   cluster: Store,
   host: { id: string; name: string },
-  atHome: readonly HostRecord[],
+  atHome: readonly RawRecord[],
 ): Promise<void> {
   const own = recordsToBring(atHome, host.id)
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {

@@ -1,3 +1,4 @@
+import '../../auth/account.ts'
 import { expect, it } from 'vitest'
 import { recordKey } from '../../core/store/keys.ts'
 import { concernsOwnStore } from './own-store.ts'

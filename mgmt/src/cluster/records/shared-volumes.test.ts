@@ -1,21 +1,23 @@
 import { expect, test } from 'vitest'
+import { putsOf, readShared, recordsIn } from '../../core/kinds/raw-records.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
+import { storedValue } from '../../testing/stored-values.ts'
 import { removeGoneHost, removeRecordsOf } from '../membership/removing.ts'
-import { putsOf, readShared, recordsIn } from './shared-records.ts'
 import { volumesToTakeBack, withoutKnownImages } from './shared-volumes.ts'
 
+const NAS = '01890000-0000-7000-8000-0000000000a5'
 const record = (kind: string, id: string, config: object, more: object = {}) => ({
   kind,
   id,
   isUnique: true,
-  value: { name: `name-${id}`, hostId: 'alpha', config, ...more },
+  value: { ...storedValue(kind, `name-${id}`, 'alpha', config), ...more },
 })
 const RECORDS = [
-  record('pools', 'nas', { shared: true }, { hostId: 'bravo' }),
+  record('pools', NAS, { shared: true }, { hostId: 'bravo' }),
   record('pools', 'local', {}),
-  record('volumes', 'on-nas', { poolId: 'nas', sizeBytes: 1 }, { owner: { kind: 'vms', id: 'web', name: 'web' } }),
+  record('volumes', 'on-nas', { poolId: NAS, sizeBytes: 1 }, { owner: { kind: 'vms', id: 'web', name: 'web' } }),
   record('volumes', 'on-disk', { poolId: 'local' }),
-  record('images', 'iso', { poolId: 'nas' }),
+  record('images', 'iso', { poolId: NAS }),
   record('vms', 'web', { disks: [{ volumeId: 'on-nas' }], nics: [] }),
   ...['alpha', 'bravo'].map(id => ({ kind: 'members', id, isUnique: false, value: { name: id } })),
 ]
@@ -38,22 +40,22 @@ async function after(newOwnerId?: string) {
 
 test('the volumes and images of a lost host in shared pools pass to another host, without VMs that use them', async () => {
   const { left, removed, forwardedBy, idsOf } = await after('bravo')
-  expect(idsOf(left)).toEqual(['bravo', 'iso', 'nas', 'on-nas'])
+  expect(idsOf(left)).toEqual([NAS, 'bravo', 'iso', 'on-nas'])
   expect([removed, forwardedBy]).toEqual([
     ['local', 'on-disk', 'web'],
     ['iso', 'on-nas'],
   ])
   const volume = left.find(({ id }) => id === 'on-nas')
   expect(volume).toMatchObject({ isUnique: true })
-  expect(volume?.value).toEqual({ name: 'name-on-nas', hostId: 'bravo', config: { poolId: 'nas', sizeBytes: 1 } })
+  expect(volume?.value).toEqual(storedValue('volumes', 'name-on-nas', 'bravo', { poolId: NAS }))
 })
 
 test('a leaving host takes them along', async () => {
-  expect((await after()).left.map(({ id }) => id).sort()).toEqual(['bravo', 'nas'])
+  expect((await after()).left.map(({ id }) => id).sort()).toEqual([NAS, 'bravo'])
 })
 
 test('a returning host takes its volumes back, unless a VM uses them', () => {
-  const theirs = [record('volumes', 'on-nas', { poolId: 'nas' }, { hostId: 'bravo' })]
+  const theirs = [record('volumes', 'on-nas', { poolId: NAS }, { hostId: 'bravo' })]
   expect(volumesToTakeBack(RECORDS, theirs)).toEqual(theirs)
   expect(volumesToTakeBack([], theirs)).toEqual([])
   const user = record('vms', 'mail', { disks: [{ volumeId: 'on-nas' }] }, { hostId: 'bravo' })

@@ -1,9 +1,14 @@
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { recordKey } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openSingleton } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
 import { Plan } from './rolling.schema.ts'
 
-export const PLAN_KEY = recordKey('settings', 'rolling-restart')
+const planRecord = defineRecord({
+  key: 'settings/rolling-restart',
+  schema: Plan,
+  scope: 'cluster',
+  identity: plan => plan.taskId,
+})
 
 export interface StoredPlan {
   plan: Plan
@@ -15,18 +20,17 @@ export interface StoredPlan {
  * older plan, can change nothing.
  */
 export function planStore(store: Store) {
+  const record = openSingleton(store, planRecord)
   const get = async (): Promise<StoredPlan | undefined> => {
-    const entry = await store.get(PLAN_KEY)
-    return entry && { plan: parseStored(Plan, entry.value), revision: entry.revision }
+    const entry = await record.get()
+    return entry && { plan: entry.value, revision: entry.revision }
   }
   /** False when the plan is no longer at `revision` (0: there is none). */
-  const put = async (plan: Plan, revision: number): Promise<boolean> => {
-    const operation = { op: 'put' as const, key: PLAN_KEY, value: Plan.parse(plan) }
-    return (await store.commit([operation], [{ key: PLAN_KEY, revision }])).ok
-  }
+  const put = async (plan: Plan, revision: number): Promise<boolean> => (await record.put(plan, revision)) !== undefined
   return {
     get,
     put,
+    follow: record.follow,
     /** Repeats `change` until it is based on the current plan; undefined leaves that as it is. */
     async change(change: (plan: Plan) => Plan | undefined): Promise<Plan | undefined> {
       for (;;) {
@@ -36,9 +40,7 @@ export function planStore(store: Store) {
         if (await put(next, found.revision)) return next
       }
     },
-    async remove(revision: number): Promise<boolean> {
-      return (await store.commit([{ op: 'delete', key: PLAN_KEY }], [{ key: PLAN_KEY, revision }])).ok
-    },
+    remove: (revision: number): Promise<boolean> => record.delete(revision),
   }
 }
 export type PlanStore = ReturnType<typeof planStore>

@@ -1,11 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Service } from '../../core/api/ports.ts'
-import { follow } from '../../core/store/follow.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
 import { judgeAbsence } from './rolling.absence.rules.ts'
 import { isActive, titleOf } from './rolling.rules.ts'
 import type { Plan } from './rolling.schema.ts'
-import { PLAN_KEY, type PlanStore, type StoredPlan } from './rolling.store.ts'
+import { type PlanStore, type StoredPlan } from './rolling.store.ts'
 import { followPlan } from './rolling.task.ts'
 import { createTurn, type OwnHost } from './rolling.turn.ts'
 
@@ -90,7 +89,7 @@ export function createRollingWorker(
         changed.resolve()
         changed = Promise.withResolvers<void>()
       }
-      await follow(core.store, PLAN_KEY, note, { signal, log: core.log })
+      await plans.follow(note, { signal, log: core.log })
       working = run()
     },
     async close() {

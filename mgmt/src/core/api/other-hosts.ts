@@ -1,8 +1,5 @@
 import type { Duplex } from 'node:stream'
 import type { FastifyRequest } from 'fastify'
-import type { ResourceKind } from './common.schema.ts'
-
-export type ListedKind = ResourceKind | 'exports' | 'changes'
 
 /** The response of one host to a request for a list. */
 export interface PageOfHost {
@@ -21,10 +18,10 @@ export interface ResourceElsewhere {
 declare module 'fastify' {
   interface FastifyRequest {
     /** Set where this host can belong to a cluster. */
-    listOthers?(kind: ListedKind): Promise<{ id: string }[]>
+    listOthers?(kind: string): Promise<{ id: string }[]>
     askOthers?(path: string): Promise<PageOfHost[]>
     /** For a route that this host always serves itself. Undefined for its own and unknown resources. */
-    elsewhere?(kind: ResourceKind, id: string): Promise<ResourceElsewhere | undefined>
+    elsewhere?(kind: string, id: string): Promise<ResourceElsewhere | undefined>
   }
 }
 
@@ -34,7 +31,7 @@ declare module 'fastify' {
  */
 export async function fromOtherHosts<T extends { id: string }>(
   request: Pick<FastifyRequest, 'listOthers'>,
-  kind: ListedKind,
+  kind: string,
 ): Promise<T[]> {
   return ((await request.listOthers?.(kind)) ?? []) as T[]
 }

@@ -1,3 +1,4 @@
+import { collectionNamed } from '../kinds/registry.ts'
 /**
  * The host of a cluster that serves a request.
  * - `any`: the one that received it
@@ -9,25 +10,6 @@
  */
 export type ServedBy = 'any' | 'named' | 'host' | 'owner' | 'holder' | 'chosen'
 
-/** By the first part of the path, for routes with an id after it. */
-const RESOURCES: Readonly<Record<string, ServedBy>> = {
-  hosts: 'host',
-  vms: 'owner',
-  volumes: 'owner',
-  images: 'owner',
-  pools: 'owner',
-  networks: 'owner',
-  tasks: 'holder',
-  uploads: 'holder',
-  exports: 'holder',
-  changes: 'holder',
-  tokens: 'any',
-  users: 'any',
-  folders: 'any',
-  snapshots: 'any',
-}
-/** Resources that are created on one host. */
-const MADE = new Set(['vms', 'volumes', 'images', 'networks', 'uploads', 'pools'])
 /** Requests about the receiving host, or about shared resources. */
 const ANY = new Set([
   ...[
@@ -53,7 +35,7 @@ export function servedBy(method: string, url: string): ServedBy | undefined {
   const [, , , first = '', second = ''] = url.split('/')
   if (ANY.has(first)) return 'any'
   if (NAMED.has(first)) return 'named'
-  if (second.startsWith(':')) return RESOURCES[first]
-  if (!(first in RESOURCES)) return undefined
-  return method === 'POST' && MADE.has(first) ? 'chosen' : 'any'
+  const collection = collectionNamed(first)
+  if (collection === undefined || second.startsWith(':')) return collection?.servedBy
+  return method === 'POST' && collection.isPlaced ? 'chosen' : 'any'
 }

@@ -3,6 +3,7 @@ import { ApiError } from '../api/errors.ts'
 import type { Routes } from '../api/http.ts'
 import { may, type Permission } from '../api/permissions.ts'
 import { forwardedBy } from '../http/forwarded.ts'
+import { collectionNamed } from '../kinds/registry.ts'
 import { ApiEvent } from './event.schema.ts'
 import { eventStream } from './event-stream.ts'
 import type { NumberedEventHub } from './hub.ts'
@@ -16,11 +17,8 @@ const Headers = z.looseObject({
 
 const MEMBER_HEARTBEAT_MS = 3_000
 
-/** Permissions for events that not every subscriber may see. */
-const NEEDS: Partial<Record<Extract<ApiEvent, { type: 'resource' }>['kind'], Permission>> = {
-  tokens: 'settings:read',
-  settings: 'settings:read',
-}
+/** Events about settings, and about kinds that only a newer version knows, are for administrators. */
+const permissionFor = (kind: string): Permission => collectionNamed(kind)?.permissions.read ?? 'settings:read'
 
 export const eventRoutes =
   (
@@ -72,7 +70,7 @@ export const eventRoutes =
           after: lastId === undefined ? undefined : Number(lastId),
           mayRead: event => {
             if (isMember && hub.isRelayed(event)) return false
-            const permission = event.type === 'resource' ? NEEDS[event.kind] : undefined
+            const permission = event.type === 'resource' ? permissionFor(event.kind) : undefined
             return permission === undefined || may(role, permission)
           },
           stillAllowed: () => request.stillAllowed(),

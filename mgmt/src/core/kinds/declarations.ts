@@ -89,6 +89,12 @@ export interface Reference<C> {
   readonly weak?: boolean
 }
 
+export interface Referrer {
+  readonly kind: string
+  readonly id: string
+  readonly name: string
+}
+
 type Pattern<T> = T extends object ? { readonly [K in keyof T]?: Pattern<T[K]> } : T
 
 export interface KindOptions<C, S extends Scope> extends Pick<Collection, 'name' | 'noun' | 'permissions'> {
@@ -105,7 +111,7 @@ export interface KindOptions<C, S extends Scope> extends Pick<Collection, 'name'
   /** By field name. */
   readonly references?: Readonly<Record<string, Reference<C>>>
   /** Replaces the standard error for the deletion of a resource that `users` refer to. */
-  inUse?(name: string, users: readonly ResourceRef[]): ApiError
+  inUse?(name: string, users: readonly Referrer[]): ApiError
   /** With the scope `owner`: all hosts use a resource with such a config, so the cluster keeps it when its owner leaves. */
   readonly sharedIf?: NoInfer<Pattern<C>>
   /** Requests for a resource that matches `sharedIf` are not forwarded to its owner. */

@@ -1,6 +1,8 @@
-import { ALL_RECORDS } from '../store/keys.ts'
 import type { Entry, Store } from '../store/store.ts'
 import { type Declaration, declarationOf } from './registry.ts'
+
+/** Prefix of everything that is stored. */
+export const ALL_RECORDS = '/limiquantix/v1/'
 
 type Keyed = Pick<Declaration, 'key'>
 

@@ -1,23 +1,14 @@
 import { z } from 'zod'
-import { parseStored, tryParseStored } from '../lib/parse-stored.ts'
+import { parseStored } from '../lib/parse-stored.ts'
 import { follow } from '../store/follow.ts'
 import type { Entry, Store } from '../store/store.ts'
 import type { Kind, Resource, ResourceOf, Scope } from './declarations.ts'
 import { entriesOf, idOf, isKeyOf, keyOf, nameKey } from './keys.ts'
 import type { FollowOptions } from './record-store.ts'
 import { kindsNamed } from './registry.ts'
-
-/** The part of a resource that every version can read. */
-const Header = z.object({ name: z.string().default(''), hostId: z.string().optional() })
-export type Header = z.infer<typeof Header>
-
-export const headerOf = (value: unknown): Header | undefined => Header.safeParse(value).data
-
-/** The config in a stored value; undefined when only a newer version can read it. */
-export function configOf<C>(kind: Kind<C>, value: unknown): C | undefined {
-  const config = kind.flat ? value : (value as { config?: unknown } | undefined)?.config
-  return tryParseStored(kind.config, config)
-}
+import type { Header } from './scope.rules.ts'
+import { hasNameKeys, headerOf } from './scope.rules.ts'
+import type { Step } from './transaction.ts'
 
 /** Parsed resources by revision, shared by all readers of a store: several features read all VMs. */
 const caches = new WeakMap<Store, Map<string, Map<string, Resource<unknown>>>>()
@@ -76,14 +67,16 @@ export function codecOf<C, S extends Scope>(store: Store, kind: Kind<C, S>, inte
 export interface KindReader<R> {
   /** Undefined also for one that only a newer version can read. */
   get(id: string): Promise<R | undefined>
-  /** In order of creation, without those that only a newer version can read. */
-  list(): Promise<R[]>
+  /** In order of creation, without those that only a newer version can read, for which `skipped` is called. */
+  list(skipped?: () => void): Promise<R[]>
   /** These three include those that only a newer version can read. */
   has(id: string): Promise<boolean>
   ids(): Promise<string[]>
   header(id: string): Promise<(Header & { revision: number }) | undefined>
   /** Reports every id, and again whenever any host changes or deletes (no revision) a resource. */
   follow(tell: (id: string, revision: number | undefined) => void, options: FollowOptions): Promise<void>
+  /** A step of `transact` that requires a resource to be at `revision`; 0 if it must not exist. */
+  unchanged(id: string, revision: number): Step
 }
 
 export function readKind<C, S extends Scope>(store: Store, kind: Kind<C, S>): KindReader<ResourceOf<C, S>> {
@@ -98,7 +91,7 @@ export function readKind<C, S extends Scope>(store: Store, kind: Kind<C, S>): Ki
         return undefined
       }
     },
-    list: () => codec.list(() => {}),
+    list: skipped => codec.list(() => skipped?.()),
     has: async id => (await store.get(keyOf(kind, id))) !== undefined,
     ids: async () => (await entriesOf(store, kind)).map(({ key }) => idOf(kind, key)),
     async header(id) {
@@ -106,6 +99,7 @@ export function readKind<C, S extends Scope>(store: Store, kind: Kind<C, S>): Ki
       const header = headerOf(entry?.value)
       return entry && header && { ...header, revision: entry.revision }
     },
+    unchanged: (id, revision) => () => ({ conditions: [{ key: keyOf(kind, id), revision }] }),
     async follow(tell, options) {
       const note = (key: string, _value: unknown, revision?: number) => {
         if (!isKeyOf(kind, key)) return
@@ -116,9 +110,6 @@ export function readKind<C, S extends Scope>(store: Store, kind: Kind<C, S>): Ki
     },
   }
 }
-
-/** Whether each name has a key of its own. The names of other kinds are found by reading all of their records. */
-export const hasNameKeys = (kind: Kind): boolean => kind.isOwned && kind.uniqueNames !== false
 
 /**
  * The ids of the resources of a collection that have this name, ignoring case. There can be several only if the names

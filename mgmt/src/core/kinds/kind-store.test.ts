@@ -34,10 +34,10 @@ describe('records', () => {
     const made = await vms.create({ ...fresh('Web-1'), owner: { kind: 'tasks', id: 't', name: 'x' } })
     const { entries } = await store.list('')
     expect(entries.map(entry => [entry.key, entry.revision])).toEqual([
-      ['/limiquantix/v1/names/machines/web-1', 1],
       [`/limiquantix/v1/machines/${made.id}`, 1],
+      ['/limiquantix/v1/names/machines/web-1', 1],
     ])
-    expect(entries[1]?.value).toMatchObject({ format: 1, name: 'Web-1', config: { cpus: 1 }, phase: 'ready', hostId })
+    expect(entries[0]?.value).toMatchObject({ format: 1, name: 'Web-1', config: { cpus: 1 }, phase: 'ready', hostId })
     expect(await vms.get(made.id)).toEqual(made)
     expect(await vms.findByName('WEB-1')).toEqual(made)
     expect(await openKind(keeperOf(store), machines).list()).toEqual([made])
@@ -75,6 +75,12 @@ describe('records', () => {
     expect(await vms.get(made.id)).toEqual(changed)
     expect(changed).toMatchObject({ createdAt: made.createdAt, config: { cpus: 2 }, name: 'web' })
     await expect(vms.update(newId(), { phase: 'deleting' })).rejects.toMatchObject({ code: 'not_found' })
+  })
+
+  it('keep their revision when a client changes nothing, but are written again without a revision', async () => {
+    const made = await vms.create(fresh('web'))
+    expect(await vms.update(made.id, { name: 'web', config: { cpus: 1 } }, made.revision)).toEqual(made)
+    expect((await vms.update(made.id, {})).revision).toBeGreaterThan(made.revision)
   })
 
   it('lose none of many concurrent changes', async () => {

@@ -8,9 +8,10 @@ import { assertOwn, type Ownership } from '../store/own.ts'
 import type { Entry, Store } from '../store/store.ts'
 import type { Kind, Phase, Resource, ResourceOf, Scope, StoredRecord } from './declarations.ts'
 import { keyOf } from './keys.ts'
-import { codecOf, headerOf, idsByName, type KindReader, readKind } from './kind-reader.ts'
+import { codecOf, idsByName, type KindReader, readKind } from './kind-reader.ts'
 import { claimName, releaseName, withArticle } from './names.ts'
 import { addReferences, requireUnused } from './references.ts'
+import { headerOf } from './scope.rules.ts'
 import { changedMeanwhile, joinWrites, type Step, transact, type Write } from './transaction.ts'
 import { isSameValue, withUnknownFields } from './unknown-fields.ts'
 
@@ -100,17 +101,16 @@ export function openKind<C, S extends Scope>(
   const level = kind.since === undefined ? undefined : needed(keeper.level, kind)
   const codec = codecOf(store, kind, intern)
   const reader = readKind(store, kind)
-  const publish = (id: string, change: 'created' | 'updated' | 'deleted') =>
-    events?.resource(kind.name as ResourceRef['kind'], id, change)
+  const publish = (id: string, change: 'created' | 'updated' | 'deleted') => events?.resource(kind.name, id, change)
 
   /** Revisions of the records that were skipped, to log each once. */
-  const skipped = new Map<string, number>()
+  const logged = new Map<string, number>()
   /** Without one of its own records, a host would take their files for leftovers, so that is an error. */
   const skip = ({ key, value, revision }: Entry, error: unknown) => {
     const hostId = headerOf(value)?.hostId
     if (kind.isOwned && (hostId === undefined || keeper.owns({ hostId }))) throw error
-    if (skipped.get(key) !== revision) keeper.log.warn({ err: error, key }, 'a record cannot be read, and is skipped')
-    skipped.set(key, revision)
+    if (logged.get(key) !== revision) keeper.log.warn({ err: error, key }, 'a record cannot be read, and is skipped')
+    logged.set(key, revision)
   }
 
   const read = async (id: string) => {
@@ -157,7 +157,11 @@ export function openKind<C, S extends Scope>(
   return {
     ...reader,
     get,
-    list: () => codec.list(skip),
+    list: skipped =>
+      codec.list((entry, error) => {
+        skip(entry, error)
+        skipped?.()
+      }),
 
     async require(id) {
       const resource = await get(id)

@@ -2,8 +2,9 @@ import { ApiError } from '../api/errors.ts'
 import type { Store } from '../store/store.ts'
 import type { Collection, Kind, Resource } from './declarations.ts'
 import { guardKey, nameKey } from './keys.ts'
-import { hasNameKeys, readKind } from './kind-reader.ts'
+import { readKind } from './kind-reader.ts'
 import { kindsNamed } from './registry.ts'
+import { hasNameKeys, namespaceOf } from './scope.rules.ts'
 import { asItIs, type Write } from './transaction.ts'
 
 export const withArticle = (noun: string): string => `${/^[aeiou]/i.test(noun) ? 'an' : 'a'} ${noun}`
@@ -12,12 +13,6 @@ export const nameTaken = ({ noun }: Pick<Collection, 'noun'>, name: string) =>
   new ApiError('name_taken', `There is already ${withArticle(noun)} named "${name}". Choose another name.`, {
     details: { name },
   })
-
-/** The prefix of the names that a resource's name must differ from; undefined if names need not be unique. */
-export function namespaceOf<C>({ name, uniqueNames }: Kind<C>, config: C): string | undefined {
-  if (uniqueNames === false) return undefined
-  return uniqueNames === undefined ? `${name}/` : `${name}/${uniqueNames.within(config) ?? ''}/`
-}
 
 function qualifiedName<C>(kind: Kind<C>, { name, config }: Resource<C>): string | undefined {
   const namespace = namespaceOf(kind, config)

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
 import { parseStored, tryParseStored } from '../lib/parse-stored.ts'
 import { follow } from '../store/follow.ts'
-import type { Entry, Store } from '../store/store.ts'
+import type { Condition, Entry, Store } from '../store/store.ts'
 import type { RecordType } from './declarations.ts'
 import { entriesOf, idOf, isKeyOf, keyOf } from './keys.ts'
 import { type Step, transact } from './transaction.ts'
@@ -44,6 +44,8 @@ export interface Records<V> {
   putting(id: string, value: V, ifRevision?: number): Step
   deleting(id: string, ifRevision?: number): Step
   unchanged(id: string, revision: number): Step
+  /** The condition of `unchanged`, to pass to another feature. */
+  condition(id: string, revision: number): Condition
 }
 
 /** `store` is `core.hostStore` for the scope `host`, otherwise `core.store`. */
@@ -106,6 +108,7 @@ export function openRecords<V>(store: Store, type: RecordType<V>): Records<V> {
     },
     putting,
     deleting,
+    condition: (id, revision) => ({ key: keyOf(type, id), revision }),
     unchanged: (id, revision) => () => ({ conditions: conditionsOf(id, revision) }),
   }
 }

@@ -1,7 +1,6 @@
-import type { ResourceRef } from '../api/common.schema.ts'
 import { ApiError } from '../api/errors.ts'
 import type { Store } from '../store/store.ts'
-import type { Kind, Resource } from './declarations.ts'
+import type { Kind, Referrer, Resource } from './declarations.ts'
 import { guardKey, keyOf } from './keys.ts'
 import { readKind } from './kind-reader.ts'
 import { allKinds, collectionNamed, kindsNamed } from './registry.ts'
@@ -46,7 +45,7 @@ export async function addReferences<C>(store: Store, kind: Kind<C>, next: C, bef
 
 const MAX_NAMED = 5
 
-function inUse(name: string, users: readonly ResourceRef[]): ApiError {
+function inUse(name: string, users: readonly Referrer[]): ApiError {
   const named = users.slice(0, MAX_NAMED).map(user => `the ${nounOf(user.kind)} "${user.name}"`)
   const all = users.length > MAX_NAMED ? [...named, `${users.length - MAX_NAMED} more`] : named
   const message = `"${name}" is used by ${new Intl.ListFormat('en-GB').format(all)}. Remove it there first.`
@@ -62,11 +61,11 @@ export async function requireUnused(store: Store, kind: Kind, { id, name }: Reso
   if (referrers.length === 0) return {}
   // Before the records, so that a reference that is added in between fails the commit.
   const guard = await asItIs(store, guardKey('references', kind.name))
-  const users: ResourceRef[] = []
+  const users: Referrer[] = []
   for (const { other, fields } of referrers) {
     for (const each of await readKind(store, other).list())
       if (each.id !== id && fields.some(field => field.ids(each.config).includes(id)))
-        users.push({ kind: other.name as ResourceRef['kind'], id: each.id, name: each.name })
+        users.push({ kind: other.name, id: each.id, name: each.name })
   }
   if (users.length > 0) throw kind.inUse?.(name, users) ?? inUse(name, users)
   return { reads: [guard] }

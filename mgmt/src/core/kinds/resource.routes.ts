@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import type { ResourceKind } from '../api/common.schema.ts'
 import { HostChoice, IdParams, listOf, NamedListQuery } from '../api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../api/etag.ts'
 import type { Routes } from '../api/http.ts'
@@ -55,7 +54,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
       },
       async request => {
         const own = await service.view(await service.list())
-        const others = kind.isOwned ? await fromOtherHosts<Item>(request, kind.name as ResourceKind) : []
+        const others = kind.isOwned ? await fromOtherHosts<Item>(request, kind.name) : []
         const all = new Map([...others, ...own].map(each => [each.id, each]))
         return paginate([...all.values()], request.query, ({ id }) => id)
       },

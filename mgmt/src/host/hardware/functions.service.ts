@@ -1,12 +1,12 @@
 import { notFound } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { kindPrefix } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import type { FunctionsDriver } from './functions.driver.ts'
 import { VirtualFunctions } from './inventory.schema.ts'
 
-const PREFIX = `${kindPrefix('settings')}virtual-functions-`
+const functionsRecord = defineRecord({ key: 'settings/virtual-functions-', schema: VirtualFunctions, scope: 'host' })
 
 export interface FunctionsService extends Service {
   /** Creates virtual functions, now and at each boot of the host. Throws `not_found`, `invalid_request`, `in_use`. */
@@ -19,10 +19,11 @@ export function createFunctionsService(
   driver: FunctionsDriver,
   hosts: HostPort,
 ): FunctionsService {
+  const records = openRecords(hostStore, functionsRecord)
   return {
     async start() {
-      for (const { value } of (await hostStore.list(PREFIX)).entries) {
-        const { address, count } = parseStored(VirtualFunctions, value)
+      for (const { value } of await records.list()) {
+        const { address, count } = value
         await driver.set(ownId, address, count).catch(error => {
           log.warn({ err: error, address }, 'virtual functions could not be created')
         })
@@ -32,8 +33,7 @@ export function createFunctionsService(
     async set(hostId, wanted) {
       if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
       await driver.set(hostId, wanted.address, wanted.count)
-      const key = `${PREFIX}${wanted.address}`
-      await hostStore.commit([wanted.count === 0 ? { op: 'delete', key } : { op: 'put', key, value: wanted }])
+      await (wanted.count === 0 ? records.delete(wanted.address) : records.put(wanted.address, wanted))
       return wanted
     },
   }

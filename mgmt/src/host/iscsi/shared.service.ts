@@ -3,7 +3,6 @@ import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
-import { follow } from '../../core/store/follow.ts'
 import { askPeer, runOnPeer } from '../../core/tasks/run-on-peer.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
@@ -11,7 +10,7 @@ import type { HostPort } from '../overview/host.port.ts'
 import { requireLevelFor } from './iscsi.level.ts'
 import { type ClusterIscsi, type ConnectTarget, DisconnectCheck, HostIscsi, type SharedTarget } from './iscsi.schema.ts'
 import type { IscsiService } from './iscsi.service.ts'
-import { followedStore, SHARED, sharedStore } from './shared.store.ts'
+import { followedStore, sharedStore } from './shared.store.ts'
 
 export interface SharedTargets extends Service {
   /** The targets that all hosts are to be connected to, with the state on each. */
@@ -164,8 +163,7 @@ export function createSharedTargets(
   return {
     get,
     async start() {
-      for (const prefix of SHARED)
-        await follow(core.store, prefix, catchUpSoon, { signal: closing.signal, log: core.log })
+      await store.follow(catchUpSoon, { signal: closing.signal, log: core.log })
     },
     async close() {
       closing.abort()

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { recordKey } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
 
 const Maintenance = z.strictObject({
@@ -15,16 +15,15 @@ const Maintenance = z.strictObject({
 })
 export type MaintenanceRecord = z.infer<typeof Maintenance>
 
-const keyOf = (hostId: string) => recordKey('settings', `maintenance-${hostId}`)
+const maintenanceRecord = defineRecord({ key: 'settings/maintenance-', schema: Maintenance, scope: 'host' })
 
 /** Each host has its own record, because it is needed while no other host can be reached. */
 export const maintenanceStore = (store: Store) => ({
   async get(hostId: string): Promise<MaintenanceRecord | undefined> {
-    const entry = await store.get(keyOf(hostId))
-    return entry && parseStored(Maintenance, entry.value)
+    return (await openRecords(store, maintenanceRecord).get(hostId))?.value
   },
   async put(hostId: string, record: MaintenanceRecord | undefined): Promise<void> {
-    const key = keyOf(hostId)
-    await store.commit([record === undefined ? { op: 'delete', key } : { op: 'put', key, value: record }])
+    const records = openRecords(store, maintenanceRecord)
+    await (record === undefined ? records.delete(hostId) : records.put(hostId, record))
   },
 })

@@ -1,6 +1,7 @@
 import { z } from 'zod'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { recordKey } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { isSameValue } from '../../core/kinds/unknown-fields.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { MirrorDisk } from './mirror.schema.ts'
 
@@ -9,22 +10,21 @@ const Stored = z.strictObject({
   members: z.array(z.strictObject({ disk: z.string(), model: z.string(), serial: z.string() })),
 })
 
-const keyOf = (hostId: string) => recordKey('settings', `mirror-${hostId}`)
+const mirrorRecord = defineRecord({ key: 'settings/mirror-', schema: Stored, scope: 'host' })
 
 /** Records the disks of a complete mirror, because a missing disk can no longer be identified. */
 export function mirrorStore(store: Store) {
+  const records = openRecords(store, mirrorRecord)
   return {
     async get(hostId: string): Promise<MirrorDisk[]> {
-      const entry = await store.get(keyOf(hostId))
-      return entry === undefined ? [] : parseStored(Stored, entry.value).members
+      return (await records.get(hostId))?.value.members ?? []
     },
 
     /** Only writes changes. */
     async put(hostId: string, members: MirrorDisk[]): Promise<void> {
-      const value = { format: 1, members }
-      const entry = await store.get(keyOf(hostId))
-      if (entry !== undefined && JSON.stringify(entry.value) === JSON.stringify(value)) return
-      await store.commit([{ op: 'put', key: keyOf(hostId), value }])
+      const known = members.map(({ disk, model, serial }) => ({ disk, model, serial }))
+      if (isSameValue((await records.get(hostId))?.value.members, known)) return
+      await records.put(hostId, { format: 1, members: known })
     },
   }
 }

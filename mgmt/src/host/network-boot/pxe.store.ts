@@ -1,8 +1,9 @@
 import { z } from 'zod'
 import { Mac } from '../../core/api/address.schema.ts'
 import { Timestamp } from '../../core/api/common.schema.ts'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { kindPrefix, recordKey } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
 import { MachineStatus, NOT_SERVING, PxeConfig } from './pxe.schema.ts'
 
@@ -21,35 +22,36 @@ const StoredMachine = z.strictObject({
 /** A machine with an answer file. Others are not stored, because any device on the network can request to boot. */
 export type StoredMachine = z.infer<typeof StoredMachine>
 
-const configKey = (hostId: string) => recordKey('settings', `network-boot-${hostId}`)
-const machinesPrefix = (hostId: string) => `${kindPrefix('settings')}network-boot-machine-${hostId}-`
-const machineKey = (hostId: string, mac: string) => machinesPrefix(hostId) + mac.replaceAll(':', '')
+const configRecord = defineRecord({ key: 'settings/network-boot-', schema: PxeConfig, scope: 'host' })
+const machineRecord = defineRecord({ key: 'settings/network-boot-machine-', schema: StoredMachine, scope: 'host' })
+const machineId = (hostId: string, mac: string) => `${hostId}-${mac.replaceAll(':', '')}`
 
 /** Network boot settings of each host, and the machines to install. */
 export function pxeStore(store: Store) {
+  const configs = openRecords(store, configRecord)
+  const records = openRecords(store, machineRecord)
   return {
     async config(hostId: string): Promise<{ config: PxeConfig; revision: number }> {
-      const entry = await store.get(configKey(hostId))
+      const entry = await configs.get(hostId)
       if (entry === undefined) return { config: NOT_SERVING, revision: 0 }
-      return { config: parseStored(PxeConfig, entry.value), revision: entry.revision }
+      return { config: entry.value, revision: entry.revision }
     },
     /** False when the settings were changed since `revision`. */
     async putConfig(hostId: string, config: PxeConfig, revision: number): Promise<boolean> {
-      const key = configKey(hostId)
-      return (await store.commit([{ op: 'put', key, value: PxeConfig.parse(config) }], [{ key, revision }])).ok
+      return (await configs.put(hostId, config, revision)) !== undefined
     },
     async machines(hostId: string): Promise<StoredMachine[]> {
-      const { entries } = await store.list(machinesPrefix(hostId))
-      return entries.map(({ value }) => parseStored(StoredMachine, value))
+      return (await records.list(`${hostId}-`)).map(({ value }) => value)
     },
     /** Stores all or none. */
     async putMachines(hostId: string, machines: readonly StoredMachine[]): Promise<void> {
-      await store.commit(
-        machines.map(each => ({ op: 'put', key: machineKey(hostId, each.mac), value: StoredMachine.parse(each) })),
+      await transact(
+        store,
+        machines.map(each => records.putting(machineId(hostId, each.mac), each)),
       )
     },
     async deleteMachine(hostId: string, mac: string): Promise<void> {
-      await store.commit([{ op: 'delete', key: machineKey(hostId, mac) }])
+      await records.delete(machineId(hostId, mac))
     },
   }
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Timestamp } from '../../core/api/common.schema.ts'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { recordKey } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openRecords, openSingleton } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
 import { Version } from './bundle.format.ts'
 import type { VersionLevels } from './rollback.rules.ts'
@@ -21,41 +21,50 @@ const Stored = z.strictObject({
 /** A change of version, recorded before it starts. */
 export type StoredUpdate = z.infer<typeof Stored>
 
-const keyOf = (hostId: string) => recordKey('settings', `update-${hostId}`)
+const updateRecord = defineRecord({
+  key: 'settings/update-',
+  schema: Stored,
+  scope: 'host',
+  identity: update => update.at,
+})
 
-const LEVELS_KEY = recordKey('settings', 'version-levels')
-const Levels = z.record(Version, z.number().int())
+const levelsRecord = defineRecord({
+  key: 'settings/version-levels',
+  schema: z.record(Version, z.number().int()),
+  scope: 'host',
+})
 
 /** The feature levels of the versions that this host has run or installed. */
 export const versionLevelStore = (store: Store) => ({
-  get: async (): Promise<VersionLevels> => Levels.parse((await store.get(LEVELS_KEY))?.value ?? {}),
-  put: async (value: VersionLevels) => void (await store.commit([{ op: 'put', key: LEVELS_KEY, value }])),
+  get: async (): Promise<VersionLevels> => (await openSingleton(store, levelsRecord).get())?.value ?? {},
+  put: async (value: VersionLevels) => void (await openSingleton(store, levelsRecord).put(value)),
 })
 
 /** The last attempt of each host. */
 export function updateStore(store: Store) {
+  const records = openRecords(store, updateRecord)
   const known = new Map<string, StoredUpdate>()
   return {
     /** The last read or written record, without reading the store. */
     known: (hostId: string): StoredUpdate | undefined => known.get(hostId),
 
     async get(hostId: string): Promise<StoredUpdate | undefined> {
-      const entry = await store.get(keyOf(hostId))
+      const entry = await records.get(hostId)
       if (entry === undefined) return undefined
-      const update = parseStored(Stored, entry.value)
+      const update = entry.value
       known.set(hostId, update)
       return update
     },
 
     async put(hostId: string, update: StoredUpdate): Promise<void> {
-      await store.commit([{ op: 'put', key: keyOf(hostId), value: Stored.parse(update) }])
+      await records.put(hostId, update)
       known.set(hostId, update)
     },
 
     /** Restores an earlier record, or its absence. */
     async restore(hostId: string, update: StoredUpdate | undefined): Promise<void> {
       if (update !== undefined) return await this.put(hostId, update)
-      await store.commit([{ op: 'delete', key: keyOf(hostId) }])
+      await records.delete(hostId)
       known.delete(hostId)
     },
   }

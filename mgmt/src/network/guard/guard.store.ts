@@ -1,22 +1,18 @@
-import { z } from 'zod'
+import { memberRecord } from '../../cluster/membership/member.kind.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { type FollowOptions, openRecords } from '../../core/kinds/record-store.ts'
 import { parseEndpoint } from '../../core/lib/endpoint.ts'
-import { kindPrefix } from '../../core/store/keys.ts'
-import type { Store } from '../../core/store/store.ts'
-
-/** The parts of other records that name machines. */
-const Member = z.object({ addresses: z.array(z.string()) }).transform(({ addresses }) => addresses)
-const Target = z.object({ portals: z.array(z.string()) }).transform(({ portals }) => portals)
-const Source = z.object({ server: z.string().optional(), monitors: z.array(z.string()).default([]) })
-const Pool = z
-  .object({ config: z.object({ source: Source }) })
-  .transform(({ config: { source } }) => [source.server ?? [], source.monitors].flat())
-
-interface Records {
-  readonly store: Store
-  readonly prefix: string
-  readonly schema: z.ZodType<string[]>
-}
+import { tryParseStored } from '../../core/lib/parse-stored.ts'
+import {
+  hostTargetRecord,
+  otherHostTargetRecord,
+  otherSharedTargetRecord,
+  sharedTargetRecord,
+} from '../../host/iscsi/iscsi.kind.ts'
+import { poolKind } from '../../storage/storage.kind.ts'
+import { CephSource } from '../../storage/types/ceph/source.schema.ts'
+import { NfsSource } from '../../storage/types/nfs/source.schema.ts'
 
 /** Names and addresses, without their ports. Ceph writes a monitor as `[v2:192.0.2.1:3300/0,v1:192.0.2.1:6789/0]` too. */
 const hostsIn = (text: string): string[] =>
@@ -25,20 +21,28 @@ const hostsIn = (text: string): string[] =>
     return 'host' in found ? [found.host] : []
   })
 
-async function read(all: readonly Records[]): Promise<string[]> {
-  const lists = all.map(async ({ store, prefix, schema }) =>
-    (await store.list(prefix)).entries.flatMap(({ value }) => schema.safeParse(value).data ?? []),
-  )
-  return (await Promise.all(lists)).flat().flatMap(hostsIn)
-}
-
 /** The members of the cluster and the servers of its storage, as the records name them. */
 export function infrastructureRecords({ store, hostStore }: Pick<Core, 'store' | 'hostStore'>) {
-  const members: Records[] = [{ store, prefix: kindPrefix('members'), schema: Member }]
-  const storage: Records[] = [
-    { store, prefix: kindPrefix('pools'), schema: Pool },
-    { store, prefix: `${kindPrefix('settings')}iscsi-shared-`, schema: Target },
-    { store: hostStore, prefix: `${kindPrefix('settings')}iscsi-target-`, schema: Target },
+  const members = openRecords(store, memberRecord)
+  const pools = readKind(store, poolKind)
+  const targets = [
+    openRecords(store, sharedTargetRecord),
+    openRecords(store, otherSharedTargetRecord),
+    openRecords(hostStore, hostTargetRecord),
+    openRecords(hostStore, otherHostTargetRecord),
   ]
-  return { places: [...members, ...storage], members: () => read(members), storage: () => read(storage) }
+  return {
+    members: async () => (await members.listReadable()).flatMap(({ value }) => value.addresses).flatMap(hostsIn),
+    async storage() {
+      const servers = (await pools.list()).flatMap(({ config: { source } }) =>
+        [tryParseStored(NfsSource, source)?.server ?? [], tryParseStored(CephSource, source)?.monitors ?? []].flat(),
+      )
+      for (const records of targets)
+        servers.push(...(await records.listReadable()).flatMap(({ value }) => value.portals))
+      return servers.flatMap(hostsIn)
+    },
+    async follow(changed: () => void, options: FollowOptions) {
+      for (const records of [members, pools, ...targets]) await records.follow(changed, options)
+    },
+  }
 }

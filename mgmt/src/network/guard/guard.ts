@@ -1,6 +1,5 @@
 import type { Core } from '../../core/api/ports.ts'
 import { isAddress } from '../../core/lib/ipv4.ts'
-import { follow } from '../../core/store/follow.ts'
 import type { NetworkDriver } from '../network.driver.ts'
 import { infrastructureRecords } from './guard.store.ts'
 
@@ -56,7 +55,7 @@ export function createGuard(core: Core, driver: NetworkDriver, signal: AbortSign
     update,
     isInPlace: () => applied !== undefined,
     async follow() {
-      for (const { store, prefix } of records.places) await follow(store, prefix, updateSoon, { signal, log: core.log })
+      await records.follow(updateSoon, { signal, log: core.log })
     },
     close: () => last,
   }

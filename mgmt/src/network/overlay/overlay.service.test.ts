@@ -5,7 +5,7 @@ import { openSqliteStore } from '../../core/store/sqlite.ts'
 import type { Store } from '../../core/store/store.ts'
 import { testCore } from '../../testing/core.ts'
 import { clusterOf, type Member } from '../../testing/networks.ts'
-import type { UsagePort } from '../../vms/vm.port.ts'
+import { storedMember, storedValue } from '../../testing/stored-values.ts'
 import { createSimNetworks } from '../network.driver.sim.ts'
 import { withOtherHosts } from '../network.rules.ts'
 import type { NetworkConfig } from '../network.schema.ts'
@@ -23,7 +23,7 @@ async function startHost(store: Store, lookEveryMs = 60_000) {
   const ports = { usage, cluster: clusterOf(members) }
   const service = createNetworkService(core, { networks, overlay }, ports, { lookEveryMs })
   await service.start()
-  const member = { format: 1, addresses: ['fe80::1', '192.0.2.7'] }
+  const member = storedMember(['fe80::1', '192.0.2.7'])
   await store.commit([{ op: 'put', key: recordKey('members', core.hostId), value: member }])
   return {
     core,
@@ -41,7 +41,7 @@ async function startHost(store: Store, lookEveryMs = 60_000) {
 
 const putVm = async (store: Store, name: string, hostId: string, networkId: string, id = newId()) => {
   const mac = `52:54:00:${id.slice(-6).replace(/(..)(..)/, '$1:$2:')}`
-  const value = { name, hostId, config: { nics: [{ id, mac, networkId }] } }
+  const value = storedValue('vms', name, hostId, { nics: [{ id, mac, networkId, model: 'virtio' }] })
   await store.commit([{ op: 'put', key: recordKey('vms', id), value }])
   return { id, mac }
 }

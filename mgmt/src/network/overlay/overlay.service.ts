@@ -1,13 +1,11 @@
 import type { ClusterPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
-import { follow } from '../../core/store/follow.ts'
-import { kindPrefix } from '../../core/store/keys.ts'
 import type { OverlayConfig } from '../nat.rules.ts'
 import type { OverlayDriver } from './overlay.driver.ts'
 import { createOverlayHealth, type OverlayTrouble } from './overlay.health.ts'
 import { addressAt, numbersOf, placeOf, planAssignments, tunnelKeyOf } from './overlay.rules.ts'
-import { OVERLAY_ADDRESSES, OVERLAY_HOSTS, overlayStore } from './overlay.store.ts'
+import { overlayStore } from './overlay.store.ts'
 import type { OverlayNetwork } from './ovn.render.ts'
 
 /** The record of an overlay network. */
@@ -169,8 +167,7 @@ export function createOverlayService(
     sync,
 
     async start() {
-      const prefixes = [kindPrefix('vms'), kindPrefix('members'), OVERLAY_ADDRESSES, OVERLAY_HOSTS]
-      for (const prefix of prefixes) await follow(core.store, prefix, syncSoon, { signal: ended.signal, log: core.log })
+      await store.follow(syncSoon, { signal: ended.signal, log: core.log })
       // After the first attempt, before which nothing runs. `close` does not wait for a check that hangs.
       void sync()
         .catch(() => {})

@@ -1,85 +1,87 @@
 import { isIPv4 } from 'node:net'
 import { z } from 'zod'
+import { memberRecord } from '../../cluster/membership/member.kind.ts'
 import { Timestamp } from '../../core/api/common.schema.ts'
-import { kindPrefix, recordKey } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { type FollowOptions, openRecords } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
+import { vmKind } from '../../vms/vm.kind.ts'
 import type { OverlayPeer } from './overlay.driver.ts'
 import type { Adapter, Assignment } from './overlay.rules.ts'
 
-const AssignmentRecord = z.object({ format: z.literal(1), mac: z.string(), assignedAt: Timestamp })
-const HostRecord = z.object({ format: z.literal(1), publicKey: z.string() })
-
-/** The parts of other records that count here. */
-const Vm = z.object({
-  name: z.string(),
-  hostId: z.string(),
-  config: z.object({ nics: z.array(z.object({ id: z.string(), mac: z.string(), networkId: z.string() })) }),
+/** The ids are `<network>-<number>`, with five digits, so that the records of a network are sorted. */
+const addressRecord = defineRecord({
+  key: 'settings/overlay-address-',
+  schema: z.strictObject({ format: z.literal(1), mac: z.string(), assignedAt: Timestamp }),
+  scope: { follows: 'networks' },
 })
-const Member = z.object({ addresses: z.array(z.string()) })
+const hostRecord = defineRecord({
+  key: 'settings/overlay-host-',
+  schema: z.strictObject({ format: z.literal(1), publicKey: z.string() }),
+  scope: 'cluster',
+})
 
-/** `number` has five digits, so that the records of a network are sorted. */
-const addressKey = (networkId: string, number: number) =>
-  recordKey('settings', `overlay-address-${networkId}-${String(number).padStart(5, '0')}`)
-const ADDRESSES = `${kindPrefix('settings')}overlay-address-`
-const hostKey = (hostId: string) => recordKey('settings', `overlay-host-${hostId}`)
+const addressId = (networkId: string, number: number) => `${networkId}-${String(number).padStart(5, '0')}`
 const ID_LENGTH = 36
 
-export const OVERLAY_ADDRESSES = ADDRESSES
-export const OVERLAY_HOSTS = hostKey('')
-
 /** What overlay networks consist of, beside their own records. Changes by other hosts are never overwritten. */
-export const overlayStore = (store: Store) => ({
-  async assignments(): Promise<Assignment[]> {
-    return (await store.list(ADDRESSES)).entries.flatMap(({ key, value, revision }) => {
-      const record = AssignmentRecord.safeParse(value).data
-      const rest = key.slice(ADDRESSES.length)
-      const [networkId, number] = [rest.slice(0, ID_LENGTH), Number(rest.slice(ID_LENGTH + 1))]
-      return record === undefined ? [] : [{ networkId, number, mac: record.mac, revision }]
-    })
-  },
+export function overlayStore(store: Store) {
+  const addresses = openRecords(store, addressRecord)
+  const hosts = openRecords(store, hostRecord)
+  const members = openRecords(store, memberRecord)
+  const vms = readKind(store, vmKind)
+  const keysOf = async (hostId = '') =>
+    new Map((await hosts.listReadable(hostId)).map(({ id, value }) => [id, value.publicKey]))
+  return {
+    async follow(changed: () => void, options: FollowOptions): Promise<void> {
+      for (const records of [vms, members, addresses, hosts]) await records.follow(changed, options)
+    },
 
-  /** False when another host has assigned the address in the meantime. */
-  async assign({ networkId, number, mac }: Omit<Assignment, 'revision'>): Promise<boolean> {
-    const key = addressKey(networkId, number)
-    const value = { format: 1, mac, assignedAt: new Date().toISOString() }
-    return (await store.commit([{ op: 'put', key, value }], [{ key, revision: 0 }])).ok
-  },
+    assignments: async (): Promise<Assignment[]> =>
+      (await addresses.listReadable()).map(({ id, value, revision }) => ({
+        networkId: id.slice(0, ID_LENGTH),
+        number: Number(id.slice(ID_LENGTH + 1)),
+        mac: value.mac,
+        revision,
+      })),
 
-  async release({ networkId, number, revision }: Assignment): Promise<void> {
-    const key = addressKey(networkId, number)
-    await store.commit([{ op: 'delete', key }], [{ key, revision }])
-  },
+    /** False when another host has assigned the address in the meantime. */
+    async assign({ networkId, number, mac }: Omit<Assignment, 'revision'>): Promise<boolean> {
+      const value = { format: 1, mac, assignedAt: new Date().toISOString() } as const
+      return (await addresses.put(addressId(networkId, number), value, 0)) !== undefined
+    },
 
-  /** The network adapters of all VMs; undefined when a newer version has written one that cannot be read. */
-  async adapters(): Promise<{ adapters: Adapter[]; areAll: boolean }> {
-    const records = (await store.list(kindPrefix('vms'))).entries.map(({ value }) => Vm.safeParse(value).data)
-    const adapters = records.flatMap(vm =>
-      vm === undefined ? [] : vm.config.nics.map(nic => ({ ...nic, vmName: vm.name, hostId: vm.hostId })),
-    )
-    return { adapters, areAll: !records.includes(undefined) }
-  },
+    async release({ networkId, number, revision }: Assignment): Promise<void> {
+      await addresses.delete(addressId(networkId, number), revision)
+    },
 
-  /** The other hosts of the cluster. */
-  async peers(ownId: string): Promise<OverlayPeer[]> {
-    const prefix = kindPrefix('members')
-    const { entries } = await store.list(prefix)
-    const others = entries.filter(({ key }) => key !== prefix + ownId)
-    return await Promise.all(
-      others.map(async ({ key, value }) => {
-        const hostId = key.slice(prefix.length)
-        const { addresses = [] } = Member.safeParse(value).data ?? {}
-        const publicKey = HostRecord.safeParse((await store.get(hostKey(hostId)))?.value).data?.publicKey
-        return { hostId, publicKey, address: addresses.find(isIPv4) ?? addresses[0] }
-      }),
-    )
-  },
+    /** The network adapters of all VMs. `areAll` is false when only a newer version can read one of the VMs. */
+    async adapters(): Promise<{ adapters: Adapter[]; areAll: boolean }> {
+      let areAll = true
+      const all = await vms.list(() => {
+        areAll = false
+      })
+      const adapters = all.flatMap(({ name, hostId, config }) =>
+        config.nics.map(({ id, mac, networkId }) => ({ id, mac, networkId, vmName: name, hostId })),
+      )
+      return { adapters, areAll }
+    },
 
-  /** Tells the other hosts the key of this one. Does nothing when they know it. */
-  async publish(hostId: string, publicKey: string): Promise<void> {
-    const key = hostKey(hostId)
-    const present = await store.get(key)
-    if (HostRecord.safeParse(present?.value).data?.publicKey === publicKey) return
-    const value = { format: 1, publicKey }
-    await store.commit([{ op: 'put', key, value }], [{ key, revision: present?.revision ?? 0 }])
-  },
-})
+    /** The other hosts of the cluster. */
+    async peers(ownId: string): Promise<OverlayPeer[]> {
+      const keys = await keysOf()
+      const others = (await members.listReadable()).filter(({ id }) => id !== ownId)
+      return others.map(({ id, value: { addresses } }) => ({
+        hostId: id,
+        publicKey: keys.get(id),
+        address: addresses.find(isIPv4) ?? addresses[0],
+      }))
+    },
+
+    /** Publishes the key of this host, unless the others know it already. */
+    async publish(hostId: string, publicKey: string): Promise<void> {
+      if ((await keysOf(hostId)).get(hostId) !== publicKey) await hosts.put(hostId, { format: 1, publicKey })
+    },
+  }
+}

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { kindPrefix } from '../../core/store/keys.ts'
 import type { StorageContext } from '../storage.context.ts'
@@ -11,6 +12,12 @@ import type { StoredVolume } from '../storage.store.ts'
  * to another host. Without this record, it would recover a volume from them when it is back.
  */
 const Left = z.strictObject({ poolId: Id, file: VolumeFile.optional() })
+
+defineRecord({
+  key: 'settings/left-volume-',
+  schema: Left,
+  scope: { follows: (left: z.infer<typeof Left>) => ({ kind: 'pools', id: left.poolId }) },
+})
 
 const LEFT = `${kindPrefix('settings')}left-volume-`
 

@@ -1,5 +1,4 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { kindPrefix } from '../../core/store/keys.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { volumesWithLeftovers } from '../migration/volume.leftovers.ts'
 import { refOf, type StorageContext } from '../storage.context.ts'
@@ -24,10 +23,7 @@ const nameFor = (id: string, label = '') => {
 const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error))
 
 /** The ids of all records of a kind, including those that only a newer version can read. */
-async function idsOf({ core }: StorageContext, kind: 'volumes' | 'images'): Promise<Set<string>> {
-  const prefix = kindPrefix(kind)
-  return new Set((await core.store.list(prefix)).entries.map(({ key }) => key.slice(prefix.length)))
-}
+const idsOf = async ({ records }: StorageContext, kind: 'volumes' | 'images') => new Set(await records[kind].ids())
 
 /** Makes a recovered file the current file of a volume, and recreates its link. */
 export async function setActiveFile(context: StorageContext, record: StoredVolume, file: DiskFile): Promise<void> {

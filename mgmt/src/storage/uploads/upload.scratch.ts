@@ -1,37 +1,38 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
 import { newId } from '../../core/lib/id.ts'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { kindPrefix } from '../../core/store/keys.ts'
 import type { StorageContext } from '../storage.context.ts'
 
-const Scratch = z.strictObject({ poolId: Id })
+const scratchRecord = defineRecord({ key: 'settings/scratch-', schema: z.strictObject({ poolId: Id }), scope: 'host' })
 
 /**
  * Temporary files next to the uploads: converted disks, exports. Each is recorded before it exists, so the next start
  * removes exactly the leftover ones. The records stay with the host when it joins or leaves a cluster.
  */
 export function scratchFiles({ core, pools }: Pick<StorageContext, 'core' | 'pools'>) {
-  const prefix = `${kindPrefix('settings')}scratch-${core.hostId}-`
+  const records = openRecords(core.hostStore, scratchRecord)
+  const prefix = `${core.hostId}-`
 
   const discard = async (poolId: string, fileId: string) => {
     await pools.filesOf(poolId).deleteUpload(fileId)
-    await core.hostStore.commit([{ op: 'delete', key: `${prefix}${fileId}` }])
+    await records.delete(prefix + fileId)
   }
 
   return {
     /** The id of a new file, which does not exist yet. */
     async create(poolId: string): Promise<string> {
       const fileId = newId()
-      await core.hostStore.commit([{ op: 'put', key: `${prefix}${fileId}`, value: Scratch.parse({ poolId }) }])
+      await records.put(prefix + fileId, { poolId })
       return fileId
     },
     /** Deletes it; one that became an image, or never existed, is not an error. */
     discard,
     /** Deletes the files that an earlier service left behind. */
     async discardAll(poolId: string): Promise<void> {
-      for (const { key, value } of (await core.hostStore.list(prefix)).entries) {
-        if (parseStored(Scratch, value).poolId === poolId) await discard(poolId, key.slice(prefix.length))
+      for (const { id, value } of await records.list(prefix)) {
+        if (value.poolId === poolId) await discard(poolId, id.slice(prefix.length))
       }
     },
   }

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { ALL_RECORDS } from '../../core/store/keys.ts'
+import { ALL_RECORDS } from '../../core/kinds/keys.ts'
 import { createDirPool } from '../../storage/driver/pool.driver.dir.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { makeDirectory } from '../../system/files/files.ts'

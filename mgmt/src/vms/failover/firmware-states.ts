@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { kindPrefix } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
 import type { Arrival } from '../migration/arrival.store.ts'
 import { MAX_BYTES, pack } from '../migration/firmware.ts'
 import { SnapshotSchedule } from '../schedule/schedule.schema.ts'
@@ -15,7 +15,7 @@ const Kept = z.strictObject({
   tpm: z.string().optional(),
   schedule: SnapshotSchedule.optional(),
 })
-const keyOf = (vmId: string) => `${kindPrefix('settings')}failover-state-${vmId}`
+const stateRecord = defineRecord({ key: 'settings/failover-state-', schema: Kept, scope: { follows: 'vms' } })
 
 /** They change when a guest is installed or updated, and whenever it uses its TPM. */
 const KEEP_EVERY_MS = 10 * 60_000
@@ -34,7 +34,8 @@ export function createFirmwareStates(
   schedules: Pick<ScheduleService, 'get'>,
   now = () => performance.now(),
 ): FirmwareStates {
-  const { store, log } = core
+  const { log } = core
+  const states = openRecords(core.store, stateRecord)
   const { layers } = tools.storage
   const keptAt = new Map<string, number>()
 
@@ -55,10 +56,8 @@ export function createFirmwareStates(
     const next = await read(vm)
     if ((next.variables?.length ?? 0) + (next.tpm?.length ?? 0) > MAX_BYTES)
       throw new Error('its firmware state is too large')
-    const key = keyOf(vm.id)
-    const current = await store.get(key)
-    if (isDeepStrictEqual(current?.value ?? {}, next)) return
-    await store.commit([{ op: 'put', key, value: Kept.parse(next) }], [{ key, revision: current?.revision ?? 0 }])
+    const current = await states.get(vm.id)
+    if (!isDeepStrictEqual(current?.value ?? {}, next)) await states.put(vm.id, next, current?.revision ?? 0)
   }
 
   return {
@@ -75,13 +74,11 @@ export function createFirmwareStates(
       }
     },
     async of(vmId) {
-      const value = (await store.get(keyOf(vmId)))?.value
-      return value === undefined ? {} : parseStored(Kept, value)
+      return (await states.get(vmId))?.value ?? {}
     },
     async forget(vmId) {
       keptAt.delete(vmId)
-      const key = keyOf(vmId)
-      if ((await store.get(key)) !== undefined) await store.commit([{ op: 'delete', key }])
+      if (await states.has(vmId)) await states.delete(vmId)
     },
   }
 }

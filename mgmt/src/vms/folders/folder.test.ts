@@ -30,7 +30,7 @@ test('folders are created, renamed, moved and deleted, and stay a tree', async (
   await expect(folders.update(acme, { parentId: acme.id })).rejects.toMatchObject({ code: 'illegal_state' })
   await expect(folders.store.delete(customers.id)).rejects.toMatchObject({ code: 'in_use' })
   const moved = await folders.update(acme, { name: 'ACME', parentId: null })
-  expect(moved).toMatchObject({ name: 'ACME', parentId: null })
+  expect(moved).toMatchObject({ name: 'ACME', config: { parentId: null } })
   await expect(folders.update(acme, { name: 'Late' })).rejects.toMatchObject({ code: 'etag_mismatch' })
   await folders.store.delete(customers.id)
   expect((await folders.list()).map(({ name }) => name)).toEqual(['ACME', 'Archive'])

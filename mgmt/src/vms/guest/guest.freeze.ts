@@ -1,12 +1,15 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 import type { Core } from '../../core/api/ports.ts'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { recordKey } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openSingleton } from '../../core/kinds/record-store.ts'
 import type { Ask } from './agent.ts'
 
-const KEY = recordKey('settings', 'frozen-guests')
-const Frozen = z.strictObject({ vmIds: z.array(Id) })
+const frozenRecord = defineRecord({
+  key: 'settings/frozen-guests',
+  schema: z.strictObject({ vmIds: z.array(Id) }),
+  scope: 'host',
+})
 /** Time between attempts to thaw a guest whose agent does not comply, and their number. */
 const AGAIN_MS = 5_000
 const ATTEMPTS = 12
@@ -21,16 +24,14 @@ export function createFreezer(
   agentOf: (vmId: string) => Ask,
 ) {
   const timers = new Map<string, NodeJS.Timeout>()
-  const read = async () => {
-    const entry = await store.get(KEY)
-    return entry === undefined ? [] : parseStored(Frozen, entry.value).vmIds
-  }
+  const frozen = openSingleton(store, frozenRecord)
+  const read = async () => (await frozen.get())?.value.vmIds ?? []
   let writing = Promise.resolve()
   const write = (change: (vmIds: string[]) => string[]) => {
     writing = writing
       .catch(() => {})
       .then(async () => {
-        await store.commit([{ op: 'put', key: KEY, value: { vmIds: change(await read()) } }], [])
+        await frozen.put({ vmIds: change(await read()) })
       })
     return writing
   }

@@ -1,12 +1,15 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Core } from '../../core/api/ports.ts'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { kindPrefix, recordKey } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { transact } from '../../core/kinds/transaction.ts'
+import { vmKind } from '../vm.kind.ts'
 import type { VmObserver } from '../vm.observer.ts'
 import type { VmRecords } from '../vm.store.ts'
 import { Layout } from './layout.schema.ts'
 
-const PREFIX = `${kindPrefix('settings')}layout-of-vm-`
+const layoutRecord = defineRecord({ key: 'settings/layout-of-vm-', schema: Layout, scope: { follows: 'vms' } })
 const RETRY_MS = 5_000
 
 /**
@@ -32,6 +35,8 @@ export function createLayouts(
   closing: AbortSignal,
 ): Layouts {
   const { store, log } = core
+  const layouts = openRecords(store, layoutRecord)
+  const vms = readKind(store, vmKind)
   const queues = new Map<string, Promise<void>>()
   const retried = new Set<string>()
 
@@ -48,9 +53,8 @@ export function createLayouts(
     inTurn(vmId, async () => {
       const [record, layout] = [records.find(vmId), observer.get(vmId)?.layout]
       if (record === undefined || layout === undefined || record.phase === 'deleting' || !core.owns(record)) return
-      const key = PREFIX + vmId
-      if (isDeepStrictEqual((await store.get(key))?.value, layout)) return
-      await store.commit([{ op: 'put', key, value: Layout.parse(layout) }])
+      const [stored] = await layouts.listReadable(vmId)
+      if (!isDeepStrictEqual(stored?.value, layout)) await layouts.put(vmId, layout)
     })
 
   const follow = (vmId: string) => {
@@ -66,22 +70,17 @@ export function createLayouts(
 
   return {
     async of(vmId) {
-      const entry = await store.get(PREFIX + vmId)
-      return entry && parseStored(Layout, entry.value)
+      return (await layouts.get(vmId))?.value
     },
     save,
     follow,
     forget: vmId =>
       inTurn(vmId, async () => {
-        const key = PREFIX + vmId
-        if ((await store.get(key)) !== undefined) await store.commit([{ op: 'delete', key }])
+        if (await layouts.has(vmId)) await layouts.delete(vmId)
       }),
     async removeOrphans() {
-      for (const { key } of (await store.list(PREFIX)).entries) {
-        const record = recordKey('vms', key.slice(PREFIX.length))
-        if ((await store.get(record)) === undefined)
-          await store.commit([{ op: 'delete', key }], [{ key: record, revision: 0 }])
-      }
+      for (const id of await layouts.ids())
+        if (!(await vms.has(id))) await transact(store, [layouts.deleting(id), vms.unchanged(id, 0)])
     },
   }
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { kindPrefix } from '../../core/store/keys.ts'
 import type { Operation, Store } from '../../core/store/store.ts'
@@ -45,6 +46,9 @@ export type Arrival = z.infer<typeof Arrival>
  */
 export const SnapshotState = z.strictObject({ vmId: Id, variables: z.string().optional(), tpm: z.string().optional() })
 export type SnapshotState = z.infer<typeof SnapshotState>
+
+defineRecord({ key: 'settings/arriving-vm-', schema: Arrival, scope: { follows: 'vms' } })
+defineRecord({ key: 'settings/arriving-snapshot-', schema: SnapshotState, scope: { follows: 'snapshots' } })
 
 export const STATES = `${kindPrefix('settings')}arriving-snapshot-`
 export const stateKey = (snapshotId: string) => `${STATES}${snapshotId}`

@@ -1,15 +1,17 @@
-import { kindPrefix } from '../../core/store/keys.ts'
+import { z } from 'zod'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmAction } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 
-const PREFIX = `${kindPrefix('settings')}rebooting-vm-`
+const rebootRecord = defineRecord({ key: 'settings/rebooting-vm-', schema: z.strictObject({}), scope: 'host' })
 
 /** Records that a VM is shut down only temporarily, so that the next service starts it again when this one ends. */
 export const rebootNote = ({ core: { hostStore } }: Pick<VmContext, 'core'>, id: string) => ({
-  write: async () => void (await hostStore.commit([{ op: 'put', key: `${PREFIX}${id}`, value: {} }])),
-  remove: async () => void (await hostStore.commit([{ op: 'delete', key: `${PREFIX}${id}` }])),
+  write: async () => void (await openRecords(hostStore, rebootRecord).put(id, {})),
+  remove: async () => void (await openRecords(hostStore, rebootRecord).delete(id)),
 })
 
 /**
@@ -39,8 +41,9 @@ export async function finishReboots(
 ): Promise<void> {
   // After a boot of the host, VMs are off for another reason.
   const isOld = await driver.isAutostartDue()
-  for (const { key } of (await core.hostStore.list(PREFIX)).entries) {
-    const known = records.find(key.slice(PREFIX.length))
+  const journal = openRecords(core.hostStore, rebootRecord)
+  for (const id of await journal.ids()) {
+    const known = records.find(id)
     // It may have moved to another host, which starts it.
     const vm = known && core.owns(known) ? known : undefined
     const state = isOld || vm === undefined ? undefined : view(vm).state
@@ -54,6 +57,6 @@ export async function finishReboots(
     } catch (error) {
       core.log.error({ err: error, vm: vm?.name }, 'a reboot that was interrupted could not be finished')
     }
-    await core.hostStore.commit([{ op: 'delete', key }])
+    await journal.delete(id)
   }
 }

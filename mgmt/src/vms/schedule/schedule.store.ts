@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { kindPrefix } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
 import { SnapshotSchedule } from './schedule.schema.ts'
 
@@ -8,32 +8,26 @@ import { SnapshotSchedule } from './schedule.schema.ts'
 const Stored = z.strictObject({ schedule: SnapshotSchedule, doneAt: z.number() })
 export type StoredSchedule = z.infer<typeof Stored>
 
-const PREFIX = `${kindPrefix('settings')}snapshot-schedule-`
+const scheduleRecord = defineRecord({ key: 'settings/snapshot-schedule-', schema: Stored, scope: 'host' })
 
 /** The schedules by VM. */
 export function scheduleStore(store: Store) {
-  const keyOf = (vmId: string) => `${PREFIX}${vmId}`
+  const records = openRecords(store, scheduleRecord)
   return {
     async get(vmId: string): Promise<{ stored: StoredSchedule | undefined; revision: number }> {
-      const entry = await store.get(keyOf(vmId))
+      const entry = await records.get(vmId)
       if (entry === undefined) return { stored: undefined, revision: 0 }
-      return { stored: parseStored(Stored, entry.value), revision: entry.revision }
+      return { stored: entry.value, revision: entry.revision }
     },
     async all(): Promise<{ vmId: string; stored: StoredSchedule; revision: number }[]> {
-      const { entries } = await store.list(PREFIX)
-      return entries.map(({ key, value, revision }) => ({
-        vmId: key.slice(PREFIX.length),
-        stored: parseStored(Stored, value),
-        revision,
-      }))
+      return (await records.list()).map(({ id, value, revision }) => ({ vmId: id, stored: value, revision }))
     },
     /** False when it was changed since `revision`. */
     async put(vmId: string, stored: StoredSchedule, revision: number): Promise<boolean> {
-      const key = keyOf(vmId)
-      return (await store.commit([{ op: 'put', key, value: Stored.parse(stored) }], [{ key, revision }])).ok
+      return (await records.put(vmId, stored, revision)) !== undefined
     },
     async delete(vmId: string): Promise<void> {
-      await store.commit([{ op: 'delete', key: keyOf(vmId) }])
+      await records.delete(vmId)
     },
   }
 }

@@ -1,7 +1,8 @@
 import type { Core } from '../../core/api/ports.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import { newId } from '../../core/lib/id.ts'
-import { kindPrefix } from '../../core/store/keys.ts'
 import { withFreeName } from '../../core/store/own.ts'
+import { networkKind } from '../../network/network.kind.ts'
 import { newMac } from '../lifecycle/vm.checks.ts'
 import { volumeName } from '../lifecycle/vm.plan.ts'
 import { specResolver } from '../lifecycle/vm.spec.ts'
@@ -80,10 +81,8 @@ async function makeVms(
   records: ReturnType<typeof vmRecords>,
   count: number,
 ): Promise<void> {
-  const prefix = kindPrefix('networks')
   const networkIds: string[] = []
-  for (const { key } of (await core.store.list(prefix)).entries) {
-    const id = key.slice(prefix.length)
+  for (const id of await readKind(core.store, networkKind).ids()) {
     // Other hosts of a cluster have networks of their own.
     await ports.networks.attachment(id).then(
       () => networkIds.push(id),

@@ -1,5 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { recordKey } from '../../core/store/keys.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { imageKind } from '../../storage/storage.kind.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
 import { newGeneration } from '../devices/identity.ts'
 import { replacing } from '../hardware/hardware.rules.ts'
@@ -36,7 +37,7 @@ async function settingsOf({ vms, storage }: SnapshotContext, { config: { vm } }:
       reason => reason,
     )
     const isMissing = error instanceof ApiError && error.code === 'not_found'
-    return isMissing && (await vms.core.store.get(recordKey('images', id))) !== undefined
+    return isMissing && (await readKind(vms.core.store, imageKind).has(id))
   }
   const { driversImageId, ...others } = vm
   return {

@@ -27,7 +27,9 @@ describe('a cluster', () => {
   it('has as many copies as there are disks or hosts for them', () => {
     expect(redundancyOf({ type: 'ceph' }, 5, 1)).toEqual({ copies: 3, failureDomain: 'disk' })
     expect(redundancyOf({ type: 'ceph' }, 1, 1).copies).toBe(1)
-    expect(() => redundancyOf({ type: 'ceph', copies: 2, failureDomain: 'host' }, 4, 1)).toThrow(/2 hosts .* is only one/)
+    expect(() => redundancyOf({ type: 'ceph', copies: 2, failureDomain: 'host' }, 4, 1)).toThrow(
+      /2 hosts .* is only one/,
+    )
     expect([1, 2, 3].map(minCopies)).toEqual([1, 1, 2])
   })
 
@@ -115,7 +117,9 @@ it('a disk is removed only when the others have space for its data', () => {
   expect(() => refuseRemoval([osd(0, 10), osd(1, 10), osd(2, 10)], [0], 3)).toThrow(/3 copies/)
   expect(() => refuseRemoval([osd(0, 60), osd(1, 60), osd(2, 60)], [0], 2)).toThrow(/not have enough space/)
   expect(() => refuseRemoval([osd(0, 40), osd(1, 40), osd(2, 40)], [0], 2)).not.toThrow()
-  expect(() => refuseRemoval([osd(0, 10), osd(1, 10), osd(2, 10)], [0, 1], 2)).toThrow(/without these disks, only 1 would remain/)
+  expect(() => refuseRemoval([osd(0, 10), osd(1, 10), osd(2, 10)], [0, 1], 2)).toThrow(
+    /without these disks, only 1 would remain/,
+  )
 })
 
 it('problems are described in words, the worst first, and unknown ones as Ceph reports them', () => {

@@ -1,7 +1,9 @@
 import { z } from 'zod'
-import { parseStored } from '../../../core/lib/parse-stored.ts'
-import { kindPrefix, recordKey } from '../../../core/store/keys.ts'
+import { defineRecord } from '../../../core/kinds/declarations.ts'
+import { readKind } from '../../../core/kinds/kind-reader.ts'
+import { openRecords } from '../../../core/kinds/record-store.ts'
 import type { Store } from '../../../core/store/store.ts'
+import { hostKind } from '../../../host/overview/host.kind.ts'
 
 /** The access data of a cluster, including the keys, so it is never shown. */
 const Access = z.strictObject({
@@ -17,23 +19,23 @@ const Access = z.strictObject({
 export type CephAccess = z.infer<typeof Access>
 export type OwnAccess = CephAccess & { own: NonNullable<CephAccess['own']> }
 
+const accessRecord = defineRecord({ key: 'settings/ceph-', schema: Access, scope: { follows: 'pools' } })
+
 /** Every host of a cluster reads them, since all use the pools. */
 export function cephStore(store: Store) {
-  const keyOf = (poolId: string) => recordKey('settings', `ceph-${poolId}`)
+  const records = openRecords(store, accessRecord)
   return {
     async get(poolId: string): Promise<CephAccess | undefined> {
-      const entry = await store.get(keyOf(poolId))
-      return entry && parseStored(Access, entry.value)
+      return (await records.get(poolId))?.value
     },
     async put(poolId: string, access: CephAccess): Promise<void> {
-      await store.commit([{ op: 'put', key: keyOf(poolId), value: Access.parse(access) }])
+      await records.put(poolId, access)
     },
     /** Other hosts have to learn that they can erase their part. */
     async remove(poolId: string): Promise<void> {
-      const key = keyOf(poolId)
-      const { entries: hosts } = await store.list(kindPrefix('hosts'), { limit: 2 })
+      const hosts = await readKind(store, hostKind).ids()
       const value: CephAccess = { monitors: [], user: '', key: '', pool: '', isRemoved: true }
-      await store.commit([hosts.length > 1 ? { op: 'put', key, value } : { op: 'delete', key }])
+      await (hosts.length > 1 ? records.put(poolId, value) : records.delete(poolId))
     },
   }
 }

@@ -16,6 +16,7 @@ const host = vi.hoisted(() => ({
   monitors: [] as string[],
   settings: 'mon host = 192.0.2.1\npublic addr = 192.0.2.1\n',
   hasDevices: false,
+  whileRemoving: async () => {},
   osds: [{ id: 0, host: 'h', isUp: true, isIn: true, sizeBytes: 0, usedBytes: 0 }],
 }))
 
@@ -94,6 +95,7 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
   daemonsHere: async () => ['mon.a', 'osd.0'],
   writeSecret: async (_path: string, text: string) => void host.done.push(text),
   async removeAll() {
+    await host.whileRemoving()
     host.owner = undefined
     host.done.push('removed')
   },
@@ -110,11 +112,12 @@ const task = { signal, progress: () => {}, log: () => {} }
 function typeOn(values = new Map<string, unknown>(), peers: Partial<PoolPeers> = {}) {
   const ids = peers.hostIds?.() ?? [HOST]
   const store = {
-    list: async () => ({ entries: ids.map(key => ({ key })), revision: 1 }),
+    list: async (prefix: string) => ({ entries: ids.map(id => ({ key: prefix + id })), revision: 1 }),
     get: async (key: string) => (values.has(key) ? ({ key, value: values.get(key) } as Entry) : undefined),
     async commit([operation]: { op: string; key: string; value?: unknown }[]) {
       if (operation?.op === 'put') values.set(operation.key, operation.value)
       else if (operation !== undefined) values.delete(operation.key)
+      return { ok: true, revision: 1 }
     },
   } as unknown as Store
   const extensions = () => ({
@@ -138,7 +141,13 @@ function typeOn(values = new Map<string, unknown>(), peers: Partial<PoolPeers> =
 }
 
 beforeEach(() => {
-  Object.assign(host, { owner: undefined, clients: new Set(), done: [], hasDevices: false })
+  Object.assign(host, {
+    owner: undefined,
+    clients: new Set(),
+    done: [],
+    hasDevices: false,
+    whileRemoving: async () => {},
+  })
   host.monitors = [HOST.slice(-12)]
 })
 
@@ -267,6 +276,12 @@ it('a second cluster on the same host is refused, and the message says what to d
 it('the regular upkeep does not act on a pool that is being removed', async () => {
   host.owner = pool.id
   const type = typeOn(known())
-  await Promise.all([type.destroy(pool, own, task), type.settle?.()])
+  let settling: Promise<void> | undefined
+  host.whileRemoving = async () => {
+    settling = type.settle?.()
+    await new Promise(setImmediate)
+  }
+  await type.destroy(pool, own, task)
+  await settling
   expect(host.done).toEqual(['removed', 'deactivated'])
 })

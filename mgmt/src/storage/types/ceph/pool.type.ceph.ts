@@ -1,15 +1,15 @@
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
-import { z } from 'zod'
 import { inspectDisks } from '../../../../../installer/execute/serving.ts'
 import { ApiError, notFound } from '../../../core/api/errors.ts'
-import { recordKey } from '../../../core/store/keys.ts'
+import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { diskWithId, type PoolOnDisks, requireBlank } from '../../../host/disks/disk.rules.ts'
 import { monitorMap } from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import { isErasureCoded, readUsage } from '../../../system/ceph/df.ts'
 import * as rbd from '../../../system/ceph/rbd.ts'
 import type { Space } from '../../storage.driver.ts'
+import { poolKind, volumeKind } from '../../storage.kind.ts'
 import { createDevicePool } from '../lvm-thin/lvm-thin.pool.ts'
 import type { PoolRef, PoolTask, PoolType, PoolTypeOptions } from '../pool.types.ts'
 import { expectAbsence } from './ceph.absence.ts'
@@ -33,8 +33,6 @@ import { spaceOf } from './placement.rules.ts'
 import { raiseCopies } from './placement.ts'
 import type { CephSource } from './source.schema.ts'
 import { writePastCache } from './write-outside.ts'
-
-const Owned = z.object({ hostId: z.string() })
 
 const placeOf = ({ id }: Pick<PoolRef, 'id'>, { user = rules.USER, pool }: CephSource): rbd.RbdPool => ({
   configFile: daemons.clientConfig(id),
@@ -65,12 +63,10 @@ async function idOfDisk(pool: PoolRef, osd: number, ids: readonly string[]): Pro
 /** Ceph storage, which every host of a cluster uses. Its software is a system extension. */
 export function cephType({ hostId, store, extensions, addresses, peers }: PoolTypeOptions): PoolType<CephSource> {
   const keys = cephStore(store)
-  const isKnownVolume = async (id: string) => (await store.get(recordKey('volumes', id))) !== undefined
+  const volumes = readKind(store, volumeKind)
+  const isKnownVolume = volumes.has
   const claims = cephClaims({ hostId, hostIds: () => peers.hostIds(), isKnownVolume })
-  const releaseOthers = createReleases(async id => {
-    const record = (await store.get(recordKey('volumes', id)))?.value
-    return Owned.safeParse(record).data?.hostId === hostId
-  })
+  const releaseOthers = createReleases(async id => (await volumes.header(id))?.hostId === hostId)
   const claimed = new Set<string>()
   const clients = cephClients(keys)
   const seen = spaceCache()
@@ -208,7 +204,7 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
       await checkOtherHosts(source, { hostId, peers, keys })
       const owner = await daemons.ownerHere()
       if (owner !== undefined) {
-        const isKnown = (await store.get(recordKey('pools', owner))) !== undefined
+        const isKnown = await readKind(store, poolKind).has(owner)
         const own = 'This host already has disks in a Ceph pool. Add the new disks to that pool.'
         const left = 'This host still runs Ceph for a pool that was removed while offline. See "Ceph" in the help.'
         throw new ApiError('in_use', isKnown ? own : left)

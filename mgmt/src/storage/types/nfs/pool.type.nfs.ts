@@ -1,13 +1,14 @@
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { ApiError } from '../../../core/api/errors.ts'
-import { recordKey } from '../../../core/store/keys.ts'
+import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { familyOf, tryExport } from '../../../system/disks/nfs.ts'
 import { listNames, remove, removeIfEmpty, replaceFile } from '../../../system/files/files.ts'
 import { existsByChild, spaceByChild } from '../../../system/files/space.ts'
 import { isMounted, mountAt, mountedFrom, unmountAt } from '../../../system/systemd/mount-unit.ts'
 import { createDirPool } from '../../driver/pool.driver.dir.ts'
 import { POOL_FOLDERS } from '../../driver/pool.files.ts'
+import { poolKind } from '../../storage.kind.ts'
 import { mountPointOf } from '../mount-point.ts'
 import type { PoolRef, PoolType, PoolTypeOptions } from '../pool.types.ts'
 import { deviceOf, type NfsExport, parseExport } from './export.rules.ts'
@@ -113,7 +114,7 @@ export function nfsPoolType({ hostId, store, peers }: Installation): PoolType<Nf
     async requireOwn(_pool, source, { signal }) {
       // Pools of earlier versions name no hosts: one that is not known here may be in use.
       for (const each of (await refuseTaken(source, signal)).filter(({ hosts }) => hosts.length === 0))
-        if ((await store.get(recordKey('pools', each.poolId))) === undefined) throw taken(exportOf(source), each, [])
+        if (!(await readKind(store, poolKind).has(each.poolId))) throw taken(exportOf(source), each, [])
     },
     async changeAddress(pool, { wanted }, { signal }) {
       const { marks } = await examine(wanted, signal)

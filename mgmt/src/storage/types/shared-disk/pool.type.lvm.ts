@@ -1,17 +1,20 @@
 import { hostname } from 'node:os'
 import { inspectDisks } from '../../../../../installer/execute/serving.ts'
+import { memberRecord } from '../../../cluster/membership/member.kind.ts'
 import { ApiError } from '../../../core/api/errors.ts'
-import { kindPrefix } from '../../../core/store/keys.ts'
+import { readKind } from '../../../core/kinds/kind-reader.ts'
+import { openRecords } from '../../../core/kinds/record-store.ts'
 import { requireBlank } from '../../../host/disks/disk.rules.ts'
 import { lengthOf } from '../../../system/disks/extents.ts'
 import { rescan } from '../../../system/disks/iscsiadm.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
+import { poolKind, volumeKind } from '../../storage.kind.ts'
 import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'
 import { createDevicePool } from '../lvm-thin/lvm-thin.pool.ts'
 import { placeOf } from '../lvm-thin/lvm-thin.rules.ts'
 import type { PoolRef, PoolType, PoolTypeOptions } from '../pool.types.ts'
 import { type SharedGroup, sharedGroup } from './shared-disk.group.ts'
-import { firstTags, refuseLocal, requireFormer, volumesOf, whyCannotLeave } from './shared-disk.rules.ts'
+import { firstTags, refuseLocal, requireFormer, whyCannotLeave } from './shared-disk.rules.ts'
 import { type SharedVolumes, sharedVolumes } from './shared-disk.volumes.ts'
 import type { SharedDiskSource } from './source.schema.ts'
 
@@ -72,10 +75,7 @@ export function sharedDiskType(
 
   /** A group that no pool uses, on this host or on others. */
   const findFormer = async (name: string, except?: string) => {
-    const prefixes = [kindPrefix('members'), kindPrefix('pools')]
-    const [members = [], pools = []] = await Promise.all(
-      prefixes.map(async prefix => (await store.list(prefix)).entries.map(({ key }) => key.slice(prefix.length))),
-    )
+    const [members, pools] = [await openRecords(store, memberRecord).ids(), await readKind(store, poolKind).ids()]
     if (pools.some(id => id !== except && placeOf({ id }, { type: 'lvm-thin' }).group === name))
       throw new ApiError('in_use', `A pool uses the volume group "${name}".`)
     return requireFormer(name, await findGroup(name), [hostId, ...members])
@@ -146,7 +146,10 @@ export function sharedDiskType(
     },
 
     async whyNeeded(pool) {
-      const volumes = volumesOf((await store.list(kindPrefix('volumes'))).entries, pool.id, hostId)
+      const all = await readKind(store, volumeKind).list()
+      const volumes = all
+        .filter(each => each.hostId === hostId && each.config.poolId === pool.id)
+        .map(({ name }) => name)
       return volumes.length === 0 ? undefined : whyCannotLeave(pool.name, volumes)
     },
 

@@ -1,7 +1,10 @@
+import { memberRecord } from '../../../cluster/membership/member.kind.ts'
 import { ApiError } from '../../../core/api/errors.ts'
-import { kindPrefix, recordKey } from '../../../core/store/keys.ts'
+import { readKind } from '../../../core/kinds/kind-reader.ts'
+import { openRecords } from '../../../core/kinds/record-store.ts'
 import type { Store } from '../../../core/store/store.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
+import { volumeKind } from '../../storage.kind.ts'
 import { groupLock } from './shared-disk.lock.ts'
 import { isEmptyChange, isNamed, type KnownHosts, reviewGroup } from './shared-disk.rules.ts'
 
@@ -38,8 +41,7 @@ export interface SharedGroup {
 export function sharedGroup(name: string, poolId: string, membership: Membership): SharedGroup {
   const { hostId, store, hostName, generation } = membership
   const known = async (): Promise<KnownHosts> => {
-    const prefix = kindPrefix('members')
-    const ids = (await store.list(prefix)).entries.map(({ key }) => key.slice(prefix.length))
+    const ids = await openRecords(store, memberRecord).ids()
     return { hostId, members: new Map(ids.map(id => [id, hostName(id)])), generation: generation() ?? 0 }
   }
   let disks: readonly string[] = []
@@ -88,8 +90,7 @@ export function sharedGroup(name: string, poolId: string, membership: Membership
       if (typeof found !== 'string' && !isEmptyChange(found)) await change(async () => {})
     },
     async ownerOf(volumeId) {
-      const value: unknown = (await store.get(recordKey('volumes', volumeId)))?.value
-      return typeof value === 'object' && value !== null && 'hostId' in value ? String(value.hostId) : undefined
+      return (await readKind(store, volumeKind).header(volumeId))?.hostId
     },
   }
 }

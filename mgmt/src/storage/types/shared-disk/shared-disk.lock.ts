@@ -1,13 +1,19 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { ApiError } from '../../../core/api/errors.ts'
-import { recordKey } from '../../../core/store/keys.ts'
+import { defineRecord } from '../../../core/kinds/declarations.ts'
+import { openRecords } from '../../../core/kinds/record-store.ts'
 import type { Store } from '../../../core/store/store.ts'
 
 const WAIT_MS = 60_000
 const POLL_MS = 200
 
-const Holder = z.looseObject({ hostId: z.string() })
+const lockRecord = defineRecord({
+  key: 'settings/shared-disk-lock-',
+  schema: z.strictObject({ hostId: z.string(), at: z.string().optional() }),
+  scope: { follows: 'pools' },
+  identity: ({ hostId, at }) => `${hostId} ${at}`,
+})
 
 export interface LockOptions {
   store: Store
@@ -35,10 +41,10 @@ export interface GroupLock {
  */
 export function groupLock(options: LockOptions): GroupLock {
   const { store, hostId, poolId, isMember, nameOf, isAtWork, waitMs = WAIT_MS } = options
-  const key = recordKey('settings', `shared-disk-lock-${poolId}`)
+  const locks = openRecords(store, lockRecord)
   const held = async () => {
-    const entry = await store.get(key)
-    return entry && { revision: entry.revision, by: Holder.parse(entry.value).hostId }
+    const entry = await locks.get(poolId)
+    return entry && { revision: entry.revision, by: entry.value.hostId }
   }
   /** Serialised on this host, so an existing lock of its own is stale: left by an earlier run, or by a failure. */
   let last: Promise<unknown> = Promise.resolve()
@@ -54,9 +60,8 @@ export function groupLock(options: LockOptions): GroupLock {
     for (const end = performance.now() + waitMs; ; await delay(POLL_MS)) {
       const existing = await held()
       if (existing === undefined || (await isVoid(existing.by))) {
-        const put = { op: 'put' as const, key, value: { hostId, at: new Date().toISOString() } }
-        const taken = await store.commit([put], [{ key, revision: existing?.revision ?? 0 }])
-        if (taken.ok) return taken.revision
+        const revision = await locks.put(poolId, { hostId, at: new Date().toISOString() }, existing?.revision ?? 0)
+        if (revision !== undefined) return revision
       }
       if (performance.now() > end)
         throw new ApiError(
@@ -68,7 +73,7 @@ export function groupLock(options: LockOptions): GroupLock {
     }
   }
   const release = async (revision: number) => {
-    if (!(await isAtWork())) await store.commit([{ op: 'delete', key }], [{ key, revision }])
+    if (!(await isAtWork())) await locks.delete(poolId, revision)
   }
 
   return {

@@ -8,7 +8,6 @@ import {
   ownerTag,
   requireFormer,
   reviewGroup,
-  volumesOf,
   whyCannotLeave,
 } from './shared-disk.rules.ts'
 
@@ -95,10 +94,5 @@ test('a group of an earlier installation can be used again, unless other hosts s
 })
 
 test('a host with volumes in the pool is told why it has to stay', () => {
-  const records = [
-    { value: { name: 'web', hostId: alpha, config: { poolId } } },
-    { value: { name: 'db', hostId: bravo, config: { poolId } } },
-    { value: { name: 'old', hostId: alpha, config: { poolId: newId() } } },
-  ]
-  expect(whyCannotLeave('san', volumesOf(records, poolId, alpha))).toContain('volumes there: "web". Migrate')
+  expect(whyCannotLeave('san', ['web'])).toContain('volumes there: "web". Migrate')
 })

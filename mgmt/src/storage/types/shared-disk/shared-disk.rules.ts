@@ -1,6 +1,4 @@
-import { z } from 'zod'
 import { ApiError } from '../../../core/api/errors.ts'
-import type { Entry } from '../../../core/store/store.ts'
 import { type Disk, isSeenByOthers } from '../../../host/disks/disk.rules.ts'
 import { hostTag, ownersIn, partOf } from '../lvm-thin/lvm-thin.rules.ts'
 
@@ -155,15 +153,6 @@ export function refuseLocal(disk: Disk): void {
     { details: { 'source.disk': 'is not a SAN disk' } },
   )
 }
-
-const Stored = z.looseObject({ name: z.string(), hostId: z.string(), config: z.looseObject({ poolId: z.string() }) })
-
-/** Names of the volumes that a host has in a pool. */
-export const volumesOf = (records: readonly Pick<Entry, 'value'>[], poolId: string, hostId: string): string[] =>
-  records.flatMap(({ value }) => {
-    const volume = Stored.safeParse(value).data
-    return volume?.hostId === hostId && volume.config.poolId === poolId ? volume.name : []
-  })
 
 /** Why a host with these volumes cannot leave the cluster. */
 export const whyCannotLeave = (pool: string, volumes: readonly string[]): string =>

@@ -1,0 +1,41 @@
+import { z } from 'zod'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { SharedTarget, TargetConfig } from './iscsi.schema.ts'
+
+const Password = z.strictObject({ password: z.string() })
+
+/**
+ * Targets without a standard name are stored where earlier versions do not read: one of them would hide all others there.
+ * Passwords are in separate records, which are never returned.
+ */
+export const hostTargetRecord = defineRecord({ key: 'settings/iscsi-target-', schema: TargetConfig, scope: 'host' })
+export const otherHostTargetRecord = defineRecord({
+  key: 'settings/iscsi-target-other-',
+  schema: TargetConfig,
+  scope: 'host',
+})
+export const hostPasswordRecord = defineRecord({ key: 'settings/iscsi-password-', schema: Password, scope: 'host' })
+
+/** The targets that all hosts connect to. A host that leaves the cluster stays connected. */
+export const sharedTargetRecord = defineRecord({
+  key: 'settings/iscsi-shared-',
+  schema: SharedTarget,
+  scope: 'installation',
+})
+export const otherSharedTargetRecord = defineRecord({
+  key: 'settings/iscsi-other-shared-',
+  schema: SharedTarget,
+  scope: 'installation',
+})
+export const sharedPasswordRecord = defineRecord({
+  key: 'settings/iscsi-secret-',
+  schema: Password,
+  scope: 'installation',
+})
+
+/** The version of a shared target that this host has connected to. */
+export const followedTargetRecord = defineRecord({
+  key: 'settings/iscsi-followed-',
+  schema: z.strictObject({ version: z.string() }),
+  scope: 'host',
+})
