@@ -69,24 +69,26 @@ export interface ImageForVm {
 
 /** ISO and disk images. */
 export interface ImagePort {
-  /** Path of an ISO or disk image. Throws `not_found`, also when only other hosts have it. */
+  /** Path of an ISO or disk image. Throws `not_found`, even if only other hosts have it. */
   imageForVm(imageId: string): Promise<ImageForVm>
   /** The same for an image that any host of the cluster has. */
   describeImage(imageId: string): Promise<Omit<ImageForVm, 'path'>>
   /**
-   * Copies an image to this host if only others have it, as part of the caller's task or in one of its own. Gives the id
-   * that it has here: VMs refer to it by this one.
+   * Copies an image to this host if only others have it, as part of the caller's task or in one of its own. Returns the
+   * id of the local copy, which VMs refer to.
    */
   bringImage(imageId: string, task?: CopyTask & Pick<TaskContext, 'log'>): Promise<string>
-  /** The id that users know for an image that a VM refers to. */
+  /** The user-visible id (that of the original) of an image that a VM refers to. */
   shownImage(imageId: string): string
-  /** The id that an image has on this host; the same when it is not here. */
+  /** The id of the local copy of an image; unchanged when there is none. */
   imageHere(imageId: string): string
 }
 
 /** Storage pools. */
 export interface PoolPort {
-  /** Throws `not_found` when this host has no such pool, `invalid_request` when that cannot make such volumes. */
+  /**
+   * Throws `not_found` when this host has no such pool, `invalid_request` when the pool does not support such volumes.
+   */
   requirePool(poolId: string, provisioning?: Provisioning): void
   /** The pools of all hosts that are on disks, with the ids of the disks. */
   poolsOnDisks(): Promise<{ ref: ResourceRef; disks: readonly string[]; isOwn: boolean }[]>
@@ -99,16 +101,16 @@ export interface StoragePort extends VolumePort, ImagePort, PoolPort, VolumeMove
   readonly layers: LayerPort
 }
 
-/** Data of which several hosts have copies on their disks. */
+/** Storage that is replicated across the disks of several hosts. */
 export interface CopiesPort {
-  /** What stands against restarting a host with such disks, and what it means for VMs, as sentences. */
+  /** Messages: what blocks rebooting a host with such disks, and how a reboot affects VMs. */
   copies(): Promise<{ obstacles: string[]; warnings: string[] }>
-  /** While this host is expected to return soon, the others do not replace the copies on its disks. */
+  /** Suppresses rebuilding the copies on this host's disks during a planned downtime. */
   expectAbsence(isAbsent: boolean): Promise<void>
 }
 
-/** What the other hosts of the cluster need of this one. */
+/** Storage on this host that other hosts depend on. */
 export interface NeededPort {
-  /** Why it must not leave them now, as sentences that say what to do. */
+  /** Why it cannot leave the cluster now, as messages that say what to do. */
   whyNeeded(): Promise<string[]>
 }

@@ -59,7 +59,7 @@ const SPACE_CHECK_MS = 30 * 1000
 const MOVES_CHECK_MS = 30 * 1000
 /** An unreachable pool is detected within this time and that of its response: together less than ten seconds. */
 const POOL_LOOK_MS = 4 * 1000
-/** How long the start waits until files and records agree in other pools than the host's own. */
+/** How long startup waits for the recovery of pools other than the host's own. */
 const OTHER_POOLS_MS = 20 * 1000
 
 /** The parts of the machine that storage uses. */
@@ -188,7 +188,7 @@ export function createStorageService(
       await poolChanges.finishInterrupted()
       await pools.start()
       await maintain(pools.localId())
-      // Requests for one of the others wait for it; the VMs on this one do not.
+      // Requests for another pool wait for its recovery; VMs in the host's own pool do not.
       await withDeadline(tick(), OTHER_POOLS_MS, 'some pools are slow to respond').catch(error =>
         core.log.warn({ err: error }, 'starting before all pools were scanned'),
       )
@@ -196,7 +196,7 @@ export function createStorageService(
       timers.push(setInterval(() => void tick(), EXPIRY_CHECK_MS).unref())
       const look = () => watchPools().catch(error => core.log.error({ err: error }, 'pools cannot be scanned'))
       timers.push(setInterval(() => void look(), SPACE_CHECK_MS).unref())
-      // Lists what is in a pool that was offline or locked at first. Why one is not usable is logged elsewhere.
+      // Recovers pools that were offline or locked at startup. Why a pool is unusable is logged elsewhere.
       const catchUp = () => Promise.allSettled(pools.ids().map(pools.usable))
       timers.push(setInterval(() => void catchUp(), SPACE_CHECK_MS).unref())
       const retry = () => finishMoves().catch(error => core.log.warn({ err: error }, 'moves cannot be finished now'))

@@ -100,14 +100,14 @@ export interface FirmwareFiles {
 /** The connections of a move between two hypervisors: for their control, and for the memory and the disks of the VM. */
 export type MoveChannel = 'control' | 'memory' | 'disks'
 
-/** Moves a running VM from one hypervisor to another. */
+/** Live migration between two hypervisors. */
 export interface RunningMoves {
   /**
-   * Moves a running VM to the hypervisor that `connect` leads to, where `expectVm` was called. When it resolves, the VM
-   * is paused there, and this hypervisor has nothing of it any more. After an error, `endSending` tells where it is.
-   * `copies` are disks whose content is copied to files of the other host: by the id of the disk, files of the same size.
-   * `media` are the images in its CD drives there; those that the guest has ejected stay ejected. `name` is the one that
-   * `expectVm` has found there; hosts with an earlier version name none, and the VM keeps its own.
+   * Live migrates a VM to the hypervisor that `connect` leads to, where `expectVm` was called. When it resolves, the VM
+   * is paused on the target, and gone from this hypervisor. After an error, `endSending` tells where it is. `copies`
+   * maps disk ids to files of the same size on the target, to which their content is copied. `media` are the images for
+   * its CD drives on the target; ejected ones stay ejected. `name` is the one that `expectVm` returned; hosts with an
+   * earlier version return none, and the VM keeps its own.
    */
   sendVm(
     id: string,
@@ -119,14 +119,14 @@ export interface RunningMoves {
     },
     task: { signal: AbortSignal; progress(doneBytes: number, totalBytes: number): void },
   ): Promise<void>
-  /** Ends what an interrupted `sendVm` has left. Resolves with whether this hypervisor still has the VM. */
+  /** Cleans up after an interrupted `sendVm`. Resolves with whether this hypervisor still has the VM. */
   endSending(id: string): Promise<boolean>
   /**
-   * Prepares this hypervisor for a running VM that another one sends. Resolves with a name that is free here: another VM
-   * may still run under the one in `spec`, which it had before it was renamed.
+   * Prepares this hypervisor for an incoming live migration. Resolves with a name that is free here: a renamed VM may
+   * still be running under the name in `spec`.
    */
   expectVm(spec: VmSpec): Promise<string>
-  /** Opens what a connection of `sendVm` leads to here. */
+  /** Opens the target's end of a `sendVm` connection. */
   openChannel(id: string, channel: MoveChannel, signal: AbortSignal): Promise<Duplex>
   /** Removes what `expectVm` has prepared. A VM that has arrived stays. */
   endExpecting(id: string): Promise<void>
@@ -153,11 +153,11 @@ export interface VmDriver extends RunningMoves {
    * With `isNew` it does not look for an existing one.
    */
   define(spec: VmSpec, options?: { isNew?: boolean }): Promise<boolean>
-  /** Removes the definition with its NVRAM; a missing VM is no error. */
+  /** Removes the definition with its NVRAM; a missing VM is not an error. */
   undefine(id: string): Promise<void>
   /**
    * Requests the action. `shutdown` and `reboot` return when the guest was asked or, with a guest agent, when it has
-   * obeyed, which may take a minute.
+   * complied, which may take a minute.
    */
   act(id: string, action: VmAction): Promise<void>
   /**
@@ -177,9 +177,9 @@ export interface VmDriver extends RunningMoves {
   /** Changes the medium of a running VM; null ejects. */
   changeMedia(id: string, path: string | null): Promise<void>
   /**
-   * Switches a running VM to new files at one moment. They exist and have the same content: `disks` names them by the
-   * path of the current ones. The memory of that moment is written to `memoryPath`, if given. `quiesce` has the guest
-   * agent flush all writes first, and throws `illegal_state` when there is none.
+   * Atomically switches a running VM to new files. They exist and have the same content: `disks` names them by the path
+   * of the current ones. The memory of that moment is written to `memoryPath`, if given. `quiesce` has the guest agent
+   * flush all writes first, and throws `illegal_state` when there is none.
    */
   switchDisks(
     id: string,
@@ -220,9 +220,9 @@ export interface VmDriver extends RunningMoves {
   usedFiles(id: string): Promise<UsedFile[]>
   /** Whether the storage behind the file of a disk responds, within a few seconds. */
   isReadable(path: string): Promise<boolean>
-  /** Copies the UEFI variables and the state of the TPM of a VM, as far as it has them, to these files. */
+  /** Copies the UEFI variables and the state of the TPM of a VM, if it has them, to these files. */
   saveFirmware(id: string, to: FirmwareFiles): Promise<void>
-  /** Restores these files to a VM that is off, also to one that never had any. */
+  /** Restores these files to a VM that is off, even if it never had any. */
   restoreFirmware(id: string, from: FirmwareFiles): Promise<void>
   /** One sample per running VM, in one call to the hypervisor. */
   samples(): Promise<VmSample[]>

@@ -34,9 +34,9 @@ const OFF: readonly PowerState[] = ['off', 'crashed']
 /** The actions allowed in each state: the service refuses and the UI disables by this one table. */
 export const VM_RULES: Record<VmVerb, Rule> = {
   start: { states: OFF, reason: 'it is already running' },
-  shutdown: { states: ['running'], reason: 'only a running VM can be asked to shut down' },
+  shutdown: { states: ['running'], reason: 'only a running VM can be shut down' },
   stop: { states: [...ON, 'unknown'], reason: 'it is already off' },
-  reboot: { states: ['running'], reason: 'only a running VM can be asked to reboot' },
+  reboot: { states: ['running'], reason: 'only a running VM can be rebooted' },
   reset: { states: ['running', 'paused'], reason: 'only a VM that is on can be reset' },
   pause: { states: ['running'], reason: 'only a running VM can be paused' },
   resume: { states: ['paused'], reason: 'it is not paused' },
@@ -45,10 +45,10 @@ export const VM_RULES: Record<VmVerb, Rule> = {
   rename: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or not known' },
   export: { states: OFF, reason: 'it is on; shut it down to export it' },
   migrate: { states: OFF, reason: 'it is on; shut it down first' },
-  migrateRunning: { states: ['running'], reason: 'only a running VM can move without being shut down' },
+  migrateRunning: { states: ['running'], reason: 'only a running VM can be live migrated' },
   editHardware: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or not known' },
   convert: { states: OFF, reason: 'it is on; shut it down first' },
-  attachDisk: { states: [...OFF, 'running', 'paused'], reason: 'its state is not known' },
+  attachDisk: { states: [...OFF, 'running', 'paused'], reason: 'its state is unknown' },
   detachDisk: { states: [...OFF, 'running'], reason: 'only a running guest can release a disk; resume it first' },
   changeBus: { states: OFF, reason: 'it is on; shut it down to change the bus of a disk' },
   removeCloudInit: { states: OFF, reason: 'it is on; shut it down to remove its cloud-init drive' },
@@ -56,7 +56,7 @@ export const VM_RULES: Record<VmVerb, Rule> = {
   moveDisk: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or not known' },
   snapshot: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or not known' },
   revert: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or not known' },
-  changeMedia: { states: [...OFF, 'running', 'paused'], reason: 'its state is not known' },
+  changeMedia: { states: [...OFF, 'running', 'paused'], reason: 'its state is unknown' },
 }
 
 /**
@@ -68,16 +68,16 @@ export function whyNot(
   vm: Pick<Vm, 'state'> & { config?: Pick<Vm['config'], 'template' | 'protected'> },
 ): string | undefined {
   if (verb !== 'console') {
-    // The rest of a failed creation or deletion can be deleted.
+    // The remains of a failed creation or deletion can be deleted.
     const isLeft = verb === 'delete' && vm.state.taskId === null
     if (vm.state.phase === 'creating' && !isLeft) return 'Not possible: it is still being created'
     if (vm.state.phase === 'deleting' && !isLeft) return 'Not possible: it is being deleted'
-    if (vm.state.taskId !== null) return 'Not possible: a task is working on it'
+    if (vm.state.taskId !== null) return 'Not possible: it is locked by a task'
   }
   if ((verb === 'start' || verb === 'revert') && vm.config?.template)
     return 'Not possible: it is a template; clone it, or convert it to a VM'
   if (verb === 'delete' && vm.state.phase === 'ready' && vm.config?.protected)
-    return 'Not possible: it is protected; switch that off in its settings first'
+    return 'Not possible: it is protected; disable protection in its settings first'
   const rule = VM_RULES[verb]
   return rule.states.includes(vm.state.power) ? undefined : `Not possible: ${rule.reason}`
 }

@@ -148,8 +148,8 @@ test('a copied host, old versions and wrong clocks are refused', () => {
   expect(incompatibilities(cluster, { ...bravo, level: 2, version: '1.0' }, [])).toEqual([])
   const all = incompatibilities(cluster, { ...bravo, level: 1, version: '1.0', timeMs: 3 * 3_600_000 }, [HOST])
   expect(all).toEqual([
-    "The cluster has a host with the same id as bravo: one is a copy of the other's disk. Install the copy again.",
+    "The cluster has a host with the same id as bravo: one was cloned from the other's disk. Reinstall the cloned host.",
     'Update bravo first: its version 1.0 is too old for 2.0.',
-    'The clocks of alpha and bravo are 3 hours apart. Set the time of both.',
+    'The clocks of alpha and bravo are 3 hours apart. Set the correct time on both hosts.',
   ])
 })

@@ -81,7 +81,7 @@ function replaceIn(value: unknown, replacements: ReadonlyMap<string, string>): u
 /**
  * A host's records as they are stored in a cluster. Resources with names that are in use get the host's name as suffix,
  * bridged networks of the same VLAN are merged, and a duplicate MAC address is replaced while its VM is off. Files are
- * not moved, so images stay with their host, also if another one has the same.
+ * not moved, so images stay with their host, even if another host has the same image.
  */
 export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordPlan {
   const changes: string[] = []
@@ -123,7 +123,7 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
       const next = freeMac(mac, each => macs.has(each) || ownMacs.has(each))
       ownMacs.add(next)
       replacements.set(mac, next)
-      changes.push(`The VM "${name}" gets the MAC address ${next}, because "${user}" has ${mac}.`)
+      changes.push(`The VM "${name}" gets the MAC address ${next}, because "${user}" already uses ${mac}.`)
     }
   }
 
@@ -144,7 +144,7 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
     .filter(({ id }) => !merged.has(id))
     .map(record => ({ ...record, value: replaceIn(rename(record), replacements) }))
   if (host.records.some(({ kind, id }) => kind === 'settings' && id === 'administrator'))
-    changes.push('You log in with the accounts of the cluster. Those of this host, and its API tokens, are removed.')
+    changes.push('The accounts and API tokens of this host are removed. You log in with the accounts of the cluster.')
   return { records, hostName, changes, obstacles }
 }
 
@@ -163,7 +163,7 @@ export interface Side {
 export function incompatibilities(cluster: Side, host: Side & { id: string }, hostIds: readonly string[]): string[] {
   const obstacles: string[] = []
   if (hostIds.includes(host.id)) {
-    const text = `The cluster has a host with the same id as ${host.name}: one is a copy of the other's disk. Install the copy again.`
+    const text = `The cluster has a host with the same id as ${host.name}: one was cloned from the other's disk. Reinstall the cloned host.`
     obstacles.push(text)
   }
   if (Math.abs(cluster.level - host.level) > LEVELS_APART) {
@@ -173,7 +173,9 @@ export function incompatibilities(cluster: Side, host: Side & { id: string }, ho
   if (Math.abs(cluster.timeMs - host.timeMs) > CLOCKS_APART_MS) {
     const minutes = Math.round(Math.abs(cluster.timeMs - host.timeMs) / 60_000)
     const apart = minutes < 120 ? `${minutes} minutes` : `${Math.round(minutes / 60)} hours`
-    obstacles.push(`The clocks of ${cluster.name} and ${host.name} are ${apart} apart. Set the time of both.`)
+    obstacles.push(
+      `The clocks of ${cluster.name} and ${host.name} are ${apart} apart. Set the correct time on both hosts.`,
+    )
   }
   return obstacles
 }

@@ -115,12 +115,12 @@ export function createJoinService(
   }
 
   const joinWith = async (partner: Partner, log: (message: string) => void): Promise<JoinedHost> => {
-    log(`Comparing this host with the cluster of ${partner.name}`)
+    log(`Checking compatibility with the cluster of ${partner.name}`)
     const there = await partner.tell('/cluster/pairing/overview', JoinOverview)
     const plan = await planner(there)
     const { obstacles } = plan(there.inventory, await local.records())
     if (obstacles.length > 0) throw new ApiError('illegal_state', obstacles.join(' '))
-    log('Requesting a certificate of the cluster')
+    log('Requesting a certificate from the cluster')
     const admission = await partner.tell('/cluster/pairing/admission', JoinAdmission, FORM_MS)
     log('Copying the records of this host')
     const { changes, hostName } = await levels.limitedTo(there.levels.current, () => local.enter(admission, plan))
@@ -135,7 +135,7 @@ export function createJoinService(
 
   const refuseMember = () => {
     if (local.isMember())
-      throw new ApiError('illegal_state', 'This host belongs to a cluster already. Remove it from that one first.')
+      throw new ApiError('illegal_state', 'This host already belongs to a cluster. Remove it from that cluster first.')
   }
 
   /** For callers that wait for the result. */
@@ -167,15 +167,15 @@ export function createJoinService(
       const title = `Add host ${partner.name}`
       return await core.tasks.start({ kind: 'cluster.add', title, targets, requestor }, async task => {
         if (!local.isMember()) {
-          task.log('Checking whether it can be added')
+          task.log('Checking compatibility')
           const { obstacles } = await partner.tell('/cluster/pairing/plan', Plan)
           if (obstacles.length > 0) throw new ApiError('illegal_state', obstacles.join(' '))
           task.log('Creating the cluster')
           await local.form()
         }
-        task.log(`${partner.name} joins the cluster`)
+        task.log(`${partner.name} is joining the cluster`)
         const { name } = await partner.tell('/cluster/pairing/join', JoinedHost, JOIN_MS)
-        task.log(`${name} is a member`)
+        task.log(`${name} has joined the cluster`)
       })
     },
 
@@ -191,7 +191,7 @@ export function createJoinService(
 
     async setUp({ setupCode, ...access }, address) {
       const code = setup.code()
-      if (code === undefined) throw new ApiError('illegal_state', 'This host is set up already. Log in instead.')
+      if (code === undefined) throw new ApiError('illegal_state', 'This host is already set up. Log in instead.')
       if (!(await setup.attempt(address, async () => sameCode(setupCode, code))))
         throw new ApiError('forbidden', "This is not the setup code. It is shown on the host's screen.")
       return await joinAs(await pairing.pair(access, 'join'))

@@ -46,7 +46,7 @@ test('a new host is added with the code on its screen, and only with that', asyn
   // The code was used, and with another one it is still a member.
   expect((await alpha.api('POST', '/cluster/members', access)).status).toBe(403)
   const again = await alpha.run('POST', '/cluster/members', accessTo(bravo))
-  expect(again.error?.message).toMatch(/belongs to a cluster already/)
+  expect(again.error?.message).toMatch(/already belongs to a cluster/)
 }, 300_000)
 
 test('a host that is set up joins from its own side, under another name when its own is in use', async () => {

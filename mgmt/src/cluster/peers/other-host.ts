@@ -115,7 +115,7 @@ async function capacitiesFor(
     const cannotRun = virtualisation !== undefined && whyHostCannotRun(vm.config, virtualisation) !== undefined
     const problem =
       candidate.problem ??
-      (pool === undefined ? null : `does not reach the pool "${pool}"`) ??
+      (pool === undefined ? null : `cannot access the pool "${pool}"`) ??
       (cannotRun ? 'runs in an emulator, which cannot run it' : null) ??
       (stuck ? `does not have the image "${stuck.name}", and cannot copy it` : null) ??
       (isTooOld(candidate.id) ? 'has an older version, which cannot take this VM: update it first' : null) ??

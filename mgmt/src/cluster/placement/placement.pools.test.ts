@@ -36,12 +36,12 @@ test('a new VM is placed where its pools are online and have space', async () =>
   expect(await choose()).toMatchObject({ hostId: alpha })
   expect(await choose({ sizeGiB: 20, poolId: nas })).toMatchObject({ hostId: bravo })
   await expect(choose({ sizeGiB: 60, poolId: nas }, { sizeGiB: 60, poolId: nas })).rejects.toThrow(
-    'alpha does not reach the pool "nas"; bravo has 100 GiB left in the pool "nas", 120 are needed.',
+    'alpha cannot access the pool "nas"; bravo has 100 GiB free in the pool "nas", but 120 GiB are needed.',
   )
   // The second disk is for the host's own pool, which is the same one.
   expect(await choose({ sizeGiB: 30, poolId: own })).toMatchObject({ hostId: bravo })
   await expect(choose({ sizeGiB: 30, poolId: own }, { sizeGiB: 30 })).rejects.toThrow(
-    'bravo has 50 GiB left in the pool "disk", 60 are needed',
+    'bravo has 50 GiB free in the pool "disk", but 60 GiB are needed',
   )
   await core.close()
 })

@@ -16,7 +16,7 @@ import { withRules } from './placement.affinity.ts'
 import { imagesMissingOn, neededImages } from './placement.images.ts'
 import { type HostCapacity, type Needs, placeVm } from './placement.rules.ts'
 
-/** A host that responds is not passed over because its data takes longer than a page would wait. */
+/** Longer than the timeout of lists, so that a slow host is not skipped. */
 const DATA_MS = 15_000
 
 const GIB = 1024 ** 3
@@ -92,7 +92,7 @@ export const placed = (store: Store, kind: keyof typeof PLACED, id: string): Pro
 /** Something that a VM refers to, with a name for the user. */
 export type Reference = [kind: keyof typeof PLACED, noun: string, id: string | null | undefined]
 
-/** The reference that only one host has. */
+/** The references that are available on only one host. */
 export async function onOneHost(store: Store, references: readonly Reference[]): Promise<Needs['only']> {
   const found = references.map(async ([kind, noun, id]) => {
     const record = typeof id === 'string' ? await placed(store, kind, id) : undefined
@@ -151,7 +151,7 @@ function whyNoSpace(
     if (named === undefined || !isHere) continue
     const needed = named + (state.default && !config.shared ? diskGiB : 0)
     const free = state.availableBytes / GIB
-    if (needed > free) return `has ${Math.floor(free)} GiB left in the pool "${name}", ${needed} are needed`
+    if (needed > free) return `has ${Math.floor(free)} GiB free in the pool "${name}", but ${needed} GiB are needed`
   }
   return undefined
 }
@@ -162,7 +162,7 @@ export function capacitiesOf(hosts: readonly Host[], vms: readonly Vm[], pools: 
     const on = own.filter(vm => vm.state.phase === 'creating' || !['off', 'crashed'].includes(vm.state.power))
     // Each host reports its own pool as the default one.
     const pool = pools.find(({ config, state }) => config.hostId === id && !config.shared && state.default)?.state
-    const problems = { online: null, offline: 'does not respond', 'shutting-down': 'is shutting down' }
+    const problems = { online: null, offline: 'is not responding', 'shutting-down': 'is shutting down' }
     const isInMaintenance = state.maintenance === 'on' || state.maintenance === 'entering'
     const problem = problems[state.status] ?? (isInMaintenance ? 'is in maintenance mode' : null)
     return {
@@ -226,7 +226,7 @@ export async function chooseForVm(body: unknown, store: Store, all: AllHosts): P
     const { copies, stuck } = imagesMissingOn(host, images, hosts)
     const pool = away.get(room.id)
     const reason =
-      (pool && `does not reach the pool "${pool}"`) ??
+      (pool && `cannot access the pool "${pool}"`) ??
       (stuck && `does not have the image "${stuck.name}", and cannot copy it`)
     return {
       ...room,

@@ -14,7 +14,7 @@ import type { FailoverPort } from './failover.port.ts'
 import { createFirmwareStates } from './firmware-states.ts'
 
 const unavailable = () => new ApiError('unavailable', 'The virtualisation service of the host is not responding.')
-/** The new host of a VM does not count it yet. */
+/** The new host does not yet include the VM in its capacity. */
 const COMING_MS = 120_000
 
 /** The part of high availability that works on VMs. */
@@ -85,7 +85,7 @@ export function createFailover(
       }),
 
     async end(vmId) {
-      // Nothing starts it again that waits for its guest.
+      // Keeps a pending restart, which waits for the guest to shut down, from starting it again.
       context.shuttingDown.delete(vmId)
       await driver.act(vmId, 'stop')
       await observer.refresh(vmId)

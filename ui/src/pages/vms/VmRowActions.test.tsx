@@ -41,6 +41,6 @@ it('offers the most likely action, and a menu', () => {
 
 it('explains why an action is not available', () => {
   const [start] = buttonsOf(vm('off', '2'))
-  expect(start).toMatchObject({ 'aria-disabled': 'true', title: 'Not possible: a task is working on it' })
+  expect(start).toMatchObject({ 'aria-disabled': 'true', title: 'Not possible: it is locked by a task' })
   expect(start).not.toHaveProperty('aria-describedby')
 })
