@@ -151,7 +151,7 @@ const REFUSED: readonly (readonly [what: string, file: string, problems: string[
     'an address that no host can have, a gateway out of reach',
     'version: 1\nnetwork:\n  method: static\n  addresses:\n    - 192.0.2.255/24\n  gateway: 198.51.100.1\n',
     [
-      '5:7: network.addresses[0]: is the broadcast address, not the address of a host',
+      '5:7: network.addresses[0]: is the broadcast address, not a host address',
       '6:12: network.gateway: is outside the subnets of all addresses; if your provider requires that, use the address with /32',
     ],
   ],

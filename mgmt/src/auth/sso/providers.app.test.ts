@@ -213,7 +213,7 @@ describe('a provider that cannot be used', () => {
     [{ issuer: 'https://localhost/inner' }, 'reports its issuer as https://localhost/inner. Enter that as the issuer'],
     [
       { issuer: 'http://localhost/realms/test' },
-      'reports its issuer as http://localhost/realms/test. Its issuer has to use HTTPS',
+      'reports its issuer as http://localhost/realms/test. Its issuer must use HTTPS',
     ],
     [{ authorization_endpoint: 'http://localhost/authorize' }, 'which does not use HTTPS'],
     [{ jwks_uri: undefined }, 'has no valid "jwks_uri"'],

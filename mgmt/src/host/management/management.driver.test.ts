@@ -26,7 +26,7 @@ describe('simulated', () => {
     expect(driver.addressesNow(ID)).toEqual(['192.0.2.9'])
     await driver.revert(ID)
     expect(driver.addressesNow(ID)).toBeUndefined()
-    await expect(driver.apply(ID, { method: 'dhcp', card: 'error5031' }, 30)).rejects.toThrow('does not respond')
+    await expect(driver.apply(ID, { method: 'dhcp', card: 'error5031' }, 30)).rejects.toThrow('is not responding')
   })
 })
 
