@@ -193,7 +193,7 @@ describe('networks', () => {
       if (fails) throw new Error('Open vSwitch is not responding')
       await remove(spec)
     }
-    await expect(t.service.remove(id, revision)).rejects.toThrow('does not respond')
+    await expect(t.service.remove(id, revision)).rejects.toThrow('is not responding')
     await expect(t.service.create({ name: 'x-error-503', config: nat(91) })).rejects.toThrow()
     expect(await t.records.list()).toHaveLength(4)
     fails = false
