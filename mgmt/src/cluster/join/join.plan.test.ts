@@ -56,7 +56,9 @@ describe('a host that joins', () => {
     const plan = recordPlan({ ...EMPTY, bridged: [{ id: theirs, name: 'office', vlan: 7 }] }, host(records))
     expect(plan.records.map(({ kind }) => kind)).toEqual(['vms', 'snapshots'])
     expect(JSON.stringify(plan.records)).not.toContain(own)
-    expect(plan.changes).toEqual(['The network "lan" becomes "office" of the cluster, also in VLAN 7.'])
+    expect(plan.changes).toEqual([
+      'The network "lan" is merged into the cluster network "office", which is also in VLAN 7.',
+    ])
   })
 
   test('does not take a trunk for the untagged network', () => {
@@ -74,7 +76,7 @@ describe('a host that joins', () => {
     expect(plan.records[0]?.value).toMatchObject({ config: { nics: [{ mac: macOf(4) }] } })
     expect(plan.obstacles).toEqual([])
     expect(recordPlan(inventory, host(records, false)).obstacles).toEqual([
-      `The VM "web" runs with the MAC address ${macOf(1)}, which "db" has too. Shut it down.`,
+      `The VM "web" is running with the same MAC address as "db", ${macOf(1)}. Shut it down.`,
     ])
   })
 

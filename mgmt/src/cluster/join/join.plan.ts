@@ -106,7 +106,8 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
     merged.add(id)
     if (same.id !== id) replacements.set(id, same.id)
     const where = trunk ? `a trunk (${trunk})` : vlan === null ? 'without a VLAN' : `in VLAN ${vlan}`
-    if (name !== same.name) changes.push(`The network "${name}" becomes "${same.name}" of the cluster, also ${where}.`)
+    if (name !== same.name)
+      changes.push(`The network "${name}" is merged into the cluster network "${same.name}", which is also ${where}.`)
   }
 
   const macs = new Map(Object.entries(inventory.macs))
@@ -117,7 +118,7 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
       if (user === undefined) continue
       const name = nameOf(record)
       if (!host.isOff(record.id)) {
-        obstacles.push(`The VM "${name}" runs with the MAC address ${mac}, which "${user}" has too. Shut it down.`)
+        obstacles.push(`The VM "${name}" is running with the same MAC address as "${user}", ${mac}. Shut it down.`)
         continue
       }
       const next = freeMac(mac, each => macs.has(each) || ownMacs.has(each))

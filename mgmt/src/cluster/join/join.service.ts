@@ -95,7 +95,7 @@ export function createJoinService(
       { id: core.hostId, name, version, level, timeMs: Date.now() },
       there.inventory.hostIds,
     )
-    if (local.isMember()) obstacles.push(`${name} belongs to a cluster. Remove it there first, then add it here.`)
+    if (local.isMember()) obstacles.push(`${name} already belongs to a cluster. Remove it from that cluster first.`)
     return (inventory: JoinInventory, records: readonly RawRecord[]): RecordPlan => {
       const plan = recordPlan(inventory, { id: core.hostId, name, records, isOff: id => !running.has(id) })
       // Now, because a feature of a higher level may have been used since the first check.

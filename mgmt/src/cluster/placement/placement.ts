@@ -118,7 +118,7 @@ async function hostsOfVolumes(
   return volumes.flatMap(volume => (volume ? { hostId: volume.hostId, what: `the volume "${volume.name}"` } : []))
 }
 
-/** The name of a referenced pool that a host does not reach, by the id of the host. */
+/** The name of a referenced pool that a host cannot access, by host id. */
 export async function unreachablePools(
   store: Store,
   references: readonly Reference[],
