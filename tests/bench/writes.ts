@@ -65,7 +65,7 @@ async function bareGuest(context: StageContext, cdromImageId: string): Promise<I
     )
   const isReady = async () => (await type('echo ready', '^ready', 5)) !== ''
   await until('the guest of virsh is at its prompt', isReady, { deadlineMs: GUEST_MS })
-  return async command => Number(/number=([\d.]+)\s/.exec(await type(`sh ${command}`, `^${NUMBER}`, 120))?.[1])
+  return async command => Number(/number=([\d.]+)/.exec(await type(`sh ${command}`, `^${NUMBER}`, 120))?.[1])
 }
 
 async function measure(context: StageContext): Promise<{ ours: number[]; bare: number[] }> {
