@@ -3,7 +3,7 @@ import type { TaskContext } from '../core/tasks/task-engine.ts'
 import type { DiskLimits } from '../vms/hardware/hardware.schema.ts'
 import type { ArchivePort } from './archive/archive.port.ts'
 import type { ExportPort } from './export/export.port.ts'
-import type { TransferPort, VolumeMovePort } from './migration/move.port.ts'
+import type { VolumeMovePort } from './migration/move.port.ts'
 import type { BootFirmware, Volume } from './storage.schema.ts'
 import type { CopyTask, LayerPort } from './volumes/layer.port.ts'
 import type { Provisioning } from './volumes/provisioning.schema.ts'
@@ -95,10 +95,16 @@ export interface PoolPort {
 }
 
 /** All that VMs use of storage. */
-export interface StoragePort extends VolumePort, ImagePort, PoolPort, VolumeMovePort, TransferPort {
+export interface StoragePort extends VolumePort, ImagePort, PoolPort {
   readonly archives: ArchivePort
   readonly exports: ExportPort
   readonly layers: LayerPort
+  readonly moves: VolumeMovePort
+  /**
+   * Deletes files in this host's pools of volumes and images that were deleted, or have moved to another host. After the
+   * first call, which says that their users are known, storage also does it periodically.
+   */
+  collectGarbage(): Promise<void>
 }
 
 /** Storage that is replicated across the disks of several hosts. */

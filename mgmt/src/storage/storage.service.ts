@@ -2,7 +2,7 @@ import type { PeerPort } from '../cluster/cluster.port.ts'
 import type { Core, Service } from '../core/api/ports.ts'
 import type { WithoutHost } from '../core/api/silent-host.ts'
 import { withDeadline } from '../core/lib/deadline.ts'
-import type { ImportPort, UsagePort } from '../vms/vm.port.ts'
+import type { ImportPort, StorageUsagePort } from '../vms/vm.port.ts'
 import { createArchives } from './archive/archives.ts'
 import type { DownloadClient } from './download/download.client.ts'
 import { createDownloadService, type DownloadService } from './download/download.service.ts'
@@ -14,7 +14,7 @@ import type { ImagePeers } from './images/image.peers.ts'
 import { createImageService, type ImageService } from './images/image.service.ts'
 import { noteCurrentFile } from './migration/volume.current.ts'
 import { deleteLeftovers } from './migration/volume.leftovers.ts'
-import { createVolumeMoves, type VolumeMoves } from './migration/volume.move.ts'
+import { createVolumeMoves } from './migration/volume.move.ts'
 import { createVolumeTransfers, type VolumeTransfers } from './migration/volume.transfer.ts'
 import { createPoolChanges, type PoolChanges } from './pools/pool.changes.ts'
 import { createPoolClusters, type PoolClusters } from './pools/pool.cluster.ts'
@@ -27,7 +27,6 @@ import type { StorageContext } from './storage.context.ts'
 import type { CopiesPort, NeededPort, StoragePort } from './storage.port.ts'
 import { type StoredPool, storageRecords } from './storage.store.ts'
 import { storageOfUnreachableHost } from './storage.unreachable-host.ts'
-import { PoolSource } from './types/source.schema.ts'
 import { createUploadService, type UploadService } from './uploads/upload.service.ts'
 import { createLayerService } from './volumes/layer.service.ts'
 import { createVolumeClones, type VolumeClones } from './volumes/volume.clone.ts'
@@ -43,7 +42,6 @@ export interface StorageService extends Service, StoragePort, NeededPort, Copies
   readonly images: ImageService
   readonly imageCopies: ImageCopies
   readonly volumes: VolumeService
-  readonly moves: VolumeMoves
   readonly clones: VolumeClones
   readonly imports: VolumeImports
   readonly transfers: VolumeTransfers
@@ -55,8 +53,8 @@ export interface StorageService extends Service, StoragePort, NeededPort, Copies
 
 const EXPIRY_CHECK_MS = 600 * 1000
 const SPACE_CHECK_MS = 30 * 1000
-/** Files that moves left behind are deleted within this time after their pool is back, or their VM is off. */
-const MOVES_CHECK_MS = 30 * 1000
+/** Files that are no longer needed are deleted within this time after their pool is back. */
+const GARBAGE_CHECK_MS = 30 * 1000
 /** An unreachable pool is detected within this time and that of its response: together less than ten seconds. */
 const POOL_LOOK_MS = 4 * 1000
 /** How long startup waits for the recovery of pools other than the host's own. */
@@ -74,7 +72,7 @@ export interface StorageDrivers extends PoolDrivers {
 export function createStorageService(
   core: Core,
   drivers: StorageDrivers,
-  ports: { readonly usage: UsagePort; readonly imports: ImportPort; readonly peers?: PeerPort },
+  ports: { readonly usage: StorageUsagePort; readonly imports: ImportPort; readonly peers?: PeerPort },
   now: () => number = Date.now,
 ): StorageService {
   const records = storageRecords(core)
@@ -85,7 +83,6 @@ export function createStorageService(
   const images = createImageService(context)
   const imageCopies = createImageCopies(context, images, drivers.imagePeers)
   const volumes = createVolumeService(context, imageCopies.bringImage)
-  const moves = createVolumeMoves(context)
   const uploads = createUploadService(context, images)
   const downloads = createDownloadService(context, uploads, images, drivers.downloads)
   const exports = createExportService(context)
@@ -93,9 +90,8 @@ export function createStorageService(
 
   /** True once the use of volumes by VMs is known. */
   let areVmsKnown = false
-  const finishMoves = async () => {
+  const collectGarbage = async () => {
     areVmsKnown = true
-    await moves.finishInterrupted()
     await transfers.removeLeftovers()
     await deleteLeftovers(context)
     await images.finishDeleted()
@@ -129,7 +125,7 @@ export function createStorageService(
     images,
     imageCopies,
     volumes,
-    moves,
+    moves: { ...createVolumeMoves(context, drivers.poolTypes), prepareTransfer: transfers.prepareTransfer },
     clones: createVolumeClones(context),
     imports: createVolumeImports(context, drivers.poolTypes),
     transfers,
@@ -143,26 +139,10 @@ export function createStorageService(
     refuseIncomplete: (volumeId, named) => refuseIncomplete(context, volumeId, named),
     noteCurrentFile: (volumeId, file) => noteCurrentFile(context, volumeId, file),
     layers: createLayerService(context),
-    finishMoves,
-    volumesToMove: moves.toMove,
-    moveVolume: moves.moveIn,
-    endMoves: moves.finishFor,
-    sendVolume: transfers.sendVolume,
-    abandonSent: transfers.abandonSent,
-    watchRoom: transfers.watchRoom,
+    collectGarbage,
     requirePool(poolId, provisioning) {
       pools.driverOf(poolId)
       if (provisioning === 'thick') pools.refuseThinOnly(poolId)
-    },
-    async whyNotOnTwoHosts(volumeIds, poolId) {
-      const own = await Promise.all(volumeIds.map(async id => (await records.volumes.get(id))?.config.poolId))
-      for (const id of new Set([...own, poolId])) {
-        const pool = id === undefined ? undefined : await records.pools.get(id)
-        const source = PoolSource.safeParse(pool?.config.source).data
-        if (source !== undefined && drivers.poolTypes[source.type]?.oneHostPerVolume)
-          return `the pool "${pool?.name}" allows only one host at a time to use a volume`
-      }
-      return undefined
     },
     poolsOnDisks: pools.onDisks,
     whyNeeded: poolClusters.whyNeeded,
@@ -199,13 +179,14 @@ export function createStorageService(
       // Recovers pools that were offline or locked at startup. Why a pool is unusable is logged elsewhere.
       const catchUp = () => Promise.allSettled(pools.ids().map(pools.usable))
       timers.push(setInterval(() => void catchUp(), SPACE_CHECK_MS).unref())
-      const retry = () => finishMoves().catch(error => core.log.warn({ err: error }, 'moves cannot be finished now'))
-      timers.push(setInterval(() => void (areVmsKnown && retry()), MOVES_CHECK_MS).unref())
+      const retry = () =>
+        collectGarbage().catch(error => core.log.warn({ err: error }, 'unused files cannot be deleted now'))
+      timers.push(setInterval(() => void (areVmsKnown && retry()), GARBAGE_CHECK_MS).unref())
       const settle = () =>
         poolClusters
           .settle()
           .catch(error => core.log.warn({ err: error }, 'the Ceph configuration of this host cannot be updated'))
-      timers.push(setInterval(() => void settle(), MOVES_CHECK_MS).unref())
+      timers.push(setInterval(() => void settle(), GARBAGE_CHECK_MS).unref())
       const ask = () => pools.look().catch(error => core.log.error({ err: error }, 'pools cannot be queried'))
       timers.push(setInterval(() => void ask(), POOL_LOOK_MS).unref())
     },

@@ -12,7 +12,9 @@ import type { OpenPool, PoolDriver } from '../storage/storage.driver.ts'
 import { createStorageService } from '../storage/storage.service.ts'
 import { type StorageRecords, storageRecords } from '../storage/storage.store.ts'
 import type { PoolTypes } from '../storage/types/pool.types.ts'
-import type { UsagePort, UsedFile } from '../vms/vm.port.ts'
+import { createDiskMoves } from '../vms/migration/disks/disk-moves.ts'
+import type { UsedFile } from '../vms/vm.driver.ts'
+import type { StorageUsagePort } from '../vms/vm.port.ts'
 import { testCore } from './core.ts'
 
 export interface TestStorageOptions extends Partial<SimPoolOptions> {
@@ -45,20 +47,14 @@ export async function testStorage(options: TestStorageOptions = {}) {
   const filesInUse = new Map<string, UsedFile[]>()
   const grown: [string, number][] = []
   const followed: string[] = []
-  const usage: UsagePort = {
+  const usage: StorageUsagePort = {
     usersOfVolume: id => used.get(id) ?? [],
     snapshotsOfVolume: () => [],
     volumeIsOpen: id => open.has(id),
     growOpenVolume: async (id, sizeBytes) => void grown.push([id, sizeBytes]),
-    followVolume: async id => void followed.push(id),
-    filesInUse: async id => filesInUse.get(id) ?? [],
-    powerForMove: id => (open.has(id) ? 'running' : 'off'),
-    mayHaveLeft: async () => false,
-    moveOpenVolume: () => Promise.reject(new Error('there are no VMs')),
+    stablePowerOf: id => (open.has(id) ? 'running' : 'off'),
     copyFrozen: () => Promise.reject(new Error('there are no VMs')),
     usersOfImage: id => used.get(id) ?? [],
-    usersOfNetwork: id => used.get(id) ?? [],
-    vmsOnHost: () => ({ total: 0, running: 0 }),
   }
   let now = Date.now()
   const { poolTypes = {}, peers, imagePeers } = options
@@ -80,6 +76,14 @@ export async function testStorage(options: TestStorageOptions = {}) {
   }
   await options.prepare?.({ root, records, core })
   const storage = await start(wrap(pool), core)
+  const diskMoves = createDiskMoves(core, storage.moves, {
+    ...usage,
+    filesInUse: async id => filesInUse.get(id) ?? [],
+    mayHaveMigrated: async () => false,
+    redefine: async id => void followed.push(id),
+    grow: usage.growOpenVolume,
+    mirror: () => Promise.reject(new Error('there are no VMs')),
+  })
 
   return {
     core,
@@ -87,6 +91,8 @@ export async function testStorage(options: TestStorageOptions = {}) {
     records,
     root,
     storage,
+    /** Drives the moves of volumes, as the VMs' feature does. */
+    diskMoves,
     used,
     open,
     filesInUse,

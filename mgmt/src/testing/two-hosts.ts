@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import { ApiError } from '../core/api/errors.ts'
+import { openSqliteStore } from '../core/store/sqlite.ts'
 import { createSimPool } from '../storage/driver/pool.driver.sim.ts'
 import type { PoolDriver } from '../storage/storage.driver.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
@@ -15,15 +16,16 @@ const READS_OF_POOLS = /^(?!(copyToVolume|deleteVolume|packDisk|appendUpload|del
 
 /**
  * Two hosts with the same records and the same shared pool. One of them is killed at the moment of `death`. VMs move to
- * the second, with `isItsPool` into its own pool.
+ * the second, with `isItsPool` into its own pool. With `ownHostStore`, they do not share their settings.
  */
 export async function twoHosts(
   dying: 'old' | 'new',
   death: ReturnType<typeof deathAt>,
-  { isItsPool = false }: { isItsPool?: boolean } = {},
+  { isItsPool = false, ownHostStore = false } = {},
 ) {
-  const core = testCore()
-  const { store } = core
+  const first = testCore()
+  const { store } = first
+  const core = ownHostStore ? { ...first, hostStore: openSqliteStore(':memory:') } : first
   const config = { type: 'directory', shared: true } as const
   const { pools } = storageRecords(core)
   const { id: poolId } = await pools.create({ name: 'nas', config, phase: 'ready', hostId: core.hostId })

@@ -4,6 +4,7 @@ import { createViewers } from './console/viewer/viewers.ts'
 import { importRoutes } from './import/import.routes.ts'
 import { createLibvirtDriver } from './libvirt/vm.driver.libvirt.ts'
 import { metricsMoveRoutes } from './metrics/moves.routes.ts'
+import { diskMoveRoutes } from './migration/disks/disk-moves.routes.ts'
 import { vmRoutes } from './vm.routes.ts'
 import { createVmService, type VmService } from './vm.service.ts'
 
@@ -21,7 +22,13 @@ export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature
   const viewers = createViewers(openScreen, core.log, sim && 0, () => ports.certificate.trustedContext())
   return {
     service,
-    routes: [importRoutes(service), vmRoutes(service), viewerRoutes(service, viewers), metricsMoveRoutes(service)],
+    routes: [
+      importRoutes(service),
+      vmRoutes(service),
+      viewerRoutes(service, viewers),
+      metricsMoveRoutes(service),
+      diskMoveRoutes(service.diskMoves),
+    ],
     background: { vms: service, viewers: { start: async () => {}, close: async () => viewers.close() } },
     withoutHost: { vms: service.ofUnreachableHost },
     checks: { hypervisor: () => driver.ping() },

@@ -5,7 +5,6 @@ import type { DiskBus, NicModel } from './devices/devices.schema.ts'
 import type { Hardware } from './domain-xml/spec.ts'
 import type { DiskLimits } from './hardware/hardware.schema.ts'
 import type { Layout } from './layout/layout.schema.ts'
-import type { UsedFile } from './vm.port.ts'
 import type { PowerState, VmAction, VmConfig } from './vm.schema.ts'
 
 /** A VM resolved to what the hypervisor needs: paths and bridges instead of ids. */
@@ -95,6 +94,13 @@ export interface AgentCommand {
 export interface FirmwareFiles {
   variables: string
   tpm?: string
+}
+
+/** A file that a VM uses for one of its disks. */
+export interface UsedFile {
+  path: string
+  /** The guest writes to it. The others are backing files or sources of a copy. */
+  isCurrent: boolean
 }
 
 /** The connections of a move between two hypervisors: for their control, and for the memory and the disks of the VM. */

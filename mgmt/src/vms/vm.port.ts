@@ -4,24 +4,7 @@ import type { Task } from '../core/tasks/task.schema.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
 import type { DiskFile } from '../storage/storage.port.ts'
 import type { CopyTask } from '../storage/volumes/layer.port.ts'
-import type { VmOutlook } from './migration/migration.port.ts'
-
-/** A file that a VM uses for one of its disks. */
-export interface UsedFile {
-  path: string
-  /** The guest writes to it. The others are backing files or sources of a copy. */
-  isCurrent: boolean
-}
-
-export interface OpenMove {
-  to: DiskFile
-  /** The size of `to`, if the disk has to be enlarged to it before. */
-  growTo?: number | undefined
-  /** Resumes the VM at the end, if an interrupted move has left it paused. */
-  resume: boolean
-  /** Called while the guest is paused between both files; called again if the service was interrupted there. */
-  onMoved(): Promise<void>
-}
+import type { EvacuationPreview } from './migration/migration.port.ts'
 
 /** Which VMs use a volume or an image, and how. */
 export interface StorageUsagePort {
@@ -32,25 +15,8 @@ export interface StorageUsagePort {
   volumeIsOpen(volumeId: string): boolean
   /** Enlarges a volume in use through its VM. Throws `illegal_state` when the VM cannot do it now. */
   growOpenVolume(volumeId: string, sizeBytes: number): Promise<void>
-  /** Makes VMs that are off use the new location of a volume. */
-  followVolume(volumeId: string): Promise<void>
-  /** Files that VMs with a volume have open for their disks, or will open. */
-  filesInUse(volumeId: string): Promise<UsedFile[]>
-  /**
-   * The current state of the volume's VM, which determines how the volume can be moved. Throws `illegal_state` while
-   * that is changing or unknown.
-   */
-  powerForMove(volumeId: string): 'off' | 'running' | 'paused'
-  /**
-   * Whether its VM may already be running on another host, with a copy of the volume: this host has not yet recorded
-   * the outcome of a migration.
-   */
-  mayHaveLeft(volumeId: string): Promise<boolean>
-  /**
-   * Makes the running VM copy a volume to the existing file `to`, and continue in that one. When it fails or is
-   * cancelled, the VM continues in the old file. Calling it again resumes an interrupted copy.
-   */
-  moveOpenVolume(volumeId: string, move: OpenMove, task: CopyTask): Promise<void>
+  /** The power state of the volume's VM. Throws `illegal_state` while that is changing or unknown. */
+  stablePowerOf(volumeId: string): 'off' | 'running' | 'paused'
   /** Calls `copy` with a file that is a point-in-time image of a volume, while its VM continues to write. */
   copyFrozen(
     volumeId: string,
@@ -94,10 +60,10 @@ export interface GuestPort {
    */
   startAgain(vmIds: readonly string[], signal: AbortSignal): Promise<void>
   /** Previews the evacuation of a host: what would happen to its running VMs, or to those in `vmIds`. */
-  outlook(
+  preview(
     hostId: string,
     options?: { vmIds?: readonly string[] | undefined; copyDisks?: boolean },
-  ): Promise<VmOutlook[]>
+  ): Promise<EvacuationPreview[]>
   /**
    * Live migrates the running VMs of a host to other hosts, where possible. The log contains the new host of each, or
    * the reason why it stays.

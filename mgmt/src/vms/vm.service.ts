@@ -33,9 +33,10 @@ import { requireLevelFor } from './lifecycle/vm.level.ts'
 import { repairInterrupted } from './lifecycle/vm.recovery.ts'
 import { createMetricsMoves, type MovedMetrics } from './metrics/moves.ts'
 import { createSampler } from './metrics/sampler.ts'
+import { createDiskMoves, type DiskMoves } from './migration/disks/disk-moves.ts'
+import { moveDisks } from './migration/disks/vm-disks.ts'
+import { volumeUsers } from './migration/disks/volume-users.ts'
 import { createMigrationService, type MigrationService } from './migration/index.ts'
-import { moveDisks } from './migration/vm.move-disks.ts'
-import { volumeMover } from './migration/vm.move-volume.ts'
 import { exportVm } from './ovf/vm.export.ts'
 import { autostart, startAgain } from './power/vm.autostart.ts'
 import { actOnVm } from './power/vm.power.ts'
@@ -52,7 +53,7 @@ import { createObserver } from './vm.observer.ts'
 import type { GuestPort, ImportPort, UsagePort } from './vm.port.ts'
 import type { PowerState, Vm, VmAction, VmClone, VmCreate, VmMoveDisks, VmPreview, VmUpdate } from './vm.schema.ts'
 import { type StoredVm, vmRecords } from './vm.store.ts'
-import { followVolume, usageOf } from './vm.usage.ts'
+import { usageOf } from './vm.usage.ts'
 import { viewOfUnreachable } from './vm.view.ts'
 
 /** Use cases of VMs, and the part that other features use. All throw `ApiError` for what the user can correct. */
@@ -61,6 +62,7 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   readonly schedules: ScheduleService
   readonly folders: FolderService
   readonly migration: Pick<MigrationService, 'migrate' | 'options'>
+  readonly diskMoves: Pick<DiskMoves, 'move' | 'recover'>
   readonly failover: FailoverPort
   list(): Vm[]
   /** This host's VMs as they are stored; `view` adds their state. Throws `unavailable` until they are read. */
@@ -193,7 +195,10 @@ export function createVmService(
       await ports.placement.hostToStartOn(vm),
   }
   const failover = createFailover(context, { placement, schedules, snapshotsOf: snapshotStore.ofVm })
+  const usage = usageOf(records, snapshotStore, context.powerOf)
+  const diskMoves = createDiskMoves(core, storage.moves, volumeUsers(context, usage))
   const migration = createMigrationService(context, {
+    disks: diskMoves,
     schedules,
     placement,
     hostName: hosts.hostName,
@@ -222,6 +227,7 @@ export function createVmService(
     schedules,
     folders,
     migration,
+    diskMoves,
     failover,
     async start() {
       await options.prepare?.()
@@ -257,8 +263,10 @@ export function createVmService(
         .then(() => finishReboots(context, (vm, action) => actOnVm(context, vm, action, BY_THE_SERVICE)))
         .catch(error => core.log.error({ err: error }, 'interrupted reboots could not be finished'))
         .then(customiser.start)
-        .then(() => ports.storage.finishMoves())
+        .then(() => diskMoves.start(closing.signal))
         .catch(error => core.log.error({ err: error }, 'an interrupted move of a volume could not be finished'))
+        .then(() => storage.collectGarbage())
+        .catch(error => core.log.error({ err: error }, 'unused files could not be deleted'))
         .then(() => autostart(context))
         .catch(error => core.log.error({ err: error }, 'VMs could not be started with the host'))
         .then(() => {
@@ -328,7 +336,7 @@ export function createVmService(
       const moved = action === 'start' ? await migration.startElsewhere(record, by) : undefined
       return moved ?? (await actOnVm(context, record, action, by, options.shutdownMs))
     },
-    moveDisks: async (id, to, by) => await moveDisks(context, context.require(id), to, by),
+    moveDisks: async (id, to, by) => await moveDisks(context, diskMoves, context.require(id), to, by),
     ...createDeviceService(context, snapshots, options.shutdownMs),
     guests,
     counters: sampler.counters,
@@ -343,10 +351,8 @@ export function createVmService(
       return await consoles.open(id, which, signal)
     },
 
-    ...usageOf(records, snapshotStore, context.powerOf),
+    ...usage,
     growOpenVolume: (volumeId, sizeBytes) => growDisk(context, volumeId, sizeBytes),
-    followVolume: volumeId => followVolume(context, volumeId),
-    ...volumeMover(context),
     ...frozenCopier(context, snapshots),
     async running(hostId) {
       if (!observer.known) throw new ApiError('unavailable', 'The virtualisation service of the host does not respond.')
@@ -362,7 +368,7 @@ export function createVmService(
     act: (id, action) => driver.act(id, action),
     moveAway: migration.moveAway,
     moveRunning: migration.moveRunning,
-    outlook: migration.outlook,
+    preview: migration.preview,
     async startAgain(ids, signal) {
       await repaired.promise
       await startAgain(context, ids, signal)

@@ -1,7 +1,8 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
+import { ApiError } from '../core/api/errors.ts'
 import type { SnapshotRecords } from './snapshots/snapshot.store.ts'
-import type { VmContext } from './vm.context.ts'
 import type { UsagePort } from './vm.port.ts'
+import { VM_RULES } from './vm.rules.ts'
 import type { PowerState } from './vm.schema.ts'
 import type { StoredVm, VmRecords } from './vm.store.ts'
 
@@ -13,10 +14,7 @@ export function usageOf(
   records: VmRecords,
   snapshots: Pick<SnapshotRecords, 'all'>,
   powerOf: (vm: StoredVm) => PowerState,
-): Omit<
-  UsagePort,
-  'growOpenVolume' | 'followVolume' | 'filesInUse' | 'powerForMove' | 'mayHaveLeft' | 'moveOpenVolume' | 'copyFrozen'
-> {
+): Omit<UsagePort, 'growOpenVolume' | 'copyFrozen'> {
   const users = (uses: (vm: StoredVm) => boolean) => [...records.complete()].filter(uses)
   const ofVolume = (volumeId: string) => users(vm => vm.config.disks.some(disk => disk.volumeId === volumeId))
   return {
@@ -29,6 +27,19 @@ export function usageOf(
       return users(vm => ids.has(vm.id)).map(ref)
     },
     volumeIsOpen: id => ofVolume(id).some(vm => !OFF.includes(powerOf(vm))),
+    stablePowerOf(volumeId) {
+      const [vm] = ofVolume(volumeId)
+      if (vm === undefined) return 'off'
+      if (vm.config.disks.some(disk => disk.volumeId === volumeId && disk.removal !== undefined))
+        throw new ApiError(
+          'illegal_state',
+          `${vm.name} has not released this disk yet. Wait for that, or shut it down.`,
+        )
+      const power = powerOf(vm)
+      if (OFF.includes(power)) return 'off'
+      if (power === 'running' || power === 'paused') return power
+      throw new ApiError('illegal_state', `Not possible for ${vm.name}: ${VM_RULES.moveDisk.reason}`)
+    },
     usersOfImage: id => users(vm => [vm.config.cdromImageId, vm.config.driversImageId].includes(id)).map(ref),
     usersOfNetwork: id =>
       [...records.complete()].flatMap(vm => vm.config.nics.filter(nic => nic.networkId === id).map(() => ref(vm))),
@@ -40,17 +51,5 @@ export function usageOf(
         running: own.filter(vm => !['off', 'crashed', 'unknown'].includes(powerOf(vm))).length,
       }
     },
-  }
-}
-
-/** Redefines the powered-off VMs that use a volume, because its file has changed. */
-export async function followVolume(
-  { records, view, driver, tools, observer }: VmContext,
-  volumeId: string,
-): Promise<void> {
-  for (const vm of [...records.complete()]) {
-    if (!vm.config.disks.some(disk => disk.volumeId === volumeId) || !OFF.includes(view(vm).state.power)) continue
-    await driver.define(await tools.specOf(vm))
-    await observer.refresh(vm.id)
   }
 }

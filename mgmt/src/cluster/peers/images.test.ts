@@ -64,7 +64,7 @@ it('an ISO of one host is used by a VM on another one, and is one image', async 
   expect((await send('DELETE', `images/${second}`, undefined, { 'if-match': '*' })).body.code).toBe('in_use')
 
   expect((await send('DELETE', `images/${first}`, undefined, { 'if-match': '*' })).status).toBe(204)
-  await storageOf(bravo).finishMoves()
+  await storageOf(bravo).collectGarbage()
   await expect.poll(() => existsSync(path)).toBe(false)
   expect(await listed()).toEqual([])
 }, 60_000)

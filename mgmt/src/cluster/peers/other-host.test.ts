@@ -35,7 +35,7 @@ test('a VM is moved to a host that reaches the pools with its disks', async () =
   const cluster = { store: core.store, all }
   expect(await chooseOtherHost(vm, {}, [], cluster)).toMatchObject({ id: charlie, copied: [] })
   await expect(chooseOtherHost(vm, { hostId: bravo }, [], cluster)).rejects.toThrow(
-    '"web" stays where it is: bravo cannot access the pool "nas".',
+    '"web" cannot be migrated: bravo cannot access the pool "nas".',
   )
   const unreached = 'bravo cannot access the pool "nas".'
   expect(await judgeOtherHosts(vm, [], cluster)).toEqual({

@@ -176,7 +176,7 @@ export async function chooseOtherHost(
   coming: readonly ComingVm[],
   cluster: Cluster,
 ): ReturnType<PlacementPort['otherHost']> {
-  const refuse = (reason: string) => new ApiError('illegal_state', `"${vm.name}" stays where it is: ${reason}`)
+  const refuse = (reason: string) => new ApiError('illegal_state', `"${vm.name}" cannot be migrated: ${reason}`)
   const { store } = cluster
   const copied = poolId === undefined ? [] : await localVolumes(store, vm)
   const pool = copied.length > 0 && poolId !== undefined ? await placed(store, 'pools', poolId) : undefined

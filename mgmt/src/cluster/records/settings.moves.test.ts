@@ -8,7 +8,7 @@ import { storageRecords } from '../../storage/storage.store.ts'
 import { cephStore } from '../../storage/types/ceph/ceph.store.ts'
 import { clusterTools, freePorts } from '../../testing/etcd.ts'
 import { type LocalHost, startHost } from '../../testing/local-hosts.ts'
-import { arrivalKey, putArrival, stateKey } from '../../vms/migration/arrival.store.ts'
+import { migrationKey, putMigration, snapshotStateKey } from '../../vms/migration/migration.store.ts'
 import { continueAlone } from '../membership/forming.ts'
 import { ownEndpoint } from '../membership/member.addresses.ts'
 import { followSuccessor } from '../membership/returning.ts'
@@ -47,16 +47,23 @@ async function handOver(to: LocalHost, name: string): Promise<string> {
   const { id } = await to.createVm(name)
   const snapshotId = newId()
   const snapshot = { format: 1, name: 'before', hostId: to.local.hostId, config: { vmId: id } }
-  const left = { variables: 'AAAA', snapshots: [snapshotId] }
+  const hostState = { variables: 'AAAA', snapshots: [snapshotId] }
   await to.local.store.commit([
     { op: 'put', key: recordKey('snapshots', snapshotId), value: snapshot },
-    { op: 'put', key: stateKey(snapshotId), value: { vmId: id, variables: 'BBBB' } },
-    putArrival(id, { hostId: to.local.hostId, from: 'charlie', start: true, left }),
+    { op: 'put', key: snapshotStateKey(snapshotId), value: { vmId: id, variables: 'BBBB' } },
+    putMigration(id, {
+      phase: 'defining',
+      hostId: to.local.hostId,
+      sourceName: 'charlie',
+      hostState,
+      start: true,
+      afterFailure: false,
+    }),
   ])
   return id
 }
 const statesOn = async ({ local }: LocalHost) =>
-  (await local.store.list(stateKey(''))).entries.map(({ value }) => (value as { vmId: string }).vmId)
+  (await local.store.list(snapshotStateKey(''))).entries.map(({ value }) => (value as { vmId: string }).vmId)
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'lqx-settings-'))
@@ -92,14 +99,14 @@ test('the keys of pools and the firmware of arriving VMs go where these go', asy
 
   // As if bravo had not heard of the last changes: alpha brings what belongs to its own VM.
   const { store, current } = bravo.local
-  await store.commit([recordKey('vms', onAlpha), arrivalKey(onAlpha)].map(key => ({ op: 'delete', key })))
+  await store.commit([recordKey('vms', onAlpha), migrationKey(onAlpha)].map(key => ({ op: 'delete', key })))
   const { generation = 0 } = current?.membership ?? {}
   const endpoint = ownEndpoint({ id: bravo.local.hostId, ...bravo.self })
   await followSuccessor(alpha.local, 'alpha', { generation, endpoint })
   await synced(bravo)
   for (const each of [alpha, bravo]) {
     expect(await keysOn(each)).toEqual(all)
-    for (const vmId of [onAlpha, onBravo]) expect(await has(each, arrivalKey(vmId))).toBe(true)
+    for (const vmId of [onAlpha, onBravo]) expect(await has(each, migrationKey(vmId))).toBe(true)
   }
 
   // Both use the pools, and each has its own VM.
@@ -110,7 +117,7 @@ test('the keys of pools and the firmware of arriving VMs go where these go', asy
     [bravo, onBravo, onAlpha],
   ] as const) {
     expect(await keysOn(each)).toEqual(all)
-    expect([await has(each, arrivalKey(own)), await has(each, arrivalKey(other))]).toEqual([true, false])
+    expect([await has(each, migrationKey(own)), await has(each, migrationKey(other))]).toEqual([true, false])
     expect(await statesOn(each)).toEqual([own])
   }
 }, 400_000)

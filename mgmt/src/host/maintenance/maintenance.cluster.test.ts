@@ -14,7 +14,7 @@ test('running VMs move away before a maintenance, and it is said before which ca
   const web = await t.vm('web', { hostId: alpha, start: true })
   const db = await t.vm('db', { hostId: alpha, start: true, disks: [{ sizeGiB: 1 }] })
   const path = `/hosts/${alpha}`
-  const outlook = async () => (await t.send('GET', `${path}/maintenance`)).body
+  const preview = async () => (await t.send('GET', `${path}/maintenance`)).body
   const stays = {
     id: db,
     name: 'db',
@@ -23,7 +23,7 @@ test('running VMs move away before a maintenance, and it is said before which ca
     poolName: null,
     localDiskBytes: expect.any(Number),
   }
-  expect(await outlook()).toEqual({
+  expect(await preview()).toEqual({
     phase: 'off',
     shutdowns: 1,
     vms: expect.arrayContaining([
@@ -32,10 +32,10 @@ test('running VMs move away before a maintenance, and it is said before which ca
     ]),
   })
   const { log } = await t.done(`${path}/actions/enter-maintenance?moveVms=true`)
-  expect(log).toContain('"web" runs on bravo now')
+  expect(log).toContain('"web" is now running on bravo')
   expect(log).toMatch(/"db" .*only its host has the volume/)
   expect(await t.stateOf(web)).toMatchObject({ hostName: 'bravo', power: 'running' })
-  expect(await outlook()).toMatchObject({ phase: 'on', vms: [stays] })
+  expect(await preview()).toMatchObject({ phase: 'on', vms: [stays] })
 
   // Nothing new is placed there, although it is empty.
   await vi.waitFor(async () => expect((await t.stateOf(db)).power).toBe('off'), SOON)
@@ -74,7 +74,7 @@ test('local disks are copied on request, as the preview says, but not those of V
     ]),
   )
   const { log } = await t.done(`${path()}/actions/enter-maintenance?moveVms=true&copyDisks=true&maxShutdowns=1`)
-  expect(log).toContain('"db" runs on bravo now')
+  expect(log).toContain('"db" is now running on bravo')
   for (const { id } of vms)
     await expect.poll(() => t.stateOf(id), SOON).toMatchObject({ hostName: 'bravo', power: 'running' })
   expect((await t.stateOf(off)).hostName).toBe('alpha')

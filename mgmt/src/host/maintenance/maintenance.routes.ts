@@ -43,7 +43,7 @@ export const maintenanceRoutes =
           response: { 200: HostMaintenancePreview },
         },
       },
-      async request => await service.outlook(request.params.id, { copyDisks: request.query.copyDisks === 'true' }),
+      async request => await service.preview(request.params.id, { copyDisks: request.query.copyDisks === 'true' }),
     )
 
     api.post(

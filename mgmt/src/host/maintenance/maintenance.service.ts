@@ -23,7 +23,7 @@ export interface MaintenanceService extends Service, MaintenancePort {
    * What would happen to the running VMs if the host were evacuated. In maintenance mode: the VMs that were shut down
    * for it. Throws `not_found`.
    */
-  outlook(hostId: string, options?: { copyDisks: boolean }): Promise<HostMaintenancePreview>
+  preview(hostId: string, options?: { copyDisks: boolean }): Promise<HostMaintenancePreview>
   /** Exits maintenance mode, and starts the VMs that `enter` has shut down. Throws `not_found`, `illegal_state`. */
   exit(hostId: string, requestor: Requestor): Promise<Task>
 }
@@ -133,11 +133,11 @@ export function createMaintenanceService(
       if (current.get(hostId)?.phase === 'on') refuse(hostId, 'already in maintenance mode')
       return await enter(hostId, by, options)
     },
-    async outlook(hostId, { copyDisks } = { copyDisks: false }) {
+    async preview(hostId, { copyDisks } = { copyDisks: false }) {
       nameOf(hostId)
       const phase = stateOf(hostId)
       const vmIds = phase === 'on' ? current.get(hostId)?.vmIds : undefined
-      const vms = await ports.guests.outlook(hostId, { vmIds, copyDisks })
+      const vms = await ports.guests.preview(hostId, { vmIds, copyDisks })
       // Guests that are being created or deleted, or that another tool has defined, are shut down too.
       for (const { id, name } of phase === 'on' ? [] : await ports.guests.running(hostId)) {
         if (vms.some(vm => vm.id === id)) continue

@@ -36,7 +36,7 @@ function create(): MaintenanceService {
       running: async () => running.map(name => ({ id: name, name, isPaused: false })),
       act: async () => {},
       moveRunning: async () => {},
-      outlook: async (_hostId, { vmIds = running } = {}) =>
+      preview: async (_hostId, { vmIds = running } = {}) =>
         vmIds.map(id => ({
           id,
           name: id,
@@ -79,7 +79,7 @@ test('a host in maintenance has no running VMs, and starts the same ones afterwa
   service = create()
   await service.start()
   expect(service.stateOf(core.hostId)).toBe('on')
-  expect(await service.outlook(core.hostId)).toMatchObject({ phase: 'on', vms: [{ name: 'web' }, { name: 'db' }] })
+  expect(await service.preview(core.hostId)).toMatchObject({ phase: 'on', vms: [{ name: 'web' }, { name: 'db' }] })
   expect([await ended(service.exit(core.hostId, BY)), running]).toEqual(['succeeded', VMS])
   expect(service.stateOf(core.hostId)).toBe('off')
   await expect(service.exit(core.hostId, BY)).rejects.toThrow('alpha is not in maintenance mode.')

@@ -67,10 +67,10 @@ it('is deleted with the original, but not from the drive of a VM', async () => {
   s.t.used.set(here, [{ kind: 'vms', id: newId(), name: 'web' }])
   await s.t.records.images.update(here, { phase: 'deleting' })
   await expect.poll(() => s.t.storage.imageHere(s.id)).toBe(s.id)
-  await s.t.storage.finishMoves()
+  await s.t.storage.collectGarbage()
   expect(await s.t.pool.listImageIds()).toEqual([here])
   s.t.used.clear()
-  await s.t.storage.finishMoves()
+  await s.t.storage.collectGarbage()
   await nothingLeft(s)
 })
 

@@ -1,50 +1,85 @@
+import type { ResourceRef } from '../../core/api/common.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { DiskFile } from '../storage.port.ts'
+import type { VolumeMove } from '../storage.schema.ts'
+import type { Provisioning } from '../volumes/provisioning.schema.ts'
 
-/** Moves of volumes between pools. */
-export interface VolumeMovePort {
-  /** Deletes what interrupted moves of volumes left behind. Needs the current users of volumes. */
-  finishMoves(): Promise<void>
-  /** Those of these volumes that are not in the pool yet. Throws when one of them cannot be moved there. */
-  volumesToMove(volumeIds: readonly string[], poolId: string): Promise<string[]>
-  /** Moves a volume to another pool, as part of the caller's task, which holds the volume. A running VM continues. */
-  moveVolume(volumeId: string, to: { poolId: string }, task: TaskContext): Promise<void>
-  /**
-   * Removes all files of the volume from other pools of this host, before another host takes it over. Throws
-   * `illegal_state` while it is still being moved, or VMs use them.
-   */
-  endMoves(volumeId: string): Promise<void>
-  /**
-   * Why a running VM with these volumes, or with copies of them in `poolId`, cannot move: two hosts would have them open
-   * for a moment. Undefined when it can.
-   */
-  whyNotOnTwoHosts(volumeIds: readonly string[], poolId?: string): Promise<string | undefined>
+/** A copy of a volume in another pool of this host. */
+export interface VolumeCopy {
+  poolId: string
+  file: DiskFile
+  /** Absent when it stays the same. */
+  provisioning?: Provisioning
 }
 
-/** What the record of a volume contains that is on another host now. */
+/** The configuration that a volume gets in the commit that hands its VM over to the host with its copy. */
 export interface SentVolume extends Record<string, unknown> {
   poolId: string
-  /** On the other host. */
+  /** On the target host. */
   file: DiskFile
 }
 
-/** Copies of volumes in pools that only another host has, for VMs that move there. */
-export interface TransferPort {
-  /**
-   * Copies a volume into such a pool, as part of the caller's task. Gives what its record has to contain when the other
-   * host has got it. With `enlarge`, a running VM uses it: the other host creates an empty volume, which the hypervisor
-   * fills. Both must have the same size, so the VM may have to enlarge its disk.
-   */
-  sendVolume(
+/** The pool that has the files which are not the volume: the copy before the commit, the original after it. */
+export interface OtherPool {
+  id: string
+  /** `remote`: local storage of another host, which alone can delete files there. */
+  access: 'local' | 'shared' | 'remote'
+}
+
+/**
+ * How far the move of a volume has got, as its record states it:
+ * - `sending`: another host has a copy, or is creating one.
+ * - `mirroring`: the hypervisor writes to the copy too, and switches to it when it is complete.
+ * - `switched`: the copy is the volume now, but the guest may still be paused.
+ * - `cleanup`: the files in the other pool are to be deleted, unless a task is still copying to them.
+ */
+export type MoveStatus = { volume: ResourceRef; poolId: string } & (
+  | { phase: 'none' }
+  | { phase: 'sending'; otherPool: OtherPool }
+  | { phase: 'mirroring' | 'switched'; otherPool: OtherPool; copy: VolumeCopy; wasRunning: boolean }
+  | { phase: 'cleanup'; otherPool: OtherPool; otherFile: DiskFile | undefined }
+)
+
+/**
+ * The steps of moving a volume to another pool: prepare, then commit or abort, then clean up. Storage does not know who
+ * uses a volume: the caller locks it, drives the hypervisor, and decides which step is safe. Each step is recorded before
+ * it has an effect, so that the caller can continue from `status` after a crash.
+ */
+export interface VolumeMovePort {
+  /** Throws `not_found`. */
+  status(volumeId: string): Promise<MoveStatus>
+  /** Writes the record again first, so that no earlier commit with an unknown outcome can still change the result. */
+  confirmedStatus(volumeId: string): Promise<MoveStatus>
+  /** Moves of this host's volumes that no task works on, and whose pools allow the next step now. */
+  interrupted(): Promise<MoveStatus[]>
+  /** Throws when the volume cannot be moved there. */
+  check(volumeId: string, to: VolumeMove, use: { isOpen: boolean }): Promise<void>
+  /** Why two hosts cannot open these volumes, or their copies in `poolId`, at once, as a live migration requires. */
+  whyNotOnTwoHosts(volumeIds: readonly string[], poolId?: string): Promise<string | undefined>
+
+  /** Copies a volume that is not in use. */
+  prepareCopy(volumeId: string, to: VolumeMove, task: TaskContext): Promise<VolumeCopy>
+  /** Creates an empty copy for the hypervisor to fill. Both need the same size: `growTo` is set when the disk is smaller. */
+  prepareMirror(
     volumeId: string,
-    to: { hostId: string; poolId: string; enlarge?: ((sizeBytes: number) => Promise<void>) | undefined },
+    to: { poolId: string; wasRunning: boolean },
     task: TaskContext,
-  ): Promise<SentVolume>
-  /**
-   * Watches the pools of this host that running VMs of other hosts copy these volumes to, until `signal` is aborted.
-   * Throws when one is offline, or has only the reserve for its own VMs left.
-   */
-  watchRoom(volumeIds: readonly string[], signal: AbortSignal): Promise<void>
-  /** Has the other host delete such a copy, unless it is not decided yet which host has the VM. */
-  abandonSent(volumeId: string): Promise<void>
+  ): Promise<{ copy: VolumeCopy; growTo: number | undefined }>
+  /** The same in a pool of another host: a full copy, or with `isMirror` an empty one. The handover commits it. */
+  prepareTransfer(
+    volumeId: string,
+    to: { hostId: string; poolId: string; isMirror: boolean },
+    task: TaskContext,
+  ): Promise<{ sent: SentVolume; growTo: number | undefined }>
+  /** Rejects when a pool goes offline or only has its reserve left; resolves when `signal` is aborted. */
+  watchSpace(poolId: string, signal: AbortSignal): Promise<void>
+
+  /** Makes the copy the volume. Idempotent. Throws `illegal_state` after `abort`. */
+  commit(volumeId: string, copy: VolumeCopy): Promise<void>
+  /** `switched` to `cleanup`: the guest needs nothing more. */
+  finish(volumeId: string): Promise<void>
+  /** `sending` or `mirroring` to `cleanup`. No guest may use the copy, or still switch to it. */
+  abort(volumeId: string): Promise<void>
+  /** Deletes the files in the other pool, unless that is remote. `status` must be confirmed. */
+  cleanUp(status: Extract<MoveStatus, { phase: 'cleanup' }>): Promise<void>
 }

@@ -2,7 +2,7 @@ import { dirname } from 'node:path'
 import type { StorageContext } from '../storage.context.ts'
 import type { DiskFile } from '../storage.driver.ts'
 import type { StoredVolume } from '../storage.store.ts'
-import { noteArrival } from './volume.arrival.ts'
+import { commitMove } from './volume.move.ts'
 
 /**
  * Whether a file is the one from before a move of the volume: its VM may not have switched yet. The pool of another host
@@ -24,7 +24,10 @@ export async function noteCurrentFile(context: StorageContext, volumeId: string,
   const { core, pools, records } = context
   const record = await records.volumes.get(volumeId)
   if (record === undefined || record.phase !== 'ready' || isLeftBehind(named, record, pools)) return
-  if (named.path === record.config.leftIn?.next?.path) return await noteArrival(context, volumeId)
+  const { leftIn } = record.config
+  // The hypervisor has switched to the mirror.
+  if (leftIn?.next?.path === named.path)
+    return await commitMove(context, volumeId, { poolId: leftIn.poolId, file: leftIn.next })
   const driver = pools.driverOf(record.config.poolId)
   const known = driver.currentFile(record)
   // A version that does not know layers names a volume by the link to its current file.

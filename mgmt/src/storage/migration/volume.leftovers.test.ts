@@ -22,6 +22,6 @@ it('files that another host has of a deleted volume are deleted there, and not r
   expect([await a.pool.listVolumeIds(), await b.pool.listVolumeIds()]).toEqual([[volumeId], []])
   await a.again({ withStorage: true })
   expect(await volumes.list()).toEqual([])
-  await a.lastStorage().finishMoves()
+  await a.lastStorage().collectGarbage()
   expect(await a.pool.listVolumeIds()).toEqual([])
 })

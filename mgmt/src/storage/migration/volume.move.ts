@@ -1,254 +1,199 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { Requestor } from '../../core/api/ports.ts'
-import type { Task } from '../../core/tasks/task.schema.ts'
-import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import { refOf, refuseLocked, refuseUsed, type StorageContext } from '../storage.context.ts'
+import { aboveReserve } from '../pools/pool.reserve.ts'
+import { refOf, refuseUsed, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
-import { checkNewVolume, notReady } from '../storage.rules.ts'
+import { checkNewVolume, noSpace, notReady, spareIn } from '../storage.rules.ts'
 import type { VolumeMove } from '../storage.schema.ts'
 import type { StoredVolume } from '../storage.store.ts'
+import type { PoolTypes } from '../types/pool.types.ts'
+import { PoolSource } from '../types/source.schema.ts'
 import { builtOn } from '../volumes/layer.service.ts'
 import type { Provisioning } from '../volumes/provisioning.schema.ts'
-import { createOpenMoves } from './volume.move.open.ts'
+import type { MoveStatus, OtherPool, VolumeCopy, VolumeMovePort } from './move.port.ts'
+import { aborted, cleaned, committed, copying, finished, mirroring, phaseOf } from './move.rules.ts'
 
-export interface VolumeMoves {
-  /** Copies a volume to another pool, then deletes it in the current one. A running VM continues. */
-  move(id: string, to: VolumeMove, requestor: Requestor): Promise<Task>
-  /**
-   * Deletes the files that moves left behind in the other pool. To be called regularly: volumes that have to wait for
-   * that pool, or for a running VM, are skipped.
-   */
-  finishInterrupted(): Promise<void>
-  /** Those of these volumes that are not in the pool yet. Throws when one of them cannot be moved there. */
-  toMove(ids: readonly string[], poolId: string): Promise<string[]>
-  /** The same in a task that has locked the volume and its VM. */
-  moveIn(id: string, to: VolumeMove, task: TaskContext): Promise<void>
-  /**
-   * Deletes the files that moves of the volume left behind in pools that only this host has: other hosts cannot do
-   * that. Throws `illegal_state` when it has to wait.
-   */
-  finishFor(id: string): Promise<void>
+/** The record decides where a volume is: one commit changes that when the copy is complete. */
+export async function commitMove({ core, pools, records }: StorageContext, id: string, copy: VolumeCopy) {
+  await records.volumes.update(id, record => {
+    const config = committed(record.config, copy, pools.driverOf(record.config.poolId).currentFile(record))
+    if (config === undefined) throw new ApiError('illegal_state', `The move of "${record.name}" was aborted.`)
+    return { config }
+  })
+  core.events.resource('volumes', id, 'updated')
 }
 
-/**
- * The record decides where a volume is: it changes in one commit when the copy is complete. It also names the pool that
- * may contain other files of the volume, from before the first is written until the last is deleted.
- */
-export function createVolumeMoves(context: StorageContext): VolumeMoves {
+export async function refuseLinkedClones({ pools, records }: StorageContext, { id, name, config }: StoredVolume) {
+  const clones = builtOn(await pools.driverOf(config.poolId).layers.list(), id)
+  const users = (await records.volumes.list()).filter(other => clones.includes(other.id))
+  const refs = users.map(other => refOf('volumes', other))
+  refuseUsed(name, refs, 'These linked clones depend on it, so it cannot be moved.')
+}
+
+/** Moves between pools that this host has. */
+export function createVolumeMoves(
+  context: StorageContext,
+  poolTypes: PoolTypes,
+): Omit<VolumeMovePort, 'prepareTransfer'> {
   const { core, pools, records } = context
   const { volumes } = records
-  const driverOf = ({ config }: StoredVolume) => pools.driverOf(config.poolId)
+  const change = async (id: string, next: (config: StoredVolume['config']) => StoredVolume['config']) =>
+    await volumes.update(id, ({ config }) => ({ config: next(config) }))
 
   const isHere = (poolId: string) => pools.ids().includes(poolId)
   /** A pool that was removed delays nothing. */
-  const isOnline = async (poolId: string) =>
-    !isHere(poolId) ||
-    (await pools
-      .driverOf(poolId)
-      .space()
-      .then(
-        () => true,
-        () => false,
-      ))
-  /** Whether only another host has the pool: that host deletes the files there. */
-  const isElsewhere = async (poolId: string) => {
-    const pool = isHere(poolId) ? undefined : await records.pools.get(poolId)
-    return pool !== undefined && !pool.config.shared
+  const isOnline = async (poolId: string) => {
+    try {
+      if (isHere(poolId)) await pools.driverOf(poolId).space()
+      return true
+    } catch {
+      return false
+    }
   }
-  /** For volumes that are to be moved again while they still have files in another pool. */
-  const refuseLeftovers = async ({ name, config: { leftIn } }: StoredVolume, reason: string) => {
-    if (leftIn === undefined) return
-    const isOthers = leftIn.next === undefined && (await isElsewhere(leftIn.poolId))
-    throw new ApiError(
-      'illegal_state',
-      isOthers ? `"${name}" has files on another host, which deletes them when it responds. Try again then.` : reason,
-    )
+  const otherPoolOf = async (id: string): Promise<OtherPool> => {
+    const pool = await records.pools.get(id)
+    if (pool?.config.shared) return { id, access: 'shared' }
+    return { id, access: pool === undefined || isHere(id) ? 'local' : 'remote' }
   }
-  const openMoves = createOpenMoves(context)
-  /** Volumes whose old files cannot be deleted, although their pool is online. */
-  const failed = new Set<string>()
 
-  /** Whether a running VM uses the old files: it was started before its definition was updated. */
-  const isInUse = async ({ id, config: { leftIn } }: StoredVolume) =>
-    context.usage().volumeIsOpen(id) &&
-    (await context.usage().filesInUse(id)).some(({ path }) => path === leftIn?.file?.path)
-
-  /** Deletes the files that may remain in the other pool. */
-  const clean = async (id: string) => {
-    // Written again first: after that, a commit whose outcome is unknown can no longer refer to these files.
-    const record = await volumes.update(id, ({ config }) => ({ config }))
+  const statusOf = async (record: StoredVolume): Promise<MoveStatus> => {
     const { leftIn, poolId } = record.config
-    if (leftIn === undefined || openMoves.isUnfinished(record) || (await isInUse(record))) return
-    await context.usage().followVolume(id)
-    if (await isElsewhere(leftIn.poolId)) return
-    if (leftIn.poolId !== poolId && isHere(leftIn.poolId))
-      await pools.driverOf(leftIn.poolId).deleteVolume({ id, config: { file: leftIn.file } })
-    await volumes.update(id, ({ config: { leftIn: _, ...config } }) => ({ config }))
-    core.events.resource('volumes', id, 'updated')
+    const common = { volume: refOf('volumes', record), poolId }
+    const phase = phaseOf(record.config)
+    if (phase === 'none' || leftIn === undefined) return { ...common, phase: 'none' }
+    const otherPool = await otherPoolOf(leftIn.poolId)
+    if (phase === 'sending') return { ...common, phase, otherPool }
+    if (phase === 'cleanup') return { ...common, phase, otherPool, otherFile: leftIn.file }
+    const copy = leftIn.next
+      ? { poolId: leftIn.poolId, file: leftIn.next }
+      : { poolId, file: pools.driverOf(poolId).currentFile(record) }
+    return { ...common, phase, otherPool, copy, wasRunning: leftIn.wasRunning === true }
   }
 
-  const refuseBuiltOn = async (record: StoredVolume) => {
-    const clones = builtOn(await driverOf(record).layers.list(), record.id)
-    const users = (await volumes.list()).filter(({ id }) => clones.includes(id)).map(other => refOf('volumes', other))
-    refuseUsed(record.name, users, 'These linked clones are built on it, and need it where it is.')
+  const canContinue = async (status: MoveStatus): Promise<boolean> => {
+    if (status.phase === 'none') return false
+    if (status.phase === 'switched') return true
+    // Without the pool that it copies to, the hypervisor can neither complete nor abort the copy.
+    if (status.phase !== 'cleanup') return await isOnline(status.otherPool.id)
+    if (status.otherPool.access === 'remote') return false
+    return (await isOnline(status.poolId)) && (await isOnline(status.otherPool.id))
   }
 
-  /** The requested type; otherwise the current one, if the other pool supports that. */
+  /** The requested type; otherwise the current one, if the target pool supports it. */
   const provisioningIn = ({ config }: StoredVolume, { poolId, provisioning }: VolumeMove): Provisioning => {
     if (provisioning === 'thick') pools.refuseThinOnly(poolId)
-    const { provisioning: present = 'thin' } = config
-    return provisioning ?? (hasFiles(pools.driverOf(poolId)) ? present : 'thin')
+    return provisioning ?? (hasFiles(pools.driverOf(poolId)) ? (config.provisioning ?? 'thin') : 'thin')
   }
 
-  const check = async (record: StoredVolume, to: VolumeMove) => {
-    const { poolId } = to
-    const { id, name, phase, config } = record
-    const usage = context.usage()
-    if (phase !== 'ready') throw notReady(name)
-    if (config.poolId === poolId) throw new ApiError('illegal_state', `"${name}" is in this pool already.`)
-    const power = usage.powerForMove(id)
-    refuseUsed(name, usage.snapshotsOfVolume(id), 'Delete the snapshots that contain it first.')
-    await pools.usable(config.poolId)
-    await refuseBuiltOn(record)
-    await pools.takesNew(poolId)
-    const [provisioning, { provisioning: present = 'thin' }] = [provisioningIn(record, to), config]
-    if (power !== 'off' && provisioning !== present)
-      throw new ApiError(
-        'illegal_state',
-        `"${name}" is ${present}, and becomes ${provisioning} only while its VM is off.`,
-      )
-    checkNewVolume(config.sizeBytes, undefined, await pools.driverOf(poolId).space(), provisioning)
-  }
-
-  const copy = async (before: StoredVolume, wanted: VolumeMove, task: TaskContext) => {
-    const { id } = before
-    const { poolId } = wanted
-    const provisioning = provisioningIn(before, wanted)
-    const [from, to] = [driverOf(before), pools.driverOf(poolId)]
-    const file = from.currentFile(before)
-    await from.connect?.(file)
-    const sizeBytes = (await from.volumeInfo(before))?.virtualSizeBytes
-    if (sizeBytes === undefined) throw new ApiError('illegal_state', `The file ${file.path} is missing.`)
-    const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
-    await to.copyToVolume({ ...file, virtualSizeBytes: sizeBytes }, id, sizeBytes, progress, task.signal, provisioning)
-    const moved = await to.layers.settle({ id })
-    const leftIn = { poolId: before.config.poolId, file }
-    await volumes.update(id, ({ config: { provisioning: _, ...config } }) => ({
-      config: { ...config, poolId, file: moved, leftIn, ...(provisioning === 'thick' && { provisioning }) },
-    }))
-  }
-
-  const run = async (id: string, to: VolumeMove, task: TaskContext) => {
-    const { poolId } = to
-    await clean(id)
-    const present = await volumes.require(id)
-    await refuseLeftovers(present, 'Its VM still uses files of an earlier move. Shut it down and start it again.')
+  const begin = async (id: string, poolId: string) => {
+    const target = pools.driverOf(poolId)
     // Two pools may be the same directory of a server: the copy would overwrite what it reads.
-    if ((await pools.driverOf(poolId).listVolumeIds()).includes(id))
-      throw new ApiError('illegal_state', 'The other pool has files of this volume already. Choose another one.')
-    const before = await volumes.update(id, ({ config }) => ({ config: { ...config, leftIn: { poolId } } }))
-    const power = context.usage().powerForMove(id)
-    try {
-      if (power === 'off') await copy(before, to, task)
-      else await openMoves.copy(id, poolId, power, task)
-    } finally {
-      await clean(id).catch(error => {
-        core.log.warn({ err: error, volume: id }, 'files of a move stay for now')
-        task.log('Its files in the other pool are deleted as soon as that is possible')
-      })
-    }
+    if ((await target.listVolumeIds()).includes(id))
+      throw new ApiError('illegal_state', 'The target pool already has files of this volume. Choose another pool.')
+    const record = await change(id, config => {
+      if (phaseOf(config) !== 'none') throw new ApiError('illegal_state', 'An earlier move has not finished.')
+      return copying(config, poolId)
+    })
+    return { record, source: pools.driverOf(record.config.poolId), target }
   }
-
-  /** The VM may copy for hours: the start of the service does not wait for that. */
-  const resume = async (record: StoredVolume) => {
-    const { id, name } = record
-    try {
-      context.usage().powerForMove(id)
-    } catch {
-      return
-    }
-    if (await context.usage().mayHaveLeft(id)) return
-    core.log.warn({ volume: id, name }, 'ending an interrupted move')
-    const targets = [refOf('volumes', record), ...context.usage().usersOfVolume(id)]
-    const spec = { kind: 'volume.move', title: `Move volume ${name}`, targets, requestor: 'system', cancellable: true }
-    const run = async (task: TaskContext) => {
-      await openMoves.resume(id, task)
-      await clean(id)
-    }
-    // Another task uses it: the next call tries again.
-    await core.tasks.start(spec, run).catch(() => {})
-  }
-
-  const cleanUp = async (record: StoredVolume) => {
-    const { id, name } = record
-    core.log.warn({ volume: id, name }, 'removing what an interrupted move left')
-    const title = `Delete what the move of ${name} left`
-    // It must not be moved in the meantime: the new files could have the names of the old ones.
-    const spec = { kind: 'volume.clean', title, targets: [refOf('volumes', record)], requestor: 'system' }
-    const task = await core.tasks.start(spec, () => clean(id)).catch(() => undefined)
-    // Another task uses it: the next call tries again.
-    if (task === undefined) return
-    const { error } = await core.tasks.wait(task.id)
-    if (error === null || error.code === 'unavailable') return
-    core.log.error({ error, volume: id }, 'what an interrupted move left stays until the next start')
-    failed.add(id)
-  }
+  const missing = ({ path }: { path: string }) => new ApiError('illegal_state', `The file ${path} is missing.`)
 
   return {
-    async toMove(ids, poolId) {
-      const records = await Promise.all(ids.map(id => volumes.require(id)))
-      const others = records.filter(({ config }) => config.poolId !== poolId)
-      for (const record of others) await check(record, { poolId })
-      return others.map(({ id }) => id)
-    },
+    status: async id => await statusOf(await volumes.require(id)),
+    confirmedStatus: async id => await statusOf(await change(id, config => config)),
 
-    async moveIn(id, to, task) {
-      await check(await volumes.require(id), to)
-      await run(id, to, task)
-    },
-
-    async finishFor(id) {
-      const { name, config } = await volumes.require(id)
-      if (config.leftIn === undefined) return
-      const isShared = (await records.pools.get(config.leftIn.poolId))?.config.shared === true
-      await clean(id).catch(error => {
-        if (!isShared) throw error
-      })
-      const present = await volumes.require(id)
-      if (isShared && present.config.leftIn?.next === undefined) return
-      await refuseLeftovers(
-        present,
-        `"${name}" is still being moved to another pool, or has files in its old one. Try again when that has ended.`,
-      )
-    },
-
-    async move(id, to, requestor) {
-      const record = await volumes.require(id)
-      refuseLocked(context, refOf('volumes', record))
-      await check(record, to)
-      const title = `Move volume ${record.name}`
-      // No other task may change a VM that uses it in the meantime.
-      const targets = [refOf('volumes', record), ...context.usage().usersOfVolume(id)]
-      const spec = { kind: 'volume.move', title, targets, requestor: requestor.name, cancellable: true }
-      return await core.tasks.start(spec, async task => {
-        await check(record, to)
-        await run(id, to, task)
-      })
-    },
-
-    async finishInterrupted() {
+    async interrupted() {
+      const found: MoveStatus[] = []
       for (const record of (await volumes.list()).filter(core.owns)) {
-        const { leftIn, poolId } = record.config
-        if (leftIn === undefined || failed.has(record.id) || core.tasks.holder(record.id) !== undefined) continue
-        if (openMoves.isUnfinished(record)) {
-          // Without the pool that it copies to, the VM can neither complete nor abort the copy.
-          if (leftIn.next === undefined || (await isOnline(leftIn.poolId))) await resume(record)
-        } else if (await isElsewhere(leftIn.poolId)) {
-          // The other host does it.
-        } else if ((await isOnline(poolId)) && (await isOnline(leftIn.poolId)) && !(await isInUse(record))) {
-          await cleanUp(record)
-        }
+        if (record.config.leftIn === undefined || core.tasks.holder(record.id) !== undefined) continue
+        const status = await statusOf(record)
+        if (await canContinue(status)) found.push(status)
       }
+      return found
+    },
+
+    async check(id, to, { isOpen }) {
+      const record = await volumes.require(id)
+      const { name, phase, config } = record
+      if (phase !== 'ready') throw notReady(name)
+      if (config.poolId === to.poolId) throw new ApiError('illegal_state', `"${name}" is already in this pool.`)
+      await pools.usable(config.poolId)
+      await refuseLinkedClones(context, record)
+      await pools.takesNew(to.poolId)
+      const [provisioning, current] = [provisioningIn(record, to), config.provisioning ?? 'thin']
+      if (isOpen && provisioning !== current)
+        throw new ApiError(
+          'illegal_state',
+          `"${name}" is ${current}, and can be converted to ${provisioning} only while its VM is off.`,
+        )
+      checkNewVolume(config.sizeBytes, undefined, await pools.driverOf(to.poolId).space(), provisioning)
+    },
+
+    async whyNotOnTwoHosts(volumeIds, poolId) {
+      const current = await Promise.all(volumeIds.map(async id => (await volumes.get(id))?.config.poolId))
+      for (const id of new Set([...current, poolId])) {
+        const pool = id === undefined ? undefined : await records.pools.get(id)
+        const source = PoolSource.safeParse(pool?.config.source).data
+        if (source !== undefined && poolTypes[source.type]?.oneHostPerVolume)
+          return `the pool "${pool?.name}" allows only one host at a time to use a volume`
+      }
+      return undefined
+    },
+
+    async prepareCopy(id, to, task) {
+      const { record, source, target } = await begin(id, to.poolId)
+      const provisioning = provisioningIn(record, to)
+      const file = source.currentFile(record)
+      await source.connect?.(file)
+      const sizeBytes = (await source.volumeInfo(record))?.virtualSizeBytes
+      if (sizeBytes === undefined) throw missing(file)
+      const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
+      const disk = { ...file, virtualSizeBytes: sizeBytes }
+      await target.copyToVolume(disk, id, sizeBytes, progress, task.signal, provisioning)
+      return { poolId: to.poolId, file: await target.layers.settle({ id }), provisioning }
+    },
+
+    async prepareMirror(id, { poolId, wasRunning }, task) {
+      const { record, source, target } = await begin(id, poolId)
+      const info = await source.volumeInfo(record)
+      if (info === undefined) throw missing(source.currentFile(record))
+      const { virtualSizeBytes, allocatedBytes } = info
+      const { provisioning } = record.config
+      const isFull = target.storesZeros || provisioning === 'thick'
+      const neededBytes = isFull ? virtualSizeBytes : Math.min(allocatedBytes, virtualSizeBytes)
+      const spareBytes = spareIn(await target.space())
+      if (neededBytes > spareBytes)
+        throw noSpace(neededBytes, spareBytes, 'Shut down the VM to copy less data, or choose another pool.')
+
+      await target.createVolume(id, virtualSizeBytes, task.signal, provisioning)
+      const copy = { poolId, file: await target.layers.settle({ id }) }
+      const copyBytes = (await target.volumeInfo({ id, config: { file: copy.file } }))?.virtualSizeBytes ?? 0
+      // LVM rounds up, and a mirror has exactly the size of its source.
+      const growTo = copyBytes > virtualSizeBytes ? await source.makeRoom(record, copyBytes) : undefined
+      const sizeBytes = Math.max(record.config.sizeBytes, growTo ?? 0)
+      await change(id, config => mirroring({ ...config, sizeBytes }, copy, wasRunning))
+      return { copy, growTo }
+    },
+
+    async watchSpace(poolId, signal) {
+      const untilAborted = (either: AbortSignal) =>
+        new Promise<void>((resolve, reject) => {
+          const end = () => (signal.aborted ? resolve() : reject(either.reason))
+          if (either.aborted) end()
+          else either.addEventListener('abort', end, { once: true })
+        })
+      await aboveReserve(async () => await pools.driverOf(poolId).space(), signal, untilAborted, { mayHang: true })
+    },
+
+    commit: (id, copy) => commitMove(context, id, copy),
+    finish: async id => void (await change(id, finished)),
+    abort: async id => void (await change(id, aborted)),
+
+    async cleanUp({ volume: { id }, poolId, otherPool, otherFile }) {
+      if (otherPool.access === 'remote') return
+      if (otherPool.id !== poolId && isHere(otherPool.id))
+        await pools.driverOf(otherPool.id).deleteVolume({ id, config: { file: otherFile } })
+      await change(id, cleaned)
+      core.events.resource('volumes', id, 'updated')
     },
   }
 }

@@ -35,12 +35,12 @@ it('accepts only volumes that are being moved to the pool, and only complete one
   await t.records.volumes.update(volumeId, ({ config }) => ({ config: { ...config, ...elsewhere } }))
   expect(await receive(MIB)).toMatchObject({ sizeBytes: 8 * MIB, file: { format: 'qcow2' } })
   const ending = new AbortController()
-  const watching = t.storage.watchRoom([volumeId], ending.signal)
+  const watching = t.storage.moves.watchSpace(poolId, ending.signal)
   ending.abort()
   await watching
   const { space } = t.pool
   t.pool.space = async () => ({ capacityBytes: 8 * MIB, availableBytes: 0 })
-  await expect(t.storage.watchRoom([volumeId], new AbortController().signal)).rejects.toMatchObject({
+  await expect(t.storage.moves.watchSpace(poolId, new AbortController().signal)).rejects.toMatchObject({
     code: 'no_space',
   })
   t.pool.space = space

@@ -258,7 +258,7 @@ it('files of a deleted volume in a pool that is offline are deleted when it is b
   expect(await pools.driverOf(poolId).listVolumeIds()).toEqual([id])
   const restarted = await s.t.restart()
   expect(await volumes.list()).toEqual([])
-  await restarted.finishMoves()
+  await restarted.collectGarbage()
   expect(await pools.driverOf(poolId).listVolumeIds()).toEqual([])
   await restarted.close()
 })

@@ -22,7 +22,7 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
       const original = await volumes.require(id)
       refuseLocked(context, refOf('volumes', original))
       if (original.phase !== 'ready') throw notReady(original.name)
-      context.usage().powerForMove(id)
+      context.usage().stablePowerOf(id)
       const { config } = original
       const { name, description, poolId = config.poolId, sizeBytes = config.sizeBytes } = wanted
       checkCloneSize(original.name, config.sizeBytes, sizeBytes)
@@ -52,7 +52,7 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
       }
       const run = async (task: TaskContext) => {
         try {
-          const isOff = context.usage().powerForMove(id) === 'off'
+          const isOff = context.usage().stablePowerOf(id) === 'off'
           if (!isOff) return await context.usage().copyFrozen(id, file => copy(file, task), task)
           await copy(await from.layers.behind(from.currentFile(await volumes.require(id))), task)
         } catch (error) {

@@ -4,21 +4,13 @@ import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
 import { paginateAll } from '../../core/api/page.ts'
-import {
-  Volume,
-  VolumeClone,
-  VolumeCreate,
-  VolumeList,
-  VolumeListQuery,
-  VolumeMove,
-  VolumeUpdate,
-} from '../storage.schema.ts'
+import { Volume, VolumeClone, VolumeCreate, VolumeList, VolumeListQuery, VolumeUpdate } from '../storage.schema.ts'
 import type { StorageService } from '../storage.service.ts'
 
 const tags = ['volumes']
 
 /** `/volumes`: the disks of VMs. */
-export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'volumes' | 'moves' | 'clones'>): Routes {
+export function volumeRoutes({ volumes, clones }: Pick<StorageService, 'volumes' | 'clones'>): Routes {
   return api => {
     api.get(
       '/volumes',
@@ -102,26 +94,6 @@ export function volumeRoutes({ volumes, moves, clones }: Pick<StorageService, 'v
         const record = await volumes.update(id, request.body, revision)
         reply.header('etag', etagOf(record.revision))
         return await volumes.view(record)
-      },
-    )
-
-    api.post(
-      '/volumes/:id/actions/move',
-      {
-        schema: {
-          operationId: 'moveVolume',
-          tags,
-          summary: 'Move a volume to another pool, even while its VM is running',
-          params: IdParams,
-          body: VolumeMove,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission: 'storage:write', audit: 'volume.move' },
-      },
-      async (request, reply) => {
-        const { id } = request.params
-        const requestor = { name: request.principal?.name ?? 'unknown' }
-        return accepted(reply, await moves.move(id, request.body, requestor), id)
       },
     )
 

@@ -62,7 +62,7 @@ export function operationsOn({ core, service, storage }: KillableHost) {
       const id = vmOf(of).config.disks[0]?.volumeId ?? ''
       const { poolId } = (await storage.volumes.get(id)).config
       const other = (await storage.pools.list()).find(pool => pool.id !== poolId)
-      await done(storage.moves.move(id, { poolId: other?.id ?? '' }, BY))
+      await done(service.diskMoves.move(id, { poolId: other?.id ?? '' }, BY))
     },
     clone: ({ name, linked, count, ...of }) =>
       done(service.clone(vmOf(of).id, VmClone.parse({ name, linked, count }), BY)),

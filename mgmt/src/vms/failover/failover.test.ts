@@ -1,10 +1,11 @@
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
+import { newId } from '../../core/lib/id.ts'
 import { recordKey } from '../../core/store/keys.ts'
 import type { Condition } from '../../core/store/store.ts'
 import { deathAt } from '../../testing/death.ts'
 import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
-import { arrivalStore } from '../migration/arrival.store.ts'
+import { migrationStore } from '../migration/migration.store.ts'
 
 const LEASE = recordKey('settings', 'test-lease')
 
@@ -40,11 +41,11 @@ test('one host gets a VM, however many try, and none when the failed host is bac
 test('a VM that was moving while it ran is not started a second time', async () => {
   const hosts = await twoHosts('old', deathAt())
   await using a = hosts.a
-  await using b = hosts.b
+  await using _ = hosts.b
   const { id, fence, host } = await failed(hosts)
   // The record is that of a host that has failed just then, so nobody else works on it.
-  const arrival = { hostId: b.core.hostId, from: 'alpha', start: false, sentTo: b.core.hostId }
-  await arrivalStore(hosts.store).put(id, arrival)
+  const own = { hostId: newId(), sourceName: 'alpha', hostState: {} }
+  await migrationStore(hosts).put(id, { phase: 'resuming', ...own })
   await expect(a.service.failover.takeOver(id, host, fence)).rejects.toThrow('It may be running there')
 })
 
@@ -59,6 +60,6 @@ test('the next host gets the firmware as it was last kept', async () => {
   await failover.keepStates([id])
   expect((await hosts.store.get(key))?.value).toEqual(kept)
   await failover.takeOver(id, host, fence)
-  expect((await arrivalStore(hosts.store).get(id))?.arrival).toMatchObject({ afterFailure: true, left: kept })
+  expect(await migrationStore(hosts).get(id)).toMatchObject({ afterFailure: true, hostState: kept })
   await expect.poll(async () => (await b.driver.get(id))?.power, { timeout: 10_000 }).toBe('running')
 })

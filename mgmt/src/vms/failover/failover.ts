@@ -1,10 +1,9 @@
 import type { ComingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import { kindPrefix, recordKey } from '../../core/store/keys.ts'
-import { ARRIVALS, type Arrival, arrivalStore, Owned } from '../migration/arrival.store.ts'
-import { toMove } from '../migration/departure.ts'
-import { createHandOver } from '../migration/hand-over.ts'
-import { whyBoundToHost, whyShared } from '../migration/migration.rules.ts'
+import { recordKey } from '../../core/store/keys.ts'
+import { afterAdoption, hostStateOf, type Migration } from '../migration/migration.plan.ts'
+import { toMove, whyNotMigratable } from '../migration/migration.rules.ts'
+import { incomingStore, migrationStore, ownerOf } from '../migration/migration.store.ts'
 import { inStartOrder, startAgain } from '../power/vm.autostart.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
@@ -27,21 +26,15 @@ export function createFailover(
   },
 ): FailoverPort & { forget(vmId: string): Promise<void> } {
   const { core, records, driver, observer } = context
-  const arrivals = arrivalStore(core.store)
-  const handOver = createHandOver(context, parts.snapshotsOf)
+  const migrations = migrationStore(core)
+  const incoming = incomingStore(core)
   const states = createFirmwareStates(context, parts.schedules)
   const coming = new Set<ComingVm>()
-  const ownerOf = async (vmId: string) => {
-    const entry = await core.store.get(recordKey('vms', vmId))
-    return entry && { hostId: Owned.parse(entry.value).hostId, revision: entry.revision }
-  }
-  const isArriving = async (vmId: string) =>
-    (await core.hostStore.get(`${kindPrefix('settings')}receiving-vm-${vmId}`)) !== undefined
 
   const removeTraces = async (vmId: string) => {
     const existing = await driver.get(vmId)
     // It may be on its way back already.
-    if (existing === undefined || (await isArriving(vmId))) return
+    if (existing === undefined || (await incoming.sourceOf(vmId)) !== undefined) return
     if (!isOff(existing)) await driver.act(vmId, 'stop')
     await driver.undefine(vmId)
     context.tools.invalidateDefinition(vmId)
@@ -53,12 +46,12 @@ export function createFailover(
     forget: states.forget,
 
     async arriving() {
-      const ids = (await core.store.list(ARRIVALS)).entries.map(({ key }) => key.slice(ARRIVALS.length))
-      const found = await Promise.all(ids.map(async id => ({ id, arrival: (await arrivals.get(id))?.arrival })))
-      return found.flatMap(({ id, arrival }) => {
-        const starts = arrival?.start && arrival.sentTo === undefined && core.owns(arrival)
-        return starts ? [id] : []
-      })
+      const ids: string[] = []
+      for (const id of await migrations.vmIds()) {
+        const migration = await migrations.get(id)
+        if (migration !== undefined && core.owns(migration) && afterAdoption(migration) !== undefined) ids.push(id)
+      }
+      return ids
     },
 
     ownVms() {
@@ -72,7 +65,7 @@ export function createFailover(
         staysOff: vm.config.restartElsewhere === false,
         describe() {
           const snapshots = parts.snapshotsOf(vm.id)
-          const bound = whyBoundToHost(vm.config, snapshots) ?? whyShared(vm, snapshots, records.all())
+          const bound = whyNotMigratable(vm, snapshots, records.all())
           return { vm: toMove(vm, snapshots), bound }
         },
       }))
@@ -94,7 +87,7 @@ export function createFailover(
     async resume(vmIds) {
       records.complete()
       if (!observer.known) throw unavailable()
-      const owners = await Promise.all(vmIds.map(async id => ({ id, owner: await ownerOf(id) })))
+      const owners = await Promise.all(vmIds.map(async id => ({ id, owner: await ownerOf(core.store, 'vms', id) })))
       const { own = [], lost = [] } = Object.groupBy(owners, ({ owner }) =>
         owner && core.owns(owner) ? 'own' : 'lost',
       )
@@ -108,20 +101,27 @@ export function createFailover(
     },
 
     async takeOver(vmId, failed, fence) {
-      const owner = await ownerOf(vmId)
+      const owner = await ownerOf(core.store, 'vms', vmId)
       const vm = records.find(vmId)
       if (owner === undefined || vm === undefined || owner.hostId !== failed.id) return undefined
-      const { arrival, revision = 0 } = (await arrivals.get(vmId)) ?? {}
-      if (arrival?.sentTo !== undefined)
+      const migration = await migrations.get(vmId)
+      if (migration?.phase === 'sending' || migration?.phase === 'resuming')
         throw new ApiError(
           'illegal_state',
           `"${vm.name}" was being migrated to another host when ${failed.name} failed. It may be running there, so it was not restarted.`,
         )
       const target = await parts.placement.otherHost(toMove(vm, parts.snapshotsOf(vmId)), {}, [...coming])
-      const left = arrival?.left ?? (await states.of(vmId))
-      const next: Arrival = { hostId: target.id, from: failed.name, start: true, afterFailure: true, left }
-      const own = { key: recordKey('vms', vmId), revision: owner.revision }
-      await handOver(vm, next, { revision, sent: new Map(), more: [own, fence] })
+      const next: Migration = {
+        phase: 'defining',
+        hostId: target.id,
+        sourceName: failed.name,
+        hostState: hostStateOf(migration) ?? (await states.of(vmId)),
+        start: true,
+        afterFailure: true,
+      }
+      const conditions = [{ key: recordKey('vms', vmId), revision: owner.revision }, fence]
+      const revision = migration?.revision ?? 0
+      await migrations.handOver({ vm, snapshots: parts.snapshotsOf(vmId), next, revision, conditions })
       const { cpus, memoryMiB } = vm.config
       const arriving = { hostId: target.id, cpus, memoryMiB }
       coming.add(arriving)

@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
-import type { Arrival } from '../migration/arrival.store.ts'
 import { MAX_BYTES, pack } from '../migration/firmware.ts'
+import type { HostState } from '../migration/migration.plan.ts'
 import { SnapshotSchedule } from '../schedule/schedule.schema.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { VmContext } from '../vm.context.ts'
@@ -25,7 +25,7 @@ export interface FirmwareStates {
   /** Refreshes those that are older than ten minutes. */
   keep(vmIds: readonly string[]): Promise<void>
   /** For the next host of the VM. */
-  of(vmId: string): Promise<NonNullable<Arrival['left']>>
+  of(vmId: string): Promise<HostState>
   forget(vmId: string): Promise<void>
 }
 

@@ -44,7 +44,7 @@ it.each(['off', 'running'])('all disks of a VM that is %s move to another pool i
     [2, true],
   ])
   expect(s.t.service.get(s.vmId).vm.state).toMatchObject({ power, problem: null })
-  await expect(s.move()).rejects.toThrow('in this pool already')
+  await expect(s.move()).rejects.toThrow('already in this pool')
 })
 
 it('only the chosen disks of a VM move', async () => {

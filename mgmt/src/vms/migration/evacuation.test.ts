@@ -38,5 +38,5 @@ test('cancelling a maintenance cancels the copy of a disk', async () => {
   await copying.promise
   maintenance.abort(CANCELLED)
   await moving
-  expect(lines).toEqual([expect.stringMatching(/^"db" was not moved: .*cancelled/)])
+  expect(lines).toEqual([expect.stringMatching(/^"db" was not migrated: .*cancelled/)])
 })

@@ -6,27 +6,27 @@ import { waitingVms } from '../power/vm.waiting.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { GuestPort } from '../vm.port.ts'
 import type { StoredVm } from '../vm.store.ts'
-import type { Departures } from './departure.ts'
 import type { VmMigrate, VmMoveOptions } from './migration.schema.ts'
-import { copyTarget, outlookOfAll } from './outlook.ts'
+import { copyTarget, previewOfAll } from './preview.ts'
+import type { Source } from './source.ts'
 
-export type Evacuation = Pick<GuestPort, 'moveAway' | 'moveRunning' | 'outlook'>
+export type Evacuation = Pick<GuestPort, 'moveAway' | 'moveRunning' | 'preview'>
 
 const messageOf = (error: unknown) => (error instanceof Error ? error.message : String(error))
 
-/** Moves the VMs of a host to others before its maintenance, and predicts what that does. */
+/** Evacuates a host for maintenance mode, and previews the result. */
 export function createEvacuation(
   context: VmContext,
   {
     migrate,
     optionsOf,
-  }: Pick<Departures, 'migrate'> & { optionsOf(vm: StoredVm, planned?: readonly ComingVm[]): Promise<VmMoveOptions> },
+  }: Pick<Source, 'migrate'> & { optionsOf(vm: StoredVm, planned?: readonly ComingVm[]): Promise<VmMoveOptions> },
 ): Evacuation {
   const { core, records, powerOf } = context
   const vmsOn = (hostId: string) =>
     inStartOrder([...records.all()].filter(vm => vm.hostId === hostId && vm.phase === 'ready'))
 
-  /** Moves a VM and waits for that. Returns its new host. */
+  /** Migrates a VM and waits for that. Returns the target host. */
   const move = async (
     vm: StoredVm,
     wanted: Partial<VmMigrate>,
@@ -35,7 +35,7 @@ export function createEvacuation(
     const target = copyDisks ? copyTarget(await optionsOf(vm)) : undefined
     const to = target && { hostId: target.host.id, poolId: target.pool.id }
     const { task, hostName } = await migrate(vm, { ...wanted, ...to }, requestor)
-    // Copying may take hours, which nobody who cancels the maintenance wants to wait for.
+    // Copying may take hours, so it is cancelled with the task that enters maintenance mode.
     const cancel = () => {
       try {
         if (target !== undefined && signal.reason === CANCELLED) core.tasks.cancel(task.id)
@@ -46,11 +46,11 @@ export function createEvacuation(
     if (signal.aborted) cancel()
     signal.addEventListener('abort', cancel)
     const { status, error } = await core.tasks.wait(task.id).finally(() => signal.removeEventListener('abort', cancel))
-    return { hostName, failure: status === 'succeeded' ? undefined : (error?.message ?? 'its move was cancelled') }
+    return { hostName, failure: status === 'succeeded' ? undefined : (error?.message ?? 'its migration was cancelled') }
   }
 
   return {
-    async outlook(hostId, { vmIds, copyDisks = false } = {}) {
+    async preview(hostId, { vmIds, copyDisks = false } = {}) {
       const isAffected = (vm: StoredVm) =>
         vmIds?.includes(vm.id) ?? !['off', 'crashed', 'unknown'].includes(powerOf(vm))
       const judge = async (vm: StoredVm, planned: readonly ComingVm[]) => {
@@ -58,7 +58,7 @@ export function createEvacuation(
         const isInterrupted = vmIds === undefined && powerOf(vm) !== 'running'
         return isInterrupted ? { ...options, liveProblem: `It is ${powerOf(vm).replace('-', ' ')}.` } : options
       }
-      return await outlookOfAll(vmsOn(hostId).filter(isAffected).reverse(), judge, { copyDisks })
+      return await previewOfAll(vmsOn(hostId).filter(isAffected).reverse(), judge, { copyDisks })
     },
 
     async moveRunning(hostId, { requestor, copyDisks = false }, { signal, log }) {
@@ -70,9 +70,13 @@ export function createEvacuation(
         if (vm?.hostId !== hostId || powerOf(vm) !== 'running') continue
         try {
           const { hostName, failure } = await move(vm, { live: true }, { requestor, copyDisks, signal })
-          log(failure === undefined ? `"${vm.name}" runs on ${hostName} now` : `"${vm.name}" was not moved: ${failure}`)
+          log(
+            failure === undefined
+              ? `"${vm.name}" is now running on ${hostName}`
+              : `"${vm.name}" was not migrated: ${failure}`,
+          )
         } catch (error) {
-          log(`"${vm.name}" was not moved: ${messageOf(error)}`)
+          log(`"${vm.name}" was not migrated: ${messageOf(error)}`)
         }
       }
     },
@@ -90,7 +94,9 @@ export function createEvacuation(
           const how = { requestor, copyDisks: copyDisks && start.includes(id), signal }
           const { hostName, failure } = await move(vm, { start: wanted.includes(id) }, how)
           log(
-            failure === undefined ? `"${vm.name}" is on ${hostName} now` : `"${vm.name}" stays where it is: ${failure}`,
+            failure === undefined
+              ? `"${vm.name}" was migrated to ${hostName}`
+              : `"${vm.name}" was not migrated: ${failure}`,
           )
         } catch (error) {
           log(messageOf(error))

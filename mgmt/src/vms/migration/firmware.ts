@@ -42,7 +42,7 @@ export async function packFirmware({ driver, layers }: Parts, vmId: string): Pro
     await driver.saveFirmware(vmId, files)
     const [variables, tpm] = [await pack(files.variables), await pack(files.tpm)]
     if ((variables?.length ?? 0) + (tpm?.length ?? 0) > MAX_BYTES)
-      throw new ApiError('illegal_state', 'The state of its firmware is too large to be moved.')
+      throw new ApiError('illegal_state', 'The firmware state of the VM is too large to be migrated.')
     return { ...(variables && { variables }), ...(tpm && { tpm }) }
   } finally {
     await layers.removeState(vmId)

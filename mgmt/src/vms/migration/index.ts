@@ -6,29 +6,29 @@ import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { SnapshotRecords } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type Arrivals, createArrivals } from './arrivals.ts'
-import { createDepartures, toMove } from './departure.ts'
+import type { DiskMoves } from './disks/disk-moves.ts'
 import { createEvacuation, type Evacuation } from './evacuation.ts'
-import { createHandOver } from './hand-over.ts'
-import type { VmMigrate, VmMoveOptions } from './migration.schema.ts'
+import type { VmMovePort } from './migration.port.ts'
+import { toMove } from './migration.rules.ts'
 import { moveOptions } from './options.ts'
-import { createReceiving } from './receiving.ts'
-import { createSending } from './sending.ts'
+import { createRecovery, type Recovery } from './recovery.ts'
 import { createSnapshotStates } from './snapshot-states.ts'
+import { createLiveSource } from './source.live.ts'
+import { createSource } from './source.ts'
+import { createLiveTarget } from './target.live.ts'
+import { createTarget } from './target.ts'
 
-export interface MigrationService extends Arrivals, Evacuation {
-  /** Moves a VM to another host. Throws `illegal_state` with the reason when it cannot move. */
-  migrate(vmId: string, wanted: Partial<VmMigrate>, by: Requestor): Promise<Task>
-  options(vmId: string): Promise<VmMoveOptions>
-  /** Starts a VM on another host, if a placement rule keeps it from running here. Throws `illegal_state`. */
+export interface MigrationService extends VmMovePort, Recovery, Evacuation {
+  /** Starts a VM on another host, if an affinity rule keeps it from running here. Throws `illegal_state`. */
   startElsewhere(vm: StoredVm, by: Requestor): Promise<Task | undefined>
 }
 
-/** Moves of VMs between hosts. */
+/** Migration of VMs between hosts. */
 export function createMigrationService(
   context: VmContext,
   parts: {
     placement: Omit<PlacementPort, 'commonCpuLevel'>
+    disks: DiskMoves
     schedules: ScheduleService
     snapshots: Pick<SnapshotRecords, 'all' | 'ofVm'>
     hostName(hostId: string): string
@@ -36,27 +36,28 @@ export function createMigrationService(
     shutdownMs?: number | undefined
   },
 ): MigrationService {
-  const states = createSnapshotStates(context.core, parts.snapshots, context.tools.storage.layers)
+  const { placement, schedules, peers } = parts
   const snapshotsOf = parts.snapshots.ofVm
-  const handOver = createHandOver(context, snapshotsOf)
-  const sending = createSending(context, parts.peers, handOver)
-  const receiving = createReceiving(context)
-  const arrivals = createArrivals(context, parts.schedules, states, { sending, receiving })
-  const { migrate, coming } = createDepartures(context, { ...parts, snapshotsOf, states, arrivals, sending, handOver })
+  const states = createSnapshotStates(context.core, parts.snapshots, context.tools.storage.layers)
+  const liveSource = createLiveSource(context, peers, snapshotsOf)
+  const liveTarget = createLiveTarget(context)
+  const target = createTarget(context, { schedules, states, live: liveTarget })
+  const recovery = createRecovery(context, { liveSource, liveTarget, target, states, schedules })
+  const { migrate, inFlight } = createSource(context, { ...parts, snapshotsOf, states, recovery, live: liveSource })
   const optionsOf = async (vm: StoredVm, planned: readonly ComingVm[] = []) =>
-    await moveOptions(context, vm, { ...parts, snapshotsOf, coming: () => [...coming(), ...planned] })
+    await moveOptions(context, vm, { placement, snapshots: snapshotsOf(vm.id), inFlight: [...inFlight(), ...planned] })
   return {
-    ...arrivals,
     ...createEvacuation(context, { migrate, optionsOf }),
+    settle: recovery.settle,
     async start(signal) {
-      parts.peers.serveStreams(receiving.serve)
-      await arrivals.start(signal)
+      peers.serveStreams(liveTarget.serve)
+      await recovery.start(signal)
     },
     migrate: async (vmId, wanted, by) => (await migrate(context.require(vmId), wanted, by)).task,
     options: async vmId => await optionsOf(context.require(vmId)),
     async startElsewhere(vm, by) {
       context.assertCan('start', vm)
-      const hostId = await parts.placement.hostToStartOn(toMove(vm, snapshotsOf(vm.id)))
+      const hostId = await placement.hostToStartOn(toMove(vm, snapshotsOf(vm.id)))
       return hostId === undefined ? undefined : (await migrate(vm, { hostId, start: true }, by)).task
     },
   }

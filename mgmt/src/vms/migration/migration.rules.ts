@@ -1,11 +1,14 @@
+import type { MovingVm } from '../../cluster/placement/placement.port.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
 import { whyNoMemory, withPresets } from '../hardware/hardware.rules.ts'
+import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmConfig } from '../vm.schema.ts'
+import type { StoredVm } from '../vm.store.ts'
 
 type Devices = Pick<VmConfig, 'pciDevices' | 'usbDevices'>
 const devicesOf = ({ pciDevices = [], usbDevices = [] }: Devices) => pciDevices.length + usbDevices.length
 
-export interface SnapshotToMove {
+interface SnapshotToMove {
   readonly phase: string
   readonly config: {
     readonly title: string
@@ -21,8 +24,8 @@ export interface SnapshotToMove {
 /** Why a snapshot cannot leave its host, nor its VM. */
 function whySnapshotStays({ phase, config }: SnapshotToMove): string | undefined {
   const name = `the snapshot "${config.title}"`
-  const isUnderWay = config.take !== undefined || config.revert !== undefined || config.merge !== undefined
-  if (phase !== 'ready' || isUnderWay) return `${name} is not complete. Delete it first.`
+  const isInProgress = config.take !== undefined || config.revert !== undefined || config.merge !== undefined
+  if (phase !== 'ready' || isInProgress) return `${name} is not complete. Delete it first.`
   if (config.memory) return `${name} contains the memory of the VM, which only fits its host. Delete it first.`
   if (devicesOf(config.vm) > 0) return `${name} uses devices of its host. Delete it first.`
   return undefined
@@ -31,7 +34,7 @@ function whySnapshotStays({ phase, config }: SnapshotToMove): string | undefined
 /**
  * Resources of a VM that only its host has, apart from its disks, media and networks. Undefined when there are none.
  */
-export function whyBoundToHost(
+function whyBoundToHost(
   { disks, ...config }: Pick<VmConfig, 'disks'> & Devices,
   snapshots: readonly SnapshotToMove[],
 ): string | undefined {
@@ -41,7 +44,7 @@ export function whyBoundToHost(
 }
 
 /** The same for a disk that the VM had at the time of a snapshot, and another VM has now. */
-export function whyShared(
+function whyShared(
   vm: { readonly id: string },
   snapshots: readonly {
     readonly config: { readonly title: string; readonly disks: readonly { volumeId: string }[] }
@@ -56,12 +59,33 @@ export function whyShared(
   return user && `a disk in its snapshots belongs to ${user.name} now. Delete these snapshots first.`
 }
 
-/** Why a VM with this hardware cannot move while it runs, or undefined when it can. */
+/** Why a VM cannot leave its host, whatever the other hosts offer. `vms` are all VMs. */
+export const whyNotMigratable = (
+  vm: StoredVm,
+  snapshots: readonly StoredSnapshot[],
+  vms: Iterable<StoredVm>,
+): string | undefined => whyBoundToHost(vm.config, snapshots) ?? whyShared(vm, snapshots, vms)
+
+/** The volumes of its disks, and of those in its snapshots. */
+export const volumesOf = ({ config }: Pick<StoredVm, 'config'>, snapshots: readonly StoredSnapshot[]): string[] => [
+  ...new Set([...config.disks, ...snapshots.flatMap(snapshot => snapshot.config.disks)].map(disk => disk.volumeId)),
+]
+
+/** What placement has to know about a VM. */
+export const toMove = (vm: StoredVm, snapshots: readonly StoredSnapshot[]): MovingVm => ({
+  id: vm.id,
+  name: vm.name,
+  hostId: vm.hostId,
+  config: vm.config,
+  snapshots: snapshots.map(({ config }) => ({ config: config.vm, volumeIds: config.disks.map(disk => disk.volumeId) })),
+})
+
+/** Why a VM with this hardware cannot be live migrated, or undefined when it can. */
 export function whyNotWhileRunning(hardware: Pick<Hardware, 'options' | 'disks'>): string | undefined {
   const { usbDevices = [] } = hardware.options
   return usbDevices.length > 0 ? 'it uses USB devices of its host' : whyNoMemory(hardware)
 }
 
-/** Whether its guest may use features that only processors of the same model have. */
+/** Whether its guest may use features that only CPUs of the same model have. */
 export const needsSameCpu = ({ hardwareVirtualisation, options }: Hardware): boolean =>
   hardwareVirtualisation && withPresets(options).cpuModel === 'host'

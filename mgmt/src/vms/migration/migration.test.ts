@@ -5,8 +5,6 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { type TestHost, testCluster } from '../../testing/cluster.ts'
-import { testVms } from '../../testing/vms.ts'
-import { ARRIVALS, putArrival } from './arrival.store.ts'
 
 const SOON = { timeout: 30_000 }
 let cluster: Awaited<ReturnType<typeof testCluster>>
@@ -94,7 +92,7 @@ test('a running VM with a disk that only its host has keeps running: its disk is
   const id = await create('busy', { disks: [{ sizeGiB: 1 }], start: true })
   const { startedAt } = await stateOf(id)
   const { log } = await done(`/vms/${id}/actions/migrate`, { live: true, poolId })
-  expect(log).toEqual(expect.arrayContaining(['Copying "busy-disk-1"', 'Sending its memory while it runs']))
+  expect(log).toEqual(expect.arrayContaining(['Copying "busy-disk-1"', 'Live migrating its memory']))
   expect(await stateOf(id)).toMatchObject({ hostName: 'bravo', power: 'running', startedAt, problem: null })
   expect([await definedOn(alpha, id), await definedOn(bravo, id)]).toEqual([false, true])
   await done(`/vms/${id}/actions/stop`)
@@ -107,7 +105,7 @@ test('a VM that cannot move while it runs is only shut down if that is allowed',
     liveProblem: 'It shares its clipboard.',
     hosts: [{ name: 'bravo', problem: null, liveProblem: null }],
   })
-  const why = '"shares" cannot move while it runs: it shares its clipboard.'
+  const why = '"shares" cannot be live migrated: it shares its clipboard.'
   expect((await send('POST', `/vms/${id}/actions/migrate`, { live: true })).json().message).toBe(why)
   const { log } = await done(`/vms/${id}/actions/migrate`, { live: true, shutDown: true })
   expect(log).toEqual(expect.arrayContaining([why, 'Asking the guest to shut down']))
@@ -117,7 +115,7 @@ test('a VM that cannot move while it runs is only shut down if that is allowed',
 
 test.each([
   { name: 'lonely', start: false, power: 'off', logged: 'Sending "lonely-disk-1"' },
-  { name: 'lively', start: true, power: 'running', logged: 'Sending its memory and its disks while it runs' },
+  { name: 'lively', start: true, power: 'running', logged: 'Live migrating its memory and disks' },
 ])('without a shared pool, the disk of a VM that is $power is sent to the other host', async vm => {
   const { name, start, power, logged } = vm
   const id = await create(name, { disks: [{ sizeGiB: 1 }], start })
@@ -140,21 +138,10 @@ test.each([
 test('maintenance moves the VMs that can leave, and says why the others stay', async () => {
   const [runs, stays] = [await create('runs', { start: true }), await create('stays', { disks: [{ sizeGiB: 1 }] })]
   const { log } = await done(`/hosts/${need(alpha).id}/actions/enter-maintenance?moveVms=true`)
-  expect(log).toContain('"runs" runs on bravo now')
-  expect(log).toContainEqual(expect.stringMatching(/^"stays" stays where it is: only its host has the volume "stays/))
+  expect(log).toContain('"runs" is now running on bravo')
+  expect(log).toContainEqual(expect.stringMatching(/^"stays" cannot be migrated: only its host has the volume "stays/))
   expect(await stateOf(runs)).toMatchObject({ hostName: 'bravo', power: 'running' })
   expect(await stateOf(stays)).toMatchObject({ hostName: 'alpha', power: 'off' })
   await done(`/hosts/${need(alpha).id}/actions/exit-maintenance`)
   expect(await stateOf(runs)).toMatchObject({ hostName: 'bravo' })
-})
-
-test('a move that is interrupted before the handover leaves the VM as it was', async () => {
-  await using t = await testVms()
-  const id = await t.make()
-  const arrival = { hostId: t.core.hostId, from: 'alpha', start: false, left: {} }
-  await t.core.store.commit([putArrival(id, arrival)])
-  await t.driver.undefine(id)
-  const service = await t.again()
-  await expect.poll(() => service.get(id).vm.state.problem).toBeNull()
-  await expect.poll(async () => (await t.core.store.list(ARRIVALS)).entries).toEqual([])
 })

@@ -1,34 +1,34 @@
-import type { PlacementPort } from '../../cluster/placement/placement.port.ts'
+import type { ComingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { chainIn } from '../snapshots/snapshot.context.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type Departures, toMove } from './departure.ts'
-import { needsSameCpu, whyBoundToHost, whyNotWhileRunning, whyShared } from './migration.rules.ts'
+import { needsSameCpu, toMove, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
 import type { VmMoveOptions } from './migration.schema.ts'
 
 const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
 
-/** The options for moving a VM, for the dialog. */
+/** The options for migrating a VM, for the dialog. */
 export async function moveOptions(
   { tools, records, observer, powerOf }: VmContext,
   vm: StoredVm,
   parts: {
     placement: Pick<PlacementPort, 'otherHosts'>
-    snapshotsOf(vmId: string): StoredSnapshot[]
-    coming: Departures['coming']
+    snapshots: readonly StoredSnapshot[]
+    inFlight: readonly ComingVm[]
   },
 ): Promise<VmMoveOptions> {
-  const snapshots = parts.snapshotsOf(vm.id)
-  const own = whyBoundToHost(vm.config, snapshots) ?? whyShared(vm, snapshots, records.all())
+  const { snapshots } = parts
+  const own = whyNotMigratable(vm, snapshots, records.all())
   const hardware = powerOf(vm) === 'running' ? observer.get(vm.id)?.live : undefined
   const running = hardware ? { needsSameCpu: needsSameCpu(hardware) } : undefined
   const { bound, bestId, copied, ...choices } = await parts.placement.otherHosts(
     { ...toMove(vm, snapshots), running },
-    parts.coming(),
+    parts.inFlight,
   )
   const volumeIds = vm.config.disks.map(disk => disk.volumeId)
-  const whyOnlyOff = hardware && (whyNotWhileRunning(hardware) ?? (await tools.storage.whyNotOnTwoHosts(volumeIds)))
+  const whyOnlyOff =
+    hardware && (whyNotWhileRunning(hardware) ?? (await tools.storage.moves.whyNotOnTwoHosts(volumeIds)))
   const copies = copied.map(async volumeId => {
     const { storage } = tools
     const [{ name, path }, layers] = [await storage.volumeForVm(volumeId), await storage.layers.list(volumeId)]

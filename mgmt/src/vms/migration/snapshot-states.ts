@@ -1,11 +1,10 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { recordKey } from '../../core/store/keys.ts'
 import type { LayerPort } from '../../storage/volumes/layer.port.ts'
 import type { SnapshotRecords } from '../snapshots/snapshot.store.ts'
-import { arrivalStore, Owned, SnapshotState, STATES, stateKey } from './arrival.store.ts'
 import { MAX_BYTES, pack, unpack, writeWhole } from './firmware.ts'
+import { hostStateOf } from './migration.plan.ts'
+import { migrationStore, ownerOf, snapshotStateStore } from './migration.store.ts'
 
 /**
  * The states of firmware and TPM that belong to snapshots. They are files on the host of the VM: until its next host
@@ -17,7 +16,7 @@ export interface SnapshotStates {
   unpack(snapshotIds: readonly string[]): Promise<void>
   /** Deletes those of snapshots that now belong to other hosts. */
   removeOthers(): Promise<void>
-  /** Deletes the files of a move during which the service ended. */
+  /** Deletes what a migration left during which the service ended. */
   cleanUp(): Promise<void>
 }
 
@@ -27,12 +26,13 @@ export function createSnapshotStates(
   layers: Pick<LayerPort, 'statePath' | 'stateBytes' | 'removeState'>,
 ): SnapshotStates {
   const { store } = core
+  const attached = snapshotStateStore(core)
 
   const removeOthers = async () => {
     for (const { id } of [...snapshots.all()].filter(each => !core.owns(each))) {
       if ((await layers.stateBytes(id)) === 0) continue
       // The store is the first to know when this host has got it back.
-      const owner = Owned.safeParse((await store.get(recordKey('snapshots', id)))?.value).data
+      const owner = await ownerOf(store, 'snapshots', id)
       if (owner !== undefined && !core.owns(owner)) await layers.removeState(id)
     }
   }
@@ -47,18 +47,17 @@ export function createSnapshotStates(
         if ((variables?.length ?? 0) + (tpm?.length ?? 0) > MAX_BYTES)
           throw new ApiError(
             'illegal_state',
-            'The firmware state of a snapshot is too large to be moved. Delete it first.',
+            'The firmware state of a snapshot is too large to be migrated. Delete the snapshot first.',
           )
-        const state: SnapshotState = { vmId, ...(variables && { variables }), ...(tpm && { tpm }) }
-        await store.commit([{ op: 'put', key: stateKey(id), value: state }])
+        await attached.put(id, { vmId, ...(variables && { variables }), ...(tpm && { tpm }) })
       }
     },
 
     async unpack(snapshotIds) {
       const found = snapshotIds.map(async id => {
-        const entry = await store.get(stateKey(id))
-        if (entry === undefined) throw new Error(`the firmware state of the snapshot ${id} is missing`)
-        return { id, ...parseStored(SnapshotState, entry.value) }
+        const state = await attached.get(id)
+        if (state === undefined) throw new Error(`the firmware state of the snapshot ${id} is missing`)
+        return { id, ...state }
       })
       for (const { id, variables, tpm } of await Promise.all(found)) {
         await layers.removeState(id)
@@ -69,15 +68,11 @@ export function createSnapshotStates(
 
     async cleanUp() {
       await removeOthers()
-      for (const { key, value, revision } of (await store.list(STATES)).entries) {
-        const { vmId } = parseStored(SnapshotState, value)
-        const owner = Owned.safeParse((await store.get(recordKey('vms', vmId)))?.value).data
+      for (const { snapshotId, vmId, revision } of await attached.list()) {
+        const owner = await ownerOf(store, 'vms', vmId)
         const isOurs = owner === undefined || core.owns(owner)
-        const { arrival } = (await arrivalStore(store).get(vmId)) ?? {}
-        const isWanted = arrival?.left?.snapshots?.includes(key.slice(STATES.length)) === true
-        if (!isOurs || isWanted || core.tasks.holder(vmId) !== undefined) continue
-        // A later move has written it again.
-        await store.commit([{ op: 'delete', key }], [{ key, revision }])
+        const isWanted = hostStateOf(await migrationStore(core).get(vmId))?.snapshots?.includes(snapshotId) === true
+        if (isOurs && !isWanted && core.tasks.holder(vmId) === undefined) await attached.delete(snapshotId, revision)
       }
     },
   }

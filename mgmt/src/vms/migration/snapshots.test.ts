@@ -1,6 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { expect, test } from 'vitest'
-import { recordKey } from '../../core/store/keys.ts'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { deathAt } from '../../testing/death.ts'
@@ -8,7 +7,8 @@ import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import { snapshotRecords } from '../snapshots/snapshot.store.ts'
 import type { VmService } from '../vm.service.ts'
-import { ARRIVALS, Owned, STATES } from './arrival.store.ts'
+import { MIGRATIONS, SNAPSHOT_STATES } from './compatibility.ts'
+import { ownerOf as storedOwnerOf } from './migration.store.ts'
 
 /** Only every n-th moment is tried; all of them take minutes. */
 const STRIDE = process.env.EVERY_MOMENT === undefined ? 9 : 1
@@ -48,10 +48,10 @@ async function expectWhole(
   services: { old: VmService; new: VmService },
   { id, ids, isoId }: { id: string; ids: string[]; isoId: string },
 ) {
-  const left = async () => [...(await store.list(ARRIVALS)).entries, ...(await store.list(STATES)).entries]
+  const left = async () => [...(await store.list(MIGRATIONS)).entries, ...(await store.list(SNAPSHOT_STATES)).entries]
   await expect.poll(left).toEqual([])
   const ownerOf = async (kind: 'vms' | 'volumes' | 'snapshots', each: string) =>
-    Owned.parse((await store.get(recordKey(kind, each)))?.value).hostId
+    (await storedOwnerOf(store, kind, each))?.hostId
   const owner = await ownerOf('vms', id)
   const hasMoved = owner === b.core.hostId
   const [here, there, service] = hasMoved ? [b, a, services.new] : [a, b, services.old]
@@ -102,7 +102,8 @@ test.each([
       const made = await history(hosts)
       death.killAt(moment)
       await a.service.migration.migrate(made.id, { start: false, shutDown: false }, BY)
-      const isOver = async () => a.service.get(made.id).vm.state.taskId ?? (await hosts.store.list(ARRIVALS)).entries[0]
+      const isOver = async () =>
+        a.service.get(made.id).vm.state.taskId ?? (await hosts.store.list(MIGRATIONS)).entries[0]
       const ended = expect.poll(isOver, { timeout: 60_000 }).toBeUndefined()
       const isDead = await Promise.race([death.died.then(() => true), ended.then(() => false)])
       ended.catch(() => {})

@@ -1,13 +1,13 @@
 import { expect, test, vi } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
-import { recordKey } from '../../core/store/keys.ts'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { deathAt } from '../../testing/death.ts'
 import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import type { VmService } from '../vm.service.ts'
-import { ARRIVALS, Owned } from './arrival.store.ts'
+import { MIGRATIONS } from './compatibility.ts'
+import { ownerOf } from './migration.store.ts'
 
 /** Only every n-th moment is tried; all of them take minutes. */
 const STRIDE = process.env.EVERY_MOMENT === undefined ? 9 : 1
@@ -21,8 +21,8 @@ async function expectWhole(
   services: { old: VmService; new: VmService },
   { id, isLive }: { id: string; isLive: boolean },
 ) {
-  await expect.poll(async () => (await store.list(ARRIVALS)).entries, { timeout: 10_000 }).toEqual([])
-  const owner = Owned.parse((await store.get(recordKey('vms', id)))?.value).hostId
+  await expect.poll(async () => (await store.list(MIGRATIONS)).entries, { timeout: 10_000 }).toEqual([])
+  const owner = (await ownerOf(store, 'vms', id))?.hostId
   const hasMoved = owner === b.core.hostId
   const [here, there, service] = hasMoved ? [b, a, services.new] : [a, b, services.old]
   const power = isLive ? 'running' : 'off'
@@ -31,7 +31,8 @@ async function expectWhole(
   if (isLive) expect(await here.driver.get(id)).toMatchObject({ startedAt: STARTED_AT })
   const { volumeId = '' } = service.get(id).vm.config.disks[0] ?? {}
   const left = async () => {
-    for (const host of [a, b]) await host.lastStorage().finishMoves()
+    for (const each of [services.old, services.new]) await each.diskMoves.recover()
+    for (const host of [a, b]) await host.lastStorage().collectGarbage()
     const { hostId, config } = await storageRecords({ ...here.core, store }).volumes.require(volumeId)
     return [hostId, config.poolId, config.leftIn, await here.pool.listVolumeIds(), await there.pool.listVolumeIds()]
   }
@@ -51,8 +52,8 @@ test('a running VM stays when the pool of the other host is full before its disk
   const id = await a.make({ start: true })
   a.driver.simulate.power(id, 'running', STARTED_AT)
   await writeSimDisk((await a.driver.get(id))?.hardware.disks[0]?.path ?? '', CONTENT)
-  vi.spyOn(b.storage, 'watchRoom').mockImplementation(async () => {
-    await vi.waitFor(async () => expect((await hosts.store.list(ARRIVALS)).entries).toHaveLength(1))
+  vi.spyOn(b.storage.moves, 'watchSpace').mockImplementation(async () => {
+    await vi.waitFor(async () => expect((await hosts.store.list(MIGRATIONS)).entries).toHaveLength(1))
     throw new ApiError('no_space', 'The pool is full.')
   })
   const task = await a.service.migration.migrate(id, { poolId: b.storage.pools.localId(), live: true }, BY)
@@ -83,7 +84,7 @@ test.each([
       death.killAt(moment)
       const poolId = b.storage.pools.localId()
       await a.service.migration.migrate(id, { poolId, live: isLive }, BY)
-      const isOver = async () => a.service.get(id).vm.state.taskId ?? (await hosts.store.list(ARRIVALS)).entries[0]
+      const isOver = async () => a.service.get(id).vm.state.taskId ?? (await hosts.store.list(MIGRATIONS)).entries[0]
       const ended = expect.poll(isOver, { timeout: 60_000 }).toBeUndefined()
       const isDead = await Promise.race([death.died.then(() => true), ended.then(() => false)])
       ended.catch(() => {})

@@ -1,6 +1,6 @@
 import type { ComingVm } from '../../cluster/placement/placement.port.ts'
 import type { StoredVm } from '../vm.store.ts'
-import type { VmOutlook } from './migration.port.ts'
+import type { EvacuationPreview } from './migration.port.ts'
 import type { VmMoveOptions } from './migration.schema.ts'
 
 /** Bytes that earlier VMs of the same maintenance copy into each pool, by its id. */
@@ -39,17 +39,17 @@ export function copyTarget(options: VmMoveOptions, filled: Filled = new Map()) {
  * What happens to a VM when its host is evacuated. `filled` is given when local disks are copied. Reasons name nothing
  * of the VM itself where that can be avoided, so that VMs can be grouped by them.
  */
-export function outlookOf(
+export function previewOf(
   { id, name }: Pick<StoredVm, 'id' | 'name'>,
   options: VmMoveOptions,
   filled?: Filled,
-): { outlook: VmOutlook; target?: Target } {
+): { preview: EvacuationPreview; target?: Target } {
   const { problem, liveProblem, hosts, bestHostId, copies } = options
   const isLocal = problem === null && copies.length > 0
   const vm = { id, name, localDiskBytes: isLocal ? bytesOf(options) : null }
   const stays = (reason: string) => {
-    const outlook: VmOutlook = { ...vm, outcome: 'stays', hostName: null, poolName: null, reason }
-    return { outlook }
+    const preview: EvacuationPreview = { ...vm, outcome: 'stays', hostName: null, poolName: null, reason }
+    return { preview }
   }
   if (problem !== null) return stays(problem)
   if (isLocal && filled === undefined) return stays('Its disks are on local storage of this host.')
@@ -63,26 +63,26 @@ export function outlookOf(
   const { host, pool } = target
   const reason = liveProblem ?? host.liveProblem
   const outcome = reason === null ? 'moves' : 'restarts'
-  const outlook: VmOutlook = { ...vm, outcome, hostName: host.name, poolName: pool?.name ?? null, reason }
-  return { outlook, target }
+  const preview: EvacuationPreview = { ...vm, outcome, hostName: host.name, poolName: pool?.name ?? null, reason }
+  return { preview, target }
 }
 
 /** The same for several, each of which takes memory and space on its new host. */
-export async function outlookOfAll(
+export async function previewOfAll(
   vms: readonly StoredVm[],
   optionsOf: (vm: StoredVm, planned: readonly ComingVm[]) => Promise<VmMoveOptions>,
   { copyDisks }: { copyDisks: boolean },
-): Promise<VmOutlook[]> {
+): Promise<EvacuationPreview[]> {
   const planned: ComingVm[] = []
   const filled = new Map<string, number>()
-  const all: VmOutlook[] = []
+  const all: EvacuationPreview[] = []
   for (const vm of vms) {
-    const { outlook, target } = outlookOf(vm, await optionsOf(vm, planned), copyDisks ? filled : undefined)
+    const { preview, target } = previewOf(vm, await optionsOf(vm, planned), copyDisks ? filled : undefined)
     const { cpus, memoryMiB } = vm.config
     if (target !== undefined) planned.push({ hostId: target.host.id, cpus, memoryMiB })
     if (target?.pool !== undefined)
-      filled.set(target.pool.id, (filled.get(target.pool.id) ?? 0) + (outlook.localDiskBytes ?? 0))
-    all.push(outlook)
+      filled.set(target.pool.id, (filled.get(target.pool.id) ?? 0) + (preview.localDiskBytes ?? 0))
+    all.push(preview)
   }
   return all
 }

@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { ApiError } from '../../core/api/errors.ts'
-import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
-import { createSimPool, type SimPool } from '../../storage/driver/pool.driver.sim.ts'
-import type { Space } from '../../storage/storage.driver.ts'
-import { storageRecords } from '../../storage/storage.store.ts'
-import { testCore } from '../../testing/core.ts'
-import { BY, type TestVmsOptions, testVms } from '../../testing/vms.ts'
-import type { VmDriver } from '../vm.driver.ts'
+import { ApiError } from '../../../core/api/errors.ts'
+import { readSimDisk, writeSimDisk } from '../../../storage/driver/layer.sim.ts'
+import { createSimPool, type SimPool } from '../../../storage/driver/pool.driver.sim.ts'
+import type { Space } from '../../../storage/storage.driver.ts'
+import { storageRecords } from '../../../storage/storage.store.ts'
+import { testCore } from '../../../testing/core.ts'
+import { BY, type TestVmsOptions, testVms } from '../../../testing/vms.ts'
+import type { VmDriver } from '../../vm.driver.ts'
 
 const CONTENT = 7
 /** A call that a killed service never completes. */
@@ -55,7 +55,7 @@ async function setUp(options: TestVmsOptions & { space?: (pool: SimPool) => Prom
     otherId,
     before,
     pathOf,
-    begin: () => t.storage.moves.move(volumeId, { poolId: otherId }, BY),
+    begin: () => t.service.diskMoves.move(volumeId, { poolId: otherId }, BY),
     /** The guest uses one file, its definition and the volume name that file, and nothing else is left anywhere. */
     async isWhole(where: 'there' | 'here') {
       const path = await pathOf()
@@ -99,7 +99,7 @@ test('when a VM goes off while its disk is copied, the disk stays where it was',
   const { id } = await s.begin()
   await expect.poll(() => s.t.core.tasks.holder(s.vmId)?.progress?.done ?? 0).toBeGreaterThan(0)
   s.t.driver.simulate.power(s.vmId, 'off')
-  expect((await s.t.core.tasks.wait(id)).error?.message).toMatch('was switched off while its disk was copied')
+  expect((await s.t.core.tasks.wait(id)).error?.message).toMatch('was powered off while its disk was being copied')
   await s.t.ended(s.t.service.power(s.vmId, 'start', BY))
   await s.isWhole('here')
 })
@@ -123,7 +123,7 @@ test.each([
   })
   expect((await s.t.ended(s.begin())).error?.message).toMatch(message)
   isOver = false
-  await s.t.storage.finishMoves()
+  await s.t.service.diskMoves.recover()
   await s.isWhole('here')
 })
 
@@ -183,7 +183,7 @@ test('a guest that switches after the move was abandoned keeps its later writes'
   await writeSimDisk(to.path, 9)
   await s.t.ended(s.t.service.power(s.vmId, 'stop', BY))
   const isLeft = async () => {
-    await s.t.storage.finishMoves()
+    await s.t.service.diskMoves.recover()
     return (await storageRecords(s.t.core).volumes.require(s.volumeId)).config.leftIn !== undefined
   }
   await expect.poll(isLeft).toBe(false)

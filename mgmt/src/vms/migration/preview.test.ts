@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { testSpec } from '../../testing/domain-spec.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { outlookOf, outlookOfAll } from './outlook.ts'
+import { previewOf, previewOfAll } from './preview.ts'
 
 const VM = { id: 'web', name: 'web' }
 const host = (name: string, problem: string | null, liveProblem = problem) => ({
@@ -22,7 +22,7 @@ const options = {
 
 test('a VM moves while it runs, restarts elsewhere, or stays, and the reason is named', () => {
   const of = (change: object) => {
-    const { outcome, hostName, reason } = outlookOf(VM, { ...options, ...change }).outlook
+    const { outcome, hostName, reason } = previewOf(VM, { ...options, ...change }).preview
     return [outcome, hostName, reason]
   }
   expect(of({})).toEqual(['moves', 'bravo', null])
@@ -39,7 +39,7 @@ test('VMs that move take room from those after them', async () => {
   const { config } = testSpec({})
   const vms = ['a', 'b'].map(id => ({ id, name: id, config }) as StoredVm)
   const seen: number[] = []
-  await outlookOfAll(
+  await previewOfAll(
     vms,
     async (_vm, planned) => {
       seen.push(planned.filter(({ hostId }) => hostId === 'id-bravo').length)
@@ -67,7 +67,7 @@ test('local disks go to a pool of another host while it has space, and stay encr
     ],
   }
   const targets = async (hasEncryptedCopies: boolean) => {
-    const all = await outlookOfAll(vms, async () => ({ ...local, hasEncryptedCopies }), { copyDisks: true })
+    const all = await previewOfAll(vms, async () => ({ ...local, hasEncryptedCopies }), { copyDisks: true })
     return all.map(({ poolName, reason }) => poolName ?? reason)
   }
   expect(await targets(false)).toEqual(['plain', 'vault', 'No other host has a local pool with enough free space.'])

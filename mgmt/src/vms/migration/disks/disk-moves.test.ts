@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
-import { ApiError } from '../../core/api/errors.ts'
-import { testStorage } from '../../testing/storage.ts'
-import { readSimDisk, writeSimDisk } from '../driver/layer.sim.ts'
-import { createSimPool, type SimPool } from '../driver/pool.driver.sim.ts'
-import type { PoolDriver } from '../storage.driver.ts'
+import { ApiError } from '../../../core/api/errors.ts'
+import { readSimDisk, writeSimDisk } from '../../../storage/driver/layer.sim.ts'
+import { createSimPool, type SimPool } from '../../../storage/driver/pool.driver.sim.ts'
+import type { PoolDriver } from '../../../storage/storage.driver.ts'
+import { testStorage } from '../../../testing/storage.ts'
 
 const MIB = 1024 * 1024
 const CONTENT = 7
@@ -39,7 +39,7 @@ async function setUp(change: (pool: PoolDriver) => PoolDriver = pool => pool) {
   await writeSimDisk(await pathOf(), CONTENT)
   const otherId = (await t.records.pools.findByName('other'))?.id ?? ''
   const move = async (poolId = otherId, how: { provisioning?: 'thin' | 'thick' } = {}) => {
-    const { id } = await t.storage.moves.move(volumeId, { poolId, ...how }, who)
+    const { id } = await t.diskMoves.move(volumeId, { poolId, ...how }, who)
     return await t.core.tasks.wait(id)
   }
   return { t, own, other, otherId, volumeId, pathOf, move, [Symbol.asyncDispose]: () => t[Symbol.asyncDispose]() }
@@ -69,7 +69,7 @@ it('stays where it is when the copy fails', async () => {
       throw new Error('the connection broke')
     },
   }))
-  await expect(s.move(s.t.storage.pools.localId())).rejects.toThrow('in this pool already')
+  await expect(s.move(s.t.storage.pools.localId())).rejects.toThrow('already in this pool')
   expect((await s.move()).status).toBe('failed')
   expect(await readSimDisk(await s.pathOf())).toBe(CONTENT)
   expect([await s.own.listVolumeIds(), await s.other.listVolumeIds()]).toEqual([[s.volumeId], []])
@@ -80,7 +80,7 @@ it('never writes over its own file when two pools are the same directory', async
   await s.other.space()
   const there = s.other.volumePath(s.volumeId)
   await writeFile(there, 'the same file')
-  expect((await s.move()).error?.message).toMatch('has files of this volume already')
+  expect((await s.move()).error?.message).toMatch('already has files of this volume')
   expect(await readFile(there, 'utf8')).toBe('the same file')
   expect(await readSimDisk(await s.pathOf())).toBe(CONTENT)
 })
@@ -91,7 +91,7 @@ it('after a crash, the files that the record does not name are deleted, before a
   const { config } = await volumes.require(s.volumeId)
   await s.other.createVolume(s.volumeId, 8 * MIB, new AbortController().signal)
   await volumes.update(s.volumeId, { config: { ...config, leftIn: { poolId: s.otherId } } })
-  await s.t.storage.finishMoves()
+  await s.t.diskMoves.recover()
   expect([await s.own.listVolumeIds(), await s.other.listVolumeIds()]).toEqual([[s.volumeId], []])
 
   await s.other.createVolume(s.volumeId, 8 * MIB, new AbortController().signal)
@@ -101,10 +101,10 @@ it('after a crash, the files that the record does not name are deleted, before a
   // A VM that was started in the meantime may use either.
   s.t.open.add(s.volumeId)
   s.t.filesInUse.set(s.volumeId, [{ path: leftIn.file.path, isCurrent: true }])
-  await s.t.storage.finishMoves()
+  await s.t.diskMoves.recover()
   expect(existsSync(leftIn.file.path)).toBe(true)
   s.t.open.delete(s.volumeId)
-  await s.t.storage.finishMoves()
+  await s.t.diskMoves.recover()
   expect([await s.own.listVolumeIds(), await s.other.listVolumeIds()]).toEqual([[], [s.volumeId]])
 })
 
@@ -119,10 +119,10 @@ it('the old files are deleted before another host gets the volume, or it stays',
   // The VM was started before its definition was updated.
   s.t.open.add(s.volumeId)
   s.t.filesInUse.set(s.volumeId, [{ path: file.path, isCurrent: true }])
-  await expect(s.t.storage.endMoves(s.volumeId)).rejects.toThrow('or has files in its old one')
+  await expect(s.t.diskMoves.release(s.volumeId)).rejects.toThrow('or has files in its old one')
   expect(await s.own.listVolumeIds()).toEqual([s.volumeId])
   s.t.open.delete(s.volumeId)
-  await s.t.storage.endMoves(s.volumeId)
+  await s.t.diskMoves.release(s.volumeId)
   expect([await s.own.listVolumeIds(), await s.other.listVolumeIds()]).toEqual([[], [s.volumeId]])
   expect((await volumes.require(s.volumeId)).config.leftIn).toBeUndefined()
 })
@@ -149,7 +149,7 @@ it('files that cannot be removed now do not block the cleanup of other volumes',
   }
   await leave(s.volumeId, s.otherId)
   await leave(volumeId, localId)
-  await s.t.storage.finishMoves()
+  await s.t.diskMoves.recover()
   const isLeft = async (id: string) => (await volumes.require(id)).config.leftIn !== undefined
   expect([await isLeft(s.volumeId), await isLeft(volumeId)]).toEqual([true, false])
 })
@@ -161,9 +161,9 @@ it('continues in the file of a snapshot by another tool while the old files stil
   const { volumes } = s.t.records
   const leftIn = { poolId: s.t.storage.pools.localId(), file: old }
   await volumes.update(s.volumeId, ({ config }) => ({ config: { ...config, leftIn } }))
-  const present = { path: await s.pathOf(), format: 'qcow2' } as const
+  const current = { path: await s.pathOf(), format: 'qcow2' } as const
   const next = await s.other.layers.nextFile(s.volumeId)
-  await s.other.layers.add(present, next)
+  await s.other.layers.add(current, next)
   await s.t.storage.noteCurrentFile(s.volumeId, next)
   expect(await s.pathOf()).toBe(next.path)
   await s.t.storage.noteCurrentFile(s.volumeId, old)
@@ -173,6 +173,7 @@ it('continues in the file of a snapshot by another tool while the old files stil
 it('the old files are deleted as soon as their pool is back', async () => {
   let isAway = false
   const away = () => Promise.reject(new ApiError('unavailable', 'The server does not respond.'))
+  const closing = new AbortController()
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   try {
     await using s = await setUp(pool => ({
@@ -184,13 +185,14 @@ it('the old files are deleted as soon as their pool is back', async () => {
     await s.other.createVolume(s.volumeId, 8 * MIB, new AbortController().signal)
     await volumes.update(s.volumeId, ({ config }) => ({ config: { ...config, leftIn: { poolId: s.otherId } } }))
     isAway = true
-    await s.t.storage.finishMoves()
+    await s.t.diskMoves.start(closing.signal)
     expect(await s.other.listVolumeIds()).toEqual([s.volumeId])
     isAway = false
     vi.advanceTimersByTime(60_000)
     await expect.poll(() => s.other.listVolumeIds()).toEqual([])
     await expect.poll(async () => (await volumes.require(s.volumeId)).config.leftIn).toBeUndefined()
   } finally {
+    closing.abort()
     vi.useRealTimers()
   }
 })
@@ -203,7 +205,9 @@ it('becomes thick and thin again while its VM is off, and is not changed while t
   expect([await isThick(), await readSimDisk(await s.pathOf())]).toEqual([true, CONTENT])
   s.t.open.add(s.volumeId)
   const localId = s.t.storage.pools.localId()
-  await expect(s.move(localId, { provisioning: 'thin' })).rejects.toThrow('becomes thin only while its VM is off')
+  await expect(s.move(localId, { provisioning: 'thin' })).rejects.toThrow(
+    'can be converted to thin only while its VM is off',
+  )
   const { revision } = await volumes.require(s.volumeId)
   await expect(s.t.storage.volumes.update(s.volumeId, { sizeBytes: 16 * MIB }, revision)).rejects.toThrow('is thick')
   s.t.open.delete(s.volumeId)
@@ -211,4 +215,20 @@ it('becomes thick and thin again while its VM is off, and is not changed while t
   expect(await isThick()).toBe(true)
   expect((await s.move(s.otherId, { provisioning: 'thin' })).error).toBeNull()
   expect(await isThick()).toBe(false)
+})
+
+it('a failed migration does not discard a mirror that the guest may still switch to', async () => {
+  await using s = await setUp()
+  const task = { signal: new AbortController().signal, log() {}, progress() {}, unlock() {} }
+  const { moves } = s.t.storage
+  const { copy } = await moves.prepareMirror(s.volumeId, { poolId: s.otherId, wasRunning: true }, task as never)
+  s.t.open.add(s.volumeId)
+  s.t.filesInUse.set(s.volumeId, [{ path: copy.file.path, isCurrent: false }])
+  await expect(s.t.diskMoves.release(s.volumeId)).rejects.toThrow('is still being moved')
+  await s.t.diskMoves.abortTransfer(s.volumeId)
+  expect(await moves.status(s.volumeId)).toMatchObject({ phase: 'mirroring', copy })
+
+  await moves.abort(s.volumeId)
+  await expect(moves.commit(s.volumeId, copy)).rejects.toThrow('was aborted')
+  expect(await readSimDisk(await s.pathOf())).toBe(CONTENT)
 })

@@ -1,10 +1,10 @@
 import { expect, test, vi } from 'vitest'
-import { kindPrefix, recordKey } from '../../core/store/keys.ts'
 import { deathAt } from '../../testing/death.ts'
 import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import type { VmService } from '../vm.service.ts'
-import { ARRIVALS, Owned } from './arrival.store.ts'
+import { INCOMING, MIGRATIONS } from './compatibility.ts'
+import { ownerOf } from './migration.store.ts'
 
 /** Only every n-th moment is tried; all of them take minutes. */
 const STRIDE = process.env.EVERY_MOMENT === undefined ? 7 : 1
@@ -19,20 +19,17 @@ async function running({ a, poolId }: TwoHosts) {
 
 /** One host runs the VM, without an interruption, and nothing is left on the other. Returns whether it is the second one. */
 async function expectWhole({ a, b, store }: TwoHosts, services: { old: VmService; new: VmService }, id: string) {
-  const left = async () => [
-    ...(await store.list(ARRIVALS)).entries,
-    ...(await store.list(`${kindPrefix('settings')}receiving-vm-`)).entries,
-  ]
+  const left = async () => [...(await store.list(MIGRATIONS)).entries, ...(await store.list(INCOMING)).entries]
   await expect.poll(left, { timeout: 10_000 }).toEqual([])
-  const ownerOf = async (key: string) => Owned.parse((await store.get(key))?.value).hostId
-  const owner = await ownerOf(recordKey('vms', id))
+  const owner = (await ownerOf(store, 'vms', id))?.hostId
   const hasMoved = owner === b.core.hostId
   const [here, there, service] = hasMoved ? [b, a, services.new] : [a, b, services.old]
   await expect.poll(() => service.get(id).vm.state).toMatchObject({ power: 'running', taskId: null, problem: null })
   // A VM that was started again would have another time.
   expect(await here.driver.get(id)).toMatchObject({ power: 'running', startedAt: STARTED_AT })
   expect(await there.driver.get(id)).toBeUndefined()
-  expect(await ownerOf(recordKey('volumes', service.get(id).vm.config.disks[0]?.volumeId ?? ''))).toBe(owner)
+  const volumeId = service.get(id).vm.config.disks[0]?.volumeId ?? ''
+  expect(await ownerOf(store, 'volumes', volumeId)).toMatchObject({ hostId: owner })
   return hasMoved
 }
 
@@ -49,7 +46,7 @@ test.each(['old', 'new'] as const)(
       const id = await running(hosts)
       death.killAt(moment)
       await a.service.migration.migrate(id, { live: true }, BY)
-      const isOver = async () => a.service.get(id).vm.state.taskId ?? (await hosts.store.list(ARRIVALS)).entries[0]
+      const isOver = async () => a.service.get(id).vm.state.taskId ?? (await hosts.store.list(MIGRATIONS)).entries[0]
       const ended = expect.poll(isOver, { timeout: 60_000 }).toBeUndefined()
       const isDead = await Promise.race([death.died.then(() => true), ended.then(() => false)])
       ended.catch(() => {})
@@ -70,7 +67,9 @@ test('the new host connects the disks of the VM that arrives', async () => {
   const id = await running(hosts)
   const connect = vi.spyOn(b.storage.layers, 'connect')
   await a.service.migration.migrate(id, { live: true }, BY)
-  await expect.poll(() => hosts.store.list(ARRIVALS).then(({ entries }) => entries.length), { timeout: 10_000 }).toBe(0)
+  await expect
+    .poll(() => hosts.store.list(MIGRATIONS).then(({ entries }) => entries.length), { timeout: 10_000 })
+    .toBe(0)
   await expect.poll(() => b.driver.get(id)).toMatchObject({ power: 'running' })
   expect(connect.mock.calls).toEqual([[a.service.get(id).vm.config.disks[0]?.volumeId]])
 })

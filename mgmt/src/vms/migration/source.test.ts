@@ -12,10 +12,11 @@ import { testSpec } from '../../testing/domain-spec.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { FirmwareFiles } from '../vm.driver.ts'
 import { vmRecords } from '../vm.store.ts'
-import { arrivalKey, arrivalStore } from './arrival.store.ts'
-import { createArrivals } from './arrivals.ts'
-import { createDepartures } from './departure.ts'
-import { createHandOver } from './hand-over.ts'
+import { hostStateOf } from './migration.plan.ts'
+import { migrationKey, migrationStore } from './migration.store.ts'
+import { createRecovery } from './recovery.ts'
+import { createSource } from './source.ts'
+import { createTarget } from './target.ts'
 
 const OTHER = newId()
 const BY = { name: 'admin' }
@@ -40,7 +41,7 @@ let isMoving: boolean
 let meanwhile: () => unknown
 
 beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), 'lqx-departure-'))
+  root = await mkdtemp(join(tmpdir(), 'lqx-source-'))
   core = testCore()
   await noteVolume({})
   defined = new Map()
@@ -84,31 +85,39 @@ async function host(store: Store = core.store) {
       specOf: async (vm: { id: string }) => vm,
       storage: {
         layers: { statePath: (id: string, part: string) => join(root, `${id}.${part}`), removeState() {} },
-        async endMoves() {
-          if (isMoving) throw new ApiError('illegal_state', '"data" is still being moved to another pool.')
-        },
       },
     },
     task: async (kind: string, title: string, _: unknown, { name }: typeof BY, run: () => Promise<void>) =>
       await core.tasks.start({ kind, title, targets: [], requestor: name }, run),
   } as unknown as VmContext
-  const schedules = { get: async () => ({ view: { config: null, state: { nextAt: null } }, revision: 0 }) }
-  const arrivals = createArrivals(
-    context,
-    { ...schedules, set: async () => {} },
-    {
-      unpack: async () => {},
-      removeOthers: async () => {},
-    } as never,
-    { receiving: { arrived: async () => {} } } as never,
-  )
-  const departures = createDepartures(context, {
-    arrivals,
-    handOver: createHandOver(context, () => snapshots as never[]),
-    sending: { send: () => expect.fail('it is off'), sendImages: () => expect.fail('its drive is empty') },
-    schedules: { ...schedules, forget: async () => {} },
+  const schedules = {
+    get: async () => ({ view: { config: null, state: { nextAt: null } }, revision: 0 }),
+    set: async () => {},
+    forget: async () => {},
+  }
+  const states = { pack: async () => {}, unpack: async () => {}, removeOthers: async () => {}, cleanUp: async () => {} }
+  const recovery = createRecovery(context, {
+    target: createTarget(context, { schedules, states, live: { adopted: async () => {} } }),
+    liveSource: { resolve: () => expect.fail('it is off') },
+    liveTarget: { start: async () => {}, review() {} },
+    schedules,
+    states,
+  })
+  const noCopy = () => expect.fail('its disk is in a shared pool')
+  const source = createSource(context, {
+    recovery,
+    schedules,
+    states,
+    live: { send: () => expect.fail('it is off'), sendImages: () => expect.fail('its drive is empty') },
+    disks: {
+      moveWithin: noCopy,
+      transfer: noCopy,
+      abortTransfer: noCopy,
+      async release() {
+        if (isMoving) throw new ApiError('illegal_state', '"data" is still being moved to another pool.')
+      },
+    },
     snapshotsOf: () => snapshots as never[],
-    states: { pack: async () => {} },
     hostName: () => 'alpha',
     placement: {
       async otherHost() {
@@ -124,21 +133,22 @@ async function host(store: Store = core.store) {
     hostId: core.hostId,
   })
   vmId = vm.id
-  return { records, move: async () => (await departures.migrate(vm, { start: false }, BY)).task }
+  return { records, move: async () => (await source.migrate(vm, { start: false }, BY)).task }
 }
-const arrivalNow = async () => (await arrivalStore(core.store).get(vmId))?.arrival
+const migrationNow = async () => await migrationStore(core).get(vmId)
 const ownerNow = async () => await core.store.get(recordKey('vms', vmId))
 
 test('a VM that moves again before the previous move has finished keeps its firmware', async () => {
   const { move } = await host()
   // The state that a service leaves when it ends after the VM was undefined.
-  const left = { variables: packed('boot entries') }
-  await arrivalStore(core.store).put(vmId, { hostId: core.hostId, from: 'alpha', start: false, left })
+  const hostState = { variables: packed('boot entries') }
+  const own = { hostId: core.hostId, sourceName: 'alpha', hostState, start: false, afterFailure: false }
+  await migrationStore(core).put(vmId, { phase: 'defining', ...own })
   const task = await move()
-  await expect.poll(async () => (await arrivalNow())?.hostId).toBe(OTHER)
-  const { variables = '' } = (await arrivalNow())?.left ?? {}
+  await expect.poll(async () => (await migrationNow())?.hostId).toBe(OTHER)
+  const { variables = '' } = hostStateOf(await migrationNow()) ?? {}
   expect(gunzipSync(Buffer.from(variables, 'base64')).toString()).toBe('boot entries')
-  await arrivalStore(core.store).delete(vmId)
+  await migrationStore(core).delete(vmId)
   expect((await core.tasks.wait(task.id)).error).toBeNull()
 })
 
@@ -196,7 +206,7 @@ test('a commit that arrives after the VM was defined again does not hand it to a
 test('a VM that another host received is not defined here, although this host learns of that late', async () => {
   let before: Awaited<ReturnType<Store['get']>>
   const store = silent(async commit => {
-    before = await core.store.get(arrivalKey(vmId))
+    before = await core.store.get(migrationKey(vmId))
     await commit()
   })
   const { move } = await host({
@@ -206,5 +216,5 @@ test('a VM that another host received is not defined here, although this host le
   defined.set(vmId, 'boot entries')
   expect((await core.tasks.wait((await move()).id)).error?.code).toBe('unavailable')
   expect(defined.has(vmId)).toBe(false)
-  expect(await arrivalNow()).toMatchObject({ hostId: OTHER, left: { variables: packed('boot entries') } })
+  expect(await migrationNow()).toMatchObject({ hostId: OTHER, hostState: { variables: packed('boot entries') } })
 })

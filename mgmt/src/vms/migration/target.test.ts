@@ -2,12 +2,19 @@ import { expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
 import { testVms } from '../../testing/vms.ts'
-import { ARRIVALS, putArrival } from './arrival.store.ts'
+import { migrationStore } from './migration.store.ts'
 
 type Vms = Awaited<ReturnType<typeof testVms>>
 const arrive = async ({ core }: Vms, vmId: string) =>
-  await core.store.commit([putArrival(vmId, { hostId: core.hostId, from: 'alpha', start: true, left: {} })])
-const arriving = async ({ core }: Vms) => (await core.store.list(ARRIVALS)).entries.length
+  await migrationStore(core).put(vmId, {
+    phase: 'defining',
+    hostId: core.hostId,
+    sourceName: 'alpha',
+    hostState: {},
+    start: true,
+    afterFailure: false,
+  })
+const arriving = async ({ core }: Vms) => (await migrationStore(core).vmIds()).length
 
 test('a VM starts on its new host as soon as the pools with its disks are available', async () => {
   let isAway = false

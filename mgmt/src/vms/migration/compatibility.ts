@@ -1,0 +1,104 @@
+import { z } from 'zod'
+import { Id } from '../../core/api/common.schema.ts'
+import { ErrorBody } from '../../core/api/errors.ts'
+import { kindPrefix } from '../../core/store/keys.ts'
+import { SnapshotSchedule } from '../schedule/schedule.schema.ts'
+import type { MoveChannel } from '../vm.driver.ts'
+import type { Migration } from './migration.plan.ts'
+
+/**
+ * Everything of a migration that another version sees: the records, and the requests between hosts. A cluster is updated
+ * by migrating VMs between both versions, and either recovers what the other has recorded. So these formats are those of
+ * release 6e324a39, and only optional keys may be added. That release drops such keys when it writes a record, which is
+ * why the phase is derived and not stored.
+ */
+
+/** In the cluster's store, by VM. */
+export const MIGRATIONS = `${kindPrefix('settings')}arriving-vm-`
+/** In the cluster's store, by snapshot: attachments of a migration, which together may be too large for its record. */
+export const SNAPSHOT_STATES = `${kindPrefix('settings')}arriving-snapshot-`
+/** In the store of the target host, by VM, so that it can discard its paused copy without quorum. */
+export const INCOMING = `${kindPrefix('settings')}receiving-vm-`
+
+const DiskFile = z.strictObject({ path: z.string(), format: z.enum(['qcow2', 'raw']) })
+const firmware = { variables: z.string().optional(), tpm: z.string().optional() }
+
+export const StoredMigration = z.strictObject({
+  hostId: Id,
+  /** Name of the source host. */
+  from: z.string(),
+  start: z.boolean(),
+  afterFailure: z.boolean().optional(),
+  /** The target host of a live migration. */
+  sentTo: Id.optional(),
+  copies: z.record(Id, z.looseObject({ poolId: Id, file: DiskFile })).optional(),
+  left: z
+    .strictObject({ ...firmware, schedule: SnapshotSchedule.optional(), snapshots: z.array(Id).optional() })
+    .optional(),
+})
+export type StoredMigration = z.infer<typeof StoredMigration>
+
+export const SnapshotState = z.strictObject({ vmId: Id, ...firmware })
+export type SnapshotState = z.infer<typeof SnapshotState>
+
+/** The ids of the target host and of the source host. */
+export const Incoming = z.strictObject({ hostId: Id, from: Id })
+
+export function decode(stored: StoredMigration): Migration {
+  const { hostId, from: sourceName, start, afterFailure = false, sentTo, copies = {}, left } = stored
+  const hostState = left ?? {}
+  if (sentTo === hostId) return { phase: 'resuming', hostId, sourceName, hostState }
+  if (sentTo !== undefined) return { phase: 'sending', hostId, sourceName, hostState, targetId: sentTo, copies }
+  if (left === undefined && start) return { phase: 'starting', hostId, sourceName, afterFailure }
+  return { phase: 'defining', hostId, sourceName, hostState, start, afterFailure }
+}
+
+export function encode(migration: Migration): StoredMigration {
+  const common = { hostId: migration.hostId, from: migration.sourceName, start: false }
+  switch (migration.phase) {
+    case 'sending': {
+      const { targetId: sentTo, hostState: left, copies } = migration
+      return { ...common, sentTo, left, ...(Object.keys(copies).length > 0 && { copies }) }
+    }
+    case 'resuming':
+      return { ...common, sentTo: migration.hostId, left: migration.hostState }
+    case 'defining': {
+      const { start, hostState: left, afterFailure } = migration
+      return { ...common, start, left, ...(afterFailure && { afterFailure }) }
+    }
+    case 'starting':
+      return { ...common, start: true, ...(migration.afterFailure && { afterFailure: true }) }
+  }
+}
+
+/**
+ * What the source host asks of the target host: to copy the images in the CD drives, to prepare for a running VM, to
+ * resume it, to discard its copy. The connection of `receive` stays open during the migration: only then are channels
+ * accepted.
+ */
+const REQUESTS = ['images', 'receive', 'resume', 'drop'] as const
+export type PeerRequest = (typeof REQUESTS)[number]
+
+export const isRequest = (what: string): what is PeerRequest => REQUESTS.some(each => each === what)
+export const isChannel = (what: string): what is MoveChannel => ['control', 'memory', 'disks'].includes(what)
+
+export const pathOf = (vmId: string, what: PeerRequest | MoveChannel): string => `/vms/${vmId}/${what}`
+
+export function parsePath(path: string): { vmId: string; what: string } {
+  const [, vmId = '', what = ''] = /^\/vms\/([0-9a-f-]{36})\/([a-z]+)$/.exec(path) ?? []
+  return { vmId, what }
+}
+
+/** The images in the CD drives of a VM as files of the target host, and its name in the hypervisor there. */
+const TargetMedia = z.object({
+  cdromPath: z.string().nullable(),
+  driversPath: z.string().nullable(),
+  name: z.string().optional(),
+})
+export type TargetMedia = z.infer<typeof TargetMedia>
+
+/** One line of JSON. */
+export const PeerReply = z.object({
+  error: ErrorBody.pick({ code: true, message: true }).optional(),
+  media: TargetMedia.optional(),
+})

@@ -1,0 +1,148 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { StreamPort } from '../../cluster/cluster.port.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
+import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { MoveChannel } from '../vm.driver.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { type PeerRequest, pathOf } from './compatibility.ts'
+import { readReply, request } from './link.ts'
+import type { InPhase } from './migration.plan.ts'
+import { migrationStore, ownerOf } from './migration.store.ts'
+
+const RETRY_MS = 1_000
+const IMAGES_MS = 24 * 3600 * 1000
+/** A target host that does not respond learns from the record what it has to do. */
+const TELL_MS = 15_000
+
+type Task = Pick<TaskContext, 'signal' | 'log' | 'progress'>
+
+/** The phase `sending` of a live migration. At any moment, at most one of both copies runs. */
+export interface LiveSource {
+  /** Has the target host copy those images in the CD drives of a VM that it lacks. */
+  sendImages(vmId: string, targetId: string, signal: AbortSignal): Promise<void>
+  /** Resolves when the VM runs on the target host. Throws when it continues to run here. */
+  send(vm: StoredVm, migration: InPhase<'sending'>, task: Task): Promise<void>
+  /**
+   * Ends the phase: asks the hypervisor which host has the VM, records that, and resumes the guest there. Cancelling the
+   * task has no effect on it.
+   */
+  resolve(vmId: string, task: Pick<Task, 'signal' | 'log'>): Promise<'stayed' | 'migrated'>
+}
+
+export function createLiveSource(
+  { core, driver, records }: VmContext,
+  peers: Pick<StreamPort, 'openStream'>,
+  snapshotsOf: (vmId: string) => StoredSnapshot[],
+): LiveSource {
+  const migrations = migrationStore(core)
+
+  const tell = async (targetId: string, vmId: string, what: PeerRequest) => {
+    const { stream } = await request(peers, targetId, pathOf(vmId, what), AbortSignal.timeout(TELL_MS))
+    stream.destroy()
+  }
+
+  /** The guest is paused on the target host, but does not wait for quorum: without it, it is resumed first. */
+  const commit = async (vmId: string, targetId: string, { signal, log }: Pick<Task, 'signal' | 'log'>) => {
+    let isResumed = false
+    const resume = async () => {
+      isResumed ||= await tell(targetId, vmId, 'resume').then(
+        () => true,
+        error => {
+          core.log.warn({ err: error, vm: vmId }, 'a migrated VM is not resumed yet')
+          return false
+        },
+      )
+    }
+    for (;;) {
+      const migration = await migrations.get(vmId)
+      const vm = records.find(vmId)
+      // The last commit has succeeded, whatever the response was.
+      if (migration?.phase !== 'sending' || vm === undefined || !core.owns(migration)) break
+      try {
+        const { sourceName, hostState, revision, copies } = migration
+        const next = { phase: 'resuming', hostId: targetId, sourceName, hostState } as const
+        await migrations.handOver({ vm, snapshots: snapshotsOf(vmId), next, revision, copies })
+        break
+      } catch (error) {
+        core.log.warn({ err: error, vm: vm.name }, 'the handover of a migrated VM is not recorded yet')
+        if (!isResumed) log('The cluster cannot record the new host yet')
+        await resume()
+        if (signal.aborted && signal.reason !== CANCELLED) throw error
+        await delay(RETRY_MS)
+      }
+    }
+    await resume()
+  }
+
+  const resolve: LiveSource['resolve'] = async (vmId, task) => {
+    const migration = await migrations.get(vmId)
+    if (migration?.phase !== 'sending' || !core.owns(migration)) {
+      const owner = await ownerOf(core.store, 'vms', vmId)
+      return owner !== undefined && core.owns(owner) ? 'stayed' : 'migrated'
+    }
+    if (!(await driver.endSending(vmId))) {
+      await commit(vmId, migration.targetId, task)
+      return 'migrated'
+    }
+    // The copy on the target host may keep the disks locked.
+    await tell(migration.targetId, vmId, 'drop').catch(() => {})
+    if ((await driver.get(vmId))?.power === 'paused') await driver.act(vmId, 'resume')
+    await migrations.adopted(vmId, migration)
+    return 'stayed'
+  }
+
+  return {
+    resolve,
+
+    async sendImages(vmId, targetId, signal) {
+      const { stream } = await request(peers, targetId, pathOf(vmId, 'images'), signal, IMAGES_MS)
+      stream.destroy()
+    },
+
+    async send({ id, config }, migration, task) {
+      const { targetId } = migration
+      const ending = new AbortController()
+      const cancel = () => ending.abort(task.signal.reason)
+      task.signal.addEventListener('abort', cancel, { once: true })
+      const { stream: session, media } = await request(peers, targetId, pathOf(id, 'receive'), ending.signal)
+      /** Why the target host has ended the migration. */
+      let refusal: ApiError | undefined
+      void readReply(session).catch(error => {
+        if (error instanceof ApiError) refusal = error
+      })
+      // From now on, the hypervisor ends a cancelled migration.
+      task.signal.removeEventListener('abort', cancel)
+      try {
+        await migrations.put(id, migration)
+        const connect = (channel: MoveChannel) => peers.openStream(targetId, pathOf(id, channel), ending.signal)
+        const copies = new Map(
+          config.disks.flatMap(disk => {
+            const copy = migration.copies[disk.volumeId]
+            return copy === undefined ? [] : [[disk.id, copy.file] as const]
+          }),
+        )
+        const failure = await driver
+          .sendVm(
+            id,
+            { connect, copies, media, name: media?.name },
+            { signal: task.signal, progress: (done, total) => task.progress(done, total, 'bytes') },
+          )
+          .then(
+            () => undefined,
+            (error: unknown) => error,
+          )
+        if ((await resolve(id, task)) === 'migrated') return
+        throw (
+          refusal ??
+          failure ??
+          new ApiError('unavailable', 'The live migration failed. The VM is still running on the source host.')
+        )
+      } finally {
+        ending.abort()
+        session.destroy()
+      }
+    },
+  }
+}

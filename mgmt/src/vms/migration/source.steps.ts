@@ -1,0 +1,173 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { ApiError } from '../../core/api/errors.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { SentVolume } from '../../storage/migration/move.port.ts'
+import { isOff, SHUTDOWN_MS, shutDown } from '../power/vm.power.ts'
+import { rebootNote } from '../power/vm.reboot.ts'
+import type { ScheduleService } from '../schedule/schedule.service.ts'
+import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { StoredVm } from '../vm.store.ts'
+import type { DiskMoves } from './disks/disk-moves.ts'
+import { packFirmware } from './firmware.ts'
+import type { HostState, InPhase, MovePlan, MoveStep } from './migration.plan.ts'
+import { migrationStore } from './migration.store.ts'
+import type { Recovery } from './recovery.ts'
+import type { SnapshotStates } from './snapshot-states.ts'
+import type { LiveSource } from './source.live.ts'
+
+/** Time for the target host to define and start the VM. After that, it does so when it can. */
+const TARGET_MS = 120_000
+const POLL_MS = 100
+
+export interface SourceTools {
+  disks: Pick<DiskMoves, 'moveWithin' | 'transfer' | 'abortTransfer' | 'release'>
+  live: Pick<LiveSource, 'send' | 'sendImages'>
+  recovery: Pick<Recovery, 'settle'>
+  schedules: Pick<ScheduleService, 'get' | 'forget'>
+  states: Pick<SnapshotStates, 'pack'>
+  snapshotsOf(vmId: string): StoredSnapshot[]
+  hostName(hostId: string): string
+  shutdownMs?: number | undefined
+}
+
+interface Run {
+  vm: StoredVm
+  target: { id: string; name: string }
+  /** It has locked the VM and its volumes. */
+  task: TaskContext
+}
+
+type Executors = { [Kind in MoveStep['kind']]: (step: Extract<MoveStep, { kind: Kind }>) => Promise<void> }
+
+async function until(isOver: () => boolean | Promise<boolean>): Promise<boolean> {
+  for (const end = performance.now() + TARGET_MS; !(await isOver()); ) {
+    if (performance.now() > end) return false
+    await delay(POLL_MS)
+  }
+  return true
+}
+
+function executors(context: VmContext, parts: SourceTools, { vm, target, task }: Run): Executors {
+  const { core, records, driver, tools } = context
+  const { id, hostId } = vm
+  const migrations = migrationStore(core)
+  /** The configurations of the volumes that were transferred so far. */
+  const copies: Record<string, SentVolume> = {}
+
+  /** What the target host needs besides the records of the VM and its volumes, whether the VM is running or not. */
+  const collectHostState = async (): Promise<HostState> => {
+    // From here on, the records name the files of its disks, and its definition is not needed.
+    await tools.noteFiles(vm)
+    await tools.layouts.save(id)
+    const schedule = (await parts.schedules.get(id)).view.config
+    const snapshots = parts.snapshotsOf(id).map(snapshot => snapshot.id)
+    await parts.states.pack(id, snapshots)
+    return { ...(schedule && { schedule }), ...(snapshots.length > 0 && { snapshots }) }
+  }
+
+  return {
+    async shutDown() {
+      // Until another host owns the VM, it is started here again, whatever ends the migration.
+      await rebootNote(context, id).write()
+      // No other task may change or start it between the shutdown and the handover.
+      await shutDown(context, id, { ...task, unlock() {} }, parts.shutdownMs ?? SHUTDOWN_MS)
+    },
+
+    async copyImages() {
+      task.log('Copying the image in its CD drive')
+      await parts.live.sendImages(id, target.id, task.signal)
+    },
+
+    async moveDisk({ volumeId, poolId }) {
+      task.log(`Copying "${(await tools.storage.volumeForVm(volumeId)).name}"`)
+      await parts.disks.moveWithin(volumeId, { poolId }, task)
+    },
+
+    async transferDisk({ volumeId, poolId, isMirror }) {
+      await parts.disks.release(volumeId)
+      copies[volumeId] = await parts.disks.transfer(volumeId, { hostId: target.id, poolId, isMirror }, task)
+    },
+
+    async release({ volumeIds }) {
+      // Until the previous migration is complete, the VM has no firmware here that could be taken along.
+      await parts.recovery.settle(id)
+      for (const volumeId of volumeIds) await parts.disks.release(volumeId)
+    },
+
+    async migrateLive() {
+      const hostState = await collectHostState()
+      task.signal.throwIfAborted()
+      task.log(`Live migrating its memory${Object.keys(copies).length > 0 ? ' and disks' : ''}`)
+      const sourceName = parts.hostName(hostId)
+      await parts.live.send(vm, { phase: 'sending', hostId, sourceName, hostState, targetId: target.id, copies }, task)
+      task.log(`The VM is now running on ${target.name}`)
+      await driver.undefine(id)
+    },
+
+    async migrateOffline({ start }) {
+      const hostState = {
+        ...(await collectHostState()),
+        ...(await packFirmware({ driver, layers: tools.storage.layers }, id)),
+      }
+      task.signal.throwIfAborted()
+      // Copying may have taken hours, and other tools start VMs too.
+      if (!isOff(await context.observer.refresh(id)))
+        throw new ApiError('illegal_state', 'The VM was started in the meantime. Try again.')
+      // No host keeps the definition of a VM that another one owns, so it is deleted before the handover. This record
+      // has it defined here again if that does not happen.
+      const own: InPhase<'defining'> = {
+        phase: 'defining',
+        hostId,
+        sourceName: parts.hostName(hostId),
+        hostState,
+        start: false,
+        afterFailure: false,
+      }
+      const revision = await migrations.put(id, own)
+      try {
+        await driver.undefine(id)
+        const next = { ...own, hostId: target.id, start }
+        await migrations.handOver({ vm, snapshots: parts.snapshotsOf(id), next, revision, copies })
+      } catch (error) {
+        // The owner defines it. Without quorum, that is left to its next start.
+        await parts.recovery
+          .settle(id)
+          .catch(cause => core.log.warn({ err: cause, vm: vm.name }, 'a VM is not defined again yet'))
+        throw error
+      }
+    },
+
+    async cleanUpSource({ snapshotIds }) {
+      for (const each of snapshotIds) await tools.storage.layers.removeState(each)
+      await parts.schedules.forget(id)
+      await until(() => records.find(id)?.hostId !== hostId)
+      context.forget(id)
+    },
+
+    /** Cancelling the task only ends the waiting. */
+    async awaitTarget({ start }) {
+      if (await until(async () => task.signal.aborted || (await migrations.get(id)) === undefined)) return
+      task.log(`${target.name} has not ${start ? 'started' : 'defined'} the VM yet, and will when it responds`)
+    },
+
+    // Storage tries again periodically.
+    deleteOldDisks: () => tools.storage.collectGarbage().catch(() => {}),
+  }
+}
+
+/** Runs the steps of a plan. After a crash nothing of the plan is needed: the records say what remains to do. */
+export async function runMove(context: VmContext, parts: SourceTools, plan: MovePlan, run: Run): Promise<void> {
+  const table = executors(context, parts, run)
+  try {
+    // The table maps each kind to the function for its own step; the compiler cannot follow that through an index.
+    for (const step of plan.steps) await (table[step.kind] as (step: MoveStep) => Promise<void>)(step)
+  } catch (error) {
+    // A volume that was handed over nevertheless no longer belongs to this host, and storage refuses to change it.
+    for (const id of plan.transfers)
+      await parts.disks
+        .abortTransfer(id)
+        .catch(cause => context.core.log.warn({ err: cause, volume: id }, 'the target host keeps a copy of a volume'))
+    throw error
+  }
+}

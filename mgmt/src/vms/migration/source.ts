@@ -1,0 +1,128 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { ComingVm, MovingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { actOnVm, isOff, SHUTDOWN_MS } from '../power/vm.power.ts'
+import { rebootNote } from '../power/vm.reboot.ts'
+import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { type MoveMode, planMove } from './migration.plan.ts'
+import { needsSameCpu, toMove, volumesOf, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
+import type { VmMigrate } from './migration.schema.ts'
+import { runMove, type SourceTools } from './source.steps.ts'
+
+type Target = Awaited<ReturnType<PlacementPort['otherHost']>>
+
+/** The side of the host that a VM leaves: selects the target host, plans the migration, and runs it as a task. */
+export interface Source {
+  /** Throws `illegal_state` with the reason when the VM cannot be migrated. */
+  migrate(vm: StoredVm, wanted: Partial<VmMigrate>, by: Requestor): Promise<{ task: Task; hostName: string }>
+  /** VMs that are being migrated: their target hosts do not count them yet. */
+  inFlight(): readonly ComingVm[]
+}
+
+const idsOf = (snapshots: readonly StoredSnapshot[]) => snapshots.map(({ id }) => id)
+
+/** Starts a VM again that was shut down for a migration which did not succeed. */
+async function restartUnlessMigrated(context: VmContext, id: string, ended: Task, by: Requestor): Promise<void> {
+  // The next service does it.
+  if (ended.error?.code === 'interrupted') return
+  const { core, records, observer, shuttingDown } = context
+  const note = rebootNote(context, id)
+  if (ended.status === 'cancelled' && !isOff(observer.get(id))) {
+    // The guest completes its shutdown even after the migration was cancelled. If a user stops the VM, it stays off.
+    shuttingDown.add(id)
+    await observer.until(id, isOff, SHUTDOWN_MS, new AbortController().signal)
+    if (!shuttingDown.delete(id)) return await note.remove()
+  }
+  const vm = records.find(id)
+  if (ended.status !== 'succeeded' && vm !== undefined && core.owns(vm) && isOff(observer.get(id)))
+    await core.tasks.wait((await actOnVm(context, vm, 'start', by)).id)
+  await note.remove()
+}
+
+export function createSource(
+  context: VmContext,
+  parts: SourceTools & { placement: Pick<PlacementPort, 'otherHost'> },
+): Source {
+  const { core, records, observer, tools } = context
+  const { snapshotsOf } = parts
+  const inFlight = new Set<ComingVm>()
+
+  const refuseBound = (vm: StoredVm) => {
+    const reason = whyNotMigratable(vm, snapshotsOf(vm.id), records.all())
+    if (reason !== undefined) throw new ApiError('illegal_state', `"${vm.name}" cannot be migrated: ${reason}`)
+  }
+
+  /** A running VM that cannot be live migrated is restarted, if that is allowed. */
+  const select = async (
+    vm: StoredVm,
+    { hostId, poolId, live = false, shutDown = false }: Partial<VmMigrate>,
+    isRunning: boolean,
+  ): Promise<{ target: Target; mode: MoveMode; whyNotLive?: string }> => {
+    const snapshots = snapshotsOf(vm.id)
+    const choose = (running?: MovingVm['running']) =>
+      parts.placement.otherHost({ ...toMove(vm, snapshots), running }, { hostId, poolId }, [...inFlight])
+    if (!isRunning || !live) return { target: await choose(), mode: isRunning && shutDown ? 'restart' : 'offline' }
+    try {
+      const hardware = observer.get(vm.id)?.live
+      const reason = hardware
+        ? (whyNotWhileRunning(hardware) ??
+          (await tools.storage.moves.whyNotOnTwoHosts(volumesOf(vm, snapshots), poolId)))
+        : 'it is off'
+      if (!hardware || reason !== undefined)
+        throw new ApiError('illegal_state', `"${vm.name}" cannot be live migrated: ${reason}.`)
+      return { target: await choose({ needsSameCpu: needsSameCpu(hardware) }), mode: 'live' }
+    } catch (error) {
+      if (!shutDown || !(error instanceof ApiError) || error.code !== 'illegal_state') throw error
+      return { target: await choose(), mode: 'restart', whyNotLive: error.message }
+    }
+  }
+
+  /** The VM was not locked while the target host was selected. One VM on two hosts would destroy its disks. */
+  const refuseChanged = async (vm: StoredVm, snapshotIds: readonly string[], mode: MoveMode) => {
+    const isSame =
+      records.find(vm.id)?.revision === vm.revision && isDeepStrictEqual(idsOf(snapshotsOf(vm.id)), snapshotIds)
+    const observed = await observer.refresh(vm.id)
+    const isAsPlanned = mode === 'restart' || (mode === 'live' ? observed?.power === 'running' : isOff(observed))
+    if (!isSame || !isAsPlanned)
+      throw new ApiError('illegal_state', 'The VM was started or changed in the meantime. Try again.')
+    refuseBound(vm)
+  }
+
+  return {
+    inFlight: () => [...inFlight],
+
+    async migrate(vm, wanted, by) {
+      const { poolId, live, shutDown, start = false, reason } = wanted
+      const isRunning = context.powerOf(vm) === 'running'
+      context.assertCan(isRunning && live ? 'migrateRunning' : isRunning && shutDown ? 'shutdown' : 'migrate', vm)
+      refuseBound(vm)
+      const snapshots = snapshotsOf(vm.id)
+      const [volumeIds, snapshotIds] = [volumesOf(vm, snapshots), idsOf(snapshots)]
+      const { target, mode, whyNotLive } = await select(vm, wanted, isRunning)
+      const copy = poolId === undefined ? undefined : { volumeIds: target.copied, poolId, isOnTarget: target.isItsPool }
+      const plan = planMove({ mode, start, volumeIds, snapshotIds, copy, needsImages: target.needsImages === true })
+
+      let hasBegun = false
+      const run = async (task: TaskContext) => {
+        for (const line of [whyNotLive, reason, target.because]) if (line !== undefined) task.log(line)
+        await refuseChanged(vm, snapshotIds, mode)
+        hasBegun = true
+        await runMove(context, parts, plan, { vm, target, task })
+      }
+      const task = await context.task('vm.migrate', `Migrate ${vm.name} to ${target.name}`, vm, by, run, { volumeIds })
+      const load = { hostId: target.id, cpus: vm.config.cpus, memoryMiB: vm.config.memoryMiB }
+      inFlight.add(load)
+      void core.tasks
+        .wait(task.id)
+        .finally(() => inFlight.delete(load))
+        .then(ended => (hasBegun && mode === 'restart' ? restartUnlessMigrated(context, vm.id, ended, by) : undefined))
+        .catch(error => core.log.error({ err: error, vm: vm.name }, 'a VM was not restarted after a failed migration'))
+      return { task, hostName: target.name }
+    },
+  }
+}

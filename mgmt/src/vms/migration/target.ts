@@ -1,0 +1,70 @@
+import { isDeepStrictEqual } from 'node:util'
+import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
+import { mediaHere } from '../devices/vm.media.ts'
+import { startAfterFailure } from '../failover/start.ts'
+import { isOff, startVm } from '../power/vm.power.ts'
+import type { ScheduleService } from '../schedule/schedule.service.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { unpackFirmware } from './firmware.ts'
+import type { InPhase } from './migration.plan.ts'
+import { migrationStore, type Recorded } from './migration.store.ts'
+import type { SnapshotStates } from './snapshot-states.ts'
+import type { LiveTarget } from './target.live.ts'
+
+/** The steps of the host that owns a VM after the handover, or after one that failed. Each can be repeated. */
+export interface Target {
+  /** Defines or resumes the VM, and stores its host state. False when the record was changed in the meantime. */
+  adopt(vm: StoredVm, migration: Recorded<InPhase<'defining' | 'resuming'>>): Promise<boolean>
+  /** Starts the VM, and ends the migration. */
+  start(vmId: string, migration: InPhase<'starting'>, task: TaskContext): Promise<void>
+}
+
+export function createTarget(
+  context: VmContext,
+  parts: {
+    schedules: Pick<ScheduleService, 'get' | 'set'>
+    states: Pick<SnapshotStates, 'unpack'>
+    live: Pick<LiveTarget, 'adopted'>
+  },
+): Target {
+  const { core, driver, records, tools, observer } = context
+  const { schedules, states, live } = parts
+  const migrations = migrationStore(core)
+
+  return {
+    async adopt(vm, migration) {
+      const { id } = vm
+      const { hostState } = migration
+      // The copy of a live migration is lost when this host reboots.
+      const copy = migration.phase === 'resuming' ? await driver.get(id) : undefined
+      if (copy === undefined) {
+        await driver.define(await tools.specOf(vm))
+        await unpackFirmware({ driver, layers: tools.storage.layers }, id, hostState)
+      } else if (copy.power === 'paused') await driver.act(id, 'resume')
+      if (hostState.schedule !== undefined)
+        await schedules.set(id, hostState.schedule, (await schedules.get(id)).revision)
+      await states.unpack(hostState.snapshots ?? [])
+      const config = mediaHere(vm.config, tools.storage)
+      if (!isDeepStrictEqual(config, vm.config)) await records.update(id, { config })
+      await observer.refresh(id)
+      await context.learn(id)
+      if (!(await migrations.adopted(id, migration))) return false
+      await live.adopted(id)
+      return true
+    },
+
+    async start(vmId, { afterFailure }, task) {
+      try {
+        if (isOff(await observer.refresh(vmId)))
+          await (afterFailure ? startAfterFailure(context, vmId, task) : startVm(context, vmId))
+      } finally {
+        // A VM that cannot start is not retried endlessly: the task shows the reason. When the service stops, the next
+        // one starts it.
+        const isStopping = task.signal.aborted && task.signal.reason !== CANCELLED
+        if (!isStopping) await migrations.delete(vmId)
+        await observer.refresh(vmId)
+      }
+    },
+  }
+}
