@@ -3235,17 +3235,17 @@ export type VmList = {
 }
 
 export type VmMigrate = {
-  /** where it goes; when absent, the least used host that can take it */
+  /** the target host; by default the least loaded host that can run the VM */
   hostId?: string | undefined
-  /** pool that its disks are copied to, as far as only its host has them: a shared one, or one of the other host */
+  /** the pool that disks on local storage are copied to: a shared pool, or a local one of the target host */
   poolId?: string | undefined
-  /** if it is running, move it without interrupting it; where that is not possible, `shutDown` decides whether it is shut down */
+  /** live migrate a running VM; where that is not possible, `shutDown` decides whether it is shut down */
   live?: boolean | undefined
-  /** start it there */
+  /** start the VM on the target host */
   start?: boolean | undefined
-  /** if it is running, shut it down first, and start it on the other host; otherwise that is refused */
+  /** shut down a running VM, and start it on the target host; without `live` or this, a running VM is refused */
   shutDown?: boolean | undefined
-  /** why it moves, for the log of the task */
+  /** the reason for the migration, for the log of the task */
   reason?: string | undefined
 }
 
@@ -3257,25 +3257,25 @@ export type VmMoveDisks = {
 }
 
 export type VmMoveOptions = {
-  /** why it cannot leave its host, whatever the others are like */
+  /** why the VM cannot be migrated to any host */
   problem: string | null
-  /** why it can only move while it is off; null when it can move while it runs, or does not run */
+  /** why the VM cannot be live migrated; null when it can, or is not running */
   liveProblem: string | null
   /** the other hosts of the cluster */
   hosts: Array<{
     /** Resource identifier (UUID) */
     id: string
     name: string
-    /** why it cannot take the VM now */
+    /** why the VM cannot be migrated to this host now */
     problem: string | null
-    /** the same for a VM that moves while it runs */
+    /** the same for a live migration */
     liveProblem: string | null
     /** pools that its disks can be copied to, when they have to be */
     poolIds: string[]
   }>
-  /** the host that is chosen when none is named */
+  /** the default target host */
   bestHostId: string | null
-  /** disks that only its host has, and that are copied to another pool */
+  /** disks on local storage, which must be copied to another pool */
   copies: Array<{
     /** Resource identifier (UUID) */
     volumeId: string

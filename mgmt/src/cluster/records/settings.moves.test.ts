@@ -2,13 +2,14 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { keyOf } from '../../core/kinds/keys.ts'
 import { newId } from '../../core/lib/id.ts'
 import { recordKey } from '../../core/store/keys.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { cephStore } from '../../storage/types/ceph/ceph.store.ts'
 import { clusterTools, freePorts } from '../../testing/etcd.ts'
 import { type LocalHost, startHost } from '../../testing/local-hosts.ts'
-import { migrationKey, putMigration, snapshotStateKey } from '../../vms/migration/migration.store.ts'
+import { migrationRecord, snapshotStateRecord } from '../../vms/migration/compatibility.ts'
 import { continueAlone } from '../membership/forming.ts'
 import { ownEndpoint } from '../membership/member.addresses.ts'
 import { followSuccessor } from '../membership/returning.ts'
@@ -47,23 +48,20 @@ async function handOver(to: LocalHost, name: string): Promise<string> {
   const { id } = await to.createVm(name)
   const snapshotId = newId()
   const snapshot = { format: 1, name: 'before', hostId: to.local.hostId, config: { vmId: id } }
-  const hostState = { variables: 'AAAA', snapshots: [snapshotId] }
+  const left = { variables: 'AAAA', snapshots: [snapshotId] }
   await to.local.store.commit([
     { op: 'put', key: recordKey('snapshots', snapshotId), value: snapshot },
-    { op: 'put', key: snapshotStateKey(snapshotId), value: { vmId: id, variables: 'BBBB' } },
-    putMigration(id, {
-      phase: 'defining',
-      hostId: to.local.hostId,
-      sourceName: 'charlie',
-      hostState,
-      start: true,
-      afterFailure: false,
-    }),
+    { op: 'put', key: keyOf(snapshotStateRecord, snapshotId), value: { vmId: id, variables: 'BBBB' } },
+    {
+      op: 'put',
+      key: keyOf(migrationRecord, id),
+      value: { hostId: to.local.hostId, from: 'charlie', start: true, left },
+    },
   ])
   return id
 }
 const statesOn = async ({ local }: LocalHost) =>
-  (await local.store.list(snapshotStateKey(''))).entries.map(({ value }) => (value as { vmId: string }).vmId)
+  (await local.store.list(keyOf(snapshotStateRecord))).entries.map(({ value }) => (value as { vmId: string }).vmId)
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'lqx-settings-'))
@@ -99,14 +97,14 @@ test('the keys of pools and the firmware of arriving VMs go where these go', asy
 
   // As if bravo had not heard of the last changes: alpha brings what belongs to its own VM.
   const { store, current } = bravo.local
-  await store.commit([recordKey('vms', onAlpha), migrationKey(onAlpha)].map(key => ({ op: 'delete', key })))
+  await store.commit([recordKey('vms', onAlpha), keyOf(migrationRecord, onAlpha)].map(key => ({ op: 'delete', key })))
   const { generation = 0 } = current?.membership ?? {}
   const endpoint = ownEndpoint({ id: bravo.local.hostId, ...bravo.self })
   await followSuccessor(alpha.local, 'alpha', { generation, endpoint })
   await synced(bravo)
   for (const each of [alpha, bravo]) {
     expect(await keysOn(each)).toEqual(all)
-    for (const vmId of [onAlpha, onBravo]) expect(await has(each, migrationKey(vmId))).toBe(true)
+    for (const vmId of [onAlpha, onBravo]) expect(await has(each, keyOf(migrationRecord, vmId))).toBe(true)
   }
 
   // Both use the pools, and each has its own VM.
@@ -117,7 +115,10 @@ test('the keys of pools and the firmware of arriving VMs go where these go', asy
     [bravo, onBravo, onAlpha],
   ] as const) {
     expect(await keysOn(each)).toEqual(all)
-    expect([await has(each, migrationKey(own)), await has(each, migrationKey(other))]).toEqual([true, false])
+    expect([await has(each, keyOf(migrationRecord, own)), await has(each, keyOf(migrationRecord, other))]).toEqual([
+      true,
+      false,
+    ])
     expect(await statesOn(each)).toEqual([own])
   }
 }, 400_000)

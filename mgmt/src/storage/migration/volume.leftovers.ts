@@ -1,8 +1,7 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { kindPrefix } from '../../core/store/keys.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
 import type { StorageContext } from '../storage.context.ts'
 import { VolumeFile } from '../storage.kind.ts'
 import type { StoredVolume } from '../storage.store.ts'
@@ -13,13 +12,11 @@ import type { StoredVolume } from '../storage.store.ts'
  */
 const Left = z.strictObject({ poolId: Id, file: VolumeFile.optional() })
 
-defineRecord({
+const leftRecord = defineRecord({
   key: 'settings/left-volume-',
   schema: Left,
-  scope: { follows: (left: z.infer<typeof Left>) => ({ kind: 'pools', id: left.poolId }) },
+  scope: { follows: ({ poolId }: z.infer<typeof Left>) => ({ kind: 'pools', id: poolId }) },
 })
-
-const LEFT = `${kindPrefix('settings')}left-volume-`
 
 /** To be called when a volume is being deleted, and cannot become ready again. */
 export async function noteLeftovers({ core }: StorageContext, { id, config }: StoredVolume): Promise<void> {
@@ -27,21 +24,20 @@ export async function noteLeftovers({ core }: StorageContext, { id, config }: St
   if (leftIn === undefined || leftIn.poolId === poolId) return
   // The name of a file that another host had not created yet is unknown.
   const file = [leftIn.next, leftIn.file].find(each => each !== undefined && each.path !== '')
-  const value = Left.parse({ poolId: leftIn.poolId, ...(file && { file }) })
-  await core.store.commit([{ op: 'put', key: `${LEFT}${id}`, value }])
+  await openRecords(core.store, leftRecord).put(id, { poolId: leftIn.poolId, ...(file && { file }) })
 }
 
 /** The volumes whose files are to be deleted. */
 export async function volumesWithLeftovers({ core }: StorageContext): Promise<Set<string>> {
-  return new Set((await core.store.list(LEFT)).entries.map(({ key }) => key.slice(LEFT.length)))
+  return new Set(await openRecords(core.store, leftRecord).ids())
 }
 
 /** Deletes the files in pools that this host has and that are online. Called periodically. */
 export async function deleteLeftovers(context: StorageContext): Promise<void> {
   const { core, pools, records } = context
-  for (const { key, value } of (await core.store.list(LEFT)).entries) {
-    const id = key.slice(LEFT.length)
-    const { poolId, file } = parseStored(Left, value)
+  const leftovers = openRecords(core.store, leftRecord)
+  for (const { id, value } of await leftovers.list()) {
+    const { poolId, file } = value
     const volume = await records.volumes.get(id)
     // Its deletion continues.
     if (volume !== undefined && volume.phase !== 'ready') continue
@@ -51,7 +47,7 @@ export async function deleteLeftovers(context: StorageContext): Promise<void> {
     if (!isHere && !isOver) continue
     try {
       if (!isOver) await pools.driverOf(poolId).deleteVolume({ id, config: { file } })
-      await core.store.commit([{ op: 'delete', key }])
+      await leftovers.delete(id)
     } catch (error) {
       core.log.debug({ err: error, volume: id }, 'files of a deleted volume are still in another pool')
     }

@@ -1,6 +1,13 @@
 import { expect, test } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
-import { decode, encode, INCOMING, MIGRATIONS, SNAPSHOT_STATES, StoredMigration } from './compatibility.ts'
+import {
+  decode,
+  encode,
+  incomingRecord,
+  migrationRecord,
+  StoredMigration,
+  snapshotStateRecord,
+} from './compatibility.ts'
 
 const [ALPHA, BRAVO] = [newId(), newId()]
 const left = { variables: 'AAAA', tpm: 'BBBB', snapshots: [newId()] }
@@ -24,9 +31,9 @@ test.each([
 })
 
 test('the records keep their released keys', () => {
-  expect([MIGRATIONS, SNAPSHOT_STATES, INCOMING].map(prefix => prefix.replace(/^.*settings\//, ''))).toEqual([
-    'arriving-vm-',
-    'arriving-snapshot-',
-    'receiving-vm-',
+  expect([migrationRecord, snapshotStateRecord, incomingRecord].map(({ key }) => key)).toEqual([
+    'settings/arriving-vm-',
+    'settings/arriving-snapshot-',
+    'settings/receiving-vm-',
   ])
 })

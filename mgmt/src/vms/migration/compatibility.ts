@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 import { ErrorBody } from '../../core/api/errors.ts'
-import { kindPrefix } from '../../core/store/keys.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
 import { SnapshotSchedule } from '../schedule/schedule.schema.ts'
 import type { MoveChannel } from '../vm.driver.ts'
 import type { Migration } from './migration.plan.ts'
@@ -12,13 +12,6 @@ import type { Migration } from './migration.plan.ts'
  * release 6e324a39, and only optional keys may be added. That release drops such keys when it writes a record, which is
  * why the phase is derived and not stored.
  */
-
-/** In the cluster's store, by VM. */
-export const MIGRATIONS = `${kindPrefix('settings')}arriving-vm-`
-/** In the cluster's store, by snapshot: attachments of a migration, which together may be too large for its record. */
-export const SNAPSHOT_STATES = `${kindPrefix('settings')}arriving-snapshot-`
-/** In the store of the target host, by VM, so that it can discard its paused copy without quorum. */
-export const INCOMING = `${kindPrefix('settings')}receiving-vm-`
 
 const DiskFile = z.strictObject({ path: z.string(), format: z.enum(['qcow2', 'raw']) })
 const firmware = { variables: z.string().optional(), tpm: z.string().optional() }
@@ -38,11 +31,29 @@ export const StoredMigration = z.strictObject({
 })
 export type StoredMigration = z.infer<typeof StoredMigration>
 
-export const SnapshotState = z.strictObject({ vmId: Id, ...firmware })
+const SnapshotState = z.strictObject({ vmId: Id, ...firmware })
 export type SnapshotState = z.infer<typeof SnapshotState>
 
-/** The ids of the target host and of the source host. */
-export const Incoming = z.strictObject({ hostId: Id, from: Id })
+/** By VM. */
+export const migrationRecord = defineRecord({
+  key: 'settings/arriving-vm-',
+  schema: StoredMigration,
+  scope: { follows: 'vms' },
+})
+
+/** By snapshot: attachments of a migration, which together may be too large for its record. */
+export const snapshotStateRecord = defineRecord({
+  key: 'settings/arriving-snapshot-',
+  schema: SnapshotState,
+  scope: { follows: 'snapshots' },
+})
+
+/** By VM, with the ids of the target and the source host. Local, so that a paused copy can be discarded without quorum. */
+export const incomingRecord = defineRecord({
+  key: 'settings/receiving-vm-',
+  schema: z.strictObject({ hostId: Id, from: Id }),
+  scope: 'host',
+})
 
 export function decode(stored: StoredMigration): Migration {
   const { hostId, from: sourceName, start, afterFailure = false, sentTo, copies = {}, left } = stored

@@ -1,9 +1,10 @@
 import { expect, test, vi } from 'vitest'
+import { keyOf } from '../../core/kinds/keys.ts'
 import { deathAt } from '../../testing/death.ts'
 import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import type { VmService } from '../vm.service.ts'
-import { INCOMING, MIGRATIONS } from './compatibility.ts'
+import { incomingRecord, migrationRecord } from './compatibility.ts'
 import { ownerOf } from './migration.store.ts'
 
 /** Only every n-th moment is tried; all of them take minutes. */
@@ -19,7 +20,10 @@ async function running({ a, poolId }: TwoHosts) {
 
 /** One host runs the VM, without an interruption, and nothing is left on the other. Returns whether it is the second one. */
 async function expectWhole({ a, b, store }: TwoHosts, services: { old: VmService; new: VmService }, id: string) {
-  const left = async () => [...(await store.list(MIGRATIONS)).entries, ...(await store.list(INCOMING)).entries]
+  const left = async () => [
+    ...(await store.list(keyOf(migrationRecord))).entries,
+    ...(await store.list(keyOf(incomingRecord))).entries,
+  ]
   await expect.poll(left, { timeout: 10_000 }).toEqual([])
   const owner = (await ownerOf(store, 'vms', id))?.hostId
   const hasMoved = owner === b.core.hostId
@@ -46,7 +50,8 @@ test.each(['old', 'new'] as const)(
       const id = await running(hosts)
       death.killAt(moment)
       await a.service.migration.migrate(id, { live: true }, BY)
-      const isOver = async () => a.service.get(id).vm.state.taskId ?? (await hosts.store.list(MIGRATIONS)).entries[0]
+      const isOver = async () =>
+        a.service.get(id).vm.state.taskId ?? (await hosts.store.list(keyOf(migrationRecord))).entries[0]
       const ended = expect.poll(isOver, { timeout: 60_000 }).toBeUndefined()
       const isDead = await Promise.race([death.died.then(() => true), ended.then(() => false)])
       ended.catch(() => {})
@@ -68,7 +73,7 @@ test('the new host connects the disks of the VM that arrives', async () => {
   const connect = vi.spyOn(b.storage.layers, 'connect')
   await a.service.migration.migrate(id, { live: true }, BY)
   await expect
-    .poll(() => hosts.store.list(MIGRATIONS).then(({ entries }) => entries.length), { timeout: 10_000 })
+    .poll(() => hosts.store.list(keyOf(migrationRecord)).then(({ entries }) => entries.length), { timeout: 10_000 })
     .toBe(0)
   await expect.poll(() => b.driver.get(id)).toMatchObject({ power: 'running' })
   expect(connect.mock.calls).toEqual([[a.service.get(id).vm.config.disks[0]?.volumeId]])

@@ -1,23 +1,14 @@
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
-import { parseStored } from '../../core/lib/parse-stored.ts'
-import { follow } from '../../core/store/follow.ts'
+import { type FollowOptions, openRecords } from '../../core/kinds/record-store.ts'
+import { transact } from '../../core/kinds/transaction.ts'
 import { recordKey } from '../../core/store/keys.ts'
 import type { Condition, Operation, Store } from '../../core/store/store.ts'
 import type { SentVolume } from '../../storage/migration/move.port.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { StoredVm } from '../vm.store.ts'
-import {
-  decode,
-  encode,
-  INCOMING,
-  Incoming,
-  MIGRATIONS,
-  SNAPSHOT_STATES,
-  SnapshotState,
-  StoredMigration,
-} from './compatibility.ts'
+import { decode, encode, incomingRecord, migrationRecord, snapshotStateRecord } from './compatibility.ts'
 import { afterAdoption, hostStateOf, type Migration } from './migration.plan.ts'
 import { volumesOf } from './migration.rules.ts'
 
@@ -32,17 +23,8 @@ export async function ownerOf(store: Store, kind: 'vms' | 'volumes' | 'snapshots
   return entry && { hostId: Owned.parse(entry.value).hostId, revision: entry.revision }
 }
 
-export const migrationKey = (vmId: string) => `${MIGRATIONS}${vmId}`
-export const snapshotStateKey = (snapshotId: string) => `${SNAPSHOT_STATES}${snapshotId}`
-
-export const putMigration = (vmId: string, migration: Migration): Operation => ({
-  op: 'put',
-  key: migrationKey(vmId),
-  value: StoredMigration.parse(encode(migration)),
-})
-
-const deleteAttachments = (migration: Migration | undefined): Operation[] =>
-  (hostStateOf(migration)?.snapshots ?? []).map(id => ({ op: 'delete', key: snapshotStateKey(id) }))
+/** The firmware states of a migrating VM's snapshots. */
+export const snapshotStateStore = ({ store }: Pick<Core, 'store'>) => openRecords(store, snapshotStateRecord)
 
 export interface Handover {
   vm: StoredVm
@@ -58,29 +40,34 @@ export interface Handover {
 
 /** The migrations of the cluster, by VM. */
 export function migrationStore({ store }: Pick<Core, 'store'>) {
+  const records = openRecords(store, migrationRecord)
+  const attachments = snapshotStateStore({ store })
+  const deletingAttachments = (migration: Migration | undefined) =>
+    (hostStateOf(migration)?.snapshots ?? []).map(id => attachments.deleting(id))
+
   const get = async (vmId: string): Promise<Recorded | undefined> => {
-    const entry = await store.get(migrationKey(vmId))
-    return entry && { ...decode(parseStored(StoredMigration, entry.value)), revision: entry.revision }
+    const record = await records.get(vmId)
+    return record && { ...decode(record.value), revision: record.revision }
   }
 
   return {
     get,
-    vmIds: async () => (await store.list(MIGRATIONS)).entries.map(({ key }) => key.slice(MIGRATIONS.length)),
+    vmIds: () => records.ids(),
     /** Reports the existing records, and then each change. */
-    follow: (changed: (vmId: string, exists: boolean) => void, options: { signal: AbortSignal; log: Core['log'] }) =>
-      follow(store, MIGRATIONS, (key, value) => changed(key.slice(MIGRATIONS.length), value !== undefined), options),
+    follow: (changed: (vmId: string, exists: boolean) => void, options: FollowOptions) =>
+      records.follow((vmId, record) => changed(vmId, record !== undefined), options),
 
     /** Resolves with the revision. */
     async put(vmId: string, migration: Migration): Promise<number> {
-      const result = await store.commit([putMigration(vmId, migration)])
-      if (!result.ok) throw new Error('a commit without conditions was refused')
-      return result.revision
+      const revision = await records.put(vmId, encode(migration))
+      if (revision === undefined) throw new Error('a commit without conditions was refused')
+      return revision
     },
 
     /** One commit, so that the VM, its volumes and its snapshots belong to one host at any moment. */
     async handOver({ vm, snapshots, next, revision, copies = {}, conditions: more = [] }: Handover): Promise<void> {
-      const operations = [putMigration(vm.id, next)]
-      const conditions: Condition[] = [{ key: migrationKey(vm.id), revision }, ...more]
+      const operations: Operation[] = []
+      const conditions = [...more]
       const attached = vm.config.disks.map(disk => disk.volumeId)
       const parts = [
         { kind: 'vms', id: vm.id } as const,
@@ -101,61 +88,35 @@ export function migrationStore({ store }: Pick<Core, 'store'>) {
         operations.push({ op: 'put', key, value: { ...record, config, hostId: next.hostId } })
         conditions.push({ key, revision: entry.revision })
       }
-      if ((await store.commit(operations, conditions)).ok) return
+      const steps = [records.putting(vm.id, encode(next), revision), () => ({ operations, conditions })]
+      if ((await transact(store, steps)) !== undefined) return
       throw new ApiError('illegal_state', 'The VM or one of its disks was changed in the meantime. Try again.')
     },
 
     /** Records that the owner has the VM and its host state. False when the record was changed since it was read. */
     async adopted(vmId: string, migration: Recorded): Promise<boolean> {
-      const key = migrationKey(vmId)
-      const next = afterAdoption(migration)
-      const operation: Operation = next ? putMigration(vmId, next) : { op: 'delete', key }
-      const { revision } = migration
-      return (await store.commit([operation, ...deleteAttachments(migration)], [{ key, revision }])).ok
+      const [next, { revision }] = [afterAdoption(migration), migration]
+      const step = next ? records.putting(vmId, encode(next), revision) : records.deleting(vmId, revision)
+      return (await transact(store, [step, ...deletingAttachments(migration)])) !== undefined
     },
 
     async delete(vmId: string): Promise<void> {
-      await store.commit([{ op: 'delete', key: migrationKey(vmId) }, ...deleteAttachments(await get(vmId))])
+      await transact(store, [records.deleting(vmId), ...deletingAttachments(await get(vmId))])
     },
   }
 }
 
-/** The firmware states of a migrating VM's snapshots, by snapshot. */
-export const snapshotStateStore = ({ store }: Pick<Core, 'store'>) => ({
-  async get(snapshotId: string): Promise<SnapshotState | undefined> {
-    const entry = await store.get(snapshotStateKey(snapshotId))
-    return entry && parseStored(SnapshotState, entry.value)
-  },
-  list: async () =>
-    (await store.list(SNAPSHOT_STATES)).entries.map(({ key, value, revision }) => ({
-      snapshotId: key.slice(SNAPSHOT_STATES.length),
-      vmId: parseStored(SnapshotState, value).vmId,
-      revision,
-    })),
-  async put(snapshotId: string, value: SnapshotState): Promise<void> {
-    await store.commit([{ op: 'put', key: snapshotStateKey(snapshotId), value }])
-  },
-  /** Does nothing when it was written again since `revision`. */
-  async delete(snapshotId: string, revision: number): Promise<void> {
-    const key = snapshotStateKey(snapshotId)
-    await store.commit([{ op: 'delete', key }], [{ key, revision }])
-  },
-})
-
 /** Marks a VM in this host's hypervisor as the copy of a live migration, from before it exists. */
-export const incomingStore = (core: Pick<Core, 'hostStore' | 'hostId' | 'owns'>) => ({
-  /** The id of the source host. */
-  async sourceOf(vmId: string): Promise<string | undefined> {
-    const entry = await core.hostStore.get(`${INCOMING}${vmId}`)
-    const incoming = entry && parseStored(Incoming, entry.value)
-    return incoming && core.owns(incoming) ? incoming.from : undefined
-  },
-  vmIds: async () => (await core.hostStore.list(INCOMING)).entries.map(({ key }) => key.slice(INCOMING.length)),
-  async put(vmId: string, sourceId: string): Promise<void> {
-    const value = Incoming.parse({ hostId: core.hostId, from: sourceId })
-    await core.hostStore.commit([{ op: 'put', key: `${INCOMING}${vmId}`, value }])
-  },
-  async delete(vmId: string): Promise<void> {
-    await core.hostStore.commit([{ op: 'delete', key: `${INCOMING}${vmId}` }])
-  },
-})
+export function incomingStore(core: Pick<Core, 'hostStore' | 'hostId' | 'owns'>) {
+  const records = openRecords(core.hostStore, incomingRecord)
+  return {
+    /** The id of the source host. */
+    async sourceOf(vmId: string): Promise<string | undefined> {
+      const incoming = (await records.get(vmId))?.value
+      return incoming && core.owns(incoming) ? incoming.from : undefined
+    },
+    vmIds: () => records.ids(),
+    put: (vmId: string, sourceId: string) => records.put(vmId, { hostId: core.hostId, from: sourceId }),
+    delete: (vmId: string) => records.delete(vmId),
+  }
+}

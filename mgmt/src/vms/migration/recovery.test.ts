@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest'
+import { keyOf } from '../../core/kinds/keys.ts'
 import { recordKey } from '../../core/store/keys.ts'
 import type { Operation } from '../../core/store/store.ts'
 import { deathAt } from '../../testing/death.ts'
@@ -6,8 +7,8 @@ import { twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import { SnapshotSchedule } from '../schedule/schedule.schema.ts'
 import { scheduleStore } from '../schedule/schedule.store.ts'
-import { decode, StoredMigration } from './compatibility.ts'
-import { incomingStore, migrationKey, migrationStore, ownerOf } from './migration.store.ts'
+import { decode, migrationRecord, StoredMigration } from './compatibility.ts'
+import { incomingStore, migrationStore, ownerOf } from './migration.store.ts'
 
 const STARTED_AT = Date.UTC(2026, 0, 1)
 
@@ -15,7 +16,7 @@ const STARTED_AT = Date.UTC(2026, 0, 1)
 type Write = 'sending' | 'resuming' | 'defining on source' | 'defining on target' | 'starting' | 'end'
 
 function writeOf(operations: readonly Operation[], vmId: string, sourceId: string): Write | undefined {
-  const operation = operations.find(({ key }) => key === migrationKey(vmId))
+  const operation = operations.find(({ key }) => key === keyOf(migrationRecord, vmId))
   if (operation?.op !== 'put') return operation && 'end'
   const { phase, hostId } = decode(StoredMigration.parse(operation.value))
   if (phase !== 'defining') return phase

@@ -55,7 +55,7 @@ export function createSnapshotStates(
 
     async unpack(snapshotIds) {
       const found = snapshotIds.map(async id => {
-        const state = await attached.get(id)
+        const state = (await attached.get(id))?.value
         if (state === undefined) throw new Error(`the firmware state of the snapshot ${id} is missing`)
         return { id, ...state }
       })
@@ -68,7 +68,8 @@ export function createSnapshotStates(
 
     async cleanUp() {
       await removeOthers()
-      for (const { snapshotId, vmId, revision } of await attached.list()) {
+      for (const { id: snapshotId, value, revision } of await attached.list()) {
+        const { vmId } = value
         const owner = await ownerOf(store, 'vms', vmId)
         const isOurs = owner === undefined || core.owns(owner)
         const isWanted = hostStateOf(await migrationStore(core).get(vmId))?.snapshots?.includes(snapshotId) === true

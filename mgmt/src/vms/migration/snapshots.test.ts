@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { expect, test } from 'vitest'
+import { keyOf } from '../../core/kinds/keys.ts'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { deathAt } from '../../testing/death.ts'
@@ -7,7 +8,7 @@ import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import { snapshotRecords } from '../snapshots/snapshot.store.ts'
 import type { VmService } from '../vm.service.ts'
-import { MIGRATIONS, SNAPSHOT_STATES } from './compatibility.ts'
+import { migrationRecord, snapshotStateRecord } from './compatibility.ts'
 import { ownerOf as storedOwnerOf } from './migration.store.ts'
 
 /** Only every n-th moment is tried; all of them take minutes. */
@@ -48,7 +49,10 @@ async function expectWhole(
   services: { old: VmService; new: VmService },
   { id, ids, isoId }: { id: string; ids: string[]; isoId: string },
 ) {
-  const left = async () => [...(await store.list(MIGRATIONS)).entries, ...(await store.list(SNAPSHOT_STATES)).entries]
+  const left = async () => [
+    ...(await store.list(keyOf(migrationRecord))).entries,
+    ...(await store.list(keyOf(snapshotStateRecord))).entries,
+  ]
   await expect.poll(left).toEqual([])
   const ownerOf = async (kind: 'vms' | 'volumes' | 'snapshots', each: string) =>
     (await storedOwnerOf(store, kind, each))?.hostId
@@ -103,7 +107,7 @@ test.each([
       death.killAt(moment)
       await a.service.migration.migrate(made.id, { start: false, shutDown: false }, BY)
       const isOver = async () =>
-        a.service.get(made.id).vm.state.taskId ?? (await hosts.store.list(MIGRATIONS)).entries[0]
+        a.service.get(made.id).vm.state.taskId ?? (await hosts.store.list(keyOf(migrationRecord))).entries[0]
       const ended = expect.poll(isOver, { timeout: 60_000 }).toBeUndefined()
       const isDead = await Promise.race([death.died.then(() => true), ended.then(() => false)])
       ended.catch(() => {})

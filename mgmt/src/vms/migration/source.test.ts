@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
+import { keyOf } from '../../core/kinds/keys.ts'
 import { newId } from '../../core/lib/id.ts'
 import { recordKey } from '../../core/store/keys.ts'
 import { OutcomeUnknownError, type Store } from '../../core/store/store.ts'
@@ -12,8 +13,9 @@ import { testSpec } from '../../testing/domain-spec.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { FirmwareFiles } from '../vm.driver.ts'
 import { vmRecords } from '../vm.store.ts'
+import { migrationRecord } from './compatibility.ts'
 import { hostStateOf } from './migration.plan.ts'
-import { migrationKey, migrationStore } from './migration.store.ts'
+import { migrationStore } from './migration.store.ts'
 import { createRecovery } from './recovery.ts'
 import { createSource } from './source.ts'
 import { createTarget } from './target.ts'
@@ -206,7 +208,7 @@ test('a commit that arrives after the VM was defined again does not hand it to a
 test('a VM that another host received is not defined here, although this host learns of that late', async () => {
   let before: Awaited<ReturnType<Store['get']>>
   const store = silent(async commit => {
-    before = await core.store.get(migrationKey(vmId))
+    before = await core.store.get(keyOf(migrationRecord, vmId))
     await commit()
   })
   const { move } = await host({

@@ -1,12 +1,13 @@
 import { expect, test, vi } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
+import { keyOf } from '../../core/kinds/keys.ts'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { deathAt } from '../../testing/death.ts'
 import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import type { VmService } from '../vm.service.ts'
-import { MIGRATIONS } from './compatibility.ts'
+import { migrationRecord } from './compatibility.ts'
 import { ownerOf } from './migration.store.ts'
 
 /** Only every n-th moment is tried; all of them take minutes. */
@@ -21,7 +22,7 @@ async function expectWhole(
   services: { old: VmService; new: VmService },
   { id, isLive }: { id: string; isLive: boolean },
 ) {
-  await expect.poll(async () => (await store.list(MIGRATIONS)).entries, { timeout: 10_000 }).toEqual([])
+  await expect.poll(async () => (await store.list(keyOf(migrationRecord))).entries, { timeout: 10_000 }).toEqual([])
   const owner = (await ownerOf(store, 'vms', id))?.hostId
   const hasMoved = owner === b.core.hostId
   const [here, there, service] = hasMoved ? [b, a, services.new] : [a, b, services.old]
@@ -53,7 +54,7 @@ test('a running VM stays when the pool of the other host is full before its disk
   a.driver.simulate.power(id, 'running', STARTED_AT)
   await writeSimDisk((await a.driver.get(id))?.hardware.disks[0]?.path ?? '', CONTENT)
   vi.spyOn(b.storage.moves, 'watchSpace').mockImplementation(async () => {
-    await vi.waitFor(async () => expect((await hosts.store.list(MIGRATIONS)).entries).toHaveLength(1))
+    await vi.waitFor(async () => expect((await hosts.store.list(keyOf(migrationRecord))).entries).toHaveLength(1))
     throw new ApiError('no_space', 'The pool is full.')
   })
   const task = await a.service.migration.migrate(id, { poolId: b.storage.pools.localId(), live: true }, BY)
@@ -84,7 +85,8 @@ test.each([
       death.killAt(moment)
       const poolId = b.storage.pools.localId()
       await a.service.migration.migrate(id, { poolId, live: isLive }, BY)
-      const isOver = async () => a.service.get(id).vm.state.taskId ?? (await hosts.store.list(MIGRATIONS)).entries[0]
+      const isOver = async () =>
+        a.service.get(id).vm.state.taskId ?? (await hosts.store.list(keyOf(migrationRecord))).entries[0]
       const ended = expect.poll(isOver, { timeout: 60_000 }).toBeUndefined()
       const isDead = await Promise.race([death.died.then(() => true), ended.then(() => false)])
       ended.catch(() => {})
