@@ -74,7 +74,7 @@ export interface FreeSpace {
 }
 
 export interface ConvertOptions {
-  room: FreeSpace
+  freeSpace: FreeSpace
   /** In bytes. */
   progress: (done: number, total: number) => void
   signal: AbortSignal
@@ -170,8 +170,13 @@ export interface PoolDriver extends VolumeDriver {
   rawDisk(fileId: string): Promise<DiskImage>
   /** The content of a compressed stream. Reading it throws `verification_failed` when the data is damaged. */
   decompress(packed: AsyncIterable<Buffer>, signal: AbortSignal): Promise<AsyncIterable<Buffer>>
-  /** Creates sparse uploads, which the caller deletes, even after a failure. Throws `no_space` beyond `room`. */
-  writeUploads(fileIds: string[], pieces: AsyncIterable<Piece>, room: FreeSpace, signal: AbortSignal): Promise<void>
+  /** Creates sparse uploads, which the caller deletes, even after a failure. Throws `no_space` beyond `freeSpace`. */
+  writeUploads(
+    fileIds: string[],
+    pieces: AsyncIterable<Piece>,
+    freeSpace: FreeSpace,
+    signal: AbortSignal,
+  ): Promise<void>
   /**
    * Copies an unused disk into the new upload `fileId`, as one file. Throws `no_space` when it would need more than the
    * limits allow.

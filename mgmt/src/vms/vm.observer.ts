@@ -12,6 +12,8 @@ const DEBOUNCE_MS = 25
 /** Delay before the next attempt when the hypervisor does not respond. */
 const RETRY_MS = 3_000
 
+export type ChangeListener = (id: string | undefined) => void
+
 /** The state of all VMs in the hypervisor, kept up to date by its events. */
 export interface VmObserver {
   /** False until the first refresh, and while the hypervisor does not respond. */
@@ -29,12 +31,12 @@ export interface VmObserver {
   ): Promise<boolean>
   /** Resolves when the hypervisor has responded; never if the service stops before. */
   whenKnown(): Promise<void>
-  start(): Promise<void>
+  /** `onChange` is called when a VM was changed, added or removed; with undefined when all may have changed. */
+  start(onChange: ChangeListener): Promise<void>
   close(): Promise<void>
 }
 
-/** `onChange` is called when a VM was changed, added or removed; with undefined when all may have changed. */
-export function createObserver(driver: VmDriver, log: Logger, onChange: (id: string | undefined) => void): VmObserver {
+export function createObserver(driver: VmDriver, log: Logger): VmObserver {
   const seen = new Map<string, ObservedVm>()
   const waiting = new Set<() => void>()
   const closing = new AbortController()
@@ -44,6 +46,7 @@ export function createObserver(driver: VmDriver, log: Logger, onChange: (id: str
    * number of the last applied refresh by VM; removed VMs are included, because an old result would restore them.
    */
   const refreshOf = new Map<string, number>()
+  let onChange: ChangeListener = () => {}
   let looks = 0
   let known = false
   let timer: NodeJS.Timeout | undefined
@@ -171,7 +174,8 @@ export function createObserver(driver: VmDriver, log: Logger, onChange: (id: str
       return promise
     },
 
-    async start() {
+    async start(listener) {
+      onChange = listener
       // The first refresh is awaited, but an unresponsive hypervisor must not prevent the service from starting.
       await readAll().catch(lost)
       following = follow().catch(error => log.error({ err: error }, 'the event stream of the hypervisor ended'))

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Description, Id, listOf, Name, NamedListQuery, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
+import { Description, Id, listOf, Name, NamedListQuery, Timestamp } from '../core/api/common.schema.ts'
 import {
   AddressWithPrefix,
   CloudInit,
@@ -305,5 +305,3 @@ export const VmList = listOf(Vm)
  */
 export const VmAction = z.enum(['start', 'shutdown', 'stop', 'reboot', 'reset', 'pause', 'resume'])
 export type VmAction = z.infer<typeof VmAction>
-
-export const VmRef = ResourceRef

@@ -43,7 +43,7 @@ import { actOnVm } from './power/vm.power.ts'
 import { finishReboots } from './power/vm.reboot.ts'
 import { createSpaceWatch } from './power/vm.space.ts'
 import { createScheduleService, type ScheduleService } from './schedule/schedule.service.ts'
-import { refuseFrozen } from './snapshots/snapshot.frozen.ts'
+import { refuseFrozen, refuseInSnapshot } from './snapshots/snapshot.checks.ts'
 import { createSnapshotService, type SnapshotService } from './snapshots/snapshot.service.ts'
 import { snapshotRecords } from './snapshots/snapshot.store.ts'
 import { openPortCloser } from './vlans/open-ports.ts'
@@ -132,23 +132,7 @@ export function createVmService(
   const repaired = Promise.withResolvers<void>()
   const records = vmRecords(core)
   const snapshotStore = snapshotRecords(core)
-  const notifyChanged = (id: string | undefined) => {
-    for (const each of id === undefined ? [...records.all()].map(record => record.id) : [id]) {
-      void repaired.promise.then(() => closeOpenPorts(each))
-      const record = records.find(each)
-      if (record === undefined || !core.owns(record)) continue
-      core.events.resource('vms', each, 'updated')
-      customiser.look(each)
-      layouts.follow(each)
-      // Its guest may have released a disk.
-      if (observer.known) context.tools.finishRemovals(each).catch(error => removalFailed(each, error))
-      const isOther = id !== undefined && observer.get(id) !== undefined && context.needsDefinition(id)
-      if (isOther) void learn(each).then(() => core.events.resource('vms', each, 'updated'))
-    }
-  }
-  const removalFailed = (id: string, error: unknown) =>
-    core.log.warn({ err: error, vm: id }, 'a removed disk is still there; it is tried again when the VM changes')
-  const observer = createObserver(driver, core.log, notifyChanged)
+  const observer = createObserver(driver, core.log)
   const layouts = createLayouts(core, records, observer, closing.signal)
   const anyRuns = () => [...observer.all()].some(vm => vm.power === 'running')
   const sampler = createSampler(driver, core, anyRuns, id => records.find(id)?.config.cpus)
@@ -168,6 +152,8 @@ export function createVmService(
     guestAddresses,
     layouts,
     sampler: { ...sampler, forget: metricsMoves.forget },
+    // These three call services that need the context themselves, and so are created after it.
+    customisationProblem: id => customiser.problemOf(id),
     async forgetSnapshots(vm) {
       await snapshots.forget(vm)
       await schedules.forget(vm.id)
@@ -179,8 +165,7 @@ export function createVmService(
       await customiser.finish(id)
     },
     hasAgent: seenAgents.has,
-    customisationProblem: id => customiser.problemOf(id),
-    refuseInSnapshot: volumeId => snapshots.refuseInSnapshot(volumeId),
+    refuseInSnapshot: volumeId => refuseInSnapshot(snapshotStore, volumeId),
     refuseFrozen: (volumeId, path) => refuseFrozen(snapshotStore, volumeId, path),
   })
   const closeOpenPorts = openPortCloser(context, networks, closing.signal)
@@ -216,6 +201,25 @@ export function createVmService(
   const screenshot = createScreenshots(driver)
   const learn = (id: string) =>
     context.learn(id).catch(error => core.log.warn({ err: error, vm: records.find(id)?.name }, 'incomplete VM'))
+  const notifyChanged = (id: string | undefined) => {
+    for (const each of id === undefined ? [...records.all()].map(record => record.id) : [id]) {
+      void repaired.promise.then(() => closeOpenPorts(each))
+      const record = records.find(each)
+      if (record === undefined || !core.owns(record)) continue
+      notifyUpdated(each)
+      customiser.look(each)
+      layouts.follow(each)
+      // Its guest may have released a disk.
+      if (observer.known)
+        context.tools
+          .finishRemovals(each)
+          .catch(error =>
+            core.log.warn({ err: error, vm: each }, 'a removed disk is detached when the VM next changes'),
+          )
+      const isOther = id !== undefined && observer.get(id) !== undefined && context.needsDefinition(id)
+      if (isOther) void learn(each).then(() => notifyUpdated(each))
+    }
+  }
   const ownRecords = () => [...records.all()].filter(core.owns)
   const view = (id: string): VmWithRevision => {
     const record = context.require(id)
@@ -235,7 +239,7 @@ export function createVmService(
       await snapshotStore.load(closing.signal)
       await seenAgents.load()
       snapshots.lockUnfinished()
-      await observer.start()
+      await observer.start(notifyChanged)
       // Without the hypervisor nothing can be undone: the repair waits for it, and the rest of the service does not.
       const own = ownRecords()
       const unfinished = own.filter(record => record.phase !== 'ready').map(record => record.id)

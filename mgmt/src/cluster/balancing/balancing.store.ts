@@ -55,4 +55,3 @@ export function balancingStore(store: Store) {
       (await plans.put({ format: 1, ...plan }, revision)) !== undefined,
   }
 }
-export type BalancingStore = ReturnType<typeof balancingStore>

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { Timestamp } from '../../core/api/common.schema.ts'
 
 /** Severities of syslog, by number (RFC 5424). */
 export const PRIORITIES = ['emergency', 'alert', 'critical', 'error', 'warning', 'notice', 'info', 'debug'] as const
@@ -75,5 +75,3 @@ export type LogBoot = z.infer<typeof LogBoot>
 /** Available filters: units with entries, and boots, newest first. */
 export const LogSources = z.strictObject({ units: z.array(z.string()), boots: z.array(LogBoot) })
 export type LogSources = z.infer<typeof LogSources>
-
-export const HostParams = z.strictObject({ id: Id })

@@ -45,8 +45,8 @@ export function createArchiveCopies(
     if (file.isRawDisk) return await source.rawDisk(file.fileId)
     const needsExtracting = file.parts.length > 1 || (await isPacked(file))
     const whole = needsExtracting ? await extract(file, temporary, task) : inPlace(file)
-    const room = freeSpaceIn(await pools.driverOf(poolId).space())
-    return await source.foreignDisk(whole, { room, progress: () => {}, signal: task.signal })
+    const freeSpace = freeSpaceIn(await pools.driverOf(poolId).space())
+    return await source.foreignDisk(whole, { freeSpace, progress: () => {}, signal: task.signal })
   }
 
   /** The declared capacity applies if the file is smaller; a difference below its unit comes from rounding. */

@@ -38,8 +38,8 @@ export function temporaryFiles(context: StorageContext, poolId: string, { signal
     async write(count: number, pieces: AsyncIterable<Piece>, sizeBytes?: number): Promise<string[]> {
       for (let index = 0; index < count; index++) all.push(await scratch.create(poolId))
       const ids = all.slice(all.length - count)
-      const room = freeSpaceIn(await driver.space())
-      await driver.writeUploads(ids, pieces, { ...room, sizeBytes: sizeBytes ?? room.sizeBytes }, signal)
+      const freeSpace = freeSpaceIn(await driver.space())
+      await driver.writeUploads(ids, pieces, { ...freeSpace, sizeBytes: sizeBytes ?? freeSpace.sizeBytes }, signal)
       return ids
     },
     async [Symbol.asyncDispose]() {

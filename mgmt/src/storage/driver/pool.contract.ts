@@ -117,7 +117,7 @@ export function poolContract(makeDriver: () => Promise<PoolDriver>): void {
       const pool = await makeDriver()
       const [volumeId, fileId] = [newId(), newId()]
       await pool.createVolume(volumeId, MIB, never)
-      const options = { room: { sizeBytes: 9 * MIB, writtenBytes: 9 * MIB }, progress: ignore, signal: never }
+      const options = { freeSpace: { sizeBytes: 9 * MIB, writtenBytes: 9 * MIB }, progress: ignore, signal: never }
       const packed = await pool.packDisk(pool.currentFile({ id: volumeId }), fileId, 'qcow2', options)
       expect(packed.virtualSizeBytes).toBe(MIB)
       const file = { folder: 'uploads', id: fileId } as const

@@ -19,8 +19,8 @@ const packers = (await Promise.all(['gzip', 'xz', 'zstd'].map(async tool => ((aw
 const hasTools = (await has('qemu-img')) && (await has('bsdcat'))
 
 const ample = { sizeBytes: 100 * MIB, writtenBytes: 100 * MIB }
-const options = (room = ample, seen: number[] = []) => ({
-  room,
+const options = (freeSpace = ample, seen: number[] = []) => ({
+  freeSpace,
   progress: (done: number) => void seen.push(done),
   signal: new AbortController().signal,
 })

@@ -44,7 +44,7 @@ function explained(cause: unknown, signal: AbortSignal): unknown {
 /** Returns the disk to copy, after checking that the copy fits. */
 export async function measured(source: qemuImg.DiskSource, options: ConvertOptions): Promise<DiskImage> {
   const { virtualSizeBytes, neededBytes } = await qemuImg.measure(source, options.signal)
-  if (neededBytes > options.room.writtenBytes) throw noSpace(neededBytes, options.room.writtenBytes)
+  if (neededBytes > options.freeSpace.writtenBytes) throw noSpace(neededBytes, options.freeSpace.writtenBytes)
   return { ...source, virtualSizeBytes }
 }
 
@@ -80,32 +80,32 @@ export async function* decompressed(packed: AsyncIterable<Buffer>, signal: Abort
   }
 }
 
-/** Creates sparse files within `room`. */
+/** Creates sparse files within `freeSpace`. */
 export async function writeFiles(
   paths: readonly string[],
   pieces: AsyncIterable<Piece>,
-  room: FreeSpace,
+  freeSpace: FreeSpace,
   signal: AbortSignal,
 ): Promise<void> {
-  const end = await writeSparse(paths, pieces, room, signal).catch((cause: unknown) => {
+  const end = await writeSparse(paths, pieces, freeSpace, signal).catch((cause: unknown) => {
     if (files.isNoSpace(cause)) return 'no-room'
     throw cause
   })
-  if (end === 'no-room') throw noSpace(room.writtenBytes + 1, room.writtenBytes)
+  if (end === 'no-room') throw noSpace(freeSpace.writtenBytes + 1, freeSpace.writtenBytes)
   if (end === 'too-large') throw refused('When decompressed, this file is larger than the whole pool.')
 }
 
-async function unpackTo(from: string, to: string, { room, progress, signal }: ConvertOptions): Promise<void> {
+async function unpackTo(from: string, to: string, { freeSpace, progress, signal }: ConvertOptions): Promise<void> {
   const total = (await files.measure(from))?.sizeBytes ?? 0
   const packed = counted(files.stream(from), done => progress(done, total))
-  await writeFiles([to], asOneFile(decompressed(packed, signal)), room, signal)
+  await writeFiles([to], asOneFile(decompressed(packed, signal)), freeSpace, signal)
 }
 
 const SECTOR = 512
 
-async function pad(from: string, to: string, { room }: ConvertOptions): Promise<void> {
+async function pad(from: string, to: string, { freeSpace }: ConvertOptions): Promise<void> {
   const { sizeBytes = 0, allocatedBytes = 0 } = (await files.measure(from)) ?? {}
-  if (allocatedBytes > room.writtenBytes) throw noSpace(allocatedBytes, room.writtenBytes)
+  if (allocatedBytes > freeSpace.writtenBytes) throw noSpace(allocatedBytes, freeSpace.writtenBytes)
   await files.copy(from, to)
   await files.setLength(to, Math.ceil(sizeBytes / SECTOR) * SECTOR, 'r+')
 }

@@ -111,12 +111,12 @@ describe.runIf(hasQemuImg)('directory pool', () => {
     const [id, volumeId] = [newId(), newId()]
     await pool.appendUpload(id, 0, archive.length, body([archive]))
     const part = { position: 3 * 512, sizeBytes: (await stat(disk)).size }
-    const options = { room: { sizeBytes: 9 * MIB, writtenBytes: 9 * MIB }, progress: () => {}, signal: never }
+    const options = { freeSpace: { sizeBytes: 9 * MIB, writtenBytes: 9 * MIB }, progress: () => {}, signal: never }
     const found = await pool.foreignDisk({ folder: 'uploads', id, part }, options)
     await pool.copyToVolume(found, volumeId, found.virtualSizeBytes, () => {}, never)
     await exec('qemu-img', ['convert', '-f', 'qcow2', '-O', 'raw', pool.volumePath(volumeId), raw])
     expect((await readFile(raw)).equals(content)).toBe(true)
-    const tight = { ...options, room: { ...options.room, writtenBytes: MIB } }
+    const tight = { ...options, freeSpace: { ...options.freeSpace, writtenBytes: MIB } }
     await expect(pool.foreignDisk({ folder: 'uploads', id, part }, tight)).rejects.toMatchObject({ code: 'no_space' })
   })
 
@@ -130,14 +130,14 @@ describe.runIf(hasQemuImg)('directory pool', () => {
     const top = join(root, 'top.qcow2')
     await exec('qemu-img', ['create', '-q', '-f', 'qcow2', '-F', 'qcow2', '-b', base, top])
     await exec('qemu-io', ['-f', 'qcow2', '-c', 'write -P 2 512k 1M', top])
-    const options = { room: { sizeBytes: 9 * MIB, writtenBytes: 9 * MIB }, progress: () => {}, signal: never }
+    const options = { freeSpace: { sizeBytes: 9 * MIB, writtenBytes: 9 * MIB }, progress: () => {}, signal: never }
     const { virtualSizeBytes } = await pool.packDisk({ path: top, format: 'qcow2' }, fileId, format, options)
     expect(virtualSizeBytes).toBe(4 * MIB)
     const packed = join(root, 'uploads', `${fileId}.part`)
     await exec('qemu-img', ['convert', '-f', format, '-O', 'raw', packed, raw])
     const content = Buffer.concat([Buffer.alloc(MIB / 2, 1), Buffer.alloc(MIB, 2), Buffer.alloc(2.5 * MIB)])
     expect((await readFile(raw)).equals(content)).toBe(true)
-    const tight = { ...options, room: { ...options.room, writtenBytes: MIB } }
+    const tight = { ...options, freeSpace: { ...options.freeSpace, writtenBytes: MIB } }
     const refused = pool.packDisk({ path: top, format: 'qcow2' }, newId(), format, tight)
     await expect(refused).rejects.toMatchObject({ code: 'no_space' })
     expect(await pool.listUploadIds()).toEqual([fileId])
@@ -211,7 +211,7 @@ describe.runIf(hasQemuImg)('directory pool', () => {
     const content = Buffer.concat([made, padding, harmless])
     const [id, targetId] = [newId(), newId()]
     await pool.appendUpload(id, 0, content.length, body([content]))
-    const options = { room: { sizeBytes: 9 * MIB, writtenBytes: 9 * MIB }, progress: () => {}, signal: never }
+    const options = { freeSpace: { sizeBytes: 9 * MIB, writtenBytes: 9 * MIB }, progress: () => {}, signal: never }
     await pool.convertUpload(id, targetId, { how: 'convert', format: 'vmdk' }, options)
     await exec('qemu-img', ['convert', '-f', 'qcow2', '-O', 'raw', join(root, 'uploads', `${targetId}.part`), raw])
     expect((await readFile(raw)).includes('secret')).toBe(false)

@@ -146,7 +146,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       const path = pool.volumePath(volumeId)
       await fill(path, cancelled, async signal => {
         // Reading the tables of a huge disk may take too long: then the copy is aborted at the reserve.
-        await measured(source, { room: freeSpaceIn(await space()), progress, signal }).catch(error => {
+        await measured(source, { freeSpace: freeSpaceIn(await space()), progress, signal }).catch(error => {
           if (error instanceof ApiError) throw error
           signal.throwIfAborted()
         })
@@ -231,9 +231,9 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       await fill(to, options.signal, signal => applyRemedy(from, to, remedy, { ...options, signal }))
     },
 
-    async writeUploads(fileIds, pieces, room, cancelled) {
+    async writeUploads(fileIds, pieces, freeSpace, cancelled) {
       await online()
-      await aboveReserve(space, cancelled, signal => pool.writeUploads(fileIds, pieces, room, signal))
+      await aboveReserve(space, cancelled, signal => pool.writeUploads(fileIds, pieces, freeSpace, signal))
     },
 
     async promoteUpload(uploadId, imageId) {

@@ -183,9 +183,9 @@ export function createFilePool(options: FilePoolOptions): FilePool {
       return { path: file, format: 'raw', virtualSizeBytes: Math.ceil((await sizeOf(file)).sizeBytes / 512) * 512 }
     },
     decompress: async (packed, signal) => decompressed(packed, signal),
-    async writeUploads(ids, pieces, room, signal) {
+    async writeUploads(ids, pieces, freeSpace, signal) {
       const paths = ids.map(id => path('uploads', id))
-      await writeFiles(paths, pieces, room, signal)
+      await writeFiles(paths, pieces, freeSpace, signal)
     },
     streamUpload: ({ folder, id }, first, last) => files.stream(path(folder, id), first, last),
     async readUpload({ folder, id, part }, position, length) {

@@ -71,7 +71,7 @@ export function createExportService(context: StorageContext): ExportService {
     task.log(`Copying "${record.name}"`)
     const fileId = await scratch.create(pools.localId())
     const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
-    const options = { room: freeSpaceIn(await driver().space()), progress, signal: task.signal }
+    const options = { freeSpace: freeSpaceIn(await driver().space()), progress, signal: task.signal }
     const from = pools.driverOf(record.config.poolId)
     const source = from.currentFile(record)
     await from.connect?.(source)

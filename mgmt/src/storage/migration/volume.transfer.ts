@@ -132,10 +132,7 @@ export function createVolumeTransfers(
           throw new ApiError('unavailable', 'The connection between the hosts was interrupted.')
         const freeSpace = freeSpaceIn(await target.space())
         const { signal } = new AbortController()
-        const disk = await files.foreignDisk(
-          { folder: 'uploads', id: fileId },
-          { room: freeSpace, progress: () => {}, signal },
-        )
+        const disk = await files.foreignDisk({ folder: 'uploads', id: fileId }, { freeSpace, progress() {}, signal })
         const provisioning = hasFiles(target) ? config.provisioning : undefined
         await target.deleteVolume({ id: volumeId })
         await target.copyToVolume(disk, volumeId, config.sizeBytes, () => {}, signal, provisioning)

@@ -14,7 +14,6 @@ import { refuseDuplicateName } from '../types/ceph/ceph.rules.ts'
 import { isInPlaceOf } from '../types/lvm-thin/lvm-thin.rules.ts'
 import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
 import { PoolSource } from '../types/source.schema.ts'
-import { changeAddress } from './pool.address.ts'
 import { createPoolGrowth } from './pool.grow.ts'
 import type { PoolPeers } from './pool.peers.ts'
 
@@ -54,6 +53,26 @@ const secretIn = ({ key, passphrase, unlockAutomatically }: PoolCreate) => ({
 
 const changedMeanwhile = () =>
   new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
+
+/**
+ * Verifies another address or key of the storage that a pool is on, and returns the source to store. Undefined when
+ * neither is to be changed.
+ */
+async function changeAddress(
+  types: PoolTypes,
+  pool: StoredPool,
+  { source, key }: Pick<PoolUpdate, 'source' | 'key'>,
+): Promise<PoolSource | undefined> {
+  if (source === undefined && key === undefined) return undefined
+  const current = PoolSource.safeParse(pool.config.source).data
+  const type: PoolType<PoolSource> | undefined = current && types[current.type]
+  const wanted = source ?? current
+  if (current === undefined || wanted?.type !== current.type || type?.changeAddress === undefined)
+    throw new ApiError('invalid_request', `"${pool.name}" has no address to change.`)
+  const use = { signal: AbortSignal.timeout(CHECK_MS), secret: key }
+  await type.changeAddress(pool, { current, wanted }, use)
+  return wanted
+}
 
 /** Creates, changes and removes pools. */
 export function createPoolChanges(context: StorageContext, types: PoolTypes, peers?: PoolPeers): PoolChanges {

@@ -46,7 +46,7 @@ export async function withUsableFile(
       const from = id
       id = made
       await driver.convertUpload(from, made, remedy, {
-        room: freeSpaceIn(await driver.space()),
+        freeSpace: freeSpaceIn(await driver.space()),
         progress,
         signal: task.signal,
       })

@@ -37,4 +37,3 @@ export function scratchFiles({ core, pools }: Pick<StorageContext, 'core' | 'poo
     },
   }
 }
-export type ScratchFiles = ReturnType<typeof scratchFiles>

@@ -38,7 +38,7 @@ export interface LayerPort {
     task: CopyTask,
   ): Promise<{ id: string }>
   /** Size of the volume, and the free space of its pool: in total, and above the reserve for running VMs. */
-  room(volumeId: string): Promise<{ sizeBytes: number; availableBytes: number; spareBytes: number }>
+  space(volumeId: string): Promise<{ sizeBytes: number; availableBytes: number; spareBytes: number }>
   /**
    * For a VM that paused for lack of space: enlarges the device of the volume if that is full. False while its pool is
    * full. Throws `no_space` when the device cannot be enlarged.

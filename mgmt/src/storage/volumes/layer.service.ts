@@ -93,7 +93,7 @@ export function createLayerService(context: StorageContext): LayerPort {
         throw error
       }
     },
-    async room(volumeId) {
+    async space(volumeId) {
       const { record, driver } = await open(volumeId)
       const space = await driver.space()
       const { sizeBytes } = record.config

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { Timestamp } from '../../core/api/common.schema.ts'
 import { SshKeys } from '../cloud-init/cloud-init.schema.ts'
 import { GUEST_LIMITS as LIMITS } from './guest.rules.ts'
 
@@ -66,5 +66,4 @@ const AnyUser = z.string().min(1).max(256)
 export const GuestPasswordChange = z.strictObject({ user: AnyUser, password: z.string().min(1).max(256) })
 export const GuestSshKeys = z.strictObject({ user: AnyUser, sshKeys: SshKeys.min(1) })
 
-export const GuestFileParams = z.strictObject({ id: Id })
 export const GuestFileQuery = z.strictObject({ path: z.string().min(1).max(4096).meta({ description: 'full path' }) })

@@ -34,7 +34,7 @@ export async function moveOptions(
     const [{ name, path }, layers] = [await storage.volumeForVm(volumeId), await storage.layers.list(volumeId)]
     const chain = chainIn(layers, path)
     const usedBytes = layers.reduce((sum, each) => sum + (chain.includes(each.path) ? each.allocatedBytes : 0), 0)
-    return { volumeId, name, sizeBytes: (await storage.layers.room(volumeId)).sizeBytes, usedBytes }
+    return { volumeId, name, sizeBytes: (await storage.layers.space(volumeId)).sizeBytes, usedBytes }
   })
   return {
     ...choices,

@@ -3,13 +3,12 @@ import { EventEmitter, on } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import { BUSES } from '../devices/devices.rules.ts'
-import { type Hardware, hardwareOf, uniqueName } from '../domain-xml/spec.ts'
+import { type Hardware, hardwareOf, uniqueName, alias } from '../domain-xml/spec.ts'
 import { pendingChanges } from '../hardware/hardware.ts'
 import type { ObservedVm, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
 import type { PowerState, VmAction } from '../vm.schema.ts'
 import { createSimAgent, noAgent } from './agent.ts'
 import { simFailures } from './failures.ts'
-import { simLayout } from './layout.ts'
 import { simAdjust } from './live.ts'
 import { simSample } from './load.ts'
 import { simMoves } from './moves.ts'
@@ -18,6 +17,7 @@ import { simRunningMoves } from './running-moves.ts'
 import { encodePng, paintScreen } from './screen.ts'
 import { simSerial } from './serial.ts'
 import { simSnapshots } from './snapshots.ts'
+import type { Layout } from '../layout/layout.schema.ts'
 
 export interface SimOptions {
   /** Percent of all steps that fail by chance. */
@@ -41,6 +41,19 @@ interface SimVm {
   leaving: Set<string>
   /** Ends its consoles when it goes off. */
   consoles: AbortController
+}
+
+/** As in libvirt, adapters and disks keep their ports, and new ones get the first free ones, adapters first. */
+function simLayout({ nics, disks }: VmSpec, before: Layout | undefined): Layout {
+  const aliases = [...nics.map(({ id }) => alias.nic(id)), ...disks.map(({ id }) => alias.disk(id))]
+  const devices = Object.fromEntries(Object.entries(before?.devices ?? {}).filter(([key]) => aliases.includes(key)))
+  const isTaken = (port: number) => Object.values(devices).some(({ pci }) => pci?.[0] === port)
+  let port = 1
+  for (const key of aliases) {
+    while (isTaken(port)) port++
+    devices[key] ??= { pci: [port, 0, 0] }
+  }
+  return { machine: 'pc-q35-10.0', lastPort: aliases.length, controllers: [], devices }
 }
 
 /** A simulated hypervisor with the states, delays, errors, counters and consoles of a real one. */

@@ -10,6 +10,8 @@ import { BY, type TestVmsOptions, testVms } from '../../testing/vms.ts'
 import { NewDisk } from '../devices/device-config.schema.ts'
 import { vmRecords } from '../vm.store.ts'
 import { SnapshotCreate } from './snapshot.schema.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { snapshotKind } from './snapshot.kind.ts'
 
 const wanted = (name: string, more = {}) => SnapshotCreate.parse({ name, ...more })
 
@@ -183,8 +185,8 @@ test('snapshots of a VM that an earlier version deleted are removed, and its vol
   const { path } = await s.t.storage.volumeForVm(volumeId)
   await s.t.driver.undefine(s.id)
   await vmRecords(s.t.core).delete(s.id)
-  const next = await s.t.again()
-  expect(() => next.snapshots.refuseInSnapshot(volumeId)).not.toThrow()
+  await s.t.again()
+  expect(await readKind(s.t.core.store, snapshotKind).list()).toEqual([])
   expect(await s.valueIn(path)).toBe(2)
 })
 

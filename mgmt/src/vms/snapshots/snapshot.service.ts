@@ -13,7 +13,7 @@ import { deleteSnapshot } from './snapshot.delete.ts'
 import type { SnapshotConfig } from './snapshot.kind.ts'
 import { checkRevert, recoverRevert, removeUnused, revertTo } from './snapshot.revert.ts'
 import type { Snapshot, SnapshotCreate, SnapshotOfVm, SnapshotRevert, SnapshotUpdate } from './snapshot.schema.ts'
-import { requireSpaceForMerge } from './snapshot.space.ts'
+import { requireSpaceForMerge } from './snapshot.checks.ts'
 import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 import { currentSnapshot, recoverTake, takeSnapshot } from './snapshot.take.ts'
 
@@ -42,8 +42,6 @@ export interface SnapshotService {
   takeScheduled(vm: StoredVm, how: { keep: number; quiesce: boolean }, task: Work): Promise<void>
   /** Removes all snapshots of a VM that is being deleted. It is idempotent. */
   forget(vm: StoredVm): Promise<void>
-  /** Throws `in_use` when a snapshot contains the volume. */
-  refuseInSnapshot(volumeId: string): void
   /** Marks the VMs with an unfinished snapshot operation; to be called before any access to VMs. */
   lockUnfinished(): void
   /** Completes operations during which the service was killed, except merges: a VM can be started before these. */
@@ -300,7 +298,7 @@ export function createSnapshotService(
     refuseTake: checkTake,
     async takeScheduled(vm, { keep, quiesce }, task) {
       for (const { volumeId } of vm.config.disks) {
-        if ((await storage.layers.room(volumeId)).spareBytes === 0)
+        if ((await storage.layers.space(volumeId)).spareBytes === 0)
           throw new ApiError(
             'no_space',
             'The pool is nearly full, and a snapshot would fill it further. Free up space first.',
@@ -325,15 +323,6 @@ export function createSnapshotService(
     },
 
     forget: async ({ id }) => await forget(id),
-
-    refuseInSnapshot(volumeId) {
-      const names = [...snapshots.all()].flatMap(({ config }) =>
-        config.disks.some(disk => disk.volumeId === volumeId) ? [`"${config.title}"`] : [],
-      )
-      if (names.length === 0) return
-      const message = `The volume is part of the snapshots ${names.join(', ')}. Delete them first, or keep the volume.`
-      throw new ApiError('in_use', message)
-    },
 
     lockUnfinished() {
       for (const snapshot of snapshots.all())

@@ -37,10 +37,10 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
   ) => {
     const file = firstFile(volumeId)
     signal.throwIfAborted()
-    const room = logicalVolumeSize(format, sizeBytes)
-    if (isThick) refuseLarger(room, await volumes.space())
+    const volumeBytes = logicalVolumeSize(format, sizeBytes)
+    if (isThick) refuseLarger(volumeBytes, await volumes.space())
     try {
-      await volumes.make(file, room)
+      await volumes.make(file, volumeBytes)
       if (isThick) await qemuImg.createOnDevice(file.path, sizeBytes, run)
       if (isThick) await fill?.(file.path, signal)
       else if (fill !== undefined)
@@ -81,7 +81,7 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
       const { virtualSizeBytes } = source
       const percent = (done: number) => progress(Math.round((virtualSizeBytes * done) / 100), virtualSizeBytes)
       await make(volumeId, Math.max(sizeBytes, virtualSizeBytes), cancelled, async (path, signal) => {
-        if (!isThick) await measured(source, { room: freeSpaceIn(await volumes.space()), progress, signal })
+        if (!isThick) await measured(source, { freeSpace: freeSpaceIn(await volumes.space()), progress, signal })
         await qemuImg.convertToDevice(source, { path, format }, percent, signal, run)
         // qemu-img leaves flushing to the kernel, and does not see its errors. A move deletes the source next.
         await sync(path)

@@ -2,7 +2,23 @@ import { ApiError } from '../../core/api/errors.ts'
 import { formatSize } from '../../core/lib/size.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
 import { type SnapshotContext, sameFile } from './snapshot.context.ts'
-import type { StoredSnapshot } from './snapshot.store.ts'
+import type { StoredSnapshot, SnapshotRecords } from './snapshot.store.ts'
+
+/**
+ * Refuses a volume whose current file belongs to a snapshot. Such files are frozen, so the VM's later data is missing,
+ * and writing to it would also destroy the snapshot.
+ */
+export function refuseFrozen(snapshots: Pick<SnapshotRecords, 'all'>, volumeId: string, path: string): void {
+  const holder = [...snapshots.all()].find(
+    ({ phase, config }) =>
+      phase === 'ready' && config.disks.some(disk => disk.volumeId === volumeId && disk.file.path === path),
+  )
+  if (holder === undefined) return
+  throw new ApiError(
+    'illegal_state',
+    `The data written to a disk of this VM since the snapshot "${holder.config.title}" is missing. Restore the newest file of the disk from a backup, or revert to the snapshot.`,
+  )
+}
 
 /**
  * Refuses to delete a snapshot when the later data may not fit into its files: a merge that fills the pool pauses all
@@ -16,7 +32,7 @@ export async function requireSpaceForMerge({ storage }: SnapshotContext, snapsho
     const own = layers.find(layer => sameFile(layer, file))
     const above = layers.filter(layer => layer.base !== undefined && sameFile(layer.base, file))
     if (own === undefined || above.length === 0) continue
-    const { availableBytes, sizeBytes } = await storage.layers.room(volumeId)
+    const { availableBytes, sizeBytes } = await storage.layers.space(volumeId)
     const written = Math.max(...above.map(layer => layer.allocatedBytes))
     // Blocks in both files need no more space; a full disk does not grow.
     needed += Math.min(written, Math.max(0, sizeBytes - own.allocatedBytes))
@@ -26,4 +42,14 @@ export async function requireSpaceForMerge({ storage }: SnapshotContext, snapsho
       `Merging the snapshot may temporarily need ${formatSize(needed)}, but the pool has only ${formatSize(availableBytes)} free. Free up space first.`,
     )
   }
+}
+
+/** Throws `in_use` when a snapshot contains the volume. */
+export function refuseInSnapshot(snapshots: Pick<SnapshotRecords, 'all'>, volumeId: string): void {
+  const names = [...snapshots.all()].flatMap(({ config }) =>
+    config.disks.some(disk => disk.volumeId === volumeId) ? [`"${config.title}"`] : [],
+  )
+  if (names.length === 0) return
+  const message = `The volume is part of the snapshots ${names.join(', ')}. Delete them first, or keep the volume.`
+  throw new ApiError('in_use', message)
 }
