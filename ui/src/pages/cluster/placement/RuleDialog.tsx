@@ -102,7 +102,7 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
             {
               value: 'must',
               label: 'Do not start or migrate the VM',
-              description: 'The error names the rule that prevents it.',
+              description: 'The error says which rule prevents it.',
             },
           ]}
         />
