@@ -52,7 +52,7 @@ export interface VmContext {
    */
   readonly moving: Set<string>
   /** The newest request for each CD drive that waits until its image is copied to this host. */
-  readonly wishes: Map<string, symbol>
+  readonly pendingInserts: Map<string, symbol>
   /** VMs whose guest was asked to shut down and has not done so yet. */
   readonly shuttingDown: Set<string>
   require(id: string): StoredVm
@@ -220,7 +220,7 @@ export function createContext(
     },
     shuttingDown,
     moving,
-    wishes: new Map(),
+    pendingInserts: new Map(),
     view,
     powerOf: ({ id }) =>
       powerOf({ observed: observer.get(id), hypervisorKnown: observer.known, isShuttingDown: shuttingDown.has(id) }),

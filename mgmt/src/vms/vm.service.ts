@@ -12,7 +12,7 @@ import { createScreenshots } from './console/screenshots.ts'
 import { createCustomiser } from './customisation/customiser.ts'
 import { createDeviceService, type DeviceService, type VmWithRevision } from './devices/device.service.ts'
 import { growDisk } from './devices/vm.devices.ts'
-import { insertLater, noteWishes } from './devices/vm.insert.ts'
+import { insertLater, supersedeInserts } from './devices/vm.insert.ts'
 import { shownMedia } from './devices/vm.media.ts'
 import type { FailoverPort } from './failover/failover.port.ts'
 import { createFailover } from './failover/failover.ts'
@@ -324,10 +324,10 @@ export function createVmService(
       return await exportVm(context, context.require(id), networkName, by)
     },
     async update(id, change, revision, by = BY_THE_SERVICE) {
-      const far = await updateVm(context, context.require(id), change, revision)
-      noteWishes(context, id, change)
-      if (Object.keys(far).length === 0) return view(id)
-      const task = await insertLater(context, context.require(id), far, by)
+      const remote = await updateVm(context, context.require(id), change, revision)
+      supersedeInserts(context, id, change)
+      if (Object.keys(remote).length === 0) return view(id)
+      const task = await insertLater(context, context.require(id), remote, by)
       return { ...view(id), task }
     },
     previewUpdate: async (id, change) => await previewUpdate(context, context.require(id), change),

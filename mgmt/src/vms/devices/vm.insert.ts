@@ -7,45 +7,45 @@ import type { StoredVm } from '../vm.store.ts'
 import { DRIVES, type Drive } from './vm.media.ts'
 
 /** Images for the CD drives of a VM that only other hosts have. */
-export type FarMedia = { [Key in Drive]?: string }
+export type RemoteMedia = { [Key in Drive]?: string }
 
 /** A later request for a drive replaces an earlier one that still waits for its image. */
-export function noteWishes({ wishes }: VmContext, vmId: string, update: VmUpdate): void {
-  for (const drive of DRIVES) if (update[drive] !== undefined) wishes.delete(`${vmId}/${drive}`)
+export function supersedeInserts({ pendingInserts }: VmContext, vmId: string, update: VmUpdate): void {
+  for (const drive of DRIVES) if (update[drive] !== undefined) pendingInserts.delete(`${vmId}/${drive}`)
 }
 
 /** Copies the images to the host of the VM, then inserts them. The VM can be used and changed in the meantime. */
-export async function insertLater(context: VmContext, vm: StoredVm, media: FarMedia, by: Requestor): Promise<Task> {
-  const { core, wishes, tools } = context
-  const wish = Symbol(vm.name)
+export async function insertLater(context: VmContext, vm: StoredVm, media: RemoteMedia, by: Requestor): Promise<Task> {
+  const { core, pendingInserts, tools } = context
+  const request = Symbol(vm.name)
   const wanted = DRIVES.flatMap(drive => {
     const imageId = media[drive]
     return imageId === undefined ? [] : [{ drive, imageId, key: `${vm.id}/${drive}` }]
   })
   const names = await Promise.all(wanted.map(async ({ imageId }) => (await tools.storage.describeImage(imageId)).name))
-  for (const { key } of wanted) wishes.set(key, wish)
+  for (const { key } of wanted) pendingInserts.set(key, request)
   const title = `Insert ${names.join(' and ')} into ${vm.name}`
   return await context.task('vm.insert-media', title, vm, by, async task => {
     task.unlock()
     try {
-      const here: FarMedia = {}
+      const here: RemoteMedia = {}
       for (const { drive, imageId } of wanted) here[drive] = await tools.storage.bringImage(imageId, task)
       for (let holder = core.tasks.holder(vm.id); holder !== undefined; holder = core.tasks.holder(vm.id))
         await core.tasks.wait(holder.id)
       task.signal.throwIfAborted()
       for (const { drive, key } of wanted) {
-        if (wishes.get(key) === wish) continue
+        if (pendingInserts.get(key) === request) continue
         delete here[drive]
         task.log('Another medium was chosen in the meantime')
       }
       await insert(context, vm.id, here)
     } finally {
-      for (const { key } of wanted) if (wishes.get(key) === wish) wishes.delete(key)
+      for (const { key } of wanted) if (pendingInserts.get(key) === request) pendingInserts.delete(key)
     }
   })
 }
 
-async function insert(context: VmContext, vmId: string, media: FarMedia): Promise<void> {
+async function insert(context: VmContext, vmId: string, media: RemoteMedia): Promise<void> {
   if (Object.keys(media).length === 0) return
   const record = context.require(vmId)
   if (media.cdromImageId !== undefined) context.assertCan('changeMedia', record)

@@ -53,9 +53,9 @@ function deviceChanges<T extends { id: string }>(
   nameOf: (device: T) => string,
   kindOf: (device: T) => string,
 ): PendingChange[] {
-  const [present, wanted] = [now, next].map(list => new Map(list.map(each => [nameOf(each), { ...each, id: '' }])))
-  return [...new Set([...(present?.keys() ?? []), ...(wanted?.keys() ?? [])])].flatMap(name => {
-    const [before, after] = [present?.get(name), wanted?.get(name)]
+  const [current, wanted] = [now, next].map(list => new Map(list.map(each => [nameOf(each), { ...each, id: '' }])))
+  return [...new Set([...(current?.keys() ?? []), ...(wanted?.keys() ?? [])])].flatMap(name => {
+    const [before, after] = [current?.get(name), wanted?.get(name)]
     if (isDeepStrictEqual(before, after)) return []
     if (after === undefined) return [{ name, now: 'in use by the guest', next: 'removed' }]
     if (before !== undefined && kindOf(before) !== kindOf(after))

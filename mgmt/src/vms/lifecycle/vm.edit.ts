@@ -79,7 +79,7 @@ async function insertAvailable(
   before: VmConfig,
   { config, changed }: Changes,
 ): Promise<{ [Key in Drive]?: string }> {
-  const far: { [Key in Drive]?: string } = {}
+  const remote: { [Key in Drive]?: string } = {}
   for (const key of DRIVES) {
     const imageId = changed.has(key) ? config[key] : undefined
     if (!imageId) continue
@@ -87,11 +87,11 @@ async function insertAvailable(
       config[key] = await tools.storage.bringImage(imageId)
       continue
     }
-    far[key] = imageId
+    remote[key] = imageId
     changed.delete(key)
     Object.assign(config, { [key]: before[key] })
   }
-  return far
+  return remote
 }
 
 const removesCloudInit = ({ config, changed }: Changes) => changed.has('cloudInit') && config.cloudInit === undefined

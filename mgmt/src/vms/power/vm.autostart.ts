@@ -83,8 +83,8 @@ function startWhenAvailable(context: VmContext, vms: readonly StoredVm[]): void 
   let last: Promise<void> = Promise.resolve()
   const look = async () => {
     // Another host may have taken over a VM.
-    const present = waiting.flatMap(({ id }) => records.find(id) ?? []).filter(core.owns)
-    const left = await startAll(context, present, waitsForPools)
+    const current = waiting.flatMap(({ id }) => records.find(id) ?? []).filter(core.owns)
+    const left = await startAll(context, current, waitsForPools)
     await waitingVms(core).remove(idsOf(waiting).filter(id => !idsOf(left).includes(id)))
     waiting = left
     if (waiting.length > 0 && !observer.known) void observer.whenKnown().then(lookAgain)
