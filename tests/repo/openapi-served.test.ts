@@ -177,7 +177,7 @@ it('a response that differs from the document is noticed', async () => {
   const host = await call(named('getHost'))
   expect(differences(named('getTask'), host)).toEqual(['ETag is not declared', expect.stringContaining('must have')])
   expect(differences(named('scrapeMetrics'), host)).toContain('application/json is not declared')
-  expect(differences(named('createVm'), host)).toEqual(['status 200 is not declared'])
+  expect(differences(named('cloneVm'), host)).toEqual(['status 200 is not declared'])
 })
 
 it('the service serves the committed document', async () => {
