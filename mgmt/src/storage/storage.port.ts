@@ -94,7 +94,7 @@ export interface PoolPort {
   poolsOnDisks(): Promise<{ ref: ResourceRef; disks: readonly string[]; isOwn: boolean }[]>
 }
 
-/** All that VMs use of storage. */
+/** The storage interface that VMs use. */
 export interface StoragePort extends VolumePort, ImagePort, PoolPort {
   readonly archives: ArchivePort
   readonly exports: ExportPort

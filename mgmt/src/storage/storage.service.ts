@@ -55,7 +55,7 @@ const EXPIRY_CHECK_MS = 600 * 1000
 const SPACE_CHECK_MS = 30 * 1000
 /** Files that are no longer needed are deleted within this time after their pool is back. */
 const GARBAGE_CHECK_MS = 30 * 1000
-/** An unreachable pool is detected within this time and that of its response: together less than ten seconds. */
+/** Detecting an unreachable pool takes this interval plus the response timeout: less than ten seconds in total. */
 const POOL_LOOK_MS = 4 * 1000
 /** How long startup waits for the recovery of pools other than the host's own. */
 const OTHER_POOLS_MS = 20 * 1000

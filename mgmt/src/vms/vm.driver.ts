@@ -103,7 +103,7 @@ export interface UsedFile {
   isCurrent: boolean
 }
 
-/** The connections of a move between two hypervisors: for their control, and for the memory and the disks of the VM. */
+/** The connections of a live migration: control, memory and disks. */
 export type MoveChannel = 'control' | 'memory' | 'disks'
 
 /** Live migration between two hypervisors. */

@@ -3,7 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { FailoverPort } from '../../vms/failover/failover.port.ts'
 import { distributorOf, silenceOf, type Times, type Watch } from './failover.rules.ts'
-import { type FailoverStore, type StoredLease } from './failover.store.ts'
+import type { FailoverStore, StoredLease } from './failover.store.ts'
 
 export interface Distribution {
   /** Restarts the VMs of failed hosts on others, if this host is responsible for that. Call it after each renewal. */

@@ -9,7 +9,7 @@ import { planStore } from '../rolling/rolling.store.ts'
 import { suspendEarlierVersion, watchEarlierVoter } from './earlier-version.ts'
 import { losesQuorum } from './failover.rules.ts'
 import type { Lease } from './failover.schema.ts'
-import { type FailoverStore } from './failover.store.ts'
+import type { FailoverStore } from './failover.store.ts'
 
 const POLL_MS = 100
 

@@ -4,7 +4,7 @@ import type { FeatureContext, Ports } from '../../feature.ts'
 import { judgeAbsence } from './rolling.absence.rules.ts'
 import { isActive, titleOf } from './rolling.rules.ts'
 import type { Plan } from './rolling.schema.ts'
-import { type PlanStore, type StoredPlan } from './rolling.store.ts'
+import type { PlanStore, StoredPlan } from './rolling.store.ts'
 import { followPlan } from './rolling.task.ts'
 import { createTurn, type OwnHost } from './rolling.turn.ts'
 
