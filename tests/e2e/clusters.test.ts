@@ -185,7 +185,7 @@ it('a running VM with its disk in a shared pool moves without being shut down', 
   await at.visitor.screenshot('a running VM is moved to another host')
   await dialog.getByRole('button', { name: 'Migrate', exact: true }).click()
   await page.goto('/tasks')
-  await page.getByRole('progressbar', { name: 'Progress of Move live to bravo' }).waitFor()
+  await page.getByRole('progressbar', { name: 'Progress of Migrate live to bravo' }).waitFor()
   await at.visitor.screenshot('how much of the memory of a running VM has moved')
   await until('it is on bravo', async () => (await state())?.hostName === 'bravo', { deadlineMs: 60_000 })
   await until('it runs', async () => (await state())?.power === 'running', { deadlineMs: 20_000 })

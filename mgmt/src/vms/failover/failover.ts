@@ -1,6 +1,6 @@
 import type { ComingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import { recordKey } from '../../core/store/keys.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import { afterAdoption, hostStateOf, type Migration } from '../migration/migration.plan.ts'
 import { toMove, whyNotMigratable } from '../migration/migration.rules.ts'
 import { incomingStore, migrationStore, ownerOf } from '../migration/migration.store.ts'
@@ -9,6 +9,7 @@ import { isOff } from '../power/vm.power.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
+import { vmKind } from '../vm.kind.ts'
 import type { FailoverPort } from './failover.port.ts'
 import { createFirmwareStates } from './firmware-states.ts'
 
@@ -119,7 +120,7 @@ export function createFailover(
         start: true,
         afterFailure: true,
       }
-      const conditions = [{ key: recordKey('vms', vmId), revision: owner.revision }, fence]
+      const conditions = [readKind(core.store, vmKind).unchanged(vmId, owner.revision), () => ({ conditions: [fence] })]
       const revision = migration?.revision ?? 0
       await migrations.handOver({ vm, snapshots: parts.snapshotsOf(vmId), next, revision, conditions })
       const { cpus, memoryMiB } = vm.config

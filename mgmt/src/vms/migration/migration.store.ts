@@ -1,12 +1,16 @@
-import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { reassigning } from '../../core/kinds/kind-store.ts'
 import { type FollowOptions, openRecords } from '../../core/kinds/record-store.ts'
-import { transact } from '../../core/kinds/transaction.ts'
-import { recordKey } from '../../core/store/keys.ts'
-import type { Condition, Operation, Store } from '../../core/store/store.ts'
+import { type Step, transact } from '../../core/kinds/transaction.ts'
+import { parseStored } from '../../core/lib/parse-stored.ts'
+import type { Store } from '../../core/store/store.ts'
 import type { SentVolume } from '../../storage/migration/move.port.ts'
+import { volumeKind } from '../../storage/storage.kind.ts'
+import { snapshotKind } from '../snapshots/snapshot.kind.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
+import { vmKind } from '../vm.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { decode, encode, incomingRecord, migrationRecord, snapshotStateRecord } from './compatibility.ts'
 import { afterAdoption, hostStateOf, type Migration } from './migration.plan.ts'
@@ -14,13 +18,12 @@ import { volumesOf } from './migration.rules.ts'
 
 export type Recorded<M extends Migration = Migration> = M & { revision: number }
 
-/** A handover changes the owner of records, and keeps everything else in them, known or not. */
-const Owned = z.looseObject({ hostId: z.string(), config: z.looseObject({}) })
+const KINDS = { vms: vmKind, volumes: volumeKind, snapshots: snapshotKind }
 
 /** From the store itself: the lists in memory follow it with a delay. Undefined when there is no such record. */
-export async function ownerOf(store: Store, kind: 'vms' | 'volumes' | 'snapshots', id: string) {
-  const entry = await store.get(recordKey(kind, id))
-  return entry && { hostId: Owned.parse(entry.value).hostId, revision: entry.revision }
+export async function ownerOf(store: Store, kind: keyof typeof KINDS, id: string) {
+  const header = await readKind<unknown, 'owner'>(store, KINDS[kind]).header(id)
+  return header?.hostId === undefined ? undefined : { hostId: header.hostId, revision: header.revision }
 }
 
 /** The firmware states of a migrating VM's snapshots. */
@@ -35,7 +38,7 @@ export interface Handover {
   revision: number
   /** Volumes that are replaced by their copies on the target host. */
   copies?: Readonly<Record<string, SentVolume>>
-  conditions?: readonly Condition[]
+  conditions?: readonly Step[]
 }
 
 /** The migrations of the cluster, by VM. */
@@ -65,9 +68,8 @@ export function migrationStore({ store }: Pick<Core, 'store'>) {
     },
 
     /** One commit, so that the VM, its volumes and its snapshots belong to one host at any moment. */
-    async handOver({ vm, snapshots, next, revision, copies = {}, conditions: more = [] }: Handover): Promise<void> {
-      const operations: Operation[] = []
-      const conditions = [...more]
+    async handOver({ vm, snapshots, next, revision, copies = {}, conditions = [] }: Handover): Promise<void> {
+      const steps = [records.putting(vm.id, encode(next), revision), ...conditions]
       const attached = vm.config.disks.map(disk => disk.volumeId)
       const parts = [
         { kind: 'vms', id: vm.id } as const,
@@ -75,20 +77,16 @@ export function migrationStore({ store }: Pick<Core, 'store'>) {
         ...volumesOf(vm, snapshots).map(id => ({ kind: 'volumes', id }) as const),
       ]
       for (const { kind, id } of parts) {
-        const key = recordKey(kind, id)
-        const entry = await store.get(key)
+        const owner = await ownerOf(store, kind, id)
         // Versions that do not know snapshots delete volumes that are part of one.
-        if (entry === undefined && kind !== 'vms' && !attached.includes(id)) continue
-        if (entry === undefined) throw new ApiError('illegal_state', 'The VM or one of its disks no longer exists.')
-        const record = Owned.parse(entry.value)
+        if (owner === undefined && kind !== 'vms' && !attached.includes(id)) continue
+        if (owner === undefined) throw new ApiError('illegal_state', 'The VM or one of its disks no longer exists.')
         const copy = kind === 'volumes' ? copies[id] : undefined
-        // The copy is thin unless it says otherwise.
-        const { provisioning: _, ...thin } = record.config
-        const config = copy === undefined ? record.config : { ...thin, ...copy }
-        operations.push({ op: 'put', key, value: { ...record, config, hostId: next.hostId } })
-        conditions.push({ key, revision: entry.revision })
+        const config = copy && parseStored(volumeKind.config, copy)
+        steps.push(
+          reassigning<unknown>(store, KINDS[kind], id, { hostId: next.hostId, config, ifRevision: owner.revision }),
+        )
       }
-      const steps = [records.putting(vm.id, encode(next), revision), () => ({ operations, conditions })]
       if ((await transact(store, steps)) !== undefined) return
       throw new ApiError('illegal_state', 'The VM or one of its disks was changed in the meantime. Try again.')
     },
