@@ -50,13 +50,13 @@ function eventsOn({ deps }: SimulatedHost, id?: string): string[] {
 test('a standalone host creates, lists, changes and deletes it, with ETags, events and references', async () => {
   const events = eventsOn(alpha)
   const folder = (await send(alpha, 'POST', '/folders', undefined, { name: 'Drafts' })).json()
-  const created = await send(alpha, 'POST', '/notes', undefined, { name: 'todo', text: 'a', folderId: folder.id })
+  const created = await send(alpha, 'POST', '/notes', undefined, { name: 'agenda', text: 'a', folderId: folder.id })
   const path = `/notes/${created.json().id}`
   expect([created.statusCode, created.headers.location]).toEqual([201, `/api/v1${path}`])
-  expect(await namesOn(alpha)).toEqual(['todo'])
+  expect(await namesOn(alpha)).toEqual(['agenda'])
 
   const refusals = [
-    await send(alpha, 'POST', '/notes', undefined, { name: 'TODO', text: '' }),
+    await send(alpha, 'POST', '/notes', undefined, { name: 'Agenda', text: '' }),
     await send(alpha, 'POST', '/notes', undefined, { name: 'lost', text: '', folderId: newId() }),
     await send(alpha, 'PATCH', path, undefined, { text: 'b' }),
     await send(alpha, 'PATCH', path, '"1"', { text: 'b' }),
