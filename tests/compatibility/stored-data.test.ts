@@ -42,7 +42,8 @@ async function expectVmsToStart(api: ApiClient, prefix: string): Promise<void> {
   expect(vms).not.toEqual([])
   const cycle = async ({ id }: Named) => {
     // From its own host: another one's list may still show it as it was before a restart.
-    const { state } = await api.get<Vm>(`/api/v1/vms/${id}`)
+    const { config, state } = await api.get<Vm>(`/api/v1/vms/${id}`)
+    if (config.template) return
     // The simulator forgets which VMs ran, and switches some on when it starts.
     for (const action of state.power === 'running' ? ['stop', 'start', 'stop'] : ['start', 'stop'])
       await finished(api, api.post(`/api/v1/vms/${id}/actions/${action}`))
