@@ -83,9 +83,11 @@ describe('bad input', () => {
     expect(login.statusCode).toBe(401)
     expect(gathered.mock.calls.filter(([pieces]) => pieces.length > 10)).toEqual([])
     gathered.mockRestore()
-    const writing = vi.spyOn(t.app, 'swagger')
+    const writing = vi.spyOn(JSON, 'stringify')
     const [one, two] = [await t.send('GET', '/api/v1/openapi.json'), await t.send('GET', '/api/v1/openapi.json')]
-    expect([one.statusCode, two.body === one.body, writing.mock.calls.length]).toEqual([200, true, 1])
+    const documents = writing.mock.calls.filter(([value]) => value?.openapi !== undefined)
+    writing.mockRestore()
+    expect([one.statusCode, two.body === one.body, documents.length]).toEqual([200, true, 1])
     expect(one.json().openapi).toBe('3.1.0')
   })
 
