@@ -61,7 +61,7 @@ it('a recommended move is applied, and fulfils the rule', async () => {
   await apply.click()
   const isApart = async () => (await hostOf('web-1')) !== (await hostOf('web-2'))
   await until('they are apart', isApart, soon)
-  await page.getByRole('row', { name: /^Web servers .*Fulfilled/ }).waitFor({ timeout: 30_000 })
+  await page.getByRole('row', { name: /^Web servers .*Satisfied/ }).waitFor({ timeout: 30_000 })
   await card.getByText('No recommendations: the hosts are balanced.').waitFor({ timeout: 30_000 })
 }, 180_000)
 
