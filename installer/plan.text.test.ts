@@ -61,7 +61,7 @@ it('describes which data of an existing installation is kept', () => {
   const text = wordsOf([INSTALLED], 'disks: {wipe: keep-data}')
   expect(text).toContain('Reinstall and keep the data: LimiQuantix 0.2.0')
   expect(text).toContain('holds an earlier installation: sdi1 "esp" (vfat), sdi2 "root-A" (erofs)')
-  expect(text).toContain('STATE AND VM DISKS STAY, THE SYSTEM IS REPLACED')
+  expect(text).toContain('STATE AND VM DISKS ARE KEPT, THE SYSTEM IS REPLACED')
   expect(text).toContain('Kept\n  state  4.0 GiB\n  local  12.1 GiB\n')
   expect(text).not.toContain('ERASE')
 })

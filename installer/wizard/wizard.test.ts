@@ -96,7 +96,7 @@ describe('an installation with questions', () => {
       'These settings are not valid',
       'is not a time zone',
       '12 char',
-      'differ',
+      'do not match',
     ])
       expect(screen).toContain(words)
   })
@@ -198,7 +198,7 @@ describe('an installation with questions', () => {
     const disk = recordedDisk('lsblk-2.41-used', ours.serial)
     const { screen, after, taken } = await dialogue([disk], ['', '1', '2', 'install'])
     expect(screen).toContain('a LimiQuantix installation')
-    expect(screen).toContain('STATE AND VM DISKS STAY')
+    expect(screen).toContain('STATE AND VM DISKS ARE KEPT')
     expect(screen).not.toContain('Host name')
     expect(after).toBe('power-off')
     expect(taken).not.toContain('partition')

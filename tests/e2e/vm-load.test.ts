@@ -36,7 +36,7 @@ it('zooms into the part of a chart that is marked', async () => {
   const id = await create('web-1', 5)
   await page.goto(`/vms/${id}`)
   await page.getByLabel('Time range').selectOption(String(DAY))
-  const chart = (percent: number) => page.getByRole('figure', { name: new RegExp(`^Processor: Load ${percent}\\D`) })
+  const chart = (percent: number) => page.getByRole('figure', { name: new RegExp(`^CPU: Load ${percent}\\D`) })
   const area = await chart(5).locator('.u-over').boundingBox()
   if (area === null) throw new Error('the chart has no area to drag across')
   const y = area.y + area.height / 2

@@ -368,7 +368,7 @@ describe('an encrypted host on a mirror', () => {
       )
       const more = [...medium, ...beside(['second']), ...tpm()]
       const shown = await fromMedium('mirror-repair', disk('third'), dir, more, installed)
-      expect(shown).toContain('STATE AND VM DISKS STAY')
+      expect(shown).toContain('STATE AND VM DISKS ARE KEPT')
       await start('third', { beside: ['second'] })
       expect(await mirror()).toMatchObject({ state: 'healthy' })
       expect(await run('cat /srv/local/kept')).toBe('kept')
@@ -382,7 +382,7 @@ describe('an encrypted host on a mirror', () => {
       await stop()
       const medium = await answerDisc(dir, ANSWERS.replace('mirror: { serial: SECOND }', 'wipe: repair'))
       const shown = await fromMedium('mirror-half', disk('third'), dir, [...medium, ...tpm()], installed)
-      expect(shown).toContain('STATE AND VM DISKS STAY')
+      expect(shown).toContain('STATE AND VM DISKS ARE KEPT')
       await start('third')
       expect(await mirror()).toMatchObject({ state: 'degraded', missing: 1 })
       expect(await run('cat /srv/local/kept')).toBe('kept')
