@@ -1,7 +1,7 @@
 import { type FormEvent, useId, useState } from 'react'
 import { api } from '../../api/client.ts'
 import { fieldErrors, toFailure } from '../../api/errors.ts'
-import type { Role, User } from '../../api/types.ts'
+import type { Role } from '../../api/types.ts'
 import { users } from '../../api/user-queries.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
