@@ -70,6 +70,7 @@ describe('names of disks and network adapters', () => {
     ])
       expect(refused.json()).toMatchObject({ code: 'illegal_state', details: { requiredLevel: 2 } })
     expect(await patched(vm, { ...vm.config, cpus: 3 })).toMatchObject({ cpus: 3 })
+    expect(vm.config.disks[0]).not.toHaveProperty('sourceImageId')
   })
 })
 
