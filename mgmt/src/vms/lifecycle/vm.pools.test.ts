@@ -38,7 +38,10 @@ it.each(['off', 'running'])('all disks of a VM that is %s move to another pool i
   await using s = await setUp()
   if (power === 'running') await s.t.ended(s.t.service.power(s.vmId, 'start', BY))
   const task = await s.move()
-  expect([task.error, task.log.filter(({ message }) => message.startsWith('Copying'))]).toMatchObject([null, [{}, {}]])
+  expect([task.error, task.log.filter(({ message }) => message.startsWith('Copying "'))]).toMatchObject([
+    null,
+    [{}, {}],
+  ])
   expect(await s.disks()).toEqual([
     [1, true],
     [2, true],
