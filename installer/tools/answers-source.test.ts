@@ -52,5 +52,5 @@ it('waits longer for a medium whose file is named, and says so', async () => {
 })
 
 it('names the file that a medium lacks', async () => {
-  expect((await look('limiquantix.answers=/host-2.yaml', 0)).found).toContain('no file /host-2.yaml')
+  expect((await look('limiquantix.answers=/host-2.yaml', 0)).found).toContain('no readable file /host-2.yaml')
 })

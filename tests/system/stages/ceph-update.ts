@@ -55,7 +55,7 @@ export function cephUpdateStage(context: StageContext): void {
       const body = await smallBundle({})
       expect((await context.api.call('POST', `${path}/bundle`, { body })).status).toBe(200)
       const refused = await context.api.call('POST', `${path}/actions/install`, { body: {} })
-      expect(refused.body).toMatchObject({ message: expect.stringContaining('does not contain the Ceph programs') })
+      expect(refused.body).toMatchObject({ message: expect.stringContaining('does not contain the Ceph extension') })
       expect((await context.api.call('DELETE', `${path}/bundle`)).status).toBe(204)
     }, 300_000)
 

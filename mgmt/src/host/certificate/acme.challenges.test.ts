@@ -17,5 +17,5 @@ it('responds only to pending challenges at their own path, and counts requests',
 })
 
 it.each(['', '../x', 'a b', 'x'.repeat(300)])('takes no token like %j', token => {
-  expect(() => createChallenges().put(token, 'x')).toThrow('is none')
+  expect(() => createChallenges().put(token, 'x')).toThrow('invalid token')
 })

@@ -63,7 +63,7 @@ it('reports what to do when the host has none', async () => {
   expect(await service.status('ceph', 'charlie')).toEqual({ state: 'missing', version: null, sizeBytes: null })
   await expect(service.activate('ceph', 'charlie')).rejects.toMatchObject({
     code: 'illegal_state',
-    message: expect.stringContaining('charlie does not have the Ceph programs'),
+    message: expect.stringContaining('charlie does not have the Ceph extension'),
   })
   await expect(service.status('ceph', 'delta')).rejects.toMatchObject({ code: 'not_found' })
 })
