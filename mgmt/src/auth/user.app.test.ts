@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { recordKey } from '../core/store/keys.ts'
 import { TEST_PASSWORD, type TestApp, testApp } from '../testing/app.ts'
+import { recordKey } from '../testing/keys.ts'
 import { sshKeyOf } from '../testing/ssh-keys.ts'
 
 const PASSWORD = 'a password for ada'

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
-import { recordKey } from '../../core/store/keys.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { testCore } from '../../testing/core.ts'
+import { recordKey } from '../../testing/keys.ts'
 import { storedValue } from '../../testing/stored-values.ts'
 import { chooseForVm } from './placement.ts'
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { putsOf } from '../../core/kinds/raw-records.ts'
-import { recordKey } from '../../core/store/keys.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
+import { recordKey } from '../../testing/keys.ts'
 import { storedValue } from '../../testing/stored-values.ts'
 import { bringRecords } from './bring-records.ts'
 

@@ -1,6 +1,6 @@
 import '../../auth/account.ts'
 import { expect, it } from 'vitest'
-import { recordKey } from '../../core/store/keys.ts'
+import { recordKey } from '../../testing/keys.ts'
 import { concernsOwnStore } from './own-store.ts'
 
 const put = (key: string, value: unknown) => ({ type: 'put' as const, key, value, revision: 1 })

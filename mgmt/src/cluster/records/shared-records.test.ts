@@ -1,6 +1,6 @@
 import '../../features.ts'
 import { expect, test } from 'vitest'
-import { recordKey } from '../../core/store/keys.ts'
+import { recordKey } from '../../testing/keys.ts'
 import { recordsToTake } from './own-store.ts'
 import { inheritedFrom, recordsOfHost, withoutKnown } from './shared-records.ts'
 

@@ -1,4 +1,4 @@
-import { ALL_RECORDS } from './keys.ts'
+import { ALL_RECORDS } from '../kinds/keys.ts'
 import type { Store } from './store.ts'
 
 export const isEmpty = async (store: Store): Promise<boolean> =>

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { kindPrefix } from '../../core/store/keys.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
+import { kindPrefix } from '../../testing/keys.ts'
 import { FoundTargets, HostIscsi } from './iscsi.schema.ts'
 
 const DISKS = 'iqn.2026-12.example.nas:disks'

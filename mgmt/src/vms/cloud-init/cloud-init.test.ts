@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { z } from 'zod'
-import { kindPrefix } from '../../core/store/keys.ts'
 import { CLOUD_INIT } from '../../testing/domain-spec.ts'
+import { kindPrefix } from '../../testing/keys.ts'
 import { sshKeyOf } from '../../testing/ssh-keys.ts'
 import { NETWORK_ID, testVms } from '../../testing/vms.ts'
 import { CloudInitInput, StoredCloudInit } from './cloud-init.schema.ts'

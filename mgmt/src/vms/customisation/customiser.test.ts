@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { kindPrefix } from '../../core/store/keys.ts'
+import { kindPrefix } from '../../testing/keys.ts'
 import { sshKeyOf } from '../../testing/ssh-keys.ts'
 import { BY, type TestVmsOptions, testVms } from '../../testing/vms.ts'
 import type { AgentCommand } from '../vm.driver.ts'

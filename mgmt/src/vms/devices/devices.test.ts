@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { recordKey } from '../../core/store/keys.ts'
+import { recordKey } from '../../testing/keys.ts'
 import { BY, NETWORK_ID, testVms, wanted } from '../../testing/vms.ts'
 import { whyNotWhileRunning } from '../migration/migration.rules.ts'
 import { SnapshotCreate } from '../snapshots/snapshot.schema.ts'

@@ -1,9 +1,9 @@
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
-import { recordKey } from '../../core/store/keys.ts'
 import type { Condition } from '../../core/store/store.ts'
 import { deathAt } from '../../testing/death.ts'
+import { recordKey } from '../../testing/keys.ts'
 import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 

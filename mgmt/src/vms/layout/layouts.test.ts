@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { kindPrefix } from '../../core/store/keys.ts'
+import { kindPrefix } from '../../testing/keys.ts'
 import { BY, NETWORK_ID, testVms } from '../../testing/vms.ts'
 
 const PREFIX = `${kindPrefix('settings')}layout-of-vm-`

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { kindPrefix } from '../../core/store/keys.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
 import { testCore } from '../../testing/core.ts'
+import { kindPrefix } from '../../testing/keys.ts'
 import { testVms } from '../../testing/vms.ts'
 import { VmClone } from '../vm.schema.ts'
 import { SnapshotSchedule } from './schedule.schema.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { kindPrefix } from '../../core/store/keys.ts'
 import { testCore } from '../../testing/core.ts'
+import { kindPrefix } from '../../testing/keys.ts'
 import { BY, NETWORK_ID, simPorts, testVms } from '../../testing/vms.ts'
 import { createSimVmDriver } from './vm.driver.sim.ts'
 import { seedSimVms } from './vm.sim-seed.ts'
