@@ -32,7 +32,7 @@ function shared(disk: Disk, others: readonly Disk[]): Refusal[] {
   const message = `${nameOf(disk)} is in an array with ${partners.map(({ path }) => path).join(', ')}.`
   const commands = [...disk.holders.map(takeDown), `wipefs --all ${disk.path}`].join(' && ')
   const both = partners.length === 1 ? 'choose both disks, or ' : ''
-  const remedy = `If their data is no longer needed, ${both}erase this one first in the Rescue shell: ${commands}.`
+  const remedy = `If their data is no longer needed, ${both}boot the Rescue entry and erase this one first: ${commands}.`
   return [refusal('shared', disk, message, remedy)]
 }
 
