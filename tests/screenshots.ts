@@ -16,15 +16,11 @@ const UI = process.env.UI || DEV
 const MINUTES = Number(process.env.MINUTES || 10)
 const patiently = { deadlineMs: (MINUTES + 10) * 60_000, everyMs: 5_000 }
 
-async function lastTenMinutes(page: Page): Promise<void> {
-  await page.getByLabel('Time range').selectOption({ label: 'Last 10 minutes' })
-}
-
 /** Each opens its page, and returns the part of it to show, if not all. */
 const PICTURES: Record<string, (page: Page, vm: string) => Promise<Locator | undefined>> = {
   async dashboard(page) {
     await page.goto('/')
-    await lastTenMinutes(page)
+    await page.locator('.u-over').first().waitFor()
     return undefined
   },
   async 'virtual-machines'(page) {
@@ -39,14 +35,15 @@ const PICTURES: Record<string, (page: Page, vm: string) => Promise<Locator | und
   },
   async vm(page, vm) {
     await page.goto(`/vms/${vm}`)
-    await lastTenMinutes(page)
+    await page.getByLabel('Time range').selectOption('600')
+    await page.locator('.u-over').first().waitFor()
     return page.getByRole('main')
   },
   async migrate(page, vm) {
     await page.goto(`/vms/${vm}`)
-    await page.getByRole('button', { name: 'Actions' }).click()
+    await page.getByRole('button', { name: /^Actions/ }).click()
     await page.getByRole('menuitem', { name: 'Migrate…' }).click()
-    await page.getByRole('dialog').getByText('charlie').first().waitFor()
+    await page.getByRole('dialog').getByText('charlie').first().waitFor({ state: 'attached' })
     return page.getByRole('dialog')
   },
   async cluster(page) {
@@ -88,7 +85,7 @@ try {
   const visitor = await Visitor.open(browser, UI, { viewport: { width: 1280, height: 760 } })
   const { page } = visitor
   // Vite compiles a page when it is first opened.
-  page.setDefaultTimeout(300_000)
+  page.setDefaultTimeout(UI === DEV ? 300_000 : 40_000)
   const vm = await demo(visitor)
   for (const [name, open] of Object.entries(PICTURES)) {
     const part = await open(page, vm)

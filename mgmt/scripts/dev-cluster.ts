@@ -10,7 +10,7 @@ const PATIENCE_MS = 600_000
 export interface DevHost {
   name: string
   port: number
-  /** Holds its setup code until it is set up. */
+  /** Holds its setup code. */
   codeFile: string
 }
 
@@ -18,6 +18,7 @@ interface Reply {
   status: number
   cookie: string
   body: {
+    required?: boolean
     csrfToken?: string
     taskId?: string
     status?: string
@@ -55,7 +56,10 @@ function ask(
 async function codeOf({ port, codeFile }: DevHost, signal: AbortSignal): Promise<string | undefined> {
   for (;;) {
     const status = await ask(port, 'GET', '/setup', {}).catch(() => undefined)
-    if (status?.status === 200) return (await readFile(codeFile, 'utf8').catch(() => '')).trim() || undefined
+    // The file remains after the setup.
+    if (status?.body.required === false) return undefined
+    const code = status?.body.required ? (await readFile(codeFile, 'utf8').catch(() => '')).trim() : ''
+    if (code !== '') return code
     await delay(250, undefined, { signal })
   }
 }
@@ -72,8 +76,8 @@ function apiOf(port: number, login: Reply, signal: AbortSignal) {
   async function until<T>(read: () => Promise<T | undefined>): Promise<T> {
     const deadline = AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)])
     for (;;) {
-      const value = await read().catch((error: Error) => {
-        if (error.cause !== 'unavailable') throw error
+      const value = await read().catch((error: NodeJS.ErrnoException) => {
+        if (error.cause !== 'unavailable' && error.code !== 'ECONNRESET') throw error
       })
       if (value !== undefined) return value
       await delay(500, undefined, { signal: deadline })
@@ -93,7 +97,7 @@ function apiOf(port: number, login: Reply, signal: AbortSignal) {
 }
 export type DevApi = ReturnType<typeof apiOf>
 
-/** Sets up the first host and adds the others, unless that was done in an earlier run. Returns the API of a new cluster. */
+/** Sets up the first host and adds the others, unless that was done in an earlier run. */
 export async function formDevCluster(hosts: readonly DevHost[], signal: AbortSignal): Promise<DevApi | undefined> {
   const [first, ...others] = hosts
   if (first === undefined) return undefined
@@ -105,14 +109,12 @@ export async function formDevCluster(hosts: readonly DevHost[], signal: AbortSig
   // The user chose another password, and adds hosts in the browser.
   if (login.status !== 200) return undefined
   const api = apiOf(first.port, login, signal)
-  let isNew = false
   for (const host of others) {
     const code = await codeOf(host, signal)
     if (code === undefined) continue
     await api.run('POST', '/cluster/members', { address: `127.0.0.1:${host.port}`, code })
-    isNew = true
   }
-  return isNew ? api : undefined
+  return api
 }
 
 export const devHosts = (names: readonly string[], port: number, directory: string): DevHost[] =>

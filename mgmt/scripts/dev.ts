@@ -5,7 +5,7 @@
  * ready. `ONE=1`, or a machine on which etcd cannot be fetched, gives one service that manages three hosts.
  */
 import { existsSync } from 'node:fs'
-import { mkdir, symlink } from 'node:fs/promises'
+import { mkdir, symlink, writeFile } from 'node:fs/promises'
 import { join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { simExportDirectory } from '../src/storage/types/nfs/pool.type.sim.ts'
@@ -82,7 +82,12 @@ async function runCluster(tools: string): Promise<void> {
   const running = hosts.map(host => runHost(host, tools, ends.get(host.name) ?? new AbortController()))
   try {
     const api = await formDevCluster(hosts, stop.signal)
-    if (api !== undefined && isDemo) await fillDevCluster(api)
+    // A demo that was interrupted is completed; a complete one is left to the user.
+    const filled = join(STATE, 'demo-is-complete')
+    if (api !== undefined && isDemo && !existsSync(filled)) {
+      await fillDevCluster(api)
+      await writeFile(filled, '')
+    }
     say(`${NAMES.join(', ')} are a cluster. Log in as admin with the password "${PASSWORD}".`)
     if (ends.has(cut)) say(`${cut} is cut off.`)
     ends.get(cut)?.abort()

@@ -87,7 +87,7 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
   const disks = createSimDisks()
   const volumeGroups = createSimGroups()
   const hostName = sim.hosts?.[0] ?? 'sim-host'
-  const number = sim.demo ? SIM_HOST_NAMES.findIndex(name => name === hostName) : 0
+  const number = sim.demo ? (SIM_HOST_NAMES as readonly string[]).indexOf(hostName) : 0
   const hostIds = async () => (await hosts.hosts()).map(({ id }) => id)
   const simHosts = async () => {
     const responds = async (id: string) =>

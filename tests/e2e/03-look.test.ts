@@ -122,6 +122,20 @@ describe('every page', () => {
     await opener.and(page.locator(':focus')).waitFor()
   })
 
+  it('opens a moved section of Help from its old address, and shows the pictures of the manual', async () => {
+    const { page } = at.visitor
+    await page.goto('/help/clusters#two-hosts')
+    await page.waitForURL('**/help/high-availability#two-hosts')
+    await page.getByRole('link', { name: 'A three-host cluster with HA' }).first().click()
+    for (const name of [/^Three hosts with shared storage/, /^The cluster page/]) {
+      const picture = page.getByRole('img', { name })
+      await picture.scrollIntoViewIfNeeded()
+      // Rejects when the file is missing, or the content security policy blocks it.
+      await picture.evaluate((image: unknown) => (image as { decode(): Promise<void> }).decode())
+    }
+    await at.visitor.screenshot('help with pictures')
+  })
+
   it('is served with a policy that allows no script but its own, and no framing', async () => {
     const { headers } = await at.api.call('GET', '/')
     const policy = String(headers['content-security-policy'])
