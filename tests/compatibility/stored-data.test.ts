@@ -210,14 +210,18 @@ describe(`a cluster that ran ${PREVIOUS}`, () => {
       return `${power} on ${hostName}`
     }
     expect(await place()).toBe('running on bravo')
-    const hostId = await idOf(api, '/hosts', 'alpha')
-    await finished(api, api.post(`${path}/actions/migrate`, { hostId, live: true }))
+    const migrateTo = async (name: string) => {
+      const to = { hostId: await idOf(api, '/hosts', name), live: true }
+      await finished(api, api.post(`${path}/actions/migrate`, to))
+      const isIdle = async () => (await api.get<Vm>(path)).state.taskId === null
+      await until(`it runs on ${name}`, async () => (await place()) === `running on ${name}` && (await isIdle()), SOON)
+    }
+    // Each version is the source host and the target host.
+    for (const name of ['alpha', 'bravo', 'alpha']) await migrateTo(name)
     await bravo.restart()
     await whenWhole(bravo)
     expect(await place()).toBe('running on alpha')
-    const back = { hostId: await idOf(api, '/hosts', 'bravo'), live: true }
-    await finished(api, api.post(`${path}/actions/migrate`, back))
-    await until('it is back', async () => (await place()) === 'running on bravo', SOON)
+    await migrateTo('bravo')
     await expectAllOn(bravo)
     await expectVmsToStart(await whenWhole(alpha), 'old')
   })
