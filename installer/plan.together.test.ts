@@ -75,7 +75,7 @@ describe('disks that belong together', () => {
   ])('the suggested remedy: %s', (_, disks, commands) => {
     const result = planInstallation(factsOf(disks), answersFrom(on('LQX-RAIDA', 'wipe')))
     const [found] = result.ok ? [] : result.refusals
-    expect(found?.remedy).toMatch(/choose both disks, or erase this one/)
+    expect(found?.remedy).toMatch(/choose both disks, or boot the Rescue entry/)
     expect(found?.remedy.endsWith(`: ${commands}.`)).toBe(true)
   })
 })
