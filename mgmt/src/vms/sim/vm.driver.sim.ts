@@ -3,8 +3,9 @@ import { EventEmitter, on } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import { BUSES } from '../devices/devices.rules.ts'
-import { type Hardware, hardwareOf, uniqueName, alias } from '../domain-xml/spec.ts'
+import { alias, type Hardware, hardwareOf, uniqueName } from '../domain-xml/spec.ts'
 import { pendingChanges } from '../hardware/hardware.ts'
+import type { Layout } from '../layout/layout.schema.ts'
 import type { ObservedVm, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
 import type { PowerState, VmAction } from '../vm.schema.ts'
 import { createSimAgent, noAgent } from './agent.ts'
@@ -17,7 +18,6 @@ import { simRunningMoves } from './running-moves.ts'
 import { encodePng, paintScreen } from './screen.ts'
 import { simSerial } from './serial.ts'
 import { simSnapshots } from './snapshots.ts'
-import type { Layout } from '../layout/layout.schema.ts'
 
 export interface SimOptions {
   /** Percent of all steps that fail by chance. */

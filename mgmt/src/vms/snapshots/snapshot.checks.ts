@@ -2,7 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { formatSize } from '../../core/lib/size.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
 import { type SnapshotContext, sameFile } from './snapshot.context.ts'
-import type { StoredSnapshot, SnapshotRecords } from './snapshot.store.ts'
+import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 
 /**
  * Refuses a volume whose current file belongs to a snapshot. Such files are frozen, so the VM's later data is missing,

@@ -1,6 +1,7 @@
 import { readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import { createDirPool } from '../../storage/driver/pool.driver.dir.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { createOverlay } from '../../system/disks/qemu-img.layers.ts'
@@ -9,9 +10,8 @@ import { exec } from '../../system/exec.ts'
 import { BY, type TestVmsOptions, testVms } from '../../testing/vms.ts'
 import { NewDisk } from '../devices/device-config.schema.ts'
 import { vmRecords } from '../vm.store.ts'
-import { SnapshotCreate } from './snapshot.schema.ts'
-import { readKind } from '../../core/kinds/kind-reader.ts'
 import { snapshotKind } from './snapshot.kind.ts'
+import { SnapshotCreate } from './snapshot.schema.ts'
 
 const wanted = (name: string, more = {}) => SnapshotCreate.parse({ name, ...more })
 
