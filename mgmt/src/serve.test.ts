@@ -2,7 +2,6 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises'
 import { request } from 'node:https'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -12,17 +11,10 @@ import { askService } from './host/menu/console.client.ts'
 import { ConsoleStatus, Nothing } from './host/menu/console.schema.ts'
 import { consoleFacts } from './serve.ts'
 import { testApp } from './testing/app.ts'
+import { freePort } from './testing/ports.ts'
 
 const MAIN = fileURLToPath(new URL('./main.ts', import.meta.url))
 const DEADLINE = { timeout: 120_000, interval: 50 }
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const address = server.address()
-  server.close()
-  return typeof address === 'object' && address !== null ? address.port : 0
-}
 
 it('the console reports a problem as long as it exists, and only while the service runs', async () => {
   const { deps, close } = await testApp()

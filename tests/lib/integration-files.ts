@@ -12,7 +12,7 @@ export const NOT_HERE = ['**/node_modules/**', '**/*.host.test.ts']
 
 /** Helpers that start etcd, Pebble, whole clusters, or the service as a process. */
 const SLOW_HELPERS =
-  /\/(testing\/(etcd|local-hosts|simulated-hosts|cluster-with-pool)|lib\/(pebble|segment|service|service-bundle))\.ts'/
+  /\/(testing\/(etcd|tinyproxy|local-hosts|simulated-hosts|cluster-with-pool)|lib\/(pebble|segment|service|service-bundle))\.ts'/
 /** Tests that run a program of their own, to kill it or to replace its clock. */
 const CHILD_PROGRAM = /\.child\.ts'/
 

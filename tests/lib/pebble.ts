@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { selfSigned } from '../../mgmt/src/system/openssl.ts'
+import { freePort } from '../../mgmt/src/testing/ports.ts'
 import { pin } from './tls.ts'
 import { until } from './wait.ts'
 
@@ -17,14 +17,6 @@ export interface PebbleOptions {
   address?: string
   /** Keys for external account binding by their identifiers. */
   externalKeys?: Record<string, string>
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const address = server.address()
-  await new Promise(resolve => server.close(resolve))
-  return typeof address === 'object' && address !== null ? address.port : 0
 }
 
 /** Pebble, the test server of Let's Encrypt: a real ACME server without persistent data. */

@@ -1,9 +1,9 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import type { KeyObject } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { freePort } from '../../mgmt/src/testing/ports.ts'
 import { ApiClient } from './api.ts'
 import { saveArtifact } from './artifacts.ts'
 import { inRepo } from './paths.ts'
@@ -18,18 +18,6 @@ async function clusterSettings() {
   const [api, store, storePeers, gossip] = [await freePort(), await freePort(), await freePort(), await freePort()]
   const tools = execFileSync(inRepo('scripts/cluster-tools.sh'), { encoding: 'utf8' }).trim()
   return { ports: { api, store, storePeers, gossip }, tools, discovery: true }
-}
-
-/** A free port of the loopback interface. */
-async function freePort(): Promise<number> {
-  return await new Promise((resolve, reject) => {
-    const server = createServer()
-    server.on('error', reject)
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address()
-      server.close(() => resolve(typeof address === 'object' && address !== null ? address.port : 0))
-    })
-  })
 }
 
 export const PASSWORD = 'correct horse battery staple'

@@ -1,6 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises'
-import { createServer } from 'node:net'
 import { Appliance } from '../../image/qemu/appliance.ts'
+import { freePort } from '../../mgmt/src/testing/ports.ts'
 import { inRepo } from '../lib/paths.ts'
 
 export interface ShellAnswer {
@@ -47,20 +47,4 @@ export async function machineDirectory(name: string): Promise<string> {
 }
 
 /** Two unused ports of the loopback interface. */
-export async function freePorts(): Promise<[number, number]> {
-  const servers = [createServer(), createServer()]
-  const ports = await Promise.all(
-    servers.map(
-      server =>
-        new Promise<number>((resolve, reject) => {
-          server.on('error', reject)
-          server.listen(0, '127.0.0.1', () => {
-            const address = server.address()
-            resolve(typeof address === 'object' && address !== null ? address.port : 0)
-          })
-        }),
-    ),
-  )
-  await Promise.all(servers.map(server => new Promise(resolve => server.close(resolve))))
-  return [ports[0] ?? 0, ports[1] ?? 0]
-}
+export const freePorts = async (): Promise<[number, number]> => [await freePort(), await freePort()]

@@ -11,7 +11,7 @@ import { openSqliteStore } from '../core/store/sqlite.ts'
 import type { Store } from '../core/store/store.ts'
 import { exec } from '../system/exec.ts'
 import { type TestApp, type TestAppOptions, testApp } from './app.ts'
-import { freePorts } from './etcd.ts'
+import { freePorts } from './ports.ts'
 
 const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-noenc', '-days', '9']
 

@@ -1,5 +1,4 @@
 import { mkdtemp, rm } from 'node:fs/promises'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -12,6 +11,7 @@ import { type MemberProcess, processMember } from '../system/etcd/member.process
 import { memberStatus } from '../system/etcd/members.ts'
 import { clusterCertificates } from './cluster-ca.ts'
 import { unpacked } from './debian-tools.ts'
+import { freePorts } from './ports.ts'
 
 /** Directory with etcd and serf, which are downloaded the first time. */
 export const clusterTools = (): Promise<string> => unpacked('cluster-tools.sh')
@@ -25,24 +25,6 @@ export async function resetEtcd(endpoint: Endpoint): Promise<void> {
   const origin = { key: toBase64(ORIGIN), value: toBase64(`${-header.revision - 1}`) }
   await client.call(endpoint, 'kv/put', origin, Revision)
   client.close()
-}
-
-/** Unused ports. */
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer())
-  const ports = await Promise.all(
-    servers.map(
-      server =>
-        new Promise<number>(resolve => {
-          server.listen(0, '127.0.0.1', () => {
-            const address = server.address()
-            resolve(typeof address === 'object' ? (address?.port ?? 0) : 0)
-          })
-        }),
-    ),
-  )
-  await Promise.all(servers.map(server => new Promise(resolve => server.close(resolve))))
-  return ports
 }
 
 export interface TestMember {

@@ -3,7 +3,8 @@ import { TaskAccepted } from '../core/api/common.schema.ts'
 import { newId } from '../core/lib/id.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import { type TestApp, type TestAppOptions, testApp } from './app.ts'
-import { clusterTools, freePorts } from './etcd.ts'
+import { clusterTools } from './etcd.ts'
+import { freePorts } from './ports.ts'
 
 /** A whole service that manages one simulated host, in this process. */
 export interface SimulatedHost extends TestApp {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, vi } from 'vitest'
 import { exec } from '../system/exec.ts'
-import { freePorts } from './etcd.ts'
+import { freePorts } from './ports.ts'
 
 /**
  * Debian's tinyproxy on loopback, which requires the user `ada` with this password. It reaches only servers on loopback,

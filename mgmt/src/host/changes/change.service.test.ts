@@ -45,11 +45,14 @@ function machine() {
   return { state, executor }
 }
 
-async function service(executor: ChangeExecutor, { bootId = 'boot-1', now = () => performance.now() } = {}) {
+async function service(
+  executor: ChangeExecutor,
+  { bootId = 'boot-1', retryMs = 5, now = () => performance.now() } = {},
+) {
   const log = pino({ level: 'silent' })
   const core = { store, hostStore: store, log, hostId: HOST, events: { resource: () => {} } } as unknown as Core
   const executors = { 'management-network': executor, certificate: executor, 'host-name': executor, firewall: executor }
-  const changes = createChangeService(core, { bootId, hostIds: () => [HOST], executors, graceMs: 1, retryMs: 5, now })
+  const changes = createChangeService(core, { bootId, hostIds: () => [HOST], executors, graceMs: 1, retryMs, now })
   open.push(changes)
   await changes.start()
   return changes
@@ -204,7 +207,8 @@ describe('after a restart', () => {
 
   it('of the service, unconfirmed changes are reverted before the start is complete', async () => {
     const { state, executor, id } = await half()
-    const again = await service(executor)
+    // The start waits this long for the revert.
+    const again = await service(executor, { retryMs: 60_000 })
     expect(state.now).toBe('old')
     expect(again.get(id)).toMatchObject({
       status: 'reverted',
