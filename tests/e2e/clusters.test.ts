@@ -194,7 +194,7 @@ it('a running VM with its disk in a shared pool moves without being shut down', 
 
 it('new VMs have the processor that all hosts have, and those with a newer one stay where it is', async () => {
   const { page } = at.visitor
-  const common = 'The processors of all hosts have x86-64-v2, the highest level of bravo.'
+  const common = 'CPU baseline: x86-64-v2, limited by bravo.'
   await page.goto('/cluster')
   await page.getByText(common, { exact: false }).waitFor()
   await page.goto('/vms/new')

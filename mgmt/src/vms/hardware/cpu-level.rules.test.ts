@@ -20,14 +20,12 @@ describe('the processor model of a new VM', () => {
   })
 
   it('is explained, with the hosts that limit it', () => {
-    expect(explainCpuLevel(hosts(3, 3))).toBe(
-      'The processors of all hosts have x86-64-v3. New VMs are limited to it, so that they can run on any host.',
-    )
+    expect(explainCpuLevel(hosts(3, 3))).toBe('CPU baseline: x86-64-v3. New VMs use it, so they can run on any host.')
     expect(explainCpuLevel(hosts(4, 2, 2))).toBe(
-      'The processors of all hosts have x86-64-v2, the highest level of bravo and charlie. New VMs are limited to it, so that they can run on any host.',
+      'CPU baseline: x86-64-v2, limited by bravo and charlie. New VMs use it, so they can run on any host.',
     )
     expect(explainCpuLevel(hosts(4, 4))).toMatch(/have x86-64-v4\. New VMs are limited to x86-64-v3, so/)
-    expect(explainCpuLevel(hosts(1, 4))).toMatch(/x86-64-v1, the highest level of alpha\. New VMs have the proc/)
+    expect(explainCpuLevel(hosts(1, 4))).toMatch(/x86-64-v1, limited by alpha\. New VMs use the CPU model/)
     expect([explainCpuLevel(hosts(4)), explainCpuLevel(hosts(4, undefined))]).toEqual([undefined, undefined])
   })
 })

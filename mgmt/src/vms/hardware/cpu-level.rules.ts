@@ -49,11 +49,11 @@ export function explainCpuLevel(hosts: readonly HostCpu[]): string | undefined {
   const common = commonCpuLevel(hosts)
   if (common === undefined) return undefined
   const weakest = hosts.filter(({ cpuLevel }) => cpuLevel === common).map(({ name }) => name)
-  const limit = weakest.length === hosts.length ? '' : `, the highest level of ${weakest.join(' and ')}`
+  const limit = weakest.length === hosts.length ? '' : `, limited by ${weakest.join(' and ')}`
   const { cpuModel } = presetCpuModel(common, { hardwareVirtualisation: true })
   const effect =
     cpuModel === undefined
-      ? 'New VMs have the processor of their host'
-      : `New VMs are limited to ${cpuModel === levelName(common) ? 'it' : cpuModel}, so that they can run on any host`
-  return `The processors of all hosts have ${levelName(common)}${limit}. ${effect}.`
+      ? 'New VMs use the CPU model of their host'
+      : `New VMs use ${cpuModel === levelName(common) ? 'it' : cpuModel}, so they can run on any host`
+  return `CPU baseline: ${levelName(common)}${limit}. ${effect}.`
 }
