@@ -41,8 +41,8 @@ function singleSignOn(context: StageContext): void {
     const start = '/api/v1/vms/01900000-0000-7000-8000-000000000000/actions/start'
     expect((await guest.browser.call('POST', start, { body: {} })).status).toBe(403)
 
-    const namesake = await logIn({ sub: '2', preferred_username: 'jurgen.muller', groups: ['/staff'] })
-    expect(namesake.session).toMatchObject({ username: expect.stringMatching(/^jurgen\.muller-/), role: 'operator' })
+    const duplicate = await logIn({ sub: '2', preferred_username: 'jurgen.muller', groups: ['/staff'] })
+    expect(duplicate.session).toMatchObject({ username: expect.stringMatching(/^jurgen\.muller-/), role: 'operator' })
     expect(await guest.browser.get('/api/v1/session')).toMatchObject({ role: 'viewer' })
   })
 }

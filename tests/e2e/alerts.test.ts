@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Alert } from '../../mgmt/src/alerts/alert.schema.ts'
 import type { TaskAccepted } from '../../mgmt/src/core/api/common.schema.ts'
-import { spareIn } from '../../mgmt/src/storage/storage.rules.ts'
+import { usableBytesIn } from '../../mgmt/src/storage/storage.rules.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import { PASSWORD } from '../lib/service.ts'
 import { taskDone } from '../lib/tasks.ts'
@@ -73,7 +73,7 @@ describe('a pool that fills up', () => {
 
   it('is counted again when it becomes critical', async () => {
     // All up to the reserve. A simulated thin volume takes 30 % of its size.
-    await take('thin', pool => (spareIn(pool) * 10) / 3)
+    await take('thin', pool => (usableBytesIn(pool) * 10) / 3)
     await row(FULL).getByText('Critical', { exact: true }).waitFor()
     await navLink(/^Alerts ?1$/).waitFor()
   })

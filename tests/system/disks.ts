@@ -5,7 +5,7 @@ import { IMAGE } from '../../image/paths.ts'
 
 const MIB = 1024 ** 2
 /** Left free after the image for the two partitions of an installation. */
-const ROOM_MIB = 512
+const SPARE_MIB = 512
 const STATE_MIB = 128
 /** Any file system or data (UEFI's list of partition types). */
 const LINUX_DATA = '0fc63daf-8483-4772-8e79-3d69d8477de4'
@@ -25,7 +25,7 @@ export async function installedDisk(dir: string): Promise<string> {
   const raw = join(dir, 'installed.raw')
   run('cp', ['--sparse=always', IMAGE, raw])
   const { size } = await stat(raw)
-  await truncate(raw, size + ROOM_MIB * MIB)
+  await truncate(raw, size + SPARE_MIB * MIB)
   const state = `size=${STATE_MIB}M, type=${LINUX_DATA}, name=state`
   run('sfdisk', ['--append', '--quiet', raw], `${state}\ntype=${LINUX_DATA}, name=local\n`)
   const { partitions } = (JSON.parse(run('sfdisk', ['--json', raw])) as Table).partitiontable

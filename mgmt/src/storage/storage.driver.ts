@@ -120,7 +120,7 @@ export interface VolumeDriver {
   /** Throws `illegal_state` when a running VM has it open. */
   growVolume(volume: VolumeRef, sizeBytes: number): Promise<void>
   /** To be called before a running VM enlarges a volume itself; returns the size to request from the VM. */
-  makeRoom(volume: VolumeRef, sizeBytes: number): Promise<number>
+  allocate(volume: VolumeRef, sizeBytes: number): Promise<number>
   /** Deletes all of its files. A missing volume is not an error. */
   deleteVolume(volume: VolumeRef): Promise<void>
   /** Undefined when its current file is missing. */

@@ -112,7 +112,7 @@ export interface CopiesPort {
   /** Messages: what blocks rebooting a host with such disks, and how a reboot affects VMs. */
   copies(): Promise<{ obstacles: string[]; warnings: string[] }>
   /** Suppresses rebuilding the copies on this host's disks during a planned downtime. */
-  expectAbsence(isAbsent: boolean): Promise<void>
+  setPlannedDowntime(isAbsent: boolean): Promise<void>
 }
 
 /** Storage on this host that other hosts depend on. */

@@ -20,7 +20,7 @@ const RESERVE = { share: 0.05, maxBytes: 100 * 1024 ** 3 }
 const FILLING = 0.8
 
 /** Space that new files may use in a pool. */
-export function spareIn({ capacityBytes, availableBytes }: Space): number {
+export function usableBytesIn({ capacityBytes, availableBytes }: Space): number {
   return Math.max(0, Math.floor(availableBytes - Math.min(capacityBytes * RESERVE.share, RESERVE.maxBytes)))
 }
 
@@ -76,12 +76,12 @@ export function checkNewVolume(
   // A qcow2 file contains no empty blocks, so a copy needs at least its size; for a raw one that is unknown.
   const content = source?.format === 'qcow2' ? source.sizeBytes : 0
   const needed = EMPTY_VOLUME_BYTES + (provisioning === 'thick' ? sizeBytes : content)
-  if (needed > spareIn(space)) throw noSpace(needed, spareIn(space))
+  if (needed > usableBytesIn(space)) throw noSpace(needed, usableBytesIn(space))
 }
 
 /** Refuses a thick volume that does not fit. */
 export function refuseLarger(sizeBytes: number, space: Space): void {
-  if (sizeBytes > spareIn(space)) throw noSpace(sizeBytes, spareIn(space))
+  if (sizeBytes > usableBytesIn(space)) throw noSpace(sizeBytes, usableBytesIn(space))
 }
 
 /** Other pools allocate space as it is written to, and cannot guarantee it. */
@@ -117,7 +117,7 @@ export function checkGrow(volume: { name: string; sizeBytes: number }, sizeBytes
 /** Refuses an upload that does not fit in addition to the ones declared before. */
 export function checkDeclaredSize(sizeBytes: number, pendingBytes: readonly number[], space: Space): void {
   const promised = pendingBytes.reduce((sum, bytes) => sum + bytes, 0)
-  const free = Math.max(0, spareIn(space) - promised)
+  const free = Math.max(0, usableBytesIn(space) - promised)
   if (sizeBytes > free) throw noSpace(sizeBytes, free, 'Free up space, or cancel unfinished uploads.')
 }
 
@@ -125,7 +125,7 @@ export function checkDeclaredSize(sizeBytes: number, pendingBytes: readonly numb
  * Limits for files created from an upload: none may be larger than the pool, which guards against decompression bombs.
  */
 export function freeSpaceIn(space: Space): FreeSpace {
-  return { sizeBytes: space.capacityBytes, writtenBytes: spareIn(space) }
+  return { sizeBytes: space.capacityBytes, writtenBytes: usableBytesIn(space) }
 }
 
 /** Refuses to complete an upload with missing bytes. */
@@ -162,6 +162,6 @@ export function poolProblem(space: Space): { alert: PoolAlert; problem: string |
   // Its volumes are fully allocated, so a full pool only prevents new ones.
   if (isThick || capacityBytes - availableBytes < capacityBytes * FILLING) return { alert: 'none', problem: null }
   const left = `${formatSize(availableBytes)} left. Snapshots and volumes grow as VMs write`
-  if (spareIn(space) > 0) return { alert: 'warning', problem: `${left}. ${FREE_IT}` }
+  if (usableBytesIn(space) > 0) return { alert: 'warning', problem: `${left}. ${FREE_IT}` }
   return { alert: 'critical', problem: `Nearly full: ${left}, and VMs pause when no space is left. ${FREE_IT}` }
 }

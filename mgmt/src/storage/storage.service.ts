@@ -147,7 +147,7 @@ export function createStorageService(
     poolsOnDisks: pools.onDisks,
     whyNeeded: poolClusters.whyNeeded,
     copies: poolClusters.copies,
-    expectAbsence: poolClusters.expectAbsence,
+    setPlannedDowntime: poolClusters.setPlannedDowntime,
     archives: {
       ...createArchives(context, images),
       describeUrl: downloads.describeUrl,

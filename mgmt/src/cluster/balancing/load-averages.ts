@@ -57,9 +57,9 @@ export function createLoadAverages({ most, restMs }: { most: number; restMs: num
       }
       const measured = hosts.filter(({ id }) => hostSamples.get(id)?.length === most)
       if (measured.length < 2) return undefined
-      const rooms = capacitiesOf(measured, on, [])
+      const capacities = capacitiesOf(measured, on, [])
       return {
-        hosts: rooms.map(({ id, name, threads, memoryMiB, givenMemoryMiB, problem }) => {
+        hosts: capacities.map(({ id, name, threads, memoryMiB, givenMemoryMiB, problem }) => {
           const samples = hostSamples.get(id) ?? []
           const [cpuUse, memoryUse] = [mean(samples, each => each.cpu), mean(samples, each => each.memory)]
           return { id, name, threads, memoryMiB, givenMemoryMiB, accepts: problem === null, cpuUse, memoryUse }

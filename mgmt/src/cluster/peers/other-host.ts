@@ -10,7 +10,7 @@ import type { Vm, VmConfig } from '../../vms/vm.schema.ts'
 import { memberStore } from '../membership/member.store.ts'
 import { withRules } from '../placement/placement.affinity.ts'
 import { imagesMissingOn, neededImages } from '../placement/placement.images.ts'
-import type { ComingVm, MoveChoices, MoveTo, MovingVm, PlacementPort } from '../placement/placement.port.ts'
+import type { IncomingVm, MoveChoices, MoveTo, MovingVm, PlacementPort } from '../placement/placement.port.ts'
 import { type HostCapacity, placeVm, whyNotOn } from '../placement/placement.rules.ts'
 import {
   type AllHosts,
@@ -96,7 +96,7 @@ async function exclusivePool(store: Store, references: readonly Reference[]): Pr
 async function capacitiesFor(
   vm: MovingVm,
   references: readonly Reference[],
-  coming: readonly ComingVm[],
+  incoming: readonly IncomingVm[],
   { store, lists: { hosts, vms, pools }, isSent = false }: { store: Store; lists: Lists; isSent?: boolean },
 ): Promise<HostCapacity[]> {
   const others = hosts.filter(({ id }) => id !== vm.hostId)
@@ -120,7 +120,7 @@ async function capacitiesFor(
       (stuck ? `does not have the image "${stuck.name}", and cannot copy it` : null) ??
       (isTooOld(candidate.id) ? 'has an older version, which cannot take this VM: update it first' : null) ??
       (vm.running && host ? (whyNotWhileRunning(vm, host, hosts, exclusive) ?? null) : null)
-    const arriving = coming.filter(({ hostId }) => hostId === candidate.id)
+    const arriving = incoming.filter(({ hostId }) => hostId === candidate.id)
     return {
       ...candidate,
       problem,
@@ -130,7 +130,7 @@ async function capacitiesFor(
       givenMemoryMiB: arriving.reduce((sum, { memoryMiB }) => sum + memoryMiB, candidate.givenMemoryMiB),
     }
   })
-  return await withRules(store, vm, { rooms: candidates, vms })
+  return await withRules(store, vm, { capacities: candidates, vms })
 }
 
 /** Why a host cannot take a VM that runs, as text that follows its name. */
@@ -173,7 +173,7 @@ const needsOf = ({ config }: MovingVm) => ({
 export async function chooseOtherHost(
   vm: MovingVm,
   { hostId, poolId }: MoveTo,
-  coming: readonly ComingVm[],
+  incoming: readonly IncomingVm[],
   cluster: Cluster,
 ): ReturnType<PlacementPort['otherHost']> {
   const refuse = (reason: string) => new ApiError('illegal_state', `"${vm.name}" cannot be migrated: ${reason}`)
@@ -191,7 +191,7 @@ export async function chooseOtherHost(
   if (bound !== undefined) throw refuse(bound)
   const lists = await listsOf(cluster)
   const candidates = (
-    await capacitiesFor(vm, [...references, ...othersOf(vm)], coming, { store, lists, isSent: onlyId !== undefined })
+    await capacitiesFor(vm, [...references, ...othersOf(vm)], incoming, { store, lists, isSent: onlyId !== undefined })
   ).filter(({ id }) => (hostId ?? onlyId ?? id) === id)
   if (candidates.length === 0)
     throw refuse(hostId === undefined ? 'there is no other host.' : 'there is no such other host.')
@@ -212,7 +212,7 @@ export async function chooseOtherHost(
 /** All hosts that a VM could move to. */
 export async function judgeOtherHosts(
   vm: MovingVm,
-  coming: readonly ComingVm[],
+  incoming: readonly IncomingVm[],
   cluster: Cluster,
 ): Promise<MoveChoices> {
   const { store } = cluster
@@ -236,7 +236,7 @@ export async function judgeOtherHosts(
       : config.hostId === id && state.status === 'online' && !hasLowerLevel(id)
   const { running, ...withoutState } = vm
   const exclusive = running && (await exclusivePool(store, references))
-  const candidates = (await capacitiesFor(withoutState, references, coming, { store, lists })).map(candidate => {
+  const candidates = (await capacitiesFor(withoutState, references, incoming, { store, lists })).map(candidate => {
     const poolIds = pools.filter(pool => takes(candidate.id, pool)).map(({ id }) => id)
     const problem = copied.length > 0 && poolIds.length === 0 ? 'has no pool that takes its disks' : null
     const host = hostOf(candidate.id)

@@ -25,12 +25,12 @@ export const candidate = ({ id, hostId, config }: MovingVm): Candidate => ({ id,
 export async function withRules(
   store: Store,
   vm: Candidate | MovingVm,
-  { rooms, vms }: { rooms: readonly HostCapacity[]; vms: readonly Vm[] },
+  { capacities, vms }: { capacities: readonly HostCapacity[]; vms: readonly Vm[] },
 ): Promise<HostCapacity[]> {
   const judge = await verdictsFor(store, 'config' in vm ? candidate(vm) : vm, async () => vms)
-  if (judge === undefined) return [...rooms]
-  return rooms.map(room => {
-    const { refusal, broken, later } = judge(room.id)
-    return { ...room, problem: room.problem ?? refusal ?? null, broken: 2 * broken + later }
+  if (judge === undefined) return [...capacities]
+  return capacities.map(capacity => {
+    const { refusal, broken, later } = judge(capacity.id)
+    return { ...capacity, problem: capacity.problem ?? refusal ?? null, broken: 2 * broken + later }
   })
 }

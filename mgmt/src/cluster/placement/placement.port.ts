@@ -43,14 +43,14 @@ export interface MoveChoices {
   pools: { id: string; name: string; shared: boolean; availableBytes: number; encrypted?: boolean }[]
 }
 
-export interface ComingVm {
+export interface IncomingVm {
   readonly hostId: string
   readonly cpus: number
   readonly memoryMiB: number
 }
 
 /**
- * Chooses hosts, for other features. `coming` are incoming migrations, which count against the capacity of their
+ * Chooses hosts, for other features. `incoming` are incoming migrations, which count against the capacity of their
  * target.
  */
 export interface PlacementPort {
@@ -58,7 +58,7 @@ export interface PlacementPort {
   otherHost(
     vm: MovingVm,
     to: MoveTo,
-    coming: readonly ComingVm[],
+    incoming: readonly IncomingVm[],
   ): Promise<{
     id: string
     name: string
@@ -70,7 +70,7 @@ export interface PlacementPort {
     needsImages?: boolean
   }>
   /** All other hosts, each with the reason why it is unsuitable, if any. */
-  otherHosts(vm: MovingVm, coming: readonly ComingVm[]): Promise<MoveChoices>
+  otherHosts(vm: MovingVm, incoming: readonly IncomingVm[]): Promise<MoveChoices>
   /**
    * The host to which a powered-off VM must be migrated before it starts, because of an affinity rule. Throws
    * `illegal_state` when it cannot start on any host.

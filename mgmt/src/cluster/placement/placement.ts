@@ -221,20 +221,20 @@ export async function chooseForVm(body: unknown, store: Store, all: AllHosts): P
   const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
   const stored = imageIds.map((id): Reference => ['images', 'image', id])
   const away = await unreachablePools(store, [...references, ...stored], pools)
-  const rooms = capacitiesOf(hosts, vms, pools).map(room => {
-    const host = hosts.find(({ id }) => id === room.id)
+  const capacities = capacitiesOf(hosts, vms, pools).map(capacity => {
+    const host = hosts.find(({ id }) => id === capacity.id)
     const { copies, stuck } = imagesMissingOn(host, images, hosts)
-    const pool = away.get(room.id)
+    const pool = away.get(capacity.id)
     const reason =
       (pool && `cannot access the pool "${pool}"`) ??
       (stuck && `does not have the image "${stuck.name}", and cannot copy it`)
     return {
-      ...room,
+      ...capacity,
       copies,
-      problem: room.problem ?? reason ?? whyNoSpace(room.id, { sizes, diskGiB }, pools) ?? null,
+      problem: capacity.problem ?? reason ?? whyNoSpace(capacity.id, { sizes, diskGiB }, pools) ?? null,
     }
   })
-  const judged = await withRules(store, { tags: wanted.tags }, { rooms, vms })
+  const judged = await withRules(store, { tags: wanted.tags }, { capacities, vms })
   const placement = placeVm(needs, judged, wanted.placement)
   if (placement.hostId !== undefined) return placement
   throw new ApiError(

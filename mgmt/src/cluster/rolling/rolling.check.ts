@@ -24,7 +24,7 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
     const { state, name } = ports.hosts.get(id).host
     const { running, isOnTrial } = await ports.updates.get(id)
     const task = core.tasks.holder(id)
-    const noSpace = updateBytes === undefined ? undefined : await ports.updates.whyNoRoom(id, updateBytes)
+    const noSpace = updateBytes === undefined ? undefined : await ports.updates.whyNoSpace(id, updateBytes)
     const obstacles = [
       task && `${name} is busy: ${task.title}.`,
       state.live && `${name} runs a live system, and would lose its configuration.`,

@@ -60,7 +60,7 @@ export function ownHost({ core, health }: FeatureContext, ports: Ports): OwnHost
     },
     enterMaintenance: (moveVms, requestor) => done(ports.maintenance.enter(id, { name: requestor }, { moveVms })),
     exitMaintenance: requestor => done(ports.maintenance.exit(id, { name: requestor })),
-    expectAbsence: isAbsent => ports.storage.expectAbsence(isAbsent),
+    setPlannedDowntime: isAbsent => ports.storage.setPlannedDowntime(isAbsent),
     reboot: requestor => done(ports.hosts.act(id, 'reboot', ports.hosts.hostName(id), { name: requestor })),
   }
 }

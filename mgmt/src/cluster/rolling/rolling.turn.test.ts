@@ -82,7 +82,7 @@ async function runPlan({ version = '2', moment, refusal, isBad = false, before, 
     async exitMaintenance() {
       Object.assign(own, { maintenance: 'off', hasEntered: false })
     },
-    async expectAbsence(isAbsent) {
+    async setPlannedDowntime(isAbsent) {
       own.isAbsent = isAbsent
     },
     async reboot() {

@@ -28,7 +28,7 @@ export interface OwnHost {
   enterMaintenance(moveVms: boolean, requestor: string): Promise<void>
   exitMaintenance(requestor: string): Promise<void>
   /** Whether others keep the copies that are on its disks. */
-  expectAbsence(isAbsent: boolean): Promise<void>
+  setPlannedDowntime(isAbsent: boolean): Promise<void>
   reboot(requestor: string): Promise<void>
 }
 
@@ -107,7 +107,7 @@ export function createTurn(
     const now = await host.now()
     if (now.maintenance === 'entering' || !(await host.hasStarted())) return
     const ignore = (error: unknown) => log.warn({ err: error }, 'the host could not be returned to normal completely')
-    await host.expectAbsence(false).catch(ignore)
+    await host.setPlannedDowntime(false).catch(ignore)
     const isInMaintenance = plan.hosts.some(({ id, isInMaintenance }) => id === host.id && isInMaintenance)
     if (isInMaintenance && now.maintenance === 'on') await host.exitMaintenance(plan.requestor).catch(ignore)
     await plans.put(afterCleanup(plan, host.id, stamp(), now.bootId), revision)
@@ -116,7 +116,7 @@ export function createTurn(
   const restart = async ({ plan, revision }: StoredPlan, now: HostNow) => {
     const { bootId, nextVersion } = now
     const next = goOn(plan, host.id, 'restarting', stamp(), { bootId, nextVersion })
-    await host.expectAbsence(true)
+    await host.setPlannedDowntime(true)
     if (!(await plans.put(next, revision))) return
     leftBoot = bootId
     blockedAt = undefined
@@ -160,7 +160,7 @@ export function createTurn(
       case 'returning':
         readyLooks += 1
         if (readyLooks < looks) return
-        await host.expectAbsence(false)
+        await host.setPlannedDowntime(false)
         if (own.isInMaintenance && now.maintenance !== 'off')
           await host.exitMaintenance(plan.requestor).catch(error => {
             if (error instanceof InterruptedError) throw error

@@ -13,7 +13,7 @@ export function assertOwn(core: Ownership, record: { readonly hostId: string; re
 
 /** Digits of a host's id that are appended to duplicate names, and the length that leaves room for them. */
 const DIGITS = 6
-const ROOM = 56
+const MAX_STEM = 56
 
 /**
  * Creates a resource that every host has under the same name. If another host already uses the name, digits of the
@@ -24,6 +24,6 @@ export async function withFreeName<T>(name: string, hostId: string, make: (name:
     return await make(name)
   } catch (error) {
     if (!(error instanceof ApiError && error.code === 'name_taken')) throw error
-    return await make(`${name.slice(0, ROOM)}-${hostId.slice(-DIGITS)}`)
+    return await make(`${name.slice(0, MAX_STEM)}-${hostId.slice(-DIGITS)}`)
   }
 }

@@ -46,11 +46,11 @@ async function bytesOf(request: IncomingMessage, most: number): Promise<Buffer> 
 
 /** The requested operation: method and path, with ids replaced by `:id`. */
 function parseTarget({ method, url = '' }: IncomingMessage): { what: string; id: string } {
-  const [, room = '', ...rest] = url.split('/')
+  const [, collection = '', ...rest] = url.split('/')
   // Collections whose second path segment is an id.
-  const isNamed = ['changes', 'tasks', 'support-bundles'].includes(room) && rest.length > 0
+  const isNamed = ['changes', 'tasks', 'support-bundles'].includes(collection) && rest.length > 0
   const [id = '', ...more] = rest
-  const path = isNamed ? [room, ':id', ...more] : [room, ...rest]
+  const path = isNamed ? [collection, ':id', ...more] : [collection, ...rest]
   return { what: `${method} ${path.join('/')}`, id }
 }
 

@@ -124,7 +124,7 @@ export function stagingArea(directory: string, { idleMs = IDLE_MS }: { idleMs?: 
   const incoming = join(directory, 'incoming')
   const staged = join(directory, 'staged')
 
-  const whyNoRoom = async (bytes: number): Promise<string | undefined> => {
+  const whyNoSpace = async (bytes: number): Promise<string | undefined> => {
     await mkdir(directory, { recursive: true, mode: 0o700 })
     const { availableBytes } = await spaceOf(directory)
     if (availableBytes >= bytes + LEAVE_FREE_BYTES) return undefined
@@ -143,7 +143,7 @@ export function stagingArea(directory: string, { idleMs = IDLE_MS }: { idleMs?: 
     const total = totalBytes(manifest, headBytes)
     await rm(incoming, { recursive: true, force: true })
     await mkdir(incoming, { recursive: true, mode: 0o700 })
-    const problem = await whyNoRoom(total)
+    const problem = await whyNoSpace(total)
     if (problem !== undefined) throw new ApiError('no_space', problem)
     let done = headBytes
     for (const name of PART_NAMES) {
@@ -212,7 +212,7 @@ export function stagingArea(directory: string, { idleMs = IDLE_MS }: { idleMs?: 
       return { version: manifest.version, sizeBytes: totalBytes(manifest, length), file }
     },
 
-    whyNoRoom,
+    whyNoSpace,
 
     async discard(): Promise<void> {
       await rm(staged, { recursive: true, force: true })

@@ -35,7 +35,7 @@ export interface StagingArea {
   /** The staged update as the file that it was received as; undefined when there is none, or an earlier version staged it. */
   open(): Promise<{ version: string; sizeBytes: number; file: Readable } | undefined>
   /** Why an update of this size cannot be received; undefined when it can. */
-  whyNoRoom(sizeBytes: number): Promise<string | undefined>
+  whyNoSpace(sizeBytes: number): Promise<string | undefined>
   discard(): Promise<void>
   /** Cleans up after a crash. */
   cleanUp(): Promise<void>

@@ -11,7 +11,7 @@ export interface UpdatePort {
   /** The staged update as one file, for another host; undefined when there is none that can be forwarded. */
   open(hostId: string): Promise<{ version: string; sizeBytes: number; file: Readable } | undefined>
   /** Why an update of this size cannot be stored; undefined when it can. */
-  whyNoRoom(hostId: string, sizeBytes: number): Promise<string | undefined>
+  whyNoSpace(hostId: string, sizeBytes: number): Promise<string | undefined>
   /** Receives and verifies an update from another host, as a task. */
   copy(hostId: string, from: (signal: AbortSignal) => Promise<Readable>, requestor: Requestor): Promise<Task>
   /** Rules out a rollback below the level of the running version. Throws `illegal_state`, `locked`. */

@@ -307,7 +307,7 @@ export function createUpdateService(
       return await driver.area(hostId).open()
     },
 
-    whyNoRoom: async (hostId, sizeBytes) => await driver.area(hostId).whyNoRoom(sizeBytes),
+    whyNoSpace: async (hostId, sizeBytes) => await driver.area(hostId).whyNoSpace(sizeBytes),
     bootId: async hostId => (await driver.read(hostId)).bootId,
 
     async discard(hostId) {

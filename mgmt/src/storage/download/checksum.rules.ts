@@ -50,17 +50,17 @@ export function checksumFor(
   { of = 'file', listPath = '' }: { of?: 'file' | 'folder'; listPath?: string } = {},
 ): Checksum | undefined {
   const lines = list.split(/\r\n|[\r\n]/).flatMap(line => parseLine(line) ?? [])
-  const namesakes = lines.filter(line => nameIn(line.path) === nameIn(path)).reverse()
-  const exact = namesakes.find(line => folderOf(listPath) + line.path === path)
+  const sameName = lines.filter(line => nameIn(line.path) === nameIn(path)).reverse()
+  const exact = sameName.find(line => folderOf(listPath) + line.path === path)
   // The list is somewhere else, or was made in a folder further up.
-  const [closest] = namesakes
+  const [closest] = sameName
     .filter(line => `/${path}`.endsWith(`/${line.path}`))
     .sort((a, b) => b.path.length - a.path.length)
   // If all lines have the same folder, it is the one in which the files were built.
-  const isOneFolder = new Set((of === 'file' ? namesakes : lines).map(line => folderOf(line.path))).size === 1
+  const isOneFolder = new Set((of === 'file' ? sameName : lines).map(line => folderOf(line.path))).size === 1
   const [only, ...others] = lines
   const isOnlyMeant = others.length === 0 && (of === 'file' || only?.path === '')
-  return (exact ?? closest ?? (isOneFolder ? namesakes[0] : undefined) ?? (isOnlyMeant ? only : undefined))?.checksum
+  return (exact ?? closest ?? (isOneFolder ? sameName[0] : undefined) ?? (isOnlyMeant ? only : undefined))?.checksum
 }
 
 /** Names of lists, the most likely first; "*" stands for the name of the file. */

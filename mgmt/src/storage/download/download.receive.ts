@@ -14,7 +14,7 @@ import type { DownloadSource } from './download.schema.ts'
  */
 const PAUSES = [1, 2, 5, 10, 30, 60, 120, 300]
 
-export type Receive = (uploadId: string, isPatient: boolean, task: TaskContext) => Promise<StoredUpload>
+export type Receive = (uploadId: string, shouldRetry: boolean, task: TaskContext) => Promise<StoredUpload>
 
 const isTemporary = (error: unknown) => error instanceof ApiError && error.code === 'unavailable'
 
@@ -58,7 +58,7 @@ export function createReceiver(
     return sizeBytes === undefined ? end === 'complete' : offset === sizeBytes
   }
 
-  return async (uploadId, isPatient, task) => {
+  return async (uploadId, shouldRetry, task) => {
     let failures = 0
     for (;;) {
       const { signal } = task
@@ -89,7 +89,7 @@ export function createReceiver(
         }
       } catch (error) {
         signal.throwIfAborted()
-        if (!isTemporary(error) || (from === 0 && !isPatient)) throw error
+        if (!isTemporary(error) || (from === 0 && !shouldRetry)) throw error
         problem = error instanceof Error ? error.message : String(error)
       }
       const hasMore = (await pool.uploadOffset(uploadId)) > from

@@ -85,9 +85,9 @@ export function createDownloadService(
     if (error !== null) throw new ApiError('illegal_state', error.message)
   }
 
-  const run = async (uploadId: string, imageId: string, isPatient: boolean, task: TaskContext) => {
+  const run = async (uploadId: string, imageId: string, shouldRetry: boolean, task: TaskContext) => {
     try {
-      const record = await receive(uploadId, isPatient, task)
+      const record = await receive(uploadId, shouldRetry, task)
       const vm = record.config.source?.vm
       if (vm === undefined) await finish(record, imageId, task)
       else await createVm(record, vm, task)
@@ -104,8 +104,8 @@ export function createDownloadService(
     }
   }
 
-  /** `isPatient`: the download has worked before, so an unresponsive server is retried. */
-  const follow = async (record: StoredUpload, requestor: string, isPatient: boolean) => {
+  /** `shouldRetry`: the download has worked before, so an unresponsive server is retried. */
+  const follow = async (record: StoredUpload, requestor: string, shouldRetry: boolean) => {
     const { source } = record.config
     if (source === undefined) throw new ApiError('illegal_state', `"${record.name}" is an upload, not a download.`)
     const { imageId, url, vm } = source
@@ -116,7 +116,7 @@ export function createDownloadService(
         : { kind: 'vm.download', title: `Download VM ${record.name}`, targets: [refOf('uploads', record)] }
     const task = await core.tasks.start({ ...what, requestor, cancellable: true }, async task => {
       task.log(`From ${redactedUrl(url)}`)
-      await run(record.id, imageId, isPatient, task)
+      await run(record.id, imageId, shouldRetry, task)
     })
     return { task, imageId }
   }

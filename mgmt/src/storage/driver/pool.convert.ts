@@ -88,10 +88,10 @@ export async function writeFiles(
   signal: AbortSignal,
 ): Promise<void> {
   const end = await writeSparse(paths, pieces, freeSpace, signal).catch((cause: unknown) => {
-    if (files.isNoSpace(cause)) return 'no-room'
+    if (files.isNoSpace(cause)) return 'no-space'
     throw cause
   })
-  if (end === 'no-room') throw noSpace(freeSpace.writtenBytes + 1, freeSpace.writtenBytes)
+  if (end === 'no-space') throw noSpace(freeSpace.writtenBytes + 1, freeSpace.writtenBytes)
   if (end === 'too-large') throw refused('When decompressed, this file is larger than the whole pool.')
 }
 

@@ -7,7 +7,7 @@ import { inspectFile } from '../content/content.rules.ts'
 import { runInspection } from '../content/inspection.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import type { DiskFile, PoolDriver } from '../storage.driver.ts'
-import { freeSpaceIn, spareIn } from '../storage.rules.ts'
+import { freeSpaceIn, usableBytesIn } from '../storage.rules.ts'
 import { createLayerFiles } from './layer.files.ts'
 import { identicalFiles, overlayCreator } from './layer.overlay.ts'
 import { applyRemedy, checkIntegrity, measured, measuredForeign } from './pool.convert.ts'
@@ -53,7 +53,7 @@ async function removeOnFailure(path: string, make: () => Promise<void>, { isMove
 /** A pool of qcow2 files in a directory: `<root>/{volumes,images,uploads}/<id>.<suffix>`. */
 export function createDirPool(options: DirPoolOptions): PoolDriver {
   const space = () => files.spaceOf(options.root)
-  const pool = createFilePool({ ...options, isFull: async () => spareIn(await space()) === 0 })
+  const pool = createFilePool({ ...options, isFull: async () => usableBytesIn(await space()) === 0 })
   let prepared = false
 
   /** Refuses all operations while the pool's file system is missing; creates the directories at first use. */

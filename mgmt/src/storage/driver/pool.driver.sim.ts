@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import * as files from '../../system/files/files.ts'
 import type { PoolDriver } from '../storage.driver.ts'
-import { spareIn } from '../storage.rules.ts'
+import { usableBytesIn } from '../storage.rules.ts'
 import type { ImageKind } from '../storage.schema.ts'
 import type { Provisioning } from '../volumes/provisioning.schema.ts'
 import { createLayerFiles } from './layer.files.ts'
@@ -92,7 +92,7 @@ export function createSimPool(options: SimPoolOptions): SimPool {
     signal.throwIfAborted()
     await mayFail(volumeId)
     const share = shareOf(provisioning)
-    if (spareIn(await space()) < sizeBytes * share) throw noSpace()
+    if (usableBytesIn(await space()) < sizeBytes * share) throw noSpace()
     await files.setLength(pool.volumePath(volumeId), sizeBytes, 'wx')
     await count(pool.volumePath(volumeId), share)
   }
@@ -148,7 +148,7 @@ export function createSimPool(options: SimPoolOptions): SimPool {
 
     async appendUpload(uploadId, offset, maxBytes, body) {
       await mayFail(uploadId)
-      const spare = spareIn(await space())
+      const spare = usableBytesIn(await space())
       const result = await pool.appendUpload(uploadId, offset, Math.min(maxBytes, spare), body)
       await count(pool.uploadPath(uploadId))
       return result.end === 'too-large' && spare < maxBytes ? { ...result, end: 'no-space' } : result

@@ -137,7 +137,7 @@ export function createFilePool(options: FilePoolOptions): FilePool {
       return { format: 'raw', virtualSizeBytes: sizeBytes, allocatedBytes, refersToOtherFiles: false }
     },
 
-    makeRoom: async (_volume, sizeBytes) => sizeBytes,
+    allocate: async (_volume, sizeBytes) => sizeBytes,
     async deleteVolume(volume) {
       const made = path('volumes', volume.id)
       for (const each of await filesToDelete(volume.id, made, currentFile(volume))) await files.remove(each)

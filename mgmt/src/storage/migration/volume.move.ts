@@ -2,7 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import { refOf, refuseUsed, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
-import { checkNewVolume, noSpace, notReady, spareIn } from '../storage.rules.ts'
+import { checkNewVolume, noSpace, notReady, usableBytesIn } from '../storage.rules.ts'
 import type { VolumeMove } from '../storage.schema.ts'
 import type { StoredVolume } from '../storage.store.ts'
 import type { PoolTypes } from '../types/pool.types.ts'
@@ -160,7 +160,7 @@ export function createVolumeMoves(
       const { provisioning } = record.config
       const isFull = target.storesZeros || provisioning === 'thick'
       const neededBytes = isFull ? virtualSizeBytes : Math.min(allocatedBytes, virtualSizeBytes)
-      const spareBytes = spareIn(await target.space())
+      const spareBytes = usableBytesIn(await target.space())
       if (neededBytes > spareBytes)
         throw noSpace(neededBytes, spareBytes, 'Shut down the VM to copy less data, or choose another pool.')
 
@@ -168,7 +168,7 @@ export function createVolumeMoves(
       const copy = { poolId, file: await target.layers.settle({ id }) }
       const copyBytes = (await target.volumeInfo({ id, config: { file: copy.file } }))?.virtualSizeBytes ?? 0
       // LVM rounds up, and a mirror has exactly the size of its source.
-      const growTo = copyBytes > virtualSizeBytes ? await source.makeRoom(record, copyBytes) : undefined
+      const growTo = copyBytes > virtualSizeBytes ? await source.allocate(record, copyBytes) : undefined
       const sizeBytes = Math.max(record.config.sizeBytes, growTo ?? 0)
       await change(id, config => mirroring({ ...config, sizeBytes }, copy, wasRunning))
       return { copy, growTo }

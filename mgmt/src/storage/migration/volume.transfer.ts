@@ -8,7 +8,7 @@ import { emptyQcow2 } from '../content/qcow2.rules.ts'
 import type { ExportPort } from '../export/export.port.ts'
 import type { StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
-import { freeSpaceIn, noSpace, spareIn } from '../storage.rules.ts'
+import { freeSpaceIn, noSpace, usableBytesIn } from '../storage.rules.ts'
 import { scratchFiles } from '../uploads/upload.scratch.ts'
 import { Provisioning } from '../volumes/provisioning.schema.ts'
 import type { SentVolume, VolumeMovePort } from './move.port.ts'
@@ -92,7 +92,7 @@ export function createVolumeTransfers(
         const query = `?fillBytes=${Math.min(allocatedBytes, virtualSizeBytes)}`
         const sent = await send(query, Readable.from([empty]), empty.length)
         if (sent.sizeBytes <= virtualSizeBytes) return { sent, growTo: undefined }
-        const growTo = await driver.makeRoom(before, sent.sizeBytes)
+        const growTo = await driver.allocate(before, sent.sizeBytes)
         await volumes.update(id, current => ({ config: { ...current.config, sizeBytes: sent.sizeBytes } }))
         return { sent, growTo }
       }
@@ -123,7 +123,7 @@ export function createVolumeTransfers(
         await pools.takesNew(poolId)
         const target = pools.driverOf(poolId)
         const neededBytes = fillBytes > 0 && target.storesZeros ? config.sizeBytes : fillBytes
-        const spareBytes = spareIn(await target.space())
+        const spareBytes = usableBytesIn(await target.space())
         if (neededBytes > spareBytes) throw noSpace(neededBytes, spareBytes, 'Choose another pool.')
         fileId = await scratch.create(pools.localId())
         const { end, offset } = await files.appendUpload(fileId, 0, length, body)

@@ -137,8 +137,8 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
       }
     },
 
-    async expectAbsence(isAbsent) {
-      for (const { pool, type } of await managed()) await type.expectAbsence?.(pool, isAbsent)
+    async setPlannedDowntime(isAbsent) {
+      for (const { pool, type } of await managed()) await type.setPlannedDowntime?.(pool, isAbsent)
     },
 
     async raiseCopies(id, copies, requestor) {

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { expect, it, vi } from 'vitest'
 import { testStorage } from '../../testing/storage.ts'
-import { poolProblem, spareIn } from '../storage.rules.ts'
+import { poolProblem, usableBytesIn } from '../storage.rules.ts'
 import { aboveReserve } from './pool.reserve.ts'
 import { createPoolWatch } from './pool.watch.ts'
 
@@ -10,9 +10,9 @@ const MIB = 1024 ** 2
 const never = new AbortController().signal
 
 it('5 % of a pool are reserved for running VMs, and at most 100 GiB', () => {
-  expect(spareIn({ capacityBytes: 100 * GIB, availableBytes: 30 * GIB })).toBe(25 * GIB)
-  expect(spareIn({ capacityBytes: 100 * GIB, availableBytes: 4 * GIB })).toBe(0)
-  expect(spareIn({ capacityBytes: 20_000 * GIB, availableBytes: 300 * GIB })).toBe(200 * GIB)
+  expect(usableBytesIn({ capacityBytes: 100 * GIB, availableBytes: 30 * GIB })).toBe(25 * GIB)
+  expect(usableBytesIn({ capacityBytes: 100 * GIB, availableBytes: 4 * GIB })).toBe(0)
+  expect(usableBytesIn({ capacityBytes: 20_000 * GIB, availableBytes: 300 * GIB })).toBe(200 * GIB)
 })
 
 it.each([

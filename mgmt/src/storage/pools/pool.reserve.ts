@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Space } from '../storage.driver.ts'
-import { reserveReached, spareIn } from '../storage.rules.ts'
+import { reserveReached, usableBytesIn } from '../storage.rules.ts'
 
 const LOOK_MS = 500
 
@@ -24,7 +24,7 @@ export async function aboveReserve<T>(
       // When the pool does not respond, other work fails with its own error.
       return undefined
     })
-    if (found !== undefined && spareIn(found) === 0) full.abort(reserveReached())
+    if (found !== undefined && usableBytesIn(found) === 0) full.abort(reserveReached())
     isLooking = false
   }
   const timer = setInterval(() => void look(), LOOK_MS)

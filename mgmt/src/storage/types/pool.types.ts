@@ -82,7 +82,7 @@ export interface PoolType<Source> {
   /** Why the other hosts need this one for the pool, with what to do; undefined when they do not. */
   whyNeeded?(pool: PoolRef, source: Source): Promise<string | undefined>
   /** Starts or ends a planned downtime of this host's disks. Does nothing when it has none in the pool. */
-  expectAbsence?(pool: PoolRef, isAbsent: boolean): Promise<void>
+  setPlannedDowntime?(pool: PoolRef, isAbsent: boolean): Promise<void>
   /** Completes on this host what was started on another; called regularly. */
   settle?(): Promise<void>
   /** Increases the number of copies, which are created in the background. Returns the new source of the pool. */

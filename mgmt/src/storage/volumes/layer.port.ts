@@ -43,7 +43,7 @@ export interface LayerPort {
    * For a VM that paused for lack of space: enlarges the device of the volume if that is full. False while its pool is
    * full. Throws `no_space` when the device cannot be enlarged.
    */
-  makeRoomToWrite(volumeId: string): Promise<boolean>
+  ensureWritable(volumeId: string): Promise<boolean>
   /** Other volumes that are based on files of this one. */
   clonesOf(volumeId: string): Promise<string[]>
   /** Called before a running VM merges `upper` into `lower`: reserves space for it there. */

@@ -53,6 +53,6 @@ it.each([
   const service = createLayerService({ core, records, pools } as unknown as StorageContext)
   const config = { poolId: core.hostId, sizeBytes: 1, description: '' }
   const { id } = await records.volumes.create({ name: 'data', config, phase: 'ready', hostId: core.hostId })
-  expect([await service.makeRoomToWrite(id), extended]).toEqual([canWrite, canWrite ? [file] : []])
+  expect([await service.ensureWritable(id), extended]).toEqual([canWrite, canWrite ? [file] : []])
   await core.close()
 })

@@ -1,6 +1,6 @@
 import { localVolume, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
-import { checkNewVolume, spareIn } from '../storage.rules.ts'
+import { checkNewVolume, usableBytesIn } from '../storage.rules.ts'
 import type { LayerPort, VolumeLayer } from './layer.port.ts'
 import { undoVolume } from './volume.undo.ts'
 
@@ -97,9 +97,9 @@ export function createLayerService(context: StorageContext): LayerPort {
       const { record, driver } = await open(volumeId)
       const space = await driver.space()
       const { sizeBytes } = record.config
-      return { sizeBytes, availableBytes: space.availableBytes, spareBytes: spareIn(space) }
+      return { sizeBytes, availableBytes: space.availableBytes, spareBytes: usableBytesIn(space) }
     },
-    async makeRoomToWrite(volumeId) {
+    async ensureWritable(volumeId) {
       const { record, driver, layers } = await open(volumeId)
       const { availableBytes, isThick = false } = await driver.space()
       if (!isThick && availableBytes < ENOUGH_BYTES) return false

@@ -250,7 +250,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       }
       const usage = context.usage()
       const driver = driverOf(existing)
-      if (usage.volumeIsOpen(id)) await usage.growOpenVolume(id, await driver.makeRoom(existing, sizeBytes))
+      if (usage.volumeIsOpen(id)) await usage.growOpenVolume(id, await driver.allocate(existing, sizeBytes))
       else await driver.growVolume(existing, sizeBytes)
       const grown = await volumes.update(id, now => ({
         config: { ...now.config, sizeBytes: Math.max(sizeBytes, now.config.sizeBytes) },

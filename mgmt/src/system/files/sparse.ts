@@ -27,7 +27,7 @@ export async function writeSparse(
   pieces: AsyncIterable<Piece>,
   limits: SparseLimits,
   signal: AbortSignal,
-): Promise<'complete' | 'too-large' | 'no-room'> {
+): Promise<'complete' | 'too-large' | 'no-space'> {
   const files: { handle: FileHandle; length: number }[] = []
   let written = 0
   try {
@@ -40,7 +40,7 @@ export async function writeSparse(
       if (target.length > limits.sizeBytes) return 'too-large'
       if (bytes.length <= ZEROS.length && bytes.equals(ZEROS.subarray(0, bytes.length))) continue
       written += bytes.length
-      if (written > limits.writtenBytes) return 'no-room'
+      if (written > limits.writtenBytes) return 'no-space'
       await writeAll(target.handle, bytes, position)
     }
     // Zeros at the end were not written.

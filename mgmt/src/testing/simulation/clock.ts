@@ -14,7 +14,7 @@ export interface Life {
   isOver: boolean
 }
 const lives = new AsyncLocalStorage<Life | undefined>()
-export const presentLife = (): Life | undefined => lives.getStore()
+export const currentLife = (): Life | undefined => lives.getStore()
 export const within = <T>(life: Life | undefined, work: () => T): T => lives.run(life, work)
 
 interface Timer {
@@ -48,7 +48,7 @@ function enqueue(timer: Timer): void {
   queue.splice(low, 0, timer)
 }
 
-function start(run: () => void, ms = 0, life = presentLife()): Timer {
+function start(run: () => void, ms = 0, life = currentLife()): Timer {
   const timer = { at: now + Math.max(1, ms), order: count++, life, isDone: false, run }
   enqueue(timer)
   return timer
@@ -132,7 +132,7 @@ Object.assign(globalThis, {
   clearTimeout: stop,
   clearInterval: stop,
   setImmediate: (run: () => void) => {
-    const life = presentLife()
+    const life = currentLife()
     immediates++
     return endOfTurn(() => {
       immediates--

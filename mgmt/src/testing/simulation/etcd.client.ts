@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { z } from 'zod'
 import { type CallOptions, type Endpoint, type EtcdClient, EtcdError } from '../../system/etcd/client.ts'
-import { presentLife } from './clock.ts'
+import { currentLife } from './clock.ts'
 import { isRunning, shown } from './etcd.group.ts'
 import { serve } from './etcd.requests.ts'
 import { areConnected, change, type Machine, world } from './machines.ts'
@@ -15,7 +15,7 @@ const broken = (error: unknown) =>
   error instanceof EtcdError ? error : new EtcdError('etcd does not respond', 'undecided', error)
 
 function ends({ url }: Endpoint): { caller: Machine; called: Machine } {
-  const caller = presentLife()?.machine as Machine
+  const caller = currentLife()?.machine as Machine
   const { hostname } = new URL(url)
   const called = hostname === '127.0.0.1' ? caller : world.machines.find(({ address }) => address === hostname)
   if (called === undefined) throw new EtcdError(`nobody has the address ${hostname}`, 'unreachable')

@@ -1,4 +1,4 @@
-import { type Life, presentLife } from './clock.ts'
+import { currentLife, type Life } from './clock.ts'
 import type { EtcdMember } from './etcd.group.ts'
 import type { Random } from './random.ts'
 
@@ -60,5 +60,5 @@ export async function change(signal: AbortSignal): Promise<void> {
     })
   })
   // Nothing reaches a program that has ended.
-  if (presentLife()?.isOver) await new Promise(() => {})
+  if (currentLife()?.isOver) await new Promise(() => {})
 }

@@ -11,9 +11,9 @@ const hasDomain = (name: string): boolean => /\.[A-Za-z][^.]*$/.test(name)
 export function cloneNames(name: string, count: number): string[] {
   if (count === 1) return [name]
   const dot = hasDomain(name) ? name.indexOf('.') : name.length
-  const room = MAX_NAME - `-${count}`.length
-  const domain = name.slice(dot, dot + room - 1)
-  const stem = name.slice(0, Math.min(dot, room - domain.length))
+  const maxLength = MAX_NAME - `-${count}`.length
+  const domain = name.slice(dot, dot + maxLength - 1)
+  const stem = name.slice(0, Math.min(dot, maxLength - domain.length))
   return Array.from({ length: count }, (_, index) => `${stem}-${index + 1}${domain}`)
 }
 

@@ -1,4 +1,4 @@
-import type { ComingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
+import type { IncomingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { afterAdoption, hostStateOf, type Migration } from '../migration/migration.plan.ts'
@@ -30,7 +30,7 @@ export function createFailover(
   const migrations = migrationStore(core)
   const incoming = incomingStore(core)
   const states = createFirmwareStates(context, parts.schedules)
-  const coming = new Set<ComingVm>()
+  const takenOver = new Set<IncomingVm>()
 
   const removeTraces = async (vmId: string) => {
     const existing = await driver.get(vmId)
@@ -111,7 +111,7 @@ export function createFailover(
           'illegal_state',
           `"${vm.name}" was being migrated to another host when ${failed.name} failed. It may be running there, so it was not restarted.`,
         )
-      const target = await parts.placement.otherHost(toMove(vm, parts.snapshotsOf(vmId)), {}, [...coming])
+      const target = await parts.placement.otherHost(toMove(vm, parts.snapshotsOf(vmId)), {}, [...takenOver])
       const next: Migration = {
         phase: 'defining',
         hostId: target.id,
@@ -125,8 +125,8 @@ export function createFailover(
       await migrations.handOver({ vm, snapshots: parts.snapshotsOf(vmId), next, revision, conditions })
       const { cpus, memoryMiB } = vm.config
       const arriving = { hostId: target.id, cpus, memoryMiB }
-      coming.add(arriving)
-      setTimeout(() => coming.delete(arriving), COMING_MS).unref()
+      takenOver.add(arriving)
+      setTimeout(() => takenOver.delete(arriving), COMING_MS).unref()
       return target.name
     },
   }

@@ -24,7 +24,7 @@ describe('the processor model of a new VM', () => {
     expect(explainCpuLevel(hosts(4, 2, 2))).toBe(
       'CPU baseline: x86-64-v2, limited by bravo and charlie. New VMs use it, so they can run on any host.',
     )
-    expect(explainCpuLevel(hosts(4, 4))).toMatch(/have x86-64-v4\. New VMs are limited to x86-64-v3, so/)
+    expect(explainCpuLevel(hosts(4, 4))).toMatch(/baseline: x86-64-v4\. New VMs use x86-64-v3, so/)
     expect(explainCpuLevel(hosts(1, 4))).toMatch(/x86-64-v1, limited by alpha\. New VMs use the CPU model/)
     expect([explainCpuLevel(hosts(4)), explainCpuLevel(hosts(4, undefined))]).toEqual([undefined, undefined])
   })

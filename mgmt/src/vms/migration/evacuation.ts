@@ -1,4 +1,4 @@
-import type { ComingVm } from '../../cluster/placement/placement.port.ts'
+import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { CANCELLED } from '../../core/tasks/task-engine.ts'
 import { inStartOrder } from '../power/vm.autostart.ts'
@@ -20,7 +20,7 @@ export function createEvacuation(
   {
     migrate,
     optionsOf,
-  }: Pick<Source, 'migrate'> & { optionsOf(vm: StoredVm, planned?: readonly ComingVm[]): Promise<VmMoveOptions> },
+  }: Pick<Source, 'migrate'> & { optionsOf(vm: StoredVm, planned?: readonly IncomingVm[]): Promise<VmMoveOptions> },
 ): Evacuation {
   const { core, records, powerOf } = context
   const vmsOn = (hostId: string) =>
@@ -53,7 +53,7 @@ export function createEvacuation(
     async preview(hostId, { vmIds, copyDisks = false } = {}) {
       const isAffected = (vm: StoredVm) =>
         vmIds?.includes(vm.id) ?? !['off', 'crashed', 'unknown'].includes(powerOf(vm))
-      const judge = async (vm: StoredVm, planned: readonly ComingVm[]) => {
+      const judge = async (vm: StoredVm, planned: readonly IncomingVm[]) => {
         const options = await optionsOf(vm, planned)
         const isInterrupted = vmIds === undefined && powerOf(vm) !== 'running'
         return isInterrupted ? { ...options, liveProblem: `It is ${powerOf(vm).replace('-', ' ')}.` } : options

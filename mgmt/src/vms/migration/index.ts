@@ -1,5 +1,5 @@
 import type { StreamPort } from '../../cluster/cluster.port.ts'
-import type { ComingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
+import type { IncomingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
@@ -44,7 +44,7 @@ export function createMigrationService(
   const target = createTarget(context, { schedules, states, live: liveTarget })
   const recovery = createRecovery(context, { liveSource, liveTarget, target, states, schedules })
   const { migrate, inFlight } = createSource(context, { ...parts, snapshotsOf, states, recovery, live: liveSource })
-  const optionsOf = async (vm: StoredVm, planned: readonly ComingVm[] = []) =>
+  const optionsOf = async (vm: StoredVm, planned: readonly IncomingVm[] = []) =>
     await moveOptions(context, vm, { placement, snapshots: snapshotsOf(vm.id), inFlight: [...inFlight(), ...planned] })
   return {
     ...createEvacuation(context, { migrate, optionsOf }),

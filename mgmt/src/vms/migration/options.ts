@@ -1,4 +1,4 @@
-import type { ComingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
+import type { IncomingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { chainIn } from '../snapshots/snapshot.context.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
@@ -15,7 +15,7 @@ export async function moveOptions(
   parts: {
     placement: Pick<PlacementPort, 'otherHosts'>
     snapshots: readonly StoredSnapshot[]
-    inFlight: readonly ComingVm[]
+    inFlight: readonly IncomingVm[]
   },
 ): Promise<VmMoveOptions> {
   const { snapshots } = parts

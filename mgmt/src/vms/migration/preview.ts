@@ -1,4 +1,4 @@
-import type { ComingVm } from '../../cluster/placement/placement.port.ts'
+import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { EvacuationPreview } from './migration.port.ts'
 import type { VmMoveOptions } from './migration.schema.ts'
@@ -70,10 +70,10 @@ export function previewOf(
 /** The same for several, each of which takes memory and space on its new host. */
 export async function previewOfAll(
   vms: readonly StoredVm[],
-  optionsOf: (vm: StoredVm, planned: readonly ComingVm[]) => Promise<VmMoveOptions>,
+  optionsOf: (vm: StoredVm, planned: readonly IncomingVm[]) => Promise<VmMoveOptions>,
   { copyDisks }: { copyDisks: boolean },
 ): Promise<EvacuationPreview[]> {
-  const planned: ComingVm[] = []
+  const planned: IncomingVm[] = []
   const filled = new Map<string, number>()
   const all: EvacuationPreview[] = []
   for (const vm of vms) {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { ComingVm, MovingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
+import type { IncomingVm, MovingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
@@ -21,7 +21,7 @@ export interface Source {
   /** Throws `illegal_state` with the reason when the VM cannot be migrated. */
   migrate(vm: StoredVm, wanted: Partial<VmMigrate>, by: Requestor): Promise<{ task: Task; hostName: string }>
   /** VMs that are being migrated: their target hosts do not count them yet. */
-  inFlight(): readonly ComingVm[]
+  inFlight(): readonly IncomingVm[]
 }
 
 const idsOf = (snapshots: readonly StoredSnapshot[]) => snapshots.map(({ id }) => id)
@@ -50,7 +50,7 @@ export function createSource(
 ): Source {
   const { core, records, observer, tools } = context
   const { snapshotsOf } = parts
-  const inFlight = new Set<ComingVm>()
+  const inFlight = new Set<IncomingVm>()
 
   const refuseBound = (vm: StoredVm) => {
     const reason = whyNotMigratable(vm, snapshotsOf(vm.id), records.all())

@@ -6,7 +6,7 @@ import { createSpaceWatch } from './vm.space.ts'
 
 /** One paused VM with two disks. The pool of the second is full, and does not respond. */
 function paused(pausedFor: ObservedVm['pausedFor']) {
-  const around = { hasRoom: false, responds: false, whyNotHere: undefined as string | undefined, now: 0 }
+  const around = { hasSpace: false, responds: false, whyNotHere: undefined as string | undefined, now: 0 }
   const done: string[] = []
   const vm = { id: 'vm', name: 'vm', config: { disks: [{ volumeId: 'a' }, { volumeId: 'b' }] } }
   const observed = { power: 'paused', problem: 'paused', pausedFor }
@@ -25,7 +25,7 @@ function paused(pausedFor: ObservedVm['pausedFor']) {
     tools: {
       storage: {
         volumeForVm: async (id: string) => ({ path: id }),
-        layers: { makeRoomToWrite: async (id: string) => id === 'a' || around.hasRoom },
+        layers: { ensureWritable: async (id: string) => id === 'a' || around.hasSpace },
       },
     },
     whyNotHere: async () => around.whyNotHere,
@@ -43,13 +43,13 @@ function paused(pausedFor: ObservedVm['pausedFor']) {
 test('a VM that ran out of space resumes once all of its pools have space', async () => {
   const { resumesAfter } = paused('space')
   expect(await resumesAfter({ responds: true })).toBe(false)
-  expect(await resumesAfter({ hasRoom: true })).toBe(true)
+  expect(await resumesAfter({ hasSpace: true })).toBe(true)
   expect(await resumesAfter({})).toBe(false)
 })
 
 test('a VM whose storage failed resumes when it responds, and after another failure a minute later', async () => {
   const { resumesAfter, observed } = paused('storage')
-  expect(await resumesAfter({ hasRoom: true })).toBe(false)
+  expect(await resumesAfter({ hasSpace: true })).toBe(false)
   expect(await resumesAfter({ responds: true })).toBe(true)
   observed.pausedFor = 'storage'
   expect(await resumesAfter({ now: 59_000 })).toBe(false)
@@ -58,10 +58,10 @@ test('a VM whose storage failed resumes when it responds, and after another fail
 
 test.each(['space', 'storage'] as const)('a VM that another host may run is not resumed (%s)', async pausedFor => {
   const { resumesAfter } = paused(pausedFor)
-  expect(await resumesAfter({ hasRoom: true, responds: true, whyNotHere: 'Another host has it.' })).toBe(false)
+  expect(await resumesAfter({ hasSpace: true, responds: true, whyNotHere: 'Another host has it.' })).toBe(false)
   expect(await resumesAfter({ whyNotHere: undefined })).toBe(true)
 })
 
 test('a VM that a user or its watchdog paused stays paused', async () => {
-  expect(await paused(undefined).resumesAfter({ hasRoom: true, responds: true })).toBe(false)
+  expect(await paused(undefined).resumesAfter({ hasSpace: true, responds: true })).toBe(false)
 })

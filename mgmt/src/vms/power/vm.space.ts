@@ -18,9 +18,9 @@ export function createSpaceWatch(context: VmContext, now = () => performance.now
   let timer: NodeJS.Timeout | undefined
   let looking = Promise.resolve()
 
-  const hasRoom = async ({ config }: StoredVm) => {
+  const hasSpace = async ({ config }: StoredVm) => {
     for (const { volumeId } of remainingDisks(config)) {
-      if (!(await tools.storage.layers.makeRoomToWrite(volumeId))) return false
+      if (!(await tools.storage.layers.ensureWritable(volumeId))) return false
     }
     return true
   }
@@ -31,7 +31,7 @@ export function createSpaceWatch(context: VmContext, now = () => performance.now
     return true
   }
   const canWrite = async (vm: StoredVm, pausedFor: ObservedVm['pausedFor']) => {
-    if (pausedFor === 'space') return await hasRoom(vm)
+    if (pausedFor === 'space') return await hasSpace(vm)
     return now() >= (notBefore.get(vm.id) ?? 0) && (await responds(vm))
   }
   const look = async () => {

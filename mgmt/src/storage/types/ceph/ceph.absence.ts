@@ -6,7 +6,7 @@ import { nameOfHost } from './ceph.rules.ts'
  * Sets `noout` for a host during its reboot: otherwise Ceph rebuilds the copies on its disks after ten minutes. Other
  * hosts are not affected.
  */
-export async function expectAbsence(hostId: string, isAbsent: boolean): Promise<void> {
+export async function setPlannedDowntime(hostId: string, isAbsent: boolean): Promise<void> {
   const prefix = isAbsent ? 'osd set-group' : 'osd unset-group'
   await ceph.command({ configFile: daemons.CONFIG }, { prefix, flags: 'noout', who: [nameOfHost(hostId)] })
 }

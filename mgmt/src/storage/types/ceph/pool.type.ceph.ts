@@ -12,7 +12,7 @@ import type { Space } from '../../storage.driver.ts'
 import { poolKind, volumeKind } from '../../storage.kind.ts'
 import { createDevicePool } from '../lvm-thin/lvm-thin.pool.ts'
 import type { PoolRef, PoolTask, PoolType, PoolTypeOptions } from '../pool.types.ts'
-import { expectAbsence } from './ceph.absence.ts'
+import { setPlannedDowntime } from './ceph.absence.ts'
 import { cephAdministrator } from './ceph.admin.ts'
 import { cephClaims } from './ceph.claim.ts'
 import { cephClients, writeClient } from './ceph.clients.ts'
@@ -297,8 +297,8 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
       return rules.whyNeeded(pool.name, (await localDisks(pool)).length > 0)
     },
 
-    async expectAbsence(pool, isAbsent) {
-      if ((await daemons.ownerHere()) === pool.id) await expectAbsence(hostId, isAbsent)
+    async setPlannedDowntime(pool, isAbsent) {
+      if ((await daemons.ownerHere()) === pool.id) await setPlannedDowntime(hostId, isAbsent)
     },
 
     async addDisks(pool, source, ids, task) {

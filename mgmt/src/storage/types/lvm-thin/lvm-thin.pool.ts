@@ -95,7 +95,7 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
       if (file.format === 'qcow2') await qemuImg.resize(file.path, file.format, sizeBytes, run)
     },
 
-    async makeRoom(volume, sizeBytes) {
+    async allocate(volume, sizeBytes) {
       const file = currentFile(volume)
       await volumes.grow(file, logicalVolumeSize(file.format, sizeBytes))
       return file.format === 'raw' ? await volumes.virtualSizeOf(file) : sizeBytes
