@@ -214,3 +214,18 @@ test('a VM that was a template stays a VM when it is reverted to that time', asy
   expect((await s.t.ended(s.t.service.snapshots.revert(s.id, snapshot?.id ?? '', {}, BY))).error).toBeNull()
   expect(s.t.service.get(s.id).vm.config.template).toBe(false)
 })
+
+test("a clone of a snapshot goes into its source's current folder, even when the earlier one was deleted", async () => {
+  await using s = await original()
+  const { service } = s.t
+  const moveTo = (folderId: string) => service.update(s.id, { folderId }, service.get(s.id).revision)
+  const earlier = await service.folders.create({ name: 'earlier', parentId: null })
+  const current = await service.folders.create({ name: 'current', parentId: null })
+  await moveTo(earlier.id)
+  await s.t.ended(service.snapshots.take(s.id, SnapshotCreate.parse({ name: 'old' }), BY))
+  await moveTo(current.id)
+  await service.folders.store.delete(earlier.id)
+  const [snapshot] = (await service.snapshots.list(s.id)).snapshots
+  expect((await s.clone({ name: 'copy', snapshotId: snapshot?.id })).error).toBeNull()
+  expect(service.get(s.byName('copy')).vm.config.folderId).toBe(current.id)
+})
