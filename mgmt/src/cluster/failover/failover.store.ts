@@ -5,7 +5,13 @@ import type { Store } from '../../core/store/store.ts'
 import { FailoverSettings, Lease } from './failover.schema.ts'
 
 const settingsRecord = defineRecord({ key: 'settings/high-availability', schema: FailoverSettings, scope: 'cluster' })
-const leaseRecord = defineRecord({ key: 'settings/failover-lease-', schema: Lease, scope: 'cluster' })
+// A host whose copy has stalled, as on a full disk, must still be able to renew its lease.
+const leaseRecord = defineRecord({
+  key: 'settings/failover-lease-',
+  schema: Lease,
+  scope: 'cluster',
+  hasOneWriter: true,
+})
 
 const DISABLED: FailoverSettings = { enabled: false }
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
-import { CopyBehindError, OutcomeUnknownError, type Store } from '../../core/store/store.ts'
+import { CopyBehindError, type Entry, OutcomeUnknownError, type Store } from '../../core/store/store.ts'
 import { type TestCore, testCore } from '../../testing/core.ts'
 import type { FailoverPort, OwnVm } from '../../vms/failover/failover.port.ts'
 import { TIMES } from './failover.rules.ts'
@@ -28,8 +28,14 @@ let fencing: SelfFencing
 
 /** A service on this host; another one after it was restarted. */
 function start(): SelfFencing {
+  const copy = new Map<string, Entry | undefined>()
   const store: Store = {
     ...core.store,
+    async get(key) {
+      // A copy that cannot be written keeps what it had.
+      if (!(failure?.error instanceof CopyBehindError) || !copy.has(key)) copy.set(key, await core.store.get(key))
+      return copy.get(key)
+    },
     async commit(...change) {
       if (failure?.onlyWrites && change[0].length === 0) return await core.store.commit(...change)
       if (failure === undefined || failure.isStored) {

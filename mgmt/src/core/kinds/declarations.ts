@@ -53,6 +53,8 @@ export interface RecordType<V = unknown> {
    * fields of its predecessor. By default this is the field `id`.
    */
   identity?(value: V): string
+  /** Only one host writes each record, so a write need not have seen the previous one in that host's copy of the store. */
+  readonly hasOneWriter?: boolean
 }
 
 export const defineRecord = <V>(type: RecordType<V>): RecordType<V> => register(type)

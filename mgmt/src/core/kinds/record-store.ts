@@ -70,7 +70,7 @@ export function openRecords<V>(store: Store, type: RecordType<V>): Records<V> {
     return {
       operations: [{ op: 'put', key, value }],
       conditions: conditionsOf(id, ifRevision),
-      reads: ifRevision === undefined ? [{ key, revision: entry?.revision ?? 0 }] : [],
+      reads: ifRevision === undefined && !type.hasOneWriter ? [{ key, revision: entry?.revision ?? 0 }] : [],
     }
   }
   const deleting: Records<V>['deleting'] = (id, ifRevision) => () => ({

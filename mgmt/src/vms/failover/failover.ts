@@ -15,7 +15,7 @@ import { createFirmwareStates } from './firmware-states.ts'
 
 const unavailable = () => new ApiError('unavailable', 'The virtualisation service of the host is not responding.')
 /** The new host does not yet include the VM in its capacity. */
-const COMING_MS = 120_000
+const TAKEN_OVER_MS = 120_000
 
 /** The part of high availability that works on VMs. */
 export function createFailover(
@@ -126,7 +126,7 @@ export function createFailover(
       const { cpus, memoryMiB } = vm.config
       const arriving = { hostId: target.id, cpus, memoryMiB }
       takenOver.add(arriving)
-      setTimeout(() => takenOver.delete(arriving), COMING_MS).unref()
+      setTimeout(() => takenOver.delete(arriving), TAKEN_OVER_MS).unref()
       return target.name
     },
   }
