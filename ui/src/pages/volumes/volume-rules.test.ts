@@ -49,6 +49,6 @@ it('grows a volume only while its VM is off', () => {
   expect(whyNotGrow(volume(), undefined)).toBeNull()
   expect(whyNotGrow(volume(), vm('off'))).toBeNull()
   expect(whyNotGrow(volume(), vm('running'))).toBeNull()
-  expect(whyNotGrow(volume(), vm('unknown'))).toMatch(/not known/)
+  expect(whyNotGrow(volume(), vm('unknown'))).toMatch(/unknown/)
   expect(whyNotGrow(volume({ phase: 'deleting' }), vm('off'))).toMatch(/being deleted/)
 })

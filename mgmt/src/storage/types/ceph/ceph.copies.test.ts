@@ -35,6 +35,6 @@ it('what does not endanger data is no reason', () => {
 
 it('on fewer than three hosts, VMs may wait', () => {
   expect(outageWarning('ceph', state())).toBeUndefined()
-  expect(outageWarning('ceph', state({ disks: [disk('a'), disk('b')] }))).toMatch(/two hosts only/)
-  expect(outageWarning('ceph', state({ disks: [disk('a'), disk('a')] }))).toMatch(/one host only/)
+  expect(outageWarning('ceph', state({ disks: [disk('a'), disk('b')] }))).toMatch(/only two hosts/)
+  expect(outageWarning('ceph', state({ disks: [disk('a'), disk('a')] }))).toMatch(/only one host/)
 })
