@@ -138,11 +138,12 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
     return last
   }
 
-  const checked = levelOf(current, level => (level > limit ? [] : obstacles(level)))
+  const { check } = levelOf(current, level => (level > limit ? [] : obstacles(level)))
   return {
     current,
+    check,
     require(level, what) {
-      checked.require(level, what)
+      check(level, what)
       if (level <= used) return
       used = level
       // Started before the write that it announces. If it fails, `reconcile` repeats it.

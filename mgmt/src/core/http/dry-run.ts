@@ -24,8 +24,7 @@ export function guardDryRuns(app: FastifyInstance, level: Level): void {
     if (request.method === 'GET' || request.method === 'HEAD' || request.is404 || !isDryRun(request)) return done()
     if (!request.routeOptions.config.dryRun)
       throw new ApiError('invalid_request', 'This operation does not support dryRun. Nothing was changed.')
-    // Not called otherwise, because it records that the level is in use, and a dry run stores nothing.
-    if (level.current() < 2) level.require(2, 'A dry run')
+    level.check(2, 'A dry run')
     done()
   })
 }

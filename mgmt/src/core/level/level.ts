@@ -12,19 +12,19 @@ export interface Level {
    * Throws `illegal_state` while the level is lower, naming the hosts to update or the update to confirm. `what` is the
    * subject of the message, in the singular: "A security group", "Setting a disk's serial number".
    */
+  check(level: number, what: string): void
+  /** Like `check`, before a write: it permanently records that the level is in use. */
   require(level: number, what: string): void
 }
 
 export function levelOf(current: () => number, obstacles: (level: number) => readonly LevelObstacle[]): Level {
-  return {
-    current,
-    require(level, what) {
-      if (current() >= level) return
-      const hosts = obstacles(level)
-      const message = `${what} requires feature level ${level}, and the current level is ${current()}. ${remedyFor(hosts)}`
-      throw new ApiError('illegal_state', message, { details: { requiredLevel: level, level: current(), hosts } })
-    },
+  const check: Level['check'] = (level, what) => {
+    if (current() >= level) return
+    const hosts = obstacles(level)
+    const message = `${what} requires feature level ${level}, and the current level is ${current()}. ${remedyFor(hosts)}`
+    throw new ApiError('illegal_state', message, { details: { requiredLevel: level, level: current(), hosts } })
   }
+  return { current, check, require: check }
 }
 
 /** The level below which this host does not roll back. */

@@ -68,6 +68,9 @@ export const NewDisk = z
     path: ['imageId'],
     error: 'set either imageId or sourceImageId',
   })
+  // `Idempotency-Key` hashes the parsed body. With the default and key order of earlier versions, a retry that spans an
+  // update is still recognised.
+  .overwrite(disk => (disk.volumeId === undefined ? { sizeGiB: disk.sizeGiB, imageId: null, ...disk } : disk))
 export type NewDisk = z.infer<typeof NewDisk>
 
 /** The settings of a disk that can be changed. */

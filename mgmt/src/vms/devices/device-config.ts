@@ -101,13 +101,9 @@ function renamed<Device extends { name?: string | undefined }>(device: Device, n
   return result
 }
 
-/** `currentLimits` are the effective ones: those that another tool has set stay its own until they are changed. */
-export function changedDisk(disk: VmDisk, { name, bus, limits }: VmDiskUpdate, currentLimits?: DiskLimits): VmDisk {
+export function changedDisk(disk: VmDisk, { name, bus, limits }: VmDiskUpdate): VmDisk {
   checkLimits(limits)
-  return {
-    ...withBus(renamed(disk, name), bus ?? busOf(disk)),
-    ...(limits && !isDeepStrictEqual(limits, currentLimits) && { limits }),
-  }
+  return { ...withBus(renamed(disk, name), bus ?? busOf(disk)), ...(limits && { limits }) }
 }
 
 export const changedNic = (nic: VmNic, { name, networkId, connected, model }: VmNicUpdate): VmNic => ({
@@ -146,7 +142,9 @@ export function changedDevices(
 ): Pick<VmConfig, 'disks' | 'nics'> {
   const applyToDisk = ([disk, { name, bus, limits, ...readOnly }]: [VmDisk, VmDiskEntry], index: number) => {
     refuseChanged(shown.disks[index] ?? {}, readOnly, 'Resize or move the volume at /volumes/{id}.', `disks.${index}.`)
-    return changedDisk(disk, { name, bus, limits }, shown.disks[index]?.limits)
+    // Limits that another tool has set stay its own when they are only sent back.
+    const isRepeated = isDeepStrictEqual(limits, shown.disks[index]?.limits)
+    return changedDisk(disk, { name, bus, limits: isRepeated ? undefined : limits })
   }
   const applyToNic = ([nic, entry]: [VmNic, VmNicEntry], index: number) => {
     refuseChanged(nic, { mac: entry.mac }, 'Remove the network adapter and add another.', `nics.${index}.`)

@@ -84,11 +84,10 @@ export async function updateDisk(
   diskId: string,
   change: VmDiskUpdate,
 ): Promise<StoredVm> {
-  const current = context.view(record).config.disks.find(disk => disk.id === diskId)
-  if (current === undefined) throw notFound('disk', diskId)
+  if (!record.config.disks.some(disk => disk.id === diskId)) throw notFound('disk', diskId)
   return await updateDevices(context, record, config => ({
     ...config,
-    disks: config.disks.map(disk => (disk.id === diskId ? changedDisk(disk, change, current.limits) : disk)),
+    disks: config.disks.map(disk => (disk.id === diskId ? changedDisk(disk, change) : disk)),
   }))
 }
 

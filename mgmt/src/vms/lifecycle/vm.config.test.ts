@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import type { Levels } from '../../cluster/level/levels.ts'
 import { type ApiClient, apiClient, setLevel } from '../../testing/api-client.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
+import { NewDisk } from '../devices/device-config.schema.ts'
 import type { Vm } from '../vm.schema.ts'
 
 const GIB = 1024 ** 3
@@ -155,7 +157,8 @@ test('optional settings have effective values, and null resets them', async () =
   expect(await patched(vm, Object.fromEntries(Object.keys(chosen).map(key => [key, null])))).toMatchObject(defaults)
 
   const windows = await create({ guestType: 'windows', firmware: 'uefi', tpm: false, maxCpus: 6 })
-  expect(await patched(windows, { tpm: null, maxCpus: null })).toMatchObject({ tpm: true, maxCpus: 2 })
+  const reset = await patched(windows, { tpm: null, maxCpus: null })
+  expect([reset.tpm, reset.maxCpus]).toEqual([true, undefined])
 })
 
 describe('a config that was read', () => {
@@ -179,7 +182,7 @@ describe('a config that was read', () => {
       await patch(vm, { name: vm.name, ...vm.config }),
       await patch(vm, vm.config, MERGE),
       await api.send('PATCH', `/vms/${vm.id}/nics/${vm.config.nics[1]?.id}`, { connected: true }),
-      await api.send('PATCH', `/vms/${vm.id}/disks/${vm.config.disks[0]?.id}`, { limits: {}, bus: 'virtio' }),
+      await api.send('PATCH', `/vms/${vm.id}/disks/${vm.config.disks[0]?.id}`, { bus: 'virtio' }),
     ]
     expect(responses.map(({ statusCode, headers }) => [statusCode, headers.etag])).toEqual(Array(4).fill([200, etag]))
     expect(await read(vm)).toEqual(vm)
@@ -304,6 +307,21 @@ describe('a dry run', () => {
     expect((await read(vm)).config).toEqual(config)
   })
 
+  test('does not record the feature level as used', async ({ onTestFinished }) => {
+    const fresh = await testApp({ host: 'bravo' })
+    onTestFinished(() => fresh.close())
+    const levels = fresh.deps.core.level as Levels
+    const client = apiClient(fresh, await fresh.token('administrator'))
+    const vm = await client.createVm({ name: 'plain', disks: [{ sizeGiB: 1 }] })
+    const wanted = { name: 'planned', serialNumber: 'S-1', disks: [{ name: 'root', sizeGiB: 1 }] }
+    const change = { disks: [{ id: vm.config.disks[0]?.id, name: 'root', bus: 'nvme' }] }
+    expect((await client.send('POST', '/vms?dryRun', wanted)).statusCode).toBe(200)
+    expect((await client.send('PATCH', `/vms/${vm.id}?dryRun`, change)).statusCode).toBe(200)
+    expect(levels.used()).toBe(1)
+    await client.createVm(wanted)
+    expect(levels.used()).toBe(2)
+  })
+
   test('is refused wherever it could be carried out', async () => {
     const vm = await create()
     expect((await api.send('POST', `/vms/${vm.id}/actions/start?dryRun=true`)).statusCode).toBe(400)
@@ -311,6 +329,28 @@ describe('a dry run', () => {
     setLevel(host, 1)
     expect((await api.send('PATCH', `/vms/${vm.id}?dryRun=true`, { cpus: 3 })).statusCode).toBe(409)
     expect(await read(vm)).toEqual(vm)
+  })
+})
+
+describe('an idempotency key', () => {
+  test('is replayed by id after the resource has lost its name', async () => {
+    const vm = await create({ disks: [{ sizeGiB: 1 }] })
+    const snapshot = (idOrName: string) =>
+      api.send('POST', `/vms/${idOrName}/snapshots`, { name: 'first' }, { 'idempotency-key': 'snapshot' })
+    await api.completed(snapshot(vm.name))
+    await patched(vm, { name: 'renamed' })
+    expect((await snapshot(vm.name)).statusCode).toBe(404)
+    expect((await snapshot(vm.id)).headers['idempotency-replayed']).toBe('true')
+  })
+
+  test('sees disks as earlier versions parsed them', () => {
+    const id = networkId
+    const disks = [{ poolId: id, sizeGiB: 1 }, { imageId: id, sizeGiB: 1 }, { volumeId: id }]
+    expect(disks.map(disk => JSON.stringify(NewDisk.parse(disk)))).toEqual([
+      `{"sizeGiB":1,"imageId":null,"poolId":"${id}","bus":"virtio"}`,
+      `{"sizeGiB":1,"imageId":"${id}","bus":"virtio"}`,
+      `{"volumeId":"${id}","bus":"virtio"}`,
+    ])
   })
 })
 

@@ -17,7 +17,7 @@ import type { VmConfig, VmCreate, VmPreview } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { shownConfig, shownVolume } from '../vm.view.ts'
 import type { Medium } from './vm.checks.ts'
-import { requireLevelFor } from './vm.level.ts'
+import { forPreview, requireLevelFor } from './vm.level.ts'
 import { planCreate, planDelete, planFinishDelete, planUndoCreate } from './vm.plan.ts'
 import { runSteps } from './vm.steps.ts'
 
@@ -83,7 +83,7 @@ async function newConfig(context: VmContext, wanted: VmCreate): Promise<{ hostId
 /** The VM that `createVm` would create. Throws what that would throw before it starts its task. */
 export async function previewVm(context: VmContext, wanted: VmCreate): Promise<VmPreview> {
   const { storage } = context.tools
-  const { hostId, config } = await newConfig(context, wanted)
+  const { hostId, config } = await newConfig(forPreview(context), wanted)
   context.checks.name(wanted.name)
   const { generationId: _, ...shown } = shownConfig(config, { observed: undefined, volumeOf: () => undefined })
   const disks = wanted.disks.map(async ({ id: _id, imageId, sourceImageId, ...disk }) => {

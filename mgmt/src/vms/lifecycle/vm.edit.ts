@@ -10,7 +10,7 @@ import type { VmVerb } from '../vm.rules.ts'
 import type { Vm, VmConfig, VmUpdate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { notingChange } from './vm.defining.ts'
-import { requireLevelFor } from './vm.level.ts'
+import { forPreview, requireLevelFor } from './vm.level.ts'
 import { withSettings } from './vm.settings.ts'
 
 const HARDWARE = [
@@ -48,8 +48,9 @@ async function changesOf(context: VmContext, record: StoredVm, update: VmUpdate)
   const readOnly = { biosUuid, serialNumber, generationId, customisation: customisation ?? undefined }
   refuseChanged(shown, readOnly, 'Omit it, or send its current value.')
   const defined = context.observer.get(record.id)?.hardware
+  const isWholeConfig = disks !== undefined || nics !== undefined
   const config: VmConfig = {
-    ...withSettings(record.config, settings, { defined, commonCpuLevel: context.commonCpuLevel() }),
+    ...withSettings(record.config, settings, { defined, commonCpuLevel: context.commonCpuLevel(), isWholeConfig }),
     ...changedDevices(record.config, shown, { disks, nics }),
   }
   requireLevelFor(context.core.level, { cloudInit: cloudInit ?? undefined })
@@ -113,7 +114,7 @@ async function checkedChanges(context: VmContext, record: StoredVm, update: VmUp
 
 /** The VM with the config that `updateVm` would give it, and its current state. */
 export async function previewUpdate(context: VmContext, record: StoredVm, update: VmUpdate): Promise<Vm> {
-  const { name, config } = await checkedChanges(context, record, update)
+  const { name, config } = await checkedChanges(forPreview(context), record, update)
   context.checks.name(name, record.id)
   return { ...context.view({ ...record, name, config }), state: context.view(record).state }
 }

@@ -2,6 +2,7 @@ import type { Level } from '../../core/level/level.ts'
 import { storedSshKeys } from '../cloud-init/ssh-key.rules.ts'
 import { BUSES, NIC_MODELS, storedBus, storedModel } from '../devices/devices.rules.ts'
 import type { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
+import type { VmContext } from '../vm.context.ts'
 
 /** The settings that a request gives a VM. */
 export interface VmSettings extends Identity {
@@ -29,4 +30,10 @@ function ofLevel2({ disks = [], nics = [], biosUuid, serialNumber, cloudInit = {
 export function requireLevelFor(level: Level, settings: VmSettings): void {
   const what = ofLevel2(settings)
   if (what !== undefined) level.require(2, what)
+}
+
+/** A context whose validations do not record the feature level as used, because a preview stores nothing. */
+export function forPreview(context: VmContext): VmContext {
+  const { core } = context
+  return { ...context, core: { ...core, level: { ...core.level, require: core.level.check } } }
 }

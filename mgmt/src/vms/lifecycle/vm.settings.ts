@@ -18,14 +18,13 @@ const UNSET = {
 
 /**
  * A config with the effective value of every optional setting. A hardware option that is not set keeps what the
- * definition has, because other tools may have changed it there.
+ * definition has, because other tools may have changed it there. A maximum that is not set stays absent: it follows the
+ * size, and a client that sent a value back would pin it.
  */
 export const withEffectiveValues = (config: VmConfig, defined: Hardware | undefined): VmConfig => ({
   ...UNSET,
   ...defined?.options,
   ...config,
-  maxCpus: Math.max(config.cpus, config.maxCpus ?? 0),
-  maxMemoryMiB: Math.max(config.memoryMiB, config.maxMemoryMiB ?? 0),
 })
 
 /** The part of a change that maps directly to the stored config. */
@@ -33,6 +32,8 @@ export type Settings = Omit<
   VmUpdate,
   'name' | 'cloudInit' | 'customisation' | 'disks' | 'nics' | 'biosUuid' | 'serialNumber' | 'generationId'
 >
+
+const MAXIMUMS = ['maxCpus', 'maxMemoryMiB'] as const
 
 /** A VM that outgrows its maximum gets a new one. */
 function raisedMaximums(before: VmConfig, next: VmConfig): Partial<VmConfig> {
@@ -43,33 +44,39 @@ function raisedMaximums(before: VmConfig, next: VmConfig): Partial<VmConfig> {
   }
 }
 
+interface SettingsContext {
+  defined: Hardware | undefined
+  commonCpuLevel: number | undefined
+  /** The request sends back a whole config, so the hardware options that it repeats are not choices. */
+  isWholeConfig: boolean
+}
+
 /**
- * A config with changed settings. `null` gives a setting the value that a new VM would get. A setting that only repeats
- * its effective value is left as it is stored, so that a config that was read can be sent back without effect.
+ * A config with changed settings. `null` gives a setting the value that a new VM would get. A hardware option is stored
+ * even if the definition already has that value, which protects it from other tools; any other setting that only repeats
+ * its effective value is left as it is stored.
  */
 export function withSettings(
   before: VmConfig,
   settings: Settings,
-  { defined, commonCpuLevel }: { defined: Hardware | undefined; commonCpuLevel: number | undefined },
+  { defined, commonCpuLevel, isWholeConfig }: SettingsContext,
 ): VmConfig {
   const entries = Object.entries(settings).filter(([, value]) => value !== undefined)
   const next: VmConfig = { ...before, ...Object.fromEntries(entries.filter(([, value]) => value !== null)) }
   const defaults: Record<string, unknown> = {
     ...UNSET,
     cdromImageId: null,
-    maxCpus: next.cpus,
-    maxMemoryMiB: next.memoryMiB,
     ...presetGrowth(next),
     ...presetSecurity(next),
     ...presetCpuModel(commonCpuLevel, next),
   }
   const effective: Record<string, unknown> = withEffectiveValues(before, defined)
-  // A maximum without its size, or with a new one, is a choice: it must outlast the change of that size.
-  const isChosen = (key: string) =>
-    (key === 'maxCpus' && settings.cpus !== before.cpus) ||
-    (key === 'maxMemoryMiB' && settings.memoryMiB !== before.memoryMiB)
+  // A maximum that is sent must also override a raised one.
+  const isChosen = (key: string) => MAXIMUMS.some(each => each === key) || (key in OPTION_PRESETS && !isWholeConfig)
   const changes = entries
     .map(([key, value]) => [key, value ?? defaults[key]] as const)
     .filter(([key, value]) => isChosen(key) || !isDeepStrictEqual(value, effective[key]))
-  return { ...before, ...raisedMaximums(before, next), ...Object.fromEntries(changes) }
+  const config: VmConfig = { ...before, ...raisedMaximums(before, next), ...Object.fromEntries(changes) }
+  for (const key of MAXIMUMS) if (config[key] === undefined) delete config[key]
+  return config
 }
