@@ -45,7 +45,11 @@ export function createRollingService(
     return found
   }
   const put = async (plan: Plan, revision: number): Promise<string> => {
-    if (!(await plans.put(plan, revision))) throw refuse('Another user has changed this at the same time. Try again.')
+    if (!(await plans.put(plan, revision))) {
+      // The refused commit has brought this host's copy up to date.
+      requireOver((await plans.get())?.plan)
+      throw refuse('Another user has changed this at the same time. Try again.')
+    }
     await worker.showTask(plan)
     return plan.taskId
   }
