@@ -40,7 +40,7 @@ it('probable mistakes are reported as notes, and the file is valid', DEADLINE, (
     status: 0,
     stdout: '/answers.yaml: fine\n',
     stderr:
-      '/answers.yaml:4:10: note: webhook.token: ends before the #, which begins a comment; put the value in quotes if that is part of it\n',
+      '/answers.yaml:4:10: note: webhook.token: ends before the #, which begins a comment; put the value in quotes if the # is part of it\n',
   })
 })
 

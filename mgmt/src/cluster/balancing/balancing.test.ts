@@ -58,7 +58,7 @@ test('automatic moves are tasks with the reason, and leave out VMs that cannot m
   await vi.waitFor(async () => expect(await hostsOf(db)).toEqual(['alpha', 'bravo']), SOON)
   expect(await hostsOf(stuck)).toEqual(['alpha', 'alpha'])
   const tasks: Task[] = (await t.send('GET', '/tasks')).body.items
-  const move = tasks.find(({ kind, title }) => kind === 'vm.migrate' && title.startsWith('Move db-'))
+  const move = tasks.find(({ kind, title }) => kind === 'vm.migrate' && title.startsWith('Migrate db-'))
   expect(move?.log.map(({ message }) => message)).toContain('This resolves a violation of the rule "db".')
   expect(tasks.find(({ kind }) => kind === 'cluster.balance')?.requestor).toBe('system')
   await set({ mode: 'off' })
