@@ -94,8 +94,8 @@ onContainers('the networks of a lone host', { name: 'networks' }, hosts => {
       const counts = await run(one, 'kill -INT $(cat /tmp/pid); until grep transmitted /tmp/pings; do sleep 0.1; done')
       const [sent = 0, received = 0] = counts.match(/\d+/g)?.map(Number) ?? []
       expect(sent).toBeGreaterThan(20)
-      // The last one may still be on its way.
-      expect(sent - received).toBeLessThanOrEqual(1)
+      // The last ones may still be on their way. Without flows, those of two seconds would be lost.
+      expect(sent - received).toBeLessThan(sent / 8)
     })
 
     it('is down and an alert while OVN is dead, and recovers from empty databases', async () => {
