@@ -18,10 +18,12 @@ const SECOND_GUEST = '10.88.0.3'
 const [NAS, PRINTER] = ['10.0.2.2', '10.0.2.3']
 const ovn = (part: string) => `limiquantix-ovn-${part}.service`
 const CANNOT_SET_UP = /overlay networks cannot be set up/
+/** The user-space switch, about a cached flow with more tags than it parses, when that expires. */
+const TOO_MANY_TAGS = /^ovs-vswitchd: .*internal error parsing flow key .*encap\(eth_type\(0x8100\)\)/
 const soon = { deadlineMs: 240_000, everyMs: 1_000 }
 
 /** Two guests, each with adapters in an overlay (eth0), a bridged (eth1) and the NAT network (eth2). */
-onContainers('the networks of a lone host', { name: 'networks' }, hosts => {
+onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_MANY_TAGS] }, hosts => {
   const context = new StageContext()
   let one: Vm
   let two: Vm
@@ -171,15 +173,25 @@ onContainers('the networks of a lone host', { name: 'networks' }, hosts => {
       expect([await received(one), await received(two)]).toEqual([0, 0])
     })
 
-    it('cannot hide a tag behind one of the VLAN 0', async () => {
+    it('cannot hide a VLAN tag behind priority tags', async () => {
       await addVlan(one, 'outer', 'eth1', 0, '192.168.1.1')
       await addVlan(one, 'inner', 'outer', 30, '192.168.31.1')
-      await pings(one, '192.168.31.2')
-      expect(Number(await run(one, 'cat /sys/class/net/inner/statistics/tx_packets'))).toBeGreaterThan(0)
+      await addVlan(one, 'middle', 'outer', 0, '192.168.2.1')
+      await addVlan(one, 'third', 'middle', 30, '192.168.32.1')
+      const send = () => run(one, 'ping -c 1 -W 1 192.168.32.2; ping -c 1 -W 1 192.168.31.2; true')
+      await send()
+      // A change of the table makes Open vSwitch translate its cached flows again, possibly with another result.
+      await context.run('ovs-ofctl add-flow br-uplink dl_type=0x88b5,actions=drop && ovs-appctl revalidator/wait')
+      await send()
+      for (const device of ['inner', 'third'])
+        expect(Number(await run(one, `cat /sys/class/net/${device}/statistics/tx_packets`))).toBeGreaterThan(0)
       expect(await received(two)).toBe(0)
+      await run(two, 'ip address add 192.168.1.2/24 dev eth1')
+      await pings(one, '192.168.1.2')
+      expect(await run(two, 'cat /proc/net/arp'), 'a priority tag alone passes').toContain('192.168.1.1')
       const leaks = async () => {
         await context.run('ovs-ofctl del-flows br-uplink dl_vlan=0')
-        await pings(one, '192.168.31.2')
+        await send()
         return (await received(two)) > 0
       }
       await until('such frames pass without the rule, so this test would see them', leaks, soon)
