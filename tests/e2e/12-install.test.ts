@@ -81,7 +81,7 @@ describe('installing from the pages of a live system', () => {
     expect(await second.getByRole('radio', { name: 'None' }).isChecked()).toBe(true)
     expect(await second.getByRole('radio', { name: '/dev/sda' }).count()).toBe(0)
     await second.getByRole('radio', { name: '/dev/sdb' }).check()
-    await page.getByText('Everything on /dev/sdb is lost').waitFor()
+    await page.getByText('Everything on /dev/sdb will be lost').waitFor()
     expect(await findings()).toEqual([])
     await at.visitor.screenshot('e2e second disk')
     for (const step of ['Encryption', 'Network and name', 'Administrator']) {
@@ -113,7 +113,7 @@ describe('installing from the pages of a live system', () => {
     expect(await findings()).toEqual([])
     expect((await state()).status).toMatchObject({
       phase: 'failed',
-      message: expect.stringContaining('will not be bootable'),
+      message: expect.stringContaining('is not bootable'),
     })
     await page.getByRole('button', { name: 'Start over' }).click()
     await page.getByRole('radio', { name: '/dev/sdb' }).waitFor()
