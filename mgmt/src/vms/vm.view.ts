@@ -4,7 +4,7 @@ import { shownCloudInit } from './cloud-init/cloud-init.ts'
 import { shownCustomisation } from './customisation/customisation.schema.ts'
 import type { VmDisk, VmShownDisk } from './devices/device-config.schema.ts'
 import { busOf, modelOf } from './devices/devices.rules.ts'
-import { hardwareOf } from './domain-xml/spec.ts'
+import { type Hardware, hardwareOf } from './domain-xml/spec.ts'
 import { describeDrift, pendingChanges } from './hardware/hardware.ts'
 import { withEffectiveValues } from './lifecycle/vm.settings.ts'
 import { withCurrentDefaults } from './vlans/open-ports.rules.ts'
@@ -96,11 +96,12 @@ export const shownVolume = ({ sizeBytes, poolId, provisioning, sourceImageId }: 
   ...(sourceImageId && { sourceImageId }),
 })
 
-export function shownConfig(stored: VmConfig, around: ConfigContext): VmShownConfig {
-  const { cloudInit, customisation, ...config } = withEffectiveValues(stored, around.observed?.hardware)
+/** Without its disks, which depend on their volumes. */
+function shownSettings(stored: VmConfig, defined: Hardware | undefined): VmShownConfig {
+  const { cloudInit, customisation, ...config } = withEffectiveValues(stored, defined)
   return {
     ...config,
-    disks: config.disks.map(disk => shownDisk(disk, around)),
+    disks: [],
     nics: config.nics.map(({ emulates, connected = true, ...nic }) => ({
       ...nic,
       model: modelOf({ model: nic.model, emulates }),
@@ -109,6 +110,19 @@ export function shownConfig(stored: VmConfig, around: ConfigContext): VmShownCon
     ...(cloudInit && { cloudInit: shownCloudInit(cloudInit) }),
     ...(customisation && { customisation: shownCustomisation(customisation) }),
   }
+}
+
+/** Merging the defaults for each VM of each list would take longer than all the rest of the request. */
+const settingsCache = new WeakMap<VmConfig, { defined: Hardware | undefined; settings: VmShownConfig }>()
+
+export function shownConfig(stored: VmConfig, around: ConfigContext): VmShownConfig {
+  const defined = around.observed?.hardware
+  let known = settingsCache.get(stored)
+  if (known === undefined || known.defined !== defined) {
+    known = { defined, settings: shownSettings(stored, defined) }
+    settingsCache.set(stored, known)
+  }
+  return { ...known.settings, disks: stored.disks.map(disk => shownDisk(disk, around)) }
 }
 
 /** A VM whose host does not respond: its guest may be running. */
