@@ -62,7 +62,7 @@ export async function benchForwarding(): Promise<Figure[]> {
     ]
     const both = ([one = 0, other = 0]: number[]) => `${one.toFixed(2)} against ${other.toFixed(2)} ms`
     const note = `${both(ms)}, median; processor time of the hosts: ${both(cpu)}`
-    const what = 'Time that forwarding adds to the GET of a VM'
+    const what = 'time that forwarding adds to the GET of a VM'
     const added = low('forwarded', 'wait') - low('direct', 'wait')
     return [figure({ key: 'forwardingAddedMs', what, goal: '≤ 2 ms', unit: 'ms', note }, added, { atMost: 2 })]
   } finally {
