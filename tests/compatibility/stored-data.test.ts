@@ -219,7 +219,7 @@ describe(`a cluster that ran ${PREVIOUS}`, () => {
     // Each version is the source host and the target host.
     for (const name of ['alpha', 'bravo', 'alpha']) await migrateTo(name)
     await bravo.restart()
-    await whenWhole(bravo)
+    for (const member of [bravo, alpha]) await whenWhole(member)
     expect(await place()).toBe('running on alpha')
     await migrateTo('bravo')
     await expectAllOn(bravo)
