@@ -60,3 +60,7 @@ export const isLeaving = (error: unknown): boolean =>
 /** True when libvirt refuses because the domain is already running. */
 export const isRunning = (error: unknown): boolean =>
   error instanceof VirshError && /is already (running|active)/.test(error.reason)
+
+/** True when the guest closed the tray of its CD-ROM drive while libvirt was changing the medium. */
+export const isTrayClosed = (error: unknown): boolean =>
+  error instanceof VirshError && /Tray of (the device|device '[^']*') is not open/.test(error.reason)

@@ -18,7 +18,7 @@ import { cryptPassword } from '../../system/openssl.ts'
 import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
 import { openLibvirtConsole } from '../console/libvirt-console.ts'
 import { buildDomain } from '../domain-xml/build.ts'
-import { cdromElement, diskElement, takeTarget } from '../domain-xml/devices.ts'
+import { diskElement, takeTarget } from '../domain-xml/devices.ts'
 import { keepingClusters } from '../domain-xml/disk-space.ts'
 import { onDiskThread } from '../domain-xml/disk-thread.ts'
 import { parseXml, writeXml } from '../domain-xml/el.ts'
@@ -26,7 +26,7 @@ import { withMemoryHotplug } from '../domain-xml/memory-hotplug.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
 import { domainParser } from '../domain-xml/parsed.ts'
 import { patchDomain, withoutChains, withVariables } from '../domain-xml/patch.ts'
-import { alias, files, uniqueName } from '../domain-xml/spec.ts'
+import { files, uniqueName } from '../domain-xml/spec.ts'
 import { upToDate, withKeptClusters } from '../domain-xml/start.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
 import { pendingChanges } from '../hardware/hardware.ts'
@@ -35,6 +35,7 @@ import type { VmAction } from '../vm.schema.ts'
 import { libvirtMoves } from './disk-migration.ts'
 import { adjustLive } from './live-changes.ts'
 import { runningMoves } from './live-migration.ts'
+import { changeMedia } from './media.ts'
 import { agentError, asApiError, hasIoError, ioErrorOf, powerOf, problemOf, sampleOf } from './messages.ts'
 import { refuseNeededDevices } from './pci.ts'
 import { libvirtSnapshots, type SnapshotVerbs } from './snapshots.ts'
@@ -259,14 +260,7 @@ class LibvirtDriver implements VmDriver {
   }
 
   async changeMedia(id: string, path: string | null): Promise<void> {
-    const live = await this.#virsh.dumpXml(id, 'live')
-    const target = targetsOf(live).get(alias.cdrom)
-    if (target === undefined) throw new ApiError('illegal_state', 'This VM has no CD-ROM drive. Restart it to get one.')
-    try {
-      await this.#virsh.updateDevice(id, writeXml(cdromElement(path, target)))
-    } catch (error) {
-      throw asApiError(error)
-    }
+    await changeMedia(this.#virsh, id, path)
   }
 
   async samples() {
