@@ -4,10 +4,11 @@ import { sharedSegment } from '../../image/qemu/arguments.ts'
 import { inRepo } from '../lib/paths.ts'
 import { NfsServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'
+import { HOST_NAME } from './context.ts'
 import { blankDisk } from './disks.ts'
-import { CPUS_BESIDE, EmulatedMachine } from './emulated-machine.ts'
+import { CPUS_BESIDE, EmulatedMachine, type ResumeOptions } from './emulated-machine.ts'
 import { freePorts, machineDirectory } from './machine.ts'
-import { plugAdapter, resumeHost } from './saved-host.ts'
+import { plugAdapter, resumeHost, setUp, TO_BE_SAVED } from './saved-host.ts'
 import { SlowClock } from './slow-clock.ts'
 import { KEEP } from './suite.ts'
 import { BRAVO, BUSY_MS, CHARLIE, DATA_SERIAL, type NfsExport, type Other, soon, ThreeHosts } from './three-hosts.ts'
@@ -49,11 +50,20 @@ async function ignoreOwnFrames(
   await until(`${name} ignores its own frames`, isDone, { deadlineMs, everyMs: 2_000 })
 }
 
+/** In place of `resumeHost`, whose host runs the image under test. */
+async function hostFrom(image: string, name: string, options: ResumeOptions): Promise<EmulatedMachine> {
+  const extraArgs = [...TO_BE_SAVED.extraArgs, ...(options.extraArgs ?? [])]
+  const machine = await EmulatedMachine.boot(name, { ...options, image, extraArgs })
+  await setUp(machine)
+  return machine
+}
+
 /** Emulated hosts, each with a blank disk. */
 export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
   private segment = 0
   private ports = { bravo: 0, charlie: 0 }
   private disks = ''
+  private image: string | undefined
   private readonly slowdown: number | undefined
   private clock: SlowClock | undefined
 
@@ -63,7 +73,9 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
     this.slowdown = slowdown
   }
 
-  async start(): Promise<void> {
+  /** With `image`, the hosts boot that one in place of the image under test. */
+  async start(image?: string): Promise<void> {
+    this.image = image
     if (KEEP && (await this.attach())) return
     await this.startClock()
     const [[shared, bravo], [charlie]] = [await freePorts(), await freePorts()]
@@ -73,7 +85,8 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
     await writeFile(join(this.disks, 'segment.json'), JSON.stringify({ port: shared, since: this.clock?.since }))
     const forwards = [BRAVO, CHARLIE].map(({ name, address }) => ({ port: this.ports[name], to: 443, address }))
     const options = { forwards, extraArgs: sharedSegment('segment', shared) }
-    this.machine = await (this.clock?.newHost('three-alpha', options) ?? resumeHost('three-alpha', options))
+    if (image !== undefined) this.machine = await hostFrom(image, 'three-alpha', options)
+    else this.machine = await (this.clock?.newHost('three-alpha', options) ?? resumeHost('three-alpha', options))
     const ask = this.first.appliance.monitor.bind(this.first.appliance)
     const file = { driver: 'file', filename: await this.dataDisk('alpha'), discard: 'unmap' }
     await ask('blockdev-add', { driver: 'raw', 'node-name': 'data', file })
@@ -114,6 +127,18 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
     })
     const before = (await this.first.console()).length
     await Promise.all(followed)
+    await this.followFirst(before)
+  }
+
+  /** Reboots the first host, and with it the switch of the others. */
+  async rebootFirst(): Promise<void> {
+    const before = (await this.first.console()).length
+    await this.api.post(`/api/v1/hosts/${(await this.cluster()).hostId}/actions/reboot`, { confirmName: HOST_NAME })
+    await this.followFirst(before)
+  }
+
+  /** `before` is the length of its console's text before the restart. */
+  private async followFirst(before: number): Promise<void> {
     const hasRestarted = async () => {
       const shown = (await this.first.console()).slice(before)
       return shown.includes('Press Enter for the menu', shown.indexOf(FIRMWARE)) && shown.includes(FIRMWARE)
@@ -163,6 +188,7 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
         ...['-device', 'virtio-scsi-pci,id=data-bus'],
         ...['-device', `scsi-hd,bus=data-bus.0,drive=data,serial=${DATA_SERIAL}`],
       ],
+      ...(this.image !== undefined && { image: this.image }),
       ...(before && { disk: before.disk }),
     })
     const [machine] = await Promise.all([starting, ignoreOwnFrames(`three-${name}`, mac)])

@@ -31,6 +31,8 @@ export const CPUS = RUNS_BESIDE_ANOTHER ? CPUS_BESIDE : 2
 export const MEMORY_MIB = 4096
 
 export interface BootOptions {
+  /** For a new disk, in place of the built image. */
+  image?: string
   diskSize?: string
   memoryMiB?: number
   cpus?: number
@@ -74,9 +76,9 @@ export type ResumeOptions = Pick<BootOptions, 'extraArgs' | 'forwards' | 'writeL
   disk?: string
 }
 
-async function newDisk(name: string, size = '12G'): Promise<string> {
+async function newDisk(name: string, { image = IMAGE, diskSize = '12G' }: BootOptions): Promise<string> {
   const disk = join(await machineDirectory(name), 'disk.qcow2')
-  await createDisk(disk, IMAGE, size)
+  await createDisk(disk, image, diskSize)
   return disk
 }
 
@@ -167,7 +169,7 @@ export class EmulatedMachine implements Machine {
   static async boot(name: string, options: BootOptions = {}): Promise<EmulatedMachine> {
     if (!existsSync(IMAGE)) throw new Error('there is no image in build/image; run make image')
     const { medium, kernelArguments, extraArgs, writeLog, segment, forwards, hardware } = options
-    const disk = options.disk ?? (await newDisk(name, options.diskSize))
+    const disk = options.disk ?? (await newDisk(name, options))
     const accel = await chosenAccelerator()
     const [freePort, httpPort] = await freePorts()
     const httpsPort = options.httpsPort ?? freePort

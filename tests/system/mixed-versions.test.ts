@@ -1,23 +1,22 @@
 import { it } from 'vitest'
+import { PREVIOUS } from '../lib/releases.ts'
 import { onHosts } from './on-hosts.ts'
-import { otherVersionStage } from './stages/changing-members.ts'
-import { BRAVO, CHARLIE } from './three-hosts.ts'
-import { makeGoodBundle } from './update.images.ts'
+import { releasedImage } from './released-image.ts'
+import { clusterUpdateStage } from './stages/cluster-update.ts'
+import { BRAVO } from './three-hosts.ts'
+import { makeCompleteBundle } from './update.images.ts'
 
 let bundle = ''
 const prepare = async () => {
-  bundle = await makeGoodBundle()
+  bundle = await makeCompleteBundle()
 }
 
 onHosts(
-  'three appliances',
+  'two hosts of the previous release',
   hosts => {
-    it('form a cluster', async () => {
-      await hosts.bootAndJoin(BRAVO)
-      await hosts.bootAndJoin(CHARLIE)
-    }, 3_600_000)
+    it('form a cluster', async () => await hosts.bootAndJoin(BRAVO), 1_800_000)
 
-    otherVersionStage(hosts, () => bundle)
+    clusterUpdateStage(hosts, () => bundle)
   },
-  { prepare },
+  { prepare, image: () => releasedImage(PREVIOUS) },
 )

@@ -4,6 +4,8 @@ import { EmulatedHosts } from './emulated-hosts.ts'
 interface Options {
   /** Builds what the tests need, before a machine needs the processors. */
   prepare?: () => Promise<void>
+  /** Builds the disk image that the hosts boot, in place of the one under test. */
+  image?: () => Promise<string>
   /** For hosts that would overload the processors without KVM: how many times slower their clocks run then. */
   slowdown?: number
 }
@@ -12,7 +14,7 @@ interface Options {
 export function onHosts(
   title: string,
   define: (hosts: EmulatedHosts) => void,
-  { prepare, slowdown }: Options = {},
+  { prepare, image, slowdown }: Options = {},
 ): void {
   describe.runIf(process.env.FULL === '1')(title, () => {
     const hosts = new EmulatedHosts(slowdown)
@@ -20,7 +22,7 @@ export function onHosts(
 
     beforeAll(async () => {
       await prepare?.()
-      await hosts.start()
+      await hosts.start(await image?.())
     }, 2_400_000)
     afterEach(({ task }) => {
       hasFailed ||= task.result?.state === 'fail'

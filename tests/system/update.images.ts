@@ -8,7 +8,7 @@ import { appendTo, readExtent, wholeFile } from '../../image/disk-image.ts'
 import { ensureExtension } from '../../image/extensions.ts'
 import { inputsHash } from '../../image/inputs.ts'
 import { signingKey } from '../../image/keys.ts'
-import { IMAGE } from '../../image/paths.ts'
+import { IMAGE, IMAGE_UKI } from '../../image/paths.ts'
 import { writeBundle } from '../../image/update-bundle.ts'
 import { encodeExtensionHead, HEAD_BYTES } from '../../mgmt/src/host/extensions/extension-file.schema.ts'
 import type { Manifest } from '../../mgmt/src/host/updates/bundle.format.ts'
@@ -92,7 +92,12 @@ export async function makeBundleWithCeph(): Promise<string> {
 
 /** An update to the version under test, which is older than the others. */
 export async function makeShippedBundle(): Promise<string> {
-  return await bundle('shipped', { image: IMAGE, kernel: inRepo('build/image/limiquantix.efi') })
+  return await bundle('shipped', { image: IMAGE, kernel: IMAGE_UKI })
+}
+
+/** The same as `make update-bundle` creates it, with the extension. */
+export async function makeCompleteBundle(): Promise<string> {
+  return await bundle('complete', { extension: await ensureExtension(), image: IMAGE, kernel: IMAGE_UKI })
 }
 
 export async function makeBundles(): Promise<Bundles> {

@@ -1,12 +1,8 @@
-import { readFile } from 'node:fs/promises'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { Change } from '../../../mgmt/src/host/changes/change.schema.ts'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
-import type { HostUpdate } from '../../../mgmt/src/host/updates/update.schema.ts'
-import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { BUSY_MS, CHARLIE, soon, type ThreeHosts } from '../three-hosts.ts'
-import { GOOD } from '../update.images.ts'
 
 const NEW_ADDRESS = '10.0.2.18'
 
@@ -32,37 +28,5 @@ export function newAddressStage(hosts: ThreeHosts): void {
       await until('the others know it', isKnown, soon)
       expect(await api.get(path)).toMatchObject({ config: { addresses: [`${NEW_ADDRESS}/24`] } })
     }, 1_200_000)
-  })
-}
-
-export function otherVersionStage(hosts: ThreeHosts, bundle: () => string): void {
-  describe('a member', () => {
-    beforeEach(async () => await hosts.allOnline(), BUSY_MS)
-    /** Asked through the first host, which shows that it is a member. */
-    const runs = async (version: string) =>
-      (await hosts.api.get<HostUpdate>(`${await charlie(hosts)}/update`)).running === version
-
-    it('runs another version than the others, and returns to the one before', async () => {
-      const { api } = hosts
-      const update = `${await charlie(hosts)}/update`
-      const { running: shipped } = await api.get<HostUpdate>(update)
-      const body = await readFile(bundle())
-      const onCharlie = await hosts.loggedIn(CHARLIE)
-      const { status, bytes } = await onCharlie.call('POST', `${update}/bundle`, { body, timeoutMs: BUSY_MS })
-      expect(status, bytes.toString()).toBe(200)
-      await taskDone(api, await api.post(`${update}/actions/install`), BUSY_MS)
-      await hosts.reboot(CHARLIE)
-      await until('it is a member with the new version', () => runs(GOOD), soon)
-      // What changes while the versions differ is there in both.
-      await api.post('/api/v1/tokens', { name: 'while-newer', role: 'viewer' })
-      await until('the update is complete', async () => !(await api.get<HostUpdate>(update)).isOnTrial, soon)
-
-      await api.call('POST', `${update}/actions/start-other`, { timeoutMs: BUSY_MS })
-      await hosts.reboot(CHARLIE)
-      await until('it is a member with the version before', () => runs(shipped), soon)
-      const tokens = await hosts.list<{ name: string }>('tokens', await hosts.loggedIn(CHARLIE))
-      expect(tokens.map(({ name }) => name)).toContain('while-newer')
-      await until('it votes', async () => (await member(hosts))?.voter, soon)
-    }, 3_600_000)
   })
 }
