@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { sha256 } from '../../image/disk-image.ts'
 import { IMAGE_UKI } from '../../image/paths.ts'
 import { Appliance } from '../../image/qemu/appliance.ts'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
@@ -110,15 +111,15 @@ describe.runIf(FULL)('an installation without questions', () => {
   it('without permission to overwrite an installation, writes nothing and waits', async () => {
     await machine?.off()
     machine = undefined
+    const before = await sha256(disk)
     const medium = await answerMedium(dir, answersFor(PASSWORD, 'rack-9', 'refuse'))
     await fromMedium('install-refused', disk, dir, medium, async appliance => {
       await appliance.waitForSerial(/already holds an installation/, INSTALL_MS)
       await appliance.waitForSerial(/Installation failed/, INSTALL_MS)
       await appliance.off()
     })
-    machine = await EmulatedMachine.boot('install', { disk })
-    await login(NEXT_PASSWORD)
-  }, 1_800_000)
+    expect(await sha256(disk)).toBe(before)
+  }, 900_000)
 })
 
 /** A machine in a rack: the kernel's command line names the answer file, and the inventory receives the result. */
@@ -200,9 +201,9 @@ describe.runIf(FULL)('an installation with questions', () => {
   }, 1_200_000)
 
   it.each([
-    ['CD', 'the serial console', 'NVMe', 'cd', serialTerminal, { disk: 'nvme', card: 'e1000e' }],
-    ['USB drive', 'the serial console', 'SATA', 'usb', serialTerminal, { disk: 'sata', card: 'igb' }],
-    ['USB drive', 'screen and keyboard', 'SAS', 'usb', screenTerminal, { disk: 'sas', card: 'vmxnet3' }],
+    ['CD', 'the serial console', 'NVMe', 'cd', serialTerminal, { disk: 'nvme', networkAdapter: 'e1000e' }],
+    ['USB drive', 'the serial console', 'SATA', 'usb', serialTerminal, { disk: 'sata', networkAdapter: 'igb' }],
+    ['USB drive', 'screen and keyboard', 'SAS', 'usb', screenTerminal, { disk: 'sas', networkAdapter: 'vmxnet3' }],
   ] as const)(
     'from a %s, at %s: asks, installs on %s, and the installed system boots',
     async (_, _where, _on, as, terminalOf, hardware) => {
@@ -224,6 +225,8 @@ describe.runIf(FULL)('an installation with questions', () => {
         const api = await ApiClient.connect(machine.url, machine.fingerprint)
         await api.login(PASSWORD)
         expect((await machine.sh('hostname')).output.trim()).toBe('by-hand')
+        const drivers = await machine.sh('readlink /sys/class/net/*/device/driver')
+        expect(drivers.output).toContain(`/${hardware.networkAdapter}`)
         const layout = await machine.sh('cat /var/lib/limiquantix-etc/keyboard')
         expect(layout.output.trim()).toBe(terminalOf === screenTerminal ? 'de' : '')
       } finally {
