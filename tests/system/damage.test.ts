@@ -1,10 +1,14 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import { ApiClient } from '../lib/api.ts'
-import { GUESTS, inRepo } from '../lib/paths.ts'
+import { GUESTS } from '../lib/paths.ts'
 import { uploadImage } from '../lib/upload.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
 import { EmulatedMachine } from './emulated-machine.ts'
+import { resumeHost } from './saved-host.ts'
+
+/** Without a superblock, xfs_repair searches the whole partition for a copy. */
+const REPAIR_MS = 240_000
 
 /** Faulty memory or disks can damage file systems beyond what a journal repairs. */
 describe.runIf(process.env.FULL === '1')('a host whose file systems are damaged', () => {
@@ -14,15 +18,14 @@ describe.runIf(process.env.FULL === '1')('a host whose file systems are damaged'
   let failed = false
 
   const run = async (command: string) => {
-    const { code, output } = await machine.sh(command)
+    const { code, output } = await machine.sh(command, REPAIR_MS)
     if (code !== 0) throw new Error(`in the appliance: ${command}: exit code ${code}\n${output}`)
     return output.trim()
   }
 
   beforeAll(async () => {
-    machine = await EmulatedMachine.boot('damage')
+    machine = await resumeHost('damage')
     api = await ApiClient.connect(machine.url, machine.fingerprint)
-    await api.post('/api/v1/setup', { setupCode: machine.setupCode, password: PASSWORD, hostName: HOST_NAME })
     await api.login(PASSWORD)
     const image = await uploadImage(api, { name: 'stays', kind: 'iso', path: GUESTS.grubRescue })
     sha256 = image.state.sha256
@@ -33,9 +36,9 @@ describe.runIf(process.env.FULL === '1')('a host whose file systems are damaged'
       debugfs -w -R 'copy_inode /one /two' $state && debugfs -w -R 'ssv state 2' $state
       dd if=/dev/zero of=$pool bs=4096 count=1 conv=notrunc && sync $state $pool`)
     await machine.appliance.off()
-    machine = await EmulatedMachine.boot('damage', { disk: inRepo('build/machines/damage/disk.qcow2') })
+    machine = await EmulatedMachine.boot('damage', { disk: machine.disk })
     api = await ApiClient.connect(machine.url, machine.fingerprint)
-  }, 900_000)
+  }, 1_800_000)
   afterEach(({ task }) => {
     if (task.result?.state === 'fail') failed = true
   })
@@ -58,7 +61,7 @@ describe.runIf(process.env.FULL === '1')('a host whose file systems are damaged'
     const pool = async () => (await api.get<{ items: Pool[] }>('/api/v1/pools')).items[0]
     expect((await pool())?.state.problem).toContain('is not mounted')
     const mount = 'systemctl start srv-local.mount'
-    const { code, output } = await machine.sh(`xfs_repair /dev/limiquantix/local; ${mount}`)
+    const { code, output } = await machine.sh(`xfs_repair /dev/limiquantix/local; ${mount}`, REPAIR_MS)
     // The damage is larger than what mounting, which replays the log, repairs.
     expect(code, output).not.toBe(0)
     await run(`xfs_repair -L /dev/limiquantix/local && ${mount}`)

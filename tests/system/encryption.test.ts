@@ -205,7 +205,7 @@ describe.runIf(FULL)('encryption unlocked by the TPM', () => {
 })
 
 describe.runIf(FULL)('encryption unlocked by a passphrase', () => {
-  it('asks for it at every boot, accepts the recovery key instead, and is unlocked for a reinstallation', async () => {
+  it('asks for it at every boot, and accepts the recovery key instead', async () => {
     const vault = await Vault.make()
     const mode = `{ mode: passphrase, passphrase: ${PASSPHRASE} }`
     try {

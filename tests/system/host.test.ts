@@ -1,11 +1,10 @@
 import { bridgedStage } from './stages/bridged.ts'
-import { guestStage } from './stages/guest.ts'
+import { imagesStage } from './stages/images.ts'
 import { installedRebootStage } from './stages/installed-reboot.ts'
-import { interfaceStage } from './stages/interface.ts'
 import { keyboardStage } from './stages/keyboard.ts'
 import { managementNetworkStage } from './stages/management-network.ts'
+import { natGuestStage } from './stages/nat-guest.ts'
 import { operationsStage } from './stages/operations.ts'
-import { outsideStage } from './stages/outside.ts'
 import { powerStage } from './stages/power.ts'
 import { KEEP, onSavedHost } from './suite.ts'
 
@@ -14,12 +13,11 @@ onSavedHost({
   title: 'a host',
   name: 'host',
   stages: [
-    guestStage,
-    bridgedStage,
-    interfaceStage,
+    imagesStage,
+    natGuestStage,
     operationsStage,
-    outsideStage,
     keyboardStage,
+    bridgedStage,
     managementNetworkStage,
     installedRebootStage,
     ...(KEEP ? [] : [powerStage]),

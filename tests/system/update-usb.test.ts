@@ -4,8 +4,9 @@ import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import type { HostUpdate } from '../../mgmt/src/host/updates/update.schema.ts'
 import { ApiClient } from '../lib/api.ts'
 import { until } from '../lib/wait.ts'
-import { HOST_NAME, PASSWORD } from './context.ts'
-import { EmulatedMachine } from './emulated-machine.ts'
+import { PASSWORD } from './context.ts'
+import type { EmulatedMachine } from './emulated-machine.ts'
+import { resumeHost } from './saved-host.ts'
 import { serialTerminal, talk } from './terminal.ts'
 import { GOOD, makeGoodBundle } from './update.images.ts'
 import { UsbDrive } from './usb-drive.ts'
@@ -24,14 +25,14 @@ it.runIf(process.env.FULL === '1')(
   async () => {
     const files = { 'new.lqxupdate': await readFile(await makeGoodBundle()) }
     const drive = await UsbDrive.make('update', files, 1024)
-    machine = await EmulatedMachine.boot('update-usb', { extraArgs: drive.arguments })
-    const { url, fingerprint, setupCode } = machine
-    const api = await ApiClient.connect(url, fingerprint)
-    await api.post('/api/v1/setup', { setupCode, password: PASSWORD, hostName: HOST_NAME })
+    machine = await resumeHost('update-usb')
+    const { url, fingerprint } = machine
+    await drive.layBeside(machine)
     await drive.plugInto(machine)
     const isThere = async () => (await machine?.sh('lsblk -ndo TRAN,FSTYPE'))?.output.includes('vfat')
     await until('the drive is there', isThere, { deadlineMs: 60_000 })
 
+    await machine.appliance.waitForSerial(/Press Enter for the menu/, STEP_MS)
     const terminal = serialTerminal(machine.appliance)
     await terminal.type('\r')
     const { groups } = await until(
@@ -55,7 +56,7 @@ it.runIf(process.env.FULL === '1')(
       const update = await fresh.get<HostUpdate>(`/api/v1/hosts/${items[0]?.id}/update`)
       return update.last?.outcome === 'succeeded' && update
     }
-    const update = await until('the new version is kept', runsIt, { deadlineMs: 2 * STEP_MS, everyMs: 2_000 })
+    const update = await until('the new version is kept', runsIt, { deadlineMs: 2 * STEP_MS, everyMs: 5_000 })
     expect(update).toMatchObject({ running: GOOD, next: GOOD })
     expect((await machine.sh('. /usr/lib/os-release && echo $IMAGE_VERSION')).output.trim()).toBe(GOOD)
   },
