@@ -1,9 +1,7 @@
-import { clipboardStage } from './stages/clipboard.ts'
 import { cloudStage } from './stages/cloud.ts'
 import { confinementStage } from './stages/confinement.ts'
 import { customisedStage } from './stages/customised.ts'
 import { devicesStage } from './stages/devices.ts'
-import { exchangeStage } from './stages/exchange.ts'
 import { guestHardwareStage } from './stages/guest-hardware.ts'
 import { imagesStage } from './stages/images.ts'
 import { lvmThinStage } from './stages/lvm-thin.ts'
@@ -16,17 +14,13 @@ onSavedHost({
   title: 'guests',
   name: 'guests',
   stages: [
-    ...[
-      imagesStage,
-      confinementStage,
-      devicesStage,
-      guestHardwareStage,
-      clipboardStage,
-      exchangeStage,
-      snapshotsStage,
-      lvmThinStage,
-      uefiStage,
-    ],
+    imagesStage,
+    confinementStage,
+    devicesStage,
+    guestHardwareStage,
+    snapshotsStage,
+    lvmThinStage,
+    uefiStage,
     // Last: their image may still be under construction at the beginning.
     context => cloudStage(context, { withClone: process.env.FULL === '1' }),
     customisedStage,
