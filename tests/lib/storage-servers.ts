@@ -87,11 +87,11 @@ EXPORT { Export_Id = 1; Path = "${data}"; Pseudo = /vms; Protocols = ${version};
 
 /** Exports a directory as `/vms`, by NFS 4. */
 export class NfsServer extends Server {
-  static async start(directory: string, port: number): Promise<NfsServer> {
+  static async start(directory: string, port: number, address: '127.0.0.1' | '::1' = LOOPBACK): Promise<NfsServer> {
     const root = programs()
-    const [program, ...args] = ganesha(root, directory, { address: LOOPBACK, port }, 4)
+    const [program, ...args] = ganesha(root, directory, { address, port }, 4)
     const server = new NfsServer(port, spawn(program, args, { env: { ...process.env, ...libraries(root) } }))
-    await server.ready()
+    await server.ready(address)
     return server
   }
 }
@@ -135,6 +135,8 @@ export interface Target {
   serial: string
   user: string
   password: string
+  /** The discovery requires the password too. */
+  isHidden?: boolean
 }
 
 /** Offers a file as the disk of a target, to clients that know the password. */
@@ -157,6 +159,7 @@ export class IscsiServer extends Server {
     tell('logicalunit', 'update', ...first, '--lun', '1', '--params', properties)
     tell('account', 'new', '--user', target.user, '--password', target.password)
     tell('account', 'bind', ...first, '--user', target.user)
+    if (target.isHidden) tell('account', 'bind', '--user', target.user)
     tell('target', 'bind', ...first, '-I', 'ALL')
     return server
   }

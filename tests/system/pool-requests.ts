@@ -7,6 +7,10 @@ import type { StageContext } from './context.ts'
 /** Each use of a passphrase takes many seconds under emulation. */
 const SLOW_MS = 420_000
 
+/** The disk of an iSCSI target is listed under the name of its first path until multipathd has joined the paths. */
+export const isJoinedIscsiDisk = ({ transport, path }: HostDisk): boolean =>
+  transport === 'iscsi' && /^\/dev\/(mapper\/|dm-)/.test(path)
+
 /** Requests about pools and disks, by their names. */
 export function poolRequests(context: StageContext) {
   const itemsOf = async <T>(path: string) => (await context.api.get<{ items: T[] }>(`/api/v1${path}`)).items

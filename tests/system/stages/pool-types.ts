@@ -4,10 +4,11 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { newId } from '../../../mgmt/src/core/lib/id.ts'
 import type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
 import { labelOfHost } from '../../../mgmt/src/host/disks/pool-owner.rules.ts'
+import type { HostIscsi } from '../../../mgmt/src/host/iscsi/iscsi.schema.ts'
 import { hostTag } from '../../../mgmt/src/storage/types/lvm-thin/lvm-thin.rules.ts'
 import { hostMark, hostMarkName, MARK, markName } from '../../../mgmt/src/storage/types/nfs/marks.rules.ts'
 import { IscsiServer, Nfs3Server, NfsServer } from '../../lib/storage-servers.ts'
-import { taskEnd } from '../../lib/tasks.ts'
+import { taskDone, taskEnd } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { hostPath } from '../changes.ts'
 import { type StageContext, TASK_MS } from '../context.ts'
@@ -16,17 +17,18 @@ import { freePorts, machineDirectory } from '../machine.ts'
 import { plugDisk, unplugDisk } from '../plugged-disk.ts'
 import { poolContract } from '../pool-contract.ts'
 import { createInDialog } from '../pool-dialog.ts'
-import { poolRequests } from '../pool-requests.ts'
+import { isJoinedIscsiDisk, poolRequests } from '../pool-requests.ts'
 
 /** The computer that the tests run on, as a machine sees it in QEMU's own network. */
 const HERE = '10.0.2.2'
+const HERE_BY_IPV6 = 'fec0::2'
 const DISK = 'for-pools'
 const TARGET = { name: 'iqn.2026-12.example:types', serial: 'TYPES-1', user: 'host1', password: 'secret-of-host1' }
 const LOGICAL_VOLUMES = 'lvs --noheadings -o lv_name'
 
 /** Each type of pool but Ceph is created in the browser, fulfils the contract, and refuses what it must not use. */
 export function poolTypesStage(context: StageContext): void {
-  const { send, done, remove, itemsOf } = poolRequests(context)
+  const { send, done, remove, itemsOf, pool } = poolRequests(context)
   const inDialog = (name: string, type: RegExp, choose: Parameters<typeof createInDialog>[2]) =>
     createInDialog(context, { name, type, deadlineMs: TASK_MS }, choose)
   /** A refusal is the response to the request: no task has started. */
@@ -71,7 +73,7 @@ export function poolTypesStage(context: StageContext): void {
       poolContract(context, { name: 'thin', hasThick: false, stored: () => context.run(LOGICAL_VOLUMES) })
       it('zeroes new chunks again after another tool has turned that off', async () => {
         await context.run('lvchange --zero n --select segtype=thin-pool')
-        const poolId = (await poolRequests(context).pool('thin')).id
+        const poolId = (await pool('thin')).id
         // The service reuses LVM's report for two seconds.
         const isZeroing = async () => {
           const name = `zeroed-${newId().slice(-6)}`
@@ -133,6 +135,26 @@ export function poolTypesStage(context: StageContext): void {
     }, 300_000)
   })
 
+  describe('NFS over IPv6', () => {
+    let server: NfsServer
+    let exported: string
+
+    beforeAll(async () => {
+      const directory = await machineDirectory('nas-ipv6')
+      exported = join(directory, 'vms')
+      server = await NfsServer.start(directory, (await freePorts())[0], '::1')
+    })
+    afterAll(async () => await server?.stop())
+
+    it('is mounted, and written to', async () => {
+      const source = { type: 'nfs', server: `[${HERE_BY_IPV6}]:${server.port}/vms` }
+      await done(send('/pools', { name: 'nas-ipv6', source }))
+      expect(await context.run('grep " nfs" /proc/mounts')).toContain('proto=tcp6')
+      expect(readdirSync(exported)).toContain(markName((await pool('nas-ipv6')).id))
+      await remove('nas-ipv6')
+    }, 600_000)
+  })
+
   describe('a disk of an iSCSI target', () => {
     let server: IscsiServer
     let disk: HostDisk
@@ -145,14 +167,17 @@ export function poolTypesStage(context: StageContext): void {
 
     beforeAll(async () => {
       const directory = await machineDirectory('pool-types-target')
-      server = await IscsiServer.start(directory, (await freePorts())[0], await blankDisk(directory, 4096), TARGET)
+      const [port] = await freePorts()
+      server = await IscsiServer.start(directory, port, await blankDisk(directory, 4096), { ...TARGET, isHidden: true })
     })
     afterAll(async () => await server?.stop())
 
-    it('is found with CHAP, whose password does not stay on the host', async () => {
+    it('is found only with CHAP, whose password does not stay on the host', async () => {
       const path = `${await hostPath(context)}/iscsi/actions/discover`
       const chap = { user: TARGET.user, password: TARGET.password }
-      const found = await context.api.post(path, { address: `${HERE}:${server.port}`, chap })
+      const address = `${HERE}:${server.port}`
+      await expect(context.api.post(path, { address })).rejects.toThrow('If it requires CHAP for discovery')
+      const found = await context.api.post(path, { address, chap })
       expect(found).toMatchObject({ items: [{ target: TARGET.name }] })
       expect(await context.run(`grep -rl ${TARGET.password} /var/lib/iscsi || true`)).toBe('')
     }, 300_000)
@@ -162,8 +187,9 @@ export function poolTypesStage(context: StageContext): void {
       expect(refused.error?.message).toContain('Check the CHAP user and password')
       expect(await context.api.get(`${await hostPath(context)}/iscsi`)).toMatchObject({ targets: [] })
       expect((await taskEnd(context.api, (await connect(TARGET.password)).taskId)).status).toBe('succeeded')
-      const find = async () => (await disks()).find(({ transport }) => transport === 'iscsi')
-      disk = await until('the disk of the target is there', find, { deadlineMs: 60_000 })
+      disk = await until('the disk of the target is there', async () => (await disks()).find(isJoinedIscsiDisk), {
+        deadlineMs: TASK_MS,
+      })
     }, 600_000)
 
     it('is refused with the volume group of another host, until it is erased', async () => {
@@ -203,5 +229,29 @@ export function poolTypesStage(context: StageContext): void {
         expect(await context.run(`wipefs --noheadings ${disk.path}`)).toBe('')
       }, 300_000)
     })
+  })
+
+  describe('an iSCSI target whose name is not in the standard form', () => {
+    const target = { ...TARGET, name: 'nas_1:volumes', serial: 'TYPES-2' }
+    let server: IscsiServer
+
+    beforeAll(async () => {
+      const directory = await machineDirectory('pool-types-named')
+      server = await IscsiServer.start(directory, (await freePorts())[0], await blankDisk(directory), target)
+    })
+    afterAll(async () => await server?.stop())
+
+    it('is connected by that name, without a discovery', async () => {
+      const path = `${await hostPath(context)}/iscsi`
+      const chap = { user: target.user, password: target.password }
+      const wanted = { target: target.name, portals: [`${HERE}:${server.port}`], chap }
+      await taskDone(context.api, await context.api.post(`${path}/targets`, wanted), TASK_MS)
+      expect(await context.run('cat /sys/class/iscsi_session/*/targetname')).toContain(target.name)
+      const hasDisk = async () =>
+        (await context.api.get<HostIscsi>(path)).targets.some(
+          each => each.target === target.name && each.disks.length > 0,
+        )
+      await until('its disk is listed', hasDisk, { deadlineMs: TASK_MS })
+    }, 600_000)
   })
 }
