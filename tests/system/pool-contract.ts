@@ -66,7 +66,9 @@ export function poolContract(context: StageContext, { name, hasThick, stored }: 
     const body = { name: `${name}-thick`, sizeBytes: 32 * MIB, provisioning: 'thick' }
     if (!hasThick) return await expect(create(body)).rejects.toThrow('supports only thin volumes')
     const id = await create(body)
-    expect((await volume(id)).state.allocatedBytes).toBeGreaterThanOrEqual(32 * MIB)
+    // The response does not wait for a slow pool, and reports no space then.
+    const allocated = async () => (await volume(id)).state.allocatedBytes
+    await expect.poll(allocated, { timeout: TASK_MS, interval: 1_000 }).toBeGreaterThanOrEqual(32 * MIB)
     await remove(id)
   }, 300_000)
 

@@ -18,8 +18,8 @@ const FILL = 'sh dd if=/dev/urandom of=/dev/vda bs=1M count=4 conv=fsync; echo f
 /** Less than the disk of the cluster has. */
 const QUOTA_BYTES = 3 * 2 ** 30
 const UPLOAD_MS = 600_000
-/** Longer than the manual says: on an emulated host, a cluster has more time to respond. */
-const NOTICED_MS = 180_000
+/** A slow host gives a cluster up to 90 seconds to respond, on a clock that may run at a third of the speed. */
+const NOTICED_MS = 360_000
 /** A call that waits for the cluster takes longer. */
 const CALL_MS = 10_000
 
@@ -122,7 +122,7 @@ export function cephClientStage(context: StageContext): void {
       const noticed = Math.round((performance.now() - since) / 1000)
       console.log(`offline after ${noticed} s, slowest call ${slowest.path} ${slowest.ms} ms`)
       expect(slowest.ms).toBeLessThan(CALL_MS)
-    }, 300_000)
+    }, 600_000)
 
     it('is online again with the cluster, and the guest goes on', async () => {
       // The guest waits for the disk, and not for us.

@@ -15,6 +15,7 @@ import { blankDisk } from '../disks.ts'
 import { emulated } from '../emulated-machine.ts'
 import { guestConsole } from '../guest-console.ts'
 import { rebooted, requestReboot } from '../host-reboot.ts'
+import { SERVICE, waitForRestart } from '../kill-service.ts'
 import { machineDirectory } from '../machine.ts'
 import { poolContract } from '../pool-contract.ts'
 import { createInDialog } from '../pool-dialog.ts'
@@ -30,6 +31,9 @@ const LONG_MS = 900_000
 const UPLOAD_MS = 600_000
 const REBOOT_MS = 720_000
 const MIB = 2 ** 20
+
+type Accepted = { taskId: string }
+type PlacementGroup = { state: string; acting: number[] }
 
 /** Ceph on disks of one host, with a guest that writes to it, and compares. */
 export function cephStage(context: StageContext): void {
@@ -102,7 +106,7 @@ export function cephStage(context: StageContext): void {
         const { id: cdromImageId } = await context.image('guest-iso')
         const since = performance.now()
         await createInDialog(context, { name: 'ceph', type: /^Ceph/, deadlineMs: LONG_MS }, async dialog => {
-          for (const index of [0, 1, 2]) await dialog.getByRole('checkbox', { name: /4 GiB/ }).nth(index).check()
+          for (const name of SERIALS.slice(0, 3)) await dialog.getByRole('checkbox', { name }).check()
           await dialog.getByLabel('Copies', { exact: true }).selectOption('2')
         })
         const online = performance.now() - since
@@ -196,14 +200,30 @@ export function cephStage(context: StageContext): void {
     }, 1_800_000)
 
     it('gets a third copy while the guest runs, and then requires two for writes', async () => {
-      await healthy()
-      await done(context.api.post(`/api/v1/pools/${pool.id}/actions/increase-copies`, { copies: 3 }))
-      const ask = `CEPH_CONF=/var/lib/ceph/ceph.conf ceph osd pool get limiquantix-${pool.id.slice(-12)} min_size`
-      const isStrict = async () => (await context.run(`${ask} 2>/dev/null`, TASK_MS)) === 'min_size: 2'
-      await until('two copies are required', isStrict, { deadlineMs: LONG_MS, everyMs: 20_000 })
+      const slowly = { deadlineMs: LONG_MS, everyMs: 20_000 }
+      const ceph = (words: string) =>
+        context.run(`CEPH_CONF=/var/lib/ceph/ceph.conf ceph ${words} 2>/dev/null`, TASK_MS)
+      // Refused while Ceph still reports a problem from the removal of the disk.
+      const increase = () =>
+        context.api.post<Accepted>(`/api/v1/pools/${pool.id}/actions/increase-copies`, { copies: 3 })
+      await taskDone(context.api, await until('the request is accepted', increase, slowly), LONG_MS)
+      const isCopied = async () => {
+        const groups: PlacementGroup[] = JSON.parse(await ceph('pg dump pgs_brief --format json')).pg_stats
+        return (
+          groups.length > 0 && groups.every(({ state, acting }) => /^active\+clean/.test(state) && acting.length === 3)
+        )
+      }
+      await until('all data is on three disks', isCopied, slowly)
+      // The service checks this at its start, and then every five minutes: a quarter of an hour with a slow clock.
+      const before = await context.run(SERVICE)
+      await context.run('systemctl restart limiquantixd', LONG_MS)
+      await waitForRestart(context, before)
+      const isStrict = async () =>
+        (await ceph(`osd pool get limiquantix-${pool.id.slice(-12)} min_size`)) === 'min_size: 2'
+      await until('two copies are required', isStrict, { ...slowly, deadlineMs: 2 * LONG_MS })
       using serial = await guestConsole(context, vm)
       expect(await sum(serial)).toBe(written)
-    }, 1_800_000)
+    }, 3_600_000)
 
     it('is removed, and its disks are blank again', async () => {
       await context.act(vm.id, 'stop')

@@ -13,6 +13,8 @@ const SUM = /\b([0-9a-f]{64})\b/
 const MIB = 2 ** 20
 /** The kernel lets writes wait for a minute before it says that there is no space. */
 const NO_SPACE_MS = 180_000
+/** For two gigabytes, and that minute. */
+const FILL_MS = 600_000
 
 /** A thin pool that is full, grows, and gets back what guests discard. Contents are compared by checksum. */
 export function fullPoolStage(context: StageContext): void {
@@ -61,9 +63,9 @@ export function fullPoolStage(context: StageContext): void {
       await context.run(
         `lvcreate --type thin --virtualsize 4g --thinpool ${thinPool} --name filler ${group} && lvchange --activate y ${group}/filler`,
       )
-      await context.run(`timeout 60 dd if=/dev/zero of=/dev/${group}/filler bs=4M oflag=direct || true`, NO_SPACE_MS)
+      await context.run(`dd if=/dev/zero of=/dev/${group}/filler bs=4M oflag=direct || true`, FILL_MS)
       const fill =
-        'sh dd if=/dev/urandom of=/tmp/kept bs=1M count=8 2>/dev/null; sha256sum /tmp/kept; dd if=/tmp/kept of=/dev/vda bs=1M seek=600 conv=fsync && echo all written &'
+        'sh dd if=/dev/urandom of=/tmp/kept bs=1M count=8 2>/dev/null; sha256sum /tmp/kept; dd if=/tmp/kept of=/dev/vda bs=1M seek=600 conv=fsync && echo written=$? &'
       const written = (await serial.command(fill, SUM, TASK_MS))[1]
       await context.expectPower(vm, 'paused', NO_SPACE_MS)
       expect((await context.api.get<Vm>(`/api/v1/vms/${vm.id}`)).state.problem).toMatch(/space/i)
@@ -72,10 +74,10 @@ export function fullPoolStage(context: StageContext): void {
       const more = await plug(DISKS[1], DISKS[0])
       await done(context.api.post(`/api/v1/pools/${pool.id}/actions/add-disks`, { disks: [more.id] }))
       await context.expectPower(vm, 'running', 60_000)
-      await until('the guest has written all', async () => serial.text.includes('all written'), { deadlineMs: TASK_MS })
+      await until('the guest has written all', async () => serial.text.includes('written=0'), { deadlineMs: TASK_MS })
       expect(await sum(600, 8)).toBe(written)
       await context.run(`lvremove --yes ${group}/filler`)
-    }, 900_000)
+    }, 1_500_000)
 
     it('gets back what the guest discards, and a larger disk keeps its content', async () => {
       const written = await sum(600, 8)

@@ -8,7 +8,7 @@ import type { StageContext } from '../context.ts'
 import { blankDisk } from '../disks.ts'
 import { killAtRandom, ROUNDS, type TaskRequest, timeTaken } from '../kill-at-random.ts'
 import { freePorts, machineDirectory } from '../machine.ts'
-import { poolRequests } from '../pool-requests.ts'
+import { isJoinedIscsiDisk, poolRequests } from '../pool-requests.ts'
 
 /** The computer that the tests run on, as a machine sees it in QEMU's own network. */
 const HERE = '10.0.2.2'
@@ -24,8 +24,9 @@ export function iscsiCrashStage(context: StageContext): void {
     let host: string
     const target = async () => (await context.api.get<HostIscsi>(`${host}/iscsi`)).targets[0]
     const findDisk = async () =>
-      (await context.api.get<{ items: HostDisk[] }>(`${host}/disks`)).items.find(each => each.transport === 'iscsi')
-    const disk = () => until('the disk of the target is there', findDisk, slowly)
+      (await context.api.get<{ items: HostDisk[] }>(`${host}/disks`)).items.find(isJoinedIscsiDisk)
+    /** A single path would fail where the others could take over. */
+    const disk = () => until('the disk of the target is there, with its paths joined', findDisk, slowly)
     const done = (request: TaskRequest) => timeTaken(context, request)
 
     const connect: TaskRequest = () =>
@@ -62,12 +63,10 @@ export function iscsiCrashStage(context: StageContext): void {
         for (let round = 0; round < ROUNDS; round++) {
           await killAtRandom(context, usual.connect, connect)
           expect(await isConnected()).toBe(true)
-          expect((await disk()).path).toMatch(/^\/dev\/(mapper\/|dm-)/)
+          await disk()
           await killAtRandom(context, usual.disconnect, disconnect)
           if (await isConnected()) {
-            // A single path would fail where the others could take over.
-            const isJoined = async () => /^\/dev\/(mapper\/|dm-)/.test((await disk()).path)
-            await until('the paths are joined again', isJoined, slowly)
+            await disk()
             await done(disconnect)
           }
           expect(await context.run(`(${left}; true) 2>/dev/null`)).toBe('')

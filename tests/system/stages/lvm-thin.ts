@@ -12,6 +12,10 @@ import { plugDisk, unplugDisk } from '../plugged-disk.ts'
 const DISK = 'lvm-thin'
 const SUM = /\b([0-9a-f]{64})\b/
 
+/** Before that, a write would create a file of this name. */
+const untilGuestHas = (serial: ConsoleClient, disk: string) =>
+  until(`the guest has ${disk}`, () => serial.command('disks', RegExp(`${disk} \\d`), 2_000), { deadlineMs: 60_000 })
+
 /** A pool on a disk that is plugged in, with a guest that writes to it, and compares. */
 export function lvmThinStage(context: StageContext): void {
   describe('a thin pool of LVM', () => {
@@ -73,6 +77,7 @@ export function lvmThinStage(context: StageContext): void {
       const { resourceId: volumeId } = made
       await done(context.api.post(`/api/v1/vms/${vm.id}/disks`, { volumeId, bus: 'virtio' }))
       using serial = await guestConsole(context, vm)
+      await untilGuestHas(serial, 'vdb')
       const fillIt = 'sh dd if=/dev/urandom of=/dev/vdb bs=1M count=16 conv=fsync; echo filled'
       await serial.command(fillIt, /\nfilled/, TASK_MS)
       const sumIt = 'sh echo 3 >/proc/sys/vm/drop_caches; sha256sum </dev/vdb'
@@ -120,6 +125,7 @@ export function lvmThinStage(context: StageContext): void {
       const volumeId = items.find(({ name }) => name === 'vm-100-disk-0')?.id
       await done(context.api.post(`/api/v1/vms/${vm.id}/disks`, { volumeId, bus: 'virtio' }))
       using serial = await guestConsole(context, vm)
+      await untilGuestHas(serial, 'vdc')
       expect((await serial.command('sh sha256sum </dev/vdc', SUM, TASK_MS))[1]).toBe(before)
     }, 600_000)
 

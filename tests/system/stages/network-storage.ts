@@ -14,6 +14,7 @@ import { blankDisk } from '../disks.ts'
 import { guestConsole } from '../guest-console.ts'
 import { rebooted, requestReboot } from '../host-reboot.ts'
 import { freePorts, machineDirectory } from '../machine.ts'
+import { isJoinedIscsiDisk } from '../pool-requests.ts'
 
 /** The computer that the tests run on, as a machine sees it in QEMU's own network. */
 const HERE = '10.0.2.2'
@@ -156,7 +157,7 @@ export function networkStorageStage(context: StageContext): void {
       const chap = { user: TARGET.user, password: TARGET.password }
       await done(context.api.post(`${host}/iscsi/targets`, { target: TARGET.name, portals: addresses, chap }))
       const find = async () =>
-        (await context.api.get<{ items: HostDisk[] }>(`${host}/disks`)).items.find(disk => disk.transport === 'iscsi')
+        (await context.api.get<{ items: HostDisk[] }>(`${host}/disks`)).items.find(isJoinedIscsiDisk)
       const disk = await until('the disk of the target is there', find, { deadlineMs: 60_000 })
       await create('san', { type: 'lvm-thin', disks: [disk.id] })
       await moveTo('san')

@@ -57,7 +57,8 @@ export function poolCrashStage(context: StageContext): void {
       exported = join(directory, 'vms')
       nfs = await NfsServer.start(directory, (await freePorts())[0])
       const programs = { body: await readFile(await ensureExtension()), timeoutMs: LONG_MS }
-      await context.api.call('POST', `${await hostPath(context)}/extensions`, programs)
+      const uploaded = await context.api.call('POST', `${await hostPath(context)}/extensions`, programs)
+      expect(uploaded.status, uploaded.bytes.toString()).toBe(200)
     }, 2 * LONG_MS)
     // A failure must not block the next type.
     afterEach(async () => {

@@ -14,6 +14,7 @@ import { blankDisk } from '../disks.ts'
 import { guestConsole } from '../guest-console.ts'
 import type { Machine } from '../machine.ts'
 import { freePorts, machineDirectory } from '../machine.ts'
+import { isJoinedIscsiDisk } from '../pool-requests.ts'
 import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'
 
 /** The computer that the tests run on, as the machines see it in QEMU's own network. */
@@ -65,8 +66,7 @@ export function sharedDiskStage(hosts: ThreeHosts): void {
 
     it('becomes a pool that both use', async () => {
       const first = (await hosts.list<Host>('hosts')).find(({ name }) => name === HOST_NAME)
-      const find = async () =>
-        (await hosts.list<HostDisk>(`hosts/${first?.id}/disks`)).find(disk => disk.transport === 'iscsi')
+      const find = async () => (await hosts.list<HostDisk>(`hosts/${first?.id}/disks`)).find(isJoinedIscsiDisk)
       const { id: disk } = await until('the disk is there', find, soon)
       await done(hosts.api.post('/api/v1/pools', { name: 'san', source: { type: 'shared-disk', disk } }))
       const isOnline = async () => {

@@ -71,11 +71,16 @@ export function storageCrashStage(context: StageContext): void {
     const move = async (id: string, to: string) =>
       await context.api.post<Accepted>(`/api/v1/volumes/${id}/actions/move`, { poolId: await poolId(to) })
     const remove = async (id: string) => await done(context.api.change<Accepted>('DELETE', `/api/v1/volumes/${id}`))
-    /** Waits until a volume has files in this pool alone; returns its current one. */
-    const expectOnlyIn = async (id: string, name: string) => {
+    const untilOneCopy = async (id: string) => {
       const find = `lvs --noheadings -o lv_name | grep ${id}; find /srv/local/volumes -type f -name '${id}*'`
       const copies = async () => (await context.run(find)).split('\n').filter(line => line !== '')
       await until('one copy is left', async () => (await copies()).length === 1, { deadlineMs: TASK_MS })
+    }
+    /** Waits until a volume has files in this pool alone; returns its current one. */
+    const expectOnlyIn = async (id: string, name: string) => {
+      await untilOneCopy(id)
+      // The cleanup locks the volume until its record is written.
+      await until('it is not locked', async () => (await volume(id)).state.taskId === null, { deadlineMs: TASK_MS })
       const { config, state } = await volume(id)
       expect([config.poolId, state.problem]).toEqual([await poolId(name), null])
       return state.files[0]
@@ -182,7 +187,8 @@ export function storageCrashStage(context: StageContext): void {
       }
       const written = await sum(serial)
       await killWhile(`virsh blockjob ${vm.id} vda --raw | grep -q Copy`, () => move(id, 'thin'))
-      await until('the move has ended', async () => (await volume(id)).state.taskId === null, { deadlineMs: TASK_MS })
+      // The service resumes the copy in a task of its own, which may not have started yet.
+      await untilOneCopy(id)
       const used = await context.virsh(`domblklist ${vm.id}`)
       await expectOnlyIn(id, used.includes('/srv/local/volumes') ? 'local' : 'thin')
       expect(await context.virsh(`domstate ${vm.id}`)).toBe('running')
