@@ -71,7 +71,9 @@ export function clusterUpdateStage(hosts: EmulatedHosts, bundle: () => string): 
     const context = () => Object.assign(new StageContext(), { api: hosts.api, machine: hosts.first, taskMs: BUSY_MS })
     const running = () => Promise.all([hosts.first, hosts.machineOf(BRAVO)].map(versionOn))
     const expectSameGuest = async () => {
-      expect(await vms.stateOf(vm)).toMatchObject({ hostName: BRAVO.name, power: 'running' })
+      // A host that has just booted may not have heard from the other one yet.
+      const state = expect.poll(() => vms.stateOf(vm), { timeout: BUSY_MS, interval: 2_000 })
+      await state.toMatchObject({ hostName: BRAVO.name, power: 'running' })
       expect(await processOf(hosts.first, vm)).toBe('')
       expect(await vms.bootOf(vm), 'the guest has not booted again').toBe(boot)
     }
