@@ -9,6 +9,12 @@ import { guestImage } from '../guest-images.ts'
 
 /** A clone boots twice, each time for minutes under emulation. */
 const CUSTOMISED_MS = 1_200_000
+/** Without cloud-init, nothing has configured the network of this guest. */
+const USE_DHCP = [
+  'mkdir -p /run/systemd/network',
+  "printf '[Match]\\nType=ether\\n[Network]\\nDHCP=ipv4\\n' >/run/systemd/network/10-dhcp.network",
+  'systemctl restart systemd-networkd',
+].join(' && ')
 
 /** A clone without cloud-init gets its own identity from the guest agent. After `cloudStage`, which builds the image. */
 export function customisedStage(context: StageContext): void {
@@ -52,6 +58,7 @@ export function customisedStage(context: StageContext): void {
       for (const value of own) expect(original).not.toContain(value)
       const login = "echo 'correct horse' | runuser -u nobody -- su eve -c 'id -un && sudo id -un'"
       expect(await runInGuest(context, id, login)).toBe('eve\nroot')
+      await runInGuest(context, id, USE_DHCP)
       const addresses = async () => (await context.api.get<Vm>(`/api/v1/vms/${id}`)).state.addresses
       await until('it has an address', async () => (await addresses()).length > 0, { deadlineMs: GUEST_MS })
       expect(await context.run('grep -c "correct horse" -r /var/lib/limiquantix | grep -vc ":0$" || true')).toBe('0')
