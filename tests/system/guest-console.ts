@@ -3,8 +3,8 @@ import { saveArtifact } from '../lib/artifacts.ts'
 import { ConsoleClient } from '../lib/console.ts'
 import { GUEST_MS, type StageContext } from './context.ts'
 
-/** Three times as long as a boot takes where SVM is emulated. */
-const EMULATED_GUEST_MS = 90_000
+/** A boot takes half a minute where SVM is emulated, and several times as long on a busy member of a cluster. */
+const EMULATED_GUEST_MS = 240_000
 
 /** These distinguish a guest that hangs from a console that does not deliver its output. */
 const QUESTIONS = ['info status', 'info registers', 'info irq', 'info lapic'] as const

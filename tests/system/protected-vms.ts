@@ -67,6 +67,7 @@ export class ProtectedVms {
     const { id: imageId } = await context.image('guest')
     const disks = [{ sizeGiB: 1, imageId, bus: 'virtio' as const, poolId: this.poolId }]
     const vm = await context.createVm({ name, hostId: await this.hostId(hostName), memoryMiB: 128, disks, start: true })
+    context.machine = this.machineOf(hostName)
     using serial = await guestConsole(context, vm)
     await serial.command(`write ${name} was here`, /stored/, BUSY_MS)
     await this.untilProtected(vm, hostName)
