@@ -232,7 +232,7 @@ export function poolTypesStage(context: StageContext): void {
   })
 
   describe('an iSCSI target whose name is not in the standard form', () => {
-    const target = { ...TARGET, name: 'nas_1:volumes', serial: 'TYPES-2' }
+    const target = { ...TARGET, name: 'nas-1:volumes', serial: 'TYPES-2' }
     let server: IscsiServer
 
     beforeAll(async () => {
