@@ -83,6 +83,8 @@ function importStage(context: StageContext): void {
   const hardwareOf = async (name: string) => {
     const vm = await context.vm(name)
     using serial = await ConsoleClient.open(context.api, vm.id, 'serial')
+    // A key that is pressed earlier opens the menu of UEFI firmware, or of its boot loader.
+    await serial.expect(/LQX-GUEST-READY/, GUEST_MS)
     await serial.prompt(GUEST_MS)
     const [text] = await serial.command('hardware', /disk=[\s\S]*\nserial=.*\r?\n/)
     await context.act(vm.id, 'stop')

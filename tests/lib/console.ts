@@ -6,6 +6,10 @@ import { until, within } from './wait.ts'
 /** Of the test guest. */
 const PROMPT = 'lqx> '
 const PROMPT_MS = 3_000
+/** For a prompt that is known to be on its way. */
+const LATE_PROMPT_MS = 30_000
+/** The test guest prints this whenever its lease arrives, also between two lines of a response. */
+const NOTICE = /LQX-GUEST-ADDRESS \S+\r*\n/g
 
 /** A VM's console over the API's WebSocket. All output is kept, so nothing is missed. */
 export class ConsoleClient implements Disposable {
@@ -13,6 +17,8 @@ export class ConsoleClient implements Disposable {
   private readonly connect: () => WebSocket
   private received = Buffer.alloc(0)
   private closed: string | undefined
+  /** The length of the output when the last line was typed. */
+  private typedAt = 0
 
   private constructor(connect: () => WebSocket) {
     this.connect = connect
@@ -70,15 +76,19 @@ export class ConsoleClient implements Disposable {
 
   /** Waits for a match in the output after character `from`. */
   async expect(pattern: RegExp, deadlineMs: number, from = 0): Promise<RegExpExecArray> {
-    return await until(
-      `${pattern} on the console; so far: ${JSON.stringify(this.text.slice(from).slice(-400))} ${this.closed ?? ''}`,
-      () => pattern.exec(this.text.slice(from)),
-      { deadlineMs, everyMs: 100 },
-    ).catch(error => {
-      throw new Error(`${pattern} did not come; the console shows: ${this.text.slice(from).slice(-600)}`, {
-        cause: error,
-      })
+    return await this.match(pattern, () => this.text.slice(from), deadlineMs)
+  }
+
+  private async match(pattern: RegExp, output: () => string, deadlineMs: number): Promise<RegExpExecArray> {
+    const found = () => pattern.exec(output())
+    return await until(`${pattern} on the console`, found, { deadlineMs, everyMs: 100 }).catch(cause => {
+      const shown = `${output().slice(-600)} ${this.closed ?? ''}`
+      throw new Error(`${pattern} did not come; the console shows: ${shown}`, { cause })
     })
+  }
+
+  private responseFrom(from: number): string {
+    return this.text.slice(from).replace(NOTICE, '')
   }
 
   /**
@@ -87,15 +97,18 @@ export class ConsoleClient implements Disposable {
    * such as a message of the kernel, it is not waited for any longer.
    */
   async command(line: string, response: RegExp, deadlineMs = 60_000): Promise<RegExpExecArray> {
-    const isAtPrompt = () => this.text.endsWith(PROMPT)
-    await until('the prompt', isAtPrompt, { deadlineMs: PROMPT_MS, everyMs: 50 }).catch(() => {})
+    const output = () => this.responseFrom(this.typedAt)
+    const isLate = this.text.includes(PROMPT) && !output().includes(PROMPT)
+    const wait = { deadlineMs: isLate ? Math.min(deadlineMs, LATE_PROMPT_MS) : PROMPT_MS, everyMs: 50 }
+    await until('the prompt', () => output().endsWith(PROMPT), wait).catch(() => {})
     return await this.type(line, response, deadlineMs)
   }
 
   private async type(line: string, response: RegExp, deadlineMs: number): Promise<RegExpExecArray> {
     const from = this.text.length
+    this.typedAt = from
     this.socket.send(Buffer.from(`${line}\r`))
-    return await this.expect(response, deadlineMs, from)
+    return await this.match(response, () => this.responseFrom(from), deadlineMs)
   }
 
   /**
@@ -116,7 +129,7 @@ export class ConsoleClient implements Disposable {
     await until('the guest is at its prompt', attempt, { deadlineMs })
     // Responses to the other attempts must not be taken for those to the next command.
     const last = randomUUID()
-    await this.type(`echo ${last}`, new RegExp(`\\n${last}\\s+${PROMPT}`), deadlineMs)
+    await this.type(`echo ${last}`, new RegExp(`(\\n|${PROMPT})${last}\\s+${PROMPT}`), deadlineMs)
   }
 
   close(): void {

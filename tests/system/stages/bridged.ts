@@ -5,7 +5,7 @@ import { GUEST_MS, type StageContext, TASK_MS } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
 
 /** The addresses in QEMU's user network: its DHCP server, and the router that responds to `ping`. */
-const SEGMENT = /addr=(10\.0\.2\.\d+)/
+const SEGMENT = /addr=(10\.0\.2\.\d+)\s/
 const ROUTER = '10.0.2.2'
 
 /** A guest on the network of the appliance itself: its address comes from that network, not from the appliance. */

@@ -17,7 +17,7 @@ const [FIRST_MAC, SECOND_MAC] = ['00:50:56:aa:bb:01', '00:50:56:aa:bb:02']
 async function hardwareOf(serial: ConsoleClient) {
   const [text = '', biosUuid, serialNumber] = await serial.command(
     'hardware',
-    /.*uuid=(\S+)\s+serial=([^\r\n]*)\s/s,
+    /.*uuid=(\S+)\s+serial=([^\r\n]*)[\r\n]/s,
     GUEST_MS,
   )
   const nics = [...text.matchAll(/nic=\S+ driver=(\S+) pci=(\S+) mac=(\S+)/g)]

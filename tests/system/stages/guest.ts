@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest'
 import type { Lease } from '../../../mgmt/src/network/network.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { saveArtifact } from '../../lib/artifacts.ts'
-import { ConsoleClient } from '../../lib/console.ts'
 import { actInBrowser, createInBrowser, screenInBrowser, terminalText, uploadInBrowser } from '../../lib/flows.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { uploadImage } from '../../lib/upload.ts'
@@ -71,8 +70,9 @@ export function guestStage(context: StageContext): void {
       const network = await context.network('nat')
       const leases = await context.api.get<{ items: Lease[] }>(`/api/v1/networks/${network.id}/leases`)
       expect(leases.items).toMatchObject([{ mac: vm.config.nics[0]?.mac, address, hostName: 'lqx-guest' }])
-      using serial = await ConsoleClient.open(context.api, vm.id, 'serial')
-      await serial.command('addr', new RegExp(`addr=${address.replaceAll('.', '\\.')}`))
+      using serial = await guestConsole(context, vm)
+      await serial.expect(/LQX-GUEST-ADDRESS \S+\s/, GUEST_MS)
+      expect((await serial.command('addr', /addr=(\S*)\s/))[1]).toBe(address)
       await serial.command(`ping ${network.state.gateway}`, /ping=ok/)
       expect(await context.run(`ovs-vsctl list-ports ${network.state.bridge}`)).toMatch(/vnet|tap/)
     })
