@@ -6,12 +6,13 @@ import { STAND_INS } from './stand-ins.ts'
 
 /** Logged as errors on any healthy host. */
 const ORDINARY = [
-  // A guest has no agent.
-  /^libvirtd: Guest agent is not responding/,
+  // A guest has no agent, or is too busy for it: the service asks each guest for its addresses, also during its boot.
+  /^libvirtd: (Guest agent is not responding|guest agent command timed out)/,
   // A client has ended.
   /^libvirtd: (End of file while reading data|Cannot (recv|write) data|internal error: client socket is closed)/,
   // A VM ends while its statistics or its screen are read.
   /^libvirtd: .*(Interface not found|domain is not running|Domain not found|Unable to (read from|write to) monitor)/,
+  /^libvirtd: .*(Missing monitor reply object|End of file from qemu monitor|domain is no longer running)/,
   // A regular check meets the shutdown of the host, during which systemd starts nothing.
   /^limiquantixd: .*Transaction for \S+ is destructive/s,
 ]
