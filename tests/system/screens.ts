@@ -1,9 +1,9 @@
 import { gunzipSync } from 'node:zlib'
-import { expect } from 'vitest'
 import { saveArtifact } from '../lib/artifacts.ts'
 import { colours, likeness } from '../lib/picture.ts'
 import { decodePng, decodePpm, type Picture } from '../lib/png.ts'
-import type { StageContext } from './context.ts'
+import { until } from '../lib/wait.ts'
+import { GUEST_MS, type StageContext } from './context.ts'
 
 /** A VM's screen according to libvirt's own tool: the second channel for pictures. */
 export async function hostScreen(context: StageContext, vmId: string): Promise<Picture> {
@@ -16,9 +16,11 @@ export async function hostScreen(context: StageContext, vmId: string): Promise<P
   return isPng ? decodePng(picture) : decodePpm(picture)
 }
 
-/** Both show a picture, and the same one. Only a blinking cursor may differ. */
-export function sameScreen(browser: Picture, host: Picture): void {
-  expect(colours(browser)).toBeGreaterThan(1)
-  expect(colours(host)).toBeGreaterThan(1)
-  expect(likeness(browser, host)).toBeGreaterThan(0.95)
+/** Waits until the open console has caught up with libvirt's picture. Only a blinking cursor may differ. */
+export async function expectSameScreen(context: StageContext, vmId: string): Promise<void> {
+  const isSame = async () => {
+    const [host, browser] = [await hostScreen(context, vmId), await context.visitor.canvas()]
+    return colours(host) > 1 && colours(browser) > 1 && likeness(browser, host) > 0.95
+  }
+  await until('browser and libvirt show the same picture', isSame, { deadlineMs: GUEST_MS, everyMs: 1000 })
 }

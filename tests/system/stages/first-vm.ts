@@ -4,7 +4,7 @@ import { createFromIso, screenInBrowser } from '../../lib/flows.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { GUEST_MS, type StageContext, TASK_MS } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
-import { hostScreen, sameScreen } from '../screens.ts'
+import { expectSameScreen } from '../screens.ts'
 
 /** The first steps of every user, with all defaults: an ISO, the button, the screen. */
 export function firstVmStage(context: StageContext): void {
@@ -17,7 +17,7 @@ export function firstVmStage(context: StageContext): void {
       await context.expectPower(vm, 'running')
       // Until it has booted, the screen changes between two screenshots.
       using _started = await guestConsole(context, vm)
-      sameScreen(await visitor.canvas(), await hostScreen(context, vm.id))
+      await expectSameScreen(context, vm.id)
       await visitor.screenshot('system first VM')
     }, 1_200_000)
 

@@ -2,9 +2,10 @@ import { describe, expect, it } from 'vitest'
 import { createInBrowser, deleteInBrowser, screenInBrowser, uploadInBrowser } from '../../lib/flows.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { likeness } from '../../lib/picture.ts'
+import type { Picture } from '../../lib/png.ts'
 import { until } from '../../lib/wait.ts'
 import { GUEST_MS, type StageContext, TASK_MS } from '../context.ts'
-import { hostScreen, sameScreen } from '../screens.ts'
+import { expectSameScreen } from '../screens.ts'
 
 /** A new user boots Debian's GRUB rescue CD through the UI and sees its menu in the browser. */
 export function grubStage(context: StageContext): void {
@@ -29,15 +30,10 @@ export function grubStage(context: StageContext): void {
       const vm = await context.vm('rescue')
       await context.expectPower(vm, 'running')
       await screenInBrowser(visitor, 'rescue', { colours: 2, deadlineMs: GUEST_MS })
-      // The firmware shows itself first: the screen is final when libvirt and the browser both show it, twice the same.
-      const settled = async () => {
-        const before = await hostScreen(context, vm.id)
-        const after = await hostScreen(context, vm.id)
-        return likeness(before, after) > 0.99 && inverted(after) && after
-      }
-      const host = await until("GRUB's frame is on the screen", settled, { deadlineMs: GUEST_MS, everyMs: 1000 })
+      const menu = async () => hasMenuBar(await visitor.canvas())
+      await until("GRUB's menu is on the screen", menu, { deadlineMs: GUEST_MS, everyMs: 500 })
+      await expectSameScreen(context, vm.id)
       await visitor.screenshot('system grub rescue menu')
-      sameScreen(await visitor.canvas(), host)
     }, 420_000)
 
     it('receives a key from the browser: the screen changes', async () => {
@@ -52,9 +48,7 @@ export function grubStage(context: StageContext): void {
         deadlineMs: 60_000,
         everyMs: 1000,
       })
-      // GRUB draws slowly under emulation: the two are compared until it has finished.
-      const same = async () => likeness(await visitor.canvas(), await hostScreen(context, vm.id)) > 0.95
-      await until('browser and libvirt show the same', same, { deadlineMs: 60_000, everyMs: 1000 })
+      await expectSameScreen(context, vm.id)
       await visitor.screenshot('system grub rescue after keys')
     })
 
@@ -78,10 +72,9 @@ export function grubStage(context: StageContext): void {
   })
 }
 
-/** GRUB draws light text on black: some of the screen is bright, most of it is dark. */
-function inverted(picture: { rgb: Uint8Array }): boolean {
-  let bright = 0
-  for (let i = 0; i < picture.rgb.length; i += 3) if ((picture.rgb[i] ?? 0) > 100) bright++
-  const share = bright / (picture.rgb.length / 3)
-  return share > 0.002 && share < 0.4
+/** The frame of the menu and its selected entry are bright across the screen. No text of the firmware is. */
+function hasMenuBar({ width, height, rgb }: Picture): boolean {
+  const brightIn = (y: number) =>
+    rgb.subarray(3 * y * width, 3 * (y + 1) * width).filter(value => value > 100).length / 3
+  return Array.from({ length: height }, (_, y) => brightIn(y)).some(bright => bright > 0.9 * width)
 }

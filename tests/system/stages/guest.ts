@@ -10,7 +10,7 @@ import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
 import { GUEST_MS, type StageContext, TASK_MS } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
-import { hostScreen, sameScreen } from '../screens.ts'
+import { expectSameScreen } from '../screens.ts'
 
 export const NOTE = 'kept by the guest'
 
@@ -80,9 +80,9 @@ export function guestStage(context: StageContext): void {
     it('shows its screen in the browser, the same as in libvirt', async () => {
       const { visitor } = context
       await visitor.page.goto(`/vms/${vm.id}?tab=console`)
-      const shown = await screenInBrowser(visitor, 'guest', { colours: 2, deadlineMs: 60_000 })
+      await screenInBrowser(visitor, 'guest', { colours: 2, deadlineMs: 60_000 })
+      await expectSameScreen(context, vm.id)
       await visitor.screenshot('system guest console')
-      sameScreen(shown, await hostScreen(context, vm.id))
       const answer = await context.api.call('GET', `/api/v1/vms/${vm.id}/screenshot`)
       expect(answer).toMatchObject({ status: 200, headers: { 'content-type': 'image/png' } })
       saveArtifact('system-guest-api-screenshot.png', answer.bytes)
