@@ -6,6 +6,14 @@ import { until } from './wait.ts'
 
 /** User actions in the browser, for tests on the simulator and on the appliance. */
 
+/** A script that notes every value of a progress bar in the page: a poll can miss all of a fast upload. */
+const watchProgress = (label: string) => `
+  window.progressSeen = new Set()
+  new MutationObserver(() => {
+    const value = document.querySelector('[role=progressbar][aria-label="${label}"]')?.getAttribute('aria-valuenow')
+    if (value) progressSeen.add(Number(value))
+  }).observe(document.body, { subtree: true, childList: true, attributeFilter: ['aria-valuenow'] })`
+
 /** Uploads a file on the images page and waits until it is ready. Returns the percentages shown by the progress bar. */
 export async function uploadInBrowser(
   { page }: Visitor,
@@ -18,21 +26,15 @@ export async function uploadInBrowser(
   await (await chooser).setFiles(file.path)
   const dialog = page.getByRole('dialog')
   await dialog.getByLabel('Name').fill(file.name)
+  await page.evaluate(watchProgress(`Upload of ${file.name}`))
   await dialog.getByRole('button', { name: 'Upload' }).click()
   await dialog.waitFor({ state: 'hidden' })
-  const bar = page.getByRole('progressbar', { name: `Upload of ${file.name}` })
-  const seen = new Set<number>()
-  await until(
-    `the upload of ${file.name} is ready`,
-    async () => {
-      const [value] = await bar.evaluateAll(bars => bars.map(each => each.getAttribute('aria-valuenow')))
-      if (value !== undefined && value !== null) seen.add(Number(value))
-      return (await page.getByText(/^Ready, /).count()) > 0
-    },
-    { deadlineMs, everyMs: 50 },
-  )
+  await page
+    .getByText(/^Ready, /)
+    .first()
+    .waitFor({ timeout: deadlineMs })
   await page.getByRole('row', { name: new RegExp(`\\b${file.name}\\b`) }).waitFor()
-  return [...seen].sort((a, b) => a - b)
+  return (await page.evaluate<number[]>('[...progressSeen]')).sort((a, b) => a - b)
 }
 
 /** Creates and starts a VM from an ISO that is uploaded in the dialog, with default settings. */

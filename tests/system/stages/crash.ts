@@ -6,8 +6,11 @@ import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { taskDone, taskEnd } from '../../lib/tasks.ts'
 import { sendBytes } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
-import type { StageContext } from '../context.ts'
+import { type StageContext, TASK_MS } from '../context.ts'
+import { withFrozenLibvirt } from '../frozen-libvirt.ts'
 import { killWhen, SERVICE, waitForRestart } from '../kill-service.ts'
+
+const MIB = 1024 * 1024
 
 /** The process of the VM "guest", while it exists. */
 const QEMU = 'cat /run/libvirt/qemu/guest.pid && kill -0 $(cat /run/libvirt/qemu/guest.pid)'
@@ -33,16 +36,19 @@ export function crashStage(context: StageContext): void {
     let before: Awaited<ReturnType<typeof inventory>>
 
     it('during an upload loses no acknowledged data', async () => {
-      const bytes = randomBytes(96 * 1024 * 1024)
+      const bytes = randomBytes(96 * MIB)
       const sha256 = createHash('sha256').update(bytes).digest('hex')
       const body = { name: 'big-disk', kind: 'disk', sizeBytes: bytes.length, sha256 }
       const upload = await context.api.post<Upload>('/api/v1/uploads', body)
-      const acknowledged = 16 * 1024 * 1024
+      const acknowledged = 16 * MIB
       await sendBytes(context.api, upload.id, bytes.subarray(0, acknowledged))
       const pid = await context.run(SERVICE)
       const size = `$(find /srv/local/uploads -type f -name '*${upload.id}*' -printf '%s')`
       const killed = killWhen(context, `[ "${size}" -gt ${acknowledged + 1_000_000} ]`)
-      const cut = await sendBytes(context.api, upload.id, bytes, acknowledged).catch((error: unknown) => error)
+      // The last part of this request is never sent, so it is in progress however late the kill comes.
+      const headers = { 'upload-offset': String(acknowledged), 'content-length': String(8 * MIB) }
+      const part = { body: bytes.subarray(acknowledged, acknowledged + 7 * MIB), headers, timeoutMs: TASK_MS }
+      const cut = await context.api.call('PATCH', `/api/v1/uploads/${upload.id}`, part).catch((error: unknown) => error)
       await killed
       expect(cut).toBeInstanceOf(Error)
       await waitForRestart(context, pid)
@@ -61,15 +67,12 @@ export function crashStage(context: StageContext): void {
       expect(before.domains).toEqual(before.vms)
       expect(before.files).toEqual(before.volumes)
       const pid = await context.run(SERVICE)
-      const killed = killWhen(context, `[ "$(ls /srv/local/volumes | wc -l)" -gt ${before.files.length} ]`)
-      const accepted = await context.api.post<{ taskId: string }>('/api/v1/vms', {
-        name: 'half-made',
-        cpus: 1,
-        memoryMiB: 256,
-        firmware: 'bios',
-        disks: [{ sizeGiB: 2, imageId }],
+      const wanted = { name: 'half-made', cpus: 1, memoryMiB: 256, firmware: 'bios', disks: [{ sizeGiB: 2, imageId }] }
+      const accepted = await withFrozenLibvirt(context, async () => {
+        const task = await context.api.post<{ taskId: string }>('/api/v1/vms', wanted)
+        await killWhen(context, `[ "$(ls /srv/local/volumes | wc -l)" -gt ${before.files.length} ]`)
+        return task
       })
-      await killed
       await waitForRestart(context, pid)
       const task = await taskEnd(context.api, accepted.taskId)
       expect(task).toMatchObject({ status: 'failed', error: { code: 'interrupted' } } satisfies Partial<Task> | object)
@@ -135,7 +138,7 @@ export function crashStage(context: StageContext): void {
       )
       try {
         const upload = await context.api.call<{ code: string }>('POST', '/api/v1/uploads', {
-          body: { name: 'no-room', kind: 'iso', sizeBytes: 64 * 1024 * 1024 },
+          body: { name: 'no-room', kind: 'iso', sizeBytes: 64 * MIB },
         })
         expect(upload).toMatchObject({ status: 507, body: { code: 'no_space' } })
         const made = await context.api.call<{ code: string; taskId: string }>('POST', '/api/v1/vms', {

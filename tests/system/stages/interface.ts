@@ -4,7 +4,9 @@ import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { stateInList } from '../../lib/flows.ts'
 import { chooseDarkTheme, createViewerTokenInBrowser, revokeTokenInBrowser } from '../../lib/settings-flows.ts'
+import { taskDone } from '../../lib/tasks.ts'
 import { HOST_NAME, PASSWORD, type StageContext, TASK_MS } from '../context.ts'
+import { withFrozenLibvirt } from '../frozen-libvirt.ts'
 
 const PAGES = [
   ['/', 'Dashboard'],
@@ -82,18 +84,20 @@ export function interfaceStage(context: StageContext): void {
         await page.getByRole('checkbox', { name: `Select ${name}`, exact: true }).click()
       }
       await page.getByRole('region', { name: 'Selected rows' }).getByRole('button', { name: 'Start' }).click()
-      await page.getByRole('alertdialog').getByRole('button', { name: 'Start' }).click()
-      await drawer
-        .getByRole('progressbar', { name: /^Progress of .*(guest|wired)/ })
-        .first()
-        .waitFor()
+      await withFrozenLibvirt(context, async () => {
+        await page.getByRole('alertdialog').getByRole('button', { name: 'Start' }).click()
+        await drawer
+          .getByRole('progressbar', { name: /^Progress of .*(guest|wired)/ })
+          .first()
+          .waitFor()
+      })
       await context.visitor.screenshot('system task drawer')
       for (const name of ['guest', 'wired']) await stateInList(page, name, 'Running', TASK_MS)
       for (const name of ['guest', 'wired']) await context.expectPower(await context.vm(name), 'running')
       await drawer.getByRole('progressbar').first().waitFor({ state: 'detached', timeout: TASK_MS })
       const { items } = await context.api.get<{ items: Task[] }>('/api/v1/tasks?limit=2')
       for (const task of items) {
-        expect(task.status).toBe('succeeded')
+        await taskDone(context.api, { taskId: task.id }, TASK_MS)
         await drawer.getByText(task.title, { exact: true }).first().waitFor()
       }
       await page.getByRole('button', { name: 'Close tasks' }).click()
