@@ -72,7 +72,11 @@ export const TABLE: Bad[] = [
   }),
   { ...post('malformed JSON', '/vms', '{"name": '), headers: JSON_TYPE },
   { ...post('an empty body', '/vms', ''), headers: JSON_TYPE },
-  { ...post('a body of 8 MiB', '/vms', `{"name":"${'x'.repeat(8 << 20)}"}`, 413, 'too_large'), headers: JSON_TYPE },
+  {
+    // Only its beginning is sent: the service closes the connection, and a client that still writes may get no response.
+    ...post('a body of 8 MiB', '/vms', '{"name":"xxxx', 413, 'too_large'),
+    headers: { ...JSON_TYPE, 'content-length': String(8 << 20) },
+  },
   {
     ...post('a form', '/vms', 'name=bad', 415, 'unsupported_media_type'),
     headers: { 'content-type': 'application/x-www-form-urlencoded' },
