@@ -23,9 +23,9 @@ export async function hostPath(context: StageContext): Promise<string> {
   return `/api/v1/hosts/${id}`
 }
 
-/** A new one, with the current session. */
-export async function connection(context: StageContext): Promise<ApiClient> {
-  const fresh = await ApiClient.connect(context.machine.url, context.machine.fingerprint)
+/** A new one, with the current session. It requires the host's first certificate, or that with `fingerprint`. */
+export async function connection(context: StageContext, fingerprint = context.machine.fingerprint): Promise<ApiClient> {
+  const fresh = await ApiClient.connect(context.machine.url, fingerprint)
   return Object.assign(fresh, { cookie: context.api.cookie, csrf: context.api.csrf })
 }
 
@@ -35,15 +35,16 @@ export async function becomes(
   id: string,
   status: Change['status'],
   deadlineMs: number,
+  fingerprint?: string,
 ): Promise<Change> {
   return await until(
     `the change is ${status}`,
     async () => {
-      const fresh = await connection(context)
+      const fresh = await connection(context, fingerprint)
       const { body } = await fresh.call<Change>('GET', `/api/v1/changes/${id}`, { timeoutMs: 5_000 })
       if (body.status !== status) return undefined
       // The current one may have been opened a moment before the change took effect.
-      context.api = await connection(context)
+      context.api = await connection(context, fingerprint)
       return body
     },
     { deadlineMs, everyMs: 1000 },

@@ -50,12 +50,7 @@ export function identityStage(context: StageContext): void {
           key,
           confirmWithinSeconds: 120,
         })
-        const served = async () => {
-          const fresh = await ApiClient.connect(context.machine.url)
-          if (fresh.pinned.certificate.fingerprint256 !== fingerprint256) return undefined
-          return Object.assign(fresh, { cookie: context.api.cookie, csrf: context.api.csrf })
-        }
-        context.api = await until('it is served', served, { deadlineMs: 60_000 })
+        await becomes(context, id, 'waiting', 60_000, fingerprint256)
         expect((await context.api.post<Change>(`/api/v1/changes/${id}/actions/confirm`)).status).toBe('confirmed')
         expect(await context.run(`openssl x509 -in ${file} -noout -fingerprint -sha256`)).toContain(fingerprint256)
       }

@@ -17,6 +17,16 @@ const pathOf = async (context: StageContext, part = 'management-network') => `${
 
 const addresses = (context: StageContext) => context.run('ip -c=never -4 -o addr show dev br-uplink')
 
+/** systemd-networkd applies a change after the service has handed it over, and adds and removes addresses separately. */
+async function expectAddress(context: StageContext, address: string, method: 'static' | 'dhcp'): Promise<void> {
+  const shown = async () =>
+    [...(await addresses(context)).matchAll(/inet (\S+) (.*)/g)].map(([, each, flags]) => ({
+      address: each,
+      method: flags?.includes('dynamic') ? 'dhcp' : 'static',
+    }))
+  await expect.poll(shown, { timeout: 60_000, interval: 200 }).toEqual([{ address, method }])
+}
+
 const propose = async (context: StageContext, config: object, confirmWithinSeconds: number): Promise<Change> =>
   await context.api.change<Change>('PUT', await pathOf(context), { config, confirmWithinSeconds })
 
@@ -34,13 +44,10 @@ export function managementNetworkStage(context: StageContext): void {
 
     it('with a wrong address, disconnects the host, and is reverted automatically', async () => {
       const { id } = await propose(context, WRONG, 30)
-      await until('the wrong address is in effect', async () => (await addresses(context)).includes('10.9.9.9/24'), {
-        deadlineMs: 60_000,
-      })
-      expect(await addresses(context)).not.toContain('10.0.2.15')
+      await expectAddress(context, '10.9.9.9/24', 'static')
       const ended = await becomes(context, id, 'reverted', 120_000)
       expect(ended.reason).toBe('it was not confirmed in time')
-      expect(await addresses(context)).toMatch(/inet 10\.0\.2\.15\/24 .*dynamic/)
+      await expectAddress(context, '10.0.2.15/24', 'dhcp')
       expect(await context.api.get<ManagementNetwork>(await pathOf(context))).toMatchObject({
         config: { method: 'dhcp' },
       })
@@ -49,12 +56,12 @@ export function managementNetworkStage(context: StageContext): void {
     it('with a right one, is kept when that is confirmed from a new connection', async () => {
       const { id } = await propose(context, RIGHT, 120)
       const old = context.api
+      await expectAddress(context, '10.0.2.15/24', 'static')
       await becomes(context, id, 'waiting', 60_000)
       expect(context.api).not.toBe(old)
       const kept = await context.api.post<Change>(`/api/v1/changes/${id}/actions/confirm`)
       expect(kept.status).toBe('confirmed')
-      expect(await addresses(context)).toContain('inet 10.0.2.15/24')
-      expect(await addresses(context)).not.toContain('dynamic')
+      await expectAddress(context, '10.0.2.15/24', 'static')
       expect(await context.run('cat /var/lib/limiquantix/management-network.json')).toContain('10.0.2.15/24')
     }, 180_000)
 
@@ -78,21 +85,21 @@ export function managementNetworkStage(context: StageContext): void {
 
     it('has a pending change when the host is rebooted', async () => {
       const { id } = await propose(context, { method: 'dhcp' }, 600)
+      await expectAddress(context, '10.0.2.15/24', 'dhcp')
       await becomes(context, id, 'waiting', 60_000)
-      expect(await addresses(context)).toContain('dynamic')
     }, 120_000)
   })
 }
 
 /** After the reboot: confirmed settings are in effect, others are reverted. */
 export async function expectNetworkAfterReboot(context: StageContext): Promise<void> {
-  const { items } = await context.api.get<{ items: Change[] }>('/api/v1/changes')
-  expect(items).toMatchObject([REVERTED_BY_RESTART])
+  // The service responds before a slow revert has ended.
+  const changes = async () => (await context.api.get<{ items: Change[] }>('/api/v1/changes')).items
+  await expect.poll(changes, { timeout: 120_000, interval: 500 }).toMatchObject([REVERTED_BY_RESTART])
   expect(await context.run(RULES)).toContain(`ip saddr ${US} accept`)
   expect(await context.api.get<ManagementNetwork>(await pathOf(context))).toMatchObject({
     config: RIGHT,
     state: { problem: null },
   })
-  expect(await addresses(context)).toContain('inet 10.0.2.15/24')
-  expect(await addresses(context)).not.toContain('dynamic')
+  await expectAddress(context, '10.0.2.15/24', 'static')
 }
