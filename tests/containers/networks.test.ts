@@ -77,7 +77,11 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
       one = await start('one', await context.network('uplink'))
       two = await start('two', await createBridged('every-vlan', { vlan: 4095 }))
       const connected = 'ovs-vsctl --bare --columns=name find Interface external_ids:ovn-installed=true'
-      expect((await context.run(connected)).match(/vnet/g)).toHaveLength(2)
+      await until(
+        'both ports have flows',
+        async () => (await context.run(connected)).match(/vnet/g)?.length === 2,
+        soon,
+      )
       await reaches(one, SECOND_GUEST)
       expect(await run(one, 'nslookup -type=a two.internal 10.88.0.1')).toContain(SECOND_GUEST)
     })
@@ -88,34 +92,44 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
         const ages = [...(await context.run('ovs-ofctl dump-flows br-int')).matchAll(/duration=([\d.]+)/g)]
         return performance.now() - 1000 * Math.max(0, ...ages.map(([, age]) => Number(age)))
       }
-      await run(one, `ping -q -i 0.02 ${SECOND_GUEST} >/tmp/pings & echo $! >/tmp/pid`)
+      await run(one, `ping -i 0.02 ${SECOND_GUEST} >/tmp/pings & echo $! >/tmp/pid`)
+      const nextReply = 'n=$(grep -c seq= /tmp/pings); until [ $(grep -c seq= /tmp/pings) -gt $n ]; do sleep 0.1; done'
+      await run(one, nextReply)
       const restartedAt = performance.now()
       await context.run(`systemctl restart ${ovn('controller')}`)
       await until('the flows are replaced', async () => (await installedAt()) > restartedAt, soon)
       expect((await installedAt()) - restartedAt, 'milliseconds for computing the new ones').toBeGreaterThan(2_000)
-      const counts = await run(one, 'kill -INT $(cat /tmp/pid); until grep transmitted /tmp/pings; do sleep 0.1; done')
-      const [sent = 0, received = 0] = counts.match(/\d+/g)?.map(Number) ?? []
+      await run(
+        one,
+        `${nextReply}; kill -INT $(cat /tmp/pid); until grep -q transmitted /tmp/pings; do sleep 0.1; done`,
+      )
+      // Up to the last reply: any number of later ones may still be on their way.
+      const sent = 1 + Number(/seq=(\d+)/.exec(await run(one, 'grep seq= /tmp/pings | tail -n 1'))?.[1])
+      const received = Number(await run(one, 'grep -c seq= /tmp/pings'))
       expect(sent).toBeGreaterThan(20)
-      // The last ones may still be on their way. Without flows, those of two seconds would be lost.
+      // Without flows, those of two seconds would be lost.
       expect(sent - received).toBeLessThan(sent / 8)
     })
 
     it('is down and an alert while OVN is dead, and recovers from empty databases', async () => {
       tolerate(CANNOT_SET_UP)
-      await context.run(`systemctl mask --runtime ${ovn('northd')}`)
+      // The service must not start the databases again before their files are gone.
+      await context.run(`systemctl mask --runtime ${ovn('northd')} ${ovn('databases')}`)
       await context.run(`systemctl stop ${['controller', 'northd', 'databases'].map(ovn).join(' ')}; rm /run/ovn/*.db`)
-      await context.run(`systemctl start ${ovn('databases')}`)
+      await context.run(`systemctl unmask --runtime ${ovn('databases')} && systemctl start ${ovn('databases')}`)
       const early = await hosts.first.sh(`timeout 3 systemctl start ${ovn('controller')}`)
       expect(early.code, 'ovn-controller waits for ovn-northd').toBe(124)
       tolerate(/limiquantix-ovn-controller.service: (Control process exited|Failed with result)/)
       await context.run(`systemctl stop ${ovn('controller')}`)
 
       await until('the network is down', async () => (await status()) === 'down', soon)
-      expect(await until('there is an alert', alert, soon)).toMatchObject({
+      // A check during the steps above names another unit.
+      await expect.poll(alert, { timeout: soon.deadlineMs, interval: soon.everyMs }).toMatchObject({
         severity: 'critical',
         message: expect.stringContaining(`${ovn('northd')} is not running`),
       })
-      expect(await pings(one, SECOND_GUEST), 'running guests stay connected').toBe(true)
+      // Running guests stay connected.
+      await reaches(one, SECOND_GUEST)
 
       await context.run(`systemctl unmask --runtime ${ovn('northd')}`)
       await until('the network is active', async () => (await status()) === 'active', soon)
@@ -139,6 +153,7 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
       soon.deadlineMs,
     )
     for (const vm of [one, two]) {
+      await until('the packet filter follows the new pool', async () => !(await pings(vm, NAS)), soon)
       await reaches(vm, PRINTER)
       expect(await pings(vm, NAS)).toBe(false)
     }
@@ -157,11 +172,12 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
       hosts.api
         .call('PATCH', `/api/v1/vms/${one.id}/nics/${one.config.nics[1]?.id}`, { body: { networkId } })
         .then(({ status, bytes }) => expect(status, bytes.toString()).toBe(200))
-    const pingsAll = async () => ({
-      untagged: await pings(one, '192.168.0.2'),
-      30: await pings(one, '192.168.30.2'),
-      40: await pings(one, '192.168.40.2'),
-    })
+    /** 0 stands for untagged frames. */
+    const reachesOnly = async (...vlans: number[]) => {
+      for (const vlan of vlans) await reaches(one, `192.168.${vlan}.2`)
+      for (const vlan of [0, 30, 40].filter(each => !vlans.includes(each)))
+        expect(await pings(one, `192.168.${vlan}.2`), `VLAN ${vlan}`).toBe(false)
+    }
 
     it('neither sends nor receives tagged frames when the network is untagged', async () => {
       for (const [index, vm] of [one, two].entries()) {
@@ -187,8 +203,11 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
         expect(Number(await run(one, `cat /sys/class/net/${device}/statistics/tx_packets`))).toBeGreaterThan(0)
       expect(await received(two)).toBe(0)
       await run(two, 'ip address add 192.168.1.2/24 dev eth1')
-      await pings(one, '192.168.1.2')
-      expect(await run(two, 'cat /proc/net/arp'), 'a priority tag alone passes').toContain('192.168.1.1')
+      const arrives = async () => {
+        await pings(one, '192.168.1.2')
+        return (await run(two, 'cat /proc/net/arp')).includes('192.168.1.1')
+      }
+      await until('a priority tag alone passes', arrives, soon)
       const leaks = async () => {
         await context.run('ovs-ofctl del-flows br-uplink dl_vlan=0')
         await send()
@@ -211,23 +230,21 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
       await context.run('systemctl start limiquantixd', soon.deadlineMs)
       await until('its port has a tag', async () => (await tag()) === '0', soon)
       await until('it is free', async () => (await context.vm('one')).state.restartRequired === false, soon)
-      expect(await pingsAll()).toEqual({ untagged: true, 30: false, 40: false })
+      await reachesOnly(0)
       expect((await context.vm('one')).state.problem).toBeNull()
     })
 
     it('uses the listed VLANs on a trunk', async () => {
       await moveTo(await createBridged('firewall', { trunk: '20-30' }))
-      await reaches(one, '192.168.30.2')
-      expect(await pingsAll()).toEqual({ untagged: false, 30: true, 40: false })
+      await reachesOnly(30)
       expect((await context.vm('one')).state).toMatchObject({ problem: null, restartRequired: false })
     })
 
     it('uses untagged frames too on a trunk that lists 0, and everything on a trunk of all VLANs', async () => {
       await moveTo(await createBridged('router', { vlan: '0,31-4094' }))
-      await reaches(one, '192.168.40.2')
-      expect(await pingsAll()).toEqual({ untagged: true, 30: false, 40: true })
+      await reachesOnly(40, 0)
       await moveTo(await context.network('every-vlan'))
-      for (const third of [0, 30, 40]) await reaches(one, `192.168.${third}.2`)
+      await reachesOnly(0, 30, 40)
     })
   })
 })
