@@ -6,12 +6,18 @@ import { withKeptClusters } from '../../../mgmt/src/vms/domain-xml/start.ts'
 import type { SnapshotList } from '../../../mgmt/src/vms/snapshots/snapshot.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { taskDone } from '../../lib/tasks.ts'
+import { until } from '../../lib/wait.ts'
 import type { StageContext } from '../context.ts'
 
-type PciBus = { bus: number; devices: PciDevice[] }
-type PciDevice = { bus: number; slot: number; function: number; qdev_id: string; pci_bridge?: Partial<PciBus> }
+type PciBus = { devices?: PciDevice[] }
+type PciBridge = PciBus & { bus: { secondary: number } }
+type PciDevice = { slot: number; function: number; qdev_id: string; pci_bridge?: PciBridge }
 
-const flattened = ({ devices = [] }: Partial<PciBus>, above = ''): string[] =>
+/** QEMU lists the devices behind a bridge once its bus has a number. Before that it has 0, then 255 from the firmware. */
+const isNumbered = ({ devices = [] }: PciBus): boolean =>
+  devices.every(({ pci_bridge: bridge }) => !bridge || (![0, 255].includes(bridge.bus.secondary) && isNumbered(bridge)))
+
+const flattened = ({ devices = [] }: PciBus, above = ''): string[] =>
   devices.flatMap(device => {
     const place = `${above}/${device.slot}.${device.function}`
     return [`${place} ${device.qdev_id}`, ...flattened(device.pci_bridge ?? {}, place)]
@@ -41,11 +47,16 @@ export function machineStage(context: StageContext): void {
       const machine = async () => {
         await context.act(vm.id, 'start')
         const type = await ask<string>(vm, 'qom-get', { path: '/machine', property: 'type' })
-        // The devices behind a bridge are listed once the firmware has numbered the buses.
-        const pci = async () => (await ask<PciBus[]>(vm, 'query-pci')).flatMap(bus => flattened(bus))
-        await expect.poll(pci, { timeout: context.taskMs }).toContainEqual(expect.stringContaining('rng0'))
+        const pci = await until(
+          'the firmware has numbered all buses',
+          async () => {
+            const buses = await ask<PciBus[]>(vm, 'query-pci')
+            return buses.every(isNumbered) && buses.flatMap(bus => flattened(bus))
+          },
+          { deadlineMs: context.taskMs },
+        )
         const drives = await context.virsh(`dumpxml ${vm.id} --xpath '//disk/address|//disk/target'`)
-        const seen = { type, pci: await pci(), drives }
+        const seen = { type, pci, drives }
         await context.act(vm.id, 'stop')
         return seen
       }
