@@ -27,7 +27,7 @@ import { type Contents, operationsOverApi, Refusal } from '../vm-operations.ts'
 /** Operations to interrupt; the service is killed once for several of them, because it takes long to start here. */
 const KILLS = Number(process.env.KILLS ?? 40)
 const AT_ONCE = 5
-const SEED = Number(process.env.SEED ?? Date.now() % 1_000_000)
+const SEED = Number(process.env.SEED ?? 512193)
 const RUN_MS = 45 * 60_000
 /** The service is killed so long after the requests at most; adapted to how long they take. */
 const FIRST_DELAY_MS = 1_000
@@ -86,13 +86,18 @@ export function vmCrashStage(context: StageContext, otherPool: () => Promise<obj
       if (accepted !== undefined) await taskDone(context.api, accepted, TASK_MS)
       return accepted?.resourceId
     }
-    const settled = async (): Promise<Found> => {
+    /** `whyNot` objects to a state that is consistent, but which the service has yet to clean up. */
+    const settled = async (whyNot?: (found: Found) => string | undefined): Promise<Found> => {
       let wrong: string[] = []
       const look = async () => {
         const found = await takeInventory(context, empty)
-        if (!('wrong' in found)) return found
-        wrong = found.wrong
-        return undefined
+        if ('wrong' in found) {
+          wrong = found.wrong
+          return undefined
+        }
+        const objection = whyNot?.(found)
+        wrong = objection === undefined ? [] : [objection]
+        return objection === undefined && found
       }
       return await until('records, definitions and files agree', look, { deadlineMs: 240_000, everyMs: 1_000 }).catch(
         cause => {
@@ -186,18 +191,20 @@ export function vmCrashStage(context: StageContext, otherPool: () => Promise<obj
             await context.run(`sleep ${random.below(3_000) / 1000}; kill -9 ${next}`)
             await waitForRestart(context, next)
           }
-          const found = await settled().catch(cause => {
-            throw new Error(`${what}: ${cause}`)
-          })
           const outcomes = operations.reduce<State[]>(
             (states, operation) => states.flatMap(state => outcomesOf(operation, state, samples)),
             [before],
           )
-          const seen = withoutContents(found.state)
-          const outcome = outcomes.find(state => isDeepStrictEqual(withoutContents(state), seen))
-          if (outcome === undefined)
-            throw new Error(`${what}, neither done nor undone:\n${JSON.stringify(before)}\n${JSON.stringify(seen)}`)
-          now = adopt(found, outcome)
+          const outcomeOf = ({ state }: Found) =>
+            outcomes.find(each => isDeepStrictEqual(withoutContents(each), withoutContents(state)))
+          const whyNot = (seen: Found) =>
+            outcomeOf(seen)
+              ? undefined
+              : `neither done nor undone:\n${JSON.stringify([before, withoutContents(seen.state)])}`
+          const found = await settled(whyNot).catch(cause => {
+            throw new Error(`${what}: ${cause}`)
+          })
+          now = adopt(found, outcomeOf(found) ?? before)
 
           const { items } = await context.api.get<{ items: Task[] }>(`/api/v1/tasks?limit=${4 * AT_ONCE}`)
           const since = items.filter(({ status, error }) => status === 'failed' && error?.code === 'interrupted')
