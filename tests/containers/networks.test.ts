@@ -7,6 +7,7 @@ import { taskDone } from '../lib/tasks.ts'
 import { uploadImage } from '../lib/upload.ts'
 import { until } from '../lib/wait.ts'
 import { StageContext } from '../system/context.ts'
+import { withFrozen } from '../system/frozen.ts'
 import { guestConsole } from '../system/guest-console.ts'
 import { tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
@@ -113,10 +114,13 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
 
     it('is down and an alert while OVN is dead, and recovers from empty databases', async () => {
       tolerate(CANNOT_SET_UP)
-      // The service must not start the databases again before their files are gone.
-      await context.run(`systemctl mask --runtime ${ovn('northd')} ${ovn('databases')}`)
-      await context.run(`systemctl stop ${['controller', 'northd', 'databases'].map(ovn).join(' ')}; rm /run/ovn/*.db`)
-      await context.run(`systemctl unmask --runtime ${ovn('databases')} && systemctl start ${ovn('databases')}`)
+      await context.run(`systemctl mask --runtime ${ovn('northd')}`)
+      await withFrozen(context, 'limiquantixd', async () => {
+        await context.run(
+          `systemctl stop ${['controller', 'northd', 'databases'].map(ovn).join(' ')}; rm /run/ovn/*.db`,
+        )
+        await context.run(`systemctl start ${ovn('databases')}`)
+      })
       const early = await hosts.first.sh(`timeout 3 systemctl start ${ovn('controller')}`)
       expect(early.code, 'ovn-controller waits for ovn-northd').toBe(124)
       tolerate(/limiquantix-ovn-controller.service: (Control process exited|Failed with result)/)

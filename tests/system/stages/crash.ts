@@ -7,7 +7,7 @@ import { taskDone, taskEnd } from '../../lib/tasks.ts'
 import { sendBytes } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
 import { type StageContext, TASK_MS } from '../context.ts'
-import { withFrozenLibvirt } from '../frozen-libvirt.ts'
+import { withFrozen } from '../frozen.ts'
 import { killWhen, SERVICE, waitForRestart } from '../kill-service.ts'
 
 const MIB = 1024 * 1024
@@ -68,7 +68,7 @@ export function crashStage(context: StageContext): void {
       expect(before.files).toEqual(before.volumes)
       const pid = await context.run(SERVICE)
       const wanted = { name: 'half-made', cpus: 1, memoryMiB: 256, firmware: 'bios', disks: [{ sizeGiB: 2, imageId }] }
-      const accepted = await withFrozenLibvirt(context, async () => {
+      const accepted = await withFrozen(context, 'libvirtd', async () => {
         const task = await context.api.post<{ taskId: string }>('/api/v1/vms', wanted)
         await killWhen(context, `[ "$(ls /srv/local/volumes | wc -l)" -gt ${before.files.length} ]`)
         return task

@@ -6,7 +6,7 @@ import { stateInList } from '../../lib/flows.ts'
 import { chooseDarkTheme, createViewerTokenInBrowser, revokeTokenInBrowser } from '../../lib/settings-flows.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { HOST_NAME, PASSWORD, type StageContext, TASK_MS } from '../context.ts'
-import { withFrozenLibvirt } from '../frozen-libvirt.ts'
+import { withFrozen } from '../frozen.ts'
 
 const PAGES = [
   ['/', 'Dashboard'],
@@ -84,7 +84,7 @@ export function interfaceStage(context: StageContext): void {
         await page.getByRole('checkbox', { name: `Select ${name}`, exact: true }).click()
       }
       await page.getByRole('region', { name: 'Selected rows' }).getByRole('button', { name: 'Start' }).click()
-      await withFrozenLibvirt(context, async () => {
+      await withFrozen(context, 'libvirtd', async () => {
         await page.getByRole('alertdialog').getByRole('button', { name: 'Start' }).click()
         await drawer
           .getByRole('progressbar', { name: /^Progress of .*(guest|wired)/ })
