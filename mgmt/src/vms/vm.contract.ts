@@ -56,7 +56,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
       void (async () => {
         for await (const event of driver.events(following.signal)) seen.push(event)
       })()
-    }, 60_000)
+    })
 
     afterAll(async () => {
       await driver.act(spec.id, 'stop').catch(() => {})
@@ -64,7 +64,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
       following.abort()
       await driver.close()
       await setup.cleanUp()
-    }, 60_000)
+    })
 
     test('following begins with a refresh of everything', async () => {
       await expect.poll(() => seen.length).toBeGreaterThan(0)
@@ -95,7 +95,9 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
       }
       expect((await driver.list()).filter(vm => vm.id === spec.id)).toHaveLength(1)
       // By its id: reading all VMs again for each new one would take longer with every VM.
-      await expect.poll(() => seen).toContainEqual({ type: 'changed', id: spec.id })
+      // Defined again for each attempt, because libvirt does not say from when on it reports events.
+      const reported = () => driver.define(spec).then(() => seen)
+      await expect.poll(reported).toContainEqual({ type: 'changed', id: spec.id })
       expect(seen.filter(event => event.type === 'all')).toHaveLength(1)
     })
 
@@ -134,7 +136,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
       expect(await power()).toBe('paused')
       await driver.act(spec.id, 'resume')
       expect(await power()).toBe('running')
-    }, 60_000)
+    })
 
     test('while it runs, it keeps its former name, and others get another one', async () => {
       await driver.define({ ...spec, name: `${spec.name}-c` })
@@ -144,19 +146,19 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
       expect((await observed(other.id)).name).toBe(`${spec.name}-${other.id.slice(-8)}`)
       await driver.undefine(other.id)
       await driver.define(spec)
-    }, 60_000)
+    })
 
     test('a guest without an agent gives no reply, and says so', async () => {
       const asked = driver.askAgent(spec.id, { execute: 'guest-info' }, 2)
       await expect(asked).rejects.toMatchObject({ code: 'illegal_state' })
-    }, 30_000)
+    })
 
     test('counters exist and increase', async () => {
       const sample = async () => (await driver.samples()).find(each => each.id === spec.id)
       const first = await sample()
       expect(first).toBeDefined()
       await expect.poll(async () => (await sample())?.cpuTimeNs).toBeGreaterThan(first?.cpuTimeNs ?? 0)
-    }, 30_000)
+    })
 
     test('the screen supports RFB for several clients at once, and is available as PNG', async () => {
       const clients = await Promise.all([1, 2].map(() => driver.openConsole(spec.id, 'vnc', following.signal)))
@@ -170,7 +172,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
       for (const client of clients) client.destroy()
       const png = await driver.screenshot(spec.id)
       expect(png.subarray(0, 8).toString('hex')).toBe('89504e470d0a1a0a')
-    }, 60_000)
+    })
 
     test('the serial port shows earlier output whenever it is opened', async () => {
       for (let times = 0; times < 2; times++) {
@@ -187,7 +189,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
         closing.abort()
         await expect.poll(() => stream.destroyed).toBe(true)
       }
-    }, 60_000)
+    })
 
     test('a disk is plugged in while it runs, and the definition follows', async () => {
       const disk = { id: newId(), path: await setup.makeDisk('two'), format: 'qcow2' as const, bus: 'virtio' as const }
@@ -196,7 +198,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
       spec = { ...spec, disks: [...spec.disks, disk] }
       await driver.define(spec)
       expect(await observed(spec.id)).toMatchObject({ hardware: hardwareOf(spec), restartRequired: false })
-    }, 60_000)
+    })
 
     test('a disk that the guest does not release stays in it until it restarts', async () => {
       const disk = {
@@ -215,7 +217,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
       await expect.poll(isThere).toBe(false)
       expect(await observed(spec.id)).toMatchObject({ restartRequired: false })
       expect(await driver.detachDisk(spec.id, disk.path)).toBe(true)
-    }, 120_000)
+    })
 
     test('the medium is changed and ejected while it runs', async () => {
       const path = await setup.makeDisk('iso')
@@ -225,7 +227,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
       await driver.changeMedia(spec.id, null)
       await driver.define(spec)
       expect((await observed(spec.id)).hardware.cdromPath).toBeNull()
-    }, 60_000)
+    })
 
     test('disk limits apply at once, more CPUs of an emulated machine after a restart', async () => {
       const [first, ...others] = spec.disks
@@ -237,7 +239,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
         restartRequired: true,
         live: { cpus: 1, disks: [disks[0], {}] },
       })
-    }, 60_000)
+    })
 
     test('an edit while it runs is pending until a restart, and reported as such', async () => {
       const edited = { ...spec, config: { ...spec.config, memoryMiB: 96 } }
@@ -253,7 +255,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
       await driver.act(spec.id, 'start')
       expect(await observed(spec.id)).toMatchObject({ power: 'running', restartRequired: false })
       await driver.act(spec.id, 'stop')
-    }, 60_000)
+    })
 
     test('while off, every part can be changed into every other, and back', async () => {
       const nic = {
@@ -283,7 +285,7 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
         await driver.define(variant)
         expect(await observed(spec.id)).toMatchObject({ name: variant.name, hardware: hardwareOf(variant) })
       }
-    }, 60_000)
+    })
 
     test('undefining removes it, and its name is free again', async () => {
       await driver.undefine(spec.id)
@@ -293,6 +295,6 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
       await driver.define(other)
       expect(await observed(other.id)).toMatchObject({ name: spec.name, power: 'off' })
       await driver.undefine(other.id)
-    }, 60_000)
+    })
   })
 }

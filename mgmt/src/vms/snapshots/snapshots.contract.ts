@@ -52,14 +52,14 @@ export function snapshotContract(name: string, make: () => Promise<SnapshotSetup
       )
       await driver.define(spec)
       await driver.act(id, 'start')
-    }, 120_000)
+    })
 
     afterAll(async () => {
       await driver.act(spec.id, 'stop').catch(() => {})
       await driver.undefine(spec.id)
       await driver.close()
       await setup.cleanUp()
-    }, 60_000)
+    })
 
     test('all disks switch to new files, the CD stays, and their backing files are merged one into another', async () => {
       const first = await paths()
@@ -83,7 +83,7 @@ export function snapshotContract(name: string, make: () => Promise<SnapshotSetup
       expect(moved).toEqual(first)
       expect(await paths()).toEqual(first)
       expect((await driver.get(spec.id))?.power).toBe('running')
-    }, 120_000)
+    })
 
     test('a VM is resumed with its memory, on other files', async () => {
       const frozen = await paths()
@@ -98,7 +98,7 @@ export function snapshotContract(name: string, make: () => Promise<SnapshotSetup
       await driver.restore(spec.id, memoryPath)
       expect((await driver.get(spec.id))?.power).toBe('running')
       expect(await paths()).toEqual(disks.map(disk => disk.path))
-    }, 120_000)
+    })
 
     test('a disk switches to a copy, and stays where it is when that is cancelled', async () => {
       const [from = '', ...others] = await paths()
@@ -118,7 +118,7 @@ export function snapshotContract(name: string, make: () => Promise<SnapshotSetup
         expect([await paths(), moves]).toEqual([[to.path, ...others], times])
       }
       expect([(await used()).includes(from), (await driver.get(spec.id))?.power]).toEqual([false, 'running'])
-    }, 120_000)
+    })
 
     test('a guest without an agent cannot be quiesced, and continues as before', async () => {
       const before = await paths()
@@ -126,6 +126,6 @@ export function snapshotContract(name: string, make: () => Promise<SnapshotSetup
       const asked = driver.switchDisks(spec.id, moves, { quiesce: true, signal })
       await expect(asked).rejects.toMatchObject({ code: 'illegal_state' })
       expect(await paths()).toEqual(before)
-    }, 120_000)
+    })
   })
 }
