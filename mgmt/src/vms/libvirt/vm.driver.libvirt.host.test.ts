@@ -13,7 +13,8 @@ const make = async () => {
   const directory = await mkdtemp('/var/lib/libvirt/images/contract-')
   await exec('chmod', ['711', directory])
   return {
-    driver: createLibvirtDriver(),
+    // Without a system, no guest releases a disk however long it is given.
+    driver: createLibvirtDriver({ detachMs: 1_000 }),
     async makeDisk(name: string) {
       const path = join(directory, name)
       const format = name === 'iso' ? 'raw' : 'qcow2'

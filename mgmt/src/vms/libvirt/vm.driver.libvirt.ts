@@ -43,8 +43,8 @@ import { libvirtSnapshots, type SnapshotVerbs } from './snapshots.ts'
 /** How long a running guest may take to release a disk. */
 const DETACH_MS = 20_000
 
-export function createLibvirtDriver(uri = 'qemu:///system'): VmDriver {
-  return new LibvirtDriver(new Virsh(uri))
+export function createLibvirtDriver({ detachMs = DETACH_MS } = {}): VmDriver {
+  return new LibvirtDriver(new Virsh(), detachMs)
 }
 
 /** libvirt's error when it wants to enter the namespace of a QEMU that has just ended. */
@@ -56,6 +56,7 @@ const isActive = (stats: DomainStats): boolean => !['off', 'crashed'].includes(p
 
 class LibvirtDriver implements VmDriver {
   readonly #virsh: Virsh
+  readonly #detachMs: number
   readonly switchDisks: SnapshotVerbs['switchDisks']
   readonly endSnapshot: SnapshotVerbs['endSnapshot']
   readonly restore: SnapshotVerbs['restore']
@@ -76,8 +77,9 @@ class LibvirtDriver implements VmDriver {
   readonly #live = domainParser()
   readonly #eventWatchers = new Set<() => void>()
 
-  constructor(virsh: Virsh) {
+  constructor(virsh: Virsh, detachMs: number) {
     this.#virsh = virsh
+    this.#detachMs = detachMs
     const snapshots = libvirtSnapshots(virsh)
     this.switchDisks = snapshots.switchDisks
     this.endSnapshot = snapshots.endSnapshot
@@ -360,7 +362,7 @@ class LibvirtDriver implements VmDriver {
 
   /** The guest releases a disk in its own time, and libvirt reports that by an event; without events it is polled. */
   async #untilGone(id: string, path: string): Promise<boolean> {
-    const deadline = Date.now() + DETACH_MS
+    const deadline = Date.now() + this.#detachMs
     for (;;) {
       const live = await this.#virsh.findXml(id, 'live')
       if (live === undefined || !parseDomain(live).hardware.disks.some(each => each.path === path)) return true
