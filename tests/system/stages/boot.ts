@@ -2,7 +2,7 @@ import { get as httpGet } from 'node:http'
 import { describe, expect, it } from 'vitest'
 import { ApiClient } from '../../lib/api.ts'
 import { until } from '../../lib/wait.ts'
-import type { StageContext } from '../context.ts'
+import { type StageContext, TASK_MS } from '../context.ts'
 import { expectClosedBootMenu } from '../installed-host.ts'
 
 interface Plain {
@@ -74,12 +74,10 @@ export function bootStage(context: StageContext): void {
     })
 
     it('has the command of the manual in its path', async () => {
-      expect(await context.run(`printf 'version: 1\\n' >/run/a.yaml && limiquantix answers check /run/a.yaml`)).toBe(
-        '/run/a.yaml: fine',
-      )
-      expect(
-        (await context.machine.sh(`printf 'version: 2\\n' >/run/a.yaml; limiquantix answers check /run/a.yaml`)).code,
-      ).toBe(1)
+      const check = (version: number) =>
+        context.machine.sh(`echo 'version: ${version}' >/run/a.yaml; limiquantix answers check /run/a.yaml`, TASK_MS)
+      expect(await check(1)).toMatchObject({ code: 0, output: expect.stringMatching(/^\s*\/run\/a\.yaml: fine\s*$/) })
+      expect((await check(2)).code).toBe(1)
     })
 
     it('listens on 443 and 80 and on nothing else', async () => {
