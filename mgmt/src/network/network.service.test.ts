@@ -1,7 +1,8 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { newId } from '../core/lib/id.ts'
 import type { Store } from '../core/store/store.ts'
+import { ExecError } from '../system/exec.ts'
 import { testCore } from '../testing/core.ts'
 import { recordKey } from '../testing/keys.ts'
 import { clusterOf } from '../testing/networks.ts'
@@ -27,6 +28,17 @@ it('leases are read at a limited rate, however often guests change them', async 
   }
   await expect.poll(() => reads).toBeGreaterThan(0)
   expect(reads).toBeLessThan(10)
+})
+
+it.for([
+  { timedOut: false, level: 'warn' },
+  { timedOut: true, level: 'error' },
+] as const)('a terminated tool is an error only after a timeout: $level', async ({ timedOut, level }) => {
+  await using t = await make()
+  const logged = vi.spyOn(t.core.log, level)
+  const err = new ExecError({ command: 'nft', reason: 'failed', signalName: 'SIGTERM', timedOut })
+  t.driver.guard = () => Promise.reject(err)
+  await expect.poll(() => logged.mock.calls).toContainEqual([{ err }, 'the packet filter cannot be set'])
 })
 
 async function make(options: SimNetworkOptions = {}, lookEveryMs = 20, store?: Store) {

@@ -33,6 +33,12 @@ export interface NetworkService extends Service, NetworkPort {
   remove(id: string, revision: number): Promise<void>
 }
 
+/** When systemd stops the service, it also terminates the tools that a check is running. */
+const wasTerminated = (error: unknown): boolean => {
+  const { signalName, timedOut } = (error ?? {}) as { signalName?: string; timedOut?: boolean }
+  return signalName === 'SIGTERM' && !timedOut
+}
+
 /** A check starts several processes per NAT network, so it runs rarely; changed leases are noticed at once. */
 const CHECK_EVERY_MS = 30_000
 /** Guests can change leases at any rate. */
@@ -173,7 +179,7 @@ export function createNetworkService(
     try {
       await step()
     } catch (error) {
-      core.log.error({ err: error }, what)
+      core.log[wasTerminated(error) ? 'warn' : 'error']({ err: error }, what)
     }
   }
   const check = () =>
