@@ -51,9 +51,14 @@ async function ignoreOwnFrames(
 }
 
 /** In place of `resumeHost`, whose host runs the image under test. */
-async function hostFrom(image: string, name: string, options: ResumeOptions): Promise<EmulatedMachine> {
+async function hostFrom(
+  image: string,
+  name: string,
+  options: ResumeOptions,
+  clock?: SlowClock,
+): Promise<EmulatedMachine> {
   const extraArgs = [...TO_BE_SAVED.extraArgs, ...(options.extraArgs ?? [])]
-  const machine = await EmulatedMachine.boot(name, { ...options, image, extraArgs })
+  const machine = await (clock ?? EmulatedMachine).boot(name, { ...options, image, extraArgs })
   await setUp(machine)
   return machine
 }
@@ -85,7 +90,7 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
     await writeFile(join(this.disks, 'segment.json'), JSON.stringify({ port: shared, since: this.clock?.since }))
     const forwards = [BRAVO, CHARLIE].map(({ name, address }) => ({ port: this.ports[name], to: 443, address }))
     const options = { forwards, extraArgs: sharedSegment('segment', shared) }
-    if (image !== undefined) this.machine = await hostFrom(image, 'three-alpha', options)
+    if (image !== undefined) this.machine = await hostFrom(image, 'three-alpha', options, this.clock)
     else this.machine = await (this.clock?.newHost('three-alpha', options) ?? resumeHost('three-alpha', options))
     const ask = this.first.appliance.monitor.bind(this.first.appliance)
     const file = { driver: 'file', filename: await this.dataDisk('alpha'), discard: 'unmap' }

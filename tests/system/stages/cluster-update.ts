@@ -101,13 +101,15 @@ export function clusterUpdateStage(hosts: EmulatedHosts, bundle: () => string): 
       const { id: poolId } = await until('both hosts use the pool', onlinePool, soon)
       const { id: imageId } = await uploadImage(hosts.api, { name: 'guest', kind: 'disk', path: GUESTS.disk })
       const disks = [{ sizeGiB: 1, imageId, bus: 'virtio' as const, poolId }]
-      const hostId = await vms.hostId(BRAVO.name)
+      // While a guest boots, an emulated host does not respond to the other one, which could not relay its console.
+      const hostId = await vms.hostId(HOST_NAME)
       vm = await context().createVm({ name: 'steady', hostId, memoryMiB: 128, disks, start: true })
       {
         using serial = await guestConsole(context(), vm)
         await serial.command(`write ${vm.name} was here`, /stored/, BUSY_MS)
       }
       boot = await vms.bootOf(vm)
+      await hosts.allOnline()
     }, timeout)
     afterAll(async () => await nfs?.stop())
 
@@ -162,6 +164,8 @@ export function clusterUpdateStage(hosts: EmulatedHosts, bundle: () => string): 
     it('start the VM of the old version again, with its data', { timeout }, async () => {
       await until('both hosts use the pool', onlinePool, soon)
       await context().act(vm.id, 'stop')
+      const move = { hostId: await vms.hostId(HOST_NAME), live: false }
+      await taskDone(hosts.api, await hosts.api.post(`/api/v1/vms/${vm.id}/actions/migrate`, move), BUSY_MS)
       await context().act(vm.id, 'start')
       await vms.expectData(vm)
       expect(await vms.bootOf(vm)).not.toBe(boot)
