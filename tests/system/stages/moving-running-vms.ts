@@ -4,21 +4,22 @@ import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { VmMoveOptions } from '../../../mgmt/src/vms/migration/migration.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
-import { ConsoleClient } from '../../lib/console.ts'
 import { GUESTS } from '../../lib/paths.ts'
-import { taskDone } from '../../lib/tasks.ts'
+import { taskDone, taskEnd } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
 import { HOST_NAME, StageContext } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
 import type { Machine } from '../machine.ts'
+import { migrationDone, untilSettled } from '../migration.ts'
 import { BRAVO, BUSY_MS, type NfsExport, soon, type ThreeHosts } from '../three-hosts.ts'
 
 const NOTE = 'written on the first host'
 
 /** Has a guest write a block each second to its memory and to its disk, past the system on it. */
 const WRITE = [
-  'sh (n=160000; while [ ! -e /tmp/end ]; do dd if=/dev/urandom of=/tmp/block bs=4k count=1; cat /tmp/block >>/tmp/all',
+  'sh touch /tmp/all',
+  '(n=160000; while [ ! -e /tmp/end ]; do dd if=/dev/urandom of=/tmp/block bs=4k count=1; cat /tmp/block >>/tmp/all',
   'dd if=/tmp/block of=/dev/vda bs=4k seek=$n conv=fsync; n=$((n+1)); sleep 1; done; touch /tmp/ended) >/dev/null 2>&1 &',
 ].join('; ')
 /** Ends that, and compares both. */
@@ -59,15 +60,36 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       const isEmpty = async () => (await left()).every(name => ids.every(id => !name.includes(id)))
       await until('the other host has nothing of it', isEmpty, soon)
     }
-    let questions = 0
     /** Seconds since the guest has booted, by its own clock. */
     const uptime = async () => {
-      using serial = await ConsoleClient.open(hosts.api, vm.id, 'serial')
-      // The console begins with earlier output, and so with earlier answers.
-      const label = `up${++questions}`
-      const answer = new RegExp(`${label}=(\\d+)\\s`)
-      const [, seconds] = await serial.command(`sh echo ${label}=$(cut -d. -f1 /proc/uptime)`, answer, BUSY_MS)
+      using serial = await guestConsole(context, vm)
+      const [, seconds] = await serial.command('sh echo up=$(cat /proc/uptime)', /up=([\d.]+)\s/, BUSY_MS)
       return Number(seconds)
+    }
+    /**
+     * Starts a migration from bravo, and interrupts it while data is being sent. It is limited to 1 MiB/s: at full speed
+     * it could be over before the test acts.
+     */
+    const interruptMigration = async (more: object, interrupt: (accepted: { taskId: string }) => Promise<void>) => {
+      const virsh = async (args: string) => {
+        const { code, output } = await hosts.machineOf(BRAVO).sh(`virsh -q ${args}`, BUSY_MS)
+        expect(code, output).toBe(0)
+        return output.trim()
+      }
+      const speed = await virsh(`migrate-getspeed ${vm.id}`)
+      await virsh(`migrate-setspeed ${vm.id} 1`)
+      const accepted = await migrate(HOST_NAME, more)
+      const isSending = async () => {
+        const { progress } = await hosts.api.get<Task>(`/api/v1/tasks/${accepted.taskId}`)
+        return progress?.unit === 'bytes' && progress.done > 0 && (await power(hosts.first)) !== 'gone'
+      }
+      await until('it is being sent', isSending, { ...soon, everyMs: 300 })
+      await interrupt(accepted)
+      await virsh(`migrate-setspeed ${vm.id} ${speed}`)
+    }
+    const cancel = async ({ taskId }: { taskId: string }) => {
+      await hosts.api.post(`/api/v1/tasks/${taskId}/actions/cancel`)
+      expect((await taskEnd(hosts.api, taskId, BUSY_MS)).status).toBe('cancelled')
     }
     const expectOn = async (name: string) => {
       const [here, there] =
@@ -98,11 +120,11 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       const options = await hosts.api.get<VmMoveOptions>(`/api/v1/vms/${vm.id}/move-options`)
       expect(options).toMatchObject({ liveProblem: null, hosts: [{ name: BRAVO.name, liveProblem: null }] })
       const before = await uptime()
-      const { log } = await taskDone(hosts.api, await migrate(BRAVO.name), BUSY_MS)
+      const { log } = await migrationDone(hosts.api, vm, await migrate(BRAVO.name))
       console.log(log.map(({ at, message }) => `  ${at.slice(11, 23)} ${message}`).join('\n'))
       await expectOn(BRAVO.name)
       expect(await uptime()).toBeGreaterThan(before)
-      using serial = await ConsoleClient.open(hosts.api, vm.id, 'serial')
+      using serial = await guestConsole(context, vm)
       expect((await serial.command('read', /note=(.*)[\r\n]/, BUSY_MS))[1]).toContain(NOTE)
       const left = 'ls /run/limiquantix/migrate /var/lib/libvirt/qemu/nvram /var/lib/limiquantix/serial 2>/dev/null'
       expect((await hosts.first.sh(left)).output).not.toContain(vm.id)
@@ -110,13 +132,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
 
     it('stays where it is when its move is cancelled', async () => {
       const before = await uptime()
-      const { taskId } = await migrate(HOST_NAME)
-      const isSent = async () => (await power(hosts.first)) !== 'gone'
-      await until('the other host prepares for it', isSent, { deadlineMs: BUSY_MS, everyMs: 200 })
-      await hosts.api.post(`/api/v1/tasks/${taskId}/actions/cancel`)
-      const isOver = async () =>
-        (await hosts.api.get<{ status: string }>(`/api/v1/tasks/${taskId}`)).status === 'cancelled'
-      await until('it is cancelled', isOver, soon)
+      await interruptMigration({}, cancel)
       await expectOn(BRAVO.name)
       expect(await uptime()).toBeGreaterThan(before)
     }, 1_200_000)
@@ -128,21 +144,21 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       'runs on one host when the service of the %s one is killed during the move',
       async (_, killed) => {
         const before = await uptime()
-        await migrate(HOST_NAME)
-        const isSent = async () => (await power(hosts.first)) !== 'gone'
-        await until('the other host prepares for it', isSent, { deadlineMs: BUSY_MS, everyMs: 200 })
-        const machine = killed === BRAVO.name ? hosts.machineOf(BRAVO) : hosts.first
-        await machine.sh('systemctl kill --signal=KILL limiquantixd.service')
+        await interruptMigration({}, async accepted => {
+          const machine = killed === BRAVO.name ? hosts.machineOf(BRAVO) : hosts.first
+          await machine.sh('systemctl kill --signal=KILL limiquantixd.service')
+          expect((await taskEnd(hosts.api, accepted.taskId, BUSY_MS)).status).toBe('failed')
+          if (killed === BRAVO.name) await untilSettled(hosts.api, vm, accepted)
+        })
         await hosts.allOnline()
-        const isFree = async () => (await now()).state.taskId === null && (await now()).state.power === 'running'
-        await until('it runs, and no task works on it', isFree, soon)
-        const states = async () => [await power(hosts.first), await power(hosts.machineOf(BRAVO))].sort()
-        await until('one host has it', async () => (await states()).join() === 'gone,running', soon)
-        expect(await uptime()).toBeGreaterThan(before)
-        if ((await now()).state.hostName !== BRAVO.name) {
-          await taskDone(hosts.api, await migrate(BRAVO.name), BUSY_MS)
-          await expectOn(BRAVO.name)
+        const isFree = async () => {
+          const { taskId, power } = (await now()).state
+          return taskId === null && power === 'running'
         }
+        await until('it runs, and no task works on it', isFree, soon)
+        await until('the target host has discarded its copy', async () => (await power(hosts.first)) === 'gone', soon)
+        await expectOn(BRAVO.name)
+        expect(await uptime()).toBeGreaterThan(before)
       },
       1_800_000,
     )
@@ -160,24 +176,18 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
         const [, blocks] = await serial.command(countBlocks, BLOCKS, BUSY_MS)
         before = Number(blocks)
       }
-      const { log } = await taskDone(hosts.api, await migrate(BRAVO.name, await ownPool(BRAVO.name)), BUSY_MS)
+      const { log } = await migrationDone(hosts.api, vm, await migrate(BRAVO.name, await ownPool(BRAVO.name)))
       console.log(log.map(({ at, message }) => `  ${at.slice(11, 23)} ${message}`).join('\n'))
       await expectOn(BRAVO.name)
       await expectNothingOn(hosts.first)
-      using serial = await ConsoleClient.open(hosts.api, vm.id, 'serial')
+      using serial = await guestConsole(context, vm)
       const [, result, blocks] = await serial.command(COMPARE, /(same|differs)=(\d+)\s/, BUSY_MS)
       expect(result).toBe('same')
       expect(Number(blocks)).toBeGreaterThan(before)
     }, 1_800_000)
 
     it('stays with that disk when its move is cancelled, and leaves nothing on the other host', async () => {
-      const { taskId } = await migrate(HOST_NAME, await ownPool(HOST_NAME))
-      const isSent = async () => (await power(hosts.first)) !== 'gone'
-      await until('the other host prepares for it', isSent, { deadlineMs: BUSY_MS, everyMs: 200 })
-      await hosts.api.post(`/api/v1/tasks/${taskId}/actions/cancel`)
-      const isOver = async () =>
-        (await hosts.api.get<{ status: string }>(`/api/v1/tasks/${taskId}`)).status === 'cancelled'
-      await until('it is cancelled', isOver, soon)
+      await interruptMigration(await ownPool(HOST_NAME), cancel)
       await expectOn(BRAVO.name)
       await expectNothingOn(hosts.first)
       expect(await uptime()).toBeGreaterThan(0)
