@@ -4,11 +4,11 @@ import type { Network } from '../../../mgmt/src/network/network.schema.ts'
 import { GUEST_MTU, MESH } from '../../../mgmt/src/network/overlay/overlay.rules.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
-import { taskDone } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
 import { HOST_NAME, StageContext } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
+import { migrationDone } from '../migration.ts'
 import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'
 
 const GATEWAY = '10.88.0.1'
@@ -33,7 +33,11 @@ export function overlayStage(hosts: ThreeHosts): void {
     /** Runs a command in a guest until its output matches. */
     const inGuest = async (vm: Vm, line: string, output: RegExp) => {
       using serial = await guestConsole(context, vm)
-      return await until(`${line} in ${vm.name}`, () => serial.command(line, output, 15_000), soon)
+      const attempt = async () => {
+        const [shown] = await serial.command(line, /^.*lqx> /s, BUSY_MS)
+        return output.exec(shown) ?? expect.fail(shown)
+      }
+      return await until(`${line} in ${vm.name}`, attempt, soon)
     }
     const addressOf = async (vm: Vm) => (await inGuest(vm, 'addr', /addr=(10\.88\.0\.\d+)\s/))[1] ?? ''
     /** Containers have a cable in place of WireGuard. */
@@ -41,15 +45,15 @@ export function overlayStage(hosts: ThreeHosts): void {
       context.machine.accelerator === 'container'
         ? Number(await context.run('cat /sys/class/net/mesh0/statistics/tx_bytes'))
         : Number((await context.run(`wg show ${MESH} transfer`)).split(/\s+/)[2])
-    const stateWhen = (status: Network['state']['status']) =>
-      until(
-        `the network is ${status}`,
-        async () => {
-          const { state } = await context.network('shop')
-          return state.status === status && state
-        },
-        soon,
-      )
+    /** Other problems may come first: each host reports what its last check has found. */
+    const untilState = async (status: Network['state']['status'], problem?: RegExp) => {
+      const isReached = async () => {
+        const { state } = await context.network('shop')
+        expect(state).toMatchObject({ status, problem: problem ? expect.stringMatching(problem) : null })
+        return true
+      }
+      await until(`the network is ${status}`, isReached, soon)
+    }
 
     beforeAll(async () => {
       context.machine = hosts.first
@@ -68,6 +72,8 @@ export function overlayStage(hosts: ThreeHosts): void {
       expect(created.status, created.bytes.toString()).toBe(201)
       network = await context.network('shop')
       const { id: cdromImageId } = await uploadImage(hosts.api, { name: 'guest', kind: 'iso', path: GUESTS.iso })
+      // The other host starts its OVN in the background.
+      await untilState('active')
       const create = (name: string, host: string) =>
         context.createVm({
           name,
@@ -81,7 +87,7 @@ export function overlayStage(hosts: ThreeHosts): void {
       db = await create('db', BRAVO.name)
       dbAddress = await addressOf(db)
       expect(await addressOf(web)).not.toBe(dbAddress)
-      expect(JSON.stringify((await context.vm('db')).state)).toContain(dbAddress)
+      expect((await hosts.api.get<Vm>(`/api/v1/vms/${db.id}`)).state.addresses).toContain(dbAddress)
     }, 1_800_000)
 
     it('connects them through the encrypted tunnel, also by name', async () => {
@@ -101,27 +107,27 @@ export function overlayStage(hosts: ThreeHosts): void {
     }, 900_000)
 
     it('is degraded while its tunnel is down', async () => {
-      await stateWhen('active')
+      await untilState('active')
       const drop = `add chain inet cut input { type filter hook input priority 0; }; add rule inet cut input iifname ${MESH} drop`
       await context.run(`nft 'add table inet cut; ${drop}'`)
-      const { problem } = await stateWhen('degraded').finally(() => context.run('nft delete table inet cut'))
-      expect(problem).toMatch(/The tunnel from \S+ to \S+ is down/)
-      await stateWhen('active')
+      await untilState('degraded', /The tunnel from \S+ to \S+ is down/).finally(() =>
+        context.run('nft delete table inet cut'),
+      )
+      await untilState('active')
     }, 1_200_000)
 
     it('is degraded on the first host while OVN is dead on the other one', async () => {
       const bravo = hosts.machineOf(BRAVO)
       await bravo.sh(`systemctl mask --runtime --now ${CONTROLLER}`)
-      const { problem } = await stateWhen('degraded').finally(() =>
+      await untilState('degraded', new RegExp(`On ${BRAVO.name}, ${CONTROLLER} is not running`)).finally(() =>
         bravo.sh(`systemctl unmask --runtime ${CONTROLLER}`),
       )
-      expect(problem).toContain(`On ${BRAVO.name}, ${CONTROLLER} is not running`)
-      await stateWhen('active')
+      await untilState('active')
     }, 1_200_000)
 
     it('keeps the address of a VM that moves while it runs', async () => {
       const move = { hostId: hostIds.get(HOST_NAME), live: true }
-      await taskDone(hosts.api, await hosts.api.post(`/api/v1/vms/${db.id}/actions/migrate`, move), BUSY_MS)
+      await migrationDone(hosts.api, db, await hosts.api.post(`/api/v1/vms/${db.id}/actions/migrate`, move))
       expect(await context.virsh(`domstate ${db.id}`)).toBe('running')
       await inGuest(web, `ping ${dbAddress}`, /ping=ok/)
     }, 1_200_000)
