@@ -24,7 +24,8 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
     const voters = async () => (await hosts.cluster()).members.filter(({ voter }) => voter).length
     await until('three vote', async () => (await voters()) === 3, soon)
     const onCharlie = await hosts.loggedIn(CHARLIE)
-    const hostId = (await hosts.list<Host>('hosts', onCharlie)).find(({ name }) => name === 'bravo')?.id
+    await hosts.allOnline(onCharlie)
+    const { id: hostId } = await hosts.named<Host>('hosts', 'bravo', onCharlie)
     const wanted = { name: 'anywhere', hostId, firmware: 'bios', memoryMiB: 256, disks: [{ sizeGiB: 1 }] }
     await taskDone(onCharlie, await onCharlie.post('/api/v1/vms', wanted), BUSY_MS)
     expect((await hosts.machineOf(BRAVO).sh('virsh -q list --all --name')).output).toContain('anywhere')
@@ -49,6 +50,8 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
   })
 
   it('one is declared gone with its VMs, and the other comes back by itself', async () => {
+    // The returning host stops its member of the former cluster, which has no quorum either.
+    tolerate(killed('limiquantix-etcd'))
     const { api } = hosts
     await until('bravo does not respond', async () => (await hosts.statuses()).bravo === 'unreachable', soon)
     const bravo = (await hosts.cluster()).members.find(({ name }) => name === 'bravo')

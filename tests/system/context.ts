@@ -86,7 +86,9 @@ export class StageContext {
   async createVm(input: Partial<VmCreate> & { name: string }): Promise<Vm> {
     const body = { cpus: 1, memoryMiB: 256, firmware: 'bios', ...input }
     await taskDone(this.api, await this.api.post<{ taskId: string }>('/api/v1/vms', body), this.taskMs)
-    return await this.vm(input.name)
+    // The VM may be on another host, whose part of the list arrives with a delay.
+    const { id } = await until(`${input.name} is listed`, () => this.vm(input.name), { deadlineMs: this.taskMs })
+    return await this.api.get<Vm>(`/api/v1/vms/${id}`)
   }
 
   /** Requests a power action and waits for its task. */

@@ -1,12 +1,13 @@
 import { expect } from 'vitest'
 import type { Cluster, FoundHost, JoinCode } from '../../mgmt/src/cluster/cluster.schema.ts'
+import type { JoinedHost } from '../../mgmt/src/cluster/join/join.schema.ts'
 import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
 import type { Change } from '../../mgmt/src/host/changes/change.schema.ts'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import { ApiClient } from '../lib/api.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
-import { HOST_NAME, PASSWORD } from './context.ts'
+import { PASSWORD } from './context.ts'
 import type { Machine } from './machine.ts'
 
 /** Ends a test that hangs. Three emulated hosts share two processors; in a lab, hosts are containers. */
@@ -67,8 +68,7 @@ export abstract class ThreeHosts<M extends Machine = Machine> {
   /** Boots a new host, and adds it to the cluster of the first with the code on its console. */
   async bootAndJoin(other: Other): Promise<void> {
     const { setupCode } = await this.boot(other)
-    await this.join(other, { state: 'new', code: setupCode })
-    await this.rename(other)
+    await this.rename(await this.join(other, { state: 'new', code: setupCode }), other)
   }
 
   /** Boots a new host, whose setup page joins the cluster of the first. */
@@ -77,15 +77,14 @@ export abstract class ThreeHosts<M extends Machine = Machine> {
     const { code } = await this.api.post<JoinCode>('/api/v1/cluster/code')
     const page = await ApiClient.connect(url, fingerprint)
     const body = { setupCode, address: '10.0.2.15', code }
-    const { status, bytes } = await page.call('POST', '/api/v1/setup/actions/join', { body, timeoutMs: BUSY_MS })
-    expect(status, bytes.toString()).toBe(200)
-    await this.rename(other)
+    const joined = await page.call<JoinedHost>('POST', '/api/v1/setup/actions/join', { body, timeoutMs: BUSY_MS })
+    expect(joined.status, joined.bytes.toString()).toBe(200)
+    await this.rename(joined.body.hostId, other)
   }
 
-  /** Gives the newest host its name, as an operator does after it has joined. */
-  private async rename(other: Other): Promise<void> {
-    const host = (await this.list<Host>('hosts')).find(({ name }) => ![HOST_NAME, BRAVO.name].includes(name))
-    const path = `/api/v1/hosts/${host?.id}`
+  /** Gives a host its name, as an operator does after it has joined. */
+  private async rename(hostId: string, other: Other): Promise<void> {
+    const path = `/api/v1/hosts/${hostId}`
     // While the new host becomes a voter, an emulated one may not respond for a moment.
     const change = await until(
       'it is renamed',
@@ -107,8 +106,8 @@ export abstract class ThreeHosts<M extends Machine = Machine> {
     await until('the change is confirmed', isConfirmed, soon)
   }
 
-  /** Adds a host that was found on the network. Tells what took how long. */
-  async join(other: Other, { state, code }: { state: FoundHost['state']; code: string }): Promise<void> {
+  /** Adds a host that was found on the network. Logs what took how long, and returns its id. */
+  async join(other: Other, { state, code }: { state: FoundHost['state']; code: string }): Promise<string> {
     const { api } = this
     const times: string[] = []
     let since = performance.now()
@@ -118,10 +117,10 @@ export abstract class ThreeHosts<M extends Machine = Machine> {
     }
     const find = async () => {
       const { items } = await api.get<{ items: FoundHost[] }>('/api/v1/cluster/found')
-      return items.find(({ address }) => address === other.address)
+      // Announcements are periodic, so the first one may still have an earlier state.
+      return items.find(host => host.address === other.address && host.state === state)
     }
-    const found = await until('it is found', find, soon)
-    expect(found.state).toBe(state)
+    const found = await until(`it is found as ${state}`, find, soon)
     if (this.first.accelerator !== 'container') expect(found.model).toContain('QEMU')
     note('found')
     const access = { address: found.address, code }
@@ -133,6 +132,7 @@ export abstract class ThreeHosts<M extends Machine = Machine> {
     note('online')
     const steps = log.map(({ at, message }) => `  ${at.slice(11, 19)} ${message}`)
     console.log([`${other.name}: ${times.join(', ')}`, ...steps].join('\n'))
+    return found.id
   }
 
   /** Waits for a task that takes minutes. Each request costs the first host time that the task needs. */
@@ -142,10 +142,16 @@ export abstract class ThreeHosts<M extends Machine = Machine> {
     return await taskDone(this.api, accepted)
   }
 
-  /** Waits for all hosts: with one emulated processor, a host does not respond while a guest starts on it. */
-  async allOnline(): Promise<void> {
-    const isOnline = (status: string) => status === 'online'
-    await until('all hosts are online', async () => Object.values(await this.statuses()).every(isOnline), soon)
+  /**
+   * Waits until one host, by default the first, reaches all others: each finds that out for itself. With one emulated
+   * processor, a host does not respond while a guest starts on it.
+   */
+  async allOnline(from?: ApiClient): Promise<void> {
+    const areOnline = async () => {
+      const { members } = await (from ?? this.api).get<Cluster>('/api/v1/cluster')
+      return members.every(({ status }) => status === 'online')
+    }
+    await until('all hosts are online', areOnline, soon)
   }
 
   async loggedIn(other: Other): Promise<ApiClient> {
@@ -160,5 +166,10 @@ export abstract class ThreeHosts<M extends Machine = Machine> {
   }
   async list<T>(kind: string, from = this.api): Promise<T[]> {
     return (await from.get<{ items: T[] }>(`/api/v1/${kind}`)).items
+  }
+  /** Waits until a list has a resource: one of a busy host appears with a delay. */
+  async named<T extends { name: string }>(kind: string, name: string, from = this.api): Promise<T> {
+    const find = async () => (await this.list<T>(kind, from)).find(item => item.name === name)
+    return await until(`"${name}" is among the ${kind}`, find, soon)
   }
 }

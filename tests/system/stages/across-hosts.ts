@@ -19,10 +19,7 @@ import { GUEST, NOTE } from './joining-with-vms.ts'
 export function acrossHostsStage(hosts: ThreeHosts): void {
   describe('from the page of another host', () => {
     beforeEach(async () => await hosts.allOnline(), BUSY_MS)
-    const vmNamed = async (name: string) => {
-      const { api } = hosts
-      return (await hosts.list<Vm>('vms', api)).find(vm => vm.name === name) ?? expect.fail(`there is no VM "${name}"`)
-    }
+    const vmNamed = (name: string) => hosts.named<Vm>('vms', name)
 
     it('the console of a guest is open, and an ISO is uploaded', async () => {
       const onCharlie = await hosts.loggedIn(CHARLIE)
@@ -38,13 +35,14 @@ export function acrossHostsStage(hosts: ThreeHosts): void {
       const upload = await onCharlie.post<Upload>('/api/v1/uploads', file)
       await sendBytes(onCharlie, upload.id, bytes)
       await taskDone(onCharlie, await onCharlie.post(`/api/v1/uploads/${upload.id}/actions/complete`), BUSY_MS)
-      const image = (await hosts.list<Image>('images')).find(({ name }) => name === 'from-afar')
+      const image = await hosts.named<Image>('images', 'from-afar')
       const sum = createHash('sha256').update(bytes).digest('hex')
-      expect((await hosts.machineOf(BRAVO).sh(`sha256sum /srv/local/images/${image?.id}*`)).output).toContain(sum)
+      expect((await hosts.machineOf(BRAVO).sh(`sha256sum /srv/local/images/${image.id}*`)).output).toContain(sum)
 
       // A VM on another host uses it: that host copies it first.
+      await until('charlie has its record', () => onCharlie.get(`/api/v1/images/${image.id}`), soon)
       const hostId = (await hosts.list<Host>('hosts', onCharlie)).find(({ name }) => name === 'charlie')?.id
-      const wanted = { name: 'from-cd', hostId, firmware: 'bios', memoryMiB: 128, cdromImageId: image?.id }
+      const wanted = { name: 'from-cd', hostId, firmware: 'bios', memoryMiB: 128, cdromImageId: image.id }
       await taskDone(onCharlie, await onCharlie.post('/api/v1/vms', wanted), BUSY_MS)
       expect((await hosts.machineOf(CHARLIE).sh('sha256sum /srv/local/images/*')).output).toContain(sum)
     }, 1_200_000)
