@@ -43,7 +43,7 @@ export class ContainerHosts extends ThreeHosts<Container> {
   }
 
   async followRestarts(): Promise<void> {
-    await Promise.all(this.all.map(host => this.restarted(host, host.boots, 2 * BUSY_MS)))
+    await Promise.all(this.all.map(host => this.restarted(host, host.boots, this.all.length * BUSY_MS)))
     await until('the first host responds', () => this.logIn().then(() => true), soon)
   }
 

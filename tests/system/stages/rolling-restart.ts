@@ -34,17 +34,17 @@ export async function restartAllHosts(hosts: ThreeHosts, { moveVms = false } = {
   const state = async () => (await hosts.api.get<RollingState>(PATH)).current
   const isOver = async () => {
     const current = await state()
-    if (current?.error) expect.fail(JSON.stringify(current.error))
-    return current?.status === 'succeeded'
+    return (current?.status === 'succeeded' || current?.status === 'stopped') && current
   }
-  await until('all hosts are done', isOver, { deadlineMs: 3 * BUSY_MS, everyMs: 5_000 })
+  const { status, error } = await until('all hosts are done', isOver, { ...soon, deadlineMs: 3 * BUSY_MS })
+  expect({ status, error }).toEqual({ status: 'succeeded', error: null })
   const after = await boots()
   // Another channel: the kernels' own times, in the order of the hosts.
   expect(after.every((time, index) => time > (before[index] ?? 0))).toBe(true)
   expect(after.toSorted((a, b) => a - b)).toEqual(after)
   await hosts.allOnline()
-  const maintenance = (await hosts.list<Host>('hosts')).map(({ state }) => state.maintenance)
-  expect(maintenance).toEqual(names.map(() => 'off'))
+  for (const { id, name } of (await hosts.cluster()).members)
+    expect((await hosts.api.get<Host>(`/api/v1/hosts/${id}`)).state.maintenance, name).toBe('off')
   await hosts.api.call('DELETE', PATH)
 }
 
