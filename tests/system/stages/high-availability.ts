@@ -13,10 +13,20 @@ const TAKEN_OVER = { deadlineMs: 2 * BUSY_MS, everyMs: 2_000 }
 /** On the console at the beginning of each boot. */
 const FIRMWARE = 'BdsDxe: starting'
 const TEST_MS = 3_600_000
+const SERVICE_PID = `systemctl show --property=MainPID --value ${SERVICE}`
+/**
+ * Seven crashes, after which a back-off would have grown to a minute. The loop runs inside the host: the lease is not
+ * renewed in the meantime, so any delay of the test would count against it.
+ */
+const CRASH_LOOP = `pid=$(${SERVICE_PID})
+for _ in $(seq 7); do
+  [ "$pid" -gt 0 ] && kill -KILL "$pid" || exit 1
+  killed=$pid
+  while [ "$pid" = 0 ] || [ "$pid" = "$killed" ]; do sleep 0.2; pid=$(${SERVICE_PID}); done
+done`
 
 const bootOf = async (machine: Machine) => (await machine.sh('cat /proc/sys/kernel/random/boot_id', 20_000)).output
-const serviceOf = async (machine: Machine) =>
-  Number((await machine.sh(`systemctl show --property=MainPID --value ${SERVICE}`)).output)
+const serviceOf = async (machine: Machine) => Number((await machine.sh(SERVICE_PID)).output)
 
 /** The deadline of the guard, and the seconds since the renewal that set it. */
 async function leaseOf(machine: Machine): Promise<{ deadline: number; age: number }> {
@@ -80,12 +90,8 @@ function faults(hosts: ThreeHosts, vms: ProtectedVms, host: Other, all: readonly
       }
       await machine().sh(`systemctl restart ${SERVICE}`, BUSY_MS)
       await expectRenewal()
-      // A back-off would have grown to a minute by now.
-      for (let crashes = 7; crashes > 0; crashes--) {
-        const pid = await serviceOf(machine())
-        await machine().sh(`kill -KILL ${pid}`)
-        await untilReplaced(pid)
-      }
+      const { code, output } = await machine().sh(CRASH_LOOP, BUSY_MS)
+      expect(code, output).toBe(0)
       await expectRenewal()
       const hung = await serviceOf(machine())
       await machine().sh(`kill -STOP ${hung}`)
