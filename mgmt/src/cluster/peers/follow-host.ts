@@ -51,6 +51,11 @@ export interface HostViews {
   readonly ready: Promise<void>
   isReady(): boolean
   of(kind: string): ReadonlyMap<string, Item>
+  /**
+   * While a list is known to be out of date: resolves when the changes that the host has reported so far are in it, or
+   * reading them has failed.
+   */
+  catchingUp(kind: string): Promise<unknown> | undefined
   /** Reads the load again, unless it was read recently. */
   refresh(kind: string): void
   /** Reports that everything may have changed. */
@@ -79,6 +84,11 @@ export function followHost(
   const ready = new Promise<void>(resolve => {
     becomeReady = resolve
   })
+
+  /** By kind: the last reported change, until it was read. */
+  const unread = new Map<string, Promise<unknown>>()
+  /** From the end of a connection until the next one has read everything, or has failed. */
+  let reconnecting: PromiseWithResolvers<void> | undefined
 
   /** One request after another, so that an older response never replaces a newer one. */
   let last: Promise<unknown> = Promise.resolve()
@@ -137,6 +147,14 @@ export function followHost(
     tell(event)
   }
 
+  const noteInTurn = (event: ApiEvent): Promise<void> => {
+    const kind = event.type === 'task' ? taskCollection.name : event.kind
+    const noting = inTurn(() => note(event))
+    const ended: Promise<unknown> = noting.catch(() => {}).then(() => unread.get(kind) === ended && unread.delete(kind))
+    unread.set(kind, ended)
+    return noting
+  }
+
   /** Readers in the meantime have received old data, or that of the records. */
   let isLate = false
   const tellAll = () => {
@@ -149,6 +167,7 @@ export function followHost(
 
   const follow = async () => {
     const silence = new AbortController()
+    const attempt = reconnecting
     const response = await peers.request(hostId, {
       path: '/api/v1/events',
       signal: AbortSignal.any([signal, silence.signal]),
@@ -174,13 +193,15 @@ export function followHost(
         if (isLate) tellAll()
         isReady = true
         becomeReady()
+        attempt?.resolve()
+        if (reconnecting === attempt) reconnecting = undefined
       })
       reading.catch(() => silence.abort())
       for await (const line of createInterface({ input: response })) {
         heard()
         if (!line.startsWith('data: ')) continue
         const event = parseEvent(JSON.parse(line.slice(6)))
-        if (event !== undefined) inTurn(() => note(event)).catch(() => silence.abort())
+        if (event !== undefined) noteInTurn(event).catch(() => silence.abort())
       }
       await reading
     } finally {
@@ -200,10 +221,13 @@ export function followHost(
         logged = String(error)
         log.warn({ err: error, host: hostId }, 'another host cannot be followed; trying again')
       })
+      reconnecting?.resolve()
+      reconnecting = Promise.withResolvers()
       // A broken connection indicates a change: it is opened again soon to find out which.
       await delay(isConnected ? SOON_MS : RETRY_MS, undefined, { signal, ref: false }).catch(() => {})
       isConnected = false
     }
+    reconnecting?.resolve()
   }
   void run()
 
@@ -211,6 +235,7 @@ export function followHost(
     ready,
     isReady: () => isReady,
     of,
+    catchingUp: kind => reconnecting?.promise ?? unread.get(kind),
     tellAll,
     tellWhenReady() {
       isLate = true

@@ -10,7 +10,7 @@ import type { PeerClient } from './client.ts'
 import { silentHost } from './client.ts'
 import { followHost, type HostViews, type Item, isFollowed } from './follow-host.ts'
 
-/** How long the first reader waits. Later data is published as a change. */
+/** How long a reader waits for data that is on its way. Later data is published as a change. */
 const FIRST_MS = 1_500
 /** For lists that are not followed. */
 const GATHER_MS = 2_000
@@ -21,7 +21,7 @@ const Page = z.object({ items: z.array(z.looseObject({})), total: z.number().opt
 
 /** The resources of the other members. */
 export interface Others {
-  /** `firstMs`: how long to wait for a host that responds, but whose data has not arrived yet. */
+  /** `firstMs`: how long to wait for a host that responds, but whose data or latest changes have not arrived yet. */
   list(kind: string, firstMs?: number): Promise<Item[]>
   /** The responses to a request for a list that is not kept in memory, from the hosts that respond. */
   ask(path: string): Promise<PageOfHost[]>
@@ -91,8 +91,10 @@ export function followOthers(options: {
 
   const listOf = async (kind: string, hostId: string, views: HostViews, firstMs: number): Promise<Iterable<Item>> => {
     const responds = () => peers.contacts.of(hostId).responds
-    if (!views.isReady() && responds()) {
-      await Promise.race([views.ready, delay(firstMs, undefined, { ref: false })])
+    // A client that has just seen a task end expects its result here, and placement must not act on an earlier state.
+    const arriving = views.isReady() ? views.catchingUp(kind) : views.ready
+    if (arriving !== undefined && responds()) {
+      await Promise.race([arriving, delay(firstMs, undefined, { ref: false })])
       if (!views.isReady()) views.tellWhenReady()
     }
     if (!views.isReady() || !responds()) return await fromRecords(hostId, kind)

@@ -1,0 +1,87 @@
+import '../../host/overview/host.kind.ts'
+import { PassThrough, Readable } from 'node:stream'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { afterEach, expect, it } from 'vitest'
+import { newId } from '../../core/lib/id.ts'
+import type { Members } from '../membership/members.ts'
+import type { PeerClient } from './client.ts'
+import { followOthers } from './others.ts'
+
+const PATIENT_MS = 600_000
+const id = newId()
+let end = () => {}
+afterEach(() => end())
+
+/** Follows one host in maintenance mode, whose responses the test can hold back. */
+async function followed() {
+  const bravo = { maintenance: 'on', events: new PassThrough(), isDown: false }
+  let gate = { asked: () => {}, open: Promise.resolve() }
+  const request = async (_: string, { path }: { path: string }) => {
+    if (bravo.isDown) throw new Error('connection refused')
+    if (path === '/api/v1/events') {
+      bravo.events = new PassThrough()
+      return Object.assign(bravo.events, { statusCode: 200 })
+    }
+    gate.asked()
+    await gate.open
+    const item = { id, maintenance: bravo.maintenance }
+    const body = path.endsWith(id) ? item : { items: path.startsWith('/api/v1/hosts') ? [item] : [] }
+    return Object.assign(Readable.from([JSON.stringify(body)]), { statusCode: 200 })
+  }
+  const contacts = { of: () => ({ responds: true, since: null }), onChange: () => () => {}, lost: () => {} }
+  const ending = new AbortController()
+  end = () => {
+    ending.abort()
+    bravo.events.end()
+  }
+  const others = followOthers({
+    core: { owns: () => false, log: { warn: () => {} } as never },
+    members: { all: () => [{ id }], get: () => ({ id }) } as unknown as Members,
+    peers: { request, contacts } as unknown as PeerClient,
+    relay: () => {},
+    withoutHost: {},
+    isHeld: () => false,
+    signal: ending.signal,
+  })
+  const maintenance = async (waitMs = PATIENT_MS) => (await others.list('hosts', waitMs))[0]?.maintenance
+  expect(await maintenance()).toBe('on')
+  /** Ends its maintenance. Resolves when the follower asks for the new state, with a function that lets it respond. */
+  const exitMaintenance = async (announce: () => void) => {
+    const [asked, open] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    gate = { asked: asked.resolve, open: open.promise }
+    bravo.maintenance = 'off'
+    announce()
+    await asked.promise
+    return open.resolve
+  }
+  const event = { type: 'resource', seq: 1, at: new Date().toISOString(), kind: 'hosts', id, change: 'updated' }
+  const report = () => void bravo.events.write(`data: ${JSON.stringify(event)}\n\n`)
+  return { bravo, others, maintenance, exitMaintenance, report }
+}
+
+it.each(['reported', 'made while its events were interrupted'])(
+  'a list waits for a change that a host has %s',
+  async how => {
+    const { bravo, maintenance, exitMaintenance, report } = await followed()
+    const respond = await exitMaintenance(how === 'reported' ? report : () => bravo.events.end())
+    const listed = maintenance()
+    await nextTurn()
+    respond()
+    expect(await listed).toBe('off')
+  },
+)
+
+it('waits only for a limited time, and not for changes in other lists', async () => {
+  const { others, maintenance, exitMaintenance, report } = await followed()
+  await exitMaintenance(report)
+  expect(await maintenance(1)).toBe('on')
+  expect(await others.list('tasks', PATIENT_MS)).toEqual([])
+})
+
+it('stops waiting when the host cannot be reconnected', async () => {
+  const { bravo, maintenance } = await followed()
+  bravo.isDown = true
+  bravo.events.end()
+  await nextTurn()
+  expect(await maintenance()).toBe('on')
+})
