@@ -25,6 +25,7 @@ import { type Application, listenForMembers } from './listener.ts'
 import { chooseOtherHost, judgeOtherHosts } from './other-host.ts'
 import { followOthers, type Others } from './others.ts'
 import { createOwners, type Holdings } from './owners.ts'
+import { streamServer } from './streams.ts'
 
 export type { PeerRequest } from './client.ts'
 export type { Holdings } from './owners.ts'
@@ -74,7 +75,7 @@ export function createPeers(options: {
 }): Peers {
   const { core, files, address } = options
   let application: Application | undefined
-  let serveStream: Application['streams'] = stream => void stream.destroy()
+  const streams = streamServer()
   let withoutHost: WithoutHost = {}
   let running: Running | undefined
   let holders = 0
@@ -113,7 +114,7 @@ export function createPeers(options: {
       })
     },
     serve(served) {
-      application = { ...served, streams: (...stream) => serveStream(...stream) }
+      application = { ...served, streams: streams.accept }
     },
     async start(members) {
       if (running !== undefined) return
@@ -170,9 +171,7 @@ export function createPeers(options: {
       if (running === undefined) throw new ApiError('unavailable', ALONE)
       return await running.client.stream(hostId, path, signal)
     },
-    serveStreams(serve) {
-      serveStream = serve
-    },
+    serveStreams: streams.use,
     all: () => cluster().all,
     hostToStartOn: async vm => (running === undefined ? undefined : await hostToStartOn(vm, cluster())),
     otherHost: async (vm, to, coming) => await chooseOtherHost(vm, to, coming, cluster()),

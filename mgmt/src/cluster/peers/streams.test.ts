@@ -1,10 +1,11 @@
 import { once } from 'node:events'
+import { PassThrough } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { connect } from 'node:tls'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type TestHost, testCluster } from '../../testing/cluster.ts'
 import type { PeerStream } from '../cluster.port.ts'
-import { STREAM } from './streams.ts'
+import { STREAM, streamServer } from './streams.ts'
 
 let cluster: Awaited<ReturnType<typeof testCluster>>
 let [alpha, bravo]: TestHost[] = []
@@ -39,6 +40,18 @@ it('ends on both sides when the signal is aborted or the other side refuses', as
   const refused = await peersOf(alpha).openStream(bravo?.id ?? '', '/other', new AbortController().signal)
   refused.resume()
   if (!refused.destroyed) await once(refused, 'close')
+})
+
+it('waits for its handler on a host that is starting, unless it is closed before', () => {
+  const server = streamServer()
+  const [early, abandoned] = [new PassThrough(), new PassThrough()]
+  server.accept(early, { hostId: 'alpha', path: '/early' })
+  server.accept(abandoned, { hostId: 'alpha', path: '/abandoned' })
+  abandoned.destroy()
+  const paths: string[] = []
+  server.use((_, { path }) => void paths.push(path))
+  server.accept(new PassThrough(), { hostId: 'alpha', path: '/later' })
+  expect([paths, early.destroyed]).toEqual([['/early', '/later'], false])
 })
 
 it('is not served without a certificate of the cluster', async () => {

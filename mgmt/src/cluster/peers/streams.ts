@@ -1,6 +1,7 @@
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
+import type { PeerStream } from '../cluster.port.ts'
 
 /** The name of the protocol in the upgrade: from then on, the connection carries the bytes of another one. */
 export const STREAM = 'lqx-stream'
@@ -19,6 +20,29 @@ const prepared = (socket: Duplex, head: Buffer): Duplex => {
 export function acceptStream(socket: Duplex, head: Buffer): Duplex {
   socket.write(ACCEPTED)
   return prepared(socket, head)
+}
+
+type Serve = (stream: Duplex, from: PeerStream) => void
+
+/**
+ * Holds streams until there is a handler for them. A host that has just started counts as online, and is chosen for
+ * migrations, before it has recovered its VMs.
+ */
+export function streamServer(): { accept: Serve; use(serve: Serve): void } {
+  const waiting = new Map<Duplex, PeerStream>()
+  let handler: Serve | undefined
+  return {
+    accept(stream, from) {
+      if (handler !== undefined) return handler(stream, from)
+      waiting.set(stream, from)
+      stream.once('close', () => waiting.delete(stream))
+    },
+    use(serve) {
+      handler = serve
+      for (const [stream, from] of waiting) if (!stream.destroyed) serve(stream, from)
+      waiting.clear()
+    },
+  }
 }
 
 /** Opens one with the request that `open` makes. It ends when `signal` is aborted. */
