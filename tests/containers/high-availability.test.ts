@@ -9,7 +9,6 @@ const tolerated = [
   // It is killed while it starts.
   /^systemd: Failed to start limiquantixd\.service/,
   /the lease of this host has expired/,
-  /the pool is not usable/,
 ]
 
 onContainers('three hosts', { name: 'high-availability', tolerated }, hosts => {

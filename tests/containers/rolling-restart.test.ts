@@ -4,7 +4,6 @@ import { until } from '../lib/wait.ts'
 import { rollingRestartStage } from '../system/stages/rolling-restart.ts'
 import { BRAVO, BUSY_MS, soon } from '../system/three-hosts.ts'
 import { featureLevelStage } from './lab/feature-level.ts'
-import { tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
 /** For journalctl. */
@@ -15,7 +14,7 @@ onContainers('hosts restart one after another', { name: 'rolling-restart' }, hos
 
   /** When the service of the first host last began to stop. */
   const stoppedAt = (): number => {
-    const lines = hosts.first.journal('--output=cat', '--unit=limiquantixd').split('\n')
+    const lines = hosts.first.journal('--output=cat', '--identifier=limiquantixd').split('\n')
     const line = lines.findLast(line => line.includes('"msg":"stopping"')) ?? expect.fail('its service has not stopped')
     return (JSON.parse(line) as { time: number }).time
   }
@@ -34,7 +33,6 @@ onContainers('hosts restart one after another', { name: 'rolling-restart' }, hos
 
   rollingRestartStage(hosts, {
     async slowBoot() {
-      tolerate(/the pool is not usable/)
       const { boots } = hosts.first
       await until('the first host reboots', () => hosts.first.boots > boots, { deadlineMs: 2 * BUSY_MS })
       const hasUplink = async () => (await hosts.first.sh('ip link show br-uplink')).code === 0

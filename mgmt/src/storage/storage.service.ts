@@ -1,4 +1,5 @@
 import type { PeerPort } from '../cluster/cluster.port.ts'
+import { ApiError } from '../core/api/errors.ts'
 import type { Core, Service } from '../core/api/ports.ts'
 import type { WithoutHost } from '../core/api/silent-host.ts'
 import { withDeadline } from '../core/lib/deadline.ts'
@@ -106,7 +107,9 @@ export function createStorageService(
       await pools.usable(poolId)
       await uploads.expire(poolId)
     } catch (error) {
-      core.log.error({ err: error, pool: poolId }, 'the pool is not usable')
+      // A host often starts before its network or its storage server. The pool's state and alert report that.
+      const isOffline = error instanceof ApiError && error.code === 'unavailable'
+      core.log[isOffline ? 'warn' : 'error']({ err: error, pool: poolId }, 'the pool is not usable')
     }
   }
   const tick = async () => {

@@ -66,6 +66,17 @@ it('a pool that is offline fails at once with the reason, and recovers automatic
   expect((await s.t.core.tasks.wait(task.id)).status).toBe('succeeded')
 })
 
+it('a pool that is still offline when the service starts is logged as a warning', async () => {
+  await using s = await withPool()
+  const { poolId } = await s.make()
+  await s.t.storage.pools.usable(poolId)
+  s.storage.problem = away
+  const [warn, error] = [vi.spyOn(s.t.core.log, 'warn'), vi.spyOn(s.t.core.log, 'error')]
+  await (await s.t.restart()).close()
+  expect(warn).toHaveBeenCalledWith(expect.objectContaining({ pool: poolId }), 'the pool is not usable')
+  expect(error).not.toHaveBeenCalled()
+})
+
 it('a pool that hangs is offline after a deadline, and lists do not wait for it', async () => {
   await using s = await withPool()
   const { poolId } = await s.make()
