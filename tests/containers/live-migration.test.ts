@@ -1,15 +1,25 @@
 import { it } from 'vitest'
+import { until } from '../lib/wait.ts'
 import { movingRunningVmsStage } from '../system/stages/moving-running-vms.ts'
-import { BRAVO } from '../system/three-hosts.ts'
+import { BRAVO, soon } from '../system/three-hosts.ts'
 import { KILLED_SERVICE } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
 /** What libvirt reports on either host depends on the moment at which a migration is cancelled or its service killed. */
 const INTERRUPTED = /^libvirtd: .*(migrat|monitor|block job|nbd|Lost connection to destination host|no job is active)/is
+const SERF = 'limiquantix-serf.service'
 const tolerated = [KILLED_SERVICE, INTERRUPTED]
 
 onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
   it('form a cluster', async () => await hosts.bootAndJoin(BRAVO))
 
   movingRunningVmsStage(hosts)
+
+  it('has no failed unit when serf stops before it has announced that, and starts it again', async () => {
+    const runningSerf = async () => Number((await hosts.first.sh(`systemctl show -P MainPID ${SERF}`)).output)
+    const pid = await until('serf runs', async () => (await runningSerf()) || undefined, soon)
+    // A second signal ends it in the same way as its timeout.
+    await hosts.first.sh(`systemctl stop --no-block ${SERF}; while kill -TERM ${pid}; do sleep 0.2; done`)
+    await until('serf runs again', async () => ![0, pid].includes(await runningSerf()), soon)
+  })
 })
