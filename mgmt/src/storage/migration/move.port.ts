@@ -71,6 +71,8 @@ export interface VolumeMovePort {
     to: { hostId: string; poolId: string; isMirror: boolean },
     task: TaskContext,
   ): Promise<{ sent: SentVolume; growTo: number | undefined }>
+  /** Call it after the disk has grown to `growTo`: recovery corrects a size that is too small, but not one too large. */
+  recordGrowth(volumeId: string, sizeBytes: number): Promise<void>
   /** Rejects when a pool goes offline or only has its reserve left; resolves when `signal` is aborted. */
   watchSpace(poolId: string, signal: AbortSignal): Promise<void>
 

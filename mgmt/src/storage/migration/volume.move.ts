@@ -169,9 +169,13 @@ export function createVolumeMoves(
       const copyBytes = (await target.volumeInfo({ id, config: { file: copy.file } }))?.virtualSizeBytes ?? 0
       // LVM rounds up, and a mirror has exactly the size of its source.
       const growTo = copyBytes > virtualSizeBytes ? await source.allocate(record, copyBytes) : undefined
-      const sizeBytes = Math.max(record.config.sizeBytes, growTo ?? 0)
-      await change(id, config => mirroring({ ...config, sizeBytes }, copy, wasRunning))
+      await change(id, config => mirroring(config, copy, wasRunning))
       return { copy, growTo }
+    },
+
+    async recordGrowth(id, sizeBytes) {
+      await change(id, config => ({ ...config, sizeBytes: Math.max(config.sizeBytes, sizeBytes) }))
+      core.events.resource('volumes', id, 'updated')
     },
 
     async watchSpace(poolId, signal) {

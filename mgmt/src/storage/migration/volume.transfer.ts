@@ -91,9 +91,7 @@ export function createVolumeTransfers(
         const empty = emptyQcow2(virtualSizeBytes)
         const query = `?fillBytes=${Math.min(allocatedBytes, virtualSizeBytes)}`
         const sent = await send(query, Readable.from([empty]), empty.length)
-        if (sent.sizeBytes <= virtualSizeBytes) return { sent, growTo: undefined }
-        const growTo = await driver.allocate(before, sent.sizeBytes)
-        await volumes.update(id, current => ({ config: { ...current.config, sizeBytes: sent.sizeBytes } }))
+        const growTo = sent.sizeBytes > virtualSizeBytes ? await driver.allocate(before, sent.sizeBytes) : undefined
         return { sent, growTo }
       }
       const packed = await exports.pack(id, 'qcow2', task)

@@ -63,6 +63,28 @@ test('a running VM stays when the pool of the other host is full before its disk
 })
 
 test.each([
+  ['grow', false],
+  ['migrate', true],
+])('to a pool that rounds up: the volume has the size of its disk after a failure to %s', async (step, hasGrown) => {
+  const hosts = await twoHosts('old', deathAt(), { isItsPool: true })
+  await using a = hosts.a
+  await using b = hosts.b
+  const id = await a.make({ name: `error-409-${step}`, start: true })
+  const { volumeId = '' } = a.service.get(id).vm.config.disks[0] ?? {}
+  const size = async () => (await storageRecords(a.core).volumes.require(volumeId)).config.sizeBytes
+  const before = await size()
+  const rounded = before + 2 ** 22
+  const { receive } = b.storage.transfers
+  vi.spyOn(b.storage.transfers, 'receive').mockImplementation(async (...args) => ({
+    ...(await receive(...args)),
+    sizeBytes: rounded,
+  }))
+  const task = await a.service.migration.migrate(id, { poolId: b.storage.pools.localId(), live: true }, BY)
+  expect((await a.core.tasks.wait(task.id)).error?.message).toContain('The simulated hypervisor refuses this.')
+  expect(await size()).toBe(hasGrown ? rounded : before)
+})
+
+test.each([
   ['old', 'is off', false],
   ['new', 'is off', false],
   ['old', 'runs', true],

@@ -89,6 +89,11 @@ export function createDiskMoves(
     await moves.finish(id)
   }
 
+  const grow = async (id: string, sizeBytes: number) => {
+    await users.grow(id, sizeBytes)
+    await moves.recordGrowth(id, sizeBytes)
+  }
+
   /** Only QEMU can copy an open volume: it writes to both files, then pauses the guest and switches to the copy. */
   const mirror = async (
     id: string,
@@ -100,8 +105,9 @@ export function createDiskMoves(
     const signal = AbortSignal.any([task.signal, poolFailed.signal])
     const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
     try {
+      if (growTo !== undefined) await grow(id, growTo)
       const onMoved = () => moves.commit(id, copy)
-      await users.mirror(id, { to: copy.file, growTo, resume: wasRunning, onMoved }, { signal, progress })
+      await users.mirror(id, { to: copy.file, resume: wasRunning, onMoved }, { signal, progress })
     } catch (error) {
       const { reason } = poolFailed.signal
       throw reason instanceof ApiError && !task.signal.aborted ? reason : error
@@ -220,7 +226,7 @@ export function createDiskMoves(
     async transfer(id, to, task) {
       refuseSnapshots((await moves.status(id)).volume)
       const { sent, growTo } = await moves.prepareTransfer(id, to, task)
-      if (growTo !== undefined) await users.grow(id, growTo)
+      if (growTo !== undefined) await grow(id, growTo)
       return sent
     },
 

@@ -16,13 +16,13 @@ const never = (signal: AbortSignal) =>
   new Promise<never>((_, reject) => signal.addEventListener('abort', () => reject(signal.reason), { once: true }))
 
 /** A running VM with a disk in the host's own pool, and a second pool. */
-async function setUp(options: TestVmsOptions & { space?: (pool: SimPool) => Promise<Space> } = {}) {
+async function setUp(options: TestVmsOptions & { space?: (pool: SimPool) => Promise<Space>; roundUpBy?: number } = {}) {
   const core = testCore()
   const config = { type: 'directory', shared: true } as const
   const records = storageRecords(core)
   const { id: otherId } = await records.pools.create({ name: 'other', config, phase: 'ready', hostId: core.hostId })
   const made: { own?: SimPool; other?: SimPool } = {}
-  const { space = (pool: SimPool) => pool.space(), ...more } = options
+  const { space = (pool: SimPool) => pool.space(), roundUpBy = 0, ...more } = options
   const t = await testVms({
     core,
     makePool(root) {
@@ -33,7 +33,9 @@ async function setUp(options: TestVmsOptions & { space?: (pool: SimPool) => Prom
     openPool({ config: { shared } }) {
       const { own, other } = made
       if (own === undefined || other === undefined) throw new Error('opened too early')
-      return shared ? { ...other, space: () => space(other) } : own
+      const createVolume: SimPool['createVolume'] = (id, sizeBytes, ...rest) =>
+        other.createVolume(id, sizeBytes + roundUpBy, ...rest)
+      return shared ? { ...other, createVolume, space: () => space(other) } : own
     },
     ...more,
   })
@@ -83,6 +85,25 @@ test('the disk of a running VM moves with its content and its limits, and the VM
   await s.t.ended(s.t.service.power(s.vmId, 'stop', BY))
   await s.t.ended(s.t.service.power(s.vmId, 'start', BY))
   await s.isWhole('there')
+})
+
+test('a disk grows to the size of a copy that was rounded up, and its volume does not before that', async () => {
+  const ROUNDING = 2 ** 22
+  let canGrow = false
+  const refuse = () => Promise.reject(new ApiError('unavailable', 'The disk cannot grow.'))
+  await using s = await setUp({
+    roundUpBy: ROUNDING,
+    wrapDriver: driver => ({ ...driver, growDisk: (...args) => (canGrow ? driver.growDisk(...args) : refuse()) }),
+  })
+  const size = async () => (await s.t.storage.volumes.get(s.volumeId)).config.sizeBytes
+  const before = await size()
+  expect((await s.t.ended(s.begin())).error?.message).toBe('The disk cannot grow.')
+  await s.isWhole('here')
+  expect(await size()).toBe(before)
+  canGrow = true
+  expect((await s.t.ended(s.begin())).error).toBeNull()
+  await s.isWhole('there')
+  expect(await size()).toBe(before + ROUNDING)
 })
 
 test('a cancelled move leaves the guest where it was, and nothing behind', async () => {

@@ -9,8 +9,6 @@ import { migrationStore } from '../migration.store.ts'
 
 export interface Mirror {
   to: DiskFile
-  /** The size of `to`, if the disk has to be enlarged to it first. */
-  growTo?: number | undefined
   /** Resumes the VM at the end, if an interrupted move has left it paused. */
   resume: boolean
   /** Called while the guest is paused between both files; called again if the service was interrupted there. */
@@ -71,13 +69,12 @@ export function volumeUsers(context: VmContext, usage: Usage): VolumeUsers {
       await driver.growDisk(requireUser(volumeId).id, path, sizeBytes)
     },
 
-    async mirror(volumeId, { to, growTo, resume, onMoved }, task) {
+    async mirror(volumeId, { to, resume, onMoved }, task) {
       const vm = requireUser(volumeId)
       await tools.noteFiles(vm)
       const { path: from } = await tools.storage.volumeForVm(volumeId)
       moving.add(vm.id)
       try {
-        if (growTo !== undefined) await driver.growDisk(vm.id, from, growTo)
         await driver.moveDisk(vm.id, { from, to, onMoved }, task)
       } catch (error) {
         task.signal.throwIfAborted()
