@@ -17,10 +17,13 @@ const twoAtATime = { fileParallelism: true, maxWorkers: 2, isolate: true } as co
 const quick = {
   maxWorkers: Math.min(2 * availableParallelism(), 16),
   isolate: false,
-  testTimeout: 60_000,
-  hookTimeout: 60_000,
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
   expect: { poll: { timeout: 30_000 } },
 } as const
+
+/** Vitest's own default is one second, which a busy computer can spend on one request. */
+const patient = { expect: { poll: { timeout: 60_000 } } } as const
 
 const slowFiles = integrationFiles()
 
@@ -55,8 +58,9 @@ export default defineConfig({
           name: 'e2e',
           include: ['tests/e2e/**/*.test.ts'],
           globalSetup: ['tests/lib/service-setup.ts', 'tests/e2e/setup.ts'],
-          testTimeout: 60_000,
-          hookTimeout: 120_000,
+          testTimeout: 300_000,
+          hookTimeout: 300_000,
+          ...patient,
           ...twoAtATime,
         },
       },
@@ -68,6 +72,7 @@ export default defineConfig({
           pool: labPool,
           testTimeout: 600_000,
           hookTimeout: 600_000,
+          ...patient,
           // Much of their time is waiting for the product's timers. Three hosts with guests take up to 4 GiB.
           maxWorkers: Math.max(1, Math.min(2 * availableParallelism(), Math.floor(totalmem() / 2 ** 32))),
         },
@@ -80,6 +85,7 @@ export default defineConfig({
           setupFiles: ['tests/system/cleanup.ts'],
           testTimeout: 600_000,
           hookTimeout: 600_000,
+          ...patient,
           ...twoAtATime,
         },
       },

@@ -21,7 +21,7 @@ describe('a virtual machine from beginning to end', () => {
     return items.find(each => each.name === 'web-1')
   }
   const power = async (wanted: string) =>
-    await until(`web-1 is ${wanted}`, async () => (await vm())?.state.power === wanted, { deadlineMs: 20_000 })
+    await until(`web-1 is ${wanted}`, async () => (await vm())?.state.power === wanted)
 
   it('begins with first steps on an empty dashboard', async () => {
     const { page } = at.visitor
@@ -55,7 +55,7 @@ describe('a virtual machine from beginning to end', () => {
       firmware: 'BIOS',
       start: true,
     })
-    await screenInBrowser(visitor, 'web-1', { colours: 2, deadlineMs: 20_000 })
+    await screenInBrowser(visitor, 'web-1', { colours: 2, deadlineMs: 60_000 })
     expect(await vm()).toMatchObject({
       config: { cpus: 1, memoryMiB: 512, firmware: 'bios', hardwareVirtualisation: true },
       state: { power: 'running' },
@@ -90,9 +90,7 @@ describe('a virtual machine from beginning to end', () => {
     await page.getByText(/^Connected/).waitFor()
     await page.keyboard.type('hello-serial')
     await page.keyboard.press('Enter')
-    await until('the terminal shows it', async () => (await terminalText(page, 'web-1')).includes('hello-serial'), {
-      deadlineMs: 10_000,
-    })
+    await until('the terminal shows it', async () => (await terminalText(page, 'web-1')).includes('hello-serial'))
   })
 
   it('explains why an action is not available', async () => {
@@ -120,7 +118,7 @@ describe('a virtual machine from beginning to end', () => {
     await page.getByRole('button', { name: 'Edit CPU', exact: true }).click()
     await page.getByRole('textbox', { name: 'CPUs' }).fill('3')
     await page.getByRole('button', { name: 'Save', exact: true }).click()
-    await until('three CPUs are saved', async () => (await vm())?.config.cpus === 3, { deadlineMs: 10_000 })
+    await until('three CPUs are saved', async () => (await vm())?.config.cpus === 3)
   })
 
   it('shows its tasks with their results', async () => {
@@ -135,7 +133,7 @@ describe('a virtual machine from beginning to end', () => {
   it('is deleted when its name is typed, with its disk', async () => {
     const { page } = at.visitor
     await deleteInBrowser(page, 'web-1')
-    await until('web-1 is gone', async () => (await vm()) === undefined, { deadlineMs: 20_000 })
+    await until('web-1 is gone', async () => (await vm()) === undefined)
     const { items } = await at.api.get<{ items: unknown[] }>('/api/v1/volumes')
     expect(items).toEqual([])
   })
@@ -189,9 +187,7 @@ describe('a list of many virtual machines', () => {
     await page.getByRole('link', { name, exact: true }).waitFor()
     await page.keyboard.press('/')
     await page.keyboard.type(name)
-    await until('only matching rows are left', async () => (await names()).every(each => each.includes(name)), {
-      deadlineMs: 5000,
-    })
+    await until('only matching rows are left', async () => (await names()).every(each => each.includes(name)))
     expect((await names()).length).toBeGreaterThan(0)
     await page.keyboard.press('Escape')
   })
@@ -293,7 +289,7 @@ describe('a list of many virtual machines', () => {
     expect(await button.getAttribute('aria-disabled')).toBe('true')
     await dialog.getByRole('textbox').fill('delete 2')
     await button.click()
-    await until('both are gone', async () => (await list()).length === before.length - 2, { deadlineMs: 20_000 })
+    await until('both are gone', async () => (await list()).length === before.length - 2)
   })
 
   it('is put into folders with the mouse', async () => {
@@ -310,16 +306,14 @@ describe('a list of many virtual machines', () => {
     await page.getByRole('link', { name: two[1] ?? '', exact: true }).dragTo(folder)
     await page.getByText('Moved to Customers & sites: 2 VMs').waitFor()
     await folder.click()
-    await until('only they are left', async () => (await names()).length === 2, { deadlineMs: 5000 })
+    await until('only they are left', async () => (await names()).length === 2)
     expect((await list()).filter(vm => vm.config.folderId).map(({ name }) => name)).toEqual(two)
 
     await tree.getByRole('button', { name: 'Actions for Customers & sites' }).click()
     await page.getByRole('menuitem', { name: 'Delete…' }).click()
     await page.getByText('2 VMs in it will be moved out of it', { exact: false }).waitFor()
     await page.getByRole('button', { name: 'Delete', exact: true }).click()
-    await until('none is in a folder', async () => (await list()).every(vm => !vm.config.folderId), {
-      deadlineMs: 9000,
-    })
+    await until('none is in a folder', async () => (await list()).every(vm => !vm.config.folderId))
   })
 
   it('can be used by keyboard alone: from the list to a VM and its start', async () => {
@@ -338,9 +332,7 @@ describe('a list of many virtual machines', () => {
     await page.keyboard.type(`Start ${name}`)
     await page.getByRole('option', { name: `Start ${name}` }).waitFor()
     await page.keyboard.press('Enter')
-    await until(`${name} runs`, async () => (await list()).find(vm => vm.name === name)?.state.power === 'running', {
-      deadlineMs: 20_000,
-    })
+    await until(`${name} runs`, async () => (await list()).find(vm => vm.name === name)?.state.power === 'running')
   })
 
   it('shows changes by other users without reloading', async () => {

@@ -89,7 +89,7 @@ describe('settings', () => {
       const { items } = await at.api.get<{ items: Volume[] }>('/api/v1/volumes?limit=1000')
       return items.find(volume => volume.name === 'shared' && volume.state.phase === 'ready')
     }
-    const volume = await until('the volume is ready', find, { deadlineMs: 10_000 })
+    const volume = await until('the volume is ready', find)
     const path = `/api/v1/volumes/${volume.id}`
     const { headers } = await at.api.call('GET', path)
     await at.api.change('PATCH', path, { description: 'first' })
@@ -115,7 +115,7 @@ describe('settings', () => {
       const volumes = await at.api.get<{ items: Volume[] }>('/api/v1/volumes?limit=1000')
       return volumes.items.find(volume => volume.name === 'elsewhere')
     }
-    const volume = await until('the volume is there', made, { deadlineMs: 20_000 })
+    const volume = await until('the volume is there', made)
     expect(volume.config.poolId).toBe(chosen?.id)
   })
 
@@ -143,7 +143,7 @@ describe('settings', () => {
     const sizeBytes = Math.floor((0.85 * pool.state.capacityBytes - pool.state.usedBytes) / 0.3 / 512) * 512
     const { taskId } = await at.api.post<TaskAccepted>('/api/v1/volumes', { name: 'huge', sizeBytes })
     const task = () => at.api.get<Task>(`/api/v1/tasks/${taskId}`)
-    await until('it is created', async () => (await task()).status === 'succeeded', { deadlineMs: 10_000 })
+    await until('it is created', async () => (await task()).status === 'succeeded')
     for (const path of ['/', '/volumes']) {
       await page.goto(path)
       await page.getByText('Snapshots and volumes grow as VMs write', { exact: false }).waitFor()

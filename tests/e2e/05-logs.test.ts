@@ -16,7 +16,7 @@ describe('the logs of a host', () => {
     await page.getByText('Following', { exact: true }).waitFor()
     const newest = async () => (await rows().first().textContent()) ?? ''
     const before = await newest()
-    await until('a new entry comes automatically', async () => (await newest()) !== before, { deadlineMs: 20_000 })
+    await until('a new entry comes automatically', async () => (await newest()) !== before)
     await page.getByRole('button', { name: 'Pause' }).click()
     await page.getByText('Not following').waitFor()
     const paused = await newest()
@@ -31,14 +31,10 @@ describe('the logs of a host', () => {
   it('are filtered by level, unit and text, and the URL keeps the filter', async () => {
     const { page } = at.visitor
     await page.getByRole('combobox', { name: 'Level' }).selectOption('3')
-    await until(
-      'only errors are left',
-      async () => {
-        const texts = await rows().allTextContents()
-        return texts.length > 0 && texts.every(text => text.includes('Error'))
-      },
-      { deadlineMs: 20_000 },
-    )
+    await until('only errors are left', async () => {
+      const texts = await rows().allTextContents()
+      return texts.length > 0 && texts.every(text => text.includes('Error'))
+    })
     await page.getByLabel('Unit').fill('limiquantixd.service')
     await page.getByText('host does not respond: connection to libvirt was lost').first().waitFor()
     await page.waitForURL(/unit=limiquantixd\.service/)
@@ -69,9 +65,7 @@ describe('the logs of a host', () => {
     const { page } = at.visitor
     await page.getByRole('combobox', { name: 'Boot' }).selectOption({ label: 'Previous boot' })
     const follow = page.getByRole('button', { name: 'Follow' })
-    await until('it cannot be followed', async () => (await follow.getAttribute('aria-disabled')) === 'true', {
-      deadlineMs: 20_000,
-    })
+    await until('it cannot be followed', async () => (await follow.getAttribute('aria-disabled')) === 'true')
     await at.visitor.screenshot('logs')
   })
 })

@@ -24,15 +24,13 @@ describe('a change that could disconnect the administrator', () => {
     return items.toSorted((a, b) => a.createdAt.localeCompare(b.createdAt)).at(-1)
   }
   const over = (status: Change['status']) =>
-    until(`the change is ${status}`, async () => (await last())?.status === status, { deadlineMs: 20_000 })
+    until(`the change is ${status}`, async () => (await last())?.status === status)
 
   it('shows its countdown on every page, and is confirmed there', async () => {
     const { page } = at.visitor
     await page.goto(`/hosts/${(await host()).id}?tab=network`)
     const attempt = page.getByRole('button', { name: 'Apply network' })
-    await until('nothing is to be tried', async () => (await attempt.getAttribute('aria-disabled')) === 'true', {
-      deadlineMs: 20_000,
-    })
+    await until('nothing is to be tried', async () => (await attempt.getAttribute('aria-disabled')) === 'true')
     await page.getByRole('radio', { name: /^Static/ }).check()
     await page.getByLabel('Addresses', { exact: true }).fill('192.0.2.0/24')
     await attempt.click()

@@ -6,7 +6,6 @@ import { fixture } from './fixture.ts'
 
 describe('monitoring a host', () => {
   const at = fixture({ setUp: true })
-  const DEADLINE = { deadlineMs: 20_000 }
 
   it('shows its hardware, and which disk is about to fail', async () => {
     const { page } = at.visitor
@@ -35,13 +34,13 @@ describe('monitoring a host', () => {
     await page.goto(`/hosts/${id}?tab=time`)
     await page.getByText('Synchronised', { exact: true }).waitFor()
     const save = page.getByRole('button', { name: 'Save' })
-    await until('nothing is to be saved', async () => (await save.getAttribute('aria-disabled')) === 'true', DEADLINE)
+    await until('nothing is to be saved', async () => (await save.getAttribute('aria-disabled')) === 'true')
     await page.getByRole('combobox', { name: 'Time zone' }).fill('Tokyo')
     await page.getByRole('option', { name: 'Asia/Tokyo' }).click()
     await page.getByLabel('Time servers').fill('ntp1.example.org, ntp2.example.org')
     await save.click()
     await page.getByText('Not synchronised').waitFor()
-    await page.getByText('Synchronised', { exact: true }).waitFor({ timeout: 20_000 })
+    await page.getByText('Synchronised', { exact: true }).waitFor()
     const { config } = await at.api.get<HostTime>(`/api/v1/hosts/${id}/time`)
     expect(config.ntpServers).toEqual(['ntp1.example.org', 'ntp2.example.org'])
     expect(config.timeZone).toBe('Asia/Tokyo')
@@ -72,13 +71,13 @@ describe('monitoring a host', () => {
     await page.goto(`/hosts/${id}`)
     await page.getByRole('button', { name: 'Maintenance' }).click()
     await page.getByRole('button', { name: 'Enter maintenance mode' }).click()
-    await page.getByText('This host is in maintenance mode').waitFor({ timeout: 60_000 })
+    await page.getByText('This host is in maintenance mode').waitFor()
     expect((await at.hostNamed('charlie')).state).toMatchObject({ maintenance: 'on', vms: { running: 0 } })
     expect(await at.visitor.accessibilityFindings()).toEqual([])
     await at.visitor.screenshot('a host in maintenance')
     await page.getByRole('button', { name: 'Exit maintenance mode' }).click()
     const isAsBefore = async () => (await at.hostNamed('charlie')).state.vms.running === state.vms.running
-    await until('its VMs run again', isAsBefore, { deadlineMs: 60_000 })
+    await until('its VMs run again', isAsBefore)
   })
 
   it('forwards the journal to a server, and reports problems and progress', async () => {
@@ -107,7 +106,7 @@ describe('monitoring a host', () => {
     await dialog.getByText('No support bundles.').waitFor()
     await dialog.getByRole('button', { name: 'Create support bundle' }).click()
     const link = dialog.getByRole('link', { name: 'Download' })
-    await link.waitFor({ timeout: 30_000 })
+    await link.waitFor()
     expect(await at.visitor.accessibilityFindings()).toEqual([])
     await at.visitor.screenshot('support')
     const [download] = await Promise.all([page.waitForEvent('download'), link.click()])

@@ -151,9 +151,7 @@ describe('installing from the pages of a live system', () => {
     expect(await findings()).toEqual([])
     await confirmed('/dev/sda')
     const bar = page.getByRole('progressbar', { name: 'Installation' })
-    await until('the bytes are counted', async () => Number(await bar.getAttribute('aria-valuenow')) > 0, {
-      deadlineMs: 20_000,
-    })
+    await until('the bytes are counted', async () => Number(await bar.getAttribute('aria-valuenow')) > 0)
     expect(await findings()).toEqual([])
     await page.getByRole('heading', { level: 2, name: /is installed on \/dev\/sda/ }).waitFor()
     const restart = page.getByRole('button', { name: 'Restart from the disk' })
@@ -206,9 +204,6 @@ describe('a disk that contains an installation', () => {
     await until(
       'it has failed',
       async () => (await at.api.get<Installation>('/api/v1/installation')).status.phase === 'failed',
-      {
-        deadlineMs: 20_000,
-      },
     )
   }
 

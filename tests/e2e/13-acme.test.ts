@@ -62,7 +62,7 @@ describe('a certificate from a CA', () => {
       await card().getByLabel('Names').fill(name)
       await card().getByRole('button', { name: 'Save the settings' }).click()
       const saved = async () => (await acme()).config.names.includes(name)
-      await until('the settings are saved', saved, { deadlineMs: 10_000 })
+      await until('the settings are saved', saved)
       expect(await at.visitor.accessibilityFindings()).toEqual([])
       await orderNow().click()
       await page.getByRole('button', { name: 'Confirm change' }).click()

@@ -9,7 +9,6 @@ import { fixture } from './fixture.ts'
 
 /** Two hosts with a shared pool: an operator says where VMs belong, and has them moved. */
 const at = fixture({ setUp: true, seed: 0, host: 'alpha' })
-const soon = { deadlineMs: 60_000 }
 let bravo: SimService
 const list = async <T>(kind: string) => (await at.api.get<{ items: T[] }>(`/api/v1/${kind}`)).items
 const hostOf = async (name: string) => (await list<Vm>('vms')).find(vm => vm.name === name)?.state.hostName
@@ -20,7 +19,7 @@ beforeAll(async () => {
   await taskDone(at.api, await at.api.post('/api/v1/cluster/members', access))
   const isOnline = async () =>
     (await at.api.get<Cluster>('/api/v1/cluster')).members.filter(({ status }) => status === 'online').length === 2
-  await until('both are online', isOnline, soon)
+  await until('both are online', isOnline)
   const { hostId } = await at.api.get<Cluster>('/api/v1/cluster')
   for (const name of ['web-1', 'web-2'])
     await taskDone(at.api, await at.api.post('/api/v1/vms', { name, hostId, memoryMiB: 256, start: true }))
@@ -48,22 +47,22 @@ it('an affinity rule says how it is violated', async () => {
   await dialog.getByRole('button', { name: 'Create' }).click()
   await card.getByText('web-1 and web-2 are on the same host: alpha. Migrate them to different hosts.').waitFor()
   await at.visitor.screenshot('a violated affinity rule')
-}, 120_000)
+})
 
 it('a recommended move is applied, and fulfils the rule', async () => {
   const { page } = at.visitor
   const card = page.getByRole('region', { name: 'Load balancing' })
   await card.getByRole('radio', { name: /^Recommendations/ }).click()
   const apply = card.getByRole('button', { name: /^Apply: migrate web-\d to bravo/ })
-  await apply.waitFor({ timeout: 60_000 })
+  await apply.waitFor()
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('a recommended move')
   await apply.click()
   const isApart = async () => (await hostOf('web-1')) !== (await hostOf('web-2'))
-  await until('they are apart', isApart, soon)
-  await page.getByRole('row', { name: /^Web servers .*Satisfied/ }).waitFor({ timeout: 30_000 })
-  await card.getByText('No recommendations: the hosts are balanced.').waitFor({ timeout: 30_000 })
-}, 180_000)
+  await until('they are apart', isApart)
+  await page.getByRole('row', { name: /^Web servers .*Satisfied/ }).waitFor()
+  await card.getByText('No recommendations: the hosts are balanced.').waitFor()
+})
 
 it('a new VM gets the host and the pool that the form shows', async () => {
   const { page } = at.visitor
@@ -89,9 +88,9 @@ it('a new VM gets the host and the pool that the form shows', async () => {
   await pool.selectOption(poolId)
   await page.getByRole('button', { name: 'Create only' }).click()
   const poolOfDisk = async () => (await list<Volume>('volumes'))[0]?.config.poolId
-  await expect.poll(poolOfDisk, { timeout: 30_000 }).toBe(poolId)
-  await expect.poll(() => hostOf('placed'), { timeout: 30_000 }).toBe('bravo')
-}, 120_000)
+  await expect.poll(poolOfDisk).toBe(poolId)
+  await expect.poll(() => hostOf('placed')).toBe('bravo')
+})
 
 it('before a maintenance, the dialog says how many VMs are shut down, and offers to copy their disks', async () => {
   const { page } = at.visitor
@@ -116,11 +115,11 @@ it('before a maintenance, the dialog says how many VMs are shut down, and offers
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('what a maintenance means')
   await dialog.getByRole('button', { name: 'Shut down 2 VMs and enter maintenance mode' }).click()
-  await page.getByText(/Shut down for maintenance: local-., local-./).waitFor({ timeout: 60_000 })
+  await page.getByText(/Shut down for maintenance: local-., local-./).waitFor()
   expect(await Promise.all(['web-1', 'web-2', 'local-1'].map(hostOf))).toEqual(['bravo', 'bravo', 'alpha'])
   await page.getByRole('button', { name: 'Exit maintenance mode' }).click()
   const running = async () => (await list<Vm>('vms')).filter(({ state }) => state.power === 'running').length
-  await until('they run again', async () => (await running()) === 4, soon)
+  await until('they run again', async () => (await running()) === 4)
 
   await open()
   await dialog.getByRole('checkbox', { name: /^Copy local disks/ }).check()
@@ -129,9 +128,9 @@ it('before a maintenance, the dialog says how many VMs are shut down, and offers
     .waitFor()
   await at.visitor.screenshot('a maintenance that copies disks')
   await enter.click()
-  await page.getByText('This host is in maintenance mode').waitFor({ timeout: 60_000 })
+  await page.getByText('This host is in maintenance mode').waitFor()
   expect([await hostOf('local-1'), await hostOf('local-2'), await running()]).toEqual(['bravo', 'bravo', 4])
-}, 180_000)
+})
 
 it('a page opens at its top', async () => {
   const { page } = at.visitor

@@ -37,7 +37,7 @@ it('Ceph is created on several disks, and one is removed again', async () => {
   expect(await at.visitor.findingsInBothThemes()).toEqual([])
   await panel.getByRole('button', { name: 'Remove disk 0…' }).click()
   await page.getByRole('alertdialog').getByRole('button', { name: 'Remove' }).click()
-  await expect.poll(() => working.count(), { timeout: 30_000 }).toBe(count - 1)
+  await expect.poll(() => working.count()).toBe(count - 1)
 
   await panel.getByRole('button', { name: 'Keep 3 copies…' }).click()
   await page.getByRole('alertdialog').getByRole('button', { name: 'Increase' }).click()

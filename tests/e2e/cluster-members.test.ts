@@ -19,7 +19,6 @@ import { fixture } from './fixture.ts'
 /** A cluster of two hosts from the first to the last action of an operator. The browser is on the page of the first. */
 const at = fixture({ setUp: true, seed: 0, host: 'alpha' })
 const directory = mkdtempSync(join(tmpdir(), 'lqx-members-'))
-const soon = { deadlineMs: 60_000 }
 let charlie: SimService
 /** On the page of the other host. */
 let there: Visitor
@@ -56,10 +55,10 @@ async function joinFromSetupPage(): Promise<void> {
   await there.page.getByRole('button', { name: 'Join the cluster' }).click()
   await there.page.waitForURL(/\/login$/)
   await there.login(PASSWORD)
-  await until('both are members', async () => (await hostNames()).join() === 'alpha,charlie', soon)
+  await until('both are members', async () => (await hostNames()).join() === 'alpha,charlie')
 }
 
-it('a new host joins from its setup page, with the code of the cluster', joinFromSetupPage, 120_000)
+it('a new host joins from its setup page, with the code of the cluster', joinFromSetupPage)
 
 it('a VM is created on another host, or on the one that has most room, with the reason', async () => {
   const { page } = at.visitor
@@ -69,7 +68,7 @@ it('a VM is created on another host, or on the one that has most room, with the 
     await page.getByRole('radio', { name: /^No media/ }).check()
     await page.getByLabel('Host', { exact: true }).selectOption({ label: host })
     await page.getByRole('button', { name: 'Create only' }).click()
-    await until(`${name} is there`, async () => (await hostOf(name)) !== undefined, soon)
+    await until(`${name} is there`, async () => (await hostOf(name)) !== undefined)
   }
   await create('named', 'charlie')
   expect(await hostOf('named')).toBe('charlie')
@@ -77,7 +76,7 @@ it('a VM is created on another host, or on the one that has most room, with the 
   const reasons = (await list<Task>('tasks')).flatMap(({ log }) => log.map(({ message }) => message))
   const reason = `Placed on ${await hostOf('placed')}, the least loaded of 2 suitable hosts`
   expect(reasons).toContainEqual(expect.stringContaining(reason))
-}, 120_000)
+})
 
 it('an ISO is uploaded to another host', async () => {
   const { page } = at.visitor
@@ -97,7 +96,7 @@ it('an ISO is uploaded to another host', async () => {
   const image = (await list<Image>('images', onCharlie)).find(({ name }) => name === 'tools')
   const pools = await list<{ id: string; name: string }>('pools')
   expect(pools.find(({ id }) => id === image?.state.poolId)?.name).toContain('charlie')
-}, 120_000)
+})
 
 it('that ISO is used by a VM on this host, which copies it, and is still one image', async () => {
   const { page } = at.visitor
@@ -119,7 +118,7 @@ it('that ISO is used by a VM on this host, which copies it, and is still one ima
   await page.getByRole('link', { name: 'installer' }).click()
   await page.getByRole('tab', { name: 'Hardware' }).click()
   await page.getByText('tools', { exact: true }).waitFor()
-}, 120_000)
+})
 
 it('a member is renamed from the page of another one', async () => {
   const { page } = at.visitor
@@ -128,8 +127,8 @@ it('a member is renamed from the page of another one', async () => {
   await page.getByLabel('Name', { exact: true }).fill('delta')
   await page.getByRole('button', { name: 'Apply name' }).click()
   await page.getByRole('button', { name: 'Confirm change' }).click()
-  await until('it has its new name', async () => (await hostNames()).join() === 'alpha,delta', soon)
-}, 120_000)
+  await until('it has its new name', async () => (await hostNames()).join() === 'alpha,delta')
+})
 
 it('the other one continues without the first, which follows when it is back', async () => {
   // Its page reports that it cannot reach the host.
@@ -139,7 +138,7 @@ it('the other one continues without the first, which follows when it is back', a
   for (const pid of processes) process.kill(pid, 'SIGSTOP')
   try {
     await there.page.goto('/cluster')
-    await there.page.getByText('The cluster is read-only').first().waitFor({ timeout: 60_000 })
+    await there.page.getByText('The cluster is read-only').first().waitFor()
     const name = (await there.page.getByRole('heading', { level: 1 }).textContent()) ?? ''
     await there.page.getByRole('button', { name: 'Force quorum' }).first().click()
     await there.screenshot('a host continues without the others')
@@ -147,7 +146,7 @@ it('the other one continues without the first, which follows when it is back', a
     const api = await ApiClient.connect(charlie.url)
     await api.login(PASSWORD)
     const isWritable = async () => (await api.get<Cluster>('/api/v1/cluster')).readOnlyReason === null
-    await until('changes are possible', isWritable, soon)
+    await until('changes are possible', isWritable)
     await api.change('PATCH', '/api/v1/cluster', { name: 'Continued' })
   } finally {
     for (const pid of processes) process.kill(pid, 'SIGCONT')
@@ -158,15 +157,15 @@ it('the other one continues without the first, which follows when it is back', a
     const areOnline = members.length === 2 && members.every(({ status }) => status === 'online')
     return name === 'Continued' && readOnlyReason === null && areOnline
   }
-  await until('the first has followed', isBack, soon)
-}, 240_000)
+  await until('the first has followed', isBack)
+})
 
 it('a host that responds leaves with its VMs, and one that is lost is declared gone', async () => {
   const { page } = at.visitor
   await page.goto('/cluster')
   await page.getByRole('button', { name: 'Remove delta' }).click()
   await confirm(page, 'delta', 'Remove')
-  await until('it has left', async () => (await hostNames()).join() === 'alpha', soon)
+  await until('it has left', async () => (await hostNames()).join() === 'alpha')
   expect(await hostOf('named')).toBeUndefined()
   const onDelta = await ApiClient.connect(charlie.url)
   await onDelta.login(PASSWORD)
@@ -174,12 +173,12 @@ it('a host that responds leaves with its VMs, and one that is lost is declared g
 
   const { code } = await onDelta.post<JoinCode>('/api/v1/cluster/code')
   await taskDone(at.api, await at.api.post('/api/v1/cluster/members', { address: new URL(charlie.url).host, code }))
-  await until('its VM is back', async () => (await hostOf('named')) === 'delta', soon)
+  await until('its VM is back', async () => (await hostOf('named')) === 'delta')
   await charlie.stop()
-  await page.getByText('Not responding').first().waitFor({ timeout: 60_000 })
+  await page.getByText('Not responding').first().waitFor()
   await page.getByRole('button', { name: 'Remove delta' }).click()
   await page.getByText('Remove it only if it is permanently lost', { exact: false }).waitFor()
   await confirm(page, 'delta', 'Remove')
-  await until('it is gone', async () => (await hostNames()).join() === 'alpha', soon)
+  await until('it is gone', async () => (await hostNames()).join() === 'alpha')
   expect(await hostOf('named')).toBeUndefined()
-}, 240_000)
+})

@@ -58,12 +58,12 @@ it('a VM of another host is used like a local one', async () => {
   const name = (await link.textContent()) ?? ''
   await link.click()
   await page.getByRole('tab', { name: 'Console' }).click()
-  await screenInBrowser(at.visitor, name, { colours: 2, deadlineMs: 20_000 })
+  await screenInBrowser(at.visitor, name, { colours: 2, deadlineMs: 60_000 })
   await at.visitor.screenshot('the console of a VM of another host')
   const power = async () => (await list<Vm>(at.api, 'vms')).find(vm => vm.name.endsWith('-bravo'))?.state.power
   await page.getByRole('button', { name: 'Actions' }).click()
   await page.getByRole('menuitem', { name: 'Pause', exact: true }).click()
-  await until('it is paused', async () => (await power()) === 'paused', { deadlineMs: 20_000 })
+  await until('it is paused', async () => (await power()) === 'paused')
 })
 
 it('the page of any host manages all of them, with the same password', async () => {
@@ -92,9 +92,7 @@ it('a shared pool is created once for all hosts, and shows which of them cannot 
   }
   const create = async (name: string, server: string, seen: readonly string[]) => {
     await taskDone(at.api, await at.api.post('/api/v1/pools', { name, source: { type: 'nfs', server } }))
-    await until(`each host has tried ${name}`, async () => isDeepStrictEqual(await hostsOf(name), seen), {
-      deadlineMs: 30_000,
-    })
+    await until(`each host has tried ${name}`, async () => isDeepStrictEqual(await hostsOf(name), seen))
   }
   await create('nas', 'nas.example:/srv/vms', ['online', 'online'])
   await create('half', 'not-bravo.example:/srv/vms', ['offline', 'online'])
@@ -151,7 +149,7 @@ it('a running VM moves to the other host, with its disk', async () => {
   await dialog.getByRole('button', { name: 'Migrate', exact: true }).click()
   const stateOf = async (name: string) => (await list<Vm>(at.api, 'vms')).find(each => each.name === name)?.state
   const isThere = async () => isDeepStrictEqual(['bravo', 'running'], Object.values(pick(await stateOf('mover'))))
-  await until('it runs on bravo', isThere, { deadlineMs: 60_000 })
+  await until('it runs on bravo', isThere)
 
   await taskDone(at.api, await at.api.post('/api/v1/vms', { name: 'shares', ...vm, clipboard: true, start: true }))
   await page.getByRole('button', { name: 'Actions for shares' }).click()
@@ -187,8 +185,8 @@ it('a running VM with its disk in a shared pool moves without being shut down', 
   await page.goto('/tasks')
   await page.getByRole('progressbar', { name: 'Progress of Migrate live to bravo' }).waitFor()
   await at.visitor.screenshot('how much of the memory of a running VM has moved')
-  await until('it is on bravo', async () => (await state())?.hostName === 'bravo', { deadlineMs: 60_000 })
-  await until('it runs', async () => (await state())?.power === 'running', { deadlineMs: 20_000 })
+  await until('it is on bravo', async () => (await state())?.hostName === 'bravo')
+  await until('it runs', async () => (await state())?.power === 'running')
   expect((await state())?.startedAt).toBe(before?.startedAt)
 })
 

@@ -7,7 +7,7 @@ import { fixture } from './fixture.ts'
 const FIRST = 'open sesame at night'
 const SECOND = 'close sesame at dawn'
 
-describe('encrypted pools', { timeout: 180_000 }, () => {
+describe('encrypted pools', () => {
   const at = fixture({ setUp: true, seed: 0 })
   const row = (name: string) => at.visitor.page.getByRole('row', { name })
   const button = (name: string) => at.visitor.page.getByRole('button', { name, exact: true })
@@ -17,7 +17,7 @@ describe('encrypted pools', { timeout: 180_000 }, () => {
     (await at.api.get<{ items: Pool[] }>('/api/v1/pools')).items.find(each => each.name === name)
   const idle = async (name: string) => {
     await dialog().waitFor({ state: 'detached' })
-    await until('the task has ended', async () => (await pool(name))?.state.taskId === null, { deadlineMs: 60_000 })
+    await until('the task has ended', async () => (await pool(name))?.state.taskId === null)
   }
   /** The simulator locks its disks when its service ends, as a reboot does. */
   const reboot = async () => {

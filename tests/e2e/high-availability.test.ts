@@ -8,7 +8,6 @@ import { fixture } from './fixture.ts'
 
 /** Two hosts, one of which fails. */
 const at = fixture({ setUp: true, seed: 0, host: 'alpha' })
-const soon = { deadlineMs: 60_000 }
 let bravo: SimService
 const find = async (name: string) =>
   (await at.api.get<{ items: Vm[] }>('/api/v1/vms')).items.find(vm => vm.name === name) ?? expect.fail(`no ${name}`)
@@ -19,7 +18,7 @@ beforeAll(async () => {
   await taskDone(at.api, await at.api.post('/api/v1/cluster/members', access))
   const members = async () => (await at.api.get<Cluster>('/api/v1/cluster')).members
   const areOnline = async () => (await members()).filter(({ status }) => status === 'online').length === 2
-  await until('both are online', areOnline, soon)
+  await until('both are online', areOnline)
   const hostId = (await members()).find(({ name }) => name === 'bravo')?.id
   for (const [name, disks] of [
     ['router', []],
@@ -30,9 +29,9 @@ beforeAll(async () => {
       (await at.api.get<{ items: Vm[] }>('/api/v1/vms')).items.some(
         vm => vm.name === name && vm.state.power === 'running',
       )
-    await until(`${name} runs`, runs, soon)
+    await until(`${name} runs`, runs)
   }
-}, 240_000)
+})
 afterAll(() => bravo?.stop())
 
 it('high availability is switched on, and each VM says whether it is protected', async () => {
@@ -41,7 +40,7 @@ it('high availability is switched on, and each VM says whether it is protected',
   const card = page.getByRole('region', { name: 'High availability' })
   await card.getByRole('switch', { name: /^Restart virtual machines on other hosts/ }).check()
   await card.getByText('If alpha fails, there is no failover', { exact: false }).waitFor()
-  await card.getByRole('row', { name: /^bravo 1 –$/ }).waitFor({ timeout: 60_000 })
+  await card.getByRole('row', { name: /^bravo 1 –$/ }).waitFor()
   expect(await at.visitor.findingsInBothThemes()).toEqual([])
   await at.visitor.screenshot('high availability')
 
@@ -51,7 +50,7 @@ it('high availability is switched on, and each VM says whether it is protected',
   await page.getByRole('row', { name: /router.*Protected/ }).waitFor()
   await page.getByRole('row', { name: /archive.*Not protected/ }).waitFor()
   await at.visitor.screenshot('protected virtual machines')
-}, 120_000)
+})
 
 it('a VM is left out in its settings', async () => {
   const { page } = at.visitor
@@ -63,11 +62,11 @@ it('a VM is left out in its settings', async () => {
   }
   await toggle.uncheck()
   await save()
-  await until('it is left out', async () => (await find('router')).state.highAvailability?.protected === false, soon)
+  await until('it is left out', async () => (await find('router')).state.highAvailability?.protected === false)
   await toggle.check()
   await save()
-  await until('it is protected', async () => (await find('router')).state.highAvailability?.protected === true, soon)
-}, 120_000)
+  await until('it is protected', async () => (await find('router')).state.highAvailability?.protected === true)
+})
 
 it('the protected VM of a failed host starts on the other one', async () => {
   const { page } = at.visitor
@@ -85,4 +84,4 @@ it('the protected VM of a failed host starts on the other one', async () => {
   await at.visitor.screenshot('the cluster after a failover')
   await page.goto('/tasks')
   await page.getByText('Restart the VMs of bravo on other hosts').first().waitFor()
-}, 180_000)
+})

@@ -84,9 +84,7 @@ describe('the boot mirror', () => {
     await at.visitor.screenshot('e2e boot mirror question')
     await erase.click()
     const bar = page.getByRole('progressbar', { name: 'Rebuilding the boot mirror' })
-    await until('the bytes are counted', async () => Number(await bar.getAttribute('aria-valuenow')) > 0, {
-      deadlineMs: 20_000,
-    })
+    await until('the bytes are counted', async () => Number(await bar.getAttribute('aria-valuenow')) > 0)
     await card()
       .getByText(/% *, .* of .*left/)
       .waitFor()
@@ -104,7 +102,7 @@ describe('the boot mirror', () => {
       const { items } = await at.api.get<{ items: Task[] }>('/api/v1/tasks?limit=20')
       return items.find(({ kind }) => kind === 'host.replace-mirror-disk')?.status === 'succeeded'
     }
-    await until('the task is done', ended, { deadlineMs: 10_000 })
+    await until('the task is done', ended)
     await page.goto('/')
     // The simulator has a failing disk, too.
     await page.getByRole('region', { name: 'Alerts' }).waitFor()

@@ -19,7 +19,7 @@ beforeAll(async () => {
   await taskDone(at.api, await at.api.post('/api/v1/cluster/members', access))
   const isOnline = async () =>
     (await at.api.get<Cluster>('/api/v1/cluster')).members.filter(({ status }) => status === 'online').length === 2
-  await until('both are online', isOnline, { deadlineMs: 60_000 })
+  await until('both are online', isOnline)
 })
 afterAll(() => bravo?.stop())
 
@@ -43,13 +43,13 @@ it('all hosts are updated with one file', async () => {
   await at.visitor.screenshot('update all hosts')
   await dialog.getByRole('button', { name: 'Update', exact: true }).click()
   const card = page.getByRole('region', { name: 'Rolling update to version 9.0.0' })
-  await card.getByText('Running health checks').first().waitFor({ timeout: 60_000 })
+  await card.getByText('Running health checks').first().waitFor()
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('all hosts are being updated')
   await card.getByRole('button', { name: 'Close' }).waitFor({ timeout: 120_000 })
   expect(await versions()).toEqual(['9.0.0', '9.0.0'])
   await card.getByRole('button', { name: 'Close' }).click()
-}, 240_000)
+})
 
 it('a restart of all hosts stops after the present one, and is not continued', async () => {
   const { page } = at.visitor
@@ -58,12 +58,12 @@ it('a restart of all hosts stops after the present one, and is not continued', a
   await dialog.getByRole('radio', { name: /^Shut down/ }).check()
   await dialog.getByRole('button', { name: 'Restart', exact: true }).click()
   const card = page.getByRole('region', { name: 'Rolling restart' })
-  await card.getByText('Running health checks').first().waitFor({ timeout: 60_000 })
+  await card.getByText('Running health checks').first().waitFor()
   await card.getByRole('button', { name: 'Stop after this host' }).click()
-  await card.getByText('The remaining hosts have not been restarted.').waitFor({ timeout: 60_000 })
+  await card.getByText('The remaining hosts have not been restarted.').waitFor()
   await card.getByRole('row', { name: /^bravo Done/ }).waitFor()
   await card.getByRole('row', { name: /^alpha Waiting/ }).waitFor()
   await at.visitor.screenshot('the restart of all hosts has stopped')
   await card.getByRole('button', { name: 'Do not continue' }).click()
   await page.getByRole('button', { name: 'Restart all hosts' }).waitFor()
-}, 240_000)
+})

@@ -82,7 +82,7 @@ it('takes a snapshot of each, which the search finds', async () => {
   await dialog.getByLabel('Name').fill('Before the audit')
   await dialog.getByRole('button', { name: 'Take snapshot' }).click()
   const taken = async () => (await at.api.get<{ items: SnapshotOfVm[] }>('/api/v1/snapshots?name=audit')).items
-  await until('both are there', async () => (await taken()).length === 2, { deadlineMs: 20_000 })
+  await until('both are there', async () => (await taken()).length === 2)
   expect((await taken()).map(({ vmName }) => vmName).sort()).toEqual(['db-1', 'web-1'])
   await search('the audit', /Before the audit.*db-1/)
   await page.getByRole('heading', { level: 1, name: 'db-1', exact: true }).waitFor()
@@ -95,10 +95,10 @@ it('protects several against deletion, and allows it again', async () => {
     (await vms()).filter(vm => vm.config.protected === true).length === (wanted ? 2 : 0)
   await page.goto('/vms')
   await choose('Protect against deletion', 'db-1', 'full')
-  await until('both are protected', areProtected(true), { deadlineMs: 9000 })
+  await until('both are protected', areProtected(true))
   await page.getByText('Protect against deletion: 2 VMs').waitFor()
   await choose('Allow deletion', 'db-1', 'full')
-  await until('none is protected', areProtected(false), { deadlineMs: 9000 })
+  await until('none is protected', areProtected(false))
   await page.getByText('Allow deletion: 2 VMs').waitFor()
 })
 
@@ -110,7 +110,7 @@ it('reboots those that run, and the search opens the task', async () => {
   await dialog.getByRole('button', { name: 'Reboot' }).click()
   const tasks = async () => (await at.api.get<{ items: Task[] }>('/api/v1/tasks')).items
   const isRebooted = async () => (await tasks()).find(({ title }) => title === 'Reboot web-1')?.status === 'succeeded'
-  await until('it was rebooted', isRebooted, { deadlineMs: 20_000 })
+  await until('it was rebooted', isRebooted)
   await search('reboot web', /Reboot web-1.*Done/)
   await page.getByRole('dialog', { name: 'Reboot web-1' }).waitFor()
   await page.keyboard.press('Escape')

@@ -65,7 +65,7 @@ describe('files from users', () => {
     const dialog = await choose(visitor.page, fileWith('through-proxy.img', Buffer.alloc(12 * MIB, 1)))
     await dialog.getByRole('button', { name: 'Upload' }).click()
     // Fifteen requests, each over a connection of its own.
-    await visitor.page.getByRole('row', { name: /through-proxy/ }).waitFor({ timeout: 60_000 })
+    await visitor.page.getByRole('row', { name: /through-proxy/ }).waitFor()
     expect(proxy.refused.length).toBeGreaterThan(0)
     expect(proxy.refused.length).toBeLessThan(5)
     await visitor.context.close()
@@ -116,7 +116,7 @@ describe('files from users', () => {
     await page.getByRole('row', { name: /web-1-more/ }).waitFor()
     const { items } = await at.api.get<{ items: Vm[] }>('/api/v1/vms')
     expect(items[0]?.config).toMatchObject({ cpus: 3, memoryMiB: 6144, nics: [{ model: 'virtio' }] })
-    await until('nothing else is left of it', async () => (await uploads()).length === 0, { deadlineMs: 10_000 })
+    await until('nothing else is left of it', async () => (await uploads()).length === 0)
   })
 
   it('an OVA on a web server becomes a VM, too', async () => {
@@ -134,7 +134,7 @@ describe('files from users', () => {
     await at.visitor.screenshot('a VM to import from a URL')
     await dialog.getByRole('button', { name: 'Import' }).click()
     await page.getByRole('row', { name: /shop/ }).waitFor()
-    await until('nothing else is left of it', async () => (await uploads()).length === 0, { deadlineMs: 10_000 })
+    await until('nothing else is left of it', async () => (await uploads()).length === 0)
   })
 
   it('that VM is exported again, and downloaded by the browser', async () => {
@@ -172,11 +172,11 @@ describe('files from users', () => {
     const path = fileWith('log.img', Buffer.alloc(24 * MIB, 1))
     await (await choose(page, path)).getByRole('button', { name: 'Upload' }).click()
     const isUnderWay = async () => (await uploads()).some(upload => upload.offset > 0)
-    await until('a part of it has arrived', isUnderWay, { deadlineMs: 30_000 })
+    await until('a part of it has arrived', isUnderWay)
     appendFileSync(path, 'one more line')
     await page.getByRole('alert').filter({ hasText: 'choose it again' }).waitFor()
     await session.detach()
-    await until('nothing is left of it', async () => (await uploads()).length === 0, { deadlineMs: 10_000 })
+    await until('nothing is left of it', async () => (await uploads()).length === 0)
     // Chromium logs a request whose file it could not read.
     visitor.problems.splice(0)
   })

@@ -79,13 +79,11 @@ it('shows the screens of VMs side by side, and opens the one that is clicked', a
   await page.goto('/vms')
   await page.getByRole('button', { name: 'Show screens' }).click()
   const screens = page.getByRole('list', { name: 'Screens' })
-  await until('all VMs are shown', async () => (await screens.getByRole('listitem').count()) === 3, {
-    deadlineMs: 10_000,
-  })
+  await until('all VMs are shown', async () => (await screens.getByRole('listitem').count()) === 3)
   // Those that are off have none.
   expect(await screens.locator('canvas').count()).toBe(1)
   const drawn = async () => colours(await at.visitor.canvas('ul[aria-label=Screens] canvas')) > 1
-  await until('the screen is drawn', drawn, { deadlineMs: 10_000 })
+  await until('the screen is drawn', drawn)
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('screens of VMs')
   await screens.getByRole('link', { name: /^shop-1/ }).click()

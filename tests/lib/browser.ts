@@ -78,7 +78,7 @@ export class Visitor {
       hasTouch: options.touch ?? false,
       isMobile: options.touch ?? false,
     })
-    context.setDefaultTimeout(20_000)
+    context.setDefaultTimeout(60_000)
     return new Visitor(context, await context.newPage())
   }
 

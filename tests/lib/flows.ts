@@ -110,7 +110,7 @@ export async function deleteInBrowser(page: Page, name: string): Promise<void> {
 }
 
 /** Waits for a state in the list of VMs. */
-export async function stateInList(page: Page, name: string, state: string, deadlineMs = 30_000): Promise<void> {
+export async function stateInList(page: Page, name: string, state: string, deadlineMs = 60_000): Promise<void> {
   const row = page.getByRole('row').filter({ has: page.getByRole('link', { name, exact: true }) })
   await row.getByText(state, { exact: true }).waitFor({ timeout: deadlineMs })
 }

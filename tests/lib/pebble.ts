@@ -68,7 +68,7 @@ export class Pebble {
       failure = error
     })
     const isReady = async () => failure !== undefined || (await pin(`https://127.0.0.1:${port}`)) !== undefined
-    await until('pebble answers', isReady, { deadlineMs: 15_000, everyMs: 50 })
+    await until('pebble answers', isReady, { everyMs: 50 })
     if (failure !== undefined) throw new Error('pebble (the Debian package of this name) cannot be started', failure)
     return server
   }

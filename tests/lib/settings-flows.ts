@@ -39,7 +39,7 @@ export async function chooseDarkTheme(page: Page): Promise<{ light: string; dark
   const light = await background(page)
   await page.getByRole('radio', { name: /^Dark/ }).check()
   const changed = async () => (await background(page)) !== light && (await background(page))
-  const dark = await until('the page is dark', changed, { deadlineMs: 5000 })
+  const dark = await until('the page is dark', changed)
   await page.reload()
   await page.getByRole('heading', { name: 'Settings' }).waitFor()
   return { light, dark, reloaded: await background(page) }

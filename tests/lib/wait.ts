@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises'
 
 export interface UntilOptions {
-  /** Timeout in milliseconds. */
-  deadlineMs: number
+  /** Timeout in milliseconds. Default 60 seconds. */
+  deadlineMs?: number
   /** Polling interval in milliseconds. Default 200. */
   everyMs?: number
 }
@@ -15,7 +15,7 @@ export interface UntilOptions {
 export async function until<T>(
   what: string,
   check: () => Promise<T | undefined | null | false> | T | undefined | null | false,
-  options: UntilOptions,
+  { deadlineMs = 60_000, everyMs = 200 }: UntilOptions = {},
 ): Promise<T> {
   const started = performance.now()
   let last: unknown
@@ -28,13 +28,13 @@ export async function until<T>(
       last = error
     }
     const waited = performance.now() - started
-    if (waited > options.deadlineMs) {
+    if (waited > deadlineMs) {
       const seconds = Math.round(waited / 1000)
       throw new Error(`not within ${seconds} s: ${what}${last === undefined ? '' : ` (${String(last)})`}`, {
         cause: last,
       })
     }
-    await pause(options.everyMs ?? 200)
+    await pause(everyMs)
   }
 }
 
