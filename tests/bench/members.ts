@@ -31,7 +31,7 @@ const memoryMiB = (pids: readonly number[]) =>
 export async function benchMembers(): Promise<Figure[]> {
   const services: SimService[] = []
   const start = async (host: string) => {
-    const service = await SimService.start({ seed: 0, host, validateResponses: false })
+    const service = await SimService.start({ seed: 0, host, discovery: true, validateResponses: false })
     services.push(service)
     return service
   }

@@ -13,10 +13,10 @@ import { until } from '../lib/wait.ts'
 import { fixture } from './fixture.ts'
 
 /** Two hosts with a service each; the browser is on the page of the first. */
-const at = fixture({ setUp: true, seed: 1, host: 'alpha' })
+const at = fixture({ setUp: true, seed: 1, host: 'alpha', discovery: true })
 let bravo: SimService
 beforeAll(async () => {
-  bravo = await SimService.start({ seed: 1, host: 'bravo' })
+  bravo = await SimService.start({ seed: 1, host: 'bravo', discovery: true })
 })
 afterAll(() => bravo?.stop())
 

@@ -3,7 +3,7 @@ import type { KeyObject } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePort } from '../../mgmt/src/testing/ports.ts'
+import { freeClusterPorts, freePort } from '../../mgmt/src/testing/ports.ts'
 import { ApiClient } from './api.ts'
 import { saveArtifact } from './artifacts.ts'
 import { inRepo } from './paths.ts'
@@ -15,9 +15,8 @@ import { until } from './wait.ts'
  * Settings that only a host that can form a cluster needs: its own ports, and the programs that it starts itself here.
  */
 async function clusterSettings() {
-  const [api, store, storePeers, gossip] = [await freePort(), await freePort(), await freePort(), await freePort()]
   const tools = execFileSync(inRepo('scripts/cluster-tools.sh'), { encoding: 'utf8' }).trim()
-  return { ports: { api, store, storePeers, gossip }, tools, discovery: true }
+  return { ports: await freeClusterPorts(), tools }
 }
 
 export const PASSWORD = 'correct horse battery staple'
@@ -29,6 +28,8 @@ export interface SimOptions {
   seed?: number
   /** With it, the service manages one host of this name, which can form a cluster with others. Without it, three. */
   host?: string
+  /** Announces itself and finds others. For one test file only: hosts of the same name have the same id. */
+  discovery?: boolean
   /** The address that it listens on. */
   address?: string
   /** The network namespace that it runs in. */
@@ -108,8 +109,7 @@ export class SimService {
       updateKeyFile,
       logLevel: 'warn',
       validateResponses: options.validateResponses ?? true,
-      // Hosts of other tests that run at the same time must not be found.
-      cluster: options.host === undefined ? { discovery: false } : await clusterSettings(),
+      cluster: { discovery: options.discovery ?? false, ...(options.host && (await clusterSettings())) },
       sim: {
         seed: options.seed ?? 40,
         chaos: options.chaosPercent ?? 0,

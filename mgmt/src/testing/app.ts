@@ -9,6 +9,7 @@ import type { Role } from '../core/api/permissions.ts'
 import { createDeps, type Deps } from '../deps.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import { simDefaults } from '../sim-defaults.ts'
+import type { ClusterPorts } from './ports.ts'
 
 export const TEST_PASSWORD = 'correct horse battery staple'
 
@@ -45,8 +46,8 @@ export interface TestAppOptions {
   host?: string
   /** How long a simulated host takes to reboot. */
   rebootMs?: number
-  /** Listens on this port of the loopback interface, with TLS, and finds etcd in `tools`. */
-  listen?: { port: number; tools: string }
+  /** Listens on these ports of the loopback interface, with TLS, and finds etcd in `tools`. */
+  listen?: { port: number; ports: ClusterPorts; tools: string }
   /** Features beside those of `features.ts`, without background work. */
   features?: (context: Pick<FeatureContext, 'core'>) => Record<string, Feature>
   /** Called before the application is ready, to add routes. */
@@ -63,7 +64,7 @@ export async function testApp(options: TestAppOptions = {}): Promise<TestApp> {
   const config = await readConfig(undefined, {
     ...settings,
     sim: { ...defaults.sim, live, ...(host && { hosts: [host] }), ...(rebootMs && { rebootMs }) },
-    cluster: { ...defaults.cluster, ...(listen && { tools: listen.tools }) },
+    cluster: { ...defaults.cluster, ...(listen && { ports: listen.ports, tools: listen.tools }) },
   })
   const deps = await createDeps(config, pino({ level: process.env.LOG_LEVEL ?? 'silent' }))
   Object.assign(deps.features, options.features?.(deps))

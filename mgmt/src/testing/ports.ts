@@ -28,3 +28,9 @@ export async function freePort(): Promise<number> {
 }
 
 export const freePorts = (count: number): Promise<number[]> => Promise.all(Array.from({ length: count }, freePort))
+
+/** The ports between members, for a host that shares this computer with others. */
+export async function freeClusterPorts() {
+  return { api: await freePort(), store: await freePort(), storePeers: await freePort(), gossip: await freePort() }
+}
+export type ClusterPorts = Awaited<ReturnType<typeof freeClusterPorts>>

@@ -4,7 +4,7 @@ import { newId } from '../core/lib/id.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import { type TestApp, type TestAppOptions, testApp } from './app.ts'
 import { clusterTools } from './etcd.ts'
-import { freePorts } from './ports.ts'
+import { type ClusterPorts, freeClusterPorts, freePort } from './ports.ts'
 
 /** A whole service that manages one simulated host, in this process. */
 export interface SimulatedHost extends TestApp {
@@ -21,14 +21,17 @@ export interface SimulatedHost extends TestApp {
   run(method: 'POST' | 'DELETE', path: string, body?: object): Promise<Task>
 }
 
-/** Starts one on the loopback interface. It is not set up when `isNew`. */
+/** By the HTTPS port of each host. */
+const clusterPorts = new Map<number, ClusterPorts>()
+
+/** Starts one on the loopback interface, or again on its former `port`. It is not set up when `isNew`. */
 export async function simulatedHost(
   name: string,
   {
     isNew = false,
     seed = 0,
     directory,
-    port,
+    port: formerPort,
     rebootMs,
     prepare,
     features,
@@ -37,7 +40,9 @@ export async function simulatedHost(
     'seed' | 'directory' | 'rebootMs' | 'prepare' | 'features'
   > = {},
 ): Promise<SimulatedHost> {
-  const [free = 0] = await freePorts(1)
+  const port = formerPort ?? (await freePort())
+  const ports = clusterPorts.get(port) ?? (await freeClusterPorts())
+  clusterPorts.set(port, ports)
   const app = await testApp({
     seed,
     host: name,
@@ -45,7 +50,7 @@ export async function simulatedHost(
     ...(prepare && { prepare }),
     ...(features && { features }),
     ...(rebootMs && { rebootMs }),
-    listen: { port: port ?? 20_000 + (free % 10_000), tools: await clusterTools() },
+    listen: { port, ports, tools: await clusterTools() },
   })
   if (!isNew && app.deps.setupCode() !== undefined) await app.logIn()
   let authorization = ''

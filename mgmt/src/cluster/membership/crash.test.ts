@@ -7,7 +7,7 @@ import { newId } from '../../core/lib/id.ts'
 import { ExecError, exec } from '../../system/exec.ts'
 import { clusterTools } from '../../testing/etcd.ts'
 import { type HostSettings, type LocalHost, startHost } from '../../testing/local-hosts.ts'
-import { freePorts } from '../../testing/ports.ts'
+import { freeClusterPorts } from '../../testing/ports.ts'
 import type { JoinAdmission } from '../join/join.schema.ts'
 import { memberStore } from './member.store.ts'
 import { removeRecordsOf } from './removing.ts'
@@ -17,11 +17,10 @@ let directory: string
 let alpha: LocalHost
 
 async function settingsOf(name: string): Promise<HostSettings> {
-  const [api = 0, store = 0, storePeers = 0, gossip = 0] = await freePorts(4)
   const own = join(directory, `${name}-${newId()}`)
   await mkdir(own)
   const program = join(await clusterTools(), 'etcd')
-  return { id: newId(), name, directory: own, program, ports: { api, store, storePeers, gossip } }
+  return { id: newId(), name, directory: own, program, ports: await freeClusterPorts() }
 }
 
 /** Runs it in a process that is killed at `point`. */

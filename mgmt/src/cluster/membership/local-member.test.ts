@@ -7,7 +7,7 @@ import { newId } from '../../core/lib/id.ts'
 import { etcdClient } from '../../system/etcd/client.ts'
 import { clusterTools } from '../../testing/etcd.ts'
 import { type LocalHost, startHost } from '../../testing/local-hosts.ts'
-import { freePorts } from '../../testing/ports.ts'
+import { freeClusterPorts } from '../../testing/ports.ts'
 import { continueAlone, formCluster } from './forming.ts'
 import { localActions } from './local-actions.ts'
 import type { LocalMember } from './local-member.ts'
@@ -20,11 +20,10 @@ let directory: string
 const opened: LocalHost[] = []
 
 async function host(name: string, change?: Parameters<typeof startHost>[1]): Promise<LocalHost> {
-  const [api = 0, store = 0, storePeers = 0, gossip = 0] = await freePorts(4)
   const own = join(directory, name)
   await mkdir(own)
   const program = join(await clusterTools(), 'etcd')
-  const ports = { api, store, storePeers, gossip }
+  const ports = await freeClusterPorts()
   const made = await startHost({ id: newId(), name, directory: own, program, ports }, change)
   opened.push(made)
   return made

@@ -9,7 +9,7 @@ import { cephStore } from '../../storage/types/ceph/ceph.store.ts'
 import { clusterTools } from '../../testing/etcd.ts'
 import { recordKey } from '../../testing/keys.ts'
 import { type LocalHost, startHost } from '../../testing/local-hosts.ts'
-import { freePorts } from '../../testing/ports.ts'
+import { freeClusterPorts } from '../../testing/ports.ts'
 import { migrationRecord, snapshotStateRecord } from '../../vms/migration/compatibility.ts'
 import { continueAlone } from '../membership/forming.ts'
 import { ownEndpoint } from '../membership/member.addresses.ts'
@@ -23,11 +23,10 @@ let bravo: LocalHost
 const pools = { ofAlpha: '', ofBravo: '', ofBoth: '' }
 
 async function host(name: string): Promise<LocalHost> {
-  const [api = 0, store = 0, storePeers = 0, gossip = 0] = await freePorts(4)
   const own = join(directory, name)
   await mkdir(own)
   const program = join(await clusterTools(), 'etcd')
-  return await startHost({ id: newId(), name, directory: own, program, ports: { api, store, storePeers, gossip } })
+  return await startHost({ id: newId(), name, directory: own, program, ports: await freeClusterPorts() })
 }
 async function addPool({ local }: LocalHost, name: string): Promise<string> {
   const { store, hostStore, hostId, log } = local

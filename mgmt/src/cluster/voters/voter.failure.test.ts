@@ -7,7 +7,7 @@ import { type EtcdClient, etcdClient } from '../../system/etcd/client.ts'
 import { memberStatus } from '../../system/etcd/members.ts'
 import { clusterTools } from '../../testing/etcd.ts'
 import { type LocalHost, startHost } from '../../testing/local-hosts.ts'
-import { freePorts } from '../../testing/ports.ts'
+import { freeClusterPorts } from '../../testing/ports.ts'
 import { ownEndpoint } from '../membership/member.addresses.ts'
 import { memberStore } from '../membership/member.store.ts'
 import { settleVoters } from './voters.ts'
@@ -21,10 +21,9 @@ beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'lqx-failure-'))
   const program = join(await clusterTools(), 'etcd')
   for (const name of ['alpha', 'bravo', 'charlie']) {
-    const [api = 0, store = 0, storePeers = 0, gossip = 0] = await freePorts(4)
     const own = join(directory, name)
     await mkdir(own)
-    const ports = { api, store, storePeers, gossip }
+    const ports = await freeClusterPorts()
     const host = await startHost({ id: newId(), name, directory: own, program, ports })
     const [first] = hosts
     await (first === undefined ? host.form() : host.enter(await first.admission()))

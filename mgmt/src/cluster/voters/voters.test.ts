@@ -8,7 +8,7 @@ import { voterChanges } from '../../core/store/replicated/voters.ts'
 import { type EtcdClient, etcdClient } from '../../system/etcd/client.ts'
 import { clusterTools } from '../../testing/etcd.ts'
 import { type LocalHost, startHost } from '../../testing/local-hosts.ts'
-import { freePorts } from '../../testing/ports.ts'
+import { freeClusterPorts } from '../../testing/ports.ts'
 import { ownEndpoint, peerOfMember } from '../membership/member.addresses.ts'
 import { memberStore } from '../membership/member.store.ts'
 import { readMembership } from '../membership/membership.ts'
@@ -21,11 +21,10 @@ let alpha: LocalHost
 let bravo: LocalHost
 
 async function host(name: string): Promise<LocalHost> {
-  const [api = 0, store = 0, storePeers = 0, gossip = 0] = await freePorts(4)
   const own = join(directory, name)
   await mkdir(own)
   const program = join(await clusterTools(), 'etcd')
-  return await startHost({ id: newId(), name, directory: own, program, ports: { api, store, storePeers, gossip } })
+  return await startHost({ id: newId(), name, directory: own, program, ports: await freeClusterPorts() })
 }
 const AROUND = {
   contactOf: () => ({ responds: true, since: null }),
