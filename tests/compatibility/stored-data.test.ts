@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { mkdir, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Cluster, JoinPlan } from '../../mgmt/src/cluster/cluster.schema.ts'
+import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { ApiClient } from '../lib/api.ts'
 import type { OpenApi } from '../lib/openapi.ts'
@@ -19,6 +20,8 @@ import { finished, idOf, listOf, type Named, populate, type Secrets, USER_PASSWO
 
 const LONG = 300_000
 const SOON = { deadlineMs: 60_000 }
+/** For polls that read a whole inventory each time. */
+const SETTLED = { timeout: 120_000 }
 const CURRENT: OpenApi = JSON.parse(readFileSync(inRepo('mgmt/openapi.json'), 'utf8'))
 const apiOf = (release: Release): OpenApi => JSON.parse(releasedFile(release, 'mgmt/openapi.json'))
 
@@ -66,9 +69,12 @@ async function writeWithCurrent(api: ApiClient) {
 type Written = Awaited<ReturnType<typeof writeWithCurrent>>
 
 async function expectPreviousToRead(api: ApiClient, { secrets, inventory, added }: Written): Promise<void> {
-  const found = await inventoryOf(api, apiOf(PREVIOUS))
-  expect(losses(inventory, found, { newFields: true })).toEqual([])
-  expect(added.filter(({ list, id }) => found[`${list}/${id}`] === undefined)).toEqual([])
+  const missing = async () => {
+    const found = await inventoryOf(api, apiOf(PREVIOUS))
+    const unlisted = added.filter(({ list, id }) => found[`${list}/${id}`] === undefined)
+    return [...losses(inventory, found, { newFields: true }), ...unlisted]
+  }
+  await expect.poll(missing, SETTLED).toEqual([])
   await expectAccess(api, secrets)
 }
 
@@ -128,7 +134,7 @@ describe(`a cluster that ran ${PREVIOUS}`, () => {
   let stored: Inventory
   let secrets: Secrets
 
-  /** Logs in when the host sees both members, and can write. */
+  /** Logs in when the host sees both members with their pools, and can write. */
   async function whenWhole(service: SimService): Promise<ApiClient> {
     const api = await until('it accepts the administrator', () => logIn(service), SOON)
     const isWhole = async () => {
@@ -138,7 +144,9 @@ describe(`a cluster that ran ${PREVIOUS}`, () => {
       }>('/api/v1/cluster')
       const hosts = await listOf<{ state: { status: string } }>(api, '/hosts')
       const statuses = [...members, ...hosts.map(({ state }) => state)].map(({ status }) => status)
-      return readOnlyReason === null && statuses.filter(status => status === 'online').length === 4
+      const pools = (await listOf<Pool>(api, '/pools')).flatMap(({ state }) => state.hosts ?? [])
+      const hasPools = pools.every(({ status }) => status === 'online')
+      return readOnlyReason === null && hasPools && statuses.filter(status => status === 'online').length === 4
     }
     await until('both members are online', isWhole, SOON)
     return api
@@ -146,7 +154,8 @@ describe(`a cluster that ran ${PREVIOUS}`, () => {
 
   async function expectAllOn(service: SimService): Promise<void> {
     const api = await whenWhole(service)
-    expect(losses(stored, await inventoryOf(api, apiOf(PREVIOUS)))).toEqual([])
+    // Lists leave out what a member does not send within two seconds.
+    await expect.poll(async () => losses(stored, await inventoryOf(api, apiOf(PREVIOUS))), SETTLED).toEqual([])
     await expectAccess(api, secrets)
   }
 
@@ -174,7 +183,14 @@ describe(`a cluster that ran ${PREVIOUS}`, () => {
       }),
     )
     await api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: true })
-    stored = await inventoryOf(api, apiOf(PREVIOUS))
+    // A host learns of the other one's new VM and its volume a moment after the task has ended.
+    const other = await whenWhole(bravo)
+    const agreed = async () => {
+      const own = await inventoryOf(api, apiOf(PREVIOUS))
+      expect(losses(own, await inventoryOf(other, apiOf(PREVIOUS)))).toEqual([])
+      return own
+    }
+    stored = await vi.waitFor(agreed, SETTLED)
   }, LONG)
   afterAll(() => Promise.all([alpha?.stop(), bravo?.stop()]))
 
@@ -209,11 +225,13 @@ describe(`a cluster that ran ${PREVIOUS}`, () => {
       const { hostName, power } = (await api.get<Vm>(path)).state
       return `${power} on ${hostName}`
     }
-    expect(await place()).toBe('running on bravo')
+    // The release fences the VM, and starts it again, when the voting host takes more than ten seconds to restart.
+    await expect.poll(place, SETTLED).toBe('running on bravo')
+    const isIdle = async () => (await api.get<Vm>(path)).state.taskId === null
+    await until('it has no task', isIdle, SOON)
     const migrateTo = async (name: string) => {
       const to = { hostId: await idOf(api, '/hosts', name), live: true }
       await finished(api, api.post(`${path}/actions/migrate`, to))
-      const isIdle = async () => (await api.get<Vm>(path)).state.taskId === null
       await until(`it runs on ${name}`, async () => (await place()) === `running on ${name}` && (await isIdle()), SOON)
     }
     // Each version is the source host and the target host.

@@ -20,7 +20,14 @@ export async function clusterWithPool(names: readonly [string, ...string[]]) {
     const response = await first.send(method, `/api/v1${path}`, { ...headers, ...more }, body)
     return { status: response.statusCode, etag: String(response.headers.etag), body: response.body && response.json() }
   }
-  /** Sends the request, and returns its finished task. */
+  const vmsOn = async (host: TestHost) => {
+    const { items }: { items: Vm[] } = (await host.send('GET', '/api/v1/vms', headers)).json()
+    return items.map(({ name, state }) => `${name} ${state.phase} ${state.power} ${state.hostName}`)
+  }
+  const haveSameVms = async () => {
+    for (const host of others) expect(await vmsOn(host)).toEqual(await vmsOn(first))
+  }
+  /** Sends the request, and returns its finished task when all hosts know its effects on the VMs. */
   const done = async (path: string, body?: object): Promise<{ resourceId: string; log: string }> => {
     const response = await send('POST', path, body)
     expect([response.status, response.body.message]).toEqual([202, undefined])
@@ -29,6 +36,7 @@ export async function clusterWithPool(names: readonly [string, ...string[]]) {
     await vi.waitFor(isOver, SOON)
     const task = (await send('GET', `/tasks/${taskId}`)).body
     expect(task.error).toBeNull()
+    await vi.waitFor(haveSameVms, SOON)
     return { resourceId, log: task.log.map(({ message }: { message: string }) => message).join('\n') }
   }
 

@@ -17,6 +17,8 @@ export interface SimulatedHost extends TestApp {
     body?: object,
   ): Promise<{ status: number; body: unknown }>
   cluster(): Promise<Cluster>
+  /** Resolves when its copy of the store has everything that other hosts have written so far. */
+  caughtUp(): Promise<void>
   /** Resolves with the task that a request has started, when that has ended. */
   run(method: 'POST' | 'DELETE', path: string, body?: object): Promise<Task>
 }
@@ -67,6 +69,7 @@ export async function simulatedHost(
     ...app,
     api,
     cluster: async () => Cluster.parse(await app.deps.features.cluster.service.get()),
+    caughtUp: async () => void (await app.deps.core.store.commit([])),
     id: app.deps.core.hostId,
     address: `127.0.0.1:${app.deps.config.listen.port}`,
     async run(method, path, body) {

@@ -41,8 +41,6 @@ test('new, moved and started VMs follow the rules', async () => {
 
   // Something that makes bravo the fuller host.
   await t.vm('ballast', { hostId: bravo, memoryMiB: 8192, start: true })
-  const isKnown = async () => expect((await t.send('GET', '/vms')).body.total).toBe(2)
-  await vi.waitFor(isKnown, SOON)
   const second = await t.vm('web-2', { tags: ['web'] })
   expect((await t.stateOf(second)).hostName).toBe('bravo')
   await t.done(`/vms/${second}/actions/start`)

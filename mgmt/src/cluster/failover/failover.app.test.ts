@@ -77,10 +77,12 @@ test('each VM says whether others start it when its host fails', async () => {
   const state = async (name: string) => (await find(name)).state.highAvailability
   await expect.poll(() => state('shared'), SOON).toEqual({ protected: true, reason: null })
   await expect.poll(() => state('stays'), SOON).toMatchObject({ protected: false })
-  expect(await state('local')).toEqual({
-    protected: false,
-    reason: expect.stringContaining('is only available on its current host'),
-  })
+  await expect
+    .poll(() => state('local'), SOON)
+    .toEqual({
+      protected: false,
+      reason: expect.stringContaining('is only available on its current host'),
+    })
   const hosts = async () => (await get<FailoverState>(PATH)).hosts.map(({ name, vms, problem }) => [name, vms, problem])
   await expect.poll(hosts, SOON).toEqual(
     expect.arrayContaining([
@@ -125,6 +127,7 @@ test('a host that shuts down in order loses no VM', async () => {
   await expect.poll(protectedOn, SOON).toBe(1)
   expect(await bravo.run('POST', `/vms/${id}/actions/stop`)).toMatchObject({ error: null })
   await bravo.close()
+  await alpha.caughtUp()
   const { hosts } = await get<FailoverState>(PATH)
   expect(hosts.find(({ name }) => name === 'bravo')).toMatchObject({ vms: 0, awaitingRestart: 0 })
   bravo = await start('bravo', bravo.deps.config.listen.port)
@@ -167,7 +170,8 @@ test('the voting host makes an earlier version suspend self-fencing, until it is
   const restore = asEarlierVersion(bravo)
   await expect.poll(() => failoverStore(alpha.deps.core.store).lease(bravo.id), SOON).not.toHaveProperty('shuttingDown')
   await alpha.close()
-  expect(await leaseOf(bravo)).toMatchObject({ yields: false })
+  // Without quorum the lease cannot change any more; only bravo's copy may be behind.
+  await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: false })
   alpha = await start('alpha', alpha.deps.config.listen.port)
   await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: true })
   restore()

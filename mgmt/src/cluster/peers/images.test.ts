@@ -50,10 +50,13 @@ it('an ISO of one host is used by a VM on another one, and is one image', async 
   expect(existsSync(path)).toBe(true)
   const listed = () => imagesNamed('first')
   await expect.poll(async () => (await listed()).map(({ state }) => state.poolIds?.length)).toEqual([2])
-  expect((await listed())[0]?.state.usedBy.map(({ name }) => name)).toEqual(['far'])
-  const there = (await bravo?.send('GET', '/api/v1/images?limit=1000', headers))?.json().items
-  const same = there.find((each: Image) => each.id === first)
-  expect([same?.state.poolIds.length, same?.state.usedBy.length]).toEqual([2, 1])
+  await expect.poll(async () => (await listed())[0]?.state.usedBy.map(({ name }) => name)).toEqual(['far'])
+  const there = async () => {
+    const items: Image[] = (await bravo?.send('GET', '/api/v1/images?limit=1000', headers))?.json().items
+    const state = items.find(({ id }) => id === first)?.state
+    return [state?.poolIds?.length, state?.usedBy.length]
+  }
+  await expect.poll(there).toEqual([2, 1])
 
   // Another one is copied when it is put into the drive, while the VM can be used.
   const second = await uploadToAlpha('second.iso')
@@ -66,7 +69,7 @@ it('an ISO of one host is used by a VM on another one, and is one image', async 
   expect((await send('DELETE', `images/${first}`, undefined, { 'if-match': '*' })).status).toBe(204)
   await storageOf(bravo).collectGarbage()
   await expect.poll(() => existsSync(path)).toBe(false)
-  expect(await listed()).toEqual([])
+  await expect.poll(listed).toEqual([])
 }, 60_000)
 
 it.each([
