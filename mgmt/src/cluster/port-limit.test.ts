@@ -46,11 +46,11 @@ afterAll(() => {
 
 test.runIf(isPossible)(
   'a sender that is not a member has a limited number of connections, and a member is not limited',
-  () => {
+  async () => {
     filter([HOST])
     expect(connected()).toBe(CONNECTIONS_MAX)
-    // A host that returns with another address can connect, also after it was refused.
-    expect(connected()).toBeGreaterThan(0)
+    // A host that returns with another address can connect, also after it was refused: once the server has closed its ends.
+    await expect.poll(connected).toBeGreaterThan(0)
     filter([HOST, OTHER, 'fe80::1'])
     expect(connected()).toBe(TRIED)
     filter(undefined)

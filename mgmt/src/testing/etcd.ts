@@ -94,7 +94,7 @@ export async function etcdMembers(
           ({ hasLeader }) => hasLeader,
           () => false,
         )
-      const end = performance.now() + 15_000
+      const end = performance.now() + 60_000
       while (!(await Promise.all(members.map(isReady))).every(Boolean)) {
         if (performance.now() > end) throw new Error(`etcd does not start:\n${members[0]?.runner.output}`)
         await delay(50)

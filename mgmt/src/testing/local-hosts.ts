@@ -65,7 +65,7 @@ export async function startHost(settings: HostSettings, change = (local: LocalMe
     const own = { id: hostId, ...self }
     if (local.current.membership.endpoints.some(endpoint => endpoint.hostId === hostId))
       await voter.start({ hostId, token: '', peers: [peerOfMember(own)], joins: true }, {})
-    await local.current.store.synced(AbortSignal.timeout(20_000))
+    await local.current.store.synced(AbortSignal.timeout(60_000))
     await activate(local)
   }
   return {

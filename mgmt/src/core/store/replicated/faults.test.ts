@@ -16,7 +16,7 @@ const soon = { timeout: 30_000, interval: 50 }
 
 beforeAll(async () => void (await clusterTools()), 300_000)
 
-describe('three hosts with certificates', { timeout: 60_000 }, () => {
+describe('three hosts with certificates', () => {
   let cluster: Awaited<ReturnType<typeof etcdMembers>>
   let stores: ReplicatedStore[]
   const [one, two, three] = [0, 1, 2].map(index => () => {
@@ -25,6 +25,13 @@ describe('three hosts with certificates', { timeout: 60_000 }, () => {
     return { store, member }
   }) as [() => Host, () => Host, () => Host]
   type Host = { store: ReplicatedStore; member: (typeof cluster.members)[number] }
+
+  /** Every member follows a leader, and every host knows it: one of them may fail again. */
+  const recovered = async () => {
+    const hasLeader = async ({ endpoint }: Host['member']) => (await memberStatus(cluster.client, endpoint)).hasLeader
+    await expect.poll(() => Promise.all(cluster.members.map(hasLeader)), soon).toEqual([true, true, true])
+    await expect.poll(() => stores.map(store => store.writable()), soon).toEqual([true, true, true])
+  }
 
   beforeAll(async () => {
     cluster = await etcdMembers(3, { secure: true })
@@ -70,20 +77,7 @@ describe('three hosts with certificates', { timeout: 60_000 }, () => {
       const before = acknowledged.size
       await expect.poll(() => acknowledged.size, soon).toBeGreaterThan(before + 5)
       await leader?.runner.start(leader.settings, {})
-      await expect
-        .poll(
-          () =>
-            Promise.all(
-              cluster.endpoints.map(endpoint =>
-                memberStatus(cluster.client, endpoint).then(
-                  ({ hasLeader }) => hasLeader,
-                  () => false,
-                ),
-              ),
-            ),
-          soon,
-        )
-        .toEqual([true, true, true])
+      await recovered()
     }
     isOver = true
     await Promise.all(writers)
@@ -105,7 +99,7 @@ describe('three hosts with certificates', { timeout: 60_000 }, () => {
     expect(performance.now() - begin).toBeLessThan(5_000)
     expect((await store.get('/kept'))?.value).toBe(1)
     for (const { member } of [two(), three()]) await member.runner.start(member.settings, {})
-    await expect.poll(store.writable, soon).toBe(true)
+    await recovered()
     expect(await store.commit([put('/kept', 3)])).toMatchObject({ ok: true })
   })
 
@@ -118,6 +112,7 @@ describe('three hosts with certificates', { timeout: 60_000 }, () => {
     } finally {
       process.kill(member.runner.pid ?? 0, 'SIGCONT')
     }
+    await recovered()
   })
 
   it('tell a commit that only the own copy lacks from one with an unknown outcome', async () => {
