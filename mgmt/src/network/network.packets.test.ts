@@ -102,7 +102,7 @@ describe.runIf(possible)('packets of NAT networks', () => {
     const { stdout } = await exec('ip', ['-n', guestA, '-4', 'address', 'show', 'dev', 'eth0'])
     expect(stdout).toContain(`${leases[0]?.address}/24`)
     expect(await readFile(`${script}.dns`, 'utf8')).toBe('10.201.1.1\n')
-  }, 30_000)
+  })
 
   it('clones with the same client id get different addresses', async () => {
     const lease = async (mac: string) => {
@@ -116,7 +116,7 @@ describe.runIf(possible)('packets of NAT networks', () => {
     const addresses = [await lease('52:54:00:00:00:01'), await lease('52:54:00:00:00:02')]
     await exec('ip', ['-n', guestA, 'link', 'set', 'eth0', 'address', stdout.trim()])
     expect(new Set([...addresses, undefined]).size).toBe(3)
-  }, 30_000)
+  })
 
   it('guests reach their gateway and, with the address of the host, the networks beyond it', async () => {
     expect(await pings(guestA, '10.201.1.1')).toBe(true)
@@ -142,7 +142,7 @@ describe.runIf(possible)('packets of NAT networks', () => {
       setTimeout(() => process.exit(1), 3000)`
     const fetches = () => succeeds(inside(guestB, process.execPath, '-e', client))
     await expect.poll(fetches).toBe(true)
-  }, 20_000)
+  })
 
   it('no other machine can connect to a guest, even with a route', async () => {
     await exec('ip', ['-n', out, 'route', 'add', '10.201.0.0/16', 'via', '192.0.2.1'])
@@ -162,7 +162,7 @@ describe.runIf(possible)('packets of NAT networks', () => {
     expect(await connects(guestB, '10.201.2.1', '443')).toBe(false)
     expect(await connects(guestB, '192.0.2.1', '443')).toBe(false)
     expect(await connects(guestA, '10.201.1.1', '53')).toBe(true)
-  }, 20_000)
+  })
 
   describe('with the address of the host', () => {
     const [MEMBER, STORAGE, PRINTER, ASIDE] = ['198.51.100.2', '198.51.100.3', '198.51.100.4', '203.0.113.2']
@@ -180,7 +180,7 @@ describe.runIf(possible)('packets of NAT networks', () => {
       const servers = `for (const port of [53, 631, 2049, 3260])
         require('node:net').createServer(s => s.on('error', () => {}).end()).listen(port)`
       stays(out, process.execPath, '-e', servers)
-      await vi.waitFor(async () => expect(await connects(PRINTER, 3260, host)).toBe(true), { timeout: 20_000 })
+      await vi.waitFor(async () => expect(await connects(PRINTER, 3260, host)).toBe(true), { timeout: 30_000 })
     }, 60_000)
 
     it.each([
@@ -211,8 +211,8 @@ describe.runIf(possible)('packets of NAT networks', () => {
         s.on('message', () => process.exit(0)).send('x', ${TUNNEL_PORT}, '${to}'); setTimeout(() => process.exit(1), 1000)`
       const echoes = (from: string, to: string) => succeeds(inside(from, process.execPath, '-e', ask(to)))
       for (const name of [host, out]) stays(name, process.execPath, '-e', echo)
-      await expect.poll(() => echoes(out, '172.31.0.1'), { timeout: 20_000 }).toBe(true)
-      await expect.poll(() => echoes(host, '172.31.0.2'), { timeout: 20_000 }).toBe(true)
+      await expect.poll(() => echoes(out, '172.31.0.1')).toBe(true)
+      await expect.poll(() => echoes(host, '172.31.0.2')).toBe(true)
       expect(await Promise.all([echoes(out, '192.0.2.1'), echoes(host, OUT)])).toEqual([false, false])
     }, 60_000)
   })

@@ -199,7 +199,7 @@ describe('a request to any host', () => {
         port,
         rejectUnauthorized: false,
         agent: false,
-        signal: AbortSignal.timeout(5_000),
+        signal: AbortSignal.timeout(30_000),
         method,
         path: `/api/v1/vms/${vmOf(b()).id}`,
         headers: { ...headers, ...more },

@@ -24,7 +24,7 @@ const send = async (method: 'GET' | 'POST' | 'PATCH' | 'DELETE', path: string, b
 /** Of a task on any host. */
 const ended = async ({ taskId }: { taskId: string }) => {
   const task = async () => (await send('GET', `tasks/${taskId}`)).body
-  await expect.poll(async () => (await task()).endedAt, { timeout: 20_000 }).not.toBeNull()
+  await expect.poll(async () => (await task()).endedAt).not.toBeNull()
   return await task()
 }
 async function uploadToAlpha(name: string): Promise<string> {

@@ -3,8 +3,6 @@ import type { ApiEvent } from '../../core/events/event.schema.ts'
 import { newId } from '../../core/lib/id.ts'
 import { type TestHost, testCluster } from '../../testing/cluster.ts'
 
-const PATIENCE = { timeout: 15_000 }
-
 type Listed = { id: string; name: string; state: { hostName: string; power: string; problem: string | null } }
 
 describe('lists of a cluster', () => {
@@ -29,7 +27,7 @@ describe('lists of a cluster', () => {
   it('contain the resources of all hosts, filtered, sorted and paged as one', async () => {
     const own = alpha.deps.features.vms.service.list()
     const ids = [...own, ...ofBravo()].map(({ id }) => id).sort()
-    await expect.poll(async () => (await vms()).map(({ id }) => id), PATIENCE).toEqual(ids)
+    await expect.poll(async () => (await vms()).map(({ id }) => id)).toEqual(ids)
     const first = await get('vms?limit=4')
     const rest = await get(`vms?limit=4&pageToken=${first.nextPage}`)
     expect([first.total, rest.nextPage, [...first.items, ...rest.items].map(({ id }) => id)]).toEqual([
@@ -56,7 +54,7 @@ describe('lists of a cluster', () => {
       await bravo.send('POST', '/api/v1/vms', headers, { name: 'new-there', hostId: bravo.id })
     ).json()
     const ended = () => seen.filter(event => event.type === 'task' && event.task.status === 'succeeded')
-    await expect.poll(ended, PATIENCE).toHaveLength(1)
+    await expect.poll(ended).toHaveLength(1)
     expect(ended()).toMatchObject([{ task: { id: taskId } }])
     expect((await vms()).map(({ id }) => id)).toContain(resourceId)
     expect((await get('tasks')).items.map(({ id }: Listed) => id)).toContain(taskId)
@@ -102,7 +100,7 @@ describe('lists of a cluster', () => {
     const [vm] = ofBravo()
     await bravo.cutOff()
     const shown = async () => (await vms()).find(({ id }) => id === vm?.id)?.state
-    await expect.poll(shown, PATIENCE).toMatchObject({ power: 'unknown', hostName: 'bravo' })
+    await expect.poll(shown).toMatchObject({ power: 'unknown', hostName: 'bravo' })
     expect((await shown())?.problem).toMatch(/^The host bravo is not responding \(since .* UTC\)/)
     const one = await alpha.send('GET', `/api/v1/vms/${vm?.id}`, headers)
     expect([one.statusCode, one.json().state.power, one.json().name]).toEqual([200, 'unknown', vm?.name])
@@ -118,6 +116,6 @@ describe('lists of a cluster', () => {
     expect(change.json().message).toContain('The host bravo is not responding')
     expect(performance.now() - started).toBeLessThan(1_000)
     await bravo.reconnect()
-    await expect.poll(shown, PATIENCE).toMatchObject({ power: vm?.state.power, problem: null })
-  }, 30_000)
+    await expect.poll(shown).toMatchObject({ power: vm?.state.power, problem: null })
+  })
 })

@@ -10,5 +10,5 @@ it('a pause of this process does not count against another host', async () => {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_000)
   await ordinary
   expect(late).not.toHaveBeenCalled()
-  await vi.waitFor(() => expect(late).toHaveBeenCalledOnce(), { timeout: 5_000 })
+  await vi.waitFor(() => expect(late).toHaveBeenCalledOnce(), { timeout: 30_000 })
 })

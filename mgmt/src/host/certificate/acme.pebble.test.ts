@@ -134,7 +134,7 @@ describe.each([undefined, { 'kid-7': KEY }])('a CA with external accounts %j', e
   let at: Awaited<ReturnType<typeof setUp>>
   beforeEach(async () => {
     at = await setUp(externalKeys && { externalKeys })
-  }, 30_000)
+  })
   afterEach(() => at.close())
 
   const settings = (): AcmeUpdate => ({
@@ -190,7 +190,7 @@ describe('a CA', () => {
   let at: Awaited<ReturnType<typeof setUp>>
   beforeEach(async () => {
     at = await setUp()
-  }, 30_000)
+  })
   afterEach(() => at.close())
 
   /** The current delay of the service, after its check. */

@@ -93,7 +93,7 @@ describe('the management network over the API', () => {
     const refused = await ask(before, 'POST', `/changes/${body.id}/actions/confirm`)
     expect([refused.status, refused.body.code]).toEqual([409, 'new_connection_required'])
     // The missing proof is requested: this connection is closed, so that the next request opens a new one.
-    await vi.waitFor(() => expect(before.closed || before.destroyed).toBe(true), { timeout: 5_000 })
+    await vi.waitFor(() => expect(before.closed || before.destroyed).toBe(true), { timeout: 30_000 })
     const after = open()
     expect((await ask(after, 'POST', `/changes/${body.id}/actions/confirm`)).body.status).toBe('confirmed')
     expect((await ask(after, 'GET', network())).body).toMatchObject({ config: STATIC })

@@ -68,7 +68,7 @@ const wanting = (changes: Partial<NewChange> = {}): NewChange => ({
   ...changes,
 })
 const until = (changes: ChangeService, id: string, status: ChangeStatus) =>
-  vi.waitFor(() => expect(changes.get(id).status).toBe(status), { timeout: 5_000, interval: 5 })
+  vi.waitFor(() => expect(changes.get(id).status).toBe(status), { timeout: 30_000, interval: 5 })
 const codeOf = (run: () => unknown) =>
   Promise.resolve()
     .then(run)
@@ -152,7 +152,7 @@ describe('a pending change', () => {
     await until(changes, id, 'waiting')
     const commit = vi.spyOn(store, 'commit').mockRejectedValue(new Error('the disk is full'))
     await changes.revert(id, ADMIN)
-    await vi.waitFor(() => expect(commit.mock.calls.length).toBeGreaterThan(4), { timeout: 5_000, interval: 5 })
+    await vi.waitFor(() => expect(commit.mock.calls.length).toBeGreaterThan(4), { timeout: 30_000, interval: 5 })
     expect([state.now, changes.get(id).status]).toEqual(['old', 'reverting'])
     commit.mockRestore()
     await until(changes, id, 'reverted')

@@ -147,7 +147,7 @@ describe('a live system', () => {
     expect(task.status).toBe('failed')
     expect(task.error?.message).toContain('the disk does not respond')
     expect((await look()).status).toMatchObject({ phase: 'failed', written: true })
-  }, 20_000)
+  })
 })
 
 describe('a system that is installed', () => {

@@ -66,7 +66,7 @@ describe('a bundle on a USB drive', () => {
 })
 
 describe('updates on a USB drive', () => {
-  it('are regular files; links, pipes and directories are ignored', { timeout: 10_000 }, async () => {
+  it('are regular files; links, pipes and directories are ignored', async () => {
     await writeFile(join(drive, 'good.lqxupdate'), 'x'.repeat(100_000))
     await symlink('/etc/passwd', join(drive, 'link.lqxupdate'))
     await exec('mkfifo', [join(drive, 'pipe.lqxupdate')])

@@ -49,7 +49,7 @@ describe.runIf(possible)('packets of network boot', () => {
     const command = ['netns', 'exec', host, 'dnsmasq', '--keep-in-foreground', `--conf-file=${file}`, '--user=root']
     const server = exec('ip', command, { signal: end.signal }).catch(() => {})
     try {
-      const { stdout } = await exec('ip', ['netns', 'exec', guest, process.execPath, CLIENT], { timeoutMs: 15_000 })
+      const { stdout } = await exec('ip', ['netns', 'exec', guest, process.execPath, CLIENT])
       return JSON.parse(stdout)
     } finally {
       end.abort()

@@ -253,13 +253,11 @@ describe.runIf(hasQemuImg)('directory pool', () => {
       signal: end.signal,
     }).catch(() => {})
     await expect
-      .poll(
-        () =>
-          stat(socket).then(
-            () => true,
-            () => false,
-          ),
-        { timeout: 10_000 },
+      .poll(() =>
+        stat(socket).then(
+          () => true,
+          () => false,
+        ),
       )
       .toBe(true)
     await expect(pool.growVolume({ id }, 16 * MIB)).rejects.toMatchObject({ code: 'illegal_state' })

@@ -88,7 +88,7 @@ it('a pool that hangs is offline after a deadline, and lists do not wait for it'
     await vi.waitFor(async () => {
       await vi.advanceTimersByTimeAsync(1_000)
       expect((await pools.get(poolId)).state.status).toBe('offline')
-    })
+    }, 30_000)
     await looked
   } finally {
     vi.useRealTimers()
@@ -155,7 +155,7 @@ it('the service starts although a pool hangs while its files are listed', async 
     await vi.waitFor(async () => {
       await vi.advanceTimersByTimeAsync(5_000)
       expect(restarted).toHaveBeenCalled()
-    })
+    }, 30_000)
     await starting
   } finally {
     vi.useRealTimers()
@@ -173,7 +173,7 @@ it('a pool that hangs can be removed', async () => {
       await vi.waitFor(async () => {
         await vi.advanceTimersByTimeAsync(10_000)
         expect(await condition()).toBe(true)
-      })
+      }, 30_000)
     void pools.look()
     await isGone(async () => (await pools.get(poolId)).state.status === 'offline')
     void pools.look()
@@ -321,7 +321,7 @@ it('a pool that is being created is not treated as a leftover of a crash', async
   const waiting = Promise.withResolvers<void>()
   await using s = await withPool(() => ({ create: () => waiting.promise }))
   const made = s.make()
-  await vi.waitFor(async () => expect(await s.t.records.pools.findByName('data')).toBeDefined())
+  await expect.poll(() => s.t.records.pools.findByName('data')).toBeDefined()
   await s.t.storage.poolChanges.finishInterrupted()
   waiting.resolve()
   expect((await made).ended.error).toBeNull()

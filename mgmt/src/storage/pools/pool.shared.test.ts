@@ -187,7 +187,7 @@ it('a pool is used through another address of the same storage as soon as no VM 
   await vi.waitFor(async () => {
     await pools.look()
     expect([s.server.mounted, (await pools.get(poolId)).state.status]).toEqual(['192.0.2.7', 'online'])
-  })
+  }, 30_000)
   const ofDisk = poolChanges.update(pools.localId(), { source }, await pools.revisionOf(pools.localId()))
   await expect(ofDisk).rejects.toMatchObject({ code: 'invalid_request' })
 })

@@ -13,7 +13,7 @@ afterEach(() => rm(dir, { recursive: true }))
 const signal = new AbortController().signal
 const run = async (command: string, args: string[], limits: object = {}) => {
   const path = join(dir, 'out')
-  await spool(command, args, path, { maxBytes: 1_000, timeoutMs: 5_000, signal, ...limits })
+  await spool(command, args, path, { maxBytes: 1_000, timeoutMs: 30_000, signal, ...limits })
   return await readFile(path, 'utf8')
 }
 

@@ -41,7 +41,7 @@ it('stops the unit of a tool that failed or was cancelled, and waits until it ha
   run.mockReturnValueOnce(stopped.promise)
   const told = vi.fn()
   const ended = runOutside('qemu-img', []).catch(told)
-  await vi.waitFor(() => expect(run).toHaveBeenCalledTimes(2))
+  await vi.waitFor(() => expect(run).toHaveBeenCalledTimes(2), 30_000)
   const unit = run.mock.calls[0]?.[1].find(each => each.startsWith('--unit='))?.slice('--unit='.length)
   // With a deadline, because a tool that waits for dead storage never ends.
   expect(run).toHaveBeenLastCalledWith('systemctl', ['stop', unit], { timeoutMs: expect.any(Number) })

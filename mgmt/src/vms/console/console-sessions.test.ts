@@ -56,9 +56,7 @@ test('the port is released with its last client, and opened again for the next',
   await expect.poll(third.text).toBe('again')
 })
 
-test('a port that has already ended is opened once more, and then an error is reported', {
-  timeout: 5_000,
-}, async () => {
+test('a port that has already ended is opened once more, and then an error is reported', async () => {
   const ports: Duplex[] = []
   const ended = () => {
     const [port] = duplexPair()

@@ -50,8 +50,8 @@ test('the agent gives a clone its own identity and users before it is connected,
   expect(state.problem).toBeNull()
   expect(await stored(s.t)).not.toContain('correct horse')
   await s.t.ended(s.t.service.power(copy, 'start', BY))
-  await expect.poll(() => s.t.service.get(copy).vm.config.customisation, { timeout: 10_000 }).toBeUndefined()
-  await expect.poll(() => s.connected(copy), { timeout: 10_000 }).toEqual([true, true])
+  await expect.poll(() => s.t.service.get(copy).vm.config.customisation).toBeUndefined()
+  await expect.poll(() => s.connected(copy)).toEqual([true, true])
   expect(s.scripts).toEqual([{ script: expect.stringContaining(KEY), connected: false }])
   expect(s.scripts[0]?.script).toMatch(/^new='copy'$/m)
   const [before, after] = [s.id, copy].map(id => s.t.service.get(id).vm.config.nics[0]?.mac)
@@ -79,8 +79,8 @@ test('the next service continues after a kill', async () => {
   await reached.promise
   // The next service asks the real agent.
   const next = await s.t.again()
-  await expect.poll(() => next.get(copy).vm.config.customisation, { timeout: 10_000 }).toBeUndefined()
-  await expect.poll(() => s.connected(copy), { timeout: 10_000 }).toEqual([true, true])
+  await expect.poll(() => next.get(copy).vm.config.customisation).toBeUndefined()
+  await expect.poll(() => s.connected(copy)).toEqual([true, true])
   killed.reject(new Error('killed'))
 })
 

@@ -29,7 +29,7 @@ test('one host gets a VM, however many try, and none when the failed host is bac
   const now = { key: LEASE, revision: (await hosts.store.get(LEASE))?.revision ?? 0 }
   const attempts = await Promise.allSettled([1, 2, 3].map(() => failover.takeOver(id, host, now)))
   expect(attempts.filter(each => each.status === 'fulfilled' && each.value === 'bravo')).toHaveLength(1)
-  await expect.poll(async () => (await b.driver.get(id))?.power, { timeout: 10_000 }).toBe('running')
+  await expect.poll(async () => (await b.driver.get(id))?.power).toBe('running')
   expect(await failover.takeOver(id, host, now)).toBeUndefined()
   // The first host still runs it, as if it had only been cut off.
   expect((await a.driver.get(id))?.power).toBe('running')
@@ -61,5 +61,5 @@ test('the next host gets the firmware as it was last kept', async () => {
   expect((await hosts.store.get(key))?.value).toEqual(kept)
   await failover.takeOver(id, host, fence)
   expect(await migrationStore(hosts).get(id)).toMatchObject({ afterFailure: true, hostState: kept })
-  await expect.poll(async () => (await b.driver.get(id))?.power, { timeout: 10_000 }).toBe('running')
+  await expect.poll(async () => (await b.driver.get(id))?.power).toBe('running')
 })

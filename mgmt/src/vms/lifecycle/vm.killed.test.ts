@@ -74,7 +74,7 @@ const OPERATIONS: [string, (service: VmService, id: string, uploadId: string) =>
 /** Nothing incomplete, no surplus record, definition or file, and no lock that is still held. */
 async function expectWhole(t: Test, service: VmService, names: string[][], context: string) {
   const busy = () => service.list().filter(vm => vm.state.taskId !== null || vm.state.phase !== 'ready')
-  await expect.poll(busy, { timeout: 20_000, message: context }).toEqual([])
+  await expect.poll(busy, { message: context }).toEqual([])
   const vms = service.list()
   expect(names, context).toContainEqual(vms.map(({ name }) => name))
   expect(vms.map(vm => vm.state.problem).filter(Boolean), context).toEqual([])
@@ -82,7 +82,7 @@ async function expectWhole(t: Test, service: VmService, names: string[][], conte
   const isLinked = vms.some(({ name }) => name.startsWith('c-'))
   const snapshots = async () =>
     (await Promise.all(vms.map(vm => service.snapshots.list(vm.id)))).flatMap(each => each.snapshots)
-  await expect.poll(snapshots, { timeout: 20_000, message: context }).toHaveLength(isLinked ? 1 : 0)
+  await expect.poll(snapshots, { message: context }).toHaveLength(isLinked ? 1 : 0)
   const ids = (all: readonly { id: string }[]) => all.map(({ id }) => id).toSorted()
   expect(ids(await t.driver.list()), context).toEqual(ids(vms))
 

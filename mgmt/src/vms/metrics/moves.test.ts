@@ -53,7 +53,7 @@ test('they stay while the new host does not accept them, and are deleted with th
   const sampler = { release() {}, forget: (id: string) => core.metrics.forget(id) }
   const moves = createMetricsMoves(core, records, sampler, () => peers)
   moves.forget('a')
-  await vi.waitFor(() => expect(asked).toEqual(['other /api/v1/vms/a/metrics']))
+  await vi.waitFor(() => expect(asked).toEqual(['other /api/v1/vms/a/metrics']), SOON)
   expect(core.metrics.rows('a')).toHaveLength(1)
   present.clear()
   moves.forget('a')

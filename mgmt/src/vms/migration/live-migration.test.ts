@@ -24,7 +24,7 @@ async function expectWhole({ a, b, store }: TwoHosts, services: { old: VmService
     ...(await store.list(keyOf(migrationRecord))).entries,
     ...(await store.list(keyOf(incomingRecord))).entries,
   ]
-  await expect.poll(left, { timeout: 10_000 }).toEqual([])
+  await expect.poll(left).toEqual([])
   const owner = (await ownerOf(store, 'vms', id))?.hostId
   const hasMoved = owner === b.core.hostId
   const [here, there, service] = hasMoved ? [b, a, services.new] : [a, b, services.old]
@@ -72,9 +72,7 @@ test('the new host connects the disks of the VM that arrives', async () => {
   const id = await running(hosts)
   const connect = vi.spyOn(b.storage.layers, 'connect')
   await a.service.migration.migrate(id, { live: true }, BY)
-  await expect
-    .poll(() => hosts.store.list(keyOf(migrationRecord)).then(({ entries }) => entries.length), { timeout: 10_000 })
-    .toBe(0)
+  await expect.poll(() => hosts.store.list(keyOf(migrationRecord)).then(({ entries }) => entries.length)).toBe(0)
   await expect.poll(() => b.driver.get(id)).toMatchObject({ power: 'running' })
   expect(connect.mock.calls).toEqual([[a.service.get(id).vm.config.disks[0]?.volumeId]])
 })

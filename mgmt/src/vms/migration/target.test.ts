@@ -32,9 +32,9 @@ test('a VM starts on its new host as soon as the pools with its disks are availa
   const id = await t.make()
   isAway = true
   await arrive(t, id)
-  await expect.poll(() => asked, { timeout: 5_000 }).toBeGreaterThan(1)
+  await expect.poll(() => asked).toBeGreaterThan(1)
   isAway = false
-  await expect.poll(() => t.service.get(id).vm.state.power, { timeout: 5_000 }).toBe('running')
+  await expect.poll(() => t.service.get(id).vm.state.power).toBe('running')
   await expect.poll(() => arriving(t)).toBe(0)
 })
 
@@ -64,5 +64,5 @@ test('a VM that is starting when the service stops is left to the next service',
   await closed
   await t.service.close()
   const next = await t.again()
-  await expect.poll(() => next.get(id).vm.state.power, { timeout: 5_000 }).toBe('running')
+  await expect.poll(() => next.get(id).vm.state.power).toBe('running')
 })

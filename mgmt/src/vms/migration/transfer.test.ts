@@ -22,7 +22,7 @@ async function expectWhole(
   services: { old: VmService; new: VmService },
   { id, isLive }: { id: string; isLive: boolean },
 ) {
-  await expect.poll(async () => (await store.list(keyOf(migrationRecord))).entries, { timeout: 10_000 }).toEqual([])
+  await expect.poll(async () => (await store.list(keyOf(migrationRecord))).entries).toEqual([])
   const owner = (await ownerOf(store, 'vms', id))?.hostId
   const hasMoved = owner === b.core.hostId
   const [here, there, service] = hasMoved ? [b, a, services.new] : [a, b, services.old]
@@ -54,7 +54,7 @@ test('a running VM stays when the pool of the other host is full before its disk
   a.driver.simulate.power(id, 'running', STARTED_AT)
   await writeSimDisk((await a.driver.get(id))?.hardware.disks[0]?.path ?? '', CONTENT)
   vi.spyOn(b.storage.moves, 'watchSpace').mockImplementation(async () => {
-    await vi.waitFor(async () => expect((await hosts.store.list(keyOf(migrationRecord))).entries).toHaveLength(1))
+    await expect.poll(async () => (await hosts.store.list(keyOf(migrationRecord))).entries).toHaveLength(1)
     throw new ApiError('no_space', 'The pool is full.')
   })
   const task = await a.service.migration.migrate(id, { poolId: b.storage.pools.localId(), live: true }, BY)

@@ -1,4 +1,4 @@
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { shareClipboard } from './shared-clipboard.ts'
 
 function shared(mayRead: boolean) {
@@ -19,13 +19,13 @@ function shared(mayRead: boolean) {
 test('text that is copied on one side can be pasted on the other, and is transferred once', async () => {
   const { sent, come, copyInGuest, copyHere, text } = shared(true)
   come()
-  await vi.waitFor(() => expect(sent).toEqual(['of the computer']))
+  await expect.poll(() => sent).toEqual(['of the computer'])
   copyInGuest('of the guest')
   expect(text()).toBe('of the guest')
   come()
   await copyHere('later')
   come()
-  await vi.waitFor(() => expect(sent).toEqual(['of the computer', 'later']))
+  await expect.poll(() => sent).toEqual(['of the computer', 'later'])
 })
 
 test('the clipboard is not read where the browser would ask each time', async () => {

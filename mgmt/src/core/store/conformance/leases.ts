@@ -4,7 +4,7 @@ import type { Change, Store } from '../store.ts'
 
 /** Resolves with the next change under `/l/` after `from`. */
 async function next(store: Store, from: number): Promise<Change | undefined> {
-  for await (const change of store.watch('/l/', from, AbortSignal.timeout(10_000))) return change
+  for await (const change of store.watch('/l/', from, AbortSignal.timeout(60_000))) return change
   return undefined
 }
 

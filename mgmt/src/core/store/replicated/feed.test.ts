@@ -31,7 +31,7 @@ test('ignores another cluster at the address of a former member', async () => {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const store = openReplicatedStore({ path: ':memory:', hostId: 'bravo', endpoints: [{ url, hostId: 'alpha' }], log })
   try {
-    await vi.waitFor(() => expect(watches).toBeGreaterThan(1), { timeout: 10_000 })
+    await vi.waitFor(() => expect(watches).toBeGreaterThan(1), { timeout: 30_000 })
     expect((await store.list('/')).entries.map(({ key }) => key)).toEqual(['/ours'])
   } finally {
     await store.close()

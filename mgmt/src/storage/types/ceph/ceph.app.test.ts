@@ -85,7 +85,7 @@ it('a host leaves a pool with all of its disks, also when it is lost', async () 
     expect(await post(remove, lost)).toMatchObject({ code: 'illegal_state', message: 'charlie is online.' })
     expect((await ended(`/hosts/${charlie.hostId}/actions/power-off`, { confirmName: charlie.name })).error).toBeNull()
     const now = { health: 'warning', problems: [{ code: 'OSD_HOST_DOWN' }, {}], onlyMissingPercent: 50 }
-    await expect.poll(() => get(`/pools/${poolId}/cluster`), { timeout: 20_000 }).toMatchObject(now)
+    await expect.poll(() => get(`/pools/${poolId}/cluster`)).toMatchObject(now)
     expect((await ended(remove, lost)).error?.message).toContain('only on offline disks')
     expect((await ended(remove, { ...lost, acceptLoss: true })).error).toBeNull()
     expect(await places()).toEqual([[own.hostId, 'working']])

@@ -172,7 +172,7 @@ test('the next start of a service completes the move when it was killed before o
     await expect.poll(isReached).toBe(true)
     await s.t.again({ withStorage: true })
     const { volumes } = storageRecords(s.t.core)
-    await expect.poll(async () => (await volumes.require(s.volumeId)).config.leftIn, { timeout: 5_000 }).toBeUndefined()
+    await expect.poll(async () => (await volumes.require(s.volumeId)).config.leftIn).toBeUndefined()
     await s.isWhole(ends)
   }
 })
