@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest'
-import { until } from '../../../../tests/lib/wait.ts'
 import { createUnderWay } from './under-way.ts'
 
 it('ends stalled requests when a host does not respond, and lets transfers that make progress continue', async () => {
   const ended: string[] = []
   let received = 0
+  let isDownloading = true
+  const firstEnded = Promise.withResolvers<void>()
   const sent = (name: string, read: () => number) => ({
     socket: {
       get bytesRead() {
@@ -12,7 +13,10 @@ it('ends stalled requests when a host does not respond, and lets transfers that 
       },
       bytesWritten: 100,
     },
-    destroy: () => ended.push(name),
+    destroy() {
+      ended.push(name)
+      firstEnded.resolve()
+    },
     once: () => {},
   })
   const underWay = createUnderWay(new AbortController().signal, [2, 2])
@@ -22,7 +26,7 @@ it('ends stalled requests when a host does not respond, and lets transfers that 
   )
   underWay.add(
     'bravo',
-    sent('downloads', () => (received < 10 ? received++ : received)),
+    sent('downloads', () => (isDownloading ? received++ : received)),
   )
   underWay.add(
     'charlie',
@@ -34,9 +38,9 @@ it('ends stalled requests when a host does not respond, and lets transfers that 
     .then(() => {
       isOver = true
     })
-  await until('the stuck request is ended', () => ended.length === 1, { deadlineMs: 5_000, everyMs: 1 })
+  await firstEnded.promise
   expect([ended, isOver]).toEqual([['waits for a response'], false])
-  // The download stops making progress too.
+  isDownloading = false
   await ending
   expect(ended).toEqual(['waits for a response', 'downloads'])
 })

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { connect, createServer } from 'node:tls'
 import { afterAll, describe, expect, it } from 'vitest'
 import { testCa } from '../../testing/authority.ts'
+import { cpuTimeMs } from '../../testing/cpu-time.ts'
 import { chainOf, readCertificates, readPrivateKey, subjectOf, trusting } from './certificates.ts'
 
 const { root, issuing, server, withoutSubject } = await testCa()
@@ -56,9 +57,9 @@ describe('certificates in a PEM text', () => {
   })
 
   it('are parsed in linear time', () => {
-    const began = performance.now()
+    const began = cpuTimeMs()
     expect(() => readCertificates('-----BEGIN CERTIFICATE-----'.repeat(100_000))).toThrow('truncated')
-    expect(performance.now() - began).toBeLessThan(2_000)
+    expect(cpuTimeMs() - began).toBeLessThan(2_000)
   })
 })
 

@@ -1,9 +1,14 @@
-import { expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { GuestPort } from '../../vms/vm.port.ts'
 import { endGuests } from './end-guests.ts'
 
 const LONG = { deadlineMs: 10_000, pollMs: 5 }
 const SHORT = { deadlineMs: 300, pollMs: 5 }
+
+/** Only the checks of the guests take time, so that a busy computer cannot use up a deadline. */
+const CHECK_MS = 20
+beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'] }))
+afterEach(() => void vi.useRealTimers())
 
 interface Guest {
   /** How often it is checked before it has shut down. */
@@ -19,6 +24,7 @@ function hypervisor(guests: Record<string, Guest>) {
   const calls: string[] = []
   const port: Pick<GuestPort, 'running' | 'act'> = {
     async running() {
+      vi.advanceTimersByTime(CHECK_MS)
       for (const [name, guest] of on) {
         if (guest.asked && !guest.isPaused && guest.obeysAfter-- <= 0) on.delete(name)
       }
@@ -97,7 +103,8 @@ test('an unresponsive hypervisor is retried, and delays the host until the deadl
   await endGuests(late, 'host', task().context, LONG)
   expect(guests.calls).toEqual(['shutdown a'])
   const { context, lines } = task()
-  await endGuests({ ...guests, running: () => Promise.reject(new Error('no')) }, 'host', context, SHORT)
+  const running = () => guests.running('').then(() => Promise.reject(new Error('no')))
+  await endGuests({ ...guests, running }, 'host', context, SHORT)
   expect(lines).toEqual(['The virtualisation service is not responding. Retrying'])
 })
 

@@ -19,7 +19,7 @@ async function serve(change: (response: Buffer) => Buffer | undefined): Promise<
   await new Promise<void>(resolve => socket.bind(0, '127.0.0.1', resolve))
   return socket.address().port
 }
-const ask = async (port: number) => await queryTimeServer('127.0.0.1', { port, timeoutMs: 300 })
+const ask = async (port: number, timeoutMs = 30_000) => await queryTimeServer('127.0.0.1', { port, timeoutMs })
 
 it('reads the maximum error of a server, as a Windows domain controller reports it', async () => {
   const port = await serve(response => {
@@ -39,6 +39,6 @@ it('detects a server that is not synchronised', async () => {
 })
 
 it('does not wait forever', async () => {
-  expect(await ask(await serve(() => undefined))).toBe('silent')
-  expect(await ask(await serve(response => response.subarray(0, 20)))).toBe('silent')
+  expect(await ask(await serve(() => undefined), 100)).toBe('silent')
+  expect(await ask(await serve(response => response.subarray(0, 20)), 300)).toBe('silent')
 })
