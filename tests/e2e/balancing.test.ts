@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Cluster } from '../../mgmt/src/cluster/cluster.schema.ts'
 import type { Pool, Volume } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import { nameInWizard } from '../lib/flows.ts'
 import { SimService } from '../lib/service.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
@@ -15,11 +16,7 @@ const hostOf = async (name: string) => (await list<Vm>('vms')).find(vm => vm.nam
 
 beforeAll(async () => {
   bravo = await SimService.start({ seed: 0, host: 'bravo' })
-  const access = { address: new URL(bravo.url).host, code: bravo.setupCode }
-  await taskDone(at.api, await at.api.post('/api/v1/cluster/members', access))
-  const isOnline = async () =>
-    (await at.api.get<Cluster>('/api/v1/cluster')).members.filter(({ status }) => status === 'online').length === 2
-  await until('both are online', isOnline)
+  await at.addHost(bravo)
   const { hostId } = await at.api.get<Cluster>('/api/v1/cluster')
   for (const name of ['web-1', 'web-2'])
     await taskDone(at.api, await at.api.post('/api/v1/vms', { name, hostId, memoryMiB: 256, start: true }))
@@ -66,8 +63,7 @@ it('a recommended move is applied, and fulfils the rule', async () => {
 
 it('a new VM gets the host and the pool that the form shows', async () => {
   const { page } = at.visitor
-  await page.goto('/vms/new')
-  await page.getByLabel('Name', { exact: true }).fill('placed')
+  await nameInWizard(page, 'placed')
   await page.getByRole('radio', { name: /^No media/ }).check()
   const shown = (term: string) => page.locator(`dt:text-is("${term}") + dd`).textContent()
   const pool = page.getByLabel('Pool', { exact: true })
@@ -116,7 +112,7 @@ it('before a maintenance, the dialog says how many VMs are shut down, and offers
   await at.visitor.screenshot('what a maintenance means')
   await dialog.getByRole('button', { name: 'Shut down 2 VMs and enter maintenance mode' }).click()
   await page.getByText(/Shut down for maintenance: local-., local-./).waitFor()
-  expect(await Promise.all(['web-1', 'web-2', 'local-1'].map(hostOf))).toEqual(['bravo', 'bravo', 'alpha'])
+  await expect.poll(() => Promise.all(['web-1', 'web-2', 'local-1'].map(hostOf))).toEqual(['bravo', 'bravo', 'alpha'])
   await page.getByRole('button', { name: 'Exit maintenance mode' }).click()
   const running = async () => (await list<Vm>('vms')).filter(({ state }) => state.power === 'running').length
   await until('they run again', async () => (await running()) === 4)
@@ -129,7 +125,7 @@ it('before a maintenance, the dialog says how many VMs are shut down, and offers
   await at.visitor.screenshot('a maintenance that copies disks')
   await enter.click()
   await page.getByText('This host is in maintenance mode').waitFor()
-  expect([await hostOf('local-1'), await hostOf('local-2'), await running()]).toEqual(['bravo', 'bravo', 4])
+  await expect.poll(() => Promise.all([hostOf('local-1'), hostOf('local-2'), running()])).toEqual(['bravo', 'bravo', 4])
 })
 
 it('a page opens at its top', async () => {

@@ -11,6 +11,7 @@ import { isoWith } from '../../mgmt/src/testing/files.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { ApiClient } from '../lib/api.ts'
 import type { Visitor } from '../lib/browser.ts'
+import { nameInWizard } from '../lib/flows.ts'
 import { PASSWORD, SimService } from '../lib/service.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
@@ -55,7 +56,8 @@ async function joinFromSetupPage(): Promise<void> {
   await there.page.getByRole('button', { name: 'Join the cluster' }).click()
   await there.page.waitForURL(/\/login$/)
   await there.login(PASSWORD)
-  await until('both are members', async () => (await hostNames()).join() === 'alpha,charlie')
+  await at.whenOnline(2)
+  expect(await hostNames()).toEqual(['alpha', 'charlie'])
 }
 
 it('a new host joins from its setup page, with the code of the cluster', joinFromSetupPage)
@@ -63,8 +65,7 @@ it('a new host joins from its setup page, with the code of the cluster', joinFro
 it('a VM is created on another host, or on the one that has most room, with the reason', async () => {
   const { page } = at.visitor
   const create = async (name: string, host: string) => {
-    await page.goto('/vms/new')
-    await page.getByLabel('Name', { exact: true }).fill(name)
+    await nameInWizard(page, name)
     await page.getByRole('radio', { name: /^No media/ }).check()
     await page.getByLabel('Host', { exact: true }).selectOption({ label: host })
     await page.getByRole('button', { name: 'Create only' }).click()
@@ -73,9 +74,9 @@ it('a VM is created on another host, or on the one that has most room, with the 
   await create('named', 'charlie')
   expect(await hostOf('named')).toBe('charlie')
   await create('placed', 'Automatic: least loaded host')
-  const reasons = (await list<Task>('tasks')).flatMap(({ log }) => log.map(({ message }) => message))
+  const reasons = async () => (await list<Task>('tasks')).flatMap(({ log }) => log.map(({ message }) => message))
   const reason = `Placed on ${await hostOf('placed')}, the least loaded of 2 suitable hosts`
-  expect(reasons).toContainEqual(expect.stringContaining(reason))
+  await expect.poll(reasons).toContainEqual(expect.stringContaining(reason))
 })
 
 it('an ISO is uploaded to another host', async () => {
@@ -133,6 +134,8 @@ it('a member is renamed from the page of another one', async () => {
 it('the other one continues without the first, which follows when it is back', async () => {
   // Its page reports that it cannot reach the host.
   await at.visitor.page.goto('about:blank')
+  // First the service: it starts and ends programs all the time.
+  process.kill(at.service.pid, 'SIGSTOP')
   const children = readFileSync(`/proc/${at.service.pid}/task/${at.service.pid}/children`, 'utf8')
   const processes = [at.service.pid, ...children.trim().split(' ').map(Number)]
   for (const pid of processes) process.kill(pid, 'SIGSTOP')
@@ -169,6 +172,9 @@ it('a host that responds leaves with its VMs, and one that is lost is declared g
   expect(await hostOf('named')).toBeUndefined()
   const onDelta = await ApiClient.connect(charlie.url)
   await onDelta.login(PASSWORD)
+  // The cluster forgets it before it has removed its own part.
+  const isLeft = ({ kind, status }: Task) => kind === 'cluster.leave' && status === 'succeeded'
+  await until('it is standalone', async () => (await list<Task>('tasks', onDelta)).some(isLeft))
   expect((await list<Vm>('vms', onDelta)).map(({ name }) => name)).toContain('named')
 
   const { code } = await onDelta.post<JoinCode>('/api/v1/cluster/code')

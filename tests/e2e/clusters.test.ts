@@ -47,6 +47,7 @@ it('a host is added by its address and its code, with its VMs', async () => {
   await page.getByRole('dialog').getByRole('button', { name: 'Add host' }).click()
 
   await page.getByRole('link', { name: 'bravo', exact: true }).waitFor()
+  await at.whenOnline(2)
   await page.goto('/vms')
   await page.getByRole('link', { name: `${vm?.name}-bravo` }).waitFor()
   await at.visitor.screenshot('the VMs of two hosts')
@@ -71,7 +72,10 @@ it('the page of any host manages all of them, with the same password', async () 
   await api.login(PASSWORD)
   expect((await list<Host>(api, 'hosts')).map(host => host.name).sort()).toEqual(['alpha', 'bravo'])
   expect(await list<Vm>(api, 'vms')).toHaveLength(2)
-  const { members } = await api.get<Cluster>('/api/v1/cluster')
+  const members = await until('it has connected to the other one', async () => {
+    const { members } = await api.get<Cluster>('/api/v1/cluster')
+    return members.every(({ certificate }) => certificate !== null) && members
+  })
   expect(members.map(({ name, status }) => `${name} ${status}`).sort()).toEqual(['alpha online', 'bravo online'])
   // Each names the certificate that the other one presents.
   const certificates = ({ members }: Cluster) => members.map(({ name, certificate }) => [name, certificate]).sort()

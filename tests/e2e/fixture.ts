@@ -1,9 +1,10 @@
 import type { Browser } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, vi } from 'vitest'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
 import { openBrowser, Visitor, type VisitorOptions } from '../lib/browser.ts'
 import { PASSWORD, type SimOptions, SimService } from '../lib/service.ts'
+import { taskDone } from '../lib/tasks.ts'
 
 export interface Fixture {
   readonly service: SimService
@@ -14,6 +15,10 @@ export interface Fixture {
   open(options?: VisitorOptions & { url?: string }): Promise<Visitor>
   /** The current data of the host with this name, from the API. */
   hostNamed(name: string): Promise<Host>
+  /** Waits until there are this many hosts, and the service has the data of each. */
+  whenOnline(count: number): Promise<void>
+  /** Forms a cluster of two hosts. */
+  addHost(other: SimService): Promise<void>
 }
 
 /**
@@ -45,7 +50,18 @@ export function fixture({ setUp, ...options }: SimOptions & { setUp: boolean }):
     await service?.stop()
   })
 
+  const hosts = async () => (await api.get<{ items: Host[] }>('/api/v1/hosts')).items
+  const whenOnline = async (count: number) => {
+    const statuses = async () => (await hosts()).map(({ state }) => state.status)
+    await vi.waitFor(async () => expect(await statuses()).toEqual(Array(count).fill('online')), 60_000)
+  }
+
   return {
+    whenOnline,
+    async addHost({ url, setupCode }) {
+      await taskDone(api, await api.post('/api/v1/cluster/members', { address: new URL(url).host, code: setupCode }))
+      await whenOnline(2)
+    },
     get service() {
       return service
     },
@@ -59,8 +75,7 @@ export function fixture({ setUp, ...options }: SimOptions & { setUp: boolean }):
       visitor = value
     },
     hostNamed: async name => {
-      const { items } = await api.get<{ items: Host[] }>('/api/v1/hosts')
-      const host = items.find(each => each.name === name)
+      const host = (await hosts()).find(each => each.name === name)
       if (host === undefined) throw new Error(`there is no host ${name}`)
       return host
     },

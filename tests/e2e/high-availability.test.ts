@@ -1,8 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { Cluster } from '../../mgmt/src/cluster/cluster.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { SimService } from '../lib/service.ts'
-import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { fixture } from './fixture.ts'
 
@@ -14,12 +12,8 @@ const find = async (name: string) =>
 
 beforeAll(async () => {
   bravo = await SimService.start({ seed: 0, host: 'bravo' })
-  const access = { address: new URL(bravo.url).host, code: bravo.setupCode }
-  await taskDone(at.api, await at.api.post('/api/v1/cluster/members', access))
-  const members = async () => (await at.api.get<Cluster>('/api/v1/cluster')).members
-  const areOnline = async () => (await members()).filter(({ status }) => status === 'online').length === 2
-  await until('both are online', areOnline)
-  const hostId = (await members()).find(({ name }) => name === 'bravo')?.id
+  await at.addHost(bravo)
+  const { id: hostId } = await at.hostNamed('bravo')
   for (const [name, disks] of [
     ['router', []],
     ['archive', [{ sizeGiB: 1 }]],
@@ -38,7 +32,7 @@ it('high availability is switched on, and each VM says whether it is protected',
   const { page } = at.visitor
   await page.goto('/cluster')
   const card = page.getByRole('region', { name: 'High availability' })
-  await card.getByRole('switch', { name: /^Restart virtual machines on other hosts/ }).check()
+  await card.getByRole('switch', { name: /^Restart virtual machines on other hosts/ }).click()
   await card.getByText('If alpha fails, there is no failover', { exact: false }).waitFor()
   await card.getByRole('row', { name: /^bravo 1 –$/ }).waitFor()
   expect(await at.visitor.findingsInBothThemes()).toEqual([])
@@ -59,6 +53,8 @@ it('a VM is left out in its settings', async () => {
   const save = async () => {
     await page.getByRole('button', { name: 'Save changes' }).click()
     await page.getByText('Settings of router saved').first().waitFor()
+    // The form is reset to the saved settings, which would undo the next input.
+    await page.getByRole('button', { name: 'Discard' }).waitFor({ state: 'detached' })
   }
   await toggle.uncheck()
   await save()

@@ -5,8 +5,6 @@ import type { Cluster } from '../../mgmt/src/cluster/cluster.schema.ts'
 import type { HostUpdate } from '../../mgmt/src/host/updates/update.schema.ts'
 import { KEYS, testBundle } from '../../mgmt/src/testing/update-bundle.ts'
 import { SimService } from '../lib/service.ts'
-import { taskDone } from '../lib/tasks.ts'
-import { until } from '../lib/wait.ts'
 import { fixture } from './fixture.ts'
 
 /** Two hosts are updated and restarted from the page of the first. */
@@ -15,11 +13,7 @@ const at = fixture({ setUp: true, seed: 0, host: 'alpha', updateKey })
 let bravo: SimService
 beforeAll(async () => {
   bravo = await SimService.start({ seed: 0, host: 'bravo', updateKey })
-  const access = { address: new URL(bravo.url).host, code: bravo.setupCode }
-  await taskDone(at.api, await at.api.post('/api/v1/cluster/members', access))
-  const isOnline = async () =>
-    (await at.api.get<Cluster>('/api/v1/cluster')).members.filter(({ status }) => status === 'online').length === 2
-  await until('both are online', isOnline)
+  await at.addHost(bravo)
 })
 afterAll(() => bravo?.stop())
 
