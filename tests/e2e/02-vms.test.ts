@@ -6,6 +6,7 @@ import {
   deleteInBrowser,
   nameInWizard,
   screenInBrowser,
+  searchInBrowser,
   stateInList,
   terminalText,
   uploadInBrowser,
@@ -197,7 +198,7 @@ describe('a list of many virtual machines', () => {
     await page.getByLabel('Status', { exact: true }).selectOption('off')
     const off = (await list()).filter(vm => vm.state.power === 'off').length
     await page.getByText(String(off), { exact: true }).first().waitFor()
-    expect(page.url()).toContain('power=off')
+    await page.waitForURL(/power=off/)
     await page.reload()
     expect(await page.getByLabel('Status', { exact: true }).inputValue()).toBe('off')
     // A state without VMs keeps the filter visible.
@@ -322,15 +323,12 @@ describe('a list of many virtual machines', () => {
     const name = off?.name ?? ''
     await page.goto('/')
     await page.getByRole('heading', { name: 'Dashboard' }).waitFor()
-    await page.keyboard.press('Control+k')
-    await page.getByRole('dialog', { name: 'Search and commands' }).waitFor()
-    await page.keyboard.type(name)
-    await page.getByRole('option', { name }).first().waitFor()
+    await searchInBrowser(page, name)
+    await page.getByRole('option', { name, selected: true }).waitFor()
     await page.keyboard.press('Enter')
     await page.getByRole('heading', { level: 1, name, exact: true }).waitFor()
-    await page.keyboard.press('Control+k')
-    await page.keyboard.type(`Start ${name}`)
-    await page.getByRole('option', { name: `Start ${name}` }).waitFor()
+    await searchInBrowser(page, `Start ${name}`)
+    await page.getByRole('option', { name: `Start ${name}`, selected: true }).waitFor()
     await page.keyboard.press('Enter')
     await until(`${name} runs`, async () => (await list()).find(vm => vm.name === name)?.state.power === 'running')
   })

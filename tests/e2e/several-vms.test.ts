@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
 import type { SnapshotOfVm } from '../../mgmt/src/vms/snapshots/snapshot.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import { searchInBrowser } from '../lib/flows.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { fixture } from './fixture.ts'
@@ -22,9 +23,7 @@ async function choose(action: string, ...names: string[]) {
 /** Types into the search, and opens a result. */
 async function search(text: string, result: RegExp) {
   const { page } = at.visitor
-  await page.keyboard.press('Control+k')
-  await page.getByRole('dialog', { name: 'Search and commands' }).waitFor()
-  await page.keyboard.type(text)
+  await searchInBrowser(page, text)
   await page.getByRole('option', { name: result }).first().click()
 }
 
@@ -95,11 +94,11 @@ it('protects several against deletion, and allows it again', async () => {
     (await vms()).filter(vm => vm.config.protected === true).length === (wanted ? 2 : 0)
   await page.goto('/vms')
   await choose('Protect against deletion', 'db-1', 'full')
-  await until('both are protected', areProtected(true))
   await page.getByText('Protect against deletion: 2 VMs').waitFor()
+  await until('both are protected', areProtected(true))
   await choose('Allow deletion', 'db-1', 'full')
-  await until('none is protected', areProtected(false))
   await page.getByText('Allow deletion: 2 VMs').waitFor()
+  await until('none is protected', areProtected(false))
 })
 
 it('reboots those that run, and the search opens the task', async () => {

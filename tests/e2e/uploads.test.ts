@@ -74,7 +74,8 @@ describe('files from users', () => {
   it('are downloaded by the host, from private addresses when an administrator allows it', async () => {
     const { page } = at.visitor
     const content = isoWith({ label: 'served', boots: ['bios'] })
-    const served: ServedFile = { content, breaks: [4096] }
+    const shown = Promise.withResolvers<void>()
+    const served: ServedFile = { content, breaks: [4096], held: shown.promise }
     await using server = await fileServer({ '/served.iso': served })
     const importIt = async () => {
       await page.getByRole('button', { name: 'Import from URL' }).click()
@@ -94,6 +95,7 @@ describe('files from users', () => {
     await importIt()
     await page.getByRole('progressbar', { name: 'Download of served' }).waitFor()
     await at.visitor.screenshot('a download')
+    shown.resolve()
     await page.getByRole('row', { name: /served.*ISO/ }).waitFor()
     await page.getByRole('button', { name: 'Cloud images' }).click()
     await page.getByRole('button', { name: 'Import Debian 13 (trixie)' }).waitFor()

@@ -11,12 +11,13 @@ const HOUR = 3600
 const DAY = 24 * HOUR
 /** The averages of an hour. */
 const SLOTS = 12
+/** The same for all VMs, also when the next hour begins in between. */
+const thisHour = Math.floor(Date.now() / 1000 / HOUR) * HOUR
 
 /** Creates a VM with metrics of the last twelve hours: each hour back, the processor was busier by `percent`. */
 async function create(name: string, percent: number, start = false): Promise<string> {
   const accepted = await at.api.post<{ taskId: string; resourceId: string }>('/api/v1/vms', { name, start })
   await taskDone(at.api, accepted)
-  const thisHour = Math.floor(Date.now() / 1000 / HOUR) * HOUR
   const body: MovedMetrics = {
     rows: Array.from({ length: 12 }, (_, index) => {
       const values = new Float32Array(SLOTS).fill(percent * (index + 1))
@@ -80,10 +81,10 @@ it('shows the screens of VMs side by side, and opens the one that is clicked', a
   await page.getByRole('button', { name: 'Show screens' }).click()
   const screens = page.getByRole('list', { name: 'Screens' })
   await until('all VMs are shown', async () => (await screens.getByRole('listitem').count()) === 3)
-  // Those that are off have none.
-  expect(await screens.locator('canvas').count()).toBe(1)
   const drawn = async () => colours(await at.visitor.canvas('ul[aria-label=Screens] canvas')) > 1
   await until('the screen is drawn', drawn)
+  // Those that are off have none.
+  expect(await screens.locator('canvas').count()).toBe(1)
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('screens of VMs')
   await screens.getByRole('link', { name: /^shop-1/ }).click()

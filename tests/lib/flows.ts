@@ -92,6 +92,16 @@ export async function createInBrowser({ page }: Visitor, input: WizardInput, dea
   if (await refusal.isVisible()) throw new Error(`the VM was not made: ${await refusal.textContent()}`)
 }
 
+/** Opens the search with the keyboard, and types into it. */
+export async function searchInBrowser(page: Page, text: string): Promise<void> {
+  const dialog = page.getByRole('dialog', { name: 'Search and commands' })
+  await dialog.waitFor({ state: 'detached' })
+  await page.keyboard.press('Control+k')
+  // The field gets the focus a frame after the dialog appears.
+  await dialog.getByRole('combobox').and(page.locator(':focus')).waitFor()
+  await page.keyboard.type(text)
+}
+
 /** Selects a power action in the menu of the open VM page. */
 export async function actInBrowser(page: Page, action: string): Promise<void> {
   await page.getByRole('button', { name: 'Actions', exact: true }).click()

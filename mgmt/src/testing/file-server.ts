@@ -7,6 +7,8 @@ export interface ServedFile {
   content: Buffer
   /** Ends the connection after this number of bytes, once for each entry. */
   breaks?: number[]
+  /** Requests are answered when this has resolved. */
+  held?: Promise<void>
   /** Does not support `Range`. */
   isSimple?: boolean
   /** Does not report its length. */
@@ -35,7 +37,7 @@ export async function fileServer(paths: Record<string, ServedFile | string>, tls
     const { range, 'if-range': ifRange } = request.headers
     asked.push([request.url, range, ifRange].filter(Boolean).join(' '))
     const found = paths[request.url ?? '']
-    if (typeof found === 'object') return send(request, response, found)
+    if (typeof found === 'object') return void Promise.resolve(found.held).then(() => send(request, response, found))
     if (found !== undefined) response.setHeader('location', found)
     response.writeHead(found === undefined ? 404 : 302).end()
   }
