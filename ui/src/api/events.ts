@@ -29,6 +29,7 @@ export function followEvents(client: QueryClient, onTask: (task: Task) => void):
   let retry: ReturnType<typeof setTimeout> | undefined
   let source: EventSource | undefined
   let refused = false
+  let wasOpen = false
 
   const receive = (message: MessageEvent<string>) => {
     const event = parse(message.data)
@@ -44,7 +45,9 @@ export function followEvents(client: QueryClient, onTask: (task: Task) => void):
     source.onopen = () => {
       connectionStore.set('live')
       if (refused) cache.refreshAll()
+      else if (!wasOpen) cache.catchUp()
       refused = false
+      wasOpen = true
     }
     source.onerror = () => {
       connectionStore.set('lost')

@@ -107,6 +107,11 @@ export function createInvalidator(client: QueryClient) {
       addEvent(changes, event)
       arm()
     },
+    /** Refreshes what events keep up to date. The stream replays nothing from before its first connection. */
+    catchUp(): void {
+      for (const { queryKey } of client.getQueryCache().getAll())
+        if (queryKey[1] === 'list' || queryKey[1] === 'one') mark(queryKey.slice(0, 2))
+    },
     /** Refreshes everything after missed events. */
     refreshAll(): void {
       void client.invalidateQueries()
