@@ -10,7 +10,7 @@ import { clusterStore } from './cluster.store.ts'
 import type { Gossip } from './gossip/gossip.ts'
 import type { Levels } from './level/levels.ts'
 import type { LocalActions } from './membership/local-actions.ts'
-import { memberStore } from './membership/member.store.ts'
+import { type Member, memberStore } from './membership/member.store.ts'
 import { followMembers, type Members } from './membership/members.ts'
 import type { Peers } from './peers/index.ts'
 import type { PortLimit } from './port-limit.ts'
@@ -85,6 +85,14 @@ export function createClusterService(
     const { id: _, ...record } = found.member
     const next = { ...record, ...local.self() }
     if (!isDeepStrictEqual(next, record)) await records.put(core.hostId, next, found.revision)
+  }
+  /** Resolves with this host's record as it was before. The leader may be changing it at the same time. */
+  const setState = async (state: Member['state']) => {
+    for (let found = await records.get(core.hostId); found !== undefined; found = await records.get(core.hostId)) {
+      const { id: _, ...record } = found.member
+      if (await records.put(core.hostId, { ...record, state }, found.revision)) return record
+    }
+    return undefined
   }
   let keepAt = 0
   /** Connects to the other members as soon as this host knows its own record; does nothing when it does already. */
@@ -217,16 +225,13 @@ export function createClusterService(
         { id: hostId, name },
         requestor,
       )(async task => {
-        const found = await records.get(hostId)
-        if (found !== undefined && all().length > 1) {
-          const { id: _, ...record } = found.member
-          await records.put(hostId, { ...record, state: 'leaving' }, found.revision)
-          if (record.voter) task.log('Transferring its vote to another host')
+        const before = all().length > 1 ? await setState('leaving') : undefined
+        if (before !== undefined) {
+          if (before.voter) task.log('Transferring its vote to another host')
           const end = performance.now() + HAND_OVER_MS
           while (require(hostId).voter) {
             if (performance.now() > end) {
-              const current = await records.get(hostId)
-              if (current !== undefined) await records.put(hostId, record, current.revision)
+              await setState(before.state)
               throw new ApiError(
                 'unavailable',
                 'Its vote could not be transferred. Check that the other hosts are online.',

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simulated-hosts.ts'
+import { memberKey } from '../membership/member.store.ts'
 
 let alpha: SimulatedHost
 let bravo: SimulatedHost
@@ -60,6 +61,17 @@ test('a host that is set up joins from its own side, under another name when its
 }, 300_000)
 
 test('a voter leaves and continues alone, and the others continue without it', async () => {
+  // Its record changes between the moment at which it is read and the moment at which it is marked as leaving.
+  const { store } = alpha.deps.core
+  const commit = store.commit.bind(store)
+  const conflict = vi.spyOn(store, 'commit').mockImplementation(async (operations, conditions) => {
+    if (JSON.stringify(operations).includes('"state":"leaving"')) {
+      conflict.mockRestore()
+      const key = memberKey(alpha.id)
+      await commit([{ op: 'put', key, value: (await store.get(key))?.value }])
+    }
+    return await commit(operations, conditions)
+  })
   const left = await alpha.run('DELETE', `/cluster/members/${alpha.id}`)
   expect(left).toMatchObject({ status: 'succeeded', error: null })
   expect(await alpha.cluster()).toMatchObject({ id: null, readOnlyReason: null, members: [{ name: 'alpha' }] })
