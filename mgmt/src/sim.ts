@@ -1,4 +1,6 @@
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Config } from './config.ts'
 import type { Core } from './core/api/ports.ts'
 import type { ApiEvent } from './core/events/event.schema.ts'
@@ -37,6 +39,10 @@ import { vmKind } from './vms/vm.kind.ts'
 const TIB = 1024 ** 4
 /** Delay until the simulated DHCP notices that VMs were started, in milliseconds. */
 const ADAPTERS_MS = 500
+const HOLD_POLL_MS = 100
+
+/** Operations that do not complete while the state directory has a file `hold-NAME`, so that tests can look at them. */
+export type HeldOperation = 'installation' | 'update' | 'migration' | 'reboot'
 
 /**
  * One simulated installation. It creates the simulated drivers that depend on each other: a rebooted host runs the
@@ -46,6 +52,8 @@ export interface Simulation {
   /** Percentage of driver calls that fail. */
   readonly chaosPercent: number
   hostIds(): Promise<string[]>
+  /** Resolves when the operation is not held. */
+  released(operation: HeldOperation, signal: AbortSignal): Promise<void>
   readonly hosts: HostDriver
   readonly management: ManagementDriver
   readonly updates: UpdateDriver
@@ -77,7 +85,11 @@ const nameIn = (store: Store, kinds: readonly Kind<unknown>[]) => async (id: str
 export function createSimulation({ sim, poolDir, stateDir }: Config, version: string, store: Store): Simulation {
   const chaosPercent = sim.chaos
   const files = { mergeFiles: mergeSimDisk, growFile: growSimDisk, copyFile: copySimDisk }
-  const vms = createSimVmDriver({ chaosPercent, ...files })
+  const isHeld = (operation: HeldOperation) => existsSync(join(stateDir, `hold-${operation}`))
+  const released: Simulation['released'] = async (operation, signal) => {
+    while (isHeld(operation)) await delay(HOLD_POLL_MS, undefined, { signal })
+  }
+  const vms = createSimVmDriver({ chaosPercent, ...files, midway: signal => released('migration', signal) })
   const nameOf = nameIn(store, [volumeKind, uploadKind, imageKind])
   const makePool = (root: string, capacityBytes: number) =>
     createSimPool({ root, capacityBytes, chaosPercent, stepMs: 200, nameOf })
@@ -124,6 +136,7 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
     directory: join(stateDir, 'update'),
     version: version.replace('+', '.'),
     stepMs: 100,
+    midway: signal => released('update', signal),
   })
   const hosts = createSimHostDriver({
     version,
@@ -131,6 +144,7 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
     live: sim.live,
     emulated: sim.emulated,
     downMs: sim.rebootMs,
+    isHeld: () => isHeld('reboot'),
     firstNumber: number,
     ...(sim.hosts && { names: sim.hosts }),
     addressesOf: management.addressesNow,
@@ -140,6 +154,7 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
   return {
     chaosPercent,
     hostIds,
+    released,
     hosts,
     management,
     updates,

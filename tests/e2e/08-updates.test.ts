@@ -107,8 +107,10 @@ describe('updating a host', () => {
     await send('new.lqxupdate', testBundle('9.0.0'))
     await page.getByText('Verified', { exact: true }).waitFor()
     await at.visitor.screenshot('update staged')
-    await install().click()
-    await page.getByRole('progressbar', { name: 'Installing the update' }).waitFor()
+    await at.service.holding('update', async () => {
+      await install().click()
+      await page.getByRole('progressbar', { name: 'Installing the update' }).waitFor()
+    })
     await page.getByText('Version 9.0.0 takes effect at the next restart').waitFor()
     await page.getByRole('region', { name: 'Versions' }).getByText('Boot attempts left').waitFor()
     expect(await at.visitor.accessibilityFindings()).toEqual([])

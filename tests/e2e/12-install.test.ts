@@ -30,6 +30,10 @@ describe('installing from the pages of a live system', () => {
     }
     await page.getByRole('heading', { level: 2, name: 'Plan' }).waitFor()
   }
+  const bytesAreCounted = async () => {
+    const bar = at.visitor.page.getByRole('progressbar', { name: 'Installation' })
+    await expect.poll(async () => Number(await bar.getAttribute('aria-valuenow'))).toBeGreaterThan(0)
+  }
   const confirmed = async (disk: string) => {
     await at.visitor.page.getByRole('button', { name: 'Install…' }).click()
     const dialog = at.visitor.page.getByRole('alertdialog')
@@ -105,11 +109,13 @@ describe('installing from the pages of a live system', () => {
       if (step === 'Disk') await page.getByRole('radio', { name: 'Erase' }).check()
       if (step === 'Network and name') await page.getByLabel('Host name').fill('rack-6')
     })
-    await confirmed('/dev/sdb')
-    await page.getByRole('progressbar', { name: 'Installation' }).waitFor()
-    await page.getByRole('button', { name: 'Cancel the installation' }).click()
-    await page.getByRole('alertdialog').getByRole('button', { name: 'Cancel installation' }).click()
-    await page.getByText('Installation failed').waitFor()
+    await at.service.holding('installation', async () => {
+      await confirmed('/dev/sdb')
+      await bytesAreCounted()
+      await page.getByRole('button', { name: 'Cancel the installation' }).click()
+      await page.getByRole('alertdialog').getByRole('button', { name: 'Cancel installation' }).click()
+      await page.getByText('Installation failed').waitFor()
+    })
     expect(await findings()).toEqual([])
     expect((await state()).status).toMatchObject({
       phase: 'failed',
@@ -149,10 +155,11 @@ describe('installing from the pages of a live system', () => {
     expect(await plan.textContent()).toContain('UTC, ntp.example.org')
     expect(await page.content()).not.toContain(PASSWORD)
     expect(await findings()).toEqual([])
-    await confirmed('/dev/sda')
-    const bar = page.getByRole('progressbar', { name: 'Installation' })
-    await until('the bytes are counted', async () => Number(await bar.getAttribute('aria-valuenow')) > 0)
-    expect(await findings()).toEqual([])
+    await at.service.holding('installation', async () => {
+      await confirmed('/dev/sda')
+      await bytesAreCounted()
+      expect(await findings()).toEqual([])
+    })
     await page.getByRole('heading', { level: 2, name: /is installed on \/dev\/sda/ }).waitFor()
     const restart = page.getByRole('button', { name: 'Restart from the disk' })
     expect(await restart.getAttribute('aria-disabled')).toBe('true')

@@ -185,10 +185,14 @@ it('a running VM with its disk in a shared pool moves without being shut down', 
   await dialog.getByText('live keeps running (live migration).').waitFor()
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('a running VM is moved to another host')
-  await dialog.getByRole('button', { name: 'Migrate', exact: true }).click()
-  await page.goto('/tasks')
-  await page.getByRole('progressbar', { name: 'Progress of Migrate live to bravo' }).waitFor()
-  await at.visitor.screenshot('how much of the memory of a running VM has moved')
+  await at.service.holding('migration', async () => {
+    await dialog.getByRole('button', { name: 'Migrate', exact: true }).click()
+    // Leaving the page earlier would cancel the request.
+    await dialog.waitFor({ state: 'detached' })
+    await page.goto('/tasks')
+    await page.getByRole('progressbar', { name: 'Progress of Migrate live to bravo' }).waitFor()
+    await at.visitor.screenshot('how much of the memory of a running VM has moved')
+  })
   await until('it is on bravo', async () => (await state())?.hostName === 'bravo')
   await until('it runs', async () => (await state())?.power === 'running')
   expect((await state())?.startedAt).toBe(before?.startedAt)

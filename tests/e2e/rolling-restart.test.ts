@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Cluster } from '../../mgmt/src/cluster/cluster.schema.ts'
+import type { RollingState } from '../../mgmt/src/cluster/rolling/rolling.schema.ts'
 import type { HostUpdate } from '../../mgmt/src/host/updates/update.schema.ts'
 import { KEYS, testBundle } from '../../mgmt/src/testing/update-bundle.ts'
 import { SimService } from '../lib/service.ts'
@@ -35,11 +36,13 @@ it('all hosts are updated with one file', async () => {
   await dialog.getByText('While alpha restarts, the configuration cannot be changed', { exact: false }).waitFor()
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('update all hosts')
-  await dialog.getByRole('button', { name: 'Update', exact: true }).click()
   const card = page.getByRole('region', { name: 'Rolling update to version 9.0.0' })
-  await card.getByText('Running health checks').first().waitFor()
-  expect(await at.visitor.accessibilityFindings()).toEqual([])
-  await at.visitor.screenshot('all hosts are being updated')
+  await bravo.holding('reboot', async () => {
+    await dialog.getByRole('button', { name: 'Update', exact: true }).click()
+    await card.getByText('Running health checks').first().waitFor()
+    expect(await at.visitor.accessibilityFindings()).toEqual([])
+    await at.visitor.screenshot('all hosts are being updated')
+  })
   await card.getByRole('button', { name: 'Close' }).waitFor({ timeout: 120_000 })
   expect(await versions()).toEqual(['9.0.0', '9.0.0'])
   await card.getByRole('button', { name: 'Close' }).click()
@@ -50,10 +53,15 @@ it('a restart of all hosts stops after the present one, and is not continued', a
   await page.getByRole('button', { name: 'Restart all hosts' }).click()
   const dialog = page.getByRole('dialog')
   await dialog.getByRole('radio', { name: /^Shut down/ }).check()
-  await dialog.getByRole('button', { name: 'Restart', exact: true }).click()
   const card = page.getByRole('region', { name: 'Rolling restart' })
-  await card.getByText('Running health checks').first().waitFor()
-  await card.getByRole('button', { name: 'Stop after this host' }).click()
+  await bravo.holding('reboot', async () => {
+    await dialog.getByRole('button', { name: 'Restart', exact: true }).click()
+    await card.getByText('Running health checks').first().waitFor()
+    await card.getByRole('button', { name: 'Stop after this host' }).click()
+    await expect
+      .poll(async () => (await at.api.get<RollingState>('/api/v1/cluster/rolling-restart')).current?.status)
+      .toBe('stopping')
+  })
   await card.getByText('The remaining hosts have not been restarted.').waitFor()
   await card.getByRole('row', { name: /^bravo Done/ }).waitFor()
   await card.getByRole('row', { name: /^alpha Waiting/ }).waitFor()

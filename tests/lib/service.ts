@@ -3,6 +3,7 @@ import type { KeyObject } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { HeldOperation } from '../../mgmt/src/sim.ts'
 import { freeClusterPorts, freePort } from '../../mgmt/src/testing/ports.ts'
 import { ApiClient } from './api.ts'
 import { saveArtifact } from './artifacts.ts'
@@ -114,8 +115,7 @@ export class SimService {
         seed: options.seed ?? 40,
         chaos: options.chaosPercent ?? 0,
         live: options.live ?? false,
-        // The service has to notice it, and checks every five seconds.
-        rebootMs: options.rebootMs ?? 8_000,
+        rebootMs: options.rebootMs ?? 1_000,
         ...(options.host && { hosts: [options.host] }),
       },
     }
@@ -157,6 +157,13 @@ export class SimService {
 
   get pid(): number {
     return this.child?.pid ?? 0
+  }
+
+  /** Keeps an operation from completing until `look` has ended, however long the browser takes to show it. */
+  async holding(operation: HeldOperation, look: () => Promise<void>): Promise<void> {
+    const file = join(this.stateDir, `hold-${operation}`)
+    writeFileSync(file, '')
+    await look().finally(() => rmSync(file))
   }
 
   /** Completes the setup over the API and returns a logged-in client. */

@@ -20,7 +20,7 @@ const start = async (name: string, port?: number) => {
   const own = join(directory, name)
   await mkdir(own, { recursive: true })
   await writeFile(join(own, 'update.pub'), KEYS.publicKey.export({ type: 'spki', format: 'pem' }))
-  return await simulatedHost(name, { directory: own, rebootMs: 8_000, ...(port && { port }) })
+  return await simulatedHost(name, { directory: own, rebootMs: 1_000, ...(port && { port }) })
 }
 const current = async (host = bravo): Promise<RollingRestart | null> =>
   ((await host.api('GET', PATH)).body as RollingState).current

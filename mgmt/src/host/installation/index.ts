@@ -8,7 +8,12 @@ import { createInstallationService, type InstallationService } from './installat
 export function installationFeature(context: FeatureContext, { hosts }: Ports): Feature<InstallationService> {
   const { core, config, version, sim } = context
   const driver = sim
-    ? createSimInstallationDriver({ live: config.sim.live, version, stepMs: 40 })
+    ? createSimInstallationDriver({
+        live: config.sim.live,
+        version,
+        stepMs: 10,
+        midway: signal => sim.released('installation', signal),
+      })
     : createLinuxInstallationDriver({ directory: join(config.runDir, 'installation') })
   const service = createInstallationService(core, driver, hosts)
   return { service, routes: [installationRoutes(service)] }

@@ -1,3 +1,5 @@
+import { rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type TestApp, testApp } from '../../testing/app.ts'
 import { Installation, InstallationPlan } from './installation.schema.ts'
@@ -94,6 +96,8 @@ describe('a live system', () => {
   })
 
   it('can be cancelled, and reports that the disk does not boot', async () => {
+    const hold = join(server.deps.config.stateDir, 'hold-installation')
+    await writeFile(hold, '')
     const { plan } = await planFor()
     const started = await install({ answers: answers(), planId: plan?.id, confirm: '/dev/sda' })
     expect(started.statusCode).toBe(202)
@@ -105,6 +109,7 @@ describe('a live system', () => {
     await expect.poll(writing).toBe(true)
     expect((await server.send('POST', `/api/v1/tasks/${taskId}/actions/cancel`, admin)).statusCode).toBeLessThan(300)
     expect((await taskOf(started)).status).toBe('cancelled')
+    await rm(hold)
     expect((await look()).status).toMatchObject({ phase: 'failed', written: true })
   })
 

@@ -12,6 +12,8 @@ export interface SimInstallationOptions {
   version: string
   /** Duration of a tenth of a step. */
   stepMs?: number
+  /** Awaited after the system was copied. */
+  midway?: (signal: AbortSignal) => Promise<void>
 }
 
 const MIB = 1024 ** 2
@@ -28,7 +30,8 @@ const newKey = () =>
  * The real installer with simulated tools. `error-` in the host name makes the settings step fail, `late-error-` the
  * boot loader step, once.
  */
-export function createSimInstallationDriver({ live, version, stepMs = 0 }: SimInstallationOptions): InstallationDriver {
+export function createSimInstallationDriver(options: SimInstallationOptions): InstallationDriver {
+  const { live, version, stepMs = 0, midway } = options
   const disks = simDisks()
   const image: Facts['image'] = {
     version,
@@ -54,7 +57,6 @@ export function createSimInstallationDriver({ live, version, stepMs = 0 }: SimIn
     release: runStep,
     setPartitionUuid: runStep,
     copyBlocks: runStep,
-    verify: runStep,
     enrolTpm: runStep,
     formatEsp: runStep,
     copyEsp: runStep,
@@ -63,6 +65,10 @@ export function createSimInstallationDriver({ live, version, stepMs = 0 }: SimIn
     createArray: runStep,
     registerBootEntry: runStep,
     disks: async () => structuredClone(disks),
+    async verify(step, context) {
+      await midway?.(context.signal)
+      await runStep(step, context)
+    },
     async partition(step, context) {
       const disk = disks.find(({ path }) => path === step.disk)
       if (disk !== undefined) Object.assign(disk, partitionedFor(disk.path))

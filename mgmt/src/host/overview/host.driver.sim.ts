@@ -20,6 +20,8 @@ export interface SimHostOptions {
   onReboot?(hostId: string): void
   /** How long a host is offline after a reboot or power-off; it always comes back. */
   downMs?: number
+  /** While true, a host that went down does not return. */
+  isHeld?: () => boolean
   /** Percentage of calls that fail. */
   chaosPercent?: number
   /** Static addresses of a host, which replace those from DHCP. */
@@ -87,6 +89,7 @@ export function createSimHostDriver(options: SimHostOptions): HostDriver {
     chaosPercent = 0,
     live = false,
     emulated = false,
+    isHeld = () => false,
   } = options
   const random = options.random ?? Math.random
   const started = now()
@@ -104,15 +107,21 @@ export function createSimHostDriver(options: SimHostOptions): HostDriver {
     }
   })
 
+  /** Hosts that went down since the service last observed them. */
+  const unnoticed = new Set<string>()
+  const silent = ({ name }: SimHost) =>
+    new ApiError('unavailable', `The host ${name} is not responding. Try again in a moment.`)
+
   /** Returns the host, or throws while it is offline. */
   const reach = (hostId: string): { host: SimHost; index: number } => {
     const index = hosts.findIndex(({ id }) => id === hostId)
     const host = hosts[index]
     if (host === undefined) throw new Error(`simulated host ${hostId} does not exist`)
     const chaos = random() * 100 < chaosPercent
-    if (chaos || now() < host.downUntil) {
-      throw new ApiError('unavailable', `The host ${host.name} is not responding. Try again in a moment.`)
+    if (chaos || now() < host.downUntil || (host.downUntil > 0 && isHeld())) {
+      throw silent(host)
     }
+    host.downUntil = 0
     return { host, index: firstNumber + index }
   }
 
@@ -133,7 +142,11 @@ export function createSimHostDriver(options: SimHostOptions): HostDriver {
     },
 
     async nics(hostId) {
-      return simulatedNics(reach(hostId).index, options.addressesOf?.(hostId))
+      // Each observation asks for them. A service that missed the reboot would wait for it forever.
+      const wasDown = unnoticed.delete(hostId)
+      const { host, index } = reach(hostId)
+      if (wasDown) throw silent(host)
+      return simulatedNics(index, options.addressesOf?.(hostId))
     },
 
     async sample(hostId): Promise<HostSample> {
@@ -163,6 +176,7 @@ export function createSimHostDriver(options: SimHostOptions): HostDriver {
       refuseOnRequest(host.name)
       host.downUntil = now() + downMs * (action === 'reboot' ? 1 : 3)
       host.bootedAt = host.downUntil
+      unnoticed.add(hostId)
       options.onReboot?.(hostId)
     },
 

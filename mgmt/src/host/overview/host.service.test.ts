@@ -179,6 +179,15 @@ describe('power', () => {
     expect(bravo()?.state.status).toBe('online')
   })
 
+  it('notices a reboot that was over between two samples', async () => {
+    const id = bravo()?.id ?? ''
+    await service.act(id, 'reboot', 'bravo', requestor)
+    await vi.waitFor(() => expect(driver.sample(id)).rejects.toMatchObject({ code: 'unavailable' }), 30_000)
+    await next(30)
+    await next()
+    expect(bravo()?.state.status).toBe('online')
+  })
+
   it('leaves the host usable when it fails', async () => {
     await service.setHostName('bravo-error-503', bravo()?.id)
     // The simulated machine refused the name, so its own name still has to trigger the failure.

@@ -16,10 +16,13 @@ export function createSimUpdateDriver({
   directory,
   version,
   stepMs = 0,
+  midway,
 }: {
   directory: string
   version: string
   stepMs?: number
+  /** Awaited in the middle of an installation. */
+  midway?: (signal: AbortSignal) => Promise<void>
 }): UpdateDriver & { restart(hostId: string): void } {
   const machines = new Map<string, SlotFacts>()
   const installing = new Set<string>()
@@ -48,6 +51,7 @@ export function createSimUpdateDriver({
         for (let step = 1; step <= STEPS; step++) {
           await delay(stepMs, undefined, { signal })
           progress((totalBytes * step) / STEPS)
+          if (step === STEPS / 2) await midway?.(signal)
         }
         const isOlder = compareVersions(version, running) < 0
         change(hostId, {

@@ -14,6 +14,7 @@ export interface MigratedState {
 /** The parts of a simulated hypervisor that live migration uses. */
 interface Machines {
   wait(): Promise<unknown>
+  midway: ((signal: AbortSignal) => Promise<void>) | undefined
   /** Throws when the VM's name requests an injected failure. */
   fail(id: string): void
   /** Throws when the VM is off. */
@@ -102,6 +103,7 @@ export function simRunningMoves(machines: Machines): RunningMoves {
         machines.fail(id)
         if (stream.destroyed) throw broken()
         progress((totalBytes * step) / STEPS, totalBytes)
+        if (step === STEPS / 2) await machines.midway?.(signal)
       }
       const vm = machines.running(id)
       machines.pause(id)

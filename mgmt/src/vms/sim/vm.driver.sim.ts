@@ -25,6 +25,8 @@ export interface SimOptions {
   /** Milliseconds for a start, a shutdown and similar actions; about the time of a fast host. */
   delayMs?: number
   random?: () => number
+  /** Awaited in the middle of a live migration. */
+  midway?: (signal: AbortSignal) => Promise<void>
   /** Writes the content of the file `upper` of a disk into `lower`; implemented by simulated pools. */
   mergeFiles?: (upper: string, lower: string) => Promise<void>
   growFile?: (path: string, sizeBytes: number) => Promise<void>
@@ -237,6 +239,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
     }),
     ...simRunningMoves({
       wait,
+      midway: options.midway,
       fail: id => fail(need(id).spec.name, 'migrate'),
       running: id => {
         const { spec, startedAt, live } = requireRunning(id)
