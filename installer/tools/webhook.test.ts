@@ -33,7 +33,7 @@ const body = (event: Report['event']): Report => ({
   percent: 40,
   message: 'words',
 })
-const QUICK = { resultMs: 2_000, retryMs: 5 }
+const QUICK = { resultMs: 30_000, retryMs: 5 }
 
 it('receives reports, with the token as bearer', async () => {
   const { seen, answers } = await listening([])

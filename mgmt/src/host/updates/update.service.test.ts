@@ -135,12 +135,14 @@ describe('an update', () => {
   it('is not received while another is being written, and not installed if there is none', async () => {
     await expect(service.install(core.hostId, false, who)).rejects.toMatchObject({ code: 'illegal_state' })
     await receive(testBundle('1.1.0'))
-    driver = createSimUpdateDriver({ directory, version: RUNNING, stepMs: 20 })
+    const written = Promise.withResolvers<void>()
+    driver = createSimUpdateDriver({ directory, version: RUNNING, midway: () => written.promise })
     service = make()
     const task = await service.install(core.hostId, false, who)
     await expect(receive(testBundle('1.2.0'))).rejects.toMatchObject({ code: 'locked' })
     await expect(service.discard(core.hostId)).rejects.toMatchObject({ code: 'locked' })
     core.tasks.cancel(task.id)
+    written.resolve()
     expect(await core.tasks.wait(task.id)).toMatchObject({ status: 'cancelled' })
     expect(await get()).toMatchObject({ next: RUNNING, staged: { version: '1.1.0' }, last: null })
   })
@@ -182,7 +184,8 @@ describe('an update', () => {
 
   it('that is still being written when the service is killed becomes a task of the next service', async () => {
     await receive(testBundle('1.1.0'))
-    driver = createSimUpdateDriver({ directory, version: RUNNING, stepMs: 20 })
+    const written = Promise.withResolvers<void>()
+    driver = createSimUpdateDriver({ directory, version: RUNNING, midway: () => written.promise })
     service = make()
     await service.install(core.hostId, false, who)
     const isInstalling = () => driver.isInstalling(core.hostId)
@@ -195,6 +198,7 @@ describe('an update', () => {
     const task = core.tasks.holder(hostId)
     expect(task).toMatchObject({ title: 'Install version 1.1.0 on alpha', requestor: 'admin', cancellable: true })
     await expect(receive(testBundle('1.2.0'))).rejects.toMatchObject({ code: 'locked' })
+    written.resolve()
     expect(await core.tasks.wait(task?.id ?? '')).toMatchObject({ status: 'succeeded' })
     expect(await get()).toMatchObject({ next: '1.1.0', staged: null, last: { to: '1.1.0', outcome: 'pending' } })
     await close()

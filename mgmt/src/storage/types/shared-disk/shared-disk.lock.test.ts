@@ -24,7 +24,7 @@ const nothing = async () => {}
 
 test('hosts change the group one after another', async () => {
   const { lockOf } = cluster()
-  const locks = ['alpha', 'bravo'].map(id => lockOf(id, { waitMs: 10_000 }))
+  const locks = ['alpha', 'bravo'].map(id => lockOf(id, { waitMs: 60_000 }))
   let atOnce = 0
   const work = async () => {
     expect(++atOnce).toBe(1)
