@@ -22,6 +22,8 @@ export async function clusterWithPool(names: readonly [string, ...string[]]) {
   }
   const vmsOn = async (host: TestHost) => {
     const { items }: { items: Vm[] } = (await host.send('GET', '/api/v1/vms', headers)).json()
+    // After a live migration, the target host may still hold the VM for a task of its own.
+    expect(items.filter(({ state }) => state.taskId !== null)).toEqual([])
     return items.map(({ name, state }) => `${name} ${state.phase} ${state.power} ${state.hostName}`)
   }
   const haveSameVms = async () => {

@@ -24,6 +24,9 @@ const done = async (path: string, body?: object) => {
   await vi.waitFor(isOver, SOON)
   const task = (await send('GET', `/tasks/${taskId}`)).json()
   expect(task.error).toBeNull()
+  // After a live migration, the target host may still hold the VM for a task of its own.
+  const busy = () => cluster.hosts.flatMap(({ deps }) => deps.features.vms.service.list()).filter(vm => vm.state.taskId)
+  await vi.waitFor(() => expect(busy()).toEqual([]), SOON)
   return { resourceId, log: task.log.map(({ message }: { message: string }) => message) }
 }
 const create = async (name: string, more: object = {}) =>
