@@ -5,6 +5,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { parseStatus } from '../mgmt/src/system/systemd/update-unit.ts'
+import { kernelImage } from '../mgmt/src/testing/update-bundle.ts'
 import { ROOT } from './paths.ts'
 
 /** The running version, and an earlier release: its name is the beginning of the other's. */
@@ -68,7 +70,7 @@ cp "$DIR/var/lib/limiquantix/update/staged/limiquantix_$version.efi" \
 }
 
 let dir: string
-const write = (path: string, text: string) => {
+const write = (path: string, text: string | Buffer) => {
   mkdirSync(join(dir, path, '..'), { recursive: true })
   writeFileSync(join(dir, path), text, { mode: 0o755 })
 }
@@ -96,6 +98,20 @@ beforeEach(async () => {
   for (const place of PLACES) write(`efi/${place}`, bootLoader('257.13-1', 'us'))
 })
 afterEach(async () => await rm(dir, { recursive: true }))
+
+it.each([
+  ['level 1, which states none', kernelImage(OTHER, 1), 1],
+  ['a later level', kernelImage(OTHER, 12), 12],
+  ['a truncated image', kernelImage(OTHER, 2).subarray(0, 0x60), undefined],
+  ['an image without an os-release', 'damaged', undefined],
+])('the status has the feature level of the other slot: %s', (_, image, level) => {
+  kernel(RUNNING)
+  write(`efi/EFI/Linux/limiquantix_${OTHER}.efi`, image)
+  const { status, stdout } = update('status')
+  expect(status).toBe(0)
+  expect(parseStatus(stdout).files).toHaveLength(2)
+  expect(parseStatus(stdout).files).toContainEqual({ name: `limiquantix_${OTHER}.efi`, level })
+})
 
 describe('an installation', () => {
   it('is refused while the running version is unconfirmed: it would overwrite the one for a rollback', () => {

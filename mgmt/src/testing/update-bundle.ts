@@ -6,7 +6,7 @@ import { encodeHead, type Manifest } from '../host/updates/bundle.format.ts'
 export const KEYS = generateKeyPairSync('ed25519')
 
 /** A PE file whose only section is the os-release. That of level 1 does not state a level. */
-function kernelImage(version: string, level: number): Buffer {
+export function kernelImage(version: string, level: number): Buffer {
   const release = `IMAGE_VERSION="${version}"\n${level > FIRST_LEVEL ? `LIMIQUANTIX_LEVEL=${level}\n` : ''}`
   const [signature, section, content] = [0x40, 0x58, 0x80]
   const head = Buffer.alloc(content)

@@ -17,9 +17,12 @@ export interface Kernels {
 const FRESH_MS = 30_000
 
 async function readKernels(): Promise<Kernels> {
-  const { running, names, chosen } = await readKernelNames()
-  const kernelsOf = (files: readonly string[]) => files.map(parseKernel).filter(kernel => kernel !== undefined)
-  return { running, kernels: kernelsOf(names), chosen: kernelsOf(chosen).map(({ version }) => version) }
+  const { running, files, chosen } = await readKernelNames()
+  const kernels = files.flatMap(({ name, level }) => {
+    const kernel = parseKernel(name)
+    return kernel === undefined ? [] : { ...kernel, level }
+  })
+  return { running, kernels, chosen: chosen.flatMap(name => parseKernel(name)?.version ?? []) }
 }
 
 /** Caches the kernels, because reading them needs a unit that mounts the boot partition. */

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import { newId } from '../../core/lib/id.ts'
 import { stagingArea } from './staging.ts'
 import type { UpdateDriver } from './update.driver.ts'
@@ -15,11 +16,14 @@ const STEPS = 20
 export function createSimUpdateDriver({
   directory,
   version,
+  level = SUPPORTED_LEVEL,
   stepMs = 0,
   midway,
 }: {
   directory: string
   version: string
+  /** The feature level of `version`. */
+  level?: number
   stepMs?: number
   /** Awaited in the middle of an installation. */
   midway?: (signal: AbortSignal) => Promise<void>
@@ -29,7 +33,7 @@ export function createSimUpdateDriver({
   const machine = (hostId: string): SlotFacts =>
     machines.get(hostId) ?? {
       running: version,
-      kernels: [{ version, triesLeft: null }],
+      kernels: [{ version, triesLeft: null, level }],
       chosen: [],
       bootId: 'first',
       failures: [],
@@ -41,8 +45,9 @@ export function createSimUpdateDriver({
     read: async hostId => machine(hostId),
     area,
     async install(hostId, totalBytes, { progress, signal }) {
-      const version = (await area(hostId).staged())?.manifest.version
-      if (version === undefined) throw new Error('nothing is staged')
+      const staged = await area(hostId).staged()
+      if (staged === undefined) throw new Error('nothing is staged')
+      const { version } = staged.manifest
       const { running, kernels } = machine(hostId)
       const kept = kernels.filter(kernel => kernel.version === running)
       change(hostId, { kernels: kept, chosen: [], failures: [] })
@@ -55,7 +60,7 @@ export function createSimUpdateDriver({
         }
         const isOlder = compareVersions(version, running) < 0
         change(hostId, {
-          kernels: [...kept, { version, triesLeft: isOlder ? 1 : 3 }],
+          kernels: [...kept, { version, triesLeft: isOlder ? 1 : 3, level: staged.level }],
           chosen: isOlder ? [version] : [],
         })
         await area(hostId).discard()

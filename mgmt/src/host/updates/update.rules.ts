@@ -6,6 +6,8 @@ export interface Kernel {
   version: string
   /** Remaining boot attempts; null when the version is known good. */
   triesLeft: number | null
+  /** The highest feature level that it supports, if that could be read from its image. */
+  level?: number | undefined
 }
 
 /**

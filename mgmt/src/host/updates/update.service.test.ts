@@ -314,9 +314,9 @@ describe('the feature level', () => {
   const rollBack = () => service.startOther(core.hostId, who)
   const confirm = () => service.confirm(core.hostId)
 
-  /** As a version of level 1 leaves the host: it has installed the running one, and recorded no levels. */
+  /** As a version of level 1 leaves the host: it has installed the running one. */
   async function afterUpdateFromLevel1(to = RUNNING) {
-    driver = createSimUpdateDriver({ directory, version: '0.9.0' })
+    driver = createSimUpdateDriver({ directory, version: '0.9.0', level: 1 })
     await driver.area(core.hostId).receive(Readable.from([testBundle(to)]), { key: KEYS.publicKey, accept() {} })
     await driver.install(core.hostId, 1, { progress() {}, signal: new AbortController().signal })
     driver.restart(core.hostId)
@@ -364,6 +364,18 @@ describe('the feature level', () => {
     await receive(testBundle('1.1.0'))
     await install()
     driver.restart(core.hostId)
+    expect(await rollBack()).toMatchObject({ running: '1.1.0', next: RUNNING })
+  })
+
+  it('allows it after a factory reset too, which deletes everything that the host has stored', async () => {
+    await receive(testBundle('1.1.0'))
+    await install()
+    driver.restart(core.hostId)
+    const { hostId } = core
+    await core.close()
+    core = { ...testCore(), hostId }
+    service = make()
+    expect(await get()).toMatchObject({ last: null })
     expect(await rollBack()).toMatchObject({ running: '1.1.0', next: RUNNING })
   })
 })

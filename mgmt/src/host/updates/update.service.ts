@@ -13,7 +13,7 @@ import type { Staged, UpdateDriver } from './update.driver.ts'
 import type { UpdatePort } from './update.port.ts'
 import { isOnTrial, outcomeOf, type SlotFacts } from './update.rules.ts'
 import type { HostUpdate, InspectedUpdate } from './update.schema.ts'
-import { type StoredUpdate, updateStore, versionLevelStore } from './update.store.ts'
+import { type StoredUpdate, updateStore } from './update.store.ts'
 import { updateView } from './update.view.ts'
 import { compareVersions } from './version.rules.ts'
 
@@ -56,7 +56,6 @@ export function createUpdateService(
   { key, architecture, confirmed, extensions, download }: UpdateOptions,
 ): UpdateService {
   const records = updateStore(core.hostStore)
-  const versionLevels = versionLevelStore(core.hostStore)
   /** A confirmation and a rollback each check that the other has not happened, so they must not overlap. */
   let last: Promise<unknown> = Promise.resolve()
   const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
@@ -96,8 +95,7 @@ export function createUpdateService(
   const view = async (hostId: string): Promise<HostUpdate> => {
     const facts = await driver.read(hostId)
     const [record, staged] = [await lastAttempt(hostId, facts), await driver.area(hostId).staged()]
-    const levels = { current: core.level.current(), confirmed: confirmed.get(), ofVersions: await versionLevels.get() }
-    return updateView(facts, staged, record, levels)
+    return updateView(facts, staged, record, { current: core.level.current(), confirmed: confirmed.get() })
   }
 
   const refuse = (obstacle: string | undefined) => {
@@ -138,11 +136,9 @@ export function createUpdateService(
   const attempt = async (
     hostId: string,
     { running, bootId }: SlotFacts,
-    { version: to, level }: { version: string; level?: number | undefined },
+    to: string,
     requestor: Requestor,
   ): Promise<void> => {
-    const known = await versionLevels.get()
-    await versionLevels.put({ ...known, [running]: SUPPORTED_LEVEL, ...(level !== undefined && { [to]: level }) })
     const at = new Date().toISOString()
     await records.put(hostId, {
       format: 1,
@@ -247,7 +243,7 @@ export function createUpdateService(
     await extensions().requireFor(version, staged.extensions, hostId)
     return await write(hostId, staged, requestor.name, async () => {
       const before = await records.get(hostId)
-      await attempt(hostId, facts, { version, level: staged.level }, requestor)
+      await attempt(hostId, facts, version, requestor)
       return before
     })
   }
@@ -326,7 +322,7 @@ export function createUpdateService(
         const { other } = await view(hostId)
         if (other === null) throw new ApiError('illegal_state', 'There is no other version on this host.')
         refuse(other.obstacle)
-        await attempt(hostId, await driver.read(hostId), other, requestor)
+        await attempt(hostId, await driver.read(hostId), other.version, requestor)
         await driver.startOther(hostId)
         changed(hostId)
         return await view(hostId)

@@ -1,10 +1,9 @@
 import { z } from 'zod'
 import { Timestamp } from '../../core/api/common.schema.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
-import { openRecords, openSingleton } from '../../core/kinds/record-store.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
 import { Version } from './bundle.format.ts'
-import type { VersionLevels } from './rollback.rules.ts'
 
 const Stored = z.strictObject({
   format: z.literal(1),
@@ -26,18 +25,6 @@ const updateRecord = defineRecord({
   schema: Stored,
   scope: 'host',
   identity: update => update.at,
-})
-
-const levelsRecord = defineRecord({
-  key: 'settings/version-levels',
-  schema: z.record(Version, z.number().int()),
-  scope: 'host',
-})
-
-/** The feature levels of the versions that this host has run or installed. */
-export const versionLevelStore = (store: Store) => ({
-  get: async (): Promise<VersionLevels> => (await openSingleton(store, levelsRecord).get())?.value ?? {},
-  put: async (value: VersionLevels) => void (await openSingleton(store, levelsRecord).put(value)),
 })
 
 /** The last attempt of each host. */

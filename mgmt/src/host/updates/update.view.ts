@@ -1,5 +1,5 @@
 import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
-import { levelOfVersion, type VersionLevels, whyNotBoot, whyNotConfirm } from './rollback.rules.ts'
+import { assumedLevel, levelOfVersion, whyNotBoot, whyNotConfirm } from './rollback.rules.ts'
 import type { Staged } from './update.driver.ts'
 import { isOnTrial, nextOf, otherOf, type SlotFacts } from './update.rules.ts'
 import type { HostUpdate } from './update.schema.ts'
@@ -9,15 +9,14 @@ import { compareVersions } from './version.rules.ts'
 interface Levels {
   current: number
   confirmed: number
-  ofVersions: VersionLevels
 }
 
 const withObstacle = <T>(value: T, obstacle: string | undefined) =>
   obstacle === undefined ? value : { ...value, obstacle }
 
-function stagedView(staged: Staged, running: string, { confirmed, ofVersions }: Levels) {
+function stagedView(staged: Staged, running: string, { confirmed }: Levels) {
   const { version } = staged.manifest
-  const { sizeBytes, level = levelOfVersion(version, running, ofVersions) } = staged
+  const { sizeBytes, level = assumedLevel(version, running) } = staged
   const stagedAt = new Date(staged.stagedAt).toISOString()
   const isOlder = compareVersions(version, running) < 0
   return withObstacle({ version, sizeBytes, stagedAt, isOlder, level }, whyNotBoot(version, level, confirmed))
@@ -39,9 +38,9 @@ export function updateView(
   levels: Levels,
 ): HostUpdate {
   const { running } = facts
-  const { current, confirmed, ofVersions } = levels
+  const { current, confirmed } = levels
   const other = otherOf(facts)
-  const whyNotOther = (version: string) => whyNotBoot(version, levelOfVersion(version, running, ofVersions), confirmed)
+  const whyNotOther = (version: string) => whyNotBoot(version, levelOfVersion(version, facts), confirmed)
   return {
     running,
     isOnTrial: isOnTrial(facts),
@@ -51,7 +50,7 @@ export function updateView(
     last: last === undefined ? null : lastView(last),
     level: withObstacle(
       { current, supported: SUPPORTED_LEVEL, confirmed },
-      confirmed < SUPPORTED_LEVEL ? whyNotConfirm(facts, ofVersions) : undefined,
+      confirmed < SUPPORTED_LEVEL ? whyNotConfirm(facts) : undefined,
     ),
   }
 }

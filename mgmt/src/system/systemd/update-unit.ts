@@ -14,20 +14,27 @@ const POLL_MS = 1_000
 export interface KernelNames {
   /** The running version. */
   running: string
-  /** File names of the kernels on the boot partition. */
-  names: string[]
+  /** The kernels on the boot partition. That of the other slot has its feature level, if it can be read. */
+  files: { name: string; level: number | undefined }[]
   /** Versions selected in the boot loader, in order of preference, if they exist. */
   chosen: string[]
 }
 
 export async function readKernelNames(): Promise<KernelNames> {
   await startUnit(unit('status'))
-  const text = (await readText('/run/limiquantix/update/status')) ?? ''
+  return parseStatus((await readText('/run/limiquantix/update/status')) ?? '')
+}
+
+/** Reads the output of `update status`. */
+export function parseStatus(text: string): KernelNames {
   const words = text.split('\n').map(line => line.split(' '))
   const of = (kind: string) => words.filter(([first]) => first === kind).map(([, second = '']) => second)
   const running = of('running')[0]
   if (running === undefined) throw new Error('limiquantix-update@status.service produced no output')
-  return { running, names: of('kernel'), chosen: of('chosen') }
+  const files = words
+    .filter(([first]) => first === 'kernel')
+    .map(([, name = '', level]) => ({ name, level: level === undefined ? undefined : Number(level) }))
+  return { running, files, chosen: of('chosen') }
 }
 
 /** Selects the other version for the next boot. */
