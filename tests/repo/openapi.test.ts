@@ -1,11 +1,26 @@
 import { createConfig, lintFromString } from '@redocly/openapi-core'
-import { describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { z } from 'zod'
+import { documentOf } from '../../mgmt/scripts/openapi/document.ts'
 import { generatedFiles } from '../../mgmt/scripts/openapi/files.ts'
 import type { Document, Schema } from '../../mgmt/scripts/openapi/model.ts'
+import { Id, Name, Timestamp } from '../../mgmt/src/core/api/common.schema.ts'
+import { defineKind } from '../../mgmt/src/core/kinds/declarations.ts'
+import { resourceFeature } from '../../mgmt/src/core/kinds/resource.feature.ts'
+import { asStored } from '../../mgmt/src/core/kinds/resource.service.ts'
 import { appWithRoutes } from '../../mgmt/src/testing/route-table.ts'
 import { textOf } from './files.ts'
 
 const published = (): Document => JSON.parse(textOf('mgmt/openapi.json'))
+
+/** The library neither uses the network nor sends telemetry; its command does. */
+async function errorsIn(document: Document): Promise<string[]> {
+  const config = await createConfig({ extends: ['recommended'], rules: { 'operation-tag-defined': 'error' } })
+  const problems = await lintFromString({ source: JSON.stringify(document), absoluteRef: '/openapi.json', config })
+  return problems
+    .filter(({ severity }) => severity === 'error')
+    .map(({ ruleId, message, location }) => `${ruleId}: ${message} (${location[0]?.pointer})`)
+}
 
 it('the generated files are up to date', async () => {
   const { routes, close } = await appWithRoutes()
@@ -18,15 +33,6 @@ it('the generated files are up to date', async () => {
 })
 
 describe("Redocly's recommended rules", () => {
-  /** The library neither uses the network nor sends telemetry; its command does. */
-  async function errorsIn(document: Document): Promise<string[]> {
-    const config = await createConfig({ extends: ['recommended'], rules: { 'operation-tag-defined': 'error' } })
-    const problems = await lintFromString({ source: JSON.stringify(document), absoluteRef: '/openapi.json', config })
-    return problems
-      .filter(({ severity }) => severity === 'error')
-      .map(({ ruleId, message, location }) => `${ruleId}: ${message} (${location[0]?.pointer})`)
-  }
-
   it('find no error', async () => {
     expect(await errorsIn(published())).toEqual([])
   })
@@ -77,5 +83,44 @@ describe('the document', () => {
     expect(field('NewNic', 'networkId')?.['x-reference']).toBe('networks')
     const kinds = new Set([...textOf('mgmt/openapi.json').matchAll(/"x-reference": "(.*)"/g)].map(([, kind]) => kind))
     expect([...kinds].filter(kind => paths[`/api/v1/${kind}`]?.get === undefined)).toEqual([])
+  })
+})
+
+describe('a kind that only its declaration knows', () => {
+  const Config = z.strictObject({ parentId: Id.nullable(), fallbackRetentionPolicyId: Id.nullable() })
+  const kind = defineKind({
+    name: 'retention-policies',
+    singular: 'retention-policy',
+    noun: 'retention policy',
+    scope: 'shared',
+    config: Config,
+    permissions: { read: 'vms:read', write: 'vms:write' },
+    references: { parentId: { to: 'retention-policies', ids: config => [config.parentId] } },
+  })
+  const create = Config.extend({ name: Name })
+  const item = z.strictObject({ id: Id, name: Name, config: Config, createdAt: Timestamp, updatedAt: Timestamp })
+  const spec = { item, create, update: create.partial(), view: asStored }
+  let t: Awaited<ReturnType<typeof appWithRoutes>>
+  beforeAll(async () => {
+    t = await appWithRoutes({ features: ({ core }) => ({ policies: resourceFeature(core, kind, spec) }) })
+  })
+  afterAll(() => t.close())
+
+  it('has a section of the document, and ids refer to it', async () => {
+    const document = await documentOf(t.routes)
+    expect(await errorsIn(document)).toEqual([])
+    expect(document.components.schemas.CreateRetentionPolicyRequest?.properties).toMatchObject({
+      fallbackRetentionPolicyId: { 'x-reference': 'retention-policies' },
+    })
+  })
+
+  it('is found by name in its references, and in fields that are named after it', async () => {
+    const headers = { ...(await t.logIn()) }
+    const post = async (name: string, other: string | null) => {
+      const payload = { name, parentId: other, fallbackRetentionPolicyId: other }
+      return (await t.app.inject({ method: 'POST', url: '/api/v1/retention-policies', headers, payload })).json()
+    }
+    const { id } = await post('daily', null)
+    expect(await post('weekly', 'daily')).toMatchObject({ config: { parentId: id, fallbackRetentionPolicyId: id } })
   })
 })

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { PERMISSIONS } from '../../mgmt/src/core/api/permissions.ts'
 import { servedBy } from '../../mgmt/src/core/api/serving.rules.ts'
+import { kindsNamed } from '../../mgmt/src/core/kinds/registry.ts'
 import type { TestApp } from '../../mgmt/src/testing/app.ts'
 import { appWithRoutes, type Route } from '../../mgmt/src/testing/route-table.ts'
 
@@ -76,22 +77,25 @@ describe('in a cluster', () => {
 
   /** All hosts share the cluster, and each joins or leaves it itself. */
   const isOfClusters = ({ url }: Route) => url.startsWith('/api/v1/cluster')
+  /** Its declaration says that no host owns it. */
+  const isOfSharedKind = ({ url }: Route) => {
+    const kinds = kindsNamed(url.split('/')[3] ?? '')
+    return kinds.length > 0 && kinds.every(({ isOwned }) => !isOwned)
+  }
 
   it('every route is served by a host that its path or the route itself names', () => {
     expect(namesOf(routes.filter(route => by(route) === undefined))).toEqual([])
   })
 
   it('the host that receives a request only changes its own resources, or shared ones', () => {
-    expect(namesOf(routes.filter(route => changes(route) && by(route) === 'any' && !isOfClusters(route)))).toEqual([
-      'DELETE /api/v1/folders/:id',
+    const others = routes.filter(route => !isOfClusters(route) && !isOfSharedKind(route))
+    expect(namesOf(others.filter(route => changes(route) && by(route) === 'any'))).toEqual([
       'DELETE /api/v1/session',
       'DELETE /api/v1/tokens/:id',
       'DELETE /api/v1/users/:name',
-      'PATCH /api/v1/folders/:id',
       'PATCH /api/v1/users/:name',
       'POST /api/v1/account/actions/change-password',
       'POST /api/v1/alerts/:id/actions/acknowledge',
-      'POST /api/v1/folders',
       'POST /api/v1/session',
       'POST /api/v1/session/single-sign-on',
       'POST /api/v1/setup',

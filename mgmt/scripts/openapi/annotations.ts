@@ -1,19 +1,18 @@
 import { Id } from '../../src/core/api/common.schema.ts'
-import { collectionOfField } from '../../src/core/api/references.ts'
+import { collectionNamedBy, collectionOfField, hasNames } from '../../src/core/api/references.ts'
 import { JSON_TYPE, mapInner, mapValues, type Operation, type Paths, SCHEMAS, type Schema } from './model.ts'
-
-/** `networkId`, `cdromImageId`, `vmIds`. Other ids state `x-reference` with `meta()`. */
-const ID =
-  /(?:^|(?<=[a-z])(?=[A-Z]))([Hh]ost|[Vv]m|[Pp]ool|[Nn]etwork|[Vv]olume|[Ii]mage|[Ff]older|[Tt]ask|[Uu]pload|[Ss]napshot)Ids?$/
 
 /** Names of secrets in requests; user data may contain some. Other fields that are never returned state `writeOnly` with `meta()`. */
 const SECRET =
   /^((current|new)?[Pp]ass(word|phrase)|passwordHash|(clientS|s)ecret|(hmacK|recoveryK|k)ey|(setupC|c)ode|token|userData)$/
 
-/** `x-reference` for a property or parameter that holds ids: the kind of resource, as in the path of its list. */
+/**
+ * `x-reference` for a property or parameter that is named after the collection of its ids. Others state it with
+ * `meta()`.
+ */
 export function referenceOf(name: string): Schema {
-  const noun = ID.exec(name)?.[1]
-  return noun === undefined ? {} : { 'x-reference': `${noun.toLowerCase()}s` }
+  const collection = collectionNamedBy(name)
+  return collection === undefined ? {} : { 'x-reference': collection }
 }
 
 /** In a request, the name of a resource can stand for its id. */
@@ -23,10 +22,13 @@ export function acceptingNames(schema: Schema): Schema {
   return { ...rest, 'x-accepts-name': true, ...(rest.description === Id.description && { description: 'id or name' }) }
 }
 
+const takesNames = (property: string, schema: Schema) =>
+  collectionOfField(property) !== undefined || hasNames(String(schema['x-reference']))
+
 /** Adds what follows from the names of properties. */
 export function annotated(schema: Schema, options: { isRequestOnly: boolean }): Schema {
   return mapInner(schema, (inner, property = '') => ({
-    ...annotated(options.isRequestOnly && collectionOfField(property) ? acceptingNames(inner) : inner, options),
+    ...annotated(options.isRequestOnly && takesNames(property, inner) ? acceptingNames(inner) : inner, options),
     ...(inner['x-reference'] === undefined && referenceOf(property)),
     ...(options.isRequestOnly && SECRET.test(property) && { writeOnly: true }),
   }))

@@ -1,4 +1,6 @@
 import { ErrorBody } from '../../src/core/api/errors.ts'
+import { withArticle } from '../../src/core/kinds/names.ts'
+import { collectionNamed } from '../../src/core/kinds/registry.ts'
 import type { Route } from '../../src/testing/route-table.ts'
 import { withReadOnly } from './annotations.ts'
 import { createComponents } from './components.ts'
@@ -32,6 +34,16 @@ const TAGS = {
   uploads: 'Resumable uploads of images and VM archives',
   vms: 'Virtual machines, with their devices, consoles, snapshots and folders',
   volumes: 'Virtual disks',
+}
+
+/** A kind whose routes have no other tag is a section of its own. */
+function tagsOf(routes: readonly Route[]) {
+  const ofKinds = routes
+    .flatMap(({ options }) => options.schema?.tags ?? [])
+    .flatMap(tag => collectionNamed(tag) ?? [])
+    .map(({ name, noun }) => [name, `Operations on ${withArticle(noun)}`])
+  const all = sortedByKey<string>(Object.entries({ ...Object.fromEntries(ofKinds), ...TAGS }))
+  return Object.entries(all).map(([name, description]) => ({ name, description }))
 }
 
 const INFO = {
@@ -69,7 +81,7 @@ export async function documentOf(routes: readonly Route[]): Promise<Document> {
     info: INFO,
     servers: [{ url: '/', description: 'The host that serves this document, or any other member of its cluster' }],
     security: [{ token: [] }, { session: [] }],
-    tags: Object.entries(TAGS).map(([name, description]) => ({ name, description })),
+    tags: tagsOf(routes),
     paths: result.paths,
     components: {
       securitySchemes: SECURITY_SCHEMES,

@@ -1,4 +1,4 @@
-import type { ResourceKind, ResourceRef } from '../core/api/common.schema.ts'
+import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core } from '../core/api/ports.ts'
 import type { ImportPort, StorageUsagePort } from '../vms/vm.port.ts'
@@ -45,7 +45,7 @@ export function refuseUsed(name: string, users: readonly ResourceRef[], advice: 
   throw new ApiError('in_use', `"${name}" is used by ${names}. ${advice}`, { details: { usedBy: users } })
 }
 
-export const refOf = (kind: ResourceKind, record: { id: string; name: string }): ResourceRef => ({
+export const refOf = (kind: string, record: { id: string; name: string }): ResourceRef => ({
   kind,
   id: record.id,
   name: record.name,

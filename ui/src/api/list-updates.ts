@@ -1,4 +1,4 @@
-import type { ApiEvent, ResourceKind, Task } from './types.ts'
+import type { ApiEvent, Task } from './types.ts'
 
 export type Change = Extract<ApiEvent, { type: 'resource' }>['change']
 
@@ -25,14 +25,14 @@ export function addEvent(changes: Changes, event: ApiEvent): void {
 }
 
 /** Kinds whose counters change when a resource of this kind is created or deleted. */
-const COUNTED_BY: Partial<Record<string, readonly ResourceKind[]>> = {
+const COUNTED_BY: Partial<Record<string, readonly string[]>> = {
   vms: ['hosts', 'volumes', 'networks'],
   volumes: ['pools'],
   images: ['pools'],
 }
 
 /** Kinds to refresh because `changes` affect their counters. */
-export function countingKinds(kind: string, changes: ReadonlyMap<string, Change>): readonly ResourceKind[] {
+export function countingKinds(kind: string, changes: ReadonlyMap<string, Change>): readonly string[] {
   const counted = [...changes.values()].some(change => change !== 'updated')
   return counted ? (COUNTED_BY[kind] ?? []) : []
 }

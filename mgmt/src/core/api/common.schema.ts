@@ -19,22 +19,10 @@ export const Name = z
 /** Free text, shown but never interpreted. */
 export const Description = z.string().max(2000)
 
-export const ResourceKind = z.enum([
-  'vms',
-  'images',
-  'volumes',
-  'uploads',
-  'pools',
-  'networks',
-  'hosts',
-  'tasks',
-  'tokens',
-  'settings',
-  'snapshots',
-  'members',
-  'folders',
-])
-export type ResourceKind = z.infer<typeof ResourceKind>
+/** Not an enumeration: each kind is declared on its own, and hosts that run a newer version have more of them. */
+export const ResourceKind = z
+  .string()
+  .meta({ description: 'Kind of resource, for example vms. Later versions add kinds' })
 
 /** Reference to a resource, with the name it had when the reference was created. */
 export const ResourceRef = z.strictObject({ kind: ResourceKind, id: z.string(), name: z.string() })

@@ -10,21 +10,22 @@ import { collectionNamed } from '../kinds/registry.ts'
  */
 export type ServedBy = 'any' | 'named' | 'host' | 'owner' | 'holder' | 'chosen'
 
-/** Requests about the receiving host, or about shared resources. */
+/**
+ * Paths that are not collections, and concern the receiving host or shared settings. A kind is never listed here: its
+ * declaration says who serves it.
+ */
 const ANY = new Set([
-  ...[
-    '',
-    'account',
-    'alerts',
-    'audit',
-    'cloud-images',
-    'cluster',
-    'events',
-    'openapi.json',
-    'session',
-    'settings',
-    'setup',
-  ],
+  '',
+  'account',
+  'alerts',
+  'audit',
+  'cloud-images',
+  'cluster',
+  'events',
+  'openapi.json',
+  'session',
+  'settings',
+  'setup',
 ])
 /** Settings that each host has. */
 const NAMED = new Set(['certificate', 'installation'])

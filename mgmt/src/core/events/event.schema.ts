@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { Timestamp } from '../api/common.schema.ts'
-import { AnyKind, Task } from '../tasks/task.schema.ts'
+import { ResourceKind, Timestamp } from '../api/common.schema.ts'
+import { Task } from '../tasks/task.schema.ts'
 
 /**
  * One event of the stream (`GET /api/v1/events`, Server-Sent Events; the SSE `id` is `seq`, the SSE `event` is `type`).
@@ -11,7 +11,7 @@ export const ApiEvent = z.discriminatedUnion('type', [
     type: z.literal('resource'),
     seq: z.number().int(),
     at: Timestamp,
-    kind: AnyKind,
+    kind: ResourceKind,
     id: z.string(),
     change: z.enum(['created', 'updated', 'deleted']),
   }),

@@ -75,10 +75,11 @@ export function resolveNames(app: FastifyInstance, lookupOf: (collection: string
       | Values
       | undefined
     const name = holder?.[key]
+    const { url = '' } = request.routeOptions
     const collection =
       place === 'params'
-        ? collectionOfParameter(request.routeOptions.url ?? '', String(key))
-        : path.map(each => collectionOfField(String(each))).find(Boolean)
+        ? collectionOfParameter(url, String(key))
+        : path.map(each => collectionOfField(String(each), url)).find(Boolean)
     if (holder === undefined || typeof name !== 'string' || collection === undefined) return
     const lookup = lookupOf(collection)
     if (!lookup.name.safeParse(name).success) return

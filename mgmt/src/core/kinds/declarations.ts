@@ -27,6 +27,8 @@ export type Follows<V> = { readonly follows: string } | { follows(value: V): { k
 /** A collection of the API: the first segment of its paths, and the `kind` of its events. */
 export interface Collection {
   readonly name: string
+  /** In fields (`securityGroupId`), operation ids and the audit log; by default the name without its last letter. */
+  readonly singular?: string | undefined
   /** In messages: "There is no virtual machine with the id …". */
   readonly noun: string
   /** The host that serves `/<name>/:id`. */
@@ -99,7 +101,7 @@ export interface Referrer {
 
 type Pattern<T> = T extends object ? { readonly [K in keyof T]?: Pattern<T[K]> } : T
 
-export interface KindOptions<C, S extends Scope> extends Pick<Collection, 'name' | 'noun' | 'permissions'> {
+export interface KindOptions<C, S extends Scope> extends Pick<Collection, 'name' | 'singular' | 'noun' | 'permissions'> {
   /** Replaces the noun in lists of changes. */
   readonly abbreviation?: string
   readonly config: z.ZodType<C>
@@ -142,7 +144,7 @@ export interface Kind<C = unknown, S extends Scope = Scope> extends KindOptions<
 const SERVED_BY: Partial<Record<Scope, ServedBy>> = { owner: 'owner', host: 'holder' }
 
 export function defineKind<C, S extends Scope>(options: KindOptions<C, S>): Kind<C, S> {
-  const { name, noun, permissions, scope, config, nameSchema = Name, references = {} } = options
+  const { name, singular, noun, permissions, scope, config, nameSchema = Name, references = {} } = options
   const isOwned = scope === 'owner' || scope === 'host'
   // One commit cannot check both stores of a host.
   if (scope === 'host' && Object.keys(references).length > 0) throw new TypeError(`${name} cannot have references`)
@@ -157,6 +159,6 @@ export function defineKind<C, S extends Scope>(options: KindOptions<C, S>): Kind
   })
   const { servedBy = SERVED_BY[scope] ?? 'any', isFollowed = scope === 'owner' } = options
   const isPlaced = servedBy === 'owner' || servedBy === 'holder'
-  registerCollection({ name, noun, permissions, servedBy, isPlaced, isFollowed })
+  registerCollection({ name, singular, noun, permissions, servedBy, isPlaced, isFollowed })
   return register({ ...options, key: options.key ?? `${name}/`, isOwned, schema })
 }

@@ -35,6 +35,8 @@ export const allKinds = (): Kind[] => [...declarations.values()].filter(isKind)
 export const kindsNamed = (name: string): readonly Kind[] => kindsByName.get(name) ?? []
 export const allCollections = (): Collection[] => [...collections.values()]
 export const collectionNamed = (name: string): Collection | undefined => collections.get(name)
+export const singularOf = ({ name, singular }: Pick<Collection, 'name' | 'singular'>): string =>
+  singular ?? name.slice(0, -1)
 
 /** The declaration of a path below the root of the store. Undefined for records of a newer version. */
 export function declarationOf(path: string): Declaration | undefined {

@@ -6,6 +6,7 @@ import { fromOtherHosts } from '../api/other-hosts.ts'
 import { paginate } from '../api/page.ts'
 import type { Resource } from './declarations.ts'
 import { withArticle } from './names.ts'
+import { singularOf } from './registry.ts'
 import type { CreateBody, ResourceService, UpdateBody } from './resource.service.ts'
 
 type Operation = 'list' | 'create' | 'get' | 'update' | 'delete'
@@ -13,10 +14,8 @@ type Operation = 'list' | 'create' | 'get' | 'update' | 'delete'
 export interface ResourceApi<C, Item> {
   /** Below `/api/v1`; by default the name of the kind, which resources with an owner must use. */
   path?: string
-  /** For operation ids and the audit log; by default the name of the kind without its last letter. */
-  singular?: string
-  /** The section of the API reference. */
-  tag: string
+  /** The section of the API reference; by default one of its own. */
+  tag?: string
   item: z.ZodType<Item>
   create: z.ZodType<CreateBody<C>>
   update: z.ZodType<UpdateBody<C>>
@@ -32,7 +31,8 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
 ): Routes {
   const { kind, store } = service
   const { read, write } = kind.permissions
-  const { path = `/${kind.name}`, singular = kind.name.slice(0, -1) } = spec
+  const { path = `/${kind.name}`, tag = kind.name } = spec
+  const singular = singularOf(kind)
   if (kind.isOwned && path !== `/${kind.name}`) throw new TypeError(`requests to ${path} could not be forwarded`)
   const servedBy = kind.isOwned ? 'owner' : 'any'
   const item: z.ZodType = spec.item
@@ -40,7 +40,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
   const describe = (operation: Operation, summary: string) => ({
     operationId: `${operation}${pascalCase(operation === 'list' ? kind.name : singular)}`,
     summary: spec.summaries?.[operation] ?? summary,
-    tags: [spec.tag],
+    tags: [tag],
   })
   const one = withArticle(kind.noun)
   const view = async (resource: R) => (await service.view([resource]))[0]

@@ -4,18 +4,12 @@ import { Id, ListQuery, listOf, ResourceRef, Timestamp } from '../api/common.sch
 export const TaskStatus = z.enum(['pending', 'running', 'succeeded', 'failed', 'cancelled'])
 export type TaskStatus = z.infer<typeof TaskStatus>
 
-/** Not an enumeration, because tasks and events also come from hosts that run a newer version. */
-export const AnyKind = z.string().meta({ description: 'Kind of resource, for example vms. Later versions add kinds' })
-
-export const TaskTarget = ResourceRef.extend({ kind: AnyKind })
-export type TaskTarget = z.infer<typeof TaskTarget>
-
 /** Anything that may take longer than a second. Kept for days; `log` holds the newest lines. */
 export const Task = z.strictObject({
   id: Id,
   kind: z.string().meta({ description: 'Dotted verb, for example vm.create' }),
   title: z.string(),
-  targets: z.array(TaskTarget),
+  targets: z.array(ResourceRef),
   requestor: z.string(),
   status: TaskStatus,
   progress: z.strictObject({ done: z.number(), total: z.number(), unit: z.enum(['steps', 'bytes']) }).nullable(),
