@@ -24,19 +24,15 @@ export function quantile(sorted: readonly number[], share: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN
 }
 
-/**
- * Length of the first complete response in `data`, or undefined while it is incomplete. Throws when the status is not
- * 200.
- */
-function answerLength(data: Buffer): number | undefined {
+/** Length of the response that starts with `data`, or undefined until its head is complete. Throws unless it is a 200. */
+function responseLength(data: Buffer): number | undefined {
   const end = data.indexOf('\r\n\r\n')
   if (end < 0) return undefined
   const head = data.toString('latin1', 0, end)
-  if (!head.startsWith('HTTP/1.1 200 ')) throw new Error(`unexpected answer: ${head.split('\r\n')[0]}`)
+  if (!head.startsWith('HTTP/1.1 200 ')) throw new Error(`unexpected response: ${head.split('\r\n')[0]}`)
   const length = /\r\ncontent-length: (\d+)/i.exec(head)?.[1]
-  if (length === undefined) throw new Error('the answer states no length')
-  const total = end + 4 + Number(length)
-  return data.length >= total ? total : undefined
+  if (length === undefined) throw new Error('the response states no length')
+  return end + 4 + Number(length)
 }
 
 function open(target: Target): Promise<TLSSocket> {
@@ -60,23 +56,30 @@ async function ask(target: Target, stopAt: number, clock = () => performance.now
   try {
     return await new Promise((resolve, reject) => {
       const times: number[] = []
-      let parts: Buffer[] = []
+      let head: Buffer | undefined
+      let length: number | undefined
+      let received = 0
       let sentAt = clock()
       socket.on('error', reject)
       socket.on('close', () => reject(new Error('the server closed the connection')))
       socket.on('data', (chunk: Buffer) => {
-        parts.push(chunk)
-        const data = parts.length === 1 ? chunk : Buffer.concat(parts)
-        parts = [data]
-        try {
-          if (answerLength(data) === undefined) return
-        } catch (error) {
-          return reject(error)
+        received += chunk.length
+        // The body is only counted: joining its pieces as they arrive would take longer than the server needs.
+        if (length === undefined) {
+          head = head === undefined ? chunk : Buffer.concat([head, chunk])
+          try {
+            length = responseLength(head)
+          } catch (error) {
+            return reject(error)
+          }
         }
+        if (length === undefined || received < length) return
         const now = clock()
         times.push(now - sentAt)
         if (now >= stopAt) return resolve(times)
-        parts = []
+        head = undefined
+        length = undefined
+        received = 0
         sentAt = now
         socket.write(request)
       })
