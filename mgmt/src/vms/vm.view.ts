@@ -96,12 +96,11 @@ export const shownVolume = ({ sizeBytes, poolId, provisioning, sourceImageId }: 
   ...(sourceImageId && { sourceImageId }),
 })
 
-/** Without its disks, which depend on their volumes. */
-function shownSettings(stored: VmConfig, defined: Hardware | undefined): VmShownConfig {
-  const { cloudInit, customisation, ...config } = withEffectiveValues(stored, defined)
+function withShownParts(stored: VmConfig, around: ConfigContext): VmShownConfig {
+  const { cloudInit, customisation, ...config } = withEffectiveValues(stored, around.observed?.hardware)
   return {
     ...config,
-    disks: [],
+    disks: config.disks.map(disk => shownDisk(disk, around)),
     nics: config.nics.map(({ emulates, connected = true, ...nic }) => ({
       ...nic,
       model: modelOf({ model: nic.model, emulates }),
@@ -112,17 +111,26 @@ function shownSettings(stored: VmConfig, defined: Hardware | undefined): VmShown
   }
 }
 
-/** Merging the defaults for each VM of each list would take longer than all the rest of the request. */
-const settingsCache = new WeakMap<VmConfig, { defined: Hardware | undefined; settings: VmShownConfig }>()
+interface ShownConfig {
+  defined: Hardware | undefined
+  /** Those of its disks, in their order. */
+  volumes: (Volume['config'] | undefined)[]
+  config: VmShownConfig
+}
 
+/** Merging the defaults for each VM of each list would take longer than all the rest of the request. */
+const shownConfigs = new WeakMap<VmConfig, ShownConfig>()
+
+/** The same object, which must not be changed, as long as the config, the definition and the volumes are the same. */
 export function shownConfig(stored: VmConfig, around: ConfigContext): VmShownConfig {
   const defined = around.observed?.hardware
-  let known = settingsCache.get(stored)
-  if (known === undefined || known.defined !== defined) {
-    known = { defined, settings: shownSettings(stored, defined) }
-    settingsCache.set(stored, known)
-  }
-  return { ...known.settings, disks: stored.disks.map(disk => shownDisk(disk, around)) }
+  const volumes = stored.disks.map(({ volumeId }) => around.volumeOf(volumeId))
+  const known = shownConfigs.get(stored)
+  if (known !== undefined && known.defined === defined && volumes.every((each, at) => each === known.volumes[at]))
+    return known.config
+  const config = withShownParts(stored, around)
+  shownConfigs.set(stored, { defined, volumes, config })
+  return config
 }
 
 /** A VM whose host does not respond: its guest may be running. */

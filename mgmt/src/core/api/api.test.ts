@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { accepted } from './accepted.ts'
 import { etagOf, requireIfMatch } from './etag.ts'
-import { paginate } from './page.ts'
+import { paginate, paginateAll } from './page.ts'
 
 describe('pages', () => {
   const items = ['d', 'a', 'c', 'b', 'ä', 'e']
@@ -16,6 +16,13 @@ describe('pages', () => {
     } while (pageToken !== undefined)
     return pages
   }
+
+  const own = ({ id }: { id: string }) => ({ id, by: 'own' })
+  it.each([own, async (record: { id: string }) => own(record)])('prefer the view of this host (%#)', async show => {
+    const others = ['c', 'b', 'c', 'e'].map(id => ({ id, by: 'other' }))
+    const { items, total } = await paginateAll([{ id: 'b' }, { id: 'a' }], others, { limit: 3 }, show)
+    expect([items.map(({ id, by }) => `${id} ${by}`), total]).toEqual([['a own', 'b own', 'c other'], 4])
+  })
 
   it('include everything once, in order', () => {
     expect(all(2)).toEqual([

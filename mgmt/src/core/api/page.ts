@@ -39,10 +39,13 @@ export async function paginateAll<R extends { id: string }, T extends { id: stri
   show: (record: R) => T | Promise<T>,
 ): Promise<{ items: T[]; total: number; nextPage?: string }> {
   const isWanted = hasName(exactName)
-  const all = new Map<string, () => T | Promise<T>>(shownByOthers.filter(isWanted).map(item => [item.id, () => item]))
-  for (const record of records.filter(isWanted)) all.set(record.id, () => show(record))
-  const page = paginate([...all], query, ([id]) => id)
-  return { ...page, items: await Promise.all(page.items.map(([, shown]) => shown())) }
+  const own = records.filter(isWanted)
+  const others = new Map(shownByOthers.filter(isWanted).map(item => [item.id, item]))
+  if (others.size > 0) for (const { id } of own) others.delete(id)
+  const page = paginate<R | T>([...own, ...others.values()], query, ({ id }) => id)
+  const items = page.items.map(each => others.get(each.id) ?? show(each as R))
+  // `Promise.all` would create two promises for each item that is already there.
+  return { ...page, items: items.some(item => item instanceof Promise) ? await Promise.all(items) : (items as T[]) }
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)

@@ -101,7 +101,8 @@ export interface Referrer {
 
 type Pattern<T> = T extends object ? { readonly [K in keyof T]?: Pattern<T[K]> } : T
 
-export interface KindOptions<C, S extends Scope> extends Pick<Collection, 'name' | 'singular' | 'noun' | 'permissions'> {
+export interface KindOptions<C, S extends Scope>
+  extends Pick<Collection, 'name' | 'singular' | 'noun' | 'permissions'> {
   /** Replaces the noun in lists of changes. */
   readonly abbreviation?: string
   readonly config: z.ZodType<C>

@@ -34,9 +34,16 @@ export interface VolumeService
   remove(id: string, revision: number, requestor: Requestor): Promise<Task>
 }
 
-function shownConfig({ config }: StoredVolume): Volume['config'] {
-  const { poolId, sizeBytes, description, provisioning = 'thin', sourceImageId } = config
-  return { poolId, sizeBytes, description, provisioning, ...(sourceImageId && { sourceImageId }) }
+const shownConfigs = new WeakMap<StoredVolume, Volume['config']>()
+
+/** The same object for the same record: the views of VMs are cached by it. */
+function shownConfig(record: StoredVolume): Volume['config'] {
+  const known = shownConfigs.get(record)
+  if (known !== undefined) return known
+  const { poolId, sizeBytes, description, provisioning = 'thin', sourceImageId } = record.config
+  const config = { poolId, sizeBytes, description, provisioning, ...(sourceImageId && { sourceImageId }) }
+  shownConfigs.set(record, config)
+  return config
 }
 
 export function createVolumeService(context: StorageContext, bringImage: StoragePort['bringImage']): VolumeService {

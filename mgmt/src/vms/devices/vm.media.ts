@@ -15,7 +15,8 @@ type Media = { [Key in Drive]?: string | null | undefined }
 
 const changed = <T extends Media>(config: T, idOf: (id: string) => string): T => {
   const { cdromImageId, driversImageId } = config
-  if (!cdromImageId && !driversImageId) return config
+  // The same object where nothing changes, because views are cached by it.
+  if (imagesOf(config).every(id => idOf(id) === id)) return config
   return {
     ...config,
     ...(cdromImageId && { cdromImageId: idOf(cdromImageId) }),

@@ -89,6 +89,14 @@ test('a disk reports the image, pool and current size of its volume', async () =
   expect((await read(vm)).config.disks[0]?.sizeGiB).toBe(7)
 })
 
+test('the config is not built again for each list, also with disks and an image in the CD drive', async () => {
+  const { items } = await api.get('/images')
+  const iso = items.find(({ state }: { state: { kind: string } }) => state.kind === 'iso')
+  const { id } = await create({ disks: [{ sizeGiB: 1 }], cdromImageId: iso.id })
+  const shown = () => host.deps.features.vms.service.get(id).vm.config
+  expect(shown()).toBe(shown())
+})
+
 describe('cloud-init', () => {
   const network = { addresses: ['192.0.2.10/24'], gateways: ['192.0.2.1'], nameServers: [] }
   const cloudInit = {
