@@ -2,14 +2,14 @@
  * Packs the service into one executable: esbuild makes one script of it, and Node puts that into a stripped copy of
  * itself. The result is `build/service/{limiquantixd,better_sqlite3.node,version}`.
  */
-import { copyFile, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, rm, stat, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { gzipSync } from 'node:zlib'
-import { build, type Plugin } from 'esbuild'
+import { build } from 'esbuild'
 import manifest from '../package.json' with { type: 'json' }
 import { exec } from '../src/system/exec.ts'
+import { compressedDocument, escapeToAscii } from './bundling.ts'
 import { WRAPPER } from './launcher.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -26,17 +26,6 @@ async function productVersion(): Promise<string> {
   } catch {
     return manifest.version
   }
-}
-
-/** The script stays in memory, and the OpenAPI document would be an eighth of it. */
-const compressedDocument: Plugin = {
-  name: 'compressed-document',
-  setup({ onLoad }) {
-    onLoad({ filter: /\/openapi\.json$/ }, async ({ path }) => {
-      const bytes = `Buffer.from('${gzipSync(await readFile(path)).toString('base64')}', 'base64')`
-      return { contents: `import { gunzipSync } from 'node:zlib'; export default JSON.parse(gunzipSync(${bytes}))` }
-    })
-  },
 }
 
 async function bundle(entry: string, name: string, around: { head: string; foot: string }): Promise<string> {
@@ -59,6 +48,7 @@ async function bundle(entry: string, name: string, around: { head: string; foot:
     plugins: [compressedDocument],
     logLevel: 'warning',
   })
+  await escapeToAscii(script)
   return script
 }
 

@@ -1,7 +1,7 @@
 import { getRawAsset } from 'node:sea'
 import { launch } from './launcher.ts'
 
-/** What the executable runs. The script is ASCII (esbuild), so that each byte is a character. */
+/** What the executable runs. The script is ASCII (`escapeToAscii`), so that each byte is a character. */
 const { cachedDataRejected } = launch(
   Buffer.from(getRawAsset('script')).toString('latin1'),
   Buffer.from(getRawAsset('compiled')),

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { build } from 'esbuild'
+import { compressedDocument, escapeToAscii } from '../../mgmt/scripts/bundling.ts'
 import { inRepo } from './paths.ts'
 import { extractRelease, type Release } from './releases.ts'
 
@@ -24,8 +25,10 @@ async function bundle(name: string, sourcesIn: (scratch: string) => string): Pro
       platform: 'node',
       format: 'cjs',
       external: ['better-sqlite3'],
+      plugins: [compressedDocument],
       logLevel: 'error',
     })
+    await escapeToAscii(outfile)
     // Renamed, because another test may be starting it.
     await rename(outfile, scriptOf(name))
     return scriptOf(name)
