@@ -73,6 +73,11 @@ describe('the document', () => {
     expect(schemas.VmCreate?.additionalProperties).toBe(false)
   })
 
+  it('names the format of encoded bytes as generators know it', () => {
+    const formats = [...textOf('mgmt/openapi.json').matchAll(/"format": "(byte|base64)"/g)].map(([, format]) => format)
+    expect([...new Set(formats)]).toEqual(['byte'])
+  })
+
   it('marks secrets as write-only, and what the host determines as read-only', () => {
     expect(field('UserCreate', 'password')?.writeOnly).toBe(true)
     expect(field('ApiTokenCreated', 'secret')).not.toHaveProperty('writeOnly')

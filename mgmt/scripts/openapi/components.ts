@@ -19,6 +19,8 @@ const isType = (schema: Schema): boolean =>
 /** Without what zod states for every value of a kind. */
 function tidy({ $schema, title, ...schema }: Schema): Schema {
   if (schema.format === 'uuid' || schema.format === 'date-time') delete schema.pattern
+  // Generators know this name, and decode such a field to bytes.
+  if (schema.format === 'base64') schema.format = 'byte'
   if (schema.maximum === Number.MAX_SAFE_INTEGER) delete schema.maximum
   if (schema.minimum === Number.MIN_SAFE_INTEGER) delete schema.minimum
   if (isDeepStrictEqual(schema.propertyNames, { type: 'string' })) delete schema.propertyNames

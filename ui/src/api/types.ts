@@ -2476,10 +2476,9 @@ export type ReplaceMirrorDisk = {
 
 export type Resolution = 'auto' | '1280x720' | '1280x800' | '1440x900' | '1920x1080' | '2560x1440'
 
-export type ResourceKind = 'vms' | 'images' | 'volumes' | 'uploads' | 'pools' | 'networks' | 'hosts' | 'tasks' | 'tokens' | 'settings' | 'snapshots' | 'members' | 'folders'
-
 export type ResourceRef = {
-  kind: ResourceKind
+  /** Kind of resource, for example vms. Later versions add kinds */
+  kind: string
   id: string
   name: string
 }
@@ -2810,7 +2809,7 @@ export type Task = {
   /** Dotted verb, for example vm.create */
   kind: string
   title: string
-  targets: TaskTarget[]
+  targets: ResourceRef[]
   requestor: string
   status: TaskStatus
   progress: {
@@ -2846,13 +2845,6 @@ export type TaskList = {
 }
 
 export type TaskStatus = 'pending' | 'running' | 'succeeded' | 'failed' | 'cancelled'
-
-export type TaskTarget = {
-  /** Kind of resource, for example vms. Later versions add kinds */
-  kind: string
-  id: string
-  name: string
-}
 
 export type TemperatureSensor = {
   chip: string
