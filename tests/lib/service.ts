@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { HeldOperation } from '../../mgmt/src/sim.ts'
 import { freeClusterPorts, freePort } from '../../mgmt/src/testing/ports.ts'
+import { allocatorSettings } from './allocator.ts'
 import { ApiClient } from './api.ts'
 import { saveArtifact } from './artifacts.ts'
 import { inRepo } from './paths.ts'
@@ -128,7 +129,7 @@ export class SimService {
     const args = ['serve', '--config', config, '--setup-code-file', join(stateDir, 'code-for-tests')]
     const node = inRepo('node_modules/.bin/node')
     // Each start would compile the same sources again.
-    const env = { ...process.env, NODE_COMPILE_CACHE: inRepo('build/cache/node') }
+    const env = { ...process.env, ...allocatorSettings(), NODE_COMPILE_CACHE: inRepo('build/cache/node') }
     const inside = options.namespace === undefined ? [] : ['ip', 'netns', 'exec', options.namespace]
     const launch: Launch = async release => {
       writeFileSync(config, JSON.stringify(settingsOf(release)))

@@ -165,20 +165,22 @@ export function createContext(
     return fresh.drift
   }
 
+  const addressesOf = ({ id, config }: StoredVm, observed: ObservedVm | undefined): string[] => {
+    const all: string[] = []
+    for (const { mac } of config.nics) all.push(...ports.networks.addressesOf(mac))
+    if (observed?.power === 'running') all.push(...guestAddresses.of(id))
+    return all.length > 1 ? [...new Set(all)] : all
+  }
+
   const view = (record: StoredVm): Vm => {
-    const point = sampler.latest(record.id)
+    const [observed, point] = [observer.get(record.id), sampler.latest(record.id)]
     return viewOf(shownMedia(record, storage), {
-      observed: observer.get(record.id),
+      observed,
       volumeOf: volumeId => storage.describeVolume(volumeId),
       hypervisorKnown: observer.known,
       hostName: ports.hosts.hostName(record.hostId),
       hostRefusal: whyHostCannotRun(record.config, ports.hosts.virtualisation(record.hostId)),
-      addresses: [
-        ...new Set([
-          ...record.config.nics.flatMap(nic => ports.networks.addressesOf(nic.mac)),
-          ...(observer.get(record.id)?.power === 'running' ? guestAddresses.of(record.id) : []),
-        ]),
-      ],
+      addresses: addressesOf(record, observed),
       taskId: core.tasks.holder(record.id)?.id ?? null,
       isShuttingDown: shuttingDown.has(record.id),
       drift: drift(record.id),

@@ -4,7 +4,7 @@ import { shownCloudInit } from './cloud-init/cloud-init.ts'
 import { shownCustomisation } from './customisation/customisation.schema.ts'
 import type { VmDisk, VmShownDisk } from './devices/device-config.schema.ts'
 import { busOf, modelOf } from './devices/devices.rules.ts'
-import { type Hardware, hardwareOf } from './domain-xml/spec.ts'
+import { hardwareOf } from './domain-xml/spec.ts'
 import { describeDrift, pendingChanges } from './hardware/hardware.ts'
 import { withEffectiveValues } from './lifecycle/vm.settings.ts'
 import { withCurrentDefaults } from './vlans/open-ports.rules.ts'
@@ -96,7 +96,7 @@ export const shownVolume = ({ sizeBytes, poolId, provisioning, sourceImageId }: 
   ...(sourceImageId && { sourceImageId }),
 })
 
-function withShownParts(stored: VmConfig, around: ConfigContext): VmShownConfig {
+export function shownConfig(stored: VmConfig, around: ConfigContext): VmShownConfig {
   const { cloudInit, customisation, ...config } = withEffectiveValues(stored, around.observed?.hardware)
   return {
     ...config,
@@ -111,26 +111,32 @@ function withShownParts(stored: VmConfig, around: ConfigContext): VmShownConfig 
   }
 }
 
-interface ShownConfig {
-  defined: Hardware | undefined
+/** The parts of a view that only change with the config, the hypervisor's VM, or the volumes. */
+interface StableParts {
+  observed: ObservedVm | undefined
   /** Those of its disks, in their order. */
   volumes: (Volume['config'] | undefined)[]
   config: VmShownConfig
+  startedAt: string | null
 }
 
-/** Merging the defaults for each VM of each list would take longer than all the rest of the request. */
-const shownConfigs = new WeakMap<VmConfig, ShownConfig>()
+/** Building them for each VM of each list would take longer than all the rest of the request. */
+const stableParts = new WeakMap<VmConfig, StableParts>()
 
-/** The same object, which must not be changed, as long as the config, the definition and the volumes are the same. */
-export function shownConfig(stored: VmConfig, around: ConfigContext): VmShownConfig {
-  const defined = around.observed?.hardware
-  const volumes = stored.disks.map(({ volumeId }) => around.volumeOf(volumeId))
-  const known = shownConfigs.get(stored)
-  if (known !== undefined && known.defined === defined && volumes.every((each, at) => each === known.volumes[at]))
-    return known.config
-  const config = withShownParts(stored, around)
-  shownConfigs.set(stored, { defined, volumes, config })
-  return config
+function stablePartsOf(stored: VmConfig, around: ConfigContext): StableParts {
+  const { observed, volumeOf } = around
+  const known = stableParts.get(stored)
+  const isCurrent = ({ volumeId }: VmDisk, at: number) => volumeOf(volumeId) === known?.volumes[at]
+  if (known !== undefined && known.observed === observed && stored.disks.every(isCurrent)) return known
+  const startedAt = observed?.startedAt ?? null
+  const parts = {
+    observed,
+    volumes: stored.disks.map(({ volumeId }) => volumeOf(volumeId)),
+    config: shownConfig(stored, around),
+    startedAt: startedAt === null ? null : new Date(startedAt).toISOString(),
+  }
+  stableParts.set(stored, parts)
+  return parts
 }
 
 /** A VM whose host does not respond: its guest may be running. */
@@ -141,21 +147,21 @@ export const viewOfUnreachable = (record: StoredVm, host: SilentHost, volumeOf: 
   return { ...vm, state: { ...vm.state, problem: host.problem } }
 }
 
-/** A VM as the API shows it. Pure. */
+/** A VM as the API shows it. Views share their config, so it must not be changed. */
 export function viewOf(record: StoredVm, around: ViewContext): Vm {
   const power = powerOf(around)
-  const startedAt = around.observed?.startedAt ?? null
+  const { config, startedAt } = stablePartsOf(record.config, around)
   const isRunning = power === 'running' || power === 'shutting-down'
-  return {
+  const vm: Vm = {
     id: record.id,
     name: record.name,
-    config: shownConfig(record.config, around),
+    config,
     state: {
       power,
       phase: record.phase,
       hostId: record.hostId,
       hostName: around.hostName,
-      startedAt: startedAt === null || power === 'unknown' ? null : new Date(startedAt).toISOString(),
+      startedAt: power === 'unknown' ? null : startedAt,
       cpuPercent: isRunning ? around.cpuPercent : null,
       memoryUsedMiB: isRunning ? around.memoryUsedMiB : null,
       addresses: around.addresses,
@@ -163,10 +169,12 @@ export function viewOf(record: StoredVm, around: ViewContext): Vm {
       problem: problemOf(record, around),
       restartRequired: around.observed?.restartRequired ?? false,
       pending: pendingOf(around.observed),
-      ...(around.hasAgent && { guestAgent: true }),
-      ...(around.highAvailability && { highAvailability: around.highAvailability }),
     },
     createdAt: record.createdAt,
     updatedAt: record.updatedAt,
   }
+  // Spreading these two would be a noticeable share of a long list.
+  if (around.hasAgent) vm.state.guestAgent = true
+  if (around.highAvailability) vm.state.highAvailability = around.highAvailability
+  return vm
 }

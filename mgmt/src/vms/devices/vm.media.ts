@@ -16,7 +16,8 @@ type Media = { [Key in Drive]?: string | null | undefined }
 const changed = <T extends Media>(config: T, idOf: (id: string) => string): T => {
   const { cdromImageId, driversImageId } = config
   // The same object where nothing changes, because views are cached by it.
-  if (imagesOf(config).every(id => idOf(id) === id)) return config
+  const stays = (id: string | null | undefined) => !id || idOf(id) === id
+  if (stays(cdromImageId) && stays(driversImageId)) return config
   return {
     ...config,
     ...(cdromImageId && { cdromImageId: idOf(cdromImageId) }),
