@@ -44,12 +44,13 @@ export function useLiveLogs({ hostId, filter, after, on }: Options): {
     let source: EventSource | undefined
     let retry: ReturnType<typeof setTimeout> | undefined
     let waiting: LogEntry[] = []
-    const show = setInterval(() => {
+    const show = () => {
       if (waiting.length === 0) return
       const newer = waiting
       waiting = []
       setEntries(shown => withNewer(shown, newer))
-    }, SHOW_EVERY_MS)
+    }
+    const timer = setInterval(show, SHOW_EVERY_MS)
     const connect = () => {
       const query = { unit, priority, text, after: last.current ?? after }
       source = new EventSource(apiUrl('/hosts/{id}/logs/follow', { params: { id: hostId }, query }))
@@ -71,7 +72,9 @@ export function useLiveLogs({ hostId, filter, after, on }: Options): {
     return () => {
       source?.close()
       clearTimeout(retry)
-      clearInterval(show)
+      clearInterval(timer)
+      // The cursor is already past these entries, so resuming would not bring them again.
+      show()
     }
   }, [hostId, unit, priority, text, after, on])
 
