@@ -1,5 +1,6 @@
 import { it } from 'vitest'
 import { until } from '../lib/wait.ts'
+import { migrationLimitsStage } from '../system/stages/migration-limits.ts'
 import { movingRunningVmsStage } from '../system/stages/moving-running-vms.ts'
 import { BRAVO, soon } from '../system/three-hosts.ts'
 import { KILLED_SERVICE } from './lab/health.ts'
@@ -13,6 +14,7 @@ const tolerated = [KILLED_SERVICE, INTERRUPTED]
 onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
   it('form a cluster', async () => await hosts.bootAndJoin(BRAVO))
 
+  migrationLimitsStage(hosts)
   movingRunningVmsStage(hosts)
 
   it('has no failed unit when serf stops before it has announced that, and starts it again', async () => {

@@ -114,6 +114,8 @@ it('before a maintenance, the dialog says how many VMs are shut down, and offers
   await page.getByText(/Shut down for maintenance: local-., local-./).waitFor()
   await expect.poll(() => Promise.all(['web-1', 'web-2', 'local-1'].map(hostOf))).toEqual(['bravo', 'bravo', 'alpha'])
   await page.getByRole('button', { name: 'Exit maintenance mode' }).click()
+  await page.getByRole('checkbox', { name: /^Migrate evacuated VMs back/ }).uncheck()
+  await page.getByRole('dialog').getByRole('button', { name: 'Exit maintenance mode' }).click()
   const running = async () => (await list<Vm>('vms')).filter(({ state }) => state.power === 'running').length
   await until('they run again', async () => (await running()) === 4)
 

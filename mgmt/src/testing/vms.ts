@@ -46,6 +46,7 @@ const placement: VmPorts['placement'] = {
   },
   otherHosts: async () => ({ bound: null, hosts: [], bestId: null, copied: [], pools: [] }),
   hostToStartOn: async () => undefined,
+  hostStatuses: async () => [],
   commonCpuLevel: () => undefined,
 }
 

@@ -5,6 +5,8 @@ import { importRoutes } from './import/import.routes.ts'
 import { createLibvirtDriver } from './libvirt/vm.driver.libvirt.ts'
 import { metricsMoveRoutes } from './metrics/moves.routes.ts'
 import { diskMoveRoutes } from './migration/disks/disk-moves.routes.ts'
+import { migrationSettingsRoutes } from './migration/queue/settings.routes.ts'
+import { migrationSettings } from './migration/queue/settings.ts'
 import { vmRoutes } from './vm.routes.ts'
 import { createVmService, type VmService } from './vm.service.ts'
 
@@ -28,6 +30,7 @@ export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature
       viewerRoutes(service, viewers),
       metricsMoveRoutes(service),
       diskMoveRoutes(service.diskMoves),
+      migrationSettingsRoutes(migrationSettings(core)),
     ],
     background: { vms: service, viewers: { start: async () => {}, close: async () => viewers.close() } },
     withoutHost: { vms: service.ofUnreachableHost },

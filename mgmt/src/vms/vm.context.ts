@@ -6,7 +6,7 @@ import { ApiError } from '../core/api/errors.ts'
 import type { Core, Requestor } from '../core/api/ports.ts'
 import { assertOwn } from '../core/store/own.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
-import type { TaskContext } from '../core/tasks/task-engine.ts'
+import type { TaskControl } from '../core/tasks/task-engine.ts'
 import type { MaintenancePort } from '../host/maintenance/maintenance.port.ts'
 import type { HostPort, PlatformPort } from '../host/overview/host.port.ts'
 import type { Virtualisation } from '../host/overview/host.schema.ts'
@@ -90,7 +90,7 @@ export interface VmContext {
     title: string,
     record: StoredVm,
     by: Requestor,
-    run: (task: TaskContext) => Promise<void>,
+    run: (task: TaskControl) => Promise<void>,
     options?: { volumeIds?: readonly string[]; more?: readonly ResourceRef[]; cancellable?: boolean },
   ): Promise<Task>
   /** Runs a short change without a task, with the same guarantee. */

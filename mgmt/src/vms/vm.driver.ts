@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream'
+import type { Pace } from '../core/lib/pace.ts'
 import type { PortVlan } from '../network/vlan.rules.ts'
 import type { DiskFile } from '../storage/storage.port.ts'
 import type { DiskBus, NicModel } from './devices/devices.schema.ts'
@@ -119,6 +120,8 @@ export interface RunningMoves {
     id: string,
     to: {
       connect(channel: MoveChannel): Promise<Duplex>
+      /** Limits the bandwidth of memory and disks together. */
+      pace: Pace
       copies: ReadonlyMap<string, DiskFile>
       media?: Pick<VmSpec, 'cdromPath' | 'driversPath'> | undefined
       name?: string | undefined
@@ -212,11 +215,11 @@ export interface VmDriver extends RunningMoves {
   /**
    * Copies the disk of a running VM from the file `from` to `to`, which exists and has its size, and switches the VM to
    * it. After an interruption, the guest continues in `from`, and a repeated call continues a copy in progress. The
-   * guest is paused from its last write to `from` until `onMoved` has resolved.
+   * guest is paused from its last write to `from` until `onMoved` has resolved. `bytesPerSecond` limits a new copy.
    */
   moveDisk(
     id: string,
-    move: { from: string; to: DiskFile; onMoved(): Promise<void> },
+    move: { from: string; to: DiskFile; bytesPerSecond?: number | undefined; onMoved(): Promise<void> },
     task: { signal: AbortSignal; progress(done: number, total: number): void },
   ): Promise<void>
   /**

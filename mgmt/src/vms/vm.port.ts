@@ -71,7 +71,7 @@ export interface GuestPort {
   moveRunning(
     hostId: string,
     options: { requestor: Requestor; copyDisks?: boolean },
-    task: Pick<TaskContext, 'signal' | 'log'>,
+    task: Pick<TaskContext, 'signal' | 'log' | 'progress'>,
   ): Promise<void>
   /**
    * Migrates the powered-off VMs of a host to other hosts, where possible, and starts those in `start` there. The log
@@ -80,7 +80,7 @@ export interface GuestPort {
   moveAway(
     hostId: string,
     options: { start: readonly string[]; requestor: Requestor; copyDisks?: boolean },
-    task: Pick<TaskContext, 'signal' | 'log'>,
+    task: Pick<TaskContext, 'signal' | 'log' | 'progress'>,
   ): Promise<void>
 }
 

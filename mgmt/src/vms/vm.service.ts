@@ -61,7 +61,7 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   readonly snapshots: SnapshotService
   readonly schedules: ScheduleService
   readonly folders: FolderService
-  readonly migration: Pick<MigrationService, 'migrate' | 'options'>
+  readonly migration: Pick<MigrationService, 'migrate' | 'options' | 'returns'>
   readonly diskMoves: Pick<DiskMoves, 'move' | 'recover'>
   readonly failover: FailoverPort
   list(): Vm[]
@@ -121,6 +121,10 @@ export interface VmServiceOptions {
 
 const BY_THE_SERVICE = { name: 'system' }
 
+function standalone(): never {
+  throw new ApiError('illegal_state', 'This host is not in a cluster.')
+}
+
 /** `ports` are read when they are needed, so they may be set after this. */
 export function createVmService(
   core: Core,
@@ -178,6 +182,7 @@ export function createVmService(
       await ports.placement.otherHosts(...of),
     hostToStartOn: async (vm: Parameters<VmPorts['placement']['hostToStartOn']>[0]) =>
       await ports.placement.hostToStartOn(vm),
+    hostStatuses: async () => await ports.placement.hostStatuses(),
   }
   const failover = createFailover(context, { placement, schedules, snapshotsOf: snapshotStore.ofVm })
   const usage = usageOf(records, snapshotStore, context.powerOf)
@@ -191,6 +196,7 @@ export function createVmService(
       openStream: async (...to) => await ports.peers.openStream(...to),
       serveStreams: serve => ports.peers.serveStreams(serve),
     },
+    members: options.peers ?? standalone,
     shutdownMs: options.shutdownMs,
     snapshots: snapshotStore,
   })
@@ -371,7 +377,11 @@ export function createVmService(
     },
     act: (id, action) => driver.act(id, action),
     moveAway: migration.moveAway,
-    moveRunning: migration.moveRunning,
+    async moveRunning(...evacuation) {
+      // An interrupted evacuation continues before the VMs are known.
+      await repaired.promise
+      await migration.moveRunning(...evacuation)
+    },
     preview: migration.preview,
     async startAgain(ids, signal) {
       await repaired.promise

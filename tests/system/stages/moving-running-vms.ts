@@ -202,7 +202,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       await expect(enter('moveVms=true&maxShutdowns=0')).rejects.toThrow('None was shut down')
       const isOver = async () =>
         (await hosts.list<Task>('tasks')).some(
-          ({ kind, status }) => kind === 'host.exit-maintenance' && status === 'succeeded',
+          ({ title, status }) => title === `Exit maintenance mode on ${BRAVO.name}` && status === 'succeeded',
         )
       await until('the maintenance is taken back', isOver, soon)
       await expectOn(BRAVO.name)

@@ -17,6 +17,8 @@ export const balancing = () =>
     refetchInterval: INTERVAL_MS,
   })
 
+export const migrationSettings = () => queryOptions(read(['members', 'list', 'migration'], '/cluster/migration'))
+
 /** What a maintenance of a host would do to its VMs. An earlier result is never reused: VMs may have started since. */
 export const maintenancePreview = (hostId: string, copyDisks: boolean) =>
   queryOptions({
@@ -28,7 +30,7 @@ export const maintenancePreview = (hostId: string, copyDisks: boolean) =>
     gcTime: 0,
   })
 
-/** Which VMs of a host its maintenance keeps off. */
+/** Which VMs of a host its maintenance keeps off, and which it has evacuated. */
 export const hostMaintenance = (hostId: string) =>
   queryOptions({
     ...read(['hosts', 'one', hostId, 'maintenance'], '/hosts/{id}/maintenance', { params: { id: hostId } }),

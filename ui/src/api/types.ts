@@ -1081,6 +1081,16 @@ export type HostMaintenancePreview = {
     /** the pool that it is copied to */
     poolName: string | null
   }>
+  /** in maintenance mode, the VMs that it has migrated to other hosts, if any */
+  evacuated?: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    /** its current host */
+    hostName: string
+    /** why `returnVms` leaves it there */
+    reason: string | null
+  }> | undefined
 }
 
 export type HostMirror = {
@@ -1907,6 +1917,24 @@ export type MemoryModule = {
 export type Metrics = {
   timestamps: number[]
   series: Record<string, Array<number | null>>
+}
+
+export type MigrationSettings = {
+  /** concurrent migrations from each host; further ones are queued */
+  maxOutgoing: number
+  /** concurrent migrations to each host; further ones are queued */
+  maxIncoming: number
+  /** limit for each migration, for memory and disks together; 0 for none */
+  bandwidthMiBPerSecond: number
+}
+
+export type MigrationSettingsUpdate = {
+  /** concurrent migrations from each host; further ones are queued */
+  maxOutgoing?: number | undefined
+  /** concurrent migrations to each host; further ones are queued */
+  maxIncoming?: number | undefined
+  /** limit for each migration, for memory and disks together; 0 for none */
+  bandwidthMiBPerSecond?: number | undefined
 }
 
 export type NatConfig = {
@@ -3237,6 +3265,8 @@ export type VmMigrate = {
   start?: boolean | undefined
   /** shut down a running VM, and start it on the target host; without `live` or this, a running VM is refused */
   shutDown?: boolean | undefined
+  /** replaces the cluster's bandwidth limit for this migration; 0 for none */
+  bandwidthMiBPerSecond?: number | undefined
   /** the reason for the migration, for the log of the task */
   reason?: string | undefined
 }
@@ -3708,6 +3738,11 @@ export interface Operations {
     '/cluster/iscsi': {
       request: unknown
       response: ClusterIscsi
+    }
+    '/cluster/migration': {
+      request: unknown
+      response: MigrationSettings
+      etag: true
     }
     '/cluster/placement-rules': {
       request: {
@@ -4621,6 +4656,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          returnVms?: boolean | undefined
         }
         idempotencyKey?: string
       }
@@ -5593,6 +5631,14 @@ export interface Operations {
         body: FailoverSettings
       }
       response: FailoverState
+    }
+    '/cluster/migration': {
+      request: {
+        body: MigrationSettingsUpdate
+        ifMatch: string
+      }
+      response: MigrationSettings
+      etag: true
     }
     '/cluster/placement-rules/{id}': {
       request: {

@@ -16,6 +16,8 @@ export interface LocatedVm {
   readonly hostId: string
   /** Also false while its host is not responding. */
   readonly isOn: boolean
+  /** It is being migrated to another host, for which there is a second entry. */
+  readonly isLeaving?: boolean
 }
 
 /** A VM to be placed. A new one has neither an id nor a host. */
@@ -52,7 +54,7 @@ function breach(
     return other && { text: `has "${other.name}", and the rule "${name}" keeps them apart`, isNow: other.isOn }
   }
   // The VMs on its current host can be migrated after it.
-  const others = onFirst.filter(peer => peer.hostId === hostId || peer.hostId !== vm.hostId)
+  const others = onFirst.filter(peer => !peer.isLeaving && (peer.hostId === hostId || peer.hostId !== vm.hostId))
   const [first] = others
   if (first === undefined || others.some(peer => peer.hostId === hostId && peer.isOn === first.isOn)) return undefined
   return { text: `does not have "${first.name}", and the rule "${name}" keeps them together`, isNow: first.isOn }

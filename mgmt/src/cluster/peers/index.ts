@@ -176,6 +176,7 @@ export function createPeers(options: {
     hostToStartOn: async vm => (running === undefined ? undefined : await hostToStartOn(vm, cluster())),
     otherHost: async (vm, to, coming) => await chooseOtherHost(vm, to, coming, cluster()),
     otherHosts: async (vm, coming) => await judgeOtherHosts(vm, coming, cluster()),
+    hostStatuses: async () => await cluster().all.hosts(),
     commonCpuLevel: () => commonCpuLevel(running?.members.all() ?? []),
     hold() {
       holders += 1

@@ -20,6 +20,8 @@ import {
   type Reference,
   unreachablePools,
 } from '../placement/placement.ts'
+import { distinct, withIncoming } from '../placement/reservation.rules.ts'
+import { reservedVms } from '../placement/reservations.ts'
 
 interface Cluster {
   store: Store
@@ -96,10 +98,15 @@ async function exclusivePool(store: Store, references: readonly Reference[]): Pr
 async function capacitiesFor(
   vm: MovingVm,
   references: readonly Reference[],
-  incoming: readonly IncomingVm[],
+  planned: readonly IncomingVm[],
   { store, lists: { hosts, vms, pools }, isSent = false }: { store: Store; lists: Lists; isSent?: boolean },
 ): Promise<HostCapacity[]> {
   const others = hosts.filter(({ id }) => id !== vm.hostId)
+  const capacities = capacitiesOf(others, vms, pools)
+  // A migration to a host that accepts no VMs will fail, and must not tie the other VMs of its affinity rules to it.
+  const incoming = distinct([...(await reservedVms(store, hosts)), ...planned], vm.id).filter(
+    ({ hostId }) => !capacities.some(({ id, problem }) => id === hostId && problem !== null),
+  )
   const away = await unreachablePools(store, [...references, ...snapshotsOf(vm)], pools)
   const exclusive = vm.running && (await exclusivePool(store, references))
   // In its CD drives. Those that are missing are copied.
@@ -107,7 +114,7 @@ async function capacitiesFor(
   const hasLowerLevel = await lowerLevelThan(store, vm.hostId)
   /** A host of a lower level may not understand the transfer of snapshots and disks. */
   const isTooOld = (hostId: string) => ((vm.snapshots ?? []).length > 0 || isSent) && hasLowerLevel(hostId)
-  const candidates = capacitiesOf(others, vms, pools).map(candidate => {
+  const candidates = capacities.map(candidate => {
     const pool = away.get(candidate.id)
     const host = others.find(({ id }) => id === candidate.id)
     const { copies, stuck } = imagesMissingOn(host, images, hosts)
@@ -120,17 +127,9 @@ async function capacitiesFor(
       (stuck ? `does not have the image "${stuck.name}", and cannot copy it` : null) ??
       (isTooOld(candidate.id) ? 'has an older version, which cannot take this VM: update it first' : null) ??
       (vm.running && host ? (whyNotWhileRunning(vm, host, hosts, exclusive) ?? null) : null)
-    const arriving = incoming.filter(({ hostId }) => hostId === candidate.id)
-    return {
-      ...candidate,
-      problem,
-      copies,
-      vms: candidate.vms + arriving.length,
-      givenCpus: arriving.reduce((sum, { cpus }) => sum + cpus, candidate.givenCpus),
-      givenMemoryMiB: arriving.reduce((sum, { memoryMiB }) => sum + memoryMiB, candidate.givenMemoryMiB),
-    }
+    return { ...withIncoming(candidate, incoming, vms), problem, copies }
   })
-  return await withRules(store, vm, { capacities: candidates, vms })
+  return await withRules(store, vm, { capacities: candidates, vms, incoming })
 }
 
 /** Why a host cannot take a VM that runs, as text that follows its name. */

@@ -2,20 +2,31 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
 import { affinityRuleKind } from '../affinity/affinity.kind.ts'
-import { type Candidate, concerns, judgeHost, type Verdict } from '../affinity/affinity.rules.ts'
+import { type Candidate, concerns, judgeHost, type LocatedVm, type Verdict } from '../affinity/affinity.rules.ts'
 import { locatedVms } from '../affinity/located-vms.ts'
-import type { MovingVm } from './placement.port.ts'
+import type { IncomingVm, MovingVm } from './placement.port.ts'
 import type { HostCapacity } from './placement.rules.ts'
+
+/** A VM that is being migrated is on both hosts: it may still stay where it is. */
+function withMigrations(vms: readonly LocatedVm[], incoming: readonly IncomingVm[]): LocatedVm[] {
+  const byVm = Map.groupBy(incoming, ({ vmId }) => vmId)
+  return vms.flatMap(vm => {
+    const targets = (byVm.get(vm.id) ?? []).map(({ hostId, isOn = true }) => ({ ...vm, hostId, isOn }))
+    if (targets.length === 0) return [vm]
+    return targets.some(({ hostId }) => hostId === vm.hostId) ? targets : [{ ...vm, isLeaving: true }, ...targets]
+  })
+}
 
 /** The verdict of the affinity rules on each host for a VM; undefined when no rule applies to it. */
 export async function verdictsFor(
   store: Store,
   vm: Candidate,
-  views: () => Promise<readonly Vm[]>,
+  lists: () => Promise<{ vms: readonly Vm[]; incoming: readonly IncomingVm[] }>,
 ): Promise<((hostId: string) => Verdict) | undefined> {
   const rules = (await readKind(store, affinityRuleKind).list()).filter(rule => concerns(rule, vm))
   if (rules.length === 0) return undefined
-  const vms = await locatedVms(store, await views())
+  const { vms: views, incoming } = await lists()
+  const vms = withMigrations(await locatedVms(store, views), incoming)
   return hostId => judgeHost(vm, hostId, rules, vms)
 }
 
@@ -25,9 +36,12 @@ export const candidate = ({ id, hostId, config }: MovingVm): Candidate => ({ id,
 export async function withRules(
   store: Store,
   vm: Candidate | MovingVm,
-  { capacities, vms }: { capacities: readonly HostCapacity[]; vms: readonly Vm[] },
+  {
+    capacities,
+    ...lists
+  }: { capacities: readonly HostCapacity[]; vms: readonly Vm[]; incoming: readonly IncomingVm[] },
 ): Promise<HostCapacity[]> {
-  const judge = await verdictsFor(store, 'config' in vm ? candidate(vm) : vm, async () => vms)
+  const judge = await verdictsFor(store, 'config' in vm ? candidate(vm) : vm, async () => lists)
   if (judge === undefined) return [...capacities]
   return capacities.map(capacity => {
     const { refusal, broken, later } = judge(capacity.id)

@@ -1,3 +1,4 @@
+import type { Host } from '../../host/overview/host.schema.ts'
 import type { VmConfig } from '../../vms/vm.schema.ts'
 
 /** A VM to be migrated. */
@@ -43,15 +44,25 @@ export interface MoveChoices {
   pools: { id: string; name: string; shared: boolean; availableBytes: number; encrypted?: boolean }[]
 }
 
+/** A VM on its way to the host `hostId`. */
 export interface IncomingVm {
+  /** With it, affinity rules count the VM there too. */
+  readonly vmId?: string
   readonly hostId: string
+  /** False when it stays off. */
+  readonly isOn?: boolean
   readonly cpus: number
   readonly memoryMiB: number
 }
 
+export interface HostStatus {
+  readonly id: string
+  readonly state: Pick<Host['state'], 'status' | 'version'>
+}
+
 /**
- * Chooses hosts, for other features. `incoming` are incoming migrations, which count against the capacity of their
- * target.
+ * Chooses hosts, for other features. The migrations that any host has reserved count against the capacity and the
+ * affinity rules of their target; `incoming` are further ones.
  */
 export interface PlacementPort {
   /** Another host that can take a VM of this one. Throws `illegal_state` with the reasons when there is none. */
@@ -76,6 +87,8 @@ export interface PlacementPort {
    * `illegal_state` when it cannot start on any host.
    */
   hostToStartOn(vm: MovingVm): Promise<string | undefined>
+  /** All hosts of the cluster. */
+  hostStatuses(): Promise<readonly HostStatus[]>
   /** The CPU baseline of the cluster as an x86-64 level; undefined on a single host, or while it is unknown. */
   commonCpuLevel(): number | undefined
 }

@@ -40,6 +40,13 @@ export type Placement =
   | { readonly hostId: string; readonly because: string }
   | { readonly hostId: undefined; readonly refusals: readonly string[] }
 
+/** Why a host accepts no VMs at all, as text that follows its name. */
+export const HOST_PROBLEMS = {
+  offline: 'is not responding',
+  'shutting-down': 'is shutting down',
+  maintenance: 'is in maintenance mode',
+} as const
+
 /** The host itself needs some memory. */
 const HOST_MEMORY_MIB = 1_024
 /** A host that has the images is preferred to one that is less full by up to this share. */

@@ -14,7 +14,9 @@ import type { Choice } from '../peers/chosen.ts'
 import type { Others } from '../peers/others.ts'
 import { withRules } from './placement.affinity.ts'
 import { imagesMissingOn, neededImages } from './placement.images.ts'
-import { type HostCapacity, type Needs, placeVm } from './placement.rules.ts'
+import { HOST_PROBLEMS, type HostCapacity, type Needs, placeVm } from './placement.rules.ts'
+import { withIncoming } from './reservation.rules.ts'
+import { reservedVms } from './reservations.ts'
 
 /** Longer than the timeout of lists, so that a slow host is not skipped. */
 const DATA_MS = 15_000
@@ -162,9 +164,9 @@ export function capacitiesOf(hosts: readonly Host[], vms: readonly Vm[], pools: 
     const on = own.filter(vm => vm.state.phase === 'creating' || !['off', 'crashed'].includes(vm.state.power))
     // Each host reports its own pool as the default one.
     const pool = pools.find(({ config, state }) => config.hostId === id && !config.shared && state.default)?.state
-    const problems = { online: null, offline: 'is not responding', 'shutting-down': 'is shutting down' }
+    const problems = { ...HOST_PROBLEMS, online: null }
     const isInMaintenance = state.maintenance === 'on' || state.maintenance === 'entering'
-    const problem = problems[state.status] ?? (isInMaintenance ? 'is in maintenance mode' : null)
+    const problem = problems[state.status] ?? (isInMaintenance ? problems.maintenance : null)
     return {
       id,
       name,
@@ -221,6 +223,7 @@ export async function chooseForVm(body: unknown, store: Store, all: AllHosts): P
   const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
   const stored = imageIds.map((id): Reference => ['images', 'image', id])
   const away = await unreachablePools(store, [...references, ...stored], pools)
+  const incoming = await reservedVms(store, hosts)
   const capacities = capacitiesOf(hosts, vms, pools).map(capacity => {
     const host = hosts.find(({ id }) => id === capacity.id)
     const { copies, stuck } = imagesMissingOn(host, images, hosts)
@@ -229,12 +232,12 @@ export async function chooseForVm(body: unknown, store: Store, all: AllHosts): P
       (pool && `cannot access the pool "${pool}"`) ??
       (stuck && `does not have the image "${stuck.name}", and cannot copy it`)
     return {
-      ...capacity,
+      ...withIncoming(capacity, incoming, vms),
       copies,
       problem: capacity.problem ?? reason ?? whyNoSpace(capacity.id, { sizes, diskGiB }, pools) ?? null,
     }
   })
-  const judged = await withRules(store, { tags: wanted.tags }, { capacities, vms })
+  const judged = await withRules(store, { tags: wanted.tags }, { capacities, vms, incoming })
   const placement = placeVm(needs, judged, wanted.placement)
   if (placement.hostId !== undefined) return placement
   throw new ApiError(

@@ -4,6 +4,7 @@ import { chooseOtherHost } from '../peers/other-host.ts'
 import { candidate, verdictsFor } from './placement.affinity.ts'
 import type { MovingVm } from './placement.port.ts'
 import type { AllHosts } from './placement.ts'
+import { reservedVms } from './reservations.ts'
 
 /**
  * The host to which a powered-off VM must be migrated before it starts, because an affinity rule keeps it from running
@@ -14,7 +15,9 @@ export async function hostToStartOn(
   vm: MovingVm,
   cluster: { store: Store; all: AllHosts },
 ): Promise<string | undefined> {
-  const judge = await verdictsFor(cluster.store, candidate(vm), cluster.all.vms)
+  const { store, all } = cluster
+  const lists = async () => ({ vms: await all.vms(), incoming: await reservedVms(store, await all.hosts()) })
+  const judge = await verdictsFor(store, candidate(vm), lists)
   const here = judge?.(vm.hostId)
   if (judge === undefined || here === undefined || here.broken === 0) return undefined
   try {

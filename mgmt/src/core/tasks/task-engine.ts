@@ -13,6 +13,12 @@ export interface TaskContext {
   unlock(): void
 }
 
+/** What the function that runs a whole task can do in addition. */
+export interface TaskControl extends TaskContext {
+  /** Shows the task as `pending` while it waits in a queue. It keeps its locks, and can be cancelled. */
+  setQueued(isQueued: boolean): void
+}
+
 /** Abort reason of a cancelled task; when the service stops, the reason is a different one. */
 export const CANCELLED = new ApiError('illegal_state', 'The task was cancelled')
 
@@ -36,7 +42,7 @@ export interface TaskSpec {
  * cleans up (records in the phase `creating` are removed, `deleting` is completed).
  */
 export interface TaskEngine {
-  start(spec: TaskSpec, run: (context: TaskContext) => Promise<void>): Promise<Task>
+  start(spec: TaskSpec, run: (context: TaskControl) => Promise<void>): Promise<Task>
   /** The task that currently holds a lock on this resource, if any. */
   holder(targetId: string): Task | undefined
   /** Resolves with the ended task. */

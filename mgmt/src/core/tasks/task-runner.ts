@@ -2,10 +2,10 @@ import type { Logger } from 'pino'
 import { ApiError, notFound } from '../api/errors.ts'
 import type { EventHub } from '../events/event-hub.ts'
 import type { SqlDatabase } from '../store/database.ts'
-import { failed, interrupted, newTask, succeeded, withLine } from './running-task.ts'
+import { failed, interrupted, newTask, now, succeeded, withLine } from './running-task.ts'
 import type { Task } from './task.schema.ts'
 import { KEEP_TASKS, type TaskStore, taskStore } from './task.store.ts'
-import { CANCELLED, type TaskContext, type TaskEngine } from './task-engine.ts'
+import { CANCELLED, type TaskControl, type TaskEngine } from './task-engine.ts'
 import { taskLocks } from './task-locks.ts'
 
 /** Minimum time between two updates of a task's progress, in milliseconds. */
@@ -76,7 +76,7 @@ export function createTaskRunner(
     for (const { kind, id } of task.targets) events.resource(kind, id, 'updated')
   }
 
-  const contextOf = (entry: Running): TaskContext => ({
+  const contextOf = (entry: Running): TaskControl => ({
     taskId: entry.task.id,
     signal: entry.abort.signal,
     log(message) {
@@ -88,6 +88,12 @@ export function createTaskRunner(
       if (!running.has(entry.task.id)) return
       entry.task = { ...entry.task, progress: { done, total, unit } }
       touch(entry)
+    },
+    setQueued(isQueued) {
+      const status = isQueued ? 'pending' : 'running'
+      if (!running.has(entry.task.id) || entry.task.status === status) return
+      entry.task = { ...entry.task, status, startedAt: isQueued ? null : now() }
+      publish(entry.task)
     },
     unlock: () => locks.release(entry.task),
   })
@@ -102,7 +108,7 @@ export function createTaskRunner(
     return ended
   }
 
-  const execute = async (entry: Running, run: (context: TaskContext) => Promise<void>): Promise<Task> => {
+  const execute = async (entry: Running, run: (context: TaskControl) => Promise<void>): Promise<Task> => {
     try {
       await run(contextOf(entry))
       return finish(entry, succeeded(entry.task))

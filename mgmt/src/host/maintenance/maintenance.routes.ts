@@ -26,6 +26,12 @@ const EnterQuery = z.strictObject({
   }),
 })
 
+const ExitQuery = z.object({
+  returnVms: z.enum(['true', 'false']).default('false').meta({
+    description: 'migrate the evacuated VMs back, except those that were migrated again or pinned to other hosts since',
+  }),
+})
+
 /** `/hosts/{id}/actions/…-maintenance`. The status is part of the host's state. */
 export const maintenanceRoutes =
   (service: MaintenanceService): Routes =>
@@ -78,12 +84,14 @@ export const maintenanceRoutes =
           tags: ['hosts'],
           summary: 'Exit maintenance mode, and start the VMs that were shut down for it',
           params: IdParams,
+          querystring: ExitQuery,
           response: { 202: TaskAccepted },
         },
       },
       async (request, reply) => {
         const requestor = { name: request.principal?.name ?? 'unknown' }
-        return accepted(reply, await service.exit(request.params.id, requestor))
+        const options = { returnVms: request.query.returnVms === 'true' }
+        return accepted(reply, await service.exit(request.params.id, requestor, options))
       },
     )
   }

@@ -22,5 +22,16 @@ export const HostMaintenancePreview = z.strictObject({
       }),
     )
     .meta({ description: 'the running VMs; in maintenance mode, those that were shut down for it' }),
+  evacuated: z
+    .array(
+      z.strictObject({
+        id: Id,
+        name: z.string(),
+        hostName: z.string().meta({ description: 'its current host' }),
+        reason: z.string().nullable().meta({ description: 'why `returnVms` leaves it there' }),
+      }),
+    )
+    .optional()
+    .meta({ description: 'in maintenance mode, the VMs that it has migrated to other hosts, if any' }),
 })
 export type HostMaintenancePreview = z.infer<typeof HostMaintenancePreview>

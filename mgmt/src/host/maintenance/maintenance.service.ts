@@ -1,7 +1,8 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
+import type { VmMovePort } from '../../vms/migration/migration.port.ts'
 import type { GuestPort } from '../../vms/vm.port.ts'
 import type { GuestShutdownPort } from '../guest-shutdown/guest-shutdown.port.ts'
 import type { HostPort } from '../overview/host.port.ts'
@@ -24,8 +25,11 @@ export interface MaintenanceService extends Service, MaintenancePort {
    * for it. Throws `not_found`.
    */
   preview(hostId: string, options?: { copyDisks: boolean }): Promise<HostMaintenancePreview>
-  /** Exits maintenance mode, and starts the VMs that `enter` has shut down. Throws `not_found`, `illegal_state`. */
-  exit(hostId: string, requestor: Requestor): Promise<Task>
+  /**
+   * Exits maintenance mode, and starts the VMs that `enter` has shut down. With `returnVms`, those that it has migrated
+   * then return; cancelling the task only ends that. Throws `not_found`, `illegal_state`.
+   */
+  exit(hostId: string, requestor: Requestor, options?: Pick<MaintenanceRecord, 'returnVms'>): Promise<Task>
 }
 
 /** A migration may have failed, or a VM was started since the preview. */
@@ -36,10 +40,24 @@ function refuseMore(left: readonly { name: string }[], agreed: number): void {
   throw new ApiError('illegal_state', text)
 }
 
+/** Aborted when the service stops, but not when the task is cancelled. */
+function unlessCancelled(signal: AbortSignal): AbortSignal {
+  const stopping = new AbortController()
+  const pass = () => void (signal.aborted && signal.reason !== CANCELLED && stopping.abort(signal.reason))
+  signal.addEventListener('abort', pass)
+  pass()
+  return stopping.signal
+}
+
 /** `ports` are read late, so that they may be created after this. */
 export function createMaintenanceService(
   core: Core,
-  ports: { readonly hosts: HostPort; readonly guests: GuestPort; readonly guestShutdown: GuestShutdownPort },
+  ports: {
+    readonly hosts: HostPort
+    readonly guests: GuestPort
+    readonly guestShutdown: GuestShutdownPort
+    readonly vmMoves: Pick<VmMovePort, 'returns'>
+  },
 ): MaintenanceService {
   const store = maintenanceStore(core.hostStore)
   const current = new Map<string, MaintenanceRecord>()
@@ -67,6 +85,8 @@ export function createMaintenanceService(
     let hasAskedGuests = current.has(hostId)
     const task = await begin({ hostId, name, requestor }, spec, async task => {
       const running = async () => (await ports.guests.running(hostId)).map(({ id }) => id)
+      // An exit without quorum has left the list of an earlier evacuation.
+      if (!current.has(hostId)) await ports.vmMoves.returns.forget(hostId)
       const { vmIds } = current.get(hostId) ?? { vmIds: await running() }
       await note(hostId, {
         phase: 'entering',
@@ -97,14 +117,26 @@ export function createMaintenanceService(
     return task
   }
 
-  const exit: MaintenanceService['exit'] = async (hostId, { name: requestor }) => {
+  const exit: MaintenanceService['exit'] = async (hostId, { name: requestor }, { returnVms = false } = {}) => {
     const name = nameOf(hostId)
-    const spec = { kind: 'host.exit-maintenance', title: `Exit maintenance mode on ${name}`, cancellable: false }
-    return await begin({ hostId, name, requestor }, spec, async ({ signal }) => {
-      const { vmIds } = current.get(hostId) ?? { vmIds: [] }
-      await note(hostId, { phase: 'leaving', vmIds })
-      await ports.guests.startAgain(vmIds, signal)
-      await note(hostId, undefined)
+    const spec = { kind: 'host.exit-maintenance', title: `Exit maintenance mode on ${name}`, cancellable: returnVms }
+    return await begin({ hostId, name, requestor }, spec, async task => {
+      const { returns } = ports.vmMoves
+      const stopping = unlessCancelled(task.signal)
+      const { vmIds = [], returnVms: isResumed = false } = current.get(hostId) ?? {}
+      await note(hostId, { phase: 'leaving', vmIds, ...(returnVms && { returnVms }) })
+      await ports.guests.startAgain(vmIds, stopping)
+      try {
+        if (!returnVms) return
+        await note(hostId, { phase: 'leaving', vmIds: [], returnVms })
+        await returns.migrateBack(hostId, task, isResumed)
+      } finally {
+        // Otherwise the next service continues.
+        if (!returnVms || !stopping.aborted) {
+          await returns.forget(hostId)
+          await note(hostId, undefined)
+        }
+      }
     })
   }
 
@@ -122,7 +154,7 @@ export function createMaintenanceService(
         if (record === undefined) continue
         current.set(hostId, record)
         if (record.phase === 'entering') await enter(hostId, { name: 'system' }, record)
-        if (record.phase === 'leaving') await exit(hostId, { name: 'system' })
+        if (record.phase === 'leaving') await exit(hostId, { name: 'system' }, record)
       }
     },
     async close() {},
@@ -144,12 +176,14 @@ export function createMaintenanceService(
         const reason = 'It is being created or deleted, or was not created by LimiQuantix.'
         vms.push({ id, name, outcome: 'stays', hostName: null, reason, localDiskBytes: null, poolName: null })
       }
-      return { phase, shutdowns: vms.filter(({ outcome }) => outcome !== 'moves').length, vms }
+      const evacuated = phase === 'on' ? await ports.vmMoves.returns.evacuated(hostId) : []
+      const shutdowns = vms.filter(({ outcome }) => outcome !== 'moves').length
+      return { phase, shutdowns, vms, ...(evacuated.length > 0 && { evacuated }) }
     },
-    async exit(hostId, by) {
+    async exit(hostId, by, options) {
       nameOf(hostId)
       if (!current.has(hostId)) refuse(hostId, 'not in maintenance mode')
-      return await exit(hostId, by)
+      return await exit(hostId, by, options)
     },
   }
 }

@@ -11,6 +11,8 @@ const Maintenance = z.strictObject({
   /** VMs are moved to other hosts if possible. */
   moveVms: z.boolean().optional(),
   copyDisks: z.boolean().optional(),
+  /** While `leaving`: the evacuated VMs are migrated back. */
+  returnVms: z.boolean().optional(),
   maxShutdowns: z.number().int().optional(),
 })
 export type MaintenanceRecord = z.infer<typeof Maintenance>

@@ -1,5 +1,7 @@
+import { once } from 'node:events'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { type TestCore, testCore } from '../../testing/core.ts'
+import type { VmReturnPort } from '../../vms/migration/migration.port.ts'
 import type { GuestShutdownPort } from '../guest-shutdown/guest-shutdown.port.ts'
 import { createMaintenanceService, type MaintenanceService } from './maintenance.service.ts'
 
@@ -16,6 +18,9 @@ let moved: string[]
 let service: MaintenanceService
 /** The present service is shutting down the guests. */
 let isAsked: boolean
+let migrateBack: VmReturnPort['migrateBack']
+/** The evacuated VMs stay where they are. */
+let isForgotten: boolean
 
 function create(): MaintenanceService {
   isAsked = false
@@ -52,6 +57,15 @@ function create(): MaintenanceService {
       startAgain: async ids => void running.push(...ids.filter(id => !running.includes(id))),
     },
     guestShutdown,
+    vmMoves: {
+      returns: {
+        evacuated: async () => [],
+        migrateBack: (...of) => migrateBack(...of),
+        async forget() {
+          isForgotten = true
+        },
+      },
+    },
   })
 }
 const isWaiting = () => expect.poll(() => [isAsked, service.stateOf(core.hostId)]).toEqual([true, 'entering'])
@@ -128,4 +142,33 @@ test('an interrupted one is continued by the next service', async () => {
   await isWaiting()
   shutDown()
   await expect.poll(() => service.stateOf(core.hostId)).toBe('on')
+})
+
+test('the next service continues to migrate VMs back, and cancelling ends only that', async () => {
+  const entering = service.enter(core.hostId, BY, { moveVms: true })
+  await isWaiting()
+  shutDown()
+  await ended(entering)
+  const calls: boolean[] = []
+  isForgotten = false
+  migrateBack = async (_hostId, { signal }, isResumed) => {
+    calls.push(isResumed)
+    await once(signal, 'abort')
+    signal.throwIfAborted()
+  }
+  await service.exit(core.hostId, BY, { returnVms: true })
+  await expect.poll(() => calls).toEqual([false])
+  expect([running, service.whyNoVms(core.hostId)]).toEqual([VMS, undefined])
+  running = ['db']
+  await core.tasks.close(60_000)
+  const { store, hostStore } = core
+  core = { ...testCore(store), hostStore, hostId: core.hostId }
+  service = create()
+  await service.start()
+  await expect.poll(() => calls).toEqual([false, true])
+  // A VM that a user has stopped in the meantime is not started again.
+  expect([running, isForgotten]).toEqual([['db'], false])
+  const task = core.tasks.cancel(core.tasks.holder(core.hostId)?.id ?? '')
+  expect([(await core.tasks.wait(task.id)).status, isForgotten]).toEqual(['cancelled', true])
+  await expect(service.exit(core.hostId, BY)).rejects.toThrow('alpha is not in maintenance mode.')
 })

@@ -1,4 +1,5 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
+import type { Pace } from '../../core/lib/pace.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { DiskFile } from '../storage.port.ts'
 import type { VolumeMove } from '../storage.schema.ts'
@@ -68,7 +69,7 @@ export interface VolumeMovePort {
   /** The same in a pool of another host: a full copy, or with `isMirror` an empty one. The handover commits it. */
   prepareTransfer(
     volumeId: string,
-    to: { hostId: string; poolId: string; isMirror: boolean },
+    to: { hostId: string; poolId: string; isMirror: boolean; pace?: Pace },
     task: TaskContext,
   ): Promise<{ sent: SentVolume; growTo: number | undefined }>
   /** Call it after the disk has grown to `growTo`: recovery corrects a size that is too small, but not one too large. */

@@ -4,6 +4,7 @@ import { z } from 'zod'
 import type { PeerPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { counted } from '../../core/lib/counted.ts'
+import { paced } from '../../core/lib/pace.ts'
 import { emptyQcow2 } from '../content/qcow2.rules.ts'
 import type { ExportPort } from '../export/export.port.ts'
 import type { StorageContext } from '../storage.context.ts'
@@ -66,7 +67,7 @@ export function createVolumeTransfers(
   }
 
   return {
-    async prepareTransfer(id, { hostId, poolId, isMirror }, task) {
+    async prepareTransfer(id, { hostId, poolId, isMirror, pace }, task) {
       const before = await volumes.require(id)
       const { name, phase, config } = before
       if (phase !== 'ready' || phaseOf(config) !== 'none')
@@ -97,7 +98,8 @@ export function createVolumeTransfers(
       const packed = await exports.pack(id, 'qcow2', task)
       try {
         const file = { folder: 'uploads', id: packed.fileId } as const
-        const body = counted(pools.filesOf(pools.localId()).streamUpload(file, 0, packed.sizeBytes - 1), done =>
+        const content = pools.filesOf(pools.localId()).streamUpload(file, 0, packed.sizeBytes - 1)
+        const body = counted(pace ? content.compose(paced(pace)) : content, done =>
           task.progress(done, packed.sizeBytes, 'bytes'),
         )
         task.log(`Sending "${name}"`)

@@ -95,9 +95,16 @@ export async function endJob(
 }
 
 /** Starts to copy a disk to the one that `xml` describes, which exists and has its size; a pivot has to end the job. */
-export async function startCopy(virsh: Virsh, domain: string, target: string, xml: string): Promise<void> {
+export async function startCopy(
+  virsh: Virsh,
+  domain: string,
+  target: string,
+  xml: string,
+  bytesPerSecond = 0,
+): Promise<void> {
   // libvirt cannot continue the job when the domain is restarted, and requires a flag that accepts this.
   const how = ['--reuse-external', '--transient-job']
+  if (bytesPerSecond > 0) how.push('--bandwidth', String(bytesPerSecond), '--bytes')
   await virsh.withFile(xml, file =>
     virsh.alone('blockcopy', [domain, target, '--xml', file, ...how], { timeoutMs: SHORT_MS }),
   )

@@ -28,7 +28,7 @@ export function libvirtMoves(virsh: Virsh): Pick<VmDriver, 'moveDisk' | 'usedFil
       ])
     },
 
-    async moveDisk(id, { from, to, onMoved }, task) {
+    async moveDisk(id, { from, to, bytesPerSecond, onMoved }, task) {
       const find = async () => {
         const all = await open(id)
         const disk =
@@ -51,7 +51,7 @@ export function libvirtMoves(virsh: Virsh): Pick<VmDriver, 'moveDisk' | 'usedFil
       if (isDone(disk)) return await onMoved()
       if (disk.mirror !== to.path) {
         task.signal.throwIfAborted()
-        await disks.startCopy(virsh, id, disk.target, targetXml(to)).catch(error => {
+        await disks.startCopy(virsh, id, disk.target, targetXml(to), bytesPerSecond).catch(error => {
           throw asApiError(error)
         })
       }

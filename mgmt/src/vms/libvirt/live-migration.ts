@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import { joinStreams } from '../../core/lib/join-streams.ts'
+import { paced } from '../../core/lib/pace.ts'
 import { removeTree } from '../../system/files/files.ts'
 import { listenOn, makeForQemu } from '../../system/libvirt/unix-sockets.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
@@ -75,11 +76,11 @@ export function runningMoves(virsh: Virsh): RunningMoves {
   }
 
   return {
-    async sendVm(id, { connect, copies, media, name }, task) {
+    async sendVm(id, { connect, pace, copies, media, name }, task) {
       const lead = (path: string, channel: MoveChannel) =>
         listenOn(path, socket => {
           connect(channel).then(
-            other => joinStreams(socket, other),
+            other => joinStreams(socket, other, channel === 'control' ? undefined : paced(pace)),
             () => socket.destroy(),
           )
         })

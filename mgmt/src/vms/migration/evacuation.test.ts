@@ -16,6 +16,7 @@ test('cancelling a maintenance cancels the copy of a disk', async () => {
   const evacuation = createEvacuation(context as unknown as VmContext, {
     migrate: async () => ({
       hostName: 'bravo',
+      hasBegun: () => true,
       task: await core.tasks.start(spec, async ({ signal }) => {
         copying.resolve()
         await once(signal, 'abort')
@@ -33,7 +34,7 @@ test('cancelling a maintenance cancels the copy of a disk', async () => {
   })
   const maintenance = new AbortController()
   const lines: string[] = []
-  const task = { signal: maintenance.signal, log: (line: string) => void lines.push(line) }
+  const task = { signal: maintenance.signal, log: (line: string) => void lines.push(line), progress() {} }
   const moving = evacuation.moveRunning('alpha', { requestor: { name: 'admin' }, copyDisks: true }, task)
   await copying.promise
   maintenance.abort(CANCELLED)

@@ -1,18 +1,37 @@
+import { once, setMaxListeners } from 'node:events'
 import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
-import { CANCELLED } from '../../core/tasks/task-engine.ts'
+import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import { inStartOrder } from '../power/vm.autostart.ts'
 import { waitingVms } from '../power/vm.waiting.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { GuestPort } from '../vm.port.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { VmMigrate, VmMoveOptions } from './migration.schema.ts'
-import { copyTarget, previewOfAll } from './preview.ts'
+import { bytesOf, copyTarget, previewOfAll } from './preview.ts'
 import type { Source } from './source.ts'
 
 export type Evacuation = Pick<GuestPort, 'moveAway' | 'moveRunning' | 'preview'>
 
-const messageOf = (error: unknown) => (error instanceof Error ? error.message : String(error))
+/** A target host may become unsuitable while a migration is queued; another one is selected then. */
+const ATTEMPTS = 3
+
+interface Batch {
+  hostId: string
+  requestor: Requestor
+  task: Pick<TaskContext, 'signal' | 'log'>
+  /** How to migrate a VM as it is now; undefined to leave it. */
+  requestFor(vm: StoredVm): (Partial<VmMigrate> & { copyDisks: boolean }) | undefined
+  /** Lines for the log. */
+  migrated(vm: StoredVm, hostName: string): string
+  refused(vm: StoredVm, message: string): string
+  onDone(): void
+}
+
+const counter = ({ progress }: Pick<TaskContext, 'progress'>, total: number) => {
+  let done = 0
+  return () => progress(++done, total)
+}
 
 /** Evacuates a host for maintenance mode, and previews the result. */
 export function createEvacuation(
@@ -26,27 +45,77 @@ export function createEvacuation(
   const vmsOn = (hostId: string) =>
     inStartOrder([...records.all()].filter(vm => vm.hostId === hostId && vm.phase === 'ready'))
 
-  /** Migrates a VM and waits for that. Returns the target host. */
+  /** Bytes that unfinished migrations copy into each pool. */
+  const filled = new Map<string, number>()
+  const fill = (poolId: string, bytes: number) => filled.set(poolId, (filled.get(poolId) ?? 0) + bytes)
+
+  const cancel = (taskId: string) => {
+    try {
+      core.tasks.cancel(taskId)
+    } catch {
+      // It has just ended.
+    }
+  }
+
+  /** Migrates a VM and waits for that. */
   const move = async (
     vm: StoredVm,
-    wanted: Partial<VmMigrate>,
-    { requestor, copyDisks, signal }: { requestor: Requestor; copyDisks: boolean; signal: AbortSignal },
+    { copyDisks, ...wanted }: NonNullable<ReturnType<Batch['requestFor']>>,
+    { requestor, task: { signal } }: Batch,
+    onQueued: () => void,
   ) => {
-    const target = copyDisks ? copyTarget(await optionsOf(vm)) : undefined
+    const options = copyDisks ? await optionsOf(vm) : undefined
+    const target = options && copyTarget(options, filled)
     const to = target && { hostId: target.host.id, poolId: target.pool.id }
-    const { task, hostName } = await migrate(vm, { ...wanted, ...to }, requestor)
-    // Copying may take hours, so it is cancelled with the task that enters maintenance mode.
-    const cancel = () => {
+    const { task, hostName, hasBegun } = await migrate(vm, { ...wanted, ...to }, requestor, { isEvacuation: true })
+    const bytes = options === undefined ? 0 : bytesOf(options)
+    if (to !== undefined) fill(to.poolId, bytes)
+    onQueued()
+    const cancelled = () => void (signal.reason === CANCELLED && cancel(task.id))
+    if (signal.aborted) cancelled()
+    signal.addEventListener('abort', cancelled)
+    const { status, error } = await core.tasks.wait(task.id)
+    signal.removeEventListener('abort', cancelled)
+    if (to !== undefined) fill(to.poolId, -bytes)
+    const failure = status === 'succeeded' ? undefined : (error?.message ?? 'its migration was cancelled')
+    return { hostName, failure, mayRetry: status === 'failed' && !hasBegun() }
+  }
+
+  const evacuate = async (id: string, batch: Batch, onQueued: () => void) => {
+    const { signal, log } = batch.task
+    for (let attempt = 1; !signal.aborted; attempt++) {
+      const holder = core.tasks.holder(id)
+      // Otherwise a VM that is already being migrated would be shut down.
+      if (holder?.kind === 'vm.migrate' || holder?.kind === 'vm.arrive') {
+        onQueued()
+        await Promise.race([core.tasks.wait(holder.id), once(signal, 'abort')])
+      }
+      // It may have been changed, stopped or deleted in the meantime.
+      const vm = records.find(id)
+      const request = vm?.hostId === batch.hostId ? batch.requestFor(vm) : undefined
+      if (vm === undefined || request === undefined || signal.aborted) return
       try {
-        if (target !== undefined && signal.reason === CANCELLED) core.tasks.cancel(task.id)
-      } catch {
-        // It has just ended.
+        const { hostName, failure, mayRetry } = await move(vm, request, batch, onQueued)
+        if (mayRetry && attempt < ATTEMPTS) continue
+        return log(failure === undefined ? batch.migrated(vm, hostName) : `"${vm.name}" was not migrated: ${failure}`)
+      } catch (error) {
+        return log(batch.refused(vm, error instanceof Error ? error.message : String(error)))
       }
     }
-    if (signal.aborted) cancel()
-    signal.addEventListener('abort', cancel)
-    const { status, error } = await core.tasks.wait(task.id).finally(() => signal.removeEventListener('abort', cancel))
-    return { hostName, failure: status === 'succeeded' ? undefined : (error?.message ?? 'its migration was cancelled') }
+  }
+
+  /** Queues the migrations in this order, and waits for all of them. */
+  const evacuateAll = async (vms: readonly StoredVm[], batch: Batch) => {
+    // Each migration listens for the cancellation.
+    setMaxListeners(0, batch.task.signal)
+    const ends: Promise<void>[] = []
+    for (const { id } of vms) {
+      const queued = Promise.withResolvers<void>()
+      const end = evacuate(id, batch, queued.resolve).then(batch.onDone)
+      ends.push(end)
+      await Promise.race([queued.promise, end])
+    }
+    await Promise.all(ends)
   }
 
   return {
@@ -61,46 +130,39 @@ export function createEvacuation(
       return await previewOfAll(vmsOn(hostId).filter(isAffected).reverse(), judge, { copyDisks })
     },
 
-    async moveRunning(hostId, { requestor, copyDisks = false }, { signal, log }) {
+    async moveRunning(hostId, { requestor, copyDisks = false }, task) {
+      const isRunning = (vm: StoredVm) => powerOf(vm) === 'running'
       // Those that others need come last.
-      for (const { id } of vmsOn(hostId).reverse()) {
-        signal.throwIfAborted()
-        // It may have been changed, stopped or deleted while others moved.
-        const vm = records.find(id)
-        if (vm?.hostId !== hostId || powerOf(vm) !== 'running') continue
-        try {
-          const { hostName, failure } = await move(vm, { live: true }, { requestor, copyDisks, signal })
-          log(
-            failure === undefined
-              ? `"${vm.name}" is now running on ${hostName}`
-              : `"${vm.name}" was not migrated: ${failure}`,
-          )
-        } catch (error) {
-          log(`"${vm.name}" was not migrated: ${messageOf(error)}`)
-        }
-      }
+      const vms = vmsOn(hostId).reverse()
+      await evacuateAll(vms, {
+        hostId,
+        requestor,
+        task,
+        requestFor: vm => (isRunning(vm) ? { live: true, copyDisks } : undefined),
+        migrated: ({ name }, hostName) => `"${name}" is now running on ${hostName}`,
+        refused: ({ name }, message) => `"${name}" was not migrated: ${message}`,
+        onDone: counter(task, vms.length),
+      })
     },
 
-    async moveAway(hostId, { start, requestor, copyDisks = false }, { signal, log }) {
+    async moveAway(hostId, { start, requestor, copyDisks = false }, task) {
       const vms = vmsOn(hostId)
       // They would run if their pools were available.
       const wanted = [...start, ...(await waitingVms(core).ids())]
-      for (const { id } of vms) {
-        signal.throwIfAborted()
-        const vm = records.find(id)
-        if (vm === undefined) continue
-        try {
-          // The preview lists only VMs that were on, so the disks of others are not copied.
-          const how = { requestor, copyDisks: copyDisks && start.includes(id), signal }
-          const { hostName, failure } = await move(vm, { start: wanted.includes(id) }, how)
-          log(
-            failure === undefined
-              ? `"${vm.name}" was migrated to ${hostName}`
-              : `"${vm.name}" was not migrated: ${failure}`,
-          )
-        } catch (error) {
-          log(messageOf(error))
-        }
+      const batch: Batch = {
+        hostId,
+        requestor,
+        task,
+        // The preview lists only VMs that were on, so the disks of others are not copied.
+        requestFor: ({ id }) => ({ start: wanted.includes(id), copyDisks: copyDisks && start.includes(id) }),
+        migrated: ({ name }, hostName) => `"${name}" was migrated to ${hostName}`,
+        refused: (_vm, message) => message,
+        onDone: counter(task, vms.length),
+      }
+      // Each position of the start order waits for those before it.
+      for (const group of Map.groupBy(vms, ({ config }) => config.startOrder?.position).values()) {
+        await evacuateAll(group, batch)
+        task.signal.throwIfAborted()
       }
     },
   }

@@ -1,5 +1,6 @@
 import type { StreamPort } from '../../cluster/cluster.port.ts'
 import type { IncomingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
+import type { MemberPort } from '../../core/api/peers.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
@@ -11,7 +12,9 @@ import { createEvacuation, type Evacuation } from './evacuation.ts'
 import type { VmMovePort } from './migration.port.ts'
 import { toMove } from './migration.rules.ts'
 import { moveOptions } from './options.ts'
+import { createMigrationQueue } from './queue/queue.ts'
 import { createRecovery, type Recovery } from './recovery.ts'
+import { createReturns } from './return/return.ts'
 import { createSnapshotStates } from './snapshot-states.ts'
 import { createLiveSource } from './source.live.ts'
 import { createSource } from './source.ts'
@@ -33,6 +36,7 @@ export function createMigrationService(
     snapshots: Pick<SnapshotRecords, 'all' | 'ofVm'>
     hostName(hostId: string): string
     peers: StreamPort
+    members(): MemberPort
     shutdownMs?: number | undefined
   },
 ): MigrationService {
@@ -43,22 +47,34 @@ export function createMigrationService(
   const liveTarget = createLiveTarget(context)
   const target = createTarget(context, { schedules, states, live: liveTarget })
   const recovery = createRecovery(context, { liveSource, liveTarget, target, states, schedules })
-  const { migrate, inFlight } = createSource(context, { ...parts, snapshotsOf, states, recovery, live: liveSource })
+  const queue = createMigrationQueue(context.core, placement)
+  const { migrate, inFlight } = createSource(context, {
+    ...parts,
+    snapshotsOf,
+    states,
+    recovery,
+    queue,
+    live: liveSource,
+  })
   const optionsOf = async (vm: StoredVm, planned: readonly IncomingVm[] = []) =>
     await moveOptions(context, vm, { placement, snapshots: snapshotsOf(vm.id), inFlight: [...inFlight(), ...planned] })
   return {
     ...createEvacuation(context, { migrate, optionsOf }),
     settle: recovery.settle,
+    returns: createReturns(context, parts.members),
     async start(signal) {
       peers.serveStreams(liveTarget.serve)
       await recovery.start(signal)
+      await queue.start(signal)
     },
     migrate: async (vmId, wanted, by) => (await migrate(context.require(vmId), wanted, by)).task,
     options: async vmId => await optionsOf(context.require(vmId)),
     async startElsewhere(vm, by) {
       context.assertCan('start', vm)
       const hostId = await placement.hostToStartOn(toMove(vm, snapshotsOf(vm.id)))
-      return hostId === undefined ? undefined : (await migrate(vm, { hostId, start: true }, by)).task
+      if (hostId === undefined) return undefined
+      // Nothing is copied, and a start must not wait for migrations that take hours.
+      return (await migrate(vm, { hostId, start: true }, by, { isUrgent: true })).task
     },
   }
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
+import { bandwidthLimit } from './queue/settings.schema.ts'
 
 /** Migrates a VM to another host of the cluster. */
 export const VmMigrate = z.strictObject({
@@ -14,6 +15,9 @@ export const VmMigrate = z.strictObject({
   shutDown: z.boolean().default(false).meta({
     description:
       'shut down a running VM, and start it on the target host; without `live` or this, a running VM is refused',
+  }),
+  bandwidthMiBPerSecond: bandwidthLimit.optional().meta({
+    description: "replaces the cluster's bandwidth limit for this migration; 0 for none",
   }),
   reason: z.string().max(500).optional().meta({ description: 'the reason for the migration, for the log of the task' }),
 })

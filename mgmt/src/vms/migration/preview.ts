@@ -15,7 +15,7 @@ interface Target {
 const joined = (reasons: readonly (string | null)[]): string =>
   [...new Set(reasons.filter(reason => reason !== null))].join(' ') || 'There is no other host.'
 
-const bytesOf = ({ copies }: VmMoveOptions): number => copies.reduce((sum, { usedBytes }) => sum + usedBytes, 0)
+export const bytesOf = ({ copies }: VmMoveOptions): number => copies.reduce((sum, { usedBytes }) => sum + usedBytes, 0)
 
 /**
  * Where the local disks of a VM are copied when nobody chooses: to local storage of another host, preferably one that can
@@ -79,7 +79,7 @@ export async function previewOfAll(
   for (const vm of vms) {
     const { preview, target } = previewOf(vm, await optionsOf(vm, planned), copyDisks ? filled : undefined)
     const { cpus, memoryMiB } = vm.config
-    if (target !== undefined) planned.push({ hostId: target.host.id, cpus, memoryMiB })
+    if (target !== undefined) planned.push({ vmId: vm.id, hostId: target.host.id, cpus, memoryMiB })
     if (target?.pool !== undefined)
       filled.set(target.pool.id, (filled.get(target.pool.id) ?? 0) + (preview.localDiskBytes ?? 0))
     all.push(preview)

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { StreamPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import type { Pace } from '../../core/lib/pace.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
@@ -23,7 +24,7 @@ export interface LiveSource {
   /** Has the target host copy those images in the CD drives of a VM that it lacks. */
   sendImages(vmId: string, targetId: string, signal: AbortSignal): Promise<void>
   /** Resolves when the VM runs on the target host. Throws when it continues to run here. */
-  send(vm: StoredVm, migration: InPhase<'sending'>, task: Task): Promise<void>
+  send(vm: StoredVm, migration: InPhase<'sending'>, task: Task, pace: Pace): Promise<void>
   /**
    * Ends the phase: asks the hypervisor which host has the VM, records that, and resumes the guest there. Cancelling the
    * task has no effect on it.
@@ -101,7 +102,7 @@ export function createLiveSource(
       stream.destroy()
     },
 
-    async send({ id, config }, migration, task) {
+    async send({ id, config }, migration, task, pace) {
       const { targetId } = migration
       const ending = new AbortController()
       const cancel = () => ending.abort(task.signal.reason)
@@ -126,7 +127,7 @@ export function createLiveSource(
         const failure = await driver
           .sendVm(
             id,
-            { connect, copies, media, name: media?.name },
+            { connect, pace, copies, media, name: media?.name },
             { signal: task.signal, progress: (done, total) => task.progress(done, total, 'bytes') },
           )
           .then(

@@ -12,6 +12,7 @@ import type { DiskMoves } from './disks/disk-moves.ts'
 import { packFirmware } from './firmware.ts'
 import type { HostState, InPhase, MovePlan, MoveStep } from './migration.plan.ts'
 import { migrationStore } from './migration.store.ts'
+import type { Bandwidth } from './queue/bandwidth.ts'
 import type { Recovery } from './recovery.ts'
 import type { SnapshotStates } from './snapshot-states.ts'
 import type { LiveSource } from './source.live.ts'
@@ -36,6 +37,7 @@ interface Run {
   target: { id: string; name: string }
   /** It has locked the VM and its volumes. */
   task: TaskContext
+  bandwidth: Bandwidth
 }
 
 type Executors = { [Kind in MoveStep['kind']]: (step: Extract<MoveStep, { kind: Kind }>) => Promise<void> }
@@ -48,7 +50,7 @@ async function until(isOver: () => boolean | Promise<boolean>): Promise<boolean>
   return true
 }
 
-function executors(context: VmContext, parts: SourceTools, { vm, target, task }: Run): Executors {
+function executors(context: VmContext, parts: SourceTools, { vm, target, task, bandwidth }: Run): Executors {
   const { core, records, driver, tools } = context
   const { id, hostId } = vm
   const migrations = migrationStore(core)
@@ -81,12 +83,13 @@ function executors(context: VmContext, parts: SourceTools, { vm, target, task }:
 
     async moveDisk({ volumeId, poolId }) {
       task.log(`Copying "${(await tools.storage.volumeForVm(volumeId)).name}"`)
-      await parts.disks.moveWithin(volumeId, { poolId }, task)
+      await parts.disks.moveWithin(volumeId, { poolId }, task, bandwidth.bytesPerSecond())
     },
 
     async transferDisk({ volumeId, poolId, isMirror }) {
       await parts.disks.release(volumeId)
-      copies[volumeId] = await parts.disks.transfer(volumeId, { hostId: target.id, poolId, isMirror }, task)
+      const to = { hostId: target.id, poolId, isMirror, pace: bandwidth.pace }
+      copies[volumeId] = await parts.disks.transfer(volumeId, to, task)
     },
 
     async release({ volumeIds }) {
@@ -100,7 +103,8 @@ function executors(context: VmContext, parts: SourceTools, { vm, target, task }:
       task.signal.throwIfAborted()
       task.log(`Live migrating its memory${Object.keys(copies).length > 0 ? ' and disks' : ''}`)
       const sourceName = parts.hostName(hostId)
-      await parts.live.send(vm, { phase: 'sending', hostId, sourceName, hostState, targetId: target.id, copies }, task)
+      const migration = { phase: 'sending', hostId, sourceName, hostState, targetId: target.id, copies } as const
+      await parts.live.send(vm, migration, task, bandwidth.pace)
       task.log(`The VM is now running on ${target.name}`)
       await driver.undefine(id)
     },

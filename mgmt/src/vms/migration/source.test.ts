@@ -16,6 +16,7 @@ import { vmRecords } from '../vm.store.ts'
 import { migrationRecord } from './compatibility.ts'
 import { hostStateOf } from './migration.plan.ts'
 import { migrationStore } from './migration.store.ts'
+import { createMigrationQueue } from './queue/queue.ts'
 import { createRecovery } from './recovery.ts'
 import { createSource } from './source.ts'
 import { createTarget } from './target.ts'
@@ -107,6 +108,7 @@ async function host(store: Store = core.store) {
   })
   const noCopy = () => expect.fail('its disk is in a shared pool')
   const source = createSource(context, {
+    queue: createMigrationQueue(here, { hostStatuses: async () => [] }),
     recovery,
     schedules,
     states,
@@ -184,7 +186,9 @@ test('a VM stays while one of its disks is moved to another pool', async () => {
 /** A store whose commits to the other host have no response. */
 function silent(handOver: (commit: () => ReturnType<Store['commit']>) => Promise<unknown>): Store {
   const commit: Store['commit'] = async (operations, conditions) => {
-    const isHandOver = operations.some(each => each.op === 'put' && JSON.stringify(each.value).includes(OTHER))
+    const isHandOver = operations.some(
+      each => each.key === recordKey('vms', vmId) && JSON.stringify(each).includes(OTHER),
+    )
     if (!isHandOver) return await core.store.commit(operations, conditions)
     await handOver(() => core.store.commit(operations, conditions))
     throw new OutcomeUnknownError()

@@ -2,8 +2,9 @@ import { isDeepStrictEqual } from 'node:util'
 import type { IncomingVm, MovingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { TaskControl } from '../../core/tasks/task-engine.ts'
 import { actOnVm, isOff, SHUTDOWN_MS } from '../power/vm.power.ts'
 import { rebootNote } from '../power/vm.reboot.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
@@ -12,6 +13,9 @@ import type { StoredVm } from '../vm.store.ts'
 import { type MoveMode, planMove } from './migration.plan.ts'
 import { needsSameCpu, toMove, volumesOf, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
 import type { VmMigrate } from './migration.schema.ts'
+import { bandwidthOf, describeLimit } from './queue/bandwidth.ts'
+import type { MigrationQueue } from './queue/queue.ts'
+import { originStore } from './return/origin.store.ts'
 import { runMove, type SourceTools } from './source.steps.ts'
 
 type Target = Awaited<ReturnType<PlacementPort['otherHost']>>
@@ -19,8 +23,18 @@ type Target = Awaited<ReturnType<PlacementPort['otherHost']>>
 /** The side of the host that a VM leaves: selects the target host, plans the migration, and runs it as a task. */
 export interface Source {
   /** Throws `illegal_state` with the reason when the VM cannot be migrated. */
-  migrate(vm: StoredVm, wanted: Partial<VmMigrate>, by: Requestor): Promise<{ task: Task; hostName: string }>
-  /** VMs that are being migrated: their target hosts do not count them yet. */
+  migrate(
+    vm: StoredVm,
+    wanted: Partial<VmMigrate>,
+    by: Requestor,
+    options?: {
+      /** The VM may return when its host exits maintenance mode. */
+      isEvacuation?: boolean
+      /** It is not queued. */
+      isUrgent?: boolean
+    },
+  ): Promise<{ task: Task; hostName: string; hasBegun(): boolean }>
+  /** VMs that are queued or being migrated: their target hosts do not count them yet. */
   inFlight(): readonly IncomingVm[]
 }
 
@@ -46,11 +60,13 @@ async function restartUnlessMigrated(context: VmContext, id: string, ended: Task
 
 export function createSource(
   context: VmContext,
-  parts: SourceTools & { placement: Pick<PlacementPort, 'otherHost'> },
+  parts: SourceTools & { placement: Pick<PlacementPort, 'otherHost'>; queue: MigrationQueue },
 ): Source {
   const { core, records, observer, tools } = context
-  const { snapshotsOf } = parts
-  const inFlight = new Set<IncomingVm>()
+  const { snapshotsOf, queue } = parts
+  const origins = originStore(core.store)
+  const inTurn = inTurns()
+  const inFlight = () => queue.incoming(vmId => records.find(vmId)?.hostId)
 
   const refuseBound = (vm: StoredVm) => {
     const reason = whyNotMigratable(vm, snapshotsOf(vm.id), records.all())
@@ -62,10 +78,10 @@ export function createSource(
     vm: StoredVm,
     { hostId, poolId, live = false, shutDown = false }: Partial<VmMigrate>,
     isRunning: boolean,
-  ): Promise<{ target: Target; mode: MoveMode; whyNotLive?: string }> => {
+  ): Promise<{ target: Target; mode: MoveMode; running?: MovingVm['running']; whyNotLive?: string }> => {
     const snapshots = snapshotsOf(vm.id)
     const choose = (running?: MovingVm['running']) =>
-      parts.placement.otherHost({ ...toMove(vm, snapshots), running }, { hostId, poolId }, [...inFlight])
+      parts.placement.otherHost({ ...toMove(vm, snapshots), running }, { hostId, poolId }, inFlight())
     if (!isRunning || !live) return { target: await choose(), mode: isRunning && shutDown ? 'restart' : 'offline' }
     try {
       const hardware = observer.get(vm.id)?.live
@@ -75,7 +91,8 @@ export function createSource(
         : 'it is off'
       if (!hardware || reason !== undefined)
         throw new ApiError('illegal_state', `"${vm.name}" cannot be live migrated: ${reason}.`)
-      return { target: await choose({ needsSameCpu: needsSameCpu(hardware) }), mode: 'live' }
+      const running = { needsSameCpu: needsSameCpu(hardware) }
+      return { target: await choose(running), mode: 'live', running }
     } catch (error) {
       if (!shutDown || !(error instanceof ApiError) || error.code !== 'illegal_state') throw error
       return { target: await choose(), mode: 'restart', whyNotLive: error.message }
@@ -93,36 +110,96 @@ export function createSource(
     refuseBound(vm)
   }
 
-  return {
-    inFlight: () => [...inFlight],
+  /** Records whether the VM returns when its host exits maintenance mode. Returns what to call after the migration. */
+  const noteOrigin = async (vm: StoredVm, target: Target, isEvacuation: boolean) => {
+    if (!isEvacuation) return await origins.beforeMigration(vm.id, target.id)
+    const statuses = await Promise.all(target.copied.map(id => tools.storage.moves.status(id)))
+    const poolIds = [...new Set(statuses.map(({ poolId }) => poolId))]
+    await origins.noteEvacuation({ vmId: vm.id, homeId: vm.hostId, poolIds }, target.id)
+    return async () => {}
+  }
 
-    async migrate(vm, wanted, by) {
+  /** One selection at a time, so that each counts those before it. */
+  const reserve = (vm: StoredVm, wanted: Partial<VmMigrate>, isRunning: boolean) =>
+    inTurn(async () => {
+      const selected = await select(vm, wanted, isRunning)
+      const { cpus, memoryMiB } = vm.config
+      const isOn = selected.mode !== 'offline' || wanted.start === true
+      const ticket = queue.enter({
+        vmId: vm.id,
+        hostId: vm.hostId,
+        targetId: selected.target.id,
+        cpus,
+        memoryMiB,
+        isOn,
+      })
+      return { ...selected, ticket }
+    })
+
+  return {
+    inFlight,
+
+    async migrate(vm, wanted, by, { isEvacuation = false, isUrgent = false } = {}) {
       const { poolId, live, shutDown, start = false, reason } = wanted
       const isRunning = context.powerOf(vm) === 'running'
       context.assertCan(isRunning && live ? 'migrateRunning' : isRunning && shutDown ? 'shutdown' : 'migrate', vm)
       refuseBound(vm)
       const snapshots = snapshotsOf(vm.id)
       const [volumeIds, snapshotIds] = [volumesOf(vm, snapshots), idsOf(snapshots)]
-      const { target, mode, whyNotLive } = await select(vm, wanted, isRunning)
+      const { target, mode, running, whyNotLive, ticket } = await reserve(vm, wanted, isRunning)
       const copy = poolId === undefined ? undefined : { volumeIds: target.copied, poolId, isOnTarget: target.isItsPool }
       const plan = planMove({ mode, start, volumeIds, snapshotIds, copy, needsImages: target.needsImages === true })
 
-      let hasBegun = false
-      const run = async (task: TaskContext) => {
-        for (const line of [whyNotLive, reason, target.because]) if (line !== undefined) task.log(line)
-        await refuseChanged(vm, snapshotIds, mode)
-        hasBegun = true
-        await runMove(context, parts, plan, { vm, target, task })
+      const awaitSlot = async (task: TaskControl) => {
+        await ticket.admitted({
+          signal: task.signal,
+          isUrgent,
+          check: () =>
+            parts.placement.otherHost({ ...toMove(vm, snapshots), running }, { hostId: target.id, poolId }, inFlight()),
+          onQueued(limit, value) {
+            const [host, direction] =
+              limit === 'maxOutgoing' ? [parts.hostName(vm.hostId), 'outgoing'] : [target.name, 'incoming']
+            task.log(`Queued: ${host} has reached its limit of ${value} ${direction} migration${value > 1 ? 's' : ''}`)
+            task.setQueued(true)
+          },
+        })
+        task.setQueued(false)
       }
-      const task = await context.task('vm.migrate', `Migrate ${vm.name} to ${target.name}`, vm, by, run, { volumeIds })
-      const load = { hostId: target.id, cpus: vm.config.cpus, memoryMiB: vm.config.memoryMiB }
-      inFlight.add(load)
+
+      let hasBegun = false
+      const run = async (task: TaskControl) => {
+        const ended = new AbortController()
+        let hasArrived = false
+        try {
+          for (const line of [whyNotLive, reason, target.because]) if (line !== undefined) task.log(line)
+          await awaitSlot(task)
+          await refuseChanged(vm, snapshotIds, mode)
+          const afterwards = await noteOrigin(vm, target, isEvacuation)
+          const signal = AbortSignal.any([task.signal, ended.signal])
+          const bandwidth = await bandwidthOf(core, wanted.bandwidthMiBPerSecond, signal)
+          const limit = mode === 'live' || plan.transfers.length > 0 ? describeLimit(bandwidth) : undefined
+          if (limit !== undefined) task.log(limit)
+          hasBegun = true
+          await runMove(context, parts, plan, { vm, target, task, bandwidth })
+          hasArrived = true
+          await afterwards().catch(error =>
+            core.log.warn({ err: error, vm: vm.name }, 'a VM still counts as evacuated'),
+          )
+        } finally {
+          ended.abort()
+          await ticket.release(hasArrived)
+        }
+      }
+      const title = `Migrate ${vm.name} to ${target.name}`
+      const task = await context.task('vm.migrate', title, vm, by, run, { volumeIds }).catch(async error => {
+        await ticket.release()
+        throw error
+      })
       void core.tasks
         .wait(task.id)
-        .finally(() => inFlight.delete(load))
         .then(ended => (hasBegun && mode === 'restart' ? restartUnlessMigrated(context, vm.id, ended, by) : undefined))
         .catch(error => core.log.error({ err: error, vm: vm.name }, 'a VM was not restarted after a failed migration'))
-      return { task, hostName: target.name }
+      return { task, hostName: target.name, hasBegun: () => hasBegun }
     },
   }
 }

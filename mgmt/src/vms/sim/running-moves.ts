@@ -84,7 +84,7 @@ export function simRunningMoves(machines: Machines): RunningMoves {
 
   const send = async (
     id: string,
-    { connect, copies, name }: Parameters<RunningMoves['sendVm']>[1],
+    { connect, pace, copies, name }: Parameters<RunningMoves['sendVm']>[1],
     { signal, progress }: Parameters<RunningMoves['sendVm']>[2],
   ) => {
     const totalBytes = machines.running(id).spec.config.memoryMiB * MIB
@@ -99,6 +99,7 @@ export function simRunningMoves(machines: Machines): RunningMoves {
     try {
       for (let step = 1; step <= STEPS; step++) {
         await machines.wait()
+        await Promise.race([pace(totalBytes / STEPS), aborted])
         signal.throwIfAborted()
         machines.fail(id)
         if (stream.destroyed) throw broken()

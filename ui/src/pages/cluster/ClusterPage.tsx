@@ -16,6 +16,7 @@ import { HighAvailabilityCard } from './HighAvailabilityCard.tsx'
 import { JoinCodeCard } from './JoinCodeCard.tsx'
 import { LevelNotice } from './LevelNotice.tsx'
 import { MembersCard } from './MembersCard.tsx'
+import { MigrationCard } from './MigrationCard.tsx'
 import { BalancingCard } from './placement/BalancingCard.tsx'
 import { RulesCard } from './placement/RulesCard.tsx'
 import { ReadOnlyNotice } from './ReadOnlyNotice.tsx'
@@ -57,6 +58,7 @@ export function ClusterPage() {
             {cluster.members.length > 1 && <RulesCard cluster={cluster} />}
             {cluster.members.length > 1 && <HighAvailabilityCard cluster={cluster} />}
             {cluster.members.length > 1 && <BalancingCard cluster={cluster} />}
+            {cluster.members.length > 1 && <MigrationCard cluster={cluster} />}
             {cluster.members.length > 1 && <RollingCard cluster={cluster} />}
             {cluster.id !== null && <CertificatesCard cluster={cluster} />}
             <JoinCodeCard isAlone={cluster.id === null} />

@@ -1,13 +1,15 @@
-import { useQuery } from '@tanstack/react-query'
+import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { Wrench } from 'lucide-react'
 import { useState } from 'react'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
+import { hostMaintenance } from '../../api/placement-queries.ts'
 import { queries } from '../../api/queries.ts'
 import type { Host } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Notice } from '../../ui/Notice.tsx'
+import { type Evacuated, ExitMaintenanceDialog } from './ExitMaintenanceDialog.tsx'
 import { type EnterOptions, MaintenanceDialog } from './MaintenanceDialog.tsx'
 import { ShutDownVms } from './MaintenancePreview.tsx'
 
@@ -16,13 +18,25 @@ export function HostMaintenance({ host }: { host: Host }) {
   const { status, maintenance } = host.state
   const denied = useDenied('hosts:power')
   const isOn = maintenance === 'on'
-  const change = useAction({
-    title: `${isOn ? 'Exit' : 'Enter'} maintenance mode on ${host.name}`,
-    run: (query: EnterOptions) =>
-      isOn
-        ? api('POST', '/hosts/{id}/actions/exit-maintenance', { params: { id: host.id } })
-        : api('POST', '/hosts/{id}/actions/enter-maintenance', { params: { id: host.id }, query }),
+  const params = { id: host.id }
+  const enter = useAction({
+    title: `Enter maintenance mode on ${host.name}`,
+    run: (query: EnterOptions) => api('POST', '/hosts/{id}/actions/enter-maintenance', { params, query }),
     refresh: [['hosts'], ['tasks']],
+  })
+  const exit = useAction({
+    title: `Exit maintenance mode on ${host.name}`,
+    run: (returnVms: boolean) =>
+      api('POST', '/hosts/{id}/actions/exit-maintenance', { params, query: returnVms ? { returnVms } : {} }),
+    refresh: [['hosts'], ['tasks']],
+  })
+  const client = useQueryClient()
+  const [evacuated, setEvacuated] = useState<Evacuated>()
+  // There is only something to ask when VMs can return.
+  const beginExit = useAction({
+    title: `Exit maintenance mode on ${host.name}`,
+    run: async () => (await client.fetchQuery(hostMaintenance(host.id))).evacuated,
+    onSuccess: vms => (vms?.some(({ reason }) => reason === null) ? setEvacuated(vms) : exit.mutate(false)),
   })
   const [isAsking, setAsking] = useState(false)
   const members = useQuery(queries.cluster()).data?.members ?? []
@@ -36,8 +50,8 @@ export function HostMaintenance({ host }: { host: Host }) {
       <Button
         icon={<Wrench />}
         disabledReason={denied ?? reason ?? busy}
-        busy={change.isPending}
-        onClick={() => (isOn ? change.mutate({}) : setAsking(true))}
+        busy={enter.isPending || beginExit.isPending || exit.isPending}
+        onClick={() => (isOn ? beginExit.mutate() : setAsking(true))}
       >
         {isOn ? 'Exit maintenance mode' : 'Maintenance'}
       </Button>
@@ -48,7 +62,18 @@ export function HostMaintenance({ host }: { host: Host }) {
           onClose={() => setAsking(false)}
           onEnter={options => {
             setAsking(false)
-            change.mutate(options)
+            enter.mutate(options)
+          }}
+        />
+      )}
+      {isOn && evacuated !== undefined && (
+        <ExitMaintenanceDialog
+          host={host}
+          evacuated={evacuated}
+          onClose={() => setEvacuated(undefined)}
+          onExit={returnVms => {
+            setEvacuated(undefined)
+            exit.mutate(returnVms)
           }}
         />
       )}

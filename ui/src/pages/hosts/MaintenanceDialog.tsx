@@ -69,7 +69,7 @@ export function MaintenanceDialog({ host, hasOthers, onClose, onEnter }: Props) 
             checked={wantsMoves}
             onChange={setMoves}
             label="Migrate virtual machines to other hosts"
-            hint="By live migration where possible. They are not migrated back automatically."
+            hint="By live migration where possible. You can migrate them back when you exit maintenance mode."
           />
         )}
         {moves && (copies || (latest?.local.vms ?? 0) > 0) && (

@@ -7,7 +7,7 @@ import type { Group, MaintenancePlan } from './maintenance-plan.ts'
 /** Further names are collapsed. */
 const SHOWN = 6
 
-function Names({ names }: { names: readonly string[] }) {
+export function Names({ names }: { names: readonly string[] }) {
   if (names.length <= SHOWN) return <p className="break-words text-ink-2">{names.join(', ')}</p>
   return (
     <details className="break-words text-ink-2">

@@ -16,12 +16,12 @@ export interface DiskMoves {
   move(volumeId: string, to: VolumeMove, by: Requestor): Promise<Task>
   /** Those of these volumes that are not in the pool yet. Throws when one of them cannot be moved there. */
   toMove(volumeIds: readonly string[], poolId: string): Promise<string[]>
-  /** Like `move`, in a task that has locked the volume and its VM. So are the next three. */
-  moveWithin(volumeId: string, to: VolumeMove, task: TaskContext): Promise<void>
+  /** Like `move`, in a task that has locked the volume and its VM. So are the next three. The limit is for a running VM. */
+  moveWithin(volumeId: string, to: VolumeMove, task: TaskContext, bytesPerSecond?: number): Promise<void>
   /** Creates the copy in local storage of a migration's target host: with `isMirror` an empty one, for a running VM. */
   transfer(
     volumeId: string,
-    to: { hostId: string; poolId: string; isMirror: boolean },
+    to: Parameters<VolumeMovePort['prepareTransfer']>[1],
     task: TaskContext,
   ): Promise<SentVolume>
   /** Has the target host delete that copy, unless the VM may run on it. */
@@ -99,6 +99,7 @@ export function createDiskMoves(
     id: string,
     { copy, growTo, wasRunning }: { copy: VolumeCopy; growTo?: number | undefined; wasRunning: boolean },
     task: TaskContext,
+    bytesPerSecond = 0,
   ) => {
     const [poolFailed, ended] = [new AbortController(), new AbortController()]
     moves.watchSpace(copy.poolId, ended.signal).catch(error => poolFailed.abort(error))
@@ -107,7 +108,7 @@ export function createDiskMoves(
     try {
       if (growTo !== undefined) await grow(id, growTo)
       const onMoved = () => moves.commit(id, copy)
-      await users.mirror(id, { to: copy.file, resume: wasRunning, onMoved }, { signal, progress })
+      await users.mirror(id, { to: copy.file, bytesPerSecond, resume: wasRunning, onMoved }, { signal, progress })
     } catch (error) {
       const { reason } = poolFailed.signal
       throw reason instanceof ApiError && !task.signal.aborted ? reason : error
@@ -118,7 +119,7 @@ export function createDiskMoves(
     }
   }
 
-  const moveWithin: DiskMoves['moveWithin'] = async (id, to, task) => {
+  const moveWithin: DiskMoves['moveWithin'] = async (id, to, task, bytesPerSecond) => {
     await check(id, to)
     await cleanUp(id)
     const reason = 'Its VM still uses files of an earlier move. Shut down the VM and start it again.'
@@ -129,7 +130,7 @@ export function createDiskMoves(
       const wasRunning = power === 'running'
       const prepared = await moves.prepareMirror(id, { poolId: to.poolId, wasRunning }, task)
       task.log('Copying the disk while the VM runs')
-      await mirror(id, { ...prepared, wasRunning }, task)
+      await mirror(id, { ...prepared, wasRunning }, task, bytesPerSecond)
     } finally {
       await cleanUp(id).catch(error => {
         core.log.warn({ err: error, volume: id }, 'files of a move cannot be deleted yet')

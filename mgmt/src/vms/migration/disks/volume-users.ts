@@ -9,6 +9,8 @@ import { migrationStore } from '../migration.store.ts'
 
 export interface Mirror {
   to: DiskFile
+  /** Limits the copy; 0 for no limit. */
+  bytesPerSecond?: number | undefined
   /** Resumes the VM at the end, if an interrupted move has left it paused. */
   resume: boolean
   /** Called while the guest is paused between both files; called again if the service was interrupted there. */
@@ -69,13 +71,13 @@ export function volumeUsers(context: VmContext, usage: Usage): VolumeUsers {
       await driver.growDisk(requireUser(volumeId).id, path, sizeBytes)
     },
 
-    async mirror(volumeId, { to, resume, onMoved }, task) {
+    async mirror(volumeId, { to, bytesPerSecond, resume, onMoved }, task) {
       const vm = requireUser(volumeId)
       await tools.noteFiles(vm)
       const { path: from } = await tools.storage.volumeForVm(volumeId)
       moving.add(vm.id)
       try {
-        await driver.moveDisk(vm.id, { from, to, onMoved }, task)
+        await driver.moveDisk(vm.id, { from, to, bytesPerSecond, onMoved }, task)
       } catch (error) {
         task.signal.throwIfAborted()
         if (!isOff((await observer.refresh(vm.id))?.power)) throw error

@@ -1,9 +1,12 @@
+import { useQuery } from '@tanstack/react-query'
 import { type FormEvent, useId, useState } from 'react'
+import { migrationSettings } from '../../../api/placement-queries.ts'
 import type { Vm } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { Button } from '../../../ui/Button.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
+import { Input } from '../../../ui/Input.tsx'
 import { Modal } from '../../../ui/Modal.tsx'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { Select } from '../../../ui/Select.tsx'
@@ -11,6 +14,7 @@ import { Spinner } from '../../../ui/Spinner.tsx'
 import { formatBytes, plural } from '../../../util/units.ts'
 import { UnencryptedNotice, volumeIdsOf } from '../../pools/UnencryptedNotice.tsx'
 import { BlockedVms } from './BlockedVms.tsx'
+import { BANDWIDTH_ERROR, parseBandwidth } from './bandwidth.ts'
 import { type Candidate, type Choice, hostsFor, type MovePlan, planMove } from './move-plan.ts'
 import { RunningVms } from './RunningVms.tsx'
 import { useCandidates, useMove } from './useMove.ts'
@@ -78,6 +82,25 @@ function Disks({ plan, onChange }: { plan: MovePlan; onChange: (poolId: string) 
   )
 }
 
+function Bandwidth({ text, onChange }: { text: string; onChange: (text: string) => void }) {
+  const limit = useQuery(migrationSettings()).data?.bandwidthMiBPerSecond
+  return (
+    <Field
+      label="Bandwidth limit"
+      hint="For each VM. Leave it empty to use the cluster's setting, or enter 0 for no limit."
+      error={parseBandwidth(text) === null ? BANDWIDTH_ERROR : undefined}
+    >
+      <Input
+        inputMode="decimal"
+        suffix="MiB/s"
+        placeholder={limit === undefined ? '' : `Cluster setting: ${limit || 'no limit'}`}
+        value={text}
+        onChange={event => onChange(event.target.value)}
+      />
+    </Field>
+  )
+}
+
 /** Migrates VMs to another host of the cluster. */
 export function MoveToHost({
   vms,
@@ -91,6 +114,7 @@ export function MoveToHost({
   const { data: candidates, error } = useCandidates(vms)
   const [choice, setChoice] = useState<Choice>({ hostId: null, poolId: null })
   const [start, setStart] = useState(false)
+  const [bandwidthText, setBandwidth] = useState('')
   const formId = useId()
   const move = useMove(() => {
     onClose()
@@ -102,10 +126,13 @@ export function MoveToHost({
     plan.copiedDisks > 0 && plan.poolId === null
       ? 'They have no target pool in common: migrate them one at a time'
       : null
-  const reason = candidates === undefined ? 'Loading' : plan.able.length === 0 ? 'Not possible now' : noPool
+  const hasTraffic = plan.live.length > 0 || plan.copiedDisks > 0
+  const bandwidth = hasTraffic ? parseBandwidth(bandwidthText) : undefined
+  const invalid = noPool ?? (bandwidth === null ? 'Correct the bandwidth limit' : null)
+  const reason = candidates === undefined ? 'Loading' : plan.able.length === 0 ? 'Not possible now' : invalid
   const submit = (event: FormEvent) => {
     event.preventDefault()
-    if (reason === null) move.mutate({ plan, hostId: choice.hostId, start })
+    if (reason === null) move.mutate({ plan, hostId: choice.hostId, start, bandwidth: bandwidth ?? undefined })
   }
   return (
     <Modal
@@ -139,6 +166,7 @@ export function MoveToHost({
             )}
             <Disks plan={plan} onChange={poolId => setChoice({ ...choice, poolId })} />
             <UnencryptedNotice volumeIds={volumeIdsOf(vms)} poolId={plan.poolId} />
+            {hasTraffic && <Bandwidth text={bandwidthText} onChange={setBandwidth} />}
             <RunningVms plan={plan} />
             {plan.able.length > plan.live.length + plan.shutDown.length && (
               <Checkbox label="Start after migration" checked={start} onChange={setStart} />

@@ -32,7 +32,7 @@ export function useCandidates(vms: readonly Vm[]) {
   })
 }
 
-/** Migrates VMs one after another: the placement of each considers those before it. */
+/** Queues the migrations in order: the placement of each considers those before it. */
 export function useMove(onDone: () => void) {
   return useAction({
     title: 'Migrate',
@@ -40,10 +40,13 @@ export function useMove(onDone: () => void) {
       plan: { able, live, poolId },
       hostId,
       start,
+      bandwidth,
     }: {
       plan: MovePlan
       hostId: string | null
       start: boolean
+      /** In MiB/s; the cluster's limit applies without it. */
+      bandwidth: number | undefined
     }) => {
       const move = async (candidate: Candidate) => {
         const { vm, options } = candidate
@@ -51,6 +54,7 @@ export function useMove(onDone: () => void) {
         return await vmApi.migrate(vm.id, {
           ...(hostId !== null && { hostId }),
           ...(options.copies.length > 0 && poolId !== null && { poolId }),
+          ...(bandwidth !== undefined && { bandwidthMiBPerSecond: bandwidth }),
           ...(isLive ? { live: true } : { start, shutDown: vm.state.power === 'running' }),
         })
       }

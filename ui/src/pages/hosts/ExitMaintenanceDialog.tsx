@@ -1,0 +1,61 @@
+import { useState } from 'react'
+import type { Host, HostMaintenancePreview } from '../../api/types.ts'
+import { Button } from '../../ui/Button.tsx'
+import { Checkbox } from '../../ui/Checkbox.tsx'
+import { Modal } from '../../ui/Modal.tsx'
+import { Notice } from '../../ui/Notice.tsx'
+import { plural } from '../../util/units.ts'
+import { Names } from './MaintenancePreview.tsx'
+
+export type Evacuated = NonNullable<HostMaintenancePreview['evacuated']>
+
+type Props = {
+  host: Host
+  evacuated: Evacuated
+  onClose: () => void
+  onExit: (returnVms: boolean) => void
+}
+
+/** Asks whether the evacuated VMs return to a host that exits maintenance mode. */
+export function ExitMaintenanceDialog({ host, evacuated, onClose, onExit }: Props) {
+  const [wantsReturn, setReturn] = useState(true)
+  const returning = evacuated.filter(({ reason }) => reason === null)
+  const staying = evacuated.filter(({ reason }) => reason !== null)
+  return (
+    <Modal
+      open
+      onClose={onClose}
+      title={`Exit maintenance mode on ${host.name}?`}
+      description="Virtual machines that were shut down for the maintenance start again."
+      footer={
+        <>
+          <Button onClick={onClose}>Cancel</Button>
+          <Button variant="primary" onClick={() => onExit(wantsReturn)}>
+            Exit maintenance mode
+          </Button>
+        </>
+      }
+    >
+      <div className="flex flex-col gap-3">
+        <Checkbox
+          checked={wantsReturn}
+          onChange={setReturn}
+          label="Migrate evacuated VMs back"
+          hint={`${plural(returning.length, 'VM')}. Running VMs are live-migrated; none is shut down.`}
+        />
+        {wantsReturn && <Names names={returning.map(({ name }) => name)} />}
+        {wantsReturn && staying.length > 0 && (
+          <Notice tone="info">
+            <ul aria-label="VMs that do not return" className="flex flex-col gap-1">
+              {staying.map(({ id, name, hostName, reason }) => (
+                <li key={id}>
+                  <span className="font-medium text-ink">{`${name} stays on ${hostName}.`}</span> {reason}
+                </li>
+              ))}
+            </ul>
+          </Notice>
+        )}
+      </div>
+    </Modal>
+  )
+}
