@@ -26,7 +26,7 @@ import {
   userStore,
 } from './auth/index.ts'
 import type { SetupPort } from './auth/setup.port.ts'
-import { openLevels, openLocalMember, voterOf } from './cluster/index.ts'
+import { followRoles, openLevels, openLocalMember, voterOf } from './cluster/index.ts'
 import type { Config } from './config.ts'
 import type { Core } from './core/api/ports.ts'
 import { createEventHub, type NumberedEventHub } from './core/events/index.ts'
@@ -105,7 +105,8 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     log,
     signal: closing.signal,
   })
-  const core = { store, hostStore, level: levels, tasks, events, log, metrics, hostId: self.id, owns }
+  const roles = await followRoles(store, { hostId: self.id, signal: closing.signal, log })
+  const core = { store, hostStore, level: levels, roles, tasks, events, log, metrics, hostId: self.id, owns }
   const hostName = (): string => features.hosts.service.hostName(core.hostId) || self.name || hostname()
   const throttle = createThrottle()
   const codeFile = setupCodeFile(join(config.stateDir, 'setup-code'))
@@ -131,6 +132,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     hostName,
     local,
     levels,
+    roles,
     setup,
     health: async () => await health.report(),
   }

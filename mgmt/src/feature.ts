@@ -4,6 +4,7 @@ import type { ProtectionPort } from './cluster/failover/protection.port.ts'
 import type { Levels } from './cluster/level/levels.ts'
 import type { LocalMember } from './cluster/membership/local-member.ts'
 import type { PlacementPort } from './cluster/placement/placement.port.ts'
+import type { Roles } from './cluster/roles/roles.ts'
 import type { Config } from './config.ts'
 import type { Routes } from './core/api/http.ts'
 import type { MemberPort } from './core/api/peers.ts'
@@ -41,6 +42,8 @@ export interface FeatureContext {
   readonly local: LocalMember
   /** `core.level`, with what only the cluster and updates need. */
   readonly levels: Levels
+  /** `core.roles`, with what only joining needs. */
+  readonly roles: Roles
   readonly setup: SetupPort
   /** Name of the host that this service runs on. */
   hostName(): string

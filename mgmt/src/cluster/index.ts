@@ -25,6 +25,7 @@ import { noPortLimit, portLimit } from './port-limit.ts'
 
 export { openLevels } from './level/levels.ts'
 export { openLocalMember } from './membership/local-member.ts'
+export { followRoles } from './roles/roles.ts'
 export { voterOf } from './voters/voter.ts'
 
 export function clusterFeature(

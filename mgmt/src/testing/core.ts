@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { pino } from 'pino'
 import type { Core } from '../core/api/ports.ts'
+import { NO_WITNESSES } from '../core/api/roles.ts'
 import { createEventHub, type NumberedEventHub } from '../core/events/hub.ts'
 import { newId } from '../core/lib/id.ts'
 import { openMetricsArchive } from '../core/metrics/archive.ts'
@@ -33,6 +34,7 @@ export function testCore(shared?: Store, directory?: string): TestCore {
     store,
     hostStore: store,
     level: fixedLevel(),
+    roles: NO_WITNESSES,
     tasks,
     events,
     log,

@@ -24,6 +24,8 @@ export const MemberRecord = z.strictObject({
   voter: z.boolean(),
   /** It is a voter, and its member of etcd does not respond. */
   isSilent: z.boolean().optional(),
+  /** It only votes. Requires feature level 2: earlier versions would place VMs on it. */
+  isWitness: z.boolean().optional(),
   joinedAt: Timestamp,
   /** Highest x86-64 level that its VMs can have. Earlier versions do not report it. */
   cpuLevel: z.number().int().optional(),

@@ -5,6 +5,7 @@ import type { MetricsArchive } from '../metrics/archive.ts'
 import type { Ownership } from '../store/own.ts'
 import type { Store } from '../store/store.ts'
 import type { TaskEngine } from '../tasks/task-engine.ts'
+import type { HostRoles } from './roles.ts'
 
 /** Common dependencies of all services. */
 export interface Core extends Ownership {
@@ -16,6 +17,7 @@ export interface Core extends Ownership {
    */
   readonly hostStore: Store
   readonly level: Level
+  readonly roles: HostRoles
   readonly tasks: TaskEngine
   readonly events: EventHub
   readonly log: Logger
