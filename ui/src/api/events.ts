@@ -10,10 +10,10 @@ export const connectionStore = createStore<'connecting' | 'live' | 'lost'>('conn
 /** Delay after the service refused the stream, for example while it starts. */
 const RETRY_MS = 4000
 
-function parse(data: string): ApiEvent | undefined {
+function parse<T>(data: string): T | undefined {
   try {
     // The service guarantees the type.
-    return JSON.parse(data) as ApiEvent
+    return JSON.parse(data) as T
   } catch {
     return undefined
   }
@@ -29,25 +29,31 @@ export function followEvents(client: QueryClient, onTask: (task: Task) => void):
   let retry: ReturnType<typeof setTimeout> | undefined
   let source: EventSource | undefined
   let refused = false
-  let wasOpen = false
+  let wasReady = false
 
   const receive = (message: MessageEvent<string>) => {
-    const event = parse(message.data)
+    const event = parse<ApiEvent>(message.data)
     if (!event) return
     cache.handle(event)
     if (event.type === 'task') onTask(event.task)
   }
+  // The page requests its data before the stream is open. Long lists are too expensive to fetch twice without a reason.
+  const begin = (message: MessageEvent<string>) => {
+    const unchangedMs = parse<{ unchangedMs?: number }>(message.data)?.unchangedMs ?? 0
+    const msSincePageLoad = performance.now()
+    if (!wasReady && unchangedMs < msSincePageLoad) cache.catchUp()
+    wasReady = true
+  }
   const connect = () => {
     source = new EventSource(apiUrl('/events'))
+    source.addEventListener('ready', begin)
     source.addEventListener('resource', receive)
     source.addEventListener('task', receive)
     source.addEventListener('lost', cache.refreshAll)
     source.onopen = () => {
       connectionStore.set('live')
       if (refused) cache.refreshAll()
-      else if (!wasOpen) cache.catchUp()
       refused = false
-      wasOpen = true
     }
     source.onerror = () => {
       connectionStore.set('lost')

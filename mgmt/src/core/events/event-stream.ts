@@ -50,7 +50,10 @@ export function eventStream(hub: NumberedEventHub, options: EventStreamOptions):
   // A replay larger than the buffer would disconnect the client every time it reconnects.
   const exceedsBuffer = frames.reduce((sum, text) => sum + text.length, 0) > options.maxBuffered / 2
   if (lost) unsubscribe = hub.subscribe(undefined, listener, end)
-  const begin = lost || exceedsBuffer ? [frame(hub.seq, 'lost', {})] : [frame(ready, 'ready', {}), ...frames]
+  const begin =
+    lost || exceedsBuffer
+      ? [frame(hub.seq, 'lost', {})]
+      : [frame(ready, 'ready', { unchangedMs: hub.unchangedMs }), ...frames]
   for (const text of begin) send(text)
   live = true
 

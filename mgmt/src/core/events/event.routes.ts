@@ -49,7 +49,7 @@ export const eventRoutes =
           operationId: 'followEvents',
           summary: 'Follow what changes (Server-Sent Events)',
           description:
-            'The first event is `ready`, or `lost` when the events after `Last-Event-ID` are gone: then fetch everything again.',
+            'The first event is `ready`, or `lost` when the events after `Last-Event-ID` are gone: then fetch everything again. `ready` has `unchangedMs`, the time since the last change: responses that were requested within that time are still current.',
           tags: ['events'],
           produces: ['text/event-stream'],
           eventData: ApiEvent,

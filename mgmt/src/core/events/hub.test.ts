@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { ApiEvent } from './event.schema.ts'
 import { eventStream } from './event-stream.ts'
 import { createEventHub } from './hub.ts'
@@ -90,8 +90,20 @@ describe('event stream', () => {
     hub.resource('vms', 'x', 'created')
     const text = textOf(stream)
     expect(text).toMatch(
-      new RegExp(`^id: ${first}\nevent: ready\ndata: {}\n\nid: ${first + 1}\nevent: resource\ndata: {`),
+      new RegExp(`^id: ${first}\nevent: ready\ndata: {.*}\n\nid: ${first + 1}\nevent: resource\ndata: {`),
     )
+    stream.destroy()
+  })
+
+  it('says for how long nothing has changed', () => {
+    const now = vi.spyOn(performance, 'now').mockReturnValue(1_000)
+    onTestFinished(() => now.mockRestore())
+    const hub = createEventHub()
+    now.mockReturnValue(5_000)
+    hub.resource('vms', 'x', 'created')
+    now.mockReturnValue(5_300)
+    const stream = eventStream(hub, options)
+    expect(textOf(stream)).toContain('event: ready\ndata: {"unchangedMs":300}\n')
     stream.destroy()
   })
 

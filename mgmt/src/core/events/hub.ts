@@ -7,6 +7,8 @@ type Unnumbered = ApiEvent extends infer E ? (E extends ApiEvent ? Omit<E, 'seq'
 export interface NumberedEventHub extends EventHub {
   /** Number of the newest event. */
   readonly seq: number
+  /** Time since the newest event, or since the service started. */
+  readonly unchangedMs: number
   /** Publishes an event of another host here, with a number of this hub. */
   relay(event: ApiEvent): void
   /** Whether another host published it first. */
@@ -22,9 +24,11 @@ export function createEventHub(remember = 2_000): NumberedEventHub {
   const listeners = new Set<{ listener: (event: ApiEvent) => void; onLost: () => void }>()
   const relayed = new WeakSet<ApiEvent>()
   let seq = Date.now()
+  let changedAt = performance.now()
 
   const publish = (event: Unnumbered, isRelayed = false) => {
     seq += 1
+    changedAt = performance.now()
     const numbered: ApiEvent = { ...event, seq, at: new Date().toISOString() }
     if (isRelayed) relayed.add(numbered)
     ring.push(numbered)
@@ -44,6 +48,9 @@ export function createEventHub(remember = 2_000): NumberedEventHub {
   return {
     get seq() {
       return seq
+    },
+    get unchangedMs() {
+      return Math.floor(performance.now() - changedAt)
     },
     resource: (kind, id, change) => publish({ type: 'resource', kind, id, change }),
     task: task => publish({ type: 'task', task }),
