@@ -1,6 +1,7 @@
 import type { Alert } from './alerts/alert.schema.ts'
 import type { Certificate } from './auth/auth.schema.ts'
 import type { Cluster } from './cluster/cluster.schema.ts'
+import type { FailoverCapacity } from './cluster/placement/failover-capacity.schema.ts'
 import type { Metrics } from './core/api/common.schema.ts'
 import type { Task } from './core/tasks/task.schema.ts'
 import type { InventoryDisk } from './host/hardware/inventory.schema.ts'
@@ -11,6 +12,7 @@ import type { HostUpdate } from './host/updates/update.schema.ts'
 import type { Network } from './network/network.schema.ts'
 import type { Pool } from './storage/storage.schema.ts'
 import type { CephCluster } from './storage/types/ceph/cluster.schema.ts'
+import type { VmAtRisk } from './vms/failover/failover.port.ts'
 import type { PowerState, Vm } from './vms/vm.schema.ts'
 
 /** Counters of a host since it booted, as they were last sampled. */
@@ -52,4 +54,9 @@ export interface MonitoringPort {
   failedTasks(): Task[]
   /** Times at which high availability has started VMs of another host. */
   takeOvers(): Task[]
+  /** Those at which it has restarted a crashed VM of this host. */
+  restarts(): Task[]
+  vmsAtRisk(): Promise<VmAtRisk[]>
+  /** Undefined while high availability is disabled. */
+  failoverCapacity(): Promise<FailoverCapacity | undefined>
 }

@@ -20,6 +20,7 @@ export const monitoringPort = (
     | 'updates'
     | 'certificate'
     | 'cluster'
+    | 'failover'
   >,
   tasks: TaskRunner,
 ): MonitoringPort => ({
@@ -46,4 +47,10 @@ export const monitoringPort = (
   alerts: () => features().alerts.service.list(),
   failedTasks: () => tasks.list({ status: 'failed', limit: FAILED }).items.filter(task => task.requestor === 'system'),
   takeOvers: () => tasks.list({ limit: RECENT }).items.filter(task => task.kind === 'cluster.failover'),
+  restarts: () => tasks.list({ status: 'succeeded', limit: RECENT }).items.filter(task => task.kind === 'vm.restart'),
+  vmsAtRisk: async () => await features().vms.service.failover.atRisk(),
+  async failoverCapacity() {
+    if (features().failover.service.activeGeneration() === undefined) return undefined
+    return (await features().cluster.service.peers.failoverCapacity.get()).capacity
+  },
 })

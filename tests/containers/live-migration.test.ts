@@ -2,6 +2,7 @@ import { it } from 'vitest'
 import { until } from '../lib/wait.ts'
 import { migrationLimitsStage } from '../system/stages/migration-limits.ts'
 import { movingRunningVmsStage } from '../system/stages/moving-running-vms.ts'
+import { RECOVERY_FAULTS, recoveryStage } from '../system/stages/recovery.ts'
 import { BRAVO, soon } from '../system/three-hosts.ts'
 import { KILLED_SERVICE } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
@@ -9,7 +10,7 @@ import { onContainers } from './lab/suite.ts'
 /** What libvirt reports on either host depends on the moment at which a migration is cancelled or its service killed. */
 const INTERRUPTED = /^libvirtd: .*(migrat|monitor|block job|nbd|Lost connection to destination host|no job is active)/is
 const SERF = 'limiquantix-serf.service'
-const tolerated = [KILLED_SERVICE, INTERRUPTED]
+const tolerated = [KILLED_SERVICE, INTERRUPTED, ...RECOVERY_FAULTS]
 
 onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
   it('form a cluster', async () => await hosts.bootAndJoin(BRAVO))
@@ -24,4 +25,6 @@ onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
     await hosts.first.sh(`systemctl stop --no-block ${SERF}; while kill -TERM ${pid}; do sleep 0.2; done`)
     await until('serf runs again', async () => ![0, pid].includes(await runningSerf()), soon)
   })
+
+  recoveryStage(hosts)
 })

@@ -1,4 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { FailoverCapacity } from '../../mgmt/src/cluster/placement/failover-capacity.schema.ts'
+import type { VmRecoveryPreview } from '../../mgmt/src/vms/failover/recovery.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { SimService } from '../lib/service.ts'
 import { until } from '../lib/wait.ts'
@@ -25,6 +27,7 @@ beforeAll(async () => {
       )
     await until(`${name} runs`, runs)
   }
+  await at.api.post('/api/v1/vms', { name: 'spare', hostId, memoryMiB: 512, disks: [], nics: [] })
 })
 afterAll(() => bravo?.stop())
 
@@ -44,6 +47,18 @@ it('high availability is switched on, and each VM says whether it is protected',
   await page.getByRole('row', { name: /router.*Protected/ }).waitFor()
   await page.getByRole('row', { name: /archive.*Not protected/ }).waitFor()
   await at.visitor.screenshot('protected virtual machines')
+})
+
+it('shows the reserved memory, and enables admission control', async () => {
+  const { page } = at.visitor
+  await page.goto('/cluster')
+  const card = page.getByRole('region', { name: 'Failover capacity' })
+  await card.getByText('Reserved for failover').waitFor()
+  await card.getByRole('switch', { name: /^Admission control/ }).click()
+  const config = async () => (await at.api.get<FailoverCapacity>('/api/v1/cluster/failover-capacity')).config
+  await until('it is enabled', async () => (await config()).admissionControl)
+  await card.scrollIntoViewIfNeeded()
+  await at.visitor.screenshot('failover capacity')
 })
 
 it('a VM is left out in its settings', async () => {
@@ -66,8 +81,12 @@ it('a VM is left out in its settings', async () => {
 
 it('the protected VM of a failed host starts on the other one', async () => {
   const { page } = at.visitor
-  await bravo.stop()
+  const preview = `/api/v1/cluster/members/${(await at.hostNamed('bravo')).id}/vm-recovery`
+  const isKnown = async () => (await at.api.get<VmRecoveryPreview>(preview)).vms.some(vm => !vm.mayBeRunning)
+  await until('the spare VM is recorded as off', isKnown)
+  // The page of a VM would fail to load from its host.
   await page.goto('/vms')
+  await bravo.stop()
   await page.getByRole('row', { name: /router.*Running alpha/ }).waitFor({ timeout: 90_000 })
   expect((await find('archive')).state.hostName).toBe('bravo')
   await page.goto('/cluster')
@@ -80,4 +99,17 @@ it('the protected VM of a failed host starts on the other one', async () => {
   await at.visitor.screenshot('the cluster after a failover')
   await page.goto('/tasks')
   await page.getByText('Restart the VMs of bravo on other hosts').first().waitFor()
+})
+
+it('a VM of the failed host that was off is recovered', async () => {
+  const { page } = at.visitor
+  await page.goto('/cluster')
+  await page.getByRole('button', { name: 'Recover VMs of bravo' }).click()
+  const dialog = page.getByRole('dialog', { name: 'Recover the VMs of bravo' })
+  await dialog.getByRole('checkbox', { name: /^spare.*Off\. New host: alpha/, checked: true }).waitFor()
+  await dialog.getByRole('checkbox', { name: /^archive.*Only its host has/, disabled: true }).waitFor()
+  expect(await at.visitor.findingsInBothThemes()).toEqual([])
+  await at.visitor.screenshot('recover the VMs of a failed host')
+  await dialog.getByRole('button', { name: 'Recover 1 VM' }).click()
+  await until('it belongs to alpha', async () => (await find('spare')).state.hostName === 'alpha')
 })

@@ -39,6 +39,6 @@ it('a task that fails again and again is one problem a day', async () => {
   const createdAt = new Date().toISOString()
   const task = (id: string, vm: string) => ({ id, kind: 'vm.snapshot', title: id, targets: [{ id: vm }], createdAt })
   const failedTasks = () => [task('newest', 'web'), task('older', 'web'), task('other', 'db')]
-  const { seen } = await observerOn('alpha', { failedTasks, takeOvers: () => [] }).look()
+  const { seen } = await observerOn('alpha', { failedTasks, takeOvers: () => [], restarts: () => [] }).look()
   expect(seen.map(({ problem }) => problem.page)).toEqual(['/tasks?task=newest', '/tasks?task=other'])
 })

@@ -16,7 +16,7 @@ import type { Vm } from '../vms/vm.schema.ts'
 import type { Alert } from './alert.schema.ts'
 import { BUSY_PERCENT, EXPIRES_DAYS, OVERCOMMITTED } from './conditions.rules.ts'
 
-/** Every problem that users are told about is described here, and only here. Pure. */
+/** The problems that users are told about, apart from those in `high-availability.rules.ts`. Pure. */
 
 export interface Problem extends Pick<Alert, 'kind' | 'severity' | 'title' | 'message' | 'resource' | 'page'> {
   /** What distinguishes it from others of its kind. */

@@ -5,6 +5,7 @@ import type { Host } from '../host/overview/host.schema.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import type { AlertKind } from './alert.schema.ts'
 import { EVENT_SECONDS } from './conditions.rules.ts'
+import { capacityProblems, restartProblems, riskProblem } from './high-availability.rules.ts'
 import * as problems from './problems.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 
@@ -87,7 +88,10 @@ export function ownSources(
     vms: {
       kinds: ['vm'],
       every: MINUTE / 4,
-      look: () => port.vmsIn('crashed', 'paused').flatMap(problems.vmProblems),
+      look: async () => [
+        ...port.vmsIn('crashed', 'paused').flatMap(problems.vmProblems),
+        ...(await port.vmsAtRisk()).map(riskProblem),
+      ],
     },
     pools: {
       kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted'],
@@ -103,6 +107,7 @@ export function ownSources(
       every: MINUTE,
       look: () => [
         ...problems.failedTaskProblems(port.failedTasks().filter(isRecent), host),
+        ...restartProblems(port.restarts().filter(isRecent)),
         ...port
           .takeOvers()
           .filter(task => isRecent(task) && (task.endedAt ?? Date.now() - Date.parse(task.createdAt) > TAKE_OVER_MS))
@@ -137,6 +142,14 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       kinds: ['pool-space', 'pool-overcommitted'],
       every: MINUTE / 4,
       look: async () => (await port.pools()).filter(({ config }) => config.shared).flatMap(problems.spaceProblems),
+    },
+    capacity: {
+      kinds: ['memory'],
+      every: MINUTE / 2,
+      async look() {
+        const capacity = await port.failoverCapacity()
+        return capacity === undefined ? [] : capacityProblems(capacity)
+      },
     },
     ceph: {
       kinds: ['pool-copies'],

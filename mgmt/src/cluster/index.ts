@@ -21,6 +21,7 @@ import { confirmOnAllHosts } from './level/confirm.ts'
 import type { Self } from './membership/forming.ts'
 import { localActions } from './membership/local-actions.ts'
 import { createPeers, type Peers } from './peers/index.ts'
+import { failoverCapacityRoutes } from './placement/failover-capacity.routes.ts'
 import { noPortLimit, portLimit } from './port-limit.ts'
 
 export { openLevels } from './level/levels.ts'
@@ -123,6 +124,7 @@ export function clusterFeature(
       pairingRoutes(joining),
       affinityRoutes(affinity),
       balanced.routes,
+      failoverCapacityRoutes(peers.failoverCapacity),
     ],
     background: { cluster: service, 'hosts on the network': found, 'load balancing': balanced.service },
   }

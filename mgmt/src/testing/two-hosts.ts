@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { expect } from 'vitest'
 import { ApiError } from '../core/api/errors.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
+import type { Store } from '../core/store/store.ts'
 import { createSimPool } from '../storage/driver/pool.driver.sim.ts'
 import type { PoolDriver } from '../storage/storage.driver.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
@@ -14,6 +15,15 @@ import { type TestVmsOptions, testVms } from './vms.ts'
 /** All methods except those that copy and delete. */
 const READS_OF_POOLS = /^(?!(copyToVolume|deleteVolume|packDisk|appendUpload|deleteUpload)$)/
 
+interface TwoHostsOptions {
+  isItsPool?: boolean
+  ownHostStore?: boolean
+  wrapStoreOfA?: (store: Store) => Store
+  /** Further options of each host. */
+  a?: TestVmsOptions
+  b?: TestVmsOptions
+}
+
 /**
  * Two hosts with the same records and the same shared pool. One of them is killed at the moment of `death`. VMs move to
  * the second, with `isItsPool` into its own pool. With `ownHostStore`, they do not share their settings.
@@ -21,7 +31,7 @@ const READS_OF_POOLS = /^(?!(copyToVolume|deleteVolume|packDisk|appendUpload|del
 export async function twoHosts(
   dying: 'old' | 'new',
   death: ReturnType<typeof deathAt>,
-  { isItsPool = false, ownHostStore = false } = {},
+  { isItsPool = false, ownHostStore = false, wrapStoreOfA = store => store, a: ofA, b: ofB }: TwoHostsOptions = {},
 ) {
   const first = testCore()
   const { store } = first
@@ -52,7 +62,7 @@ export async function twoHosts(
   const killable = (core: ReturnType<typeof testCore>): TestVmsOptions => ({
     streams: death.killable(streams.of(core.hostId), /^serveStreams$/),
     laterStreams: streams.of(core.hostId),
-    core: { ...core, store: death.killable(store, /^(?!commit$)/) },
+    core: { ...core, store: wrapStoreOfA(death.killable(store, /^(?!commit$)/)) },
     laterStore: store,
     wrapDriver: driver => death.killable(driver, READS_OF_VMS),
     wrapStorage: (storage): StoragePort => ({
@@ -82,10 +92,12 @@ export async function twoHosts(
       isItsPool,
       copied: isItsPool ? disks.map(disk => disk.volumeId) : [],
     }),
+    ...ofA,
   })
   const b = await testVms({
     ...options(dying === 'new'),
     ...(dying === 'new' ? killable(other) : { core: other, streams: streams.of(other.hostId) }),
+    ...ofB,
   })
   void death.died.then(() => streams.cut(dying === 'old' ? core.hostId : other.hostId))
   return { a, b, store, poolId }

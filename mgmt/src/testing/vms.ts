@@ -19,7 +19,7 @@ import { createSimVmDriver } from '../vms/sim/vm.driver.sim.ts'
 import type { VmPorts } from '../vms/vm.context.ts'
 import type { VmDriver } from '../vms/vm.driver.ts'
 import { VmCreate } from '../vms/vm.schema.ts'
-import { createVmService, type VmService } from '../vms/vm.service.ts'
+import { createVmService, type VmService, type VmServiceOptions } from '../vms/vm.service.ts'
 import { type TestCore, testCore } from './core.ts'
 
 export const BY = { name: 'admin' }
@@ -47,11 +47,20 @@ const placement: VmPorts['placement'] = {
   otherHosts: async () => ({ bound: null, hosts: [], bestId: null, copied: [], pools: [] }),
   hostToStartOn: async () => undefined,
   hostStatuses: async () => [],
+  whyNotAdmitted: async () => undefined,
+  whyOnlyOnItsHost: async () => undefined,
+  localImageName: async () => undefined,
+  awaitingFailover: async () => [],
+  whoReaches: async () => undefined,
   commonCpuLevel: () => undefined,
 }
 
 /** High availability is switched off. */
-const protection: VmPorts['protection'] = { protectionOf: () => undefined, whyNotHere: async () => undefined }
+const protection: VmPorts['protection'] = {
+  activeGeneration: () => undefined,
+  protectionOf: () => undefined,
+  whyNotHere: async () => undefined,
+}
 
 const noStreams: StreamPort = {
   openStream: async () => {
@@ -80,6 +89,9 @@ export interface TestVmsOptions {
   virtualisation?: Virtualisation
   /** Selects other hosts; by default there are none. */
   otherHost?: VmPorts['placement']['otherHost']
+  placement?: Partial<VmPorts['placement']>
+  protection?: VmPorts['protection']
+  failoverTimes?: VmServiceOptions['failoverTimes']
   peers?: PeerPort
   /** Connections to other hosts. */
   streams?: StreamPort
@@ -136,8 +148,8 @@ export async function testVms(options: TestVmsOptions = {}) {
       networks,
       hosts,
       maintenance,
-      protection,
-      placement: { ...placement, otherHost },
+      protection: options.protection ?? protection,
+      placement: { ...placement, otherHost, ...options.placement },
       peers: (wrapped ? undefined : options.laterStreams) ?? options.streams ?? noStreams,
     }
     const { shutdownMs = 2_000, agentMs = 2_000 } = options
@@ -147,6 +159,7 @@ export async function testVms(options: TestVmsOptions = {}) {
     return createVmService({ ...core, store, tasks }, wrapped ? wrapDriver(shared) : shared, ports, {
       shutdownMs,
       agentMs,
+      failoverTimes: options.failoverTimes,
     })
   }
   const service = build(true)

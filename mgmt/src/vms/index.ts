@@ -1,6 +1,7 @@
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { viewerRoutes } from './console/viewer/viewer.routes.ts'
 import { createViewers } from './console/viewer/viewers.ts'
+import { vmRecoveryRoutes } from './failover/recovery.routes.ts'
 import { importRoutes } from './import/import.routes.ts'
 import { createLibvirtDriver } from './libvirt/vm.driver.libvirt.ts'
 import { metricsMoveRoutes } from './metrics/moves.routes.ts'
@@ -29,6 +30,7 @@ export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature
       vmRoutes(service),
       viewerRoutes(service, viewers),
       metricsMoveRoutes(service),
+      vmRecoveryRoutes(service.failover.recovery),
       diskMoveRoutes(service.diskMoves),
       migrationSettingsRoutes(migrationSettings(core)),
     ],

@@ -121,6 +121,7 @@ export function createContext(
     hasAgent: VmContext['hasAgent']
     /** Why a clone did not get its own identity. */
     customisationProblem(id: string): string | undefined
+    gate(): StepTools['gate']
   } & Pick<StepTools, 'forgetSnapshots' | 'refuseInSnapshot' | 'refuseFrozen'>,
 ): VmContext {
   const { records, observer, sampler, guestAddresses } = parts
@@ -207,6 +208,9 @@ export function createContext(
     observer,
     checks: parts.checks,
     tools: {
+      get gate() {
+        return parts.gate()
+      },
       records,
       driver,
       storage,

@@ -231,6 +231,8 @@ export interface VmDriver extends RunningMoves {
   isReadable(path: string): Promise<boolean>
   /** Copies the UEFI variables and the state of the TPM of a VM, if it has them, to these files. */
   saveFirmware(id: string, to: FirmwareFiles): Promise<void>
+  /** A value that changes whenever these are written. It is cheap enough to be polled. */
+  firmwareVersion(id: string): Promise<string>
   /** Restores these files to a VM that is off, even if it never had any. */
   restoreFirmware(id: string, from: FirmwareFiles): Promise<void>
   /** One sample per running VM, in one call to the hypervisor. */

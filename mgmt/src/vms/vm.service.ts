@@ -14,8 +14,7 @@ import { createDeviceService, type DeviceService, type VmWithRevision } from './
 import { growDisk } from './devices/vm.devices.ts'
 import { insertLater, supersedeInserts } from './devices/vm.insert.ts'
 import { shownMedia } from './devices/vm.media.ts'
-import type { FailoverPort } from './failover/failover.port.ts'
-import { createFailover } from './failover/failover.ts'
+import { createVmFailover, type FailoverTimes, type VmFailover } from './failover/index.ts'
 import { createFolderService, type FolderService } from './folders/folder.service.ts'
 import { createGuestAddresses } from './guest/addresses.ts'
 import { createAgents } from './guest/agent.ts'
@@ -39,7 +38,7 @@ import { volumeUsers } from './migration/disks/volume-users.ts'
 import { createMigrationService, type MigrationService } from './migration/index.ts'
 import { exportVm } from './ovf/vm.export.ts'
 import { autostart, startAgain } from './power/vm.autostart.ts'
-import { actOnVm } from './power/vm.power.ts'
+import { actOnVm, startForUser } from './power/vm.power.ts'
 import { finishReboots } from './power/vm.reboot.ts'
 import { createSpaceWatch } from './power/vm.space.ts'
 import { createScheduleService, type ScheduleService } from './schedule/schedule.service.ts'
@@ -63,7 +62,7 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   readonly folders: FolderService
   readonly migration: Pick<MigrationService, 'migrate' | 'options' | 'returns'>
   readonly diskMoves: Pick<DiskMoves, 'move' | 'recover'>
-  readonly failover: FailoverPort
+  readonly failover: VmFailover
   list(): Vm[]
   /** This host's VMs as they are stored; `view` adds their state. Throws `unavailable` until they are read. */
   records(): StoredVm[]
@@ -113,6 +112,7 @@ export interface VmServiceOptions {
   shutdownMs?: number
   /** How long the guest of a clone may take until its agent responds. */
   agentMs?: number
+  failoverTimes?: FailoverTimes | undefined
   /** Runs before the service starts; the simulator creates its VMs here. */
   prepare?: (() => Promise<void>) | undefined
   /** The other hosts of the cluster. */
@@ -156,8 +156,9 @@ export function createVmService(
     guestAddresses,
     layouts,
     sampler: { ...sampler, forget: metricsMoves.forget },
-    // These three call services that need the context themselves, and so are created after it.
+    // These call services that need the context themselves, and so are created after it.
     customisationProblem: id => customiser.problemOf(id),
+    gate: () => failover.gate,
     async forgetSnapshots(vm) {
       await snapshots.forget(vm)
       await schedules.forget(vm.id)
@@ -175,16 +176,18 @@ export function createVmService(
   const closeOpenPorts = openPortCloser(context, networks, closing.signal)
   const snapshots = createSnapshotService(context, snapshotStore, storage)
   const schedules = createScheduleService(context, snapshots)
-  const placement = {
-    otherHost: async (...wanted: Parameters<VmPorts['placement']['otherHost']>) =>
-      await ports.placement.otherHost(...wanted),
-    otherHosts: async (...of: Parameters<VmPorts['placement']['otherHosts']>) =>
-      await ports.placement.otherHosts(...of),
-    hostToStartOn: async (vm: Parameters<VmPorts['placement']['hostToStartOn']>[0]) =>
-      await ports.placement.hostToStartOn(vm),
+  const placement: Pick<VmPorts['placement'], 'otherHost' | 'otherHosts' | 'hostToStartOn' | 'hostStatuses'> = {
+    otherHost: async (...wanted) => await ports.placement.otherHost(...wanted),
+    otherHosts: async (...of) => await ports.placement.otherHosts(...of),
+    hostToStartOn: async vm => await ports.placement.hostToStartOn(vm),
     hostStatuses: async () => await ports.placement.hostStatuses(),
   }
-  const failover = createFailover(context, { placement, schedules, snapshotsOf: snapshotStore.ofVm })
+  const cluster = { placement: () => ports.placement, protection: () => ports.protection }
+  const failover: VmFailover = createVmFailover(
+    { ...context, ...cluster, schedules, snapshotsOf: snapshotStore.ofVm },
+    { migrate: vm => migration.relocate(vm, BY_THE_SERVICE), finishMerges: snapshots.finishMerges },
+    options.failoverTimes,
+  )
   const usage = usageOf(records, snapshotStore, context.powerOf)
   const diskMoves = createDiskMoves(core, storage.moves, volumeUsers(context, usage))
   const migration = createMigrationService(context, {
@@ -282,6 +285,7 @@ export function createVmService(
         .then(() => {
           if (closing.signal.aborted) return
           void migration.start(closing.signal)
+          void failover.supervise(closing.signal)
           schedules.start()
           space.start()
           layouts.removeOrphans().catch(error => core.log.debug({ err: error }, 'layouts of deleted VMs remain'))
@@ -343,8 +347,8 @@ export function createVmService(
     remove: async (id, deleteVolumes, by) => await deleteVm(context, context.require(id), deleteVolumes, by),
     async power(id, action, by) {
       const record = context.require(id)
-      const moved = action === 'start' ? await migration.startElsewhere(record, by) : undefined
-      return moved ?? (await actOnVm(context, record, action, by, options.shutdownMs))
+      if (action === 'start') return await startForUser(context, record, by, migration.startElsewhere)
+      return await actOnVm(context, record, action, by, options.shutdownMs)
     },
     moveDisks: async (id, to, by) => await moveDisks(context, diskMoves, context.require(id), to, by),
     ...createDeviceService(context, snapshots, options.shutdownMs),

@@ -668,6 +668,41 @@ export type ExportList = {
 
 export type ExtensionName = 'ceph'
 
+export type FailoverCapacity = {
+  config: FailoverCapacityConfig
+  state: {
+    /** memory for VMs on the hosts that accept VMs */
+    totalMiB: number
+    /** configured memory of the VMs that run on them */
+    usedMiB: number
+    /** free memory that the failures require */
+    reservedMiB: number
+    /** what remains for further protected VMs */
+    availableMiB: number
+    /** why the failures are not tolerated */
+    problem: string | null
+    /** a host whose failure is not tolerated */
+    criticalHost: {
+      id: string
+      name: string
+    } | null
+  }
+}
+
+export type FailoverCapacityConfig = {
+  /** simultaneous host failures to tolerate */
+  hostFailures: number
+  /** refuse to start VMs that would use the reserved memory */
+  admissionControl: boolean
+}
+
+export type FailoverCapacityUpdate = {
+  /** simultaneous host failures to tolerate */
+  hostFailures?: number | undefined
+  /** refuse to start VMs that would use the reserved memory */
+  admissionControl?: boolean | undefined
+}
+
 export type FailoverSettings = {
   /** Restart the VMs of a failed host on other hosts */
   enabled: boolean
@@ -3439,6 +3474,36 @@ export type VmPreview = {
   }
 }
 
+export type VmRecovery = {
+  /** when absent, all that can be recovered */
+  vmIds?: string[] | undefined
+  /** host for all VMs; when absent, the cluster chooses one for each */
+  targetId?: string | undefined
+  /** start those that may have been running */
+  start?: boolean | undefined
+  /** name of the failed host, as confirmation that it is powered off. If it is not, a VM that may be running there corrupts its disks when it is started again */
+  confirmName?: string | undefined
+}
+
+export type VmRecoveryPreview = {
+  /** why nothing can be recovered now */
+  problem: string | null
+  vms: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    template: boolean
+    /** it is only recovered with `confirmName` */
+    mayBeRunning: boolean
+    targetId: string | null
+    targetName: string | null
+    /** why it cannot be recovered */
+    reason: string | null
+    /** what it loses, one sentence each */
+    changes: string[]
+  }>
+}
+
 export type VmShownDisk = {
   /** Resource identifier (UUID) */
   id: string
@@ -3727,6 +3792,11 @@ export interface Operations {
       request: unknown
       response: GetJoinCodeResponse
     }
+    '/cluster/failover-capacity': {
+      request: unknown
+      response: FailoverCapacity
+      etag: true
+    }
     '/cluster/found': {
       request: unknown
       response: ListDiscoveredHostsResponse
@@ -3738,6 +3808,18 @@ export interface Operations {
     '/cluster/iscsi': {
       request: unknown
       response: ClusterIscsi
+    }
+    '/cluster/members/{id}/vm-recovery': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          targetId?: string | undefined
+          start?: boolean | undefined
+        }
+      }
+      response: VmRecoveryPreview
     }
     '/cluster/migration': {
       request: unknown
@@ -4563,6 +4645,16 @@ export interface Operations {
           id: string
         }
         body: ConfirmName
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/cluster/members/{id}/actions/recover-vms': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmRecovery
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -5624,6 +5716,14 @@ export interface Operations {
         ifMatch: string
       }
       response: Balancing
+      etag: true
+    }
+    '/cluster/failover-capacity': {
+      request: {
+        body: FailoverCapacityUpdate
+        ifMatch: string
+      }
+      response: FailoverCapacity
       etag: true
     }
     '/cluster/high-availability': {

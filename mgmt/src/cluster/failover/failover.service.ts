@@ -85,10 +85,6 @@ export function createFailoverService(
     const seen = leases.map(({ lease: { hostId, turn } }) => ({ hostId, turn }))
     watch = watchLeases(watch, renewed, seen, times)
     distribution.look(watch, leases)
-    const own = leases.find(({ lease }) => lease.hostId === core.hostId)
-    vms()
-      .keepStates(own?.lease.vmIds ?? [])
-      .catch(error => core.log.warn({ err: error }, 'the firmware state of VMs could not be replicated'))
   }
   const turn = async () => {
     if (isOn()) return await renew()
@@ -143,6 +139,7 @@ export function createFailoverService(
       return await get()
     },
 
+    activeGeneration: () => (enabled ? options.generation() : undefined),
     protectionOf(vmId) {
       const reason = enabled && isMember() ? protections.of(vmId) : undefined
       return reason === undefined ? undefined : { protected: reason === null, reason }

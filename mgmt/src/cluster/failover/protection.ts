@@ -5,6 +5,13 @@ import { onOneHost, type Reference } from '../placement/placement.ts'
 /** Expires because something other than the VM may have changed: a pool, an image, a snapshot. */
 const KEEP_MS = 60_000
 
+const REMEDIES: Record<Reference[0], string> = {
+  pools: 'Use a shared pool.',
+  volumes: 'Move it to a shared pool.',
+  images: 'Eject it, or use an image in a shared pool.',
+  networks: 'Use a bridged or overlay network.',
+}
+
 const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`
 
 /** Why VMs of this host cannot fail over to other hosts. */
@@ -24,8 +31,11 @@ export function createProtections(store: Store, { now, changed }: { now(): numbe
       ['images', 'image', config.driversImageId],
       ...nics.map(({ networkId }): Reference => ['networks', 'network', networkId]),
     ]
-    const [found] = await onOneHost(store, references)
-    return found === undefined ? null : sentence(`${found.what} is only available on its current host`)
+    for (const reference of references) {
+      const [found] = await onOneHost(store, [reference])
+      if (found) return sentence(`${found.what} is only available on its current host. ${REMEDIES[reference[0]]}`)
+    }
+    return null
   }
 
   return {

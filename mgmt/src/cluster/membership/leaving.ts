@@ -1,4 +1,5 @@
 import { firstRevision } from '../../core/store/revisions.ts'
+import { markDisputedVms } from '../records/disputed-vms.ts'
 import { keepOwnRecords } from '../records/own-store.ts'
 import type { LocalMember } from './local-member.ts'
 import { MEMBERS } from './member.store.ts'
@@ -16,6 +17,7 @@ export async function leaveCluster(local: LocalMember): Promise<void> {
   let isMember = false
   await store.exchange(async cluster => {
     isMember = (await keepOwnRecords(local, current.store)) && !current.store.isRemoved()
+    if (!isMember) await markDisputedVms(current.store, hostStore)
     // Readers compare revisions, so those of the next store must be higher.
     hostStore.advance(firstRevision((await cluster.list(MEMBERS, { limit: 1 })).revision))
     await endMembership(files)

@@ -10,8 +10,11 @@ import { BYTES } from '../../core/api/stream-body.ts'
 import type { NumberedEventHub } from '../../core/events/index.ts'
 import { commonCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
 import type { PeerPort, StreamPort } from '../cluster.port.ts'
+import { failoverStore } from '../failover/failover.store.ts'
 import type { Members } from '../membership/members.ts'
 import type { MembershipFiles } from '../membership/membership.ts'
+import { createFailoverCapacity, type FailoverCapacityService } from '../placement/failover-capacity.ts'
+import { neededImages } from '../placement/placement.images.ts'
 import type { PlacementPort } from '../placement/placement.port.ts'
 import { type AllHosts, allHosts, type OwnLists } from '../placement/placement.ts'
 import { hostToStartOn } from '../placement/start-host.ts'
@@ -22,9 +25,10 @@ import type { Contact } from './contacts.ts'
 import { forwardRequests } from './forward.ts'
 import { type Heartbeat, watchMembers } from './heartbeat.ts'
 import { type Application, listenForMembers } from './listener.ts'
-import { chooseOtherHost, judgeOtherHosts } from './other-host.ts'
+import { chooseOtherHost, judgeOtherHosts, whyOnlyOnItsHost } from './other-host.ts'
 import { followOthers, type Others } from './others.ts'
 import { createOwners, type Holdings } from './owners.ts'
+import { whoReaches } from './reached.ts'
 import { streamServer } from './streams.ts'
 
 export type { PeerRequest } from './client.ts'
@@ -41,6 +45,7 @@ export interface Peers
   forward(app: FastifyInstance, features: { holdings: Holdings; withoutHost: WithoutHost; own: OwnLists }): void
   /** The hosts, VMs and pools of the cluster. */
   all(): AllHosts
+  readonly failoverCapacity: FailoverCapacityService
   /** The application that serves requests of members. */
   serve(application: Omit<Application, 'streams'>): void
   /** Starts to listen for members and to connect to them, with the certificate of the membership. */
@@ -92,6 +97,8 @@ export function createPeers(options: {
     if (own === undefined) throw new Error('the lists of this host are not known yet')
     return { store: core.store, all: allHosts(own, () => running?.others) }
   }
+
+  const failoverCapacity = createFailoverCapacity(core.store, () => cluster().all)
 
   const request: Peers['request'] = async (hostId, wanted) => {
     if (running === undefined) throw new Error(ALONE)
@@ -176,6 +183,20 @@ export function createPeers(options: {
     hostToStartOn: async vm => (running === undefined ? undefined : await hostToStartOn(vm, cluster())),
     otherHost: async (vm, to, coming) => await chooseOtherHost(vm, to, coming, cluster()),
     otherHosts: async (vm, coming) => await judgeOtherHosts(vm, coming, cluster()),
+    failoverCapacity,
+    whyNotAdmitted: failoverCapacity.whyNotAdmitted,
+    whyOnlyOnItsHost: vm => whyOnlyOnItsHost(core.store, vm),
+    localImageName: async id => (await neededImages(core.store, [id])).find(({ isShared }) => !isShared)?.name,
+    async whoReaches(hostId) {
+      const found = others()
+      if (found === undefined) throw new ApiError('illegal_state', ALONE)
+      const id = core.owns({ hostId }) ? hostId : await whoReaches(found.peers, hostId, found.hostIds)
+      return id && found.peers.nameOf(id)
+    },
+    async awaitingFailover(hostId) {
+      const lease = await failoverStore(core.store).lease(hostId)
+      return lease?.yields ? lease.vmIds : []
+    },
     hostStatuses: async () => await cluster().all.hosts(),
     commonCpuLevel: () => commonCpuLevel(running?.members.all() ?? []),
     hold() {

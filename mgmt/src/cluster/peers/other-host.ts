@@ -77,6 +77,9 @@ async function boundBy(store: Store, vm: MovingVm, references: readonly Referenc
   return undefined
 }
 
+export const whyOnlyOnItsHost = (store: Store, vm: MovingVm): Promise<string | undefined> =>
+  boundBy(store, vm, [...volumesOf(vm), ...networksOf(vm)])
+
 /** Volumes in pools that only the host of the VM has. */
 async function localVolumes(store: Store, vm: MovingVm): Promise<Reference[]> {
   const found = volumesOf(vm).map(async each => ((await onOneHost(store, [each])).length > 0 ? [each] : []))

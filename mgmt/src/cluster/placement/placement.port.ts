@@ -55,8 +55,15 @@ export interface IncomingVm {
   readonly memoryMiB: number
 }
 
+/** A VM that is about to start on its host. */
+export interface StartingVm {
+  readonly id: string
+  readonly isProtected: boolean
+}
+
 export interface HostStatus {
   readonly id: string
+  readonly name: string
   readonly state: Pick<Host['state'], 'status' | 'version'>
 }
 
@@ -87,6 +94,16 @@ export interface PlacementPort {
    * `illegal_state` when it cannot start on any host.
    */
   hostToStartOn(vm: MovingVm): Promise<string | undefined>
+  /** Why admission control refuses a start, with the remedy. `others` were admitted, and may not be running yet. */
+  whyNotAdmitted(vm: StartingVm, others: readonly StartingVm[]): Promise<string | undefined>
+  /** A volume or network of a VM that no other host has, as text that follows "because". */
+  whyOnlyOnItsHost(vm: MovingVm): Promise<string | undefined>
+  /** The name of an image, unless it is in a shared pool. */
+  localImageName(imageId: string): Promise<string | undefined>
+  /** The name of a member that reaches this host; its own if the local host does. Undefined when none does. */
+  whoReaches(hostId: string): Promise<string | undefined>
+  /** The VMs of a host that a failover is going to restart if it stays silent. */
+  awaitingFailover(hostId: string): Promise<readonly string[]>
   /** All hosts of the cluster. */
   hostStatuses(): Promise<readonly HostStatus[]>
   /** The CPU baseline of the cluster as an x86-64 level; undefined on a single host, or while it is unknown. */

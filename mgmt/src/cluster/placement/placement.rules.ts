@@ -55,7 +55,8 @@ const COPYING = 0.1
 const CPUS_PER_THREAD = 4
 
 const gib = (mib: number): string => `${Math.max(0, Math.floor(mib / 102.4) / 10)} GiB`
-const freeMiB = ({ memoryMiB, givenMemoryMiB }: HostCapacity): number => memoryMiB - HOST_MEMORY_MIB - givenMemoryMiB
+export const freeMiB = ({ memoryMiB, givenMemoryMiB }: HostCapacity): number =>
+  memoryMiB - HOST_MEMORY_MIB - givenMemoryMiB
 
 /** Why this host is not suitable, as text that follows its name. */
 export function whyNotOn(host: HostCapacity, { cpus, cpuLevel, memoryMiB, diskGiB, only }: Needs): string | undefined {

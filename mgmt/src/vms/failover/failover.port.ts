@@ -15,13 +15,17 @@ export interface OwnVm {
   describe(): { vm: MovingVm; bound: string | undefined }
 }
 
+/** `unprotected`: it runs, and has lost its protection. `disputed`: a former cluster of this host may be running it. */
+export type VmAtRisk = { readonly id: string; readonly name: string } & (
+  | { readonly risk: 'unprotected'; readonly reason: string }
+  | { readonly risk: 'disputed' }
+)
+
 export interface FailoverPort {
   /** In the order in which they start. Throws `unavailable` while the hypervisor does not respond. */
   ownVms(): OwnVm[]
   /** VMs that have failed over to this host, and must be started here. */
   arriving(): Promise<string[]>
-  /** Replicates the local state (firmware, TPM) that other hosts need to start these VMs. */
-  keepStates(vmIds: readonly string[]): Promise<void>
   /** The VMs among these that still belong to a host. */
   stillOn(hostId: string, vmIds: readonly string[]): { id: string; name: string }[]
   /** Forces a VM off. */
@@ -32,9 +36,9 @@ export interface FailoverPort {
    */
   resume(vmIds: readonly string[]): Promise<void>
   /**
-   * Reassigns a VM of a failed host to another host, which starts it. `fence` holds as long as the failed host has not
-   * returned. Resolves with the name of the new host, or undefined when the VM was already reassigned. Throws
-   * `illegal_state` with the reason when that is not possible.
+   * Reassigns a VM of a failed host to another host, which starts it after those of earlier calls that come first in
+   * the start order. `fence` holds as long as the failed host has not returned. Resolves with the name of the new host,
+   * or undefined when the VM was already reassigned. Throws `illegal_state` with the reason when that is not possible.
    */
   takeOver(vmId: string, failed: { id: string; name: string }, fence: Condition): Promise<string | undefined>
 }

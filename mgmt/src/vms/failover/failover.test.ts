@@ -1,12 +1,22 @@
+import { readFile, writeFile } from 'node:fs/promises'
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
+import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Condition } from '../../core/store/store.ts'
 import { deathAt } from '../../testing/death.ts'
 import { recordKey } from '../../testing/keys.ts'
+import { protectedHosts, SOON } from '../../testing/protected-hosts.ts'
 import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
+import { BY } from '../../testing/vms.ts'
 import { migrationStore } from '../migration/migration.store.ts'
+import type { VmDriver } from '../vm.driver.ts'
+import type { PowerState } from '../vm.schema.ts'
 
+type Hosts = Awaited<ReturnType<typeof protectedHosts>>
+
+const STARTED_AT = Date.UTC(2026, 0, 1)
+const NO_DEVICES = { disks: [], nics: [], cdromPath: null }
 const LEASE = recordKey('settings', 'test-lease')
 
 /** A VM that runs on the first host, which then fails: its service does nothing more. */
@@ -38,28 +48,103 @@ test('one host gets a VM, however many try, and none when the failed host is bac
   expect((await b.driver.get(id))?.power).toBe('running')
 })
 
-test('a VM that was moving while it ran is not started a second time', async () => {
-  const hosts = await twoHosts('old', deathAt())
-  await using a = hosts.a
-  await using _ = hosts.b
-  const { id, fence, host } = await failed(hosts)
-  // The record is that of a host that has failed just then, so nobody else works on it.
-  const own = { hostId: newId(), sourceName: 'alpha', hostState: {} }
-  await migrationStore(hosts).put(id, { phase: 'resuming', ...own })
-  await expect(a.service.failover.takeOver(id, host, fence)).rejects.toThrow('It may be running there')
+/** The record of a live migration from the first host, with a copy of the VM on the second. */
+async function sending(hosts: Hosts, copy: PowerState | undefined) {
+  const { a, b } = hosts
+  const id = await hosts.make('web')
+  hosts.isolate()
+  const own = { hostId: a.core.hostId, sourceName: 'alpha', hostState: {} }
+  await migrationStore(hosts).put(id, { phase: 'sending', ...own, targetId: b.core.hostId, copies: {} })
+  if (copy === undefined) return id
+  await b.driver.define({ id, name: 'web', config: a.service.records()[0]?.config ?? expect.fail(), ...NO_DEVICES })
+  b.driver.simulate.power(id, copy, STARTED_AT)
+  return id
+}
+
+test.each([
+  [undefined, 'restarts'],
+  ['paused', 'restarts'],
+  ['running', 'continues'],
+] as const)('the source fails during a live migration, and the copy is %s: the VM %s', async (copy, outcome) => {
+  await using hosts = await protectedHosts()
+  const id = await sending(hosts, copy)
+  expect(await hosts.takeOver(id)).toBe('bravo')
+  await expect.poll(() => migrationStore(hosts).get(id), SOON).toBeUndefined()
+  const { power, startedAt } = (await hosts.b.driver.get(id)) ?? {}
+  expect([power, startedAt === STARTED_AT ? 'continues' : 'restarts']).toEqual(['running', outcome])
 })
 
-test('the next host gets the firmware as it was last kept', async () => {
-  const hosts = await twoHosts('old', deathAt())
-  await using a = hosts.a
-  await using b = hosts.b
-  const { id, fence, host } = await failed(hosts)
-  const { failover } = a.service
-  const key = recordKey('settings', `failover-state-${id}`)
-  const kept = { variables: gzipSync('variables').toString('base64') }
-  await failover.keepStates([id])
-  expect((await hosts.store.get(key))?.value).toEqual(kept)
-  await failover.takeOver(id, host, fence)
-  expect(await migrationStore(hosts).get(id)).toMatchObject({ afterFailure: true, hostState: kept })
-  await expect.poll(async () => (await b.driver.get(id))?.power).toBe('running')
+test('a VM is not restarted while the target of its migration cannot be asked', async () => {
+  await using hosts = await protectedHosts()
+  const id = await hosts.make('web')
+  hosts.isolate()
+  const own = { hostId: hosts.a.core.hostId, sourceName: 'alpha', hostState: {} }
+  await migrationStore(hosts).put(id, { phase: 'sending', ...own, targetId: newId(), copies: {} })
+  await expect(hosts.takeOver(id)).rejects.toThrow('It may be running there')
+})
+
+test('a VM stays protected while a snapshot is merged, and its next host completes the merge', async () => {
+  const stuck = (driver: VmDriver): VmDriver => ({
+    ...driver,
+    mergeDisk: () => Promise.reject(new ApiError('unavailable', 'The host is failing.')),
+  })
+  await using hosts = await protectedHosts({ a: stuck })
+  const { a, b } = hosts
+  const id = await hosts.make('web')
+  await a.ended(a.service.snapshots.take(id, { name: 'old', description: '', memory: false, quiesce: false }, BY))
+  const [snapshot] = (await a.service.snapshots.list(id)).snapshots
+  expect(await a.ended(a.service.snapshots.remove(id, snapshot?.id ?? '', BY))).toMatchObject({ status: 'failed' })
+  expect(a.service.failover.ownVms()[0]?.describe().bound).toBeUndefined()
+  hosts.isolate()
+  await hosts.takeOver(id)
+  await expect.poll(async () => (await b.service.snapshots.list(id)).snapshots, SOON).toEqual([])
+  expect((await b.driver.get(id))?.power).toBe('running')
+})
+
+test('VMs start in their order and with their delays, even when the first has to wait for its disks', async () => {
+  const starts: { name: string; at: number }[] = []
+  let isLocked = true
+  const recording = (driver: VmDriver): VmDriver => ({
+    ...driver,
+    async act(id, action) {
+      const { name = '' } = (await driver.get(id)) ?? {}
+      if (name === 'database' && isLocked) throw new ApiError('in_use', 'One of its disks is in use.')
+      await driver.act(id, action)
+      starts.push({ name, at: performance.now() })
+    },
+  })
+  await using hosts = await protectedHosts({ b: recording })
+  const ids = [
+    await hosts.make('database', { startOrder: { position: 1, delaySeconds: 1 } }),
+    await hosts.make('application', { startOrder: { position: 5 } }),
+    await hosts.make('other'),
+  ]
+  hosts.isolate()
+  await Promise.all(ids.map(hosts.takeOver))
+  await expect.poll(async () => (await hosts.b.driver.list()).length, SOON).toBe(3)
+  isLocked = false
+  await expect.poll(() => starts.map(({ name }) => name), SOON).toEqual(['database', 'application', 'other'])
+  expect((starts[1]?.at ?? 0) - (starts[0]?.at ?? 0)).toBeGreaterThan(990)
+})
+
+test('a change of the TPM state is replicated while the VM runs, and the next host gets it', async () => {
+  let state = 'first'
+  const restored: string[] = []
+  await using hosts = await protectedHosts({
+    a: driver => ({
+      ...driver,
+      firmwareVersion: async () => state,
+      saveFirmware: (_, { tpm = '' }) => writeFile(tpm, state),
+    }),
+    b: driver => ({
+      ...driver,
+      restoreFirmware: async (_, { tpm = '' }) => void restored.push(await readFile(tpm, 'utf8')),
+    }),
+  })
+  const id = await hosts.make('web', { tpm: true })
+  const kept = async () => (await hosts.store.get(recordKey('settings', `failover-state-${id}`)))?.value
+  for (state of ['first', 'second']) await expect.poll(kept, SOON).toEqual({ tpm: gzipSync(state).toString('base64') })
+  hosts.isolate()
+  await hosts.takeOver(id)
+  await expect.poll(() => restored, SOON).toEqual(['second'])
 })

@@ -2,14 +2,15 @@ import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
+import { transact } from '../../core/kinds/transaction.ts'
 import { MAX_BYTES, pack } from '../migration/firmware.ts'
-import type { HostState } from '../migration/migration.plan.ts'
+import { type HostState, hostStateOf } from '../migration/migration.plan.ts'
+import { migrationStore } from '../migration/migration.store.ts'
 import { SnapshotSchedule } from '../schedule/schedule.schema.ts'
-import type { ScheduleService } from '../schedule/schedule.service.ts'
-import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
+import { type FailoverContext, unchanged } from './failover.context.ts'
 
-/** The local state of a VM, up to some minutes old: firmware files, compressed and in base64. */
+/** The local state of a VM: firmware files, compressed and in base64. */
 const Kept = z.strictObject({
   variables: z.string().optional(),
   tpm: z.string().optional(),
@@ -17,67 +18,68 @@ const Kept = z.strictObject({
 })
 const stateRecord = defineRecord({ key: 'settings/failover-state-', schema: Kept, scope: { follows: 'vms' } })
 
-/** They change when a guest is installed or updated, and whenever it uses its TPM. */
-const KEEP_EVERY_MS = 10 * 60_000
+/** A guest decides how often its state changes, and must not flood the cluster store. The usual size is 10 KiB. */
+const BYTES_PER_SECOND = 2048
 
-/** Replicates the firmware and TPM state of protected VMs to the cluster store, for failover. */
+/** Replicates the firmware and TPM state of VMs to the cluster store, for their next host. */
 export interface FirmwareStates {
-  /** Refreshes those that are older than ten minutes. */
-  keep(vmIds: readonly string[]): Promise<void>
+  /** Stores the state of a VM of this host, if it has changed. False when that has to be repeated. */
+  update(vm: StoredVm): Promise<boolean>
   /** For the next host of the VM. */
   of(vmId: string): Promise<HostState>
   forget(vmId: string): Promise<void>
 }
 
 export function createFirmwareStates(
-  { core, records, driver, tools }: Pick<VmContext, 'core' | 'records' | 'driver' | 'tools'>,
-  schedules: Pick<ScheduleService, 'get'>,
+  context: Pick<FailoverContext, 'core' | 'driver' | 'observer' | 'tools' | 'schedules'>,
   now = () => performance.now(),
 ): FirmwareStates {
-  const { log } = core
+  const { core, driver, observer, tools, schedules } = context
   const states = openRecords(core.store, stateRecord)
+  const migrations = migrationStore(core)
   const { layers } = tools.storage
-  const keptAt = new Map<string, number>()
+  const stored = new Map<string, { version: string; notBefore: number }>()
 
-  const read = async ({ id }: StoredVm): Promise<z.infer<typeof Kept>> => {
+  const read = async (vmId: string) => {
     // A migration uses its own files.
-    const own = `${id}-kept`
+    const own = `${vmId}-kept`
     const files = { variables: layers.statePath(own, 'firmware'), tpm: layers.statePath(own, 'tpm') }
     try {
-      await driver.saveFirmware(id, files)
+      await driver.saveFirmware(vmId, files)
       const [variables, tpm] = [await pack(files.variables), await pack(files.tpm)]
-      const { config: schedule } = (await schedules.get(id)).view
-      return { ...(variables && { variables }), ...(tpm && { tpm }), ...(schedule && { schedule }) }
+      return { ...(variables && { variables }), ...(tpm && { tpm }) }
     } finally {
       await layers.removeState(own)
     }
   }
-  const keep = async (vm: StoredVm) => {
-    const next = await read(vm)
-    if ((next.variables?.length ?? 0) + (next.tpm?.length ?? 0) > MAX_BYTES)
-      throw new Error('its firmware state is too large')
-    const current = await states.get(vm.id)
-    if (!isDeepStrictEqual(current?.value ?? {}, next)) await states.put(vm.id, next, current?.revision ?? 0)
-  }
 
   return {
-    async keep(vmIds) {
-      for (const id of keptAt.keys()) if (!vmIds.includes(id)) keptAt.delete(id)
-      for (const id of vmIds) {
-        const vm = records.find(id)
-        const isRecent = now() - (keptAt.get(id) ?? Number.NEGATIVE_INFINITY) < KEEP_EVERY_MS
-        if (vm === undefined || isRecent) continue
-        keptAt.set(id, now())
-        await keep(vm).catch(error =>
-          log.warn({ err: error, vm: vm.name }, 'its firmware state is not replicated to other hosts'),
-        )
+    async update(vm) {
+      const { id } = vm
+      const { config: schedule } = (await schedules.get(id)).view
+      // Before the files are read, so that a change in the meantime is noticed next time.
+      const version = JSON.stringify([await driver.firmwareVersion(id), schedule])
+      const last = stored.get(id)
+      if (last?.version === version) return true
+      // The files of a VM that is arriving or leaving are incomplete.
+      const isHere = observer.get(id) !== undefined && hostStateOf(await migrations.get(id)) === undefined
+      if (!isHere || now() < (last?.notBefore ?? 0)) return false
+      const next = { ...(await read(id)), ...(schedule && { schedule }) }
+      const bytes = (next.variables?.length ?? 0) + (next.tpm?.length ?? 0)
+      const current = await states.get(id)
+      if (bytes > MAX_BYTES) core.log.warn({ vm: vm.name }, 'its firmware state is too large to be replicated')
+      else if (!isDeepStrictEqual(current?.value ?? {}, next)) {
+        const steps = [unchanged(context, vm), states.putting(id, next, current?.revision ?? 0)]
+        if ((await transact(core.store, steps)) === undefined) return false
       }
+      stored.set(id, { version, notBefore: now() + (1000 * bytes) / BYTES_PER_SECOND })
+      return true
     },
     async of(vmId) {
       return (await states.get(vmId))?.value ?? {}
     },
     async forget(vmId) {
-      keptAt.delete(vmId)
+      stored.delete(vmId)
       if (await states.has(vmId)) await states.delete(vmId)
     },
   }

@@ -1,30 +1,64 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { ApiError } from '../../core/api/errors.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { migrationStore } from '../migration/migration.store.ts'
 import { startVm } from '../power/vm.power.ts'
 import type { VmContext } from '../vm.context.ts'
+import { arrivalRecord } from './failover.kind.ts'
+import { delayAfter, delaysBefore } from './start-order.rules.ts'
 
-/** A storage server releases the locks of a failed host within this time. */
-const PATIENCE_MS = 5 * 60_000
-const RETRY_MS = 10_000
+export const START_TIMES = {
+  /** A storage server releases the locks of a failed host within this time. */
+  lockedMs: 5 * 60_000,
+  /** For any other error, before another host is tried. */
+  failingMs: 30_000,
+  retryMs: 1_000,
+  pollMs: 200,
+}
+export type StartTimes = typeof START_TIMES
 
-/** Starts a VM whose host has failed: its disks may still be locked by that host. */
-export async function startAfterFailure(
-  context: VmContext,
-  vmId: string,
-  { signal, log }: Pick<TaskContext, 'signal' | 'log'>,
-  { patienceMs, retryMs } = { patienceMs: PATIENCE_MS, retryMs: RETRY_MS },
-): Promise<void> {
-  const end = performance.now() + patienceMs
+type Task = Pick<TaskContext, 'signal' | 'log'>
+
+/** Ceph and NFS report a lock in other words than a local file system does. */
+const isLockedDisk = (error: unknown) =>
+  error instanceof ApiError && (error.code === 'in_use' || /\block(s|ed)?\b/i.test(error.message))
+
+/** Waits for the VMs that come before it in the start order, on whichever hosts they are, and for their delay. */
+async function awaitTurn({ core, records, require }: VmContext, vmId: string, task: Task, times: StartTimes) {
+  const after = (await openRecords(core.store, arrivalRecord).get(vmId))?.value.after ?? []
+  const earlier = after.flatMap(id => records.find(id) ?? [])
+  if (earlier.length === 0) return
+  const { signal } = task
+  task.log(`Waiting for ${earlier.map(({ name }) => name).join(', ')}, which the start order puts first`)
+  const migrations = migrationStore(core)
+  // A VM that is stuck must not keep the later ones off.
+  const end = performance.now() + times.lockedMs + 1000 * delaysBefore(require(vmId), [...records.all()])
+  for (const { id } of earlier) {
+    while ((await migrations.get(id)) !== undefined && performance.now() < end)
+      await delay(times.pollMs, undefined, { signal })
+  }
+  const seconds = delayAfter(earlier)
+  if (seconds === 0) return
+  task.log(`Waiting for the start delay of ${seconds} s`)
+  await delay(1000 * seconds, undefined, { signal })
+}
+
+/** Starts a VM whose host has failed, when it is its turn: its disks may still be locked by that host. */
+export async function startAfterFailure(context: VmContext, vmId: string, task: Task, times: StartTimes) {
+  await awaitTurn(context, vmId, task, times)
+  const began = performance.now()
   let reason = ''
   for (;;) {
     try {
       return await startVm(context, vmId)
     } catch (error) {
-      if (performance.now() > end) throw error
+      const isTemporary = isLockedDisk(error) || (await context.whyNotHere(vmId)) !== undefined
+      if (performance.now() - began >= (isTemporary ? times.lockedMs : times.failingMs)) throw error
       const message = error instanceof Error ? error.message : String(error)
-      if (message !== reason) log(`It cannot start yet: ${message}`)
+      if (message !== reason) task.log(`It cannot start yet: ${message}`)
       reason = message
-      await delay(retryMs, undefined, { signal })
+      await delay(times.retryMs, undefined, { signal: task.signal })
     }
   }
 }

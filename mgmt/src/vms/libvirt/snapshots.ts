@@ -2,7 +2,7 @@ import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import { isBlockDevice } from '../../core/lib/block-device.ts'
-import { copy, makeDirectory, measure, overwrite, remove, sync } from '../../system/files/files.ts'
+import { copy, makeDirectory, measure, modifiedAt, overwrite, remove, sync } from '../../system/files/files.ts'
 import { allowMerge } from '../../system/libvirt/apparmor.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import * as disks from '../../system/libvirt/virsh-disks.ts'
@@ -18,7 +18,7 @@ import { asApiError } from './messages.ts'
 /** The part of the driver that snapshots use. */
 export type SnapshotVerbs = Pick<
   VmDriver,
-  'switchDisks' | 'endSnapshot' | 'restore' | 'mergeDisk' | 'saveFirmware' | 'restoreFirmware'
+  'switchDisks' | 'endSnapshot' | 'restore' | 'mergeDisk' | 'saveFirmware' | 'firmwareVersion' | 'restoreFirmware'
 >
 
 /** A guest that is flushing its data for a snapshot may take that long. */
@@ -111,6 +111,10 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
         await copy(from, file)
         await sync(file)
       }
+    },
+
+    async firmwareVersion(id) {
+      return (await Promise.all([files.uefiVariables(id), files.tpmState(id)].map(modifiedAt))).join()
     },
 
     async restoreFirmware(id, from) {

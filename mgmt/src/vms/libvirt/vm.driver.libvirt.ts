@@ -65,6 +65,7 @@ class LibvirtDriver implements VmDriver {
   readonly usedFiles: VmDriver['usedFiles']
   readonly isReadable = isReadable
   readonly saveFirmware: SnapshotVerbs['saveFirmware']
+  readonly firmwareVersion: SnapshotVerbs['firmwareVersion']
   readonly restoreFirmware: SnapshotVerbs['restoreFirmware']
   readonly sendVm: VmDriver['sendVm']
   readonly endSending: VmDriver['endSending']
@@ -89,6 +90,7 @@ class LibvirtDriver implements VmDriver {
     this.moveDisk = moves.moveDisk
     this.usedFiles = moves.usedFiles
     this.saveFirmware = snapshots.saveFirmware
+    this.firmwareVersion = snapshots.firmwareVersion
     this.restoreFirmware = snapshots.restoreFirmware
     const running = runningMoves(virsh)
     this.sendVm = running.sendVm

@@ -4,6 +4,7 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import { storedBus } from '../devices/devices.rules.ts'
 import type { Layouts } from '../layout/layouts.ts'
+import type { StartGate } from '../power/start-gate.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
@@ -12,6 +13,7 @@ import { describeStep, type Step } from './vm.plan.ts'
 import type { SpecOf } from './vm.spec.ts'
 
 export interface StepTools {
+  readonly gate: StartGate
   records: VmRecords
   driver: VmDriver
   storage: StoragePort
@@ -51,6 +53,7 @@ const withDisks = (change: (disks: VmConfig['disks']) => VmConfig['disks']) => (
 
 /** The implementation of each step; the returned function undoes it. The compiler checks that no kind is missing. */
 function executors({
+  gate,
   records,
   driver,
   storage,
@@ -186,7 +189,8 @@ function executors({
       try {
         // The host may have been put into maintenance since the request.
         checks.host(vm.hostId)
-        await driver.act(vm.id, 'start')
+        const release = await gate.admit(vm)
+        await gate.starting(vm.id, () => driver.act(vm.id, 'start')).finally(release)
       } catch (cause) {
         if (!(cause instanceof ApiError)) throw cause
         throw new ApiError(cause.code, `VM created, but it could not be started: ${cause.message}`, { cause })

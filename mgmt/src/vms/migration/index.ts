@@ -24,13 +24,15 @@ import { createTarget } from './target.ts'
 export interface MigrationService extends VmMovePort, Recovery, Evacuation {
   /** Starts a VM on another host, if an affinity rule keeps it from running here. Throws `illegal_state`. */
   startElsewhere(vm: StoredVm, by: Requestor): Promise<Task | undefined>
+  /** Migrates a VM that is off to any other host, ahead of the queue. */
+  relocate(vm: StoredVm, by: Requestor): Promise<Task>
 }
 
 /** Migration of VMs between hosts. */
 export function createMigrationService(
   context: VmContext,
   parts: {
-    placement: Omit<PlacementPort, 'commonCpuLevel'>
+    placement: Pick<PlacementPort, 'otherHost' | 'otherHosts' | 'hostToStartOn' | 'hostStatuses'>
     disks: DiskMoves
     schedules: ScheduleService
     snapshots: Pick<SnapshotRecords, 'all' | 'ofVm'>
@@ -68,6 +70,7 @@ export function createMigrationService(
       await queue.start(signal)
     },
     migrate: async (vmId, wanted, by) => (await migrate(context.require(vmId), wanted, by)).task,
+    relocate: async (vm, by) => (await migrate(vm, {}, by, { isUrgent: true })).task,
     options: async vmId => await optionsOf(context.require(vmId)),
     async startElsewhere(vm, by) {
       context.assertCan('start', vm)

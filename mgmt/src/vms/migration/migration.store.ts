@@ -31,6 +31,8 @@ export const snapshotStateStore = ({ store }: Pick<Core, 'store'>) => openRecord
 
 export interface Handover {
   vm: StoredVm
+  /** Replaces that of the VM. */
+  config?: StoredVm['config'] | undefined
   snapshots: readonly StoredSnapshot[]
   /** Names the new owner. */
   next: Migration
@@ -68,7 +70,15 @@ export function migrationStore({ store }: Pick<Core, 'store'>) {
     },
 
     /** One commit, so that the VM, its volumes and its snapshots belong to one host at any moment. */
-    async handOver({ vm, snapshots, next, revision, copies = {}, conditions = [] }: Handover): Promise<void> {
+    async handOver({
+      vm,
+      snapshots,
+      next,
+      revision,
+      copies = {},
+      conditions = [],
+      ...change
+    }: Handover): Promise<void> {
       const steps = [records.putting(vm.id, encode(next), revision), ...conditions]
       const attached = vm.config.disks.map(disk => disk.volumeId)
       const parts = [
@@ -82,7 +92,7 @@ export function migrationStore({ store }: Pick<Core, 'store'>) {
         if (owner === undefined && kind !== 'vms' && !attached.includes(id)) continue
         if (owner === undefined) throw new ApiError('illegal_state', 'The VM or one of its disks no longer exists.')
         const copy = kind === 'volumes' ? copies[id] : undefined
-        const config = copy && parseStored(volumeKind.config, copy)
+        const config = kind === 'vms' ? change.config : copy && parseStored(volumeKind.config, copy)
         steps.push(
           reassigning<unknown>(store, KINDS[kind], id, { hostId: next.hostId, config, ifRevision: owner.revision }),
         )

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import { mediaHere } from '../devices/vm.media.ts'
-import { startAfterFailure } from '../failover/start.ts'
 import { isOff, startVm } from '../power/vm.power.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { VmContext } from '../vm.context.ts'
@@ -32,12 +31,23 @@ export function createTarget(
   const { schedules, states, live } = parts
   const migrations = migrationStore(core)
 
+  /**
+   * The source host may have failed during a live migration to this one. A copy that runs was resumed by it, and is
+   * complete. A paused one is outdated if the guest continued on the source host.
+   */
+  const survivingCopy = async (vmId: string, { afterFailure }: InPhase<'defining'>) => {
+    const copy = afterFailure ? await driver.get(vmId) : undefined
+    if (copy?.power === 'running') return copy
+    if (!isOff(copy)) await driver.act(vmId, 'stop')
+    return undefined
+  }
+
   return {
     async adopt(vm, migration) {
       const { id } = vm
       const { hostState } = migration
       // The copy of a live migration is lost when this host reboots.
-      const copy = migration.phase === 'resuming' ? await driver.get(id) : undefined
+      const copy = migration.phase === 'resuming' ? await driver.get(id) : await survivingCopy(id, migration)
       if (copy === undefined) {
         await driver.define(await tools.specOf(vm))
         await unpackFirmware({ driver, layers: tools.storage.layers }, id, hostState)
@@ -57,7 +67,7 @@ export function createTarget(
     async start(vmId, { afterFailure }, task) {
       try {
         if (isOff(await observer.refresh(vmId)))
-          await (afterFailure ? startAfterFailure(context, vmId, task) : startVm(context, vmId))
+          await (afterFailure ? tools.gate.startAfterFailure(vmId, task) : startVm(context, vmId))
       } finally {
         // A VM that cannot start is not retried endlessly: the task shows the reason. When the service stops, the next
         // one starts it.

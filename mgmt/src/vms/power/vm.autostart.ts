@@ -9,6 +9,9 @@ const BY_THE_SERVICE = { name: 'system' }
 /** A storage server boots within this time. One that is lost must not keep the VMs of other pools off. */
 const POOL_TIMEOUT_MS = 15 * 60_000
 
+/** Quorum returns without an event. */
+const RETRY_MS = 10_000
+
 const positionOf = ({ config }: StoredVm) => config.startOrder?.position ?? Number.POSITIVE_INFINITY
 
 /** VMs in the order in which they start with their host. */
@@ -47,7 +50,13 @@ async function startAll(context: VmContext, vms: readonly StoredVm[], waitsForPo
       !observer.known ||
       context.whyNoVms(record.hostId) !== undefined ||
       (await context.whyNotHere(record.id)) !== undefined
-    if (isBlocked || (waitsForPools && comesAfter(record, waiting)) || !(await disksAvailable(context, record))) {
+    const when = isBlocked ? 'later' : await context.tools.gate.mayAutostart(record.id)
+    if (when === 'never') continue
+    if (
+      when === 'later' ||
+      (waitsForPools && comesAfter(record, waiting)) ||
+      !(await disksAvailable(context, record))
+    ) {
       waiting.push(record)
       continue
     }
@@ -60,6 +69,8 @@ async function startAll(context: VmContext, vms: readonly StoredVm[], waitsForPo
     } catch (error) {
       // The service is stopping and accepts no more tasks.
       if (isUnavailable(error)) throw error
+      // High availability may have been faster.
+      if (core.tasks.holder(record.id)?.kind === 'vm.restart' || !isOff(observer.get(record.id))) continue
       core.log.error({ err: error, vm: record.name }, 'a VM could not be started with the host')
     }
   }
@@ -81,6 +92,7 @@ function startWhenAvailable(context: VmContext, vms: readonly StoredVm[]): void 
   let waiting = vms
   let waitsForPools = true
   let last: Promise<void> = Promise.resolve()
+  let retry: NodeJS.Timeout | undefined
   const look = async () => {
     // Another host may have taken over a VM.
     const current = waiting.flatMap(({ id }) => records.find(id) ?? []).filter(core.owns)
@@ -88,7 +100,9 @@ function startWhenAvailable(context: VmContext, vms: readonly StoredVm[]): void 
     await waitingVms(core).remove(idsOf(waiting).filter(id => !idsOf(left).includes(id)))
     waiting = left
     if (waiting.length > 0 && !observer.known) void observer.whenKnown().then(lookAgain)
+    clearTimeout(retry)
     if (waiting.length === 0) stop()
+    else retry = setTimeout(lookAgain, RETRY_MS).unref()
   }
   const lookAgain = () => {
     last = last.then(look).catch(stop)

@@ -49,6 +49,25 @@ export async function actOnVm(
   })
 }
 
+/** Starts a VM for a user, subject to admission control. `elsewhere` returns a task if it starts on another host. */
+export async function startForUser(
+  context: VmContext,
+  record: StoredVm,
+  by: Requestor,
+  elsewhere: (vm: StoredVm, by: Requestor) => Promise<Task | undefined>,
+): Promise<Task> {
+  context.assertCan('start', record)
+  const release = await context.tools.gate.admit(record)
+  try {
+    const task = (await elsewhere(record, by)) ?? (await actOnVm(context, record, 'start', by))
+    context.core.tasks.wait(task.id).then(release, release)
+    return task
+  } catch (error) {
+    release()
+    throw error
+  }
+}
+
 async function refuseElsewhere(context: VmContext, id: string): Promise<void> {
   const elsewhere = await context.whyNotHere(id)
   if (elsewhere !== undefined) throw new ApiError('illegal_state', `Not possible: ${elsewhere}`)
@@ -79,7 +98,7 @@ export async function startVm(context: VmContext, id: string): Promise<void> {
   if (record.config.cloudInit !== undefined || isOther || context.needsDefinition(id)) await driver.define(spec)
   // The host may have been put into maintenance since the request.
   context.checks.host(record.hostId)
-  await driver.act(id, 'start')
+  await tools.gate.starting(id, () => driver.act(id, 'start'))
   await context.awaitNetworks(id)
 }
 

@@ -19,7 +19,7 @@ export interface SimMachines {
 
 type Verbs = Pick<
   VmDriver,
-  'switchDisks' | 'endSnapshot' | 'restore' | 'mergeDisk' | 'saveFirmware' | 'restoreFirmware'
+  'switchDisks' | 'endSnapshot' | 'restore' | 'mergeDisk' | 'saveFirmware' | 'firmwareVersion' | 'restoreFirmware'
 >
 
 /** Steps of a merge, so that its progress is visible. */
@@ -63,6 +63,7 @@ export function simSnapshots({ wait, fail, isOn, defined, start, moveDisk, merge
       await onMoved()
     },
     saveFirmware: async (_, { variables }) => await replaceFile(variables, 'variables'),
+    firmwareVersion: async () => '',
     restoreFirmware: async () => {},
   }
 }

@@ -182,7 +182,8 @@ async function finishRevert(context: SnapshotContext, snapshot: StoredSnapshot, 
   }
   if (!revert.start) return
   task.log(memory ? 'Restoring the memory' : 'Starting the VM')
-  if (memory) await vms.driver.restore(vmId, context.memoryPath(snapshot)).finally(startNote.remove)
+  const restore = () => vms.driver.restore(vmId, context.memoryPath(snapshot))
+  if (memory) await vms.tools.gate.starting(vmId, restore).finally(startNote.remove)
   else await startVm(vms, vmId).finally(startNote.remove)
 }
 

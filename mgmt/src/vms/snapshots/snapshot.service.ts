@@ -46,8 +46,8 @@ export interface SnapshotService {
   lockUnfinished(): void
   /** Completes operations during which the service was killed, except merges: a VM can be started before these. */
   recover(): Promise<void>
-  /** Continues merges, which may take hours. */
-  finishMerges(): Promise<void>
+  /** Continues merges, which may take hours: those of one VM, or of all. */
+  finishMerges(vmId?: string): Promise<void>
 }
 
 const BY_THE_SERVICE = { name: 'system' }
@@ -329,9 +329,10 @@ export function createSnapshotService(
         if (isUnfinished(snapshot) && !isMerging(snapshot)) vms.moving.add(snapshot.config.vmId)
     },
     recover: async () => await finish(snapshot => isUnfinished(snapshot) && !isMerging(snapshot)),
-    async finishMerges() {
-      await deleteUnusedForClones()
-      await finish(snapshot => isUnfinished(snapshot) && isMerging(snapshot))
+    async finishMerges(vmId) {
+      if (vmId === undefined) await deleteUnusedForClones()
+      const isWanted = ({ config }: StoredSnapshot) => vmId === undefined || config.vmId === vmId
+      await finish(snapshot => isWanted(snapshot) && isUnfinished(snapshot) && isMerging(snapshot))
     },
   }
 }

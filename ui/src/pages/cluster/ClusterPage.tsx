@@ -11,6 +11,7 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { paths } from '../../util/paths.ts'
 import { AddHostDialog } from './AddHostDialog.tsx'
 import { CertificatesCard } from './CertificatesCard.tsx'
+import { FailoverCapacityCard } from './FailoverCapacityCard.tsx'
 import { FoundHosts } from './FoundHosts.tsx'
 import { HighAvailabilityCard } from './HighAvailabilityCard.tsx'
 import { JoinCodeCard } from './JoinCodeCard.tsx'
@@ -57,6 +58,7 @@ export function ClusterPage() {
             <MembersCard cluster={cluster} />
             {cluster.members.length > 1 && <RulesCard cluster={cluster} />}
             {cluster.members.length > 1 && <HighAvailabilityCard cluster={cluster} />}
+            {cluster.members.length > 1 && <FailoverCapacityCard cluster={cluster} />}
             {cluster.members.length > 1 && <BalancingCard cluster={cluster} />}
             {cluster.members.length > 1 && <MigrationCard cluster={cluster} />}
             {cluster.members.length > 1 && <RollingCard cluster={cluster} />}

@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
 import { explainCpuLevel } from '../../../../mgmt/src/vms/hardware/cpu-level.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
@@ -14,8 +15,10 @@ import { Card } from '../../ui/Card.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
+import { cx } from '../../util/cx.ts'
 import { paths } from '../../util/paths.ts'
 import { failureOf, failureText, MEMBER_TONES } from './cluster-labels.ts'
+import { RecoverVmsDialog } from './RecoverVmsDialog.tsx'
 
 function Status({ member, isInMaintenance }: { member: ClusterMember; isInMaintenance: boolean }) {
   return (
@@ -52,7 +55,7 @@ function useRemoval() {
     }
     const message =
       'The host is not responding. Remove it only if it is permanently lost: its virtual machines disappear from ' +
-      'this cluster. If it comes back, you must add it again.'
+      'this cluster, so recover those on shared storage first. If it comes back, you must add it again.'
     if (await confirm({ title: `Force removal of ${name}?`, message, action: 'Remove', typeName: name }))
       declareGone.mutate(member)
   }
@@ -62,6 +65,7 @@ function useRemoval() {
 export function MembersCard({ cluster }: { cluster: Cluster }) {
   const denied = useDenied('settings:write')
   const remove = useRemoval()
+  const [recovering, setRecovering] = useState<ClusterMember>()
   const hosts = useQuery(queries.hosts()).data ?? []
   const runningOn = (hostId: string) => hosts.find(({ id }) => id === hostId)?.state.vms.running ?? 0
   const protection = useQuery(highAvailability()).data
@@ -89,19 +93,30 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
             </span>,
             member.version,
             member.voter ? 'Yes' : 'No',
-            <span key="failure" className="block max-w-100 whitespace-normal">
+            <span key="failure" className={cx('block whitespace-normal', isDegraded ? 'max-w-72' : 'max-w-100')}>
               {failureOf(member, cluster, runningOn(member.id), protection?.hosts)}
             </span>,
-            <Button
-              key="remove"
-              size="sm"
-              variant="ghost"
-              aria-label={`Remove ${member.name}`}
-              disabledReason={denied}
-              onClick={() => void remove(member)}
-            >
-              Remove
-            </Button>,
+            <span key="actions" className="flex justify-end gap-1">
+              {member.status === 'unreachable' && (
+                <Button
+                  size="sm"
+                  aria-label={`Recover VMs of ${member.name}`}
+                  disabledReason={denied ?? cluster.readOnlyReason}
+                  onClick={() => setRecovering(member)}
+                >
+                  Recover VMs
+                </Button>
+              )}
+              <Button
+                size="sm"
+                variant="ghost"
+                aria-label={`Remove ${member.name}`}
+                disabledReason={denied}
+                onClick={() => void remove(member)}
+              >
+                Remove
+              </Button>
+            </span>,
           ],
         }))}
       />
@@ -112,6 +127,9 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
         Feature level {cluster.level.current}. A host must support it to join.
       </p>
       {processors && <p className="border-t px-4 py-3 text-pretty text-ink-2">{processors}</p>}
+      {recovering && (
+        <RecoverVmsDialog cluster={cluster} member={recovering} onClose={() => setRecovering(undefined)} />
+      )}
     </Card>
   )
 }

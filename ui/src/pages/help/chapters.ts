@@ -35,7 +35,18 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
     ],
   },
   { title: 'Networking', pages: ['networks', 'overlay-networks', 'host-network', 'certificates', 'reverse-proxy'] },
-  { title: 'Clusters', pages: ['clusters', 'quorum', 'high-availability', 'live-migration', 'placement'] },
+  {
+    title: 'Clusters',
+    pages: [
+      'clusters',
+      'quorum',
+      'high-availability',
+      'failover-capacity',
+      'vm-recovery',
+      'live-migration',
+      'placement',
+    ],
+  },
   {
     title: 'Administration',
     pages: ['accounts', 'single-sign-on', 'maintenance', 'updates', 'upgrade-notes', 'time', 'console', 'api'],

@@ -18,7 +18,7 @@ async function setUp(wrap = (store: Store) => store) {
   await migrationSettings(first).update({ maxOutgoing: 2, maxIncoming: 1 }, 0)
   const states = cores.map((): HostStatus['state'] => ({ status: 'online', version: '2.0.0' }))
   const hostStatuses = async () =>
-    cores.map(({ hostId }, index) => ({ id: hostId, state: states[index] ?? expect.fail() }))
+    cores.map(({ hostId }, index) => ({ id: hostId, name: hostId, state: states[index] ?? expect.fail() }))
   const service = (index: number) => {
     const core = cores[index] ?? expect.fail()
     const queue = createMigrationQueue({ ...core, store: wrap(core.store) }, { hostStatuses })

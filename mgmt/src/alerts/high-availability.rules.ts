@@ -1,0 +1,64 @@
+import type { FailoverCapacity } from '../cluster/placement/failover-capacity.schema.ts'
+import type { Task } from '../core/tasks/task.schema.ts'
+import type { VmAtRisk } from '../vms/failover/failover.port.ts'
+import type { Problem } from './problems.rules.ts'
+
+/** Problems of high availability. Their kinds are ones that earlier versions can read. Pure. */
+
+const ofVm = ({ id, name }: { id: string; name: string }) => ({
+  resource: { kind: 'vms' as const, id, name },
+  page: `/vms/${id}`,
+})
+
+export function riskProblem(vm: VmAtRisk): Problem {
+  const common = { ...ofVm(vm), kind: 'vm', severity: 'warning', subject: `${vm.id} ${vm.risk}` } as const
+  if (vm.risk === 'disputed')
+    return {
+      ...common,
+      title: `${vm.name} may be running in the former cluster`,
+      message:
+        'This host was removed from its cluster while it was offline, so it does not start the VM automatically. If the cluster has the VM, delete it here and keep its disks. Otherwise, start it.',
+    }
+  return {
+    ...common,
+    title: `${vm.name} is no longer protected by high availability`,
+    message: `${vm.reason} If this is intended, disable "Restart on another host if this one fails" in its settings.`,
+    // Longer than a snapshot takes to be noticed as complete.
+    raiseAfter: 75,
+  }
+}
+
+export function capacityProblems({ state: { problem, criticalHost } }: FailoverCapacity): Problem[] {
+  if (problem === null || criticalHost === null) return []
+  return [
+    {
+      resource: { kind: 'hosts', ...criticalHost },
+      page: '/cluster',
+      kind: 'memory',
+      severity: 'warning',
+      subject: 'failover capacity',
+      title: 'Insufficient failover capacity',
+      message: `${problem} Shut down VMs, add memory or hosts, or bring unavailable hosts back into service.`,
+      raiseAfter: 60,
+    },
+  ]
+}
+
+/** One alert a day for each VM that was restarted after it had crashed. */
+export function restartProblems(tasks: readonly Task[]): Problem[] {
+  const all = tasks.flatMap(({ targets: [vm], createdAt }): Problem[] =>
+    vm === undefined
+      ? []
+      : [
+          {
+            ...ofVm(vm),
+            kind: 'vms-restarted',
+            severity: 'warning',
+            subject: `${vm.id} ${createdAt.slice(0, 10)}`,
+            title: `High availability restarted ${vm.name}`,
+            message: 'It had stopped unexpectedly. Check its serial console output and the logs of its host.',
+          },
+        ],
+  )
+  return [...new Map(all.map(problem => [problem.subject, problem])).values()]
+}

@@ -1,0 +1,85 @@
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openSingleton } from '../../core/kinds/record-store.ts'
+import { changedMeanwhile } from '../../core/kinds/transaction.ts'
+import type { Store } from '../../core/store/store.ts'
+import type { Host } from '../../host/overview/host.schema.ts'
+import { neededCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
+import type { Vm } from '../../vms/vm.schema.ts'
+import { judgeCapacity, type Load, whyNotAdmitted } from './failover-capacity.rules.ts'
+import {
+  type FailoverCapacity,
+  FailoverCapacityConfig,
+  type FailoverCapacityUpdate,
+} from './failover-capacity.schema.ts'
+import type { PlacementPort, StartingVm } from './placement.port.ts'
+import { type AllHosts, capacitiesOf } from './placement.ts'
+
+const configRecord = defineRecord({
+  key: 'settings/failover-capacity',
+  schema: FailoverCapacityConfig,
+  scope: 'cluster',
+})
+
+/** A shortage raises an alert, but no start is refused until an administrator asks for that. */
+const DEFAULTS: FailoverCapacityConfig = { hostFailures: 1, admissionControl: false }
+
+export interface FailoverCapacityService extends Pick<PlacementPort, 'whyNotAdmitted'> {
+  get(): Promise<{ capacity: FailoverCapacity; revision: number }>
+  /** Throws `etag_mismatch`. */
+  update(change: FailoverCapacityUpdate, revision: number): Promise<void>
+}
+
+const positionOf = ({ config }: Vm) => config.startOrder?.position ?? Number.MAX_SAFE_INTEGER
+
+function loadOf(hosts: readonly Host[], all: readonly Vm[], starting: readonly StartingVm[] = []): Load {
+  const vms = all.map((vm): Vm => {
+    const start = starting.find(({ id }) => id === vm.id)
+    if (start === undefined) return vm
+    const highAvailability = { protected: start.isProtected, reason: null }
+    return { ...vm, state: { ...vm.state, power: 'running', highAvailability } }
+  })
+  const responding = hosts.filter(({ state }) => state.status !== 'offline')
+  const running = vms.filter(
+    ({ state }) => state.highAvailability?.protected && !['off', 'crashed'].includes(state.power),
+  )
+  return {
+    hosts: capacitiesOf(responding, vms, []),
+    vms: running
+      .sort((a, b) => positionOf(a) - positionOf(b))
+      .map(({ config, state: { hostId } }) => {
+        const { cpus, memoryMiB } = config
+        return { hostId, cpus, memoryMiB, cpuLevel: neededCpuLevel(config), diskGiB: 0, only: [] }
+      }),
+  }
+}
+
+/** Reserves memory for the protected VMs of failed hosts. */
+export function createFailoverCapacity(
+  store: Store,
+  all: () => Pick<AllHosts, 'hosts' | 'vms'>,
+): FailoverCapacityService {
+  const settings = openSingleton(store, configRecord)
+  const read = async () => (await settings.get()) ?? { value: DEFAULTS, revision: 0 }
+  const lists = () => Promise.all([all().hosts(), all().vms()])
+
+  return {
+    async get() {
+      const { value: config, revision } = await read()
+      const [hosts, vms] = await lists()
+      return { capacity: { config, state: judgeCapacity(loadOf(hosts, vms), config.hostFailures) }, revision }
+    },
+
+    async update(change, revision) {
+      const { value } = await read()
+      const { hostFailures = value.hostFailures, admissionControl = value.admissionControl } = change
+      if ((await settings.put({ hostFailures, admissionControl }, revision)) === undefined) throw changedMeanwhile()
+    },
+
+    async whyNotAdmitted(vm, others) {
+      const { hostFailures, admissionControl } = (await read()).value
+      if (!admissionControl) return undefined
+      const [hosts, vms] = await lists()
+      return whyNotAdmitted(loadOf(hosts, vms, others), loadOf(hosts, vms, [...others, vm]), hostFailures)
+    },
+  }
+}

@@ -1,0 +1,40 @@
+import type { ProtectionPort } from '../../cluster/failover/protection.port.ts'
+import type { PlacementPort } from '../../cluster/placement/placement.port.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import type { Step } from '../../core/kinds/transaction.ts'
+import { toMove } from '../migration/migration.rules.ts'
+import type { ScheduleService } from '../schedule/schedule.service.ts'
+import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
+import type { VmContext } from '../vm.context.ts'
+import { vmKind } from '../vm.kind.ts'
+import type { StoredVm } from '../vm.store.ts'
+
+/** Shared by the parts of high availability that work on VMs. */
+export interface FailoverContext extends VmContext {
+  placement(): PlacementPort
+  protection(): ProtectionPort
+  readonly schedules: Pick<ScheduleService, 'get' | 'forget'>
+  snapshotsOf(vmId: string): StoredSnapshot[]
+}
+
+export const BY_THE_SERVICE = { name: 'system' }
+
+/** Hosts of a lower feature level ignore the records in `failover.kind.ts`. */
+export const LEVEL = 2
+export const hasLevel = ({ core }: Pick<VmContext, 'core'>): boolean => core.level.current() >= LEVEL
+
+export const isUnavailable = (error: unknown): boolean => error instanceof ApiError && error.code === 'unavailable'
+
+/** The condition that a VM has not been changed, nor given to another host. */
+export const unchanged = (
+  { core }: Pick<VmContext, 'core'>,
+  { id, revision }: { id: string; revision: number },
+): Step => readKind(core.store, vmKind).unchanged(id, revision)
+
+/** Whether another host has everything that a VM needs, apart from the images in its CD drives. */
+export async function isPortable(context: FailoverContext, vm: StoredVm): Promise<boolean> {
+  const { pciDevices = [], usbDevices = [] } = vm.config
+  if (pciDevices.length + usbDevices.length > 0) return false
+  return (await context.placement().whyOnlyOnItsHost(toMove(vm, context.snapshotsOf(vm.id)))) === undefined
+}

@@ -1,0 +1,46 @@
+import { z } from 'zod'
+import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+
+/** What high availability stores about each VM, by its id. Only hosts of feature level 2 observe these records. */
+
+/**
+ * While this record exists, the host of the VM starts it only after a commit that sets `isOn`. So `isOn: false` proves
+ * that the VM is not running, even on a host that is isolated. It proves nothing in a later generation of the cluster:
+ * after forced quorum, the missing hosts may still have a quorum of their own.
+ */
+export const PowerRecord = z.strictObject({ isOn: z.boolean(), generation: z.number().int() })
+export type PowerRecord = z.infer<typeof PowerRecord>
+export const powerRecord = defineRecord({ key: 'settings/failover-power-', schema: PowerRecord, scope: 'cluster' })
+
+/** The VM had a power record when this host was removed from its cluster in its absence, so it may be running there. */
+export const disputedRecord = defineRecord({ key: 'settings/disputed-vm-', schema: z.strictObject({}), scope: 'host' })
+
+/** The VM has been protected, so a user expects it to be. */
+export const protectedRecord = defineRecord({
+  key: 'settings/failover-protected-',
+  schema: z.strictObject({}),
+  scope: 'cluster',
+})
+
+/** Recent attempts to restart a VM. `due`: it is off, and has to be started. `abandoned`: it waits for a user. */
+export const Restarts = z.strictObject({
+  attempts: z.array(z.strictObject({ hostId: Id, at: Timestamp })),
+  state: z.enum(['due', 'started', 'abandoned']),
+})
+export type Restarts = z.infer<typeof Restarts>
+export const restartRecord = defineRecord({ key: 'settings/failover-restarts-', schema: Restarts, scope: 'cluster' })
+
+/** A VM that was taken from a failed host, until its new host has finished with it. It starts `after` these VMs. */
+export const arrivalRecord = defineRecord({
+  key: 'settings/failover-arrival-',
+  schema: z.strictObject({ after: z.array(Id) }),
+  scope: 'cluster',
+})
+
+/** A VM that a failed host has to discard when it returns. The id is that of the VM, followed by that of the host. */
+export const leftoverRecord = defineRecord({
+  key: 'settings/failover-leftover-',
+  schema: z.strictObject({ vmId: Id, hostId: Id }),
+  scope: 'cluster',
+})

@@ -1,0 +1,133 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { transact } from '../../core/kinds/transaction.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import { migrationStore } from '../migration/migration.store.ts'
+import type { StartGate } from '../power/start-gate.ts'
+import { isOff } from '../power/vm.power.ts'
+import { vmKind } from '../vm.kind.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { createAdmission } from './admission.ts'
+import { type FailoverContext, isUnavailable, unchanged } from './failover.context.ts'
+import { arrivalRecord, disputedRecord, powerRecord, protectedRecord, restartRecord } from './failover.kind.ts'
+import type { FailoverPort, VmAtRisk } from './failover.port.ts'
+import { createFailover } from './failover.ts'
+import { createFirmwareStates } from './firmware-states.ts'
+import { createLeftovers } from './leftovers.ts'
+import { createPowerStates } from './power-states.ts'
+import { createReassignment } from './reassignment.ts'
+import { createVmRecovery, type VmRecoveryService } from './recovery.ts'
+import { createReplication } from './replication.ts'
+import { createRestarter } from './restarts.ts'
+import { START_TIMES, startAfterFailure } from './start.ts'
+
+const FAILOVER_TIMES = { ...START_TIMES, roundMs: 2_000 }
+export type FailoverTimes = typeof FAILOVER_TIMES
+
+export interface VmFailover extends FailoverPort {
+  readonly recovery: VmRecoveryService
+  readonly gate: StartGate
+  /** For alerts. */
+  atRisk(): Promise<VmAtRisk[]>
+  /** Deletes the records of a VM that is being deleted. */
+  forget(vmId: string): Promise<void>
+  /** Watches the VMs of this host until `signal` is aborted. */
+  supervise(signal: AbortSignal): Promise<void>
+}
+
+/** The part of high availability that works on VMs. */
+export function createVmFailover(
+  context: FailoverContext,
+  parts: { migrate(vm: StoredVm): Promise<Task>; finishMerges(vmId: string): Promise<void> },
+  times = FAILOVER_TIMES,
+): VmFailover {
+  const { core, records, observer } = context
+  const firmware = createFirmwareStates(context)
+  const power = createPowerStates(context)
+  const replication = createReplication(context, { firmware, power })
+  const restarter = createRestarter(context, parts.migrate)
+  const leftovers = createLeftovers(context)
+  const reassignment = createReassignment(context, firmware)
+  const arrivals = openRecords(core.store, arrivalRecord)
+  const marks = openRecords(core.store, protectedRecord)
+  const disputed = openRecords(core.hostStore, disputedRecord)
+  const byVm = [arrivals, marks, openRecords(core.store, powerRecord), openRecords(core.store, restartRecord)]
+  const own = (ids: readonly string[]) => ids.flatMap(id => records.find(id) ?? []).filter(core.owns)
+  const report = (error: unknown) =>
+    core.log[isUnavailable(error) ? 'debug' : 'warn']({ err: error }, 'high availability could not check all VMs')
+
+  /** The failed host may have been merging a snapshot. */
+  const finishArrivals = async () => {
+    for (const { id } of own(await arrivals.ids())) {
+      if ((await migrationStore(core).get(id)) !== undefined || core.tasks.holder(id) !== undefined) continue
+      await arrivals.delete(id)
+      parts.finishMerges(id).catch(report)
+    }
+  }
+
+  /** Those of VMs that left with their host, or that an earlier version has deleted. */
+  const removeOrphans = async () => {
+    for (const each of byVm) {
+      for (const id of await each.ids())
+        if (!(await readKind(core.store, vmKind).has(id)))
+          await transact(core.store, [each.deleting(id), unchanged(context, { id, revision: 0 })])
+    }
+  }
+
+  const round = async () => {
+    if (!observer.known) return
+    const vms = [...records.all()].filter(vm => core.owns(vm) && vm.phase === 'ready')
+    await leftovers.discardNoted().catch(report)
+    // A start or a migration takes long.
+    restarter.look(vms).catch(report)
+    await finishArrivals()
+    await replication.update(vms)
+  }
+
+  return {
+    ...createFailover(context, { reassignment, leftovers, restarter }),
+    recovery: createVmRecovery(context, { reassignment, leftovers }),
+
+    gate: {
+      admit: createAdmission(context),
+      mayAutostart: power.mayAutostart,
+      async starting(vmId, start) {
+        await power.starting(vmId, start).finally(() => replication.invalidate(vmId))
+        await restarter.started(vmId).catch(report)
+      },
+      async startAfterFailure(vmId, task) {
+        try {
+          await startAfterFailure(context, vmId, task, times)
+        } catch (error) {
+          if (!task.signal.aborted) await restarter.relocate(vmId).catch(report)
+          throw error
+        }
+      },
+    },
+
+    async atRisk() {
+      const unprotected = own(await marks.ids()).flatMap(({ id, name, config }): VmAtRisk[] => {
+        const reason = context.protection().protectionOf(id)?.reason
+        const isExpected = config.restartElsewhere !== false && !isOff(observer.get(id))
+        return reason && isExpected ? [{ id, name, risk: 'unprotected', reason }] : []
+      })
+      const others = own(await disputed.ids()).map(({ id, name }): VmAtRisk => ({ id, name, risk: 'disputed' }))
+      return [...unprotected, ...others]
+    },
+
+    async forget(vmId) {
+      await firmware.forget(vmId)
+      for (const each of [...byVm, disputed]) if (await each.has(vmId)) await each.delete(vmId)
+    },
+
+    async supervise(signal) {
+      removeOrphans().catch(report)
+      for (;;) {
+        await delay(times.roundMs, undefined, { signal, ref: false }).catch(() => {})
+        if (signal.aborted) return
+        await round().catch(error => signal.aborted || report(error))
+      }
+    },
+  }
+}

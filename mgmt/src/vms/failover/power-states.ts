@@ -1,0 +1,91 @@
+import { isDeepStrictEqual } from 'node:util'
+import { ApiError } from '../../core/api/errors.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { transact } from '../../core/kinds/transaction.ts'
+import { migrationStore, ownerOf } from '../migration/migration.store.ts'
+import type { StartGate } from '../power/start-gate.ts'
+import { isOff } from '../power/vm.power.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { type FailoverContext, hasLevel, isPortable, isUnavailable, LEVEL, unchanged } from './failover.context.ts'
+import { disputedRecord, powerRecord } from './failover.kind.ts'
+
+/** A VM may be changed at the same moment. */
+const ATTEMPTS = 3
+
+const NO_QUORUM =
+  'Not possible without quorum: its disks are on shared storage, and it may have been recovered on another host.'
+
+/** Records whether VMs on shared storage are running, so that those of a failed host can be recovered safely. */
+export interface PowerStates extends Pick<StartGate, 'starting' | 'mayAutostart'> {
+  /** Brings the record of a VM of this host up to date. False when that has to be repeated. */
+  update(vm: StoredVm, isEligible: boolean): Promise<boolean>
+}
+
+export function createPowerStates(context: FailoverContext): PowerStates {
+  const { core, records, driver } = context
+  const states = openRecords(core.store, powerRecord)
+  const disputed = openRecords(core.hostStore, disputedRecord)
+  const migrations = migrationStore(core)
+  const beingStarted = new Set<string>()
+
+  const activeGeneration = () => (hasLevel(context) ? context.protection().activeGeneration() : undefined)
+  const putting = (vmId: string, isOn: boolean, generation: number, ifRevision?: number) => {
+    core.level.require(LEVEL, 'Recovering the VMs of a failed host')
+    return states.putting(vmId, { isOn, generation }, ifRevision)
+  }
+
+  /** The copy of the store may lack a record whose commit was not confirmed, so eligibility counts as well. */
+  const claim = async (vm: StoredVm) => {
+    const active = activeGeneration()
+    const generation = active !== undefined && (await isPortable(context, vm)) ? active : undefined
+    if (generation === undefined && !(await states.has(vm.id))) return
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      const owner = await ownerOf(core.store, 'vms', vm.id)
+      if (owner === undefined || !core.owns(owner))
+        throw new ApiError('illegal_state', 'Not possible: it has been recovered on another host.')
+      const write = generation === undefined ? states.deleting(vm.id) : putting(vm.id, true, generation)
+      const steps = [unchanged(context, { id: vm.id, revision: owner.revision }), write]
+      const revision = await transact(core.store, steps).catch(cause => {
+        throw isUnavailable(cause) ? new ApiError('illegal_state', NO_QUORUM, { cause }) : cause
+      })
+      if (revision !== undefined) return
+    }
+    throw new ApiError('illegal_state', 'Not possible: it was changed in the meantime. Try again.')
+  }
+
+  return {
+    async starting(vmId, start) {
+      beingStarted.add(vmId)
+      try {
+        await claim(context.require(vmId))
+        await start()
+      } finally {
+        beingStarted.delete(vmId)
+      }
+      if (await disputed.has(vmId)) await disputed.delete(vmId)
+    },
+
+    async mayAutostart(vmId) {
+      const vm = records.find(vmId)
+      if (vm === undefined || (await disputed.has(vmId))) return 'never'
+      if (!(await states.has(vmId))) return 'now'
+      const revision = await transact(core.store, [unchanged(context, vm)]).catch(() => undefined)
+      return revision === undefined ? 'later' : 'now'
+    },
+
+    async update(vm, isEligible) {
+      const { id } = vm
+      const generation = isEligible ? activeGeneration() : undefined
+      // In this order: a start that begins after the check changes the revision.
+      const stored = await states.get(id)
+      if (beingStarted.has(id)) return false
+      if (generation === undefined) return stored === undefined || (await states.delete(id, stored.revision))
+      const isOn = !isOff(await driver.get(id))
+      // A VM that is being migrated may be running on the other host.
+      if ((await migrations.get(id)) !== undefined) return false
+      if (isDeepStrictEqual(stored?.value, { isOn, generation })) return true
+      const steps = [unchanged(context, vm), putting(id, isOn, generation, stored?.revision ?? 0)]
+      return (await transact(core.store, steps)) !== undefined
+    },
+  }
+}

@@ -1,0 +1,106 @@
+import { expect, test } from 'vitest'
+import { markDisputedVms } from '../../cluster/records/disputed-vms.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { protectedHosts, SOON } from '../../testing/protected-hosts.ts'
+import { BY } from '../../testing/vms.ts'
+import { disputedRecord } from './failover.kind.ts'
+import type { VmRecovery } from './recovery.schema.ts'
+
+type Hosts = Awaited<ReturnType<typeof protectedHosts>>
+
+const preview = async ({ a, b }: Hosts) => await b.service.failover.recovery.preview(a.core.hostId, { start: false })
+const recover = ({ a, b }: Hosts, wanted: Partial<VmRecovery> = {}) =>
+  b.ended(b.service.failover.recovery.recover(a.core.hostId, { start: false, ...wanted }, BY))
+
+test('an isolated host cannot start a VM that others may recover, and discards it when it returns', async () => {
+  await using hosts = await protectedHosts()
+  const { a, b, cluster } = hosts
+  const id = await hosts.make('spare', { start: false })
+  await expect(recover(hosts)).rejects.toThrow('alpha is online')
+  hosts.isolate()
+  const { error } = await a.ended(a.service.power(id, 'start', BY))
+  expect(error?.message).toContain('without quorum')
+  await a.service.startAgain([id], new AbortController().signal)
+  expect((await a.driver.get(id))?.power).toBe('off')
+
+  expect(await preview(hosts)).toMatchObject({ problem: null, vms: [{ mayBeRunning: false, targetName: 'bravo' }] })
+  expect(await recover(hosts)).toMatchObject({ status: 'succeeded' })
+  await expect.poll(async () => (await b.driver.get(id))?.power, SOON).toBe('off')
+  cluster.hasQuorum = true
+  await expect.poll(() => a.driver.get(id), SOON).toBeUndefined()
+})
+
+test('a VM that its host starts after the preview is not recovered', async () => {
+  await using hosts = await protectedHosts()
+  const { a, b, store, cluster } = hosts
+  const id = await hosts.make('spare', { start: false })
+  // The host still has quorum, although its API does not respond.
+  cluster.isReached = false
+  const { commit } = store
+  store.commit = async (operations, conditions) => {
+    if (operations.some(({ key }) => key.includes('leftover'))) {
+      store.commit = commit
+      expect(await a.ended(a.service.power(id, 'start', BY))).toMatchObject({ status: 'succeeded' })
+    }
+    return await commit(operations, conditions)
+  }
+  expect(await recover(hosts)).toMatchObject({ status: 'failed' })
+  expect([(await a.driver.get(id))?.power, await b.driver.get(id)]).toEqual(['running', undefined])
+})
+
+test('a VM that may be running needs the confirmation', async () => {
+  await using hosts = await protectedHosts()
+  const { a, b, cluster } = hosts
+  const [running, off] = [await hosts.make('running'), await hosts.make('off', { start: false })]
+  hosts.isolate()
+  await expect(recover(hosts, { vmIds: [running] })).rejects.toThrow('confirm that alpha is powered off')
+  await expect(recover(hosts, { confirmName: 'bravo' })).rejects.toMatchObject({ code: 'invalid_request' })
+  await recover(hosts, { start: true })
+  await expect.poll(async () => (await b.driver.get(off))?.power, SOON).toBe('off')
+  expect(b.service.get(running).vm.state.hostId).toBe(a.core.hostId)
+
+  await recover(hosts, { confirmName: ' Alpha', start: true })
+  await expect.poll(async () => (await b.driver.get(running))?.power, SOON).toBe('running')
+  // The confirmation was wrong.
+  cluster.hasQuorum = true
+  await expect.poll(() => a.driver.get(running), SOON).toBeUndefined()
+  expect((await b.driver.get(off))?.power).toBe('off')
+})
+
+test('without high availability, VMs start without quorum, and only templates are recovered', async () => {
+  await using hosts = await protectedHosts()
+  const { a, b, cluster } = hosts
+  const id = await hosts.make('plain', { start: false })
+  const template = await hosts.make('golden', { start: false, template: true })
+  cluster.generation = undefined
+  await expect.poll(() => hosts.powerOf(id), SOON).toBeUndefined()
+  hosts.isolate()
+  expect(await a.ended(a.service.power(id, 'start', BY))).toMatchObject({ status: 'succeeded' })
+  await expect(recover(hosts, { vmIds: [id], confirmName: 'alpha' })).rejects.toThrow('was not active')
+  await recover(hosts, { confirmName: 'alpha' })
+  await expect.poll(() => b.service.list().map(vm => vm.id), SOON).toEqual([template])
+})
+
+test('nothing but templates is recovered from a host without which quorum was forced', async () => {
+  await using hosts = await protectedHosts()
+  await hosts.make('spare', { start: false })
+  hosts.isolate()
+  hosts.cluster.generation = 1
+  await expect(recover(hosts, { confirmName: 'alpha' })).rejects.toThrow('Quorum was forced without alpha')
+})
+
+test('a host that was removed in its absence leaves the start of its VMs to a user', async () => {
+  await using hosts = await protectedHosts()
+  const { a, store } = hosts
+  const id = await hosts.make('spare', { start: false })
+  // Its own store has the VM, as the shared one does here.
+  await markDisputedVms(store, store)
+  for (const each of await openRecords(store, disputedRecord).ids())
+    await openRecords(a.core.hostStore, disputedRecord).put(each, {})
+  hosts.cluster.generation = undefined
+  await a.service.startAgain([id], new AbortController().signal)
+  expect((await a.driver.get(id))?.power).toBe('off')
+  expect(await a.service.failover.atRisk()).toEqual([{ id, name: 'spare', risk: 'disputed' }])
+  expect(await a.ended(a.service.power(id, 'start', BY))).toMatchObject({ status: 'succeeded' })
+  expect(await a.service.failover.atRisk()).toEqual([])
+})

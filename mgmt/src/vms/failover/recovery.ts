@@ -1,0 +1,179 @@
+import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
+import { ApiError, notFound } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { DRIVES } from '../devices/vm.media.ts'
+import { toMove } from '../migration/migration.rules.ts'
+import { inStartOrder } from '../power/vm.autostart.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { type FailoverContext, LEVEL } from './failover.context.ts'
+import { powerRecord } from './failover.kind.ts'
+import { judgePower, whyNoFailover, withoutAdvice } from './failover.rules.ts'
+import type { Leftovers } from './leftovers.ts'
+import { incomingOf, type NamedHost, type Reassignment, type Wanted } from './reassignment.ts'
+import type { VmRecovery, VmRecoveryPreview } from './recovery.schema.ts'
+
+type Options = Pick<VmRecovery, 'targetId' | 'start'>
+
+/** Gives VMs and templates of a failed host that high availability does not restart to other hosts. */
+export interface VmRecoveryService {
+  preview(hostId: string, options: Options): Promise<VmRecoveryPreview>
+  /** Throws `illegal_state` while the host responds, and for a requested VM that cannot be recovered. */
+  recover(hostId: string, wanted: VmRecovery, by: Requestor): Promise<Task>
+}
+
+interface Plan {
+  vm: StoredVm
+  shown: VmRecoveryPreview['vms'][number]
+  wanted: Wanted
+  /** Of the power record that the plan relies on. */
+  revision: number
+}
+
+const isRefusal = (error: unknown): error is ApiError => error instanceof ApiError && error.code === 'illegal_state'
+const invalid = (message: string, field: string) => new ApiError('invalid_request', message, { details: { field } })
+
+export function createVmRecovery(
+  context: FailoverContext,
+  { reassignment, leftovers }: { reassignment: Reassignment; leftovers: Pick<Leftovers, 'noting'> },
+): VmRecoveryService {
+  const { core, records } = context
+  const states = openRecords(core.store, powerRecord)
+
+  const hostOf = async (hostId: string): Promise<NamedHost> => {
+    const host = (await context.placement().hostStatuses()).find(({ id }) => id === hostId)
+    if (host === undefined) throw notFound('host', hostId)
+    return { id: host.id, name: host.name }
+  }
+  const vmsOf = ({ id }: NamedHost) =>
+    inStartOrder([...records.complete()].filter(({ hostId, phase }) => hostId === id && phase === 'ready'))
+
+  const refuseNow = async (failed: NamedHost) => {
+    const contact = await context.placement().whoReaches(failed.id)
+    const responds = contact === failed.name ? 'is online' : `still responds to ${contact}`
+    if (contact !== undefined)
+      throw new ApiError('illegal_state', `${failed.name} ${responds}. Migrate its VMs instead of recovering them.`)
+    core.level.check(LEVEL, 'Recovering the VMs of a failed host')
+  }
+
+  /** Its settings without the images that only single hosts have. */
+  const withoutLocalMedia = async (vm: StoredVm) => {
+    const [config, changes] = [{ ...vm.config }, [] as string[]]
+    for (const drive of DRIVES) {
+      const imageId = vm.config[drive]
+      const name = imageId ? await context.placement().localImageName(imageId) : undefined
+      if (name === undefined) continue
+      config[drive] = null
+      changes.push(`The image "${name}" is ejected, because it is not in a shared pool.`)
+    }
+    return { config: changes.length > 0 ? config : undefined, changes }
+  }
+
+  const planOne = async (vm: StoredVm, failed: NamedHost, options: Options, planned: IncomingVm[]): Promise<Plan> => {
+    const { id, name } = vm
+    const template = vm.config.template === true
+    const stored = await states.get(id)
+    const generation = context.protection().activeGeneration()
+    const { mayBeRunning, ...power } = judgePower(
+      { isTemplate: template, power: stored?.value },
+      failed.name,
+      generation,
+    )
+    const { config, changes } = await withoutLocalMedia(vm)
+    if (template && stored === undefined && vm.config.firmware === 'uefi')
+      changes.push('Its UEFI variables may be reset, because only high availability replicates them.')
+    const wanted = { failed, start: options.start && mayBeRunning, hostId: options.targetId, config }
+    const plan = (target: NamedHost | null, reason: string | null): Plan => {
+      const where = { targetId: target?.id ?? null, targetName: target?.name ?? null }
+      const shown = { id, name, template, mayBeRunning, ...where, reason, changes: target ? changes : [] }
+      return { vm, shown, wanted, revision: stored?.revision ?? 0 }
+    }
+
+    const snapshots = context.snapshotsOf(id)
+    const bound =
+      whyNoFailover(vm, snapshots, records.all()) ?? (await context.placement().whyOnlyOnItsHost(toMove(vm, snapshots)))
+    if (bound !== undefined) return plan(null, withoutAdvice(bound))
+    if (power.reason !== null) return plan(null, power.reason)
+    // Its host may have only paused it, and resumes it unless it was fenced.
+    if (mayBeRunning && (await context.placement().awaitingFailover(failed.id)).includes(id))
+      return plan(null, 'It is protected: high availability restarts it automatically.')
+    try {
+      const target = await reassignment.targetOf(vm, wanted, planned)
+      planned.push(incomingOf(vm, target.id, wanted.start))
+      return plan(target, null)
+    } catch (error) {
+      if (isRefusal(error)) return plan(null, error.message)
+      throw error
+    }
+  }
+  const planAll = async (vms: readonly StoredVm[], failed: NamedHost, options: Options) => {
+    const [plans, planned]: [Plan[], IncomingVm[]] = [[], []]
+    for (const vm of vms) plans.push(await planOne(vm, failed, options, planned))
+    return plans
+  }
+
+  const run = async (plans: readonly Plan[], failed: NamedHost, task: TaskContext) => {
+    const left: string[] = []
+    for (const [index, { vm, shown, wanted, revision }] of plans.entries()) {
+      task.signal.throwIfAborted()
+      await refuseNow(failed)
+      try {
+        // Of this commit and that of a start on the failed host, only one succeeds.
+        const steps = [states.unchanged(vm.id, revision), leftovers.noting(vm.id, failed.id)]
+        const { name } = await reassignment.reassign(vm, wanted, steps)
+        task.log([`"${vm.name}" ${wanted.start ? 'starts' : 'is now'} on ${name}.`, ...shown.changes].join(' '))
+      } catch (error) {
+        if (!isRefusal(error)) throw error
+        task.log(`"${vm.name}" was not recovered. ${error.message}`)
+        left.push(vm.name)
+      }
+      task.progress(index + 1, plans.length, 'steps')
+    }
+    if (left.length > 0)
+      throw new ApiError('illegal_state', `Not recovered: ${left.join(', ')}. The log of the task has the reasons.`)
+  }
+
+  return {
+    async preview(hostId, options) {
+      const failed = await hostOf(hostId)
+      const problem = await refuseNow(failed).then(
+        () => null,
+        error => (isRefusal(error) ? error.message : Promise.reject(error)),
+      )
+      return { problem, vms: (await planAll(vmsOf(failed), failed, options)).map(({ shown }) => shown) }
+    },
+
+    async recover(hostId, { vmIds, confirmName, ...options }, by) {
+      const failed = await hostOf(hostId)
+      await refuseNow(failed)
+      const confirm = `confirm that ${failed.name} is powered off by entering its name`
+      const isOff = confirmName?.trim().toLowerCase() === failed.name.toLowerCase()
+      if (confirmName !== undefined && !isOff) throw invalid(`The name is wrong: ${confirm}.`, 'confirmName')
+      const vms = vmsOf(failed).filter(({ id }) => vmIds?.includes(id) ?? true)
+      const foreign = vmIds?.find(id => !vms.some(vm => vm.id === id))
+      if (foreign !== undefined)
+        throw invalid(`"${records.find(foreign)?.name ?? foreign}" is not a VM of ${failed.name}.`, 'vmIds')
+
+      const whyNot = ({ shown }: Plan) =>
+        shown.reason ?? (shown.mayBeRunning && !isOff ? `It may still be running: ${confirm}.` : undefined)
+      const plans = await planAll(vms, failed, options)
+      const possible = plans.filter(plan => whyNot(plan) === undefined)
+      const refusals = plans.flatMap(plan =>
+        whyNot(plan) ? `"${plan.vm.name}" cannot be recovered. ${whyNot(plan)}` : [],
+      )
+      if (possible.length === 0 || (vmIds !== undefined && refusals.length > 0))
+        throw new ApiError('illegal_state', refusals[0] ?? `${failed.name} has no VMs.`, { details: { refusals } })
+
+      const title = `Recover the VMs of ${failed.name}`
+      const targets = [{ kind: 'members' as const, ...failed }]
+      const spec = { kind: 'cluster.recover-vms', title, targets, requestor: by.name, cancellable: true }
+      return await core.tasks.start(spec, async task => {
+        if (isOff) task.log(`${by.name} has confirmed that ${failed.name} is powered off.`)
+        for (const refusal of refusals) task.log(refusal)
+        await run(possible, failed, task)
+      })
+    },
+  }
+}

@@ -1,0 +1,68 @@
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { isOff } from '../power/vm.power.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { type FailoverContext, hasLevel, isPortable, isUnavailable } from './failover.context.ts'
+import { protectedRecord } from './failover.kind.ts'
+import type { FirmwareStates } from './firmware-states.ts'
+import type { PowerStates } from './power-states.ts'
+
+/** Something other than the VM may have changed: the pool of a disk, a snapshot, a schedule. */
+const REFRESH_MS = 60_000
+
+/** Keeps what the other hosts know about the VMs of this one up to date. */
+export function createReplication(
+  context: FailoverContext,
+  { firmware, power }: { firmware: FirmwareStates; power: PowerStates },
+  now = () => performance.now(),
+) {
+  const { core, observer } = context
+  const marks = openRecords(core.store, protectedRecord)
+  const known = new Map<string, { key: string; until: number; isEligible: boolean }>()
+  const failing = new Set<string>()
+
+  const mark = async ({ id, config }: StoredVm, isActive: boolean, isProtected: boolean) => {
+    const isMarked = await marks.has(id)
+    if (isProtected && !isMarked) await marks.put(id, {})
+    if (isMarked && (!isActive || config.restartElsewhere === false)) await marks.delete(id)
+  }
+
+  const update = async (vm: StoredVm, generation: number | undefined) => {
+    const isActive = generation !== undefined
+    const isOn = !isOff(observer.get(vm.id))
+    const isProtected = context.protection().protectionOf(vm.id)?.protected === true
+    const key = isActive ? `${generation} ${hasLevel(context)} ${vm.revision} ${isOn} ${isProtected}` : ''
+    const last = known.get(vm.id)
+    if (last?.key === key && now() < last.until) {
+      if (last.isEligible && isOn && (vm.config.firmware === 'uefi' || vm.config.tpm)) await firmware.update(vm)
+      return
+    }
+    const isEligible = isActive && (await isPortable(context, vm))
+    await mark(vm, isActive, isProtected)
+    const isStored = !isEligible || (await firmware.update(vm))
+    // A VM counts as off only once its final firmware state is stored.
+    const mustWait = !isStored && !isOn && observer.get(vm.id) !== undefined
+    if (mustWait || !(await power.update(vm, isEligible)) || !isStored) return
+    known.set(vm.id, { key, until: isActive ? now() + REFRESH_MS : Number.POSITIVE_INFINITY, isEligible })
+  }
+
+  return {
+    /** A start changes the record, even if it fails, or the VM is off again before the next round. */
+    invalidate: (vmId: string): void => void known.delete(vmId),
+
+    /** Throws `unavailable` without quorum. */
+    async update(vms: readonly StoredVm[]): Promise<void> {
+      const ids = new Set(vms.map(({ id }) => id))
+      for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
+      for (const vm of vms) {
+        try {
+          await update(vm, context.protection().activeGeneration())
+          failing.delete(vm.id)
+        } catch (error) {
+          if (isUnavailable(error)) throw error
+          if (!failing.has(vm.id)) core.log.warn({ err: error, vm: vm.name }, 'its state is not replicated')
+          failing.add(vm.id)
+        }
+      }
+    },
+  }
+}

@@ -1,0 +1,141 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { openRecords, type Revised } from '../../core/kinds/record-store.ts'
+import { transact } from '../../core/kinds/transaction.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import { migrationStore } from '../migration/migration.store.ts'
+import { isOff, startVm } from '../power/vm.power.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { BY_THE_SERVICE, type FailoverContext, hasLevel, isUnavailable, unchanged } from './failover.context.ts'
+import { type Restarts, restartRecord } from './failover.kind.ts'
+import { countOn, nextStep, RESTARTS_PER_HOST, recent } from './restart.rules.ts'
+
+export interface Restarter {
+  /** Takes the next step for each of these VMs that is down. Resolves when these steps have ended. */
+  look(vms: readonly StoredVm[]): Promise<void>
+  /** A VM has started, by whatever means. */
+  started(vmId: string): Promise<void>
+  /** A VM does not start on this host, and has to be tried on another one. */
+  relocate(vmId: string): Promise<void>
+  /** Leaves the current crash of these VMs to the caller. */
+  ignore(vmIds: readonly string[]): void
+}
+
+const isLocked = (error: unknown) => error instanceof ApiError && error.code === 'locked'
+
+/** Restarts protected VMs whose guest has panicked or whose QEMU has died: a few times here, then on another host. */
+export function createRestarter(context: FailoverContext, migrate: (vm: StoredVm) => Promise<Task>): Restarter {
+  const { core, observer } = context
+  const records = openRecords(core.store, restartRecord)
+  const migrations = migrationStore(core)
+  /** Crashes from before a VM was protected, and those caused by fencing. */
+  const ignored = new Set<string>()
+  const busy = new Set<string>()
+
+  const put = async (vm: StoredVm, value: Restarts, stored: Revised<Restarts> | undefined) => {
+    const steps = [unchanged(context, vm), records.putting(vm.id, value, stored?.revision ?? 0)]
+    return (await transact(core.store, steps)) !== undefined
+  }
+
+  const started = async (vmId: string) => {
+    const stored = await records.get(vmId)
+    if (stored === undefined) return
+    const { attempts, state } = stored.value
+    if (state === 'abandoned' || recent(attempts, Date.now()).length === 0) await records.delete(vmId, stored.revision)
+    else if (state === 'due') await records.put(vmId, { attempts, state: 'started' }, stored.revision)
+  }
+
+  const restart = async (vm: StoredVm, attempt: number) => {
+    const title = `Restart ${vm.name} after a failure`
+    const { id } = await context.task('vm.restart', title, vm, BY_THE_SERVICE, async task => {
+      task.log(`High availability: attempt ${attempt} of ${RESTARTS_PER_HOST} on this host`)
+      try {
+        if (isOff(await observer.refresh(vm.id))) await startVm(context, vm.id)
+      } finally {
+        await observer.refresh(vm.id)
+      }
+    })
+    await core.tasks.wait(id)
+  }
+
+  /** Its new host finds the record, and starts it. */
+  const isRelocated = async (vm: StoredVm) => {
+    try {
+      const { status, error } = await core.tasks.wait((await migrate(vm)).id)
+      return status === 'succeeded' || error?.code === 'interrupted'
+    } catch (error) {
+      if (isLocked(error) || isUnavailable(error)) throw error
+      core.log.warn({ err: error, vm: vm.name }, 'no other host can take a VM that keeps failing')
+      return false
+    }
+  }
+
+  const recover = async (vm: StoredVm) => {
+    const { id, hostId } = vm
+    const stored = await records.get(id)
+    const state = stored?.value.state
+    if (state === 'abandoned' || (await migrations.get(id)) !== undefined) return
+    if ((await context.whyNotHere(id)) !== undefined || core.tasks.holder(id) !== undefined) return
+    const observed = await observer.refresh(id)
+    if (!isOff(observed) || (state !== 'due' && observed?.power !== 'crashed')) return
+    const attempts = recent(stored?.value.attempts ?? [], Date.now())
+    const step = nextStep(attempts, hostId)
+    if (step === 'restart') {
+      const next = [...attempts, { hostId, at: new Date().toISOString() }]
+      if (await put(vm, { attempts: next, state: 'due' }, stored)) await restart(vm, countOn(next, hostId))
+      return
+    }
+    if (step === 'relocate' && (!(await put(vm, { attempts, state: 'due' }, stored)) || (await isRelocated(vm)))) return
+    core.log.warn({ vm: vm.name }, 'a protected VM keeps failing, and stays off until it is started manually')
+    await put(vm, { attempts, state: 'abandoned' }, await records.get(id))
+  }
+
+  const lookAt = async (vm: StoredVm, stored: Restarts | undefined) => {
+    const { id, config } = vm
+    const observed = observer.get(id)
+    const isCrashed = observed?.power === 'crashed'
+    if (!isCrashed) ignored.delete(id)
+    if (!isOff(observed)) return stored && (await started(id))
+    const protection = context.protection()
+    const isProtected = protection.activeGeneration() !== undefined && protection.protectionOf(id)?.protected
+    if (isProtected === false || !hasLevel(context) || config.template) {
+      if (isCrashed) ignored.add(id)
+      if (stored !== undefined) await records.delete(id)
+      return
+    }
+    // A watchdog that powers the VM off looks like a crash, and the user has chosen that it stays off.
+    const hasFailed = isCrashed && !ignored.has(id) && config.watchdog !== 'poweroff'
+    if (isProtected && (hasFailed || stored?.state === 'due')) await recover(vm)
+  }
+
+  return {
+    started,
+
+    async look(vms) {
+      const stored = new Map((await records.listReadable()).map(({ id, value }) => [id, value]))
+      const due = vms.filter(({ id }) => stored.has(id) || ignored.has(id) || observer.get(id)?.power === 'crashed')
+      const steps = due.map(async vm => {
+        if (busy.has(vm.id)) return
+        busy.add(vm.id)
+        try {
+          await lookAt(vm, stored.get(vm.id))
+        } catch (error) {
+          const level = isLocked(error) || isUnavailable(error) ? 'debug' : 'warn'
+          core.log[level]({ err: error, vm: vm.name }, 'a protected VM is not restarted yet')
+        } finally {
+          busy.delete(vm.id)
+        }
+      })
+      await Promise.all(steps)
+    },
+
+    async relocate(vmId) {
+      if (!hasLevel(context)) return
+      const attempt = { hostId: context.require(vmId).hostId, at: new Date().toISOString() }
+      await records.put(vmId, { attempts: Array.from({ length: RESTARTS_PER_HOST }, () => attempt), state: 'due' })
+    },
+
+    ignore(vmIds) {
+      for (const id of vmIds) ignored.add(id)
+    },
+  }
+}

@@ -1,0 +1,17 @@
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { StoredVm } from '../vm.store.ts'
+
+/** What high availability requires of the start of a VM. */
+export interface StartGate {
+  /**
+   * Admission control, for a start that a user requests. Throws `illegal_state`; otherwise the VM counts as running
+   * until the returned function is called.
+   */
+  admit(vm: StoredVm): Promise<() => void>
+  /** Every start goes through this. Throws `illegal_state` when the VM may belong to another host by now. */
+  starting(vmId: string, start: () => Promise<void>): Promise<void>
+  /** `later` without quorum; `never` for a VM that only a user may start. */
+  mayAutostart(vmId: string): Promise<'now' | 'later' | 'never'>
+  /** Starts a VM that was taken from a failed host. If that fails, another host is tried. */
+  startAfterFailure(vmId: string, task: TaskContext): Promise<void>
+}
