@@ -26,6 +26,8 @@ async function requestsOfLevel2(api: ApiClient, vmName: string): Promise<Request
     create('with-uuid', { biosUuid: '564d1c2a-7f3b-09e4-d1a0-5c6b7e8f9a0b' }),
     create('with-serial', { serialNumber: 'A-1' }),
     create('with-template', { cloudInit: { userData: '## template: jinja\n#cloud-config\npackages: [git]\n' } }),
+    create('with-threads', { ioThreads: 2 }),
+    patch(vm, { cpuModel: 'cluster' }),
     post(`${vm}/disks`, { sizeGiB: 1, bus: 'nvme' }),
     patch(`${vm}/disks/${disks[1]?.id}`, { bus: 'pvscsi' }),
     post(`${vm}/nics`, { networkId, model: 'vmxnet3' }),

@@ -200,14 +200,14 @@ it('a running VM with its disk in a shared pool moves without being shut down', 
 
 it('new VMs have the processor that all hosts have, and those with a newer one stay where it is', async () => {
   const { page } = at.visitor
-  const common = 'CPU baseline: x86-64-v2, limited by bravo.'
+  const common = 'CPU baseline: EPYC-Genoa.'
   await page.goto('/cluster')
   await page.getByText(common, { exact: false }).waitFor()
   await page.goto('/vms/new')
-  await page.getByText('2 CPUs, x86-64-v2', { exact: true }).waitFor()
+  await page.getByText('2 CPUs, cluster baseline', { exact: true }).waitFor()
   await page.getByText(/^Advanced/).click()
   const model = page.getByLabel('CPU model')
-  expect(await model.inputValue()).toBe('x86-64-v2')
+  expect(await model.inputValue()).toBe('cluster')
   await page.getByText(common, { exact: false }).waitFor()
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('the processor model that all hosts of a cluster have')
@@ -218,7 +218,7 @@ it('new VMs have the processor that all hosts have, and those with a newer one s
     await taskDone(at.api, await at.api.post('/api/v1/vms', vm))
   const vms = await list<Vm>(at.api, 'vms')
   const [usual, newer] = ['common', 'newer'].map(name => vms.find(vm => vm.name === name))
-  expect([usual?.config.cpuModel, newer?.state.hostName]).toEqual(['x86-64-v2', 'alpha'])
+  expect([usual?.config.cpuModel, newer?.state.hostName]).toEqual(['cluster', 'alpha'])
   expect(await at.api.get(`/api/v1/vms/${newer?.id}/move-options`)).toMatchObject({
     hosts: [{ name: 'bravo', problem: 'bravo has a processor with x86-64-v2, x86-64-v3 is needed.' }],
   })

@@ -103,13 +103,12 @@ describe('an appliance and a simulated host', () => {
 
   it('create and start a VM on the appliance from the page of the other host', async () => {
     const hostId = (await list<Host>(onOther, 'hosts')).find(host => host.name === HOST_NAME)?.id
-    const wanted = { name: 'from-afar', hostId, disks: [{ sizeGiB: 1 }], start: true }
+    // The cluster baseline would depend on the made-up CPU of the simulated host.
+    const wanted = { name: 'from-afar', hostId, cpuModel: 'x86-64-v3', disks: [{ sizeGiB: 1 }], start: true }
     await taskDone(onOther, await onOther.post('/api/v1/vms', wanted), 300_000)
     expect(await run('virsh domstate from-afar')).toBe('running')
     const seen = (await list<Vm>(onOther, 'vms')).find(vm => vm.name === 'from-afar')
     expect(seen?.state).toMatchObject({ power: 'running', hostName: HOST_NAME, pending: [] })
-    // Both hosts have the features of this processor model.
-    expect(seen?.config.cpuModel).toBe('x86-64-v3')
     expect(await run('virsh dumpxml from-afar')).toContain('>Haswell-noTSX</model>')
   }, 600_000)
 

@@ -50,6 +50,10 @@ export const Cluster = z.strictObject({
   notice: z.string().nullable(),
   level: ClusterLevel,
   members: z.array(ClusterMember),
+  cpuBaselines: z
+    .array(z.strictObject({ vendor: z.string(), model: z.string(), limitedBy: z.array(z.string()) }))
+    .optional()
+    .meta({ description: 'the CPU model `cluster` for each manufacturer; present while new VMs get it' }),
 })
 export type Cluster = z.infer<typeof Cluster>
 

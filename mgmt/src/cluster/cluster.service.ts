@@ -4,6 +4,7 @@ import { ApiError, notFound } from '../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../core/api/ports.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { NeededPort } from '../storage/storage.port.ts'
+import { cpuBaselinesOf } from '../vms/hardware/cluster-cpu.rules.ts'
 import type { ClusterPort } from './cluster.port.ts'
 import type { Cluster } from './cluster.schema.ts'
 import { clusterStore } from './cluster.store.ts'
@@ -151,6 +152,7 @@ export function createClusterService(
     const id = local.clusterId()
     if (id === undefined) return alone()
     const writable = local.writable()
+    const cpuBaselines = cpuBaselinesOf(all(), levels.view().current)
     return {
       id,
       name: await names.name(),
@@ -158,6 +160,7 @@ export function createClusterService(
       readOnlyReason: writable === true ? null : writable,
       notice: levels.notice() ?? null,
       level: levels.view(),
+      ...(cpuBaselines.length > 0 && { cpuBaselines }),
       members: all().map(({ id, name, addresses, version, level, joinedAt, cpuLevel, state, ...member }) => {
         const { responds, since } = id === core.hostId ? { responds: true, since: null } : contactOf(id)
         const status = state === 'active' ? 'online' : state

@@ -19,7 +19,7 @@ import { pairingRoutes } from './join/pairing.routes.ts'
 import { createPairingService } from './join/pairing.service.ts'
 import { confirmOnAllHosts } from './level/confirm.ts'
 import type { Self } from './membership/forming.ts'
-import { localActions } from './membership/local-actions.ts'
+import { type LocalActions, localActions } from './membership/local-actions.ts'
 import { createPeers, type Peers } from './peers/index.ts'
 import { failoverCapacityRoutes } from './placement/failover-capacity.routes.ts'
 import { noPortLimit, portLimit } from './port-limit.ts'
@@ -54,10 +54,17 @@ export function clusterFeature(
     }
     return known
   }
+  let reported: Pick<Self, 'guestCpu'> = {}
   const self = (): Self => {
-    return { name: hostName(), ...host().own, port, ports: config.cluster.ports, version, level: SUPPORTED_LEVEL }
+    // Reading it makes libvirt probe QEMU, which a standalone host need not do at every boot.
+    if (isSim || local.isMember())
+      void ports.hosts.guestCpu(core.hostId).then(guestCpu => {
+        if (guestCpu !== undefined) reported = { guestCpu }
+      })
+    const own = { ...host().own, ...reported }
+    return { name: hostName(), ...own, port, ports: config.cluster.ports, version, level: SUPPORTED_LEVEL }
   }
-  const local = localActions(context.local, self, () => service.reconnect())
+  const local: LocalActions = localActions(context.local, self, () => service.reconnect())
   const peers = createPeers({ core, files: context.local.files, address })
   const gossip = createGossip(core, {
     agent: agentOf(config),

@@ -80,6 +80,7 @@ export async function testCluster(
       voter: true,
       joinedAt: new Date().toISOString(),
       cpuLevel: features.hosts.service.get(core.hostId).host.state.cpu.level,
+      guestCpu: await features.hosts.service.guestCpu(core.hostId),
     }
     await memberStore(store).put(core.hostId, member, 0)
     const following = new AbortController()

@@ -55,6 +55,16 @@ const placement: VmPorts['placement'] = {
   commonCpuLevel: () => undefined,
 }
 
+const HOST_CPU: Pick<VmPorts['hosts'], 'cpuNodes' | 'guestCpu'> = {
+  cpuNodes: () => ['0-3', '4-7'],
+  guestCpu: async () => ({
+    vendor: 'Intel',
+    model: 'Icelake-Server',
+    features: ['aes', 'avx512f', 'pcid'],
+    missing: [],
+  }),
+}
+
 /** High availability is switched off. */
 const protection: VmPorts['protection'] = {
   activeGeneration: () => undefined,
@@ -139,6 +149,7 @@ export async function testVms(options: TestVmsOptions = {}) {
     hostName: () => 'alpha',
     hostIds: () => [core.hostId],
     virtualisation: () => platform.virtualisation,
+    ...HOST_CPU,
   }
   const maintenance: VmPorts['maintenance'] = { stateOf: () => 'off', whyNoVms: () => platform.whyNoVms }
   const build = (wrapped: boolean, tasks = core.tasks, present = storage) => {
@@ -232,5 +243,5 @@ export const simPorts = (t: { core: { hostId: string }; storage: StoragePort }):
   peers: noStreams,
   storage: t.storage,
   networks,
-  hosts: { hostName: () => 'alpha', hostIds: () => [t.core.hostId], virtualisation: () => 'hardware' },
+  hosts: { hostName: () => 'alpha', hostIds: () => [t.core.hostId], virtualisation: () => 'hardware', ...HOST_CPU },
 })

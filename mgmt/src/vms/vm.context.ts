@@ -15,6 +15,7 @@ import type { StoragePort } from '../storage/storage.port.ts'
 import { shownMedia } from './devices/vm.media.ts'
 import { removalFinisher } from './devices/vm.removal.ts'
 import type { GuestAddresses } from './guest/addresses.ts'
+import { type ClusterPresets, clusterCpu, clusterPresets } from './hardware/cluster-cpu.ts'
 import { whyHostCannotRun } from './hardware/presets.rules.ts'
 import type { Layouts } from './layout/layouts.ts'
 import type { Checks } from './lifecycle/vm.checks.ts'
@@ -60,8 +61,7 @@ export interface VmContext {
   /** The power state in `view`, without the rest. */
   powerOf(record: Pick<StoredVm, 'id'>): PowerState
   virtualisation(hostId: string): Virtualisation
-  /** The CPU baseline of the cluster as an x86-64 level, if it applies. */
-  commonCpuLevel(): number | undefined
+  presets(): Promise<ClusterPresets>
   whyNoVms: MaintenancePort['whyNoVms']
   whyNotHere: ProtectionPort['whyNotHere']
   /** Defines a VM that another host has handed over, unless that is already done. */
@@ -215,6 +215,12 @@ export function createContext(
       driver,
       storage,
       specOf,
+      async prepareCpu(record) {
+        const { config, hostId } = record
+        parts.checks.cpuLayout(config, hostId)
+        if (config.cpuModel !== 'cluster' || !config.hardwareVirtualisation) return
+        await driver.define({ ...(await specOf(record)), clusterCpu: await clusterCpu(core, ports.hosts) })
+      },
       noteFiles: async record => await noteFiles(record, await observer.refresh(record.id)),
       finishRemovals: removalFinisher({ core, records, driver, storage, specOf }),
       checks: parts.checks,
@@ -231,7 +237,7 @@ export function createContext(
     powerOf: ({ id }) =>
       powerOf({ observed: observer.get(id), hypervisorKnown: observer.known, isShuttingDown: shuttingDown.has(id) }),
     virtualisation: ports.hosts.virtualisation,
-    commonCpuLevel: () => ports.placement.commonCpuLevel(),
+    presets: () => clusterPresets(core, ports.placement.commonCpuLevel()),
     whyNoVms: ports.maintenance.whyNoVms,
     whyNotHere: async vmId => await ports.protection.whyNotHere(vmId),
     awaitNetworks: id => ports.networks.awaitConnected(records.find(id)?.config.nics ?? []),

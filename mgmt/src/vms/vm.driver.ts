@@ -4,6 +4,7 @@ import type { PortVlan } from '../network/vlan.rules.ts'
 import type { DiskFile } from '../storage/storage.port.ts'
 import type { DiskBus, NicModel } from './devices/devices.schema.ts'
 import type { Hardware } from './domain-xml/spec.ts'
+import type { ClusterCpu } from './hardware/cluster-cpu.rules.ts'
 import type { DiskLimits } from './hardware/hardware.schema.ts'
 import type { Layout } from './layout/layout.schema.ts'
 import type { PowerState, VmAction, VmConfig } from './vm.schema.ts'
@@ -37,6 +38,8 @@ export interface VmSpec {
   }[]
   /** For a VM that was defined before, here or on another host. An existing definition keeps its own. */
   layout?: Layout | undefined
+  /** The cluster baseline for the next start; null when it is unknown. When absent, a definition keeps its CPU. */
+  clusterCpu?: ClusterCpu | null
   /** Removes the cloud-init CD, which a definition otherwise keeps. Only for a VM that is off. */
   removeSeed?: true
 }

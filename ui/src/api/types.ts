@@ -476,6 +476,12 @@ export type Cluster = {
   notice: string | null
   level: ClusterLevel
   members: ClusterMember[]
+  /** the CPU model `cluster` for each manufacturer; present while new VMs get it */
+  cpuBaselines?: Array<{
+    vendor: string
+    model: string
+    limitedBy: string[]
+  }> | undefined
 }
 
 export type ClusterIscsi = {
@@ -554,7 +560,7 @@ export type ConnectTarget = {
   } | undefined
 }
 
-export type CpuModel = 'host' | 'x86-64-v2' | 'x86-64-v3'
+export type CpuModel = 'host' | 'x86-64-v2' | 'x86-64-v3' | 'cluster'
 
 export type CpuPriority = 'low' | 'normal' | 'high'
 
@@ -977,6 +983,8 @@ export type Host = {
       threads: number
       /** highest CPU level (x86-64-vN) that its VMs can use */
       level?: number | undefined
+      /** CPUs of each NUMA node, such as `0-15,32-47` */
+      nodes?: string[] | undefined
     }
     memoryBytes: number
     disks: HostDiskSummary[]
@@ -3093,11 +3101,21 @@ export type VmConfig = {
   maxCpus?: number | undefined
   /** memory that it can have without a restart */
   maxMemoryMiB?: number | undefined
-  /** what the guest may use; a baseline runs on different hosts */
+  /** what the guest may use; `cluster` is what the hosts have in common when it starts */
   cpuModel?: CpuModel | undefined
   sockets?: number | undefined
   /** per core */
   threads?: number | undefined
+  /** each socket is a NUMA node with an equal part of the memory */
+  numa?: boolean | undefined
+  /** a host CPU for each of its CPUs, such as `4-7,20-23`; with `numa`, an equal part for each node */
+  pinnedCpus?: string | undefined
+  /** whether the guest can run a hypervisor; `auto` allows it only with the CPU model `host` */
+  nestedVirtualisation?: 'auto' | 'on' | 'off' | undefined
+  /** queue pairs of each virtio adapter */
+  networkQueues?: number | undefined
+  /** host threads that serve its virtio and scsi disks */
+  ioThreads?: number | undefined
   /** share of the processors when the host is busy */
   cpuPriority?: CpuPriority | undefined
   /** of its CPUs; 100 is no limit */
@@ -3158,11 +3176,21 @@ export type VmCreate = {
   maxCpus?: number | undefined
   /** memory that it can have without a restart */
   maxMemoryMiB?: number | undefined
-  /** what the guest may use; a baseline runs on different hosts */
+  /** what the guest may use; `cluster` is what the hosts have in common when it starts */
   cpuModel?: CpuModel | undefined
   sockets?: number | undefined
   /** per core */
   threads?: number | undefined
+  /** each socket is a NUMA node with an equal part of the memory */
+  numa?: boolean | undefined
+  /** a host CPU for each of its CPUs, such as `4-7,20-23`; with `numa`, an equal part for each node */
+  pinnedCpus?: string | undefined
+  /** whether the guest can run a hypervisor; `auto` allows it only with the CPU model `host` */
+  nestedVirtualisation?: 'auto' | 'on' | 'off' | undefined
+  /** queue pairs of each virtio adapter */
+  networkQueues?: number | undefined
+  /** host threads that serve its virtio and scsi disks */
+  ioThreads?: number | undefined
   /** share of the processors when the host is busy */
   cpuPriority?: CpuPriority | undefined
   /** of its CPUs; 100 is no limit */
@@ -3388,11 +3416,21 @@ export type VmPreview = {
     maxCpus?: number | undefined
     /** memory that it can have without a restart */
     maxMemoryMiB?: number | undefined
-    /** what the guest may use; a baseline runs on different hosts */
+    /** what the guest may use; `cluster` is what the hosts have in common when it starts */
     cpuModel?: CpuModel | undefined
     sockets?: number | undefined
     /** per core */
     threads?: number | undefined
+    /** each socket is a NUMA node with an equal part of the memory */
+    numa?: boolean | undefined
+    /** a host CPU for each of its CPUs, such as `4-7,20-23`; with `numa`, an equal part for each node */
+    pinnedCpus?: string | undefined
+    /** whether the guest can run a hypervisor; `auto` allows it only with the CPU model `host` */
+    nestedVirtualisation?: 'auto' | 'on' | 'off' | undefined
+    /** queue pairs of each virtio adapter */
+    networkQueues?: number | undefined
+    /** host threads that serve its virtio and scsi disks */
+    ioThreads?: number | undefined
     /** share of the processors when the host is busy */
     cpuPriority?: CpuPriority | undefined
     /** of its CPUs; 100 is no limit */
@@ -3578,11 +3616,21 @@ export type VmUpdate = {
   maxCpus?: number | null | undefined
   /** memory that it can have without a restart */
   maxMemoryMiB?: number | null | undefined
-  /** what the guest may use; a baseline runs on different hosts */
+  /** what the guest may use; `cluster` is what the hosts have in common when it starts */
   cpuModel?: CpuModel | null | undefined
   sockets?: number | null | undefined
   /** per core */
   threads?: number | null | undefined
+  /** each socket is a NUMA node with an equal part of the memory */
+  numa?: boolean | null | undefined
+  /** a host CPU for each of its CPUs, such as `4-7,20-23`; with `numa`, an equal part for each node */
+  pinnedCpus?: string | null | undefined
+  /** whether the guest can run a hypervisor; `auto` allows it only with the CPU model `host` */
+  nestedVirtualisation?: 'auto' | 'on' | 'off' | null | undefined
+  /** queue pairs of each virtio adapter */
+  networkQueues?: number | null | undefined
+  /** host threads that serve its virtio and scsi disks */
+  ioThreads?: number | null | undefined
   /** share of the processors when the host is busy */
   cpuPriority?: CpuPriority | null | undefined
   /** of its CPUs; 100 is no limit */

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Timestamp } from '../../core/api/common.schema.ts'
 import { defineCollection, defineRecord } from '../../core/kinds/declarations.ts'
+import { GuestCpu } from '../../host/overview/host.schema.ts'
 
 const Port = z.number().int().min(1).max(65_535)
 
@@ -29,6 +30,8 @@ export const MemberRecord = z.strictObject({
   joinedAt: Timestamp,
   /** Highest x86-64 level that its VMs can have. Earlier versions do not report it. */
   cpuLevel: z.number().int().optional(),
+  /** Absent without KVM, and with earlier versions. */
+  guestCpu: GuestCpu.optional(),
 })
 export type MemberRecord = z.infer<typeof MemberRecord>
 export type Member = MemberRecord & { readonly id: string }

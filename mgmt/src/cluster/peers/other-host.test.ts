@@ -6,6 +6,9 @@ import { testCore } from '../../testing/core.ts'
 import { testSpec } from '../../testing/domain-spec.ts'
 import { recordKey } from '../../testing/keys.ts'
 import { storedValue } from '../../testing/stored-values.ts'
+import { hardwareOf } from '../../vms/domain-xml/spec.ts'
+import { runningCpuOf } from '../../vms/migration/migration.rules.ts'
+import { memberStore } from '../membership/member.store.ts'
 import type { MovingVm } from '../placement/placement.port.ts'
 import { chooseOtherHost, judgeOtherHosts } from './other-host.ts'
 
@@ -153,5 +156,41 @@ test('a running VM goes to a host whose processor and version it can continue on
   vm.config.disks = [{ id: newId(), volumeId, bus: 'virtio' }]
   await expect(moving(false)).rejects.toThrow('can open the disks in the pool "san" only after the VM was shut down')
   expect(await chooseOtherHost(vm, {}, [], cluster)).toMatchObject({ id: bravo })
+  await core.close()
+})
+
+test('a VM needs the CPUs that it is pinned to, and while it runs also its manufacturer and features', async () => {
+  const core = testCore()
+  const host = async (id: string, name: string, vendor: string, features: string[], nodes = ['0-7']) => {
+    const ports = { api: 1, store: 2, storePeers: 3, gossip: 4 }
+    const member = { name, addresses: [], port: 443, ports, version: '2.0.0', level: 2, voter: true }
+    const guestCpu = { vendor, model: 'any', features, missing: [] }
+    const joinedAt = '2026-01-01T00:00:00.000Z'
+    await memberStore(core.store).put(id, { format: 1, state: 'active', ...member, joinedAt, guestCpu }, 0)
+    return { id, name, state: { status: 'online', cpu: { threads: 8, nodes }, memoryBytes: 2 ** 35 } } as Host
+  }
+  const hosts = [
+    await host(core.hostId, 'alpha', 'Intel', ['md-clear', 'amx-tile']),
+    await host(newId(), 'bravo', 'AMD', ['md-clear']),
+    await host(newId(), 'charlie', 'Intel', ['amx-tile']),
+    await host(newId(), 'delta', 'Intel', ['md-clear'], ['0-3']),
+    await host(newId(), 'echo', 'Intel', ['md-clear'], ['0-5']),
+    await host(newId(), 'foxtrot', 'Intel', ['md-clear']),
+  ]
+  const all = { hosts: async () => hosts, vms: async () => [], pools: async () => [] }
+  const started = hardwareOf(testSpec({ cpuModel: 'x86-64-v3', pinnedCpus: '6-7' }))
+  const running = runningCpuOf({ ...started, cpuFeatures: ['md-clear'] })
+  const { config } = testSpec({ cpuModel: 'x86-64-v3', pinnedCpus: '4-5' })
+  const judged = await judgeOtherHosts({ name: 'web', hostId: core.hostId, config, running }, [], {
+    store: core.store,
+    all,
+  })
+  expect(judged.hosts.map(({ problem, liveProblem }) => [problem !== null, liveProblem])).toEqual([
+    [false, 'bravo has a CPU from AMD, and the VM is running on one from Intel.'],
+    [false, 'charlie lacks CPU features that the running VM uses: md-clear.'],
+    [true, 'delta has no CPU 4, to which the VM is pinned.'],
+    [false, 'echo has no CPU 6, to which the VM is pinned.'],
+    [false, null],
+  ])
   await core.close()
 })

@@ -1,9 +1,11 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
 import type { Store } from '../../core/store/store.ts'
-import type { Host } from '../../host/overview/host.schema.ts'
+import type { GuestCpu, Host } from '../../host/overview/host.schema.ts'
 import { compareVersions } from '../../host/updates/version.rules.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
+import { whyCpuCannotContinue } from '../../vms/hardware/cluster-cpu.rules.ts'
+import { whyCannotPin } from '../../vms/hardware/cpu-layout.rules.ts'
 import { neededCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
 import { whyHostCannotRun } from '../../vms/hardware/presets.rules.ts'
 import type { Vm, VmConfig } from '../../vms/vm.schema.ts'
@@ -31,6 +33,8 @@ interface Lists {
   hosts: Host[]
   vms: Vm[]
   pools: Pool[]
+  /** By host id. */
+  guestCpus: ReadonlyMap<string, GuestCpu | undefined>
 }
 
 const ADVICE: Partial<Record<Reference[0], string>> = {
@@ -60,9 +64,10 @@ const imagesOf = ({ cdromImageId, driversImageId }: VmConfig) => [cdromImageId, 
 
 const idsOf = (references: readonly Reference[]): string[] => references.flatMap(([, , id]) => id ?? [])
 
-const listsOf = async ({ all }: Cluster): Promise<Lists> => {
+const listsOf = async ({ store, all }: Cluster): Promise<Lists> => {
   const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
-  return { hosts, vms, pools }
+  const guestCpus = new Map((await memberStore(store).list()).map(({ id, guestCpu }) => [id, guestCpu]))
+  return { hosts, vms, pools, guestCpus }
 }
 
 /** What only the host of the VM has, and what to do about it. */
@@ -102,8 +107,9 @@ async function capacitiesFor(
   vm: MovingVm,
   references: readonly Reference[],
   planned: readonly IncomingVm[],
-  { store, lists: { hosts, vms, pools }, isSent = false }: { store: Store; lists: Lists; isSent?: boolean },
+  { store, lists, isSent = false }: { store: Store; lists: Lists; isSent?: boolean },
 ): Promise<HostCapacity[]> {
+  const { hosts, vms, pools } = lists
   const others = hosts.filter(({ id }) => id !== vm.hostId)
   const capacities = capacitiesOf(others, vms, pools)
   // A migration to a host that accepts no VMs will fail, and must not tie the other VMs of its affinity rules to it.
@@ -129,7 +135,7 @@ async function capacitiesFor(
       (cannotRun ? 'runs in an emulator, which cannot run it' : null) ??
       (stuck ? `does not have the image "${stuck.name}", and cannot copy it` : null) ??
       (isTooOld(candidate.id) ? 'has an older version, which cannot take this VM: update it first' : null) ??
-      (vm.running && host ? (whyNotWhileRunning(vm, host, hosts, exclusive) ?? null) : null)
+      (vm.running && host ? (whyNotWhileRunning(vm, host, lists, exclusive) ?? null) : null)
     return { ...withIncoming(candidate, incoming, vms), problem, copies }
   })
   return await withRules(store, vm, { capacities: candidates, vms, incoming })
@@ -139,16 +145,20 @@ async function capacitiesFor(
 function whyNotWhileRunning(
   { hostId, running }: MovingVm,
   host: Host,
-  hosts: readonly Host[],
+  { hosts, guestCpus }: Lists,
   exclusive: string | undefined,
 ): string | undefined {
   if (exclusive !== undefined) return `can open the disks in the pool "${exclusive}" only after the VM was shut down`
   // QEMU understands the memory that an earlier version sends, but not the other way round.
   if (isOlder(host, hosts, hostId)) return 'has an older version, which cannot take a running VM: update it first'
   const cpu = hosts.find(({ id }) => id === hostId)?.state.cpu.model
-  return running?.needsSameCpu && host.state.cpu.model !== cpu
-    ? 'has another processor, and this VM uses all features of the current one'
-    : undefined
+  if (running?.needsSameCpu && host.state.cpu.model !== cpu)
+    return 'has another processor, and this VM uses all features of the current one'
+  const { onKvm, layout = {} } = running ?? {}
+  return (
+    (onKvm && whyCpuCannotContinue(onKvm.features, guestCpus.get(hostId), guestCpus.get(host.id))) ??
+    whyCannotPin(layout, host.state.cpu.nodes)
+  )
 }
 
 /** A test for hosts whose version supports a lower feature level than that of the host `than`. */
@@ -164,6 +174,7 @@ const isOlder = (host: Host | undefined, hosts: readonly Host[], than: string): 
 const needsOf = ({ config }: MovingVm) => ({
   cpus: config.cpus,
   cpuLevel: neededCpuLevel(config),
+  cpuLayout: config,
   memoryMiB: config.memoryMiB,
   diskGiB: 0,
   only: [],
@@ -242,7 +253,7 @@ export async function judgeOtherHosts(
     const poolIds = pools.filter(pool => takes(candidate.id, pool)).map(({ id }) => id)
     const problem = copied.length > 0 && poolIds.length === 0 ? 'has no pool that takes its disks' : null
     const host = hostOf(candidate.id)
-    const whileRunning = (running && host && whyNotWhileRunning(vm, host, lists.hosts, exclusive)) ?? null
+    const whileRunning = (running && host && whyNotWhileRunning(vm, host, lists, exclusive)) ?? null
     return { ...candidate, problem: candidate.problem ?? problem, poolIds, whileRunning }
   })
   const able = running ? candidates.filter(({ whileRunning }) => whileRunning === null) : []

@@ -1,4 +1,5 @@
 import type { Host } from '../../host/overview/host.schema.ts'
+import type { CpuLayout } from '../../vms/hardware/cpu-layout.rules.ts'
 import type { VmConfig } from '../../vms/vm.schema.ts'
 
 /** A VM to be migrated. */
@@ -10,7 +11,15 @@ export interface MovingVm {
   /** The settings and volumes that its snapshots contain. */
   readonly snapshots?: readonly { readonly config: VmConfig; readonly volumeIds: readonly string[] }[]
   /** Set for a live migration: the guest keeps its current CPU model. */
-  readonly running?: { readonly needsSameCpu: boolean } | undefined
+  readonly running?: RunningCpu | undefined
+}
+
+export interface RunningCpu {
+  readonly needsSameCpu: boolean
+  /** Absent for an emulated CPU, which is the same on all hosts. Without `features`, it has all of its host. */
+  readonly onKvm?: { readonly features?: readonly string[] }
+  /** What it was started with, which may differ from its config. */
+  readonly layout?: CpuLayout
 }
 
 export interface MoveTo {

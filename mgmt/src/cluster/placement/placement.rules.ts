@@ -1,3 +1,4 @@
+import { type CpuLayout, whyCannotPin } from '../../vms/hardware/cpu-layout.rules.ts'
 import { whyCpuUnsuitable } from '../../vms/hardware/cpu-level.rules.ts'
 
 /** The requirements of a new VM. */
@@ -5,6 +6,7 @@ export interface Needs {
   readonly cpus: number
   /** The x86-64 level of its CPU; 0 for any. */
   readonly cpuLevel: number
+  readonly cpuLayout?: CpuLayout
   readonly memoryMiB: number
   readonly diskGiB: number
   /** A requirement that only one host meets, for example an image, as text. */
@@ -20,6 +22,8 @@ export interface HostCapacity {
   readonly threads: number
   /** The x86-64 level of its CPU, if known. */
   readonly cpuLevel?: number | undefined
+  /** The CPUs of each of its NUMA nodes, if known. */
+  readonly cpuNodes?: readonly string[] | undefined
   readonly givenCpus: number
   readonly memoryMiB: number
   readonly givenMemoryMiB: number
@@ -59,11 +63,12 @@ export const freeMiB = ({ memoryMiB, givenMemoryMiB }: HostCapacity): number =>
   memoryMiB - HOST_MEMORY_MIB - givenMemoryMiB
 
 /** Why this host is not suitable, as text that follows its name. */
-export function whyNotOn(host: HostCapacity, { cpus, cpuLevel, memoryMiB, diskGiB, only }: Needs): string | undefined {
+export function whyNotOn(host: HostCapacity, needs: Needs): string | undefined {
+  const { cpus, cpuLevel, cpuLayout = {}, memoryMiB, diskGiB, only } = needs
   if (host.problem !== null) return host.problem
   const elsewhere = only.find(({ hostId }) => hostId !== host.id)
   if (elsewhere !== undefined) return `does not have ${elsewhere.what}`
-  const unsuitable = whyCpuUnsuitable(cpuLevel, host.cpuLevel)
+  const unsuitable = whyCpuUnsuitable(cpuLevel, host.cpuLevel) ?? whyCannotPin(cpuLayout, host.cpuNodes)
   if (unsuitable !== undefined) return unsuitable
   if (cpus > host.threads * CPUS_PER_THREAD) return `has only ${host.threads} CPU threads, too few for ${cpus} vCPUs`
   if (memoryMiB > freeMiB(host)) return `has ${gib(freeMiB(host))} of memory free, but ${gib(memoryMiB)} are needed`

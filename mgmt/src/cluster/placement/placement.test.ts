@@ -40,7 +40,7 @@ describe('a new VM without a requested host', () => {
     const { body } = await create({ name: 'movable' })
     await expect
       .poll(async () => (await alpha?.send('GET', `/api/v1/vms/${body.resourceId}`, headers))?.json().config?.cpuModel)
-      .toBe('x86-64-v2')
+      .toBe('cluster')
     const { body: newer } = await create({ name: 'newer', cpuModel: 'x86-64-v3' })
     expect(await logOf(newer.taskId)).toContainEqual(expect.stringMatching(/^Placed on alpha, the only suitable host/))
   })

@@ -7,7 +7,7 @@ import { networkKind } from '../../network/network.kind.ts'
 import { imageKind, poolKind, volumeKind } from '../../storage/storage.kind.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { neededCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
-import { CpuModel } from '../../vms/hardware/hardware.schema.ts'
+import { HardwareOptions } from '../../vms/hardware/hardware.schema.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
 import type { Choice } from '../peers/chosen.ts'
@@ -29,7 +29,7 @@ const Wanted = z.object({
   name: z.string(),
   cpus: z.number().default(2),
   memoryMiB: z.number().default(2048),
-  cpuModel: CpuModel.optional(),
+  ...HardwareOptions.pick({ cpuModel: true, sockets: true, numa: true, pinnedCpus: true }).shape,
   hardwareVirtualisation: z.boolean().optional(),
   disks: z
     .array(
@@ -173,6 +173,7 @@ export function capacitiesOf(hosts: readonly Host[], vms: readonly Vm[], pools: 
       problem,
       threads: state.cpu.threads,
       cpuLevel: state.cpu.level,
+      cpuNodes: state.cpu.nodes,
       vms: own.length,
       givenCpus: on.reduce((sum, vm) => sum + vm.config.cpus, 0),
       memoryMiB: state.memoryBytes / MIB,
@@ -219,7 +220,7 @@ export async function chooseForVm(body: unknown, store: Store, all: AllHosts): P
     else sizes.set(poolId, (sizes.get(poolId) ?? 0) + sizeGiB)
   }
   const { cpus, memoryMiB } = wanted
-  const needs: Needs = { cpus, cpuLevel: neededCpuLevel(wanted), memoryMiB, diskGiB, only }
+  const needs: Needs = { cpus, cpuLevel: neededCpuLevel(wanted), cpuLayout: wanted, memoryMiB, diskGiB, only }
   const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
   const stored = imageIds.map((id): Reference => ['images', 'image', id])
   const away = await unreachablePools(store, [...references, ...stored], pools)

@@ -29,6 +29,10 @@ const FEATURES: Readonly<Record<string, number>> = {
   'vlan-trunk-lists': 2,
   'vm-emulated-devices': 2,
   'vm-identity': 2,
+  'vm-io-queues': 2,
+  'vm-numa-pinning': 2,
+  'vm-cluster-cpu': 2,
+  'vm-nested-virtualisation': 2,
 }
 
 const ApiInfo = z

@@ -2,6 +2,8 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { listDisks } from '../../system/disks/lsblk.ts'
 import { readText, readTextNow, replaceFile } from '../../system/files/files.ts'
+import { Virsh } from '../../system/libvirt/virsh.ts'
+import { readHypervisorCpu } from '../../system/libvirt/virsh-cpu.ts'
 import { readMachineId } from '../../system/machine/machine-id.ts'
 import {
   readBootTime,
@@ -15,6 +17,7 @@ import {
   hasKvm,
   interfaceAddresses,
   listHardwareInterfaces,
+  readCpuNodes,
   readDmi,
   readHardwareInterfaces,
   readInterface,
@@ -76,11 +79,13 @@ export function createLinuxHostDriver({ version, uplinkBridge, runDir }: LinuxHo
         live,
         bootedAt: bootedAt === null ? null : new Date(bootedAt).toISOString(),
         system,
-        cpu,
+        cpu: { ...cpu, nodes: await readCpuNodes() },
         memoryBytes,
         disks,
       }
     },
+
+    guestCpu: async () => ((await hasKvm()) ? await readHypervisorCpu(new Virsh()) : undefined),
 
     async nics() {
       const addresses = interfaceAddresses()

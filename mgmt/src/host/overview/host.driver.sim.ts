@@ -141,6 +141,10 @@ export function createSimHostDriver(options: SimHostOptions): HostDriver {
       return { ...facts, cpu: { ...facts.cpu, level: host.cpuLevel }, live }
     },
 
+    async guestCpu() {
+      return { vendor: 'AMD', model: 'EPYC-Genoa', features: ['aes', 'pcid', 'sse4.2', 'svm'], missing: [] }
+    },
+
     async nics(hostId) {
       // Each observation asks for them. A service that missed the reboot would wait for it forever.
       const wasDown = unnoticed.delete(hostId)

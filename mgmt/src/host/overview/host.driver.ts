@@ -1,4 +1,4 @@
-import type { Host, HostAction } from './host.schema.ts'
+import type { GuestCpu, Host, HostAction } from './host.schema.ts'
 
 type HostState = Host['state']
 
@@ -38,6 +38,8 @@ export interface HostDriver {
   /** Ids and names of the managed hosts; the first one runs this service. */
   hosts(): Promise<HostIdentity[]>
   facts(hostId: string): Promise<HostFacts>
+  /** Undefined without KVM. */
+  guestCpu(hostId: string): Promise<GuestCpu | undefined>
   /** Network interfaces with their current addresses. */
   nics(hostId: string): Promise<HostState['nics']>
   sample(hostId: string): Promise<HostSample>

@@ -1,6 +1,6 @@
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { Host, Virtualisation } from './host.schema.ts'
+import type { GuestCpu, Host, Virtualisation } from './host.schema.ts'
 
 /** Hosts, for other features. */
 export interface HostPort {
@@ -27,4 +27,8 @@ export interface HostPowerPort {
 /** Capabilities of a host. */
 export interface PlatformPort {
   virtualisation(hostId: string): Virtualisation
+  /** The CPUs of each NUMA node; undefined until the host has responded. */
+  cpuNodes(hostId: string): readonly string[] | undefined
+  /** Read once, when it is first needed. Undefined without KVM, and after a failure, which is logged. */
+  guestCpu(hostId: string): Promise<GuestCpu | undefined>
 }

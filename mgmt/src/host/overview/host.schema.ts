@@ -24,6 +24,17 @@ export const HostNic = z.strictObject({
 export const Virtualisation = z.enum(['hardware', 'emulated', 'none'])
 export type Virtualisation = z.infer<typeof Virtualisation>
 
+/** The CPU that a host can give its guests under KVM, in libvirt's names. */
+export const GuestCpu = z.strictObject({
+  vendor: z.string(),
+  /** The closest named model. */
+  model: z.string(),
+  features: z.array(z.string()),
+  /** Features of that model which the host lacks. */
+  missing: z.array(z.string()),
+})
+export type GuestCpu = z.infer<typeof GuestCpu>
+
 export const Maintenance = z.enum(['off', 'entering', 'on'])
 
 export const Host = z.strictObject({
@@ -53,6 +64,7 @@ export const Host = z.strictObject({
       cores: z.number().int(),
       threads: z.number().int(),
       level: z.number().int().optional().meta({ description: 'highest CPU level (x86-64-vN) that its VMs can use' }),
+      nodes: z.array(z.string()).optional().meta({ description: 'CPUs of each NUMA node, such as `0-15,32-47`' }),
     }),
     memoryBytes: z.number(),
     disks: z.array(HostDiskSummary),

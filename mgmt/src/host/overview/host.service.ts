@@ -15,7 +15,7 @@ import { HostMonitor } from './host.monitor.ts'
 import { offlineView } from './host.offline.ts'
 import type { HostPort, PlatformPort } from './host.port.ts'
 import { actionTitle, countersOf, virtualisationOf, visibleState, whyNotAct, whyNotConfirmed } from './host.rules.ts'
-import type { Host, HostAction } from './host.schema.ts'
+import type { GuestCpu, Host, HostAction } from './host.schema.ts'
 import { type HostRecord, hostStore, validHostName } from './host.store.ts'
 
 export interface HostPorts {
@@ -23,6 +23,8 @@ export interface HostPorts {
   guestShutdown: GuestShutdownPort
   maintenance: Pick<MaintenancePort, 'stateOf'>
 }
+
+const GUEST_CPU_RETRY_MS = 60_000
 
 export interface HostServiceOptions {
   /** Milliseconds between two samples; 0 disables them (tests call `tick`). */
@@ -76,6 +78,7 @@ export function createHostService(
   const hosts = new Map<string, KnownHost>()
   const listeners = new Set<() => void>()
   const closing = new AbortController()
+  const guestCpus = new Map<string, Promise<GuestCpu | undefined>>()
   let timer: NodeJS.Timeout | undefined
   let ticking: Promise<void> | undefined
 
@@ -248,6 +251,18 @@ export function createHostService(
 
     hostName: id => hosts.get(id)?.record.name ?? '',
     virtualisation: id => virtualisation(hosts.get(id)),
+    cpuNodes: id => hosts.get(id)?.monitor.state()?.cpu.nodes,
+    guestCpu(id) {
+      const reading =
+        guestCpus.get(id) ??
+        driver.guestCpu(id).catch(error => {
+          core.log.warn({ err: error }, 'the CPU features for guests could not be read')
+          setTimeout(() => guestCpus.delete(id), GUEST_CPU_RETRY_MS).unref()
+          return undefined
+        })
+      guestCpus.set(id, reading)
+      return reading
+    },
     hostIds: () => (hosts.size === 0 ? [core.hostId] : [...hosts.keys()]),
 
     onChange(listener) {

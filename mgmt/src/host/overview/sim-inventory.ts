@@ -19,7 +19,13 @@ export function simulatedFacts(index: number, version: string, bootedAt: string)
       serial: `SIM${letter}0${1000 + index}`,
       firmware: 'UEFI Simulated Systems 2.4.1',
     },
-    cpu: { model: 'AMD EPYC 9124 16-Core Processor', sockets: 1, cores: 16, threads: 32 },
+    cpu: {
+      model: 'AMD EPYC 9124 16-Core Processor',
+      sockets: 1,
+      cores: 16,
+      threads: 32,
+      nodes: ['0-7,16-23', '8-15,24-31'],
+    },
     memoryBytes: 128 * GIB,
     disks: [
       simulatedDisk('nvme0n1', `${letter}N0`, 1.92e12, 'nvme', false),

@@ -199,6 +199,12 @@ export class Virsh {
     await this.#run({ name: 'setvcpus', options: ['--live'], args: [domain, String(count)] })
   }
 
+  /** The same for a single CPU. */
+  async setCpu(domain: string, id: number, enable: boolean): Promise<void> {
+    const options = ['--live', enable ? '--enable' : '--disable']
+    await this.#run({ name: 'setvcpu', options, args: [domain, String(id)] })
+  }
+
   /** Sets parameters of the scheduler (`cpu_shares=100`) for the running domain. */
   async tuneCpus(domain: string, parameters: readonly string[]): Promise<void> {
     await this.#run({ name: 'schedinfo', options: ['--live'], args: [domain, ...parameters] })
@@ -209,8 +215,12 @@ export class Virsh {
     await this.alone('blkdeviotune', [domain, target, '--live', ...limits], { timeoutMs: SHORT_MS })
   }
 
-  /** Asks the guest to use this much of its memory device. */
-  async requestMemory(domain: string, mib: number): Promise<void> {
+  /** Asks the guest to use this much of its memory device, or of the one in a NUMA node. */
+  async requestMemory(domain: string, mib: number, node?: number): Promise<void> {
+    if (node !== undefined) {
+      const args = [domain, '--live', '--node', String(node), '--requested-size', `${mib}MiB`]
+      return void (await this.alone('update-memory-device', args, { timeoutMs: SHORT_MS }))
+    }
     const options = ['--live', '--requested-size']
     await this.#run({ name: 'update-memory-device', options, args: [`${mib}MiB`, domain] })
   }

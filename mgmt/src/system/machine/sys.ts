@@ -1,5 +1,5 @@
 import { constants, existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
-import { access, readFile } from 'node:fs/promises'
+import { access, readdir, readFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { basename } from 'node:path'
 
@@ -147,4 +147,12 @@ export function interfaceAddresses(): Map<string, string[]> {
     }
   }
   return found
+}
+
+/** The online CPUs of each NUMA node, such as `0-15,32-47`. A node may have only memory. */
+export async function readCpuNodes(): Promise<string[]> {
+  const names = await readdir('/sys/devices/system/node').catch(() => [])
+  const numbers = names.flatMap(name => /^node(\d+)$/.exec(name)?.[1] ?? []).toSorted((a, b) => Number(a) - Number(b))
+  const files = numbers.length > 0 ? numbers.map(number => `node/node${number}/cpulist`) : ['cpu/online']
+  return files.map(file => attributeNow(`/sys/devices/system/${file}`) ?? '')
 }

@@ -32,7 +32,8 @@ function configOf(
   customise: Customise | undefined,
 ): VmConfig {
   const { template: _, protected: _protected, usbDevices: _usb, pciDevices: _pci, ...others } = withOwnIdentity(source)
-  const { customisation: _former, cloudInit, ...original } = others
+  // Pinned clones would compete for the same host CPUs.
+  const { customisation: _former, pinnedCpus: _pinned, cloudInit, ...original } = others
   const hostName = hostNameOfClone(name)
   const nics = original.nics.map(nic => ({ ...nic, id: newId(), mac: newMac() }))
   return {

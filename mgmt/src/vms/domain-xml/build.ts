@@ -11,9 +11,9 @@ import {
   seedElement,
   serialElement,
 } from './devices.ts'
-import { diskThreadElement, onDiskThread } from './disk-thread.ts'
 import { type El, el, elements, writeXml } from './el.ts'
 import { setIdentity } from './identity.ts'
+import { ioThreadsElement, onIoThreads, setIoThreads } from './io-threads.ts'
 import { applyLayout, targetNamer } from './layout.ts'
 import {
   clockElement,
@@ -26,6 +26,7 @@ import {
   osElement,
 } from './machine.ts'
 import { recordMaxMemory } from './memory-hotplug.ts'
+import { setNetworkQueues } from './network-queues.ts'
 import {
   clipboardElement,
   cpuTuneElements,
@@ -36,6 +37,7 @@ import {
 } from './options.ts'
 import { pciElement } from './pci.ts'
 import { addPorts, plugIntoPorts } from './ports.ts'
+import { recordOptions } from './recorded-options.ts'
 import { alias, type Hardware, hardwareOf } from './spec.ts'
 
 /** A libvirt domain for a new VM. Pure; the reasons for the choices are in docs/adr/0005. */
@@ -52,11 +54,11 @@ export function buildDomain(spec: VmSpec): string {
     el('metadata', {}, metadataElement(hardware)),
     ...memoryElements(hardware),
     cpuCountElement(hardware),
-    diskThreadElement(),
+    ioThreadsElement(1),
     ...(tuning.length > 0 ? [el('cputune', {}, ...tuning)] : []),
     osElement(spec.id, hardware, spec.layout?.machine),
     el('features', {}, el('acpi'), el('apic'), el('vmport', { state: 'off' }), enlightenmentsElement(hardware)),
-    cpuElement(hardware),
+    cpuElement(hardware, spec.clusterCpu),
     clockElement(hardware),
     el('on_poweroff', {}, 'destroy'),
     el('on_reboot', {}, 'restart'),
@@ -65,7 +67,11 @@ export function buildDomain(spec: VmSpec): string {
     el('pm', {}, el('suspend-to-mem', { enabled: 'no' }), el('suspend-to-disk', { enabled: 'no' })),
     devices,
   )
-  for (const disk of elements(devices, 'disk')) onDiskThread(root, disk)
+  for (const disk of elements(devices, 'disk')) onIoThreads(root, disk)
+  // Without the setting, the SCSI controller stays in the main loop, where earlier versions had it.
+  if (spec.config.ioThreads !== undefined) setIoThreads(root, spec.config.ioThreads)
+  recordOptions(root, spec.config)
+  setNetworkQueues(root)
   connectDisks(root, devices, hardware.disks)
   addPorts(devices, hardware)
   plugIntoPorts(devices)

@@ -1,3 +1,4 @@
+import type { ClusterCpu } from '../hardware/cluster-cpu.rules.ts'
 import { GUESTS } from '../hardware/guest-os.rules.ts'
 import { withPresets } from '../hardware/hardware.rules.ts'
 import { type El, el } from './el.ts'
@@ -57,9 +58,24 @@ export function topologyElement({ maxCpus, options }: Hardware): El {
   return el('topology', { sockets, dies: 1, cores: maxCpus / sockets / threads, threads })
 }
 
-export function cpuElement(hardware: Hardware): El {
+/** All features are listed, so that those of the running VM can be compared with a host's. This host has them. */
+const clusterCpuElement = ({ model, features, disabled }: ClusterCpu, topology: El): El =>
+  el(
+    'cpu',
+    { mode: 'custom', match: 'exact', check: 'none' },
+    el('model', { fallback: 'forbid' }, model),
+    topology,
+    ...features.map(name => el('feature', { policy: 'require', name })),
+    ...disabled.map(name => el('feature', { policy: 'disable', name })),
+  )
+
+export function cpuElement(hardware: Hardware, clusterCpu?: ClusterCpu | null): El {
   const topology = topologyElement(hardware)
-  const baseline = cpuModelElement(withPresets(hardware.options), topology)
+  const { cpuModel } = withPresets(hardware.options)
+  if (cpuModel === 'cluster' && clusterCpu) return clusterCpuElement(clusterCpu, topology)
+  // Until a start determines the cluster baseline. Emulated CPUs are the same on all hosts.
+  const placeholder = hardware.hardwareVirtualisation ? 'x86-64-v2' : 'host'
+  const baseline = cpuModelElement(cpuModel === 'cluster' ? placeholder : cpuModel, topology)
   if (baseline !== null) return baseline
   return hardware.hardwareVirtualisation
     ? el('cpu', { mode: 'host-passthrough', check: 'none', migratable: 'on' }, topology)
@@ -73,18 +89,3 @@ export const memoryElements = (hardware: Hardware): El[] => [
 
 export const cpuCountElement = ({ cpus, maxCpus }: Hardware): El =>
   el('vcpu', { placement: 'static', current: cpus < maxCpus ? cpus : null }, String(maxCpus))
-
-/** A device for memory hot-plug and hot-unplug. */
-export const memoryDeviceElement = (sizeMiB: number, requestedMiB: number): El =>
-  el(
-    'memory',
-    { model: 'virtio-mem' },
-    el(
-      'target',
-      {},
-      el('size', { unit: 'MiB' }, String(sizeMiB)),
-      el('node', {}, '0'),
-      el('block', { unit: 'MiB' }, '2'),
-      el('requested', { unit: 'MiB' }, String(requestedMiB)),
-    ),
-  )

@@ -1,12 +1,19 @@
 import { isDeepStrictEqual } from 'node:util'
 import { OPTION_PRESETS, OPTIONS, type Options } from '../hardware/hardware.rules.ts'
-import { CpuModel, CpuPriority, Resolution, Watchdog } from '../hardware/hardware.schema.ts'
+import { CpuPriority, Resolution, Watchdog } from '../hardware/hardware.schema.ts'
+import { LIMITS } from '../hardware/limits.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import { attribute, type El, el, elements, find, put, remove, text } from './el.ts'
+import { ioThreadsIn, setIoThreads } from './io-threads.ts'
+import { setNetworkQueues } from './network-queues.ts'
 import { isOwnPci, pciElement, pciOf } from './pci.ts'
+import { recordedOptions, recordOptions } from './recorded-options.ts'
+
+const LEVELS = ['x86-64-v2', 'x86-64-v3'] as const
+type Level = (typeof LEVELS)[number]
 
 /** libvirt's CPU models for baselines, with AES. The disabled features are missing in CPUs of the other vendor. */
-const MODELS: Record<Exclude<Options['cpuModel'], 'host'>, { name: string; without: string[] }> = {
+const MODELS: Record<Level, { name: string; without: string[] }> = {
   'x86-64-v2': { name: 'Westmere', without: [] },
   'x86-64-v3': { name: 'Haswell-noTSX', without: ['pcid', 'invpcid', 'erms'] },
 }
@@ -20,7 +27,7 @@ const SHARES: Record<Options['cpuPriority'], number> = { low: 25, normal: 100, h
 const PERIOD_US = 100_000
 
 /** The CPU baseline model; null when the guest may use all features of its host. */
-export function cpuModelElement({ cpuModel }: Pick<Options, 'cpuModel'>, ...parts: (El | null)[]): El | null {
+export function cpuModelElement(cpuModel: Level | 'host', ...parts: (El | null)[]): El | null {
   if (cpuModel === 'host') return null
   const { name, without } = MODELS[cpuModel]
   return el(
@@ -101,9 +108,11 @@ export function optionsIn(root: El): Options {
     each => attribute(each, 'name') === 'secure-boot',
   )
   return {
-    cpuModel: CpuModel.options.find(each => each !== 'host' && MODELS[each].name === model) ?? 'host',
+    cpuModel: LEVELS.find(each => MODELS[each].name === model) ?? 'host',
     sockets: Number(attribute(topology, 'sockets') ?? 1),
     threads: Number(attribute(topology, 'threads') ?? 1),
+    ...recordedOptions(root),
+    ioThreads: Math.min(ioThreadsIn(root).length || 1, LIMITS.ioThreads),
     cpuPriority: CpuPriority.options.find(each => SHARES[each] === shares) ?? 'normal',
     cpuLimitPercent: quota <= 0 ? 100 : Math.round((quota * 100) / Number(text(find(tune, 'period')) ?? PERIOD_US)),
     watchdog: Watchdog.safeParse(attribute(find(devices, 'watchdog'), 'action')).data ?? OPTION_PRESETS.watchdog,
@@ -132,6 +141,10 @@ export function patchOptions(root: El, devices: El, config: VmConfig, wanted: Op
   const changed = new Set(
     OPTIONS.filter(key => config[key] !== undefined && !isDeepStrictEqual(current[key], wanted[key])),
   )
+  recordOptions(root, config)
+  // Also when it is unchanged: an adapter may be new.
+  if (config.networkQueues !== undefined) setNetworkQueues(root)
+  if (changed.has('ioThreads')) setIoThreads(root, wanted.ioThreads)
   if (changed.has('cpuPriority') || changed.has('cpuLimitPercent')) {
     const tune = find(root, 'cputune') ?? el('cputune')
     remove(tune, child => ['shares', 'period', 'quota'].includes(child.name))

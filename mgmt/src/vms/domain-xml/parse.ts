@@ -9,7 +9,7 @@ import { attribute, type El, elements, find, parseXml, text } from './el.ts'
 import { layoutIn } from './layout.ts'
 import { optionsIn } from './options.ts'
 import { pathOf } from './source.ts'
-import { alias, aliasOf, type Boot, type Disk, type Hardware, METADATA_NAMESPACE, type Nic } from './spec.ts'
+import { alias, aliasOf, type Boot, type Disk, type Hardware, type Nic, ownMetadata } from './spec.ts'
 import { vlanIn } from './vlan.ts'
 
 /** A libvirt domain in the terms of this service. Tolerant: any tool may have created it, in any way. */
@@ -121,9 +121,12 @@ function bootOrder(devices: El | undefined): Boot[] {
     .map(group => group.kind)
 }
 
-/** Our element in the metadata. */
-export const ownMetadata = (root: El): El | undefined =>
-  elements(find(root, 'metadata')).find(each => Object.values(each.attributes).includes(METADATA_NAMESPACE))
+/** libvirt sets `check` when it has asked the running QEMU. */
+function cpuFeaturesIn(cpu: El | undefined): Pick<Hardware, 'cpuFeatures'> {
+  if (attribute(cpu, 'mode') !== 'custom' || attribute(cpu, 'check') !== 'full') return {}
+  const required = elements(cpu, 'feature').filter(each => attribute(each, 'policy') === 'require')
+  return { cpuFeatures: required.flatMap(each => attribute(each, 'name') ?? []) }
+}
 
 export function hardwareIn(root: El): Hardware {
   const devices = find(root, 'devices')
@@ -148,6 +151,7 @@ export function hardwareIn(root: El): Hardware {
     driversPath: pathOf(disks.find(isDrivers)) ?? null,
     hasSeed: disks.some(isSeed),
     nics: elements(devices, 'interface').flatMap(nicOf),
+    ...cpuFeaturesIn(find(root, 'cpu')),
   }
 }
 

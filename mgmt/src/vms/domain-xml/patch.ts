@@ -14,9 +14,9 @@ import {
 } from './devices.ts'
 import { limitsElement } from './disk-limits.ts'
 import { isQcow2OnDevice, spaceIn } from './disk-space.ts'
-import { onDiskThread } from './disk-thread.ts'
 import { attribute, type El, el, elements, find, parseXml, put, remove, writeXml } from './el.ts'
 import { setIdentity } from './identity.ts'
+import { onIoThreads } from './io-threads.ts'
 import {
   clockElement,
   cpuCountElement,
@@ -30,10 +30,10 @@ import {
 } from './machine.ts'
 import { recordMaxMemory } from './memory-hotplug.ts'
 import { patchOptions } from './options.ts'
-import { hardwareIn, ownMetadata } from './parse.ts'
+import { hardwareIn } from './parse.ts'
 import { addPorts, plugIntoPorts } from './ports.ts'
 import { pathOf, setSource } from './source.ts'
-import { alias, aliasOf, type Disk, type Hardware, hardwareOf, type Nic } from './spec.ts'
+import { alias, aliasOf, type Disk, type Hardware, hardwareOf, type Nic, ownMetadata } from './spec.ts'
 
 /**
  * The definition `xml` from libvirt, changed to match `spec`. Only elements that belong to this service are changed,
@@ -67,7 +67,8 @@ function patchMachine(root: El, spec: VmSpec, hardware: Hardware): void {
   if (before.cpus !== hardware.cpus || before.maxCpus !== hardware.maxCpus) put(root, cpuCountElement(hardware))
   const isNew = (key: 'cpuModel' | 'sockets' | 'threads' | 'secureBoot') =>
     spec.config[key] !== undefined && before.options[key] !== hardware.options[key]
-  if (typeChanges || isNew('cpuModel')) put(root, cpuElement(hardware))
+  if (typeChanges || isNew('cpuModel') || spec.clusterCpu !== undefined)
+    put(root, cpuElement(hardware, spec.clusterCpu))
   patchGuestType(root, hardware, typeChanges)
   const cpu = find(root, 'cpu')
   if (cpu !== undefined && (before.maxCpus !== hardware.maxCpus || isNew('sockets') || isNew('threads')))
@@ -167,7 +168,7 @@ function patchDisks(root: El, devices: El, spec: VmSpec, hardware: Hardware): vo
     }
     remove(devices, device => device === found)
     taken.delete(attribute(find(found, 'target'), 'dev') ?? '')
-    devices.children.push(onDiskThread(root, diskElement(disk, takeTarget(disk.bus, taken))))
+    devices.children.push(onIoThreads(root, diskElement(disk, takeTarget(disk.bus, taken))))
   }
 }
 

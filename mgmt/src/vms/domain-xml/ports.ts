@@ -1,3 +1,4 @@
+import { nodeCount } from '../hardware/cpu-layout.rules.ts'
 import { isOwnController } from './controllers.ts'
 import { attribute, type El, el, elements, find } from './el.ts'
 import { alias, aliasOf, type Hardware } from './spec.ts'
@@ -15,8 +16,10 @@ const rootPorts = (devices: El | undefined) =>
 
 export const portElement = (index: number): El => el('controller', { type: 'pci', index, model: 'pcie-root-port' })
 
-export function addPorts(devices: El, { disks, nics }: Hardware): void {
-  const missing = FIXED_DEVICES + disks.length + nics.length + SPARE_PORTS - rootPorts(devices).length
+export function addPorts(devices: El, { disks, nics, options }: Hardware): void {
+  // Hot-plugged memory is a device in each NUMA node.
+  const spare = SPARE_PORTS + nodeCount(options) - 1
+  const missing = FIXED_DEVICES + disks.length + nics.length + spare - rootPorts(devices).length
   const next = Math.max(0, ...pciControllers(devices).map(indexOf)) + 1
   for (let more = 0; more < missing; more++) devices.children.push(portElement(next + more))
 }

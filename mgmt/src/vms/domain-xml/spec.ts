@@ -1,7 +1,7 @@
 import { chosenOptions, type Options, withPresets } from '../hardware/hardware.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
 import type { BootDevice, VmConfig } from '../vm.schema.ts'
-import { attribute, type El, find } from './el.ts'
+import { attribute, type El, elements, find } from './el.ts'
 
 export type Disk = VmSpec['disks'][number]
 export type Nic = VmSpec['nics'][number]
@@ -23,6 +23,8 @@ export interface Hardware
   /** A second CD, which cloud-init reads. */
   hasSeed: boolean
   nics: Nic[]
+  /** The features that libvirt lists for the named CPU model of a running VM. */
+  cpuFeatures?: string[]
 }
 
 /** Empty limits are the same as none. */
@@ -62,6 +64,10 @@ export const uniqueName = ({ id, name }: Pick<VmSpec, 'id' | 'name'>): string =>
 
 /** Namespace of our element in a domain's metadata; a domain that has it was defined by us. */
 export const METADATA_NAMESPACE = 'https://limiquantix.org/xmlns/vm/1'
+
+/** Our element in the metadata. */
+export const ownMetadata = (root: El): El | undefined =>
+  elements(find(root, 'metadata')).find(each => Object.values(each.attributes).includes(METADATA_NAMESPACE))
 
 /** Aliases of devices, which libvirt keeps for us (it requires the prefix `ua-`). They identify a device later. */
 export const alias = {

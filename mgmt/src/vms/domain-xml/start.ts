@@ -1,7 +1,10 @@
 import { setAddressBits } from './address-bits.ts'
+import { addNumaNodes, pinCpus } from './cpu-layout.ts'
 import { ERROR_POLICY } from './devices.ts'
 import { keepingClusters } from './disk-space.ts'
 import { type El, elements, find, parseXml, writeXml } from './el.ts'
+import { withMemoryHotplug } from './memory-hotplug.ts'
+import { setNesting } from './nesting.ts'
 import { alias, aliasOf } from './spec.ts'
 
 const ourDisks = (root: El): El[] =>
@@ -26,5 +29,14 @@ export const upToDate = (xml: string): string =>
     }
   })
 
-/** The definition for one run of the VM; see `keepingClusters`. */
+/** The definition for a VM that continues from saved memory; see `keepingClusters`. */
 export const withKeptClusters = (xml: string): string => edited(xml, root => ourDisks(root).forEach(keepingClusters))
+
+/** The definition for one run of the VM. */
+export const forOneRun = (xml: string): string =>
+  edited(withMemoryHotplug(xml) ?? xml, root => {
+    ourDisks(root).forEach(keepingClusters)
+    addNumaNodes(root)
+    pinCpus(root)
+    setNesting(root)
+  })

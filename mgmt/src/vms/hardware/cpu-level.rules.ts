@@ -2,8 +2,8 @@ import type { VmConfig } from '../vm.schema.ts'
 
 type CpuModel = NonNullable<VmConfig['cpuModel']>
 
-/** The x86-64 level that a processor needs for each model; none for the model of its host. */
-const LEVELS: Record<CpuModel, number> = { host: 0, 'x86-64-v2': 2, 'x86-64-v3': 3 }
+/** The x86-64 level that a processor needs for each model; none for those that follow the hosts. */
+const LEVELS: Record<CpuModel, number> = { host: 0, cluster: 0, 'x86-64-v2': 2, 'x86-64-v3': 3 }
 
 const levelName = (level: number): string => `x86-64-v${level}`
 
@@ -34,11 +34,13 @@ export function commonCpuLevel(hosts: readonly HostCpu[]): number | undefined {
   return Math.min(...hosts.map(({ cpuLevel = 0 }) => cpuLevel)) || undefined
 }
 
-/** The processor model of a new VM: the highest that all hosts have. Without one, it is that of its host. */
+/** The CPU model of a new VM: the cluster baseline, or else the highest level that all hosts have, or that of its host. */
 export function presetCpuModel(
   common: number | undefined,
   { hardwareVirtualisation }: Pick<VmConfig, 'hardwareVirtualisation'>,
+  hasBaseline = false,
 ): Pick<VmConfig, 'cpuModel'> {
+  if (hasBaseline && hardwareVirtualisation) return { cpuModel: 'cluster' }
   if (common === undefined || !hardwareVirtualisation) return {}
   const cpuModel = (['x86-64-v3', 'x86-64-v2'] as const).find(model => LEVELS[model] <= common)
   return cpuModel === undefined ? {} : { cpuModel }

@@ -10,6 +10,11 @@ export const OPTION_PRESETS: Options = {
   cpuModel: 'host',
   sockets: 1,
   threads: 1,
+  numa: false,
+  pinnedCpus: '',
+  nestedVirtualisation: 'auto',
+  networkQueues: 1,
+  ioThreads: 1,
   cpuPriority: 'normal',
   cpuLimitPercent: 100,
   watchdog: 'reset',
@@ -27,6 +32,11 @@ export const OPTION_NAMES: Record<keyof Options, string> = {
   cpuModel: 'processor model',
   sockets: 'sockets',
   threads: 'threads per core',
+  numa: 'virtual NUMA',
+  pinnedCpus: 'CPU pinning',
+  nestedVirtualisation: 'nested virtualisation',
+  networkQueues: 'network queues',
+  ioThreads: 'I/O threads',
   cpuPriority: 'processor priority',
   cpuLimitPercent: 'processor limit',
   watchdog: 'watchdog',
@@ -82,8 +92,19 @@ export const CPU_MODELS = [
     label: 'Host',
     hint: 'All features of the host’s processor. After a move, those of the new host.',
   },
+  {
+    value: 'cluster',
+    label: 'Cluster baseline',
+    hint: 'All features that the hosts have in common when the VM starts.',
+  },
   { value: 'x86-64-v2', label: 'x86-64-v2', hint: 'Runs on every host since about 2010.' },
   { value: 'x86-64-v3', label: 'x86-64-v3 (AVX2)', hint: 'Runs on hosts since about 2015, of Intel and AMD.' },
+] as const
+
+export const NESTING_CHOICES = [
+  { value: 'auto', label: 'Only with the CPU model Host' },
+  { value: 'on', label: 'Enabled' },
+  { value: 'off', label: 'Disabled' },
 ] as const
 
 export const WATCHDOG_ACTIONS = [

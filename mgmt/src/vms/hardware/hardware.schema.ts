@@ -1,10 +1,11 @@
 import { z } from 'zod'
+import { parseCpuList } from './cpu-layout.rules.ts'
 import { LIMITS } from './limits.rules.ts'
 
 export const Cpus = z.number().int().min(LIMITS.cpus.min).max(LIMITS.cpus.max)
 export const MemoryMiB = z.number().int().min(LIMITS.memoryMiB.min).max(LIMITS.memoryMiB.max)
 
-export const CpuModel = z.enum(['host', 'x86-64-v2', 'x86-64-v3'])
+export const CpuModel = z.enum(['host', 'x86-64-v2', 'x86-64-v3', 'cluster'])
 export const CpuPriority = z.enum(['low', 'normal', 'high'])
 export const Watchdog = z.enum(['reset', 'poweroff', 'pause', 'none'])
 export const Resolution = z.enum(['auto', '1280x720', '1280x800', '1440x900', '1920x1080', '2560x1440'])
@@ -14,6 +15,12 @@ export type UsbDevice = z.infer<typeof UsbDevice>
 
 /** Where a device of the host is, such as `0000:01:00.0`. */
 const PciAddress = z.string().regex(/^[0-9a-f]{4}:[0-9a-f]{2}:[01][0-9a-f]\.[0-7]$/, 'write it like 0000:01:00.0')
+
+const CpuList = z
+  .string()
+  .max(1024, { abort: true })
+  .refine(list => parseCpuList(list) !== undefined, 'enter host CPUs as numbers and ranges, such as 4-7,20-23')
+  .overwrite(list => list.replace(/\s/g, ''))
 
 const Limit = (max: number) => z.number().int().min(1).max(max).optional()
 /** Reads and writes of a disk together. A burst above the limit is allowed for a second. */
@@ -33,9 +40,20 @@ export type DiskLimits = z.infer<typeof DiskLimits>
 export const HardwareOptions = z.strictObject({
   maxCpus: Cpus.optional().meta({ description: 'CPUs that it can have without a restart' }),
   maxMemoryMiB: MemoryMiB.optional().meta({ description: 'memory that it can have without a restart' }),
-  cpuModel: CpuModel.optional().meta({ description: 'what the guest may use; a baseline runs on different hosts' }),
+  cpuModel: CpuModel.optional().meta({
+    description: 'what the guest may use; `cluster` is what the hosts have in common when it starts',
+  }),
   sockets: z.number().int().min(1).max(LIMITS.sockets).optional(),
   threads: z.number().int().min(1).max(LIMITS.threads).optional().meta({ description: 'per core' }),
+  numa: z.boolean().optional().meta({ description: 'each socket is a NUMA node with an equal part of the memory' }),
+  pinnedCpus: CpuList.optional().meta({
+    description: 'a host CPU for each of its CPUs, such as `4-7,20-23`; with `numa`, an equal part for each node',
+  }),
+  nestedVirtualisation: z.enum(['auto', 'on', 'off']).optional().meta({
+    description: 'whether the guest can run a hypervisor; `auto` allows it only with the CPU model `host`',
+  }),
+  networkQueues: Limit(LIMITS.networkQueues).meta({ description: 'queue pairs of each virtio adapter' }),
+  ioThreads: Limit(LIMITS.ioThreads).meta({ description: 'host threads that serve its virtio and scsi disks' }),
   cpuPriority: CpuPriority.optional().meta({ description: 'share of the processors when the host is busy' }),
   cpuLimitPercent: z.number().int().min(1).max(100).optional().meta({ description: 'of its CPUs; 100 is no limit' }),
   watchdog: Watchdog.optional().meta({ description: 'what happens when the guest stops feeding its watchdog' }),

@@ -6,7 +6,7 @@ import type { PendingChange } from '../vm.schema.ts'
 import { GUESTS } from './guest-os.rules.ts'
 import { OPTION_NAMES, OPTIONS, type Options, withPresets } from './hardware.rules.ts'
 
-type Setting = Exclude<keyof Hardware, 'disks' | 'nics' | 'cdromPath' | 'bootOrder' | 'options'>
+type Setting = Exclude<keyof Hardware, 'disks' | 'nics' | 'cdromPath' | 'bootOrder' | 'options' | 'cpuFeatures'>
 
 const mib = (value: number) => `${value} MiB`
 const onOff = (value: boolean) => (value ? 'on' : 'off')
@@ -28,7 +28,7 @@ const settings = Object.keys(SETTINGS) as Setting[]
 
 function showOption(value: Options[keyof Options]): string {
   if (typeof value === 'boolean') return onOff(value)
-  if (!Array.isArray(value)) return String(value)
+  if (!Array.isArray(value)) return String(value) || 'none'
   const names = value.map(each => (typeof each === 'string' ? each : `${each.vendorId}:${each.productId}`))
   return names.join(', ') || 'none'
 }

@@ -5,6 +5,9 @@ export const LIMITS = {
   sockets: 8,
   /** Of a core. */
   threads: 2,
+  /** Of each virtio adapter. */
+  networkQueues: 16,
+  ioThreads: 16,
   usbDevices: 8,
   /** Each uses a slot of the machine. */
   pciDevices: 8,

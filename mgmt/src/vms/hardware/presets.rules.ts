@@ -21,6 +21,20 @@ export function presetGrowth({
   return { maxCpus, ...(memoryMiB >= 1024 && { maxMemoryMiB }) }
 }
 
+/**
+ * A network queue for each CPU, and an I/O thread for four. Each costs the host a thread, so both are capped. Only Linux
+ * and Windows are known to use several network queues.
+ */
+export function presetIo({
+  guestType,
+  cpus,
+}: Pick<VmConfig, 'guestType' | 'cpus'>): Pick<VmConfig, 'networkQueues' | 'ioThreads'> {
+  return {
+    ...(guestType !== 'other' && cpus > 1 && { networkQueues: Math.min(cpus, 8) }),
+    ioThreads: Math.min(Math.ceil(cpus / 4), 4),
+  }
+}
+
 /** Requirements of the system's setup: Windows 11 refuses machines without both. */
 export const presetSecurity = ({
   guestType,

@@ -7,7 +7,6 @@ import type { ArchivedFile } from '../../storage/archive/archive.port.ts'
 import { storedModel } from '../devices/devices.rules.ts'
 import { newIdentity } from '../devices/identity.ts'
 import { DRIVES } from '../devices/vm.media.ts'
-import { presetCpuModel } from '../hardware/cpu-level.rules.ts'
 import { presetGrowth, presetPlatform } from '../hardware/presets.rules.ts'
 import { newMac } from '../lifecycle/vm.checks.ts'
 import { undoCreate } from '../lifecycle/vm.create.ts'
@@ -29,7 +28,9 @@ async function configFor(context: VmContext, plan: ImportPlan): Promise<VmConfig
   const { source, description, cpus, sockets, threads, memoryMiB, firmware, tags } = plan
   const guestType = plan.guest.type
   const platform = presetPlatform({ firmware }, { guestType, virtualisation: context.virtualisation(core.hostId) })
-  requireLevelFor(core.level, { ...plan.identity, disks: plan.disks, nics: plan.nics.filter(nic => nic.networkId) })
+  const presets = (await context.presets())({ guestType, cpus, ...platform })
+  const devices = { disks: plan.disks, nics: plan.nics.filter(nic => nic.networkId) }
+  requireLevelFor(core.level, { ...plan.identity, ...devices, cpuModel: presets.cpuModel })
   checks.host(core.hostId)
   checks.platform({ ...platform, guestType }, core.hostId)
   checks.disks(
@@ -54,7 +55,7 @@ async function configFor(context: VmContext, plan: ImportPlan): Promise<VmConfig
     ...presetGrowth({ guestType, cpus, memoryMiB }),
     // CPU hot-plug would add cores to each socket, and the guest would find its CPUs in fewer sockets.
     ...(sockets * threads > 1 && { sockets, threads, maxCpus: cpus }),
-    ...presetCpuModel(context.commonCpuLevel(), platform),
+    ...presets,
     ...platform,
     ...(plan.secureBoot && { secureBoot: true }),
     ...(source.tpm && { tpm: true }),

@@ -1,12 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import { isLeaving } from '../../system/libvirt/virsh-error.ts'
+import { cpuChanges } from '../domain-xml/cpu-layout.ts'
 import { nicElement } from '../domain-xml/devices.ts'
 import { limitOptions } from '../domain-xml/disk-limits.ts'
-import { elements, find, parseXml, writeXml } from '../domain-xml/el.ts'
-import { memoryDeviceElement } from '../domain-xml/machine.ts'
+import { find, parseXml, writeXml } from '../domain-xml/el.ts'
+import { memoryDeviceElement, memoryDevices } from '../domain-xml/memory-hotplug.ts'
+import { withQueues } from '../domain-xml/network-queues.ts'
 import { cpuTuning, usbElement } from '../domain-xml/options.ts'
-import { hardwareIn, memoryOf } from '../domain-xml/parse.ts'
+import { hardwareIn } from '../domain-xml/parse.ts'
 import { changedNic } from '../domain-xml/patch.ts'
 import { inFreePort } from '../domain-xml/ports.ts'
 import { hardwareOf, type Nic } from '../domain-xml/spec.ts'
@@ -16,8 +18,6 @@ import type { VmSpec } from '../vm.driver.ts'
 import { asApiError } from './messages.ts'
 import { cancelPlug, plugWhenReleased } from './replug.ts'
 
-/** Memory is hot-plugged and unplugged in blocks. */
-const BLOCK_MIB = 2
 const AGENT_SECONDS = 3
 /** How long a guest may take to detect a hot-plugged CPU. */
 const CPU_POLLS = 40
@@ -33,12 +33,17 @@ export async function adjustLive(virsh: Virsh, spec: VmSpec): Promise<unknown[]>
   const targets = targetsOf(xml)
 
   const setMemory = async (wantedMiB: number) => {
-    const { bootMiB, maxMemoryMiB } = memoryOf(live)
-    const requested = Math.max(0, Math.floor((wantedMiB - bootMiB) / BLOCK_MIB) * BLOCK_MIB)
-    if (elements(find(live, 'devices'), 'memory').length > 0) return await virsh.requestMemory(id, requested)
-    if (requested === 0) return
-    const size = Math.floor((maxMemoryMiB - bootMiB) / BLOCK_MIB) * BLOCK_MIB
-    await virsh.attachDevice(id, writeXml(memoryDeviceElement(size, requested)))
+    const devices = memoryDevices(live, wantedMiB)
+    for (const device of devices) {
+      const { node, requestedMiB, isPlugged } = device
+      if (isPlugged) await virsh.requestMemory(id, requestedMiB, devices.length > 1 ? node : undefined)
+      else if (requestedMiB > 0) await virsh.attachDevice(id, writeXml(memoryDeviceElement(device)))
+    }
+  }
+  const setCpus = async (count: number) => {
+    const changes = cpuChanges(live, count)
+    if (changes === undefined) return await virsh.setCpus(id, count)
+    for (const change of changes) await virsh.setCpu(id, change.id, change.enable)
   }
   const isReleased = async (mac: string) => {
     for (let poll = 0; poll < RELEASE_POLLS; poll++) {
@@ -50,12 +55,12 @@ export async function adjustLive(virsh: Virsh, spec: VmSpec): Promise<unknown[]>
   const plugNic = async (nic: Nic) => {
     // Read again: an earlier change may have taken or freed a port.
     const devices = find(parseXml(await virsh.dumpXml(id, 'live')), 'devices')
-    await virsh.attachDevice(id, writeXml(inFreePort(devices, nicElement(nic))))
+    await virsh.attachDevice(id, writeXml(inFreePort(devices, withQueues(live, nicElement(nic)))))
   }
   const apply = async (change: LiveChange): Promise<void> => {
     switch (change.kind) {
       case 'cpus':
-        await virsh.setCpus(id, change.count)
+        await setCpus(change.count)
         return void useCpus(virsh, id, change.count).catch(() => {})
       case 'memory':
         return await setMemory(change.memoryMiB)

@@ -20,14 +20,13 @@ import { openLibvirtConsole } from '../console/libvirt-console.ts'
 import { buildDomain } from '../domain-xml/build.ts'
 import { diskElement, takeTarget } from '../domain-xml/devices.ts'
 import { keepingClusters } from '../domain-xml/disk-space.ts'
-import { onDiskThread } from '../domain-xml/disk-thread.ts'
 import { parseXml, writeXml } from '../domain-xml/el.ts'
-import { withMemoryHotplug } from '../domain-xml/memory-hotplug.ts'
+import { onIoThreads } from '../domain-xml/io-threads.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
 import { domainParser } from '../domain-xml/parsed.ts'
 import { patchDomain, withoutChains, withVariables } from '../domain-xml/patch.ts'
 import { files, uniqueName } from '../domain-xml/spec.ts'
-import { upToDate, withKeptClusters } from '../domain-xml/start.ts'
+import { forOneRun, upToDate } from '../domain-xml/start.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
 import { pendingChanges } from '../hardware/hardware.ts'
 import type { AgentCommand, ObservedVm, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
@@ -219,7 +218,7 @@ class LibvirtDriver implements VmDriver {
     const permanent = upToDate(withoutChains(xml) ?? xml)
     await refuseNeededDevices(permanent)
     if (permanent !== xml) await this.#virsh.define(permanent)
-    const [settled, running] = [withVariables(permanent), withKeptClusters(withMemoryHotplug(permanent) ?? permanent)]
+    const [settled, running] = [withVariables(permanent), forOneRun(permanent)]
     const options = { newVariables: settled !== undefined }
     // Earlier versions could not change a definition that has the settings of the running VM.
     if (running === permanent || isSaved) await this.#virsh.start(id, options)
@@ -236,7 +235,7 @@ class LibvirtDriver implements VmDriver {
     if (parseDomain(live).hardware.disks.some(each => each.path === disk.path)) return
     const device = diskElement(disk, takeTarget(disk.bus, new Set(targetsOf(live).values())))
     try {
-      await this.#virsh.attachDevice(id, writeXml(onDiskThread(parseXml(live), keepingClusters(device))))
+      await this.#virsh.attachDevice(id, writeXml(onIoThreads(parseXml(live), keepingClusters(device))))
     } catch (error) {
       throw asApiError(error)
     }

@@ -8,6 +8,7 @@ import type { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
 import { type Booting, whyNotTheseBuses } from '../devices/devices.rules.ts'
 import type { DiskBus } from '../devices/devices.schema.ts'
 import type { FolderService } from '../folders/folder.service.ts'
+import { type CpuLayout, whyCannotPin, whyNotThisLayout } from '../hardware/cpu-layout.rules.ts'
 import { type Platform, whyHostCannotRun } from '../hardware/presets.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { VmRecords } from '../vm.store.ts'
@@ -27,6 +28,8 @@ export interface Checks {
   host(hostId: string): void
   /** The VM cannot crash the host. */
   platform(platform: Platform & Pick<VmConfig, 'guestType'>, hostId: string): void
+  /** Its NUMA nodes and its pinning fit its CPUs, and those of the host. */
+  cpuLayout(vm: CpuLayout & Pick<VmConfig, 'cpus'>, hostId: string): void
   /** The VM can have disks on these buses, and boot from the first. */
   disks(vm: Booting, buses: readonly DiskBus[]): void
   iso(imageId: string): Promise<Medium>
@@ -73,6 +76,13 @@ export function createChecks(
     platform(platform, hostId) {
       const reason = whyHostCannotRun(platform, hosts.virtualisation(hostId))
       if (reason !== undefined) throw invalid(reason, 'firmware')
+    },
+    cpuLayout(vm, hostId) {
+      const problem = whyNotThisLayout(vm)
+      if (problem !== undefined) throw invalid(problem.reason, problem.field)
+      const reason = whyCannotPin(vm, hosts.cpuNodes(hostId))
+      if (reason !== undefined)
+        throw invalid(`${hosts.hostName(hostId)} ${reason}. Change the CPU pinning.`, 'pinnedCpus')
     },
     disks(vm, buses) {
       const reason = whyNotTheseBuses(vm, buses)

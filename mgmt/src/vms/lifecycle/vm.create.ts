@@ -9,7 +9,6 @@ import { checkNames, checkNewDisk, newNic } from '../devices/device-config.ts'
 import { whyUefiCannotBoot } from '../devices/devices.rules.ts'
 import { newIdentity } from '../devices/identity.ts'
 import { bringMedia } from '../devices/vm.media.ts'
-import { presetCpuModel } from '../hardware/cpu-level.rules.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
 import { presetGrowth, presetPlatform, presetSecurity } from '../hardware/presets.rules.ts'
 import type { VmContext } from '../vm.context.ts'
@@ -43,7 +42,10 @@ async function newConfig(context: VmContext, wanted: VmCreate): Promise<{ hostId
     },
   )
   checks.platform({ ...platform, guestType: wanted.guestType }, hostId)
-  requireLevelFor(core.level, wanted)
+  const presets = (await context.presets())({ ...wanted, ...platform })
+  // Earlier versions may drop the other presets: they stay in the definition.
+  requireLevelFor(core.level, { cpuModel: presets.cpuModel, ...wanted })
+  checks.cpuLayout(wanted, hostId)
   checks.disks({ ...wanted, ...platform }, buses)
   const nics: VmConfig['nics'] = []
   for (const nic of wanted.nics) nics.push(await newNic(context, nic, nics))
@@ -57,7 +59,7 @@ async function newConfig(context: VmContext, wanted: VmCreate): Promise<{ hostId
     memoryMiB,
     ...presetGrowth(wanted),
     ...presetSecurity({ guestType, firmware: platform.firmware }),
-    ...presetCpuModel(context.commonCpuLevel(), platform),
+    ...presets,
     ...HardwareOptions.strip().parse(wanted),
     ...platform,
     autostart,

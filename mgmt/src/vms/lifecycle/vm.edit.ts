@@ -50,7 +50,7 @@ async function changesOf(context: VmContext, record: StoredVm, update: VmUpdate)
   const defined = context.observer.get(record.id)?.hardware
   const isWholeConfig = disks !== undefined || nics !== undefined
   const config: VmConfig = {
-    ...withSettings(record.config, settings, { defined, commonCpuLevel: context.commonCpuLevel(), isWholeConfig }),
+    ...withSettings(record.config, settings, { defined, presets: await context.presets(), isWholeConfig }),
     ...changedDevices(record.config, shown, { disks, nics }),
   }
   requireLevelFor(context.core.level, { cloudInit: cloudInit ?? undefined })
@@ -104,6 +104,10 @@ async function checkedChanges(context: VmContext, record: StoredVm, update: VmUp
   if (removesCloudInit(changes)) context.assertCan('removeCloudInit', record)
   if (['guestType', 'firmware', 'hardwareVirtualisation'].some(key => changed.has(key)))
     context.checks.platform(config, record.hostId)
+  const options = Object.entries(HardwareOptions.strip().parse(config)).filter(([key]) => changed.has(key))
+  requireLevelFor(context.core.level, Object.fromEntries(options))
+  if (['cpus', 'sockets', 'numa', 'pinnedCpus'].some(key => changed.has(key)))
+    context.checks.cpuLayout(config, record.hostId)
   if (changed.has('firmware') || changed.has('bootOrder')) context.checks.disks(config, config.disks.map(busOf))
   if (changed.has('cdromImageId') && config.cdromImageId !== null) await context.checks.iso(config.cdromImageId)
   if (changed.has('driversImageId') && config.driversImageId) await context.checks.iso(config.driversImageId)

@@ -2,10 +2,12 @@ import type { Level } from '../../core/level/level.ts'
 import { storedSshKeys } from '../cloud-init/ssh-key.rules.ts'
 import { BUSES, NIC_MODELS, storedBus, storedModel } from '../devices/devices.rules.ts'
 import type { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
+import { chosenOptions, OPTION_NAMES } from '../hardware/hardware.rules.ts'
+import type { HardwareOptions } from '../hardware/hardware.schema.ts'
 import type { VmContext } from '../vm.context.ts'
 
 /** The settings that a request gives a VM. */
-export interface VmSettings extends Identity {
+export interface VmSettings extends Identity, HardwareOptions {
   disks?: readonly { bus?: DiskBus | undefined }[]
   nics?: readonly { model?: NicModel | undefined }[]
   cloudInit?: { sshKeys?: readonly string[] | undefined; userData?: string | undefined } | undefined
@@ -15,8 +17,15 @@ export interface VmSettings extends Identity {
 const OTHER_USER_DATA =
   /^(## *template:|#(include|include-once|cloud-boothook|cloud-config-archive|part-handler)\s|(content-type|mime-version):)/i
 
+const OPTIONS_OF_LEVEL_2 = ['numa', 'pinnedCpus', 'nestedVirtualisation', 'networkQueues', 'ioThreads'] as const
+
 /** The first of these settings that a version of level 1 would drop or misread, as the subject of a sentence. */
-function ofLevel2({ disks = [], nics = [], biosUuid, serialNumber, cloudInit = {} }: VmSettings): string | undefined {
+function ofLevel2(settings: VmSettings): string | undefined {
+  const { disks = [], nics = [], biosUuid, serialNumber, cloudInit = {} } = settings
+  const chosen = chosenOptions(settings)
+  const option = OPTIONS_OF_LEVEL_2.find(key => key in chosen)
+  if (option !== undefined) return `Setting ${OPTION_NAMES[option]}`
+  if (chosen.cpuModel === 'cluster') return 'The CPU model Cluster baseline'
   for (const { bus } of disks) if (bus && storedBus(bus).controller) return `The disk bus ${BUSES[bus].label}`
   for (const { model } of nics)
     if (model && storedModel(model).emulates) return `The adapter model ${NIC_MODELS[model].label}`

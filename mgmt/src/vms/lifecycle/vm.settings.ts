@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Hardware } from '../domain-xml/spec.ts'
-import { presetCpuModel } from '../hardware/cpu-level.rules.ts'
+import type { ClusterPresets } from '../hardware/cluster-cpu.ts'
 import { OPTION_PRESETS } from '../hardware/hardware.rules.ts'
 import { presetGrowth, presetSecurity } from '../hardware/presets.rules.ts'
 import type { VmConfig, VmUpdate } from '../vm.schema.ts'
@@ -46,7 +46,7 @@ function raisedMaximums(before: VmConfig, next: VmConfig): Partial<VmConfig> {
 
 interface SettingsContext {
   defined: Hardware | undefined
-  commonCpuLevel: number | undefined
+  presets: ClusterPresets
   /** The request sends back a whole config, so the hardware options that it repeats are not choices. */
   isWholeConfig: boolean
 }
@@ -59,7 +59,7 @@ interface SettingsContext {
 export function withSettings(
   before: VmConfig,
   settings: Settings,
-  { defined, commonCpuLevel, isWholeConfig }: SettingsContext,
+  { defined, presets, isWholeConfig }: SettingsContext,
 ): VmConfig {
   const entries = Object.entries(settings).filter(([, value]) => value !== undefined)
   const next: VmConfig = { ...before, ...Object.fromEntries(entries.filter(([, value]) => value !== null)) }
@@ -68,7 +68,7 @@ export function withSettings(
     cdromImageId: null,
     ...presetGrowth(next),
     ...presetSecurity(next),
-    ...presetCpuModel(commonCpuLevel, next),
+    ...presets(next),
   }
   const effective: Record<string, unknown> = withEffectiveValues(before, defined)
   // A maximum that is sent must also override a raised one.

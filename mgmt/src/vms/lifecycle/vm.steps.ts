@@ -13,6 +13,8 @@ import { describeStep, type Step } from './vm.plan.ts'
 import type { SpecOf } from './vm.spec.ts'
 
 export interface StepTools {
+  /** Before each start: checks the pinning, and puts the current cluster baseline into the definition. */
+  prepareCpu(record: StoredVm): Promise<void>
   readonly gate: StartGate
   records: VmRecords
   driver: VmDriver
@@ -63,6 +65,7 @@ function executors({
   finishRemovals,
   forgetSnapshots,
   layouts,
+  prepareCpu,
 }: StepTools): {
   [K in Step['kind']]: Do<K>
 } {
@@ -189,6 +192,7 @@ function executors({
       try {
         // The host may have been put into maintenance since the request.
         checks.host(vm.hostId)
+        await prepareCpu(vm)
         const release = await gate.admit(vm)
         await gate.starting(vm.id, () => driver.act(vm.id, 'start')).finally(release)
       } catch (cause) {

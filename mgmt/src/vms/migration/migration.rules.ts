@@ -1,4 +1,4 @@
-import type { MovingVm } from '../../cluster/placement/placement.port.ts'
+import type { MovingVm, RunningCpu } from '../../cluster/placement/placement.port.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
 import { whyNoMemory, withPresets } from '../hardware/hardware.rules.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
@@ -86,6 +86,9 @@ export function whyNotWhileRunning(hardware: Pick<Hardware, 'options' | 'disks'>
   return usbDevices.length > 0 ? 'it uses USB devices of its host' : whyNoMemory(hardware)
 }
 
-/** Whether its guest may use features that only CPUs of the same model have. */
-export const needsSameCpu = ({ hardwareVirtualisation, options }: Hardware): boolean =>
-  hardwareVirtualisation && withPresets(options).cpuModel === 'host'
+/** What the CPUs of a running guest require of another host. */
+export function runningCpuOf({ hardwareVirtualisation, options, cpuFeatures = [] }: Hardware): RunningCpu {
+  const needsSameCpu = hardwareVirtualisation && withPresets(options).cpuModel === 'host'
+  const onKvm = needsSameCpu ? {} : { features: cpuFeatures }
+  return { needsSameCpu, layout: options, ...(hardwareVirtualisation && { onKvm }) }
+}

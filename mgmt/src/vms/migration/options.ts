@@ -3,7 +3,7 @@ import { chainIn } from '../snapshots/snapshot.context.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { needsSameCpu, toMove, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
+import { runningCpuOf, toMove, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
 import type { VmMoveOptions } from './migration.schema.ts'
 
 const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
@@ -21,7 +21,7 @@ export async function moveOptions(
   const { snapshots } = parts
   const own = whyNotMigratable(vm, snapshots, records.all())
   const hardware = powerOf(vm) === 'running' ? observer.get(vm.id)?.live : undefined
-  const running = hardware ? { needsSameCpu: needsSameCpu(hardware) } : undefined
+  const running = hardware ? runningCpuOf(hardware) : undefined
   const { bound, bestId, copied, ...choices } = await parts.placement.otherHosts(
     { ...toMove(vm, snapshots), running },
     parts.inFlight,

@@ -11,7 +11,7 @@ import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type MoveMode, planMove } from './migration.plan.ts'
-import { needsSameCpu, toMove, volumesOf, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
+import { runningCpuOf, toMove, volumesOf, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
 import type { VmMigrate } from './migration.schema.ts'
 import { bandwidthOf, describeLimit } from './queue/bandwidth.ts'
 import type { MigrationQueue } from './queue/queue.ts'
@@ -91,7 +91,7 @@ export function createSource(
         : 'it is off'
       if (!hardware || reason !== undefined)
         throw new ApiError('illegal_state', `"${vm.name}" cannot be live migrated: ${reason}.`)
-      const running = { needsSameCpu: needsSameCpu(hardware) }
+      const running = runningCpuOf(hardware)
       return { target: await choose(running), mode: 'live', running }
     } catch (error) {
       if (!shutDown || !(error instanceof ApiError) || error.code !== 'illegal_state') throw error

@@ -96,6 +96,7 @@ export async function startVm(context: VmContext, id: string): Promise<void> {
   const spec = await tools.specOf(record)
   // The seed belongs to the definition and is not compared: it is generated again at each start.
   if (record.config.cloudInit !== undefined || isOther || context.needsDefinition(id)) await driver.define(spec)
+  await tools.prepareCpu(record)
   // The host may have been put into maintenance since the request.
   context.checks.host(record.hostId)
   await tools.gate.starting(id, () => driver.act(id, 'start'))

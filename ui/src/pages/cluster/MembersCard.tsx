@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { explainCpuBaselines } from '../../../../mgmt/src/vms/hardware/cluster-cpu.rules.ts'
 import { explainCpuLevel } from '../../../../mgmt/src/vms/hardware/cpu-level.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
@@ -69,7 +70,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
   const hosts = useQuery(queries.hosts()).data ?? []
   const runningOn = (hostId: string) => hosts.find(({ id }) => id === hostId)?.state.vms.running ?? 0
   const protection = useQuery(highAvailability()).data
-  const processors = explainCpuLevel(cluster.members)
+  const processors = explainCpuBaselines(cluster.cpuBaselines) ?? explainCpuLevel(cluster.members)
   const isDegraded = cluster.members.some(({ status }) => status === 'unreachable')
   return (
     <Card title="Members" padded={false}>

@@ -14,6 +14,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'vm-console',
       'guest-agent',
       'vm-hardware',
+      'large-vms',
       'passthrough',
       'snapshots',
       'clones',

@@ -23,13 +23,14 @@ function lines({
   cpuModel,
 }: VmCreateForm): [label: string, text: string][] {
   const cpus = wholeNumber(draft.cpus)
+  const model = cpuModel === 'cluster' ? 'cluster baseline' : cpuModel
   const disk = wholeNumber(draft.diskGiB) || undefined
   const hasDisk = draft.withDisk || draft.source === 'image'
   const names = draft.nics.map(nic => networks?.find(network => network.id === nic.networkId)?.name ?? '?')
   return [
     ['Name', draft.name || '–'],
     ['Boots from', startOf(draft.source, image?.name)],
-    ['CPU', !cpus ? '–' : [plural(cpus, 'CPU'), ...(cpuModel === 'host' ? [] : [cpuModel])].join(', ')],
+    ['CPU', !cpus ? '–' : [plural(cpus, 'CPU'), ...(cpuModel === 'host' ? [] : [model])].join(', ')],
     ['Memory', formatMiB(memoryMiB(draft.memory))],
     ['Disk', hasDisk ? `${formatMiB(disk && disk * 1024)}, ${draft.diskBus}` : 'None'],
     ['Pool', hasDisk ? (placement.pool?.name ?? 'Local storage of its host') : '–'],

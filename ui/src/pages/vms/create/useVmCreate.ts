@@ -96,7 +96,9 @@ export function useVmCreate(
   const platform = presetPlatform(draft, presetFor)
 
   const members = cluster?.members ?? []
-  const cpuModel = draft.cpuModel ?? presetCpuModel(commonCpuLevel(members), platform).cpuModel ?? 'host'
+  const cpuBaselines = cluster?.cpuBaselines
+  const preset = presetCpuModel(commonCpuLevel(members), platform, cpuBaselines !== undefined)
+  const cpuModel = draft.cpuModel ?? preset.cpuModel ?? 'host'
   // Otherwise the cluster chooses a host with enough resources.
   const capacity: Capacity | undefined = host && {
     threads: host.state.cpu.threads,
@@ -150,6 +152,7 @@ export function useVmCreate(
     hosts,
     isCluster,
     members,
+    cpuBaselines,
     cpuModel,
     image,
     host,

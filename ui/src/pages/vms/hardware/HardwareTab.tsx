@@ -9,6 +9,7 @@ import { NetworkCard } from './NetworkCard.tsx'
 import { ProcessorOptions, SecurityOptions } from './OptionRows.tsx'
 import { PciRow } from './PciRow.tsx'
 import { PendingChanges } from './PendingChanges.tsx'
+import { PerformanceRows } from './PerformanceRows.tsx'
 import { PlatformRows } from './PlatformRows.tsx'
 import { CpuRow, MemoryRow } from './SizeRows.tsx'
 import { UsbRow } from './UsbRow.tsx'
@@ -34,7 +35,7 @@ export function HardwareTab({ vm }: { vm: Tagged<Vm> }) {
           <ChevronRight aria-hidden className="size-3.5 text-ink-3 transition-transform group-open:rotate-90" />
           Advanced
           <span className="font-normal text-ink-3 max-sm:hidden">
-            USB and PCI devices, firmware, CPU model, limits, TPM
+            USB and PCI devices, firmware, CPU model, NUMA, limits, TPM
           </span>
         </summary>
         <ul className="border-t">
@@ -43,6 +44,7 @@ export function HardwareTab({ vm }: { vm: Tagged<Vm> }) {
           <DriversRow vm={vm} />
           <PlatformRows vm={vm} />
           <ProcessorOptions vm={vm} />
+          <PerformanceRows vm={vm} />
           <SecurityOptions vm={vm} />
         </ul>
       </details>

@@ -1,3 +1,4 @@
+import { whyNotThisLayout } from '../../../../../mgmt/src/vms/hardware/cpu-layout.rules.ts'
 import {
   CPU_MODELS,
   CPU_PRIORITIES,
@@ -21,7 +22,7 @@ const labelOf = (list: readonly { value: string; label: string }[], value: strin
 
 /** The CPU model of the VM, and its share of the host's CPU time. */
 export function ProcessorOptions({ vm }: { vm: Tagged<Vm> }) {
-  const { cpuModel, sockets, threads, cpuPriority, cpuLimitPercent } = withPresets(vm.config)
+  const { cpuModel, sockets, threads, numa, cpuPriority, cpuLimitPercent } = withPresets(vm.config)
   const limit = cpuLimitPercent === 100 ? 'no limit' : `at most ${cpuLimitPercent} %`
   return (
     <>
@@ -40,8 +41,8 @@ export function ProcessorOptions({ vm }: { vm: Tagged<Vm> }) {
       <SettingRow
         vm={vm}
         label="Topology"
-        value={`${plural(sockets, 'socket')}, ${plural(threads, 'thread')} per core`}
-        draft={{ sockets: String(sockets), threads: String(threads) }}
+        value={`${plural(sockets, 'socket')}, ${plural(threads, 'thread')} per core${numa ? `, ${sockets} NUMA nodes` : ''}`}
+        draft={{ sockets: String(sockets), threads: String(threads), numa }}
         fields={(draft, set) => (
           <div className="grid gap-4 sm:grid-cols-2">
             <Field label="Sockets" hint="Some systems are licensed by socket.">
@@ -61,14 +62,22 @@ export function ProcessorOptions({ vm }: { vm: Tagged<Vm> }) {
                 onChange={value => set({ threads: value })}
               />
             </Field>
+            <div className="sm:col-span-2">
+              <Switch
+                label="Virtual NUMA"
+                hint="Makes each socket a NUMA node. For VMs that are larger than one node of their host."
+                checked={draft.numa}
+                onChange={value => set({ numa: value })}
+              />
+            </div>
           </div>
         )}
         change={draft => {
           const wanted = wholeNumber(draft.sockets)
           const range = { min: 1, max: LIMITS.sockets }
-          return isWithin(wanted, range)
-            ? { sockets: wanted, threads: Number(draft.threads) }
-            : `Use 1 to ${range.max} sockets.`
+          if (!isWithin(wanted, range)) return `Use 1 to ${range.max} sockets.`
+          const topology = { sockets: wanted, threads: Number(draft.threads), numa: draft.numa }
+          return whyNotThisLayout({ ...vm.config, ...topology })?.reason ?? topology
         }}
       />
       <SettingRow

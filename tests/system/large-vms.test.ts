@@ -1,0 +1,4 @@
+import { largeKvmStage } from './stages/large-vms.ts'
+import { onSavedHost } from './suite.ts'
+
+onSavedHost({ title: 'large VMs', name: 'large-vms', stages: [largeKvmStage] })
