@@ -1,13 +1,12 @@
 import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
-import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
-import { BUSY_MS, soon } from './three-hosts.ts'
+import { soon } from './three-hosts.ts'
 
 type Accepted = { taskId: string }
 
-/** Waits for the task with which the VM's owner completes or recovers a migration. It locks the VM. */
+/** Waits for the task with which the VM's owner recovers a migration. It locks the VM. */
 export async function untilSettled(api: ApiClient, vm: Pick<Vm, 'id' | 'name'>, { taskId }: Accepted): Promise<void> {
   const isSettled = async () => {
     const { items } = await api.get<{ items: Task[] }>(`/api/v1/tasks?target=${vm.id}&status=succeeded`)
@@ -15,11 +14,4 @@ export async function untilSettled(api: ApiClient, vm: Pick<Vm, 'id' | 'name'>, 
     return items.some(({ id, kind }) => kind === 'vm.arrive' && id > taskId)
   }
   await until(`the migration of ${vm.name} is settled`, isSettled, { ...soon, everyMs: 300 })
-}
-
-/** Waits until both hosts have finished a migration. Returns the task of the source host. */
-export async function migrationDone(api: ApiClient, vm: Pick<Vm, 'id' | 'name'>, accepted: Accepted): Promise<Task> {
-  const task = await taskDone(api, accepted, BUSY_MS)
-  await untilSettled(api, vm, accepted)
-  return task
 }

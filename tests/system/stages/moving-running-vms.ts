@@ -11,7 +11,7 @@ import { until } from '../../lib/wait.ts'
 import { HOST_NAME, StageContext } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
 import type { Machine } from '../machine.ts'
-import { migrationDone, untilSettled } from '../migration.ts'
+import { untilSettled } from '../migration.ts'
 import { BRAVO, BUSY_MS, type NfsExport, soon, type ThreeHosts } from '../three-hosts.ts'
 
 const NOTE = 'written on the first host'
@@ -120,7 +120,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       const options = await hosts.api.get<VmMoveOptions>(`/api/v1/vms/${vm.id}/move-options`)
       expect(options).toMatchObject({ liveProblem: null, hosts: [{ name: BRAVO.name, liveProblem: null }] })
       const before = await uptime()
-      const { log } = await migrationDone(hosts.api, vm, await migrate(BRAVO.name))
+      const { log } = await taskDone(hosts.api, await migrate(BRAVO.name), BUSY_MS)
       console.log(log.map(({ at, message }) => `  ${at.slice(11, 23)} ${message}`).join('\n'))
       await expectOn(BRAVO.name)
       expect(await uptime()).toBeGreaterThan(before)
@@ -176,7 +176,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
         const [, blocks] = await serial.command(countBlocks, BLOCKS, BUSY_MS)
         before = Number(blocks)
       }
-      const { log } = await migrationDone(hosts.api, vm, await migrate(BRAVO.name, await ownPool(BRAVO.name)))
+      const { log } = await taskDone(hosts.api, await migrate(BRAVO.name, await ownPool(BRAVO.name)), BUSY_MS)
       console.log(log.map(({ at, message }) => `  ${at.slice(11, 23)} ${message}`).join('\n'))
       await expectOn(BRAVO.name)
       await expectNothingOn(hosts.first)

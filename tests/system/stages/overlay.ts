@@ -4,11 +4,11 @@ import type { Network } from '../../../mgmt/src/network/network.schema.ts'
 import { GUEST_MTU, MESH } from '../../../mgmt/src/network/overlay/overlay.rules.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
+import { taskDone } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
 import { HOST_NAME, StageContext } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
-import { migrationDone } from '../migration.ts'
 import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'
 
 const GATEWAY = '10.88.0.1'
@@ -127,7 +127,7 @@ export function overlayStage(hosts: ThreeHosts): void {
 
     it('keeps the address of a VM that moves while it runs', async () => {
       const move = { hostId: hostIds.get(HOST_NAME), live: true }
-      await migrationDone(hosts.api, db, await hosts.api.post(`/api/v1/vms/${db.id}/actions/migrate`, move))
+      await taskDone(hosts.api, await hosts.api.post(`/api/v1/vms/${db.id}/actions/migrate`, move), BUSY_MS)
       expect(await context.virsh(`domstate ${db.id}`)).toBe('running')
       await inGuest(web, `ping ${dbAddress}`, /ping=ok/)
     }, 1_200_000)

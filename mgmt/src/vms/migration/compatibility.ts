@@ -85,9 +85,10 @@ export function encode(migration: Migration): StoredMigration {
 /**
  * What the source host asks of the target host: to copy the images in the CD drives, to prepare for a running VM, to
  * resume it, to discard its copy. The connection of `receive` stays open during the migration: only then are channels
- * accepted.
+ * accepted. The reply to `unlocked` comes when the task that takes the VM over has ended; release 6e324a39 closes that
+ * connection.
  */
-const REQUESTS = ['images', 'receive', 'resume', 'drop'] as const
+const REQUESTS = ['images', 'receive', 'resume', 'drop', 'unlocked'] as const
 export type PeerRequest = (typeof REQUESTS)[number]
 
 export const isRequest = (what: string): what is PeerRequest => REQUESTS.some(each => each === what)

@@ -98,3 +98,28 @@ test('a running VM that was renamed moves to a host where others have its names'
   const next = await a.make({ name: 'web-1', start: true, disks: [{ sizeGiB: 1, poolId: hosts.poolId }] })
   expect(await arrived(next)).toMatch(/^web-1-.{8}$/)
 })
+
+test.each([true, false])('the VM takes requests as soon as the task has ended; live: %s', async live => {
+  const hosts = await twoHosts('old', deathAt())
+  await using a = hosts.a
+  await using b = hosts.b
+  const id = await a.make({ start: live, disks: [{ sizeGiB: 1, poolId: hosts.poolId }] })
+  // The last steps of the target host, after it has deleted the record, last until the source host waits for them.
+  const [wait, awaited] = [b.core.tasks.wait.bind(b.core.tasks), Promise.withResolvers<void>()]
+  const isAdopted = async () => (await hosts.store.list(keyOf(migrationRecord))).entries.length === 0
+  vi.spyOn(b.core.tasks, 'wait').mockImplementation(async taskId => {
+    if (await isAdopted()) awaited.resolve()
+    return await wait(taskId)
+  })
+  const commit = hosts.store.commit.bind(hosts.store)
+  vi.spyOn(hosts.store, 'commit').mockImplementation(async (operations, conditions) => {
+    const result = await commit(operations, conditions)
+    if (operations.some(({ op, key }) => op === 'delete' && key === keyOf(migrationRecord, id))) await awaited.promise
+    return result
+  })
+  const { error } = await a.ended(a.service.migration.migrate(id, { live, start: true }, BY))
+  const holder = b.core.tasks.holder(id)
+  awaited.resolve()
+  expect([error, holder]).toEqual([null, undefined])
+  expect((await b.ended(b.service.power(id, 'stop', BY))).error).toBeNull()
+})

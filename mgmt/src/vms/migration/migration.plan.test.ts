@@ -4,12 +4,13 @@ import { type MoveRequest, planMove } from './migration.plan.ts'
 const plan = (request: Partial<MoveRequest>) =>
   planMove({ mode: 'live', start: false, volumeIds: ['os', 'data'], snapshotIds: [], needsImages: false, ...request })
 
-test('a live migration on shared storage copies nothing, and does not wait for the target host', () => {
+test('a live migration on shared storage copies nothing', () => {
   expect(plan({ snapshotIds: ['before'] })).toEqual({
     steps: [
       { kind: 'release', volumeIds: ['os', 'data'] },
       { kind: 'migrateLive' },
       { kind: 'cleanUpSource', snapshotIds: ['before'] },
+      { kind: 'awaitTarget' },
     ],
     transfers: [],
   })
@@ -23,6 +24,7 @@ test('a local disk is mirrored to the target host, and deleted here only after t
       { kind: 'release', volumeIds: ['data'] },
       { kind: 'migrateLive' },
       { kind: 'cleanUpSource', snapshotIds: [] },
+      { kind: 'awaitTarget' },
       { kind: 'deleteOldDisks' },
     ],
     transfers: ['os'],
@@ -37,7 +39,7 @@ test('a VM that is restarted is shut down before its disks are moved, and starts
       { kind: 'release', volumeIds: ['os', 'data'] },
       { kind: 'migrateOffline', start: true },
       { kind: 'cleanUpSource', snapshotIds: [] },
-      { kind: 'awaitTarget', start: true },
+      { kind: 'awaitTarget' },
     ],
     transfers: [],
   })

@@ -66,7 +66,8 @@ export type MoveStep =
   | { kind: 'migrateLive' }
   | { kind: 'migrateOffline'; start: boolean }
   | { kind: 'cleanUpSource'; snapshotIds: readonly string[] }
-  | { kind: 'awaitTarget'; start: boolean }
+  /** So that the VM takes requests as soon as the task has ended. */
+  | { kind: 'awaitTarget' }
   | { kind: 'deleteOldDisks' }
 
 export interface MovePlan {
@@ -96,8 +97,8 @@ export function planMove({ mode, volumeIds, snapshotIds, copy, needsImages, ...r
     { kind: 'release', volumeIds: volumeIds.filter(id => !transfers.includes(id)) },
     isLive ? { kind: 'migrateLive' } : { kind: 'migrateOffline', start },
     { kind: 'cleanUpSource', snapshotIds },
+    { kind: 'awaitTarget' },
   )
-  if (!isLive) steps.push({ kind: 'awaitTarget', start })
   if (transfers.length > 0) steps.push({ kind: 'deleteOldDisks' })
   return { steps, transfers }
 }

@@ -23,6 +23,8 @@ type Task = Pick<TaskContext, 'signal' | 'log' | 'progress'>
 export interface LiveSource {
   /** Has the target host copy those images in the CD drives of a VM that it lacks. */
   sendImages(vmId: string, targetId: string, signal: AbortSignal): Promise<void>
+  /** Resolves when the target host replies, or fails to. */
+  tryRequest(vmId: string, targetId: string, what: PeerRequest): Promise<void>
   /** Resolves when the VM runs on the target host. Throws when it continues to run here. */
   send(vm: StoredVm, migration: InPhase<'sending'>, task: Task, pace: Pace): Promise<void>
   /**
@@ -96,6 +98,7 @@ export function createLiveSource(
 
   return {
     resolve,
+    tryRequest: (vmId, targetId, what) => tell(targetId, vmId, what).catch(() => {}),
 
     async sendImages(vmId, targetId, signal) {
       const { stream } = await request(peers, targetId, pathOf(vmId, 'images'), signal, IMAGES_MS)

@@ -19,11 +19,11 @@ import type { LiveSource } from './source.live.ts'
 
 /** Time for the target host to define and start the VM. After that, it does so when it can. */
 const TARGET_MS = 120_000
-const POLL_MS = 100
+const POLL_MS = 20
 
 export interface SourceTools {
   disks: Pick<DiskMoves, 'moveWithin' | 'transfer' | 'abortTransfer' | 'release'>
-  live: Pick<LiveSource, 'send' | 'sendImages'>
+  live: Pick<LiveSource, 'send' | 'sendImages' | 'tryRequest'>
   recovery: Pick<Recovery, 'settle'>
   schedules: Pick<ScheduleService, 'get' | 'forget'>
   states: Pick<SnapshotStates, 'pack'>
@@ -150,9 +150,11 @@ function executors(context: VmContext, parts: SourceTools, { vm, target, task, b
     },
 
     /** Cancelling the task only ends the waiting. */
-    async awaitTarget({ start }) {
-      if (await until(async () => task.signal.aborted || (await migrations.get(id)) === undefined)) return
-      task.log(`${target.name} has not ${start ? 'started' : 'defined'} the VM yet, and will when it responds`)
+    async awaitTarget() {
+      const isOver = await until(async () => task.signal.aborted || (await migrations.get(id)) === undefined)
+      if (!isOver) return task.log(`${target.name} will complete the migration when it responds`)
+      // The task that has deleted the record still locks the VM for a moment.
+      if (!task.signal.aborted) await parts.live.tryRequest(id, target.id, 'unlocked')
     },
 
     // Storage tries again periodically.

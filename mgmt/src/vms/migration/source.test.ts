@@ -112,7 +112,11 @@ async function host(store: Store = core.store) {
     recovery,
     schedules,
     states,
-    live: { send: () => expect.fail('it is off'), sendImages: () => expect.fail('its drive is empty') },
+    live: {
+      send: () => expect.fail('it is off'),
+      sendImages: () => expect.fail('its drive is empty'),
+      tryRequest: async () => {},
+    },
     disks: {
       moveWithin: noCopy,
       transfer: noCopy,

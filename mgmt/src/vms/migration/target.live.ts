@@ -135,13 +135,19 @@ export function createLiveTarget(context: VmContext): LiveTarget {
       await driver.act(vmId, 'resume')
     },
     drop,
+    async unlocked(vmId) {
+      const holder = core.tasks.holder(vmId)
+      if (holder?.kind === 'vm.arrive') await core.tasks.wait(holder.id)
+    },
   }
 
   const serveRequest = async (what: PeerRequest, vmId: string, from: string, stream: Duplex) => {
-    // A VM that this host has adopted needs nothing more of its source host.
+    const run = () => requests[what](vmId, from, stream)
+    // The task that it waits for needs a turn itself.
+    if (what === 'unlocked') return await run()
     const isFirst = what === 'receive' || what === 'images'
-    if (!isFirst && (await incoming.sourceOf(vmId)) !== from) return
-    return await requests[what](vmId, from, stream)
+    // A VM that this host has adopted needs nothing more of its source host.
+    return await inTurn(vmId, async () => (isFirst || (await incoming.sourceOf(vmId)) === from ? run() : undefined))
   }
 
   return {
@@ -149,7 +155,7 @@ export function createLiveTarget(context: VmContext): LiveTarget {
     serve(stream, { hostId, path }) {
       const { vmId, what } = parsePath(path)
       if (isRequest(what)) {
-        inTurn(vmId, () => serveRequest(what, vmId, hostId, stream)).then(
+        serveRequest(what, vmId, hostId, stream).then(
           media => {
             reply(stream, media)
             if (what !== 'receive') stream.end()
