@@ -16,6 +16,8 @@ export interface LiveTarget {
   serve(stream: Duplex, from: PeerStream): void
   /** Discards the copy of a VM that stayed on its source host, unless that is undecided. */
   review(vmId: string): void
+  /** Resumes the copy, unless the source host has just had that done: libvirt refuses a second time. */
+  resume(vmId: string): Promise<void>
   /** The migration is over, and this host owns the VM. */
   adopted(vmId: string): Promise<void>
   /** Continues after a restart of the service. */
@@ -178,6 +180,10 @@ export function createLiveTarget(context: VmContext): LiveTarget {
         () => stream.destroy(),
       )
     },
+    resume: vmId =>
+      inTurn(vmId, async () => {
+        if ((await driver.get(vmId))?.power === 'paused') await driver.act(vmId, 'resume')
+      }),
     adopted: vmId =>
       inTurn(vmId, async () => {
         if ((await incoming.sourceOf(vmId)) !== undefined) await forget(vmId)

@@ -24,7 +24,7 @@ export function createTarget(
   parts: {
     schedules: Pick<ScheduleService, 'get' | 'set'>
     states: Pick<SnapshotStates, 'unpack'>
-    live: Pick<LiveTarget, 'adopted'>
+    live: Pick<LiveTarget, 'resume' | 'adopted'>
   },
 ): Target {
   const { core, driver, records, tools, observer } = context
@@ -51,7 +51,7 @@ export function createTarget(
       if (copy === undefined) {
         await driver.define(await tools.specOf(vm))
         await unpackFirmware({ driver, layers: tools.storage.layers }, id, hostState)
-      } else if (copy.power === 'paused') await driver.act(id, 'resume')
+      } else await live.resume(id)
       if (hostState.schedule !== undefined)
         await schedules.set(id, hostState.schedule, (await schedules.get(id)).revision)
       await states.unpack(hostState.snapshots ?? [])
