@@ -1,5 +1,6 @@
 import { it } from 'vitest'
 import { until } from '../lib/wait.ts'
+import { migratingSnapshotsStage } from '../system/stages/migrating-snapshots.ts'
 import { migrationLimitsStage } from '../system/stages/migration-limits.ts'
 import { movingRunningVmsStage } from '../system/stages/moving-running-vms.ts'
 import { RECOVERY_FAULTS, recoveryStage } from '../system/stages/recovery.ts'
@@ -16,6 +17,7 @@ onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
   it('form a cluster', async () => await hosts.bootAndJoin(BRAVO))
 
   migrationLimitsStage(hosts)
+  migratingSnapshotsStage(hosts)
   movingRunningVmsStage(hosts)
 
   it('has no failed unit when serf stops before it has announced that, and starts it again', async () => {

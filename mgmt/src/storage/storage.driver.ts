@@ -45,6 +45,12 @@ export interface VolumeInfo {
   missing: string | undefined
 }
 
+/** A file of a volume, and the file below it. */
+export interface Layer {
+  file: DiskFile
+  base?: DiskFile | undefined
+}
+
 /** An uploaded file, which may have become an image by now. */
 export interface UploadedFile {
   folder: 'uploads' | 'images'
@@ -187,6 +193,16 @@ export interface PoolDriver extends VolumeDriver {
     format: 'qcow2' | 'vmdk',
     options: ConvertOptions,
   ): Promise<{ virtualSizeBytes: number }>
+  /**
+   * Copies a layer that no VM writes to into the new upload `fileId`, which refers to no other file. With its backing
+   * file as `base`, only its own data is copied; otherwise all that it reads.
+   */
+  packLayer(layer: Layer, fileId: string, options: ConvertOptions): Promise<void>
+  /**
+   * Creates a layer of a volume from such an upload, which is changed. `base` must have the content of the original's.
+   * Throws `verification_failed` for other files.
+   */
+  unpackLayer(fileId: string, layer: Layer, signal: AbortSignal, provisioning?: Provisioning): Promise<void>
   /** The bytes from `first` to `last`. */
   streamUpload(file: UploadedFile, first: number, last: number): Readable
   /** A few bytes, to detect the type of the file; fewer at its end. */

@@ -4,6 +4,7 @@ import { ApiError } from '../core/api/errors.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import type { Store } from '../core/store/store.ts'
 import { createSimPool } from '../storage/driver/pool.driver.sim.ts'
+import { LayerHeader } from '../storage/migration/layers.transfer.ts'
 import type { PoolDriver } from '../storage/storage.driver.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
 import { storageRecords } from '../storage/storage.store.ts'
@@ -13,7 +14,7 @@ import { testStreams } from './streams.ts'
 import { type TestVmsOptions, testVms } from './vms.ts'
 
 /** All methods except those that copy and delete. */
-const READS_OF_POOLS = /^(?!(copyToVolume|deleteVolume|packDisk|appendUpload|deleteUpload)$)/
+const READS_OF_POOLS = /^(?!(copyToVolume|deleteVolume|packDisk|packLayer|unpackLayer|appendUpload|deleteUpload)$)/
 
 interface TwoHostsOptions {
   isItsPool?: boolean
@@ -77,20 +78,24 @@ export async function twoHosts(
     peers: {
       async send(_hostId, path, body, length) {
         const { pathname, searchParams } = new URL(path, 'http://peer')
-        const [, , , , toPoolId = '', , volumeId = ''] = pathname.split('/')
-        const fillBytes = Number(searchParams.get('fillBytes'))
-        const received = b.storage.transfers.receive(toPoolId, volumeId, length, body, fillBytes)
+        const [, , , , toPoolId = '', , volumeId = '', layers] = pathname.split('/')
+        const { receive, receiveLayer } = b.storage.transfers
+        const received: Promise<unknown> = layers
+          ? receiveLayer(toPoolId, volumeId, length, body, LayerHeader.parse(Object.fromEntries(searchParams)))
+          : receive(toPoolId, volumeId, length, body, Number(searchParams.get('fillBytes')))
         if (dying === 'old') return await received
         const broken = death.died.then(() => Promise.reject(new ApiError('unavailable', 'The host does not respond.')))
         return await Promise.race([received, broken])
       },
     },
-    otherHost: async ({ config: { disks } }) => ({
+    otherHost: async ({ config: { disks }, snapshots = [] }, to) => ({
       id: other.hostId,
       name: 'bravo',
       because: 'It is the only one.',
-      isItsPool,
-      copied: isItsPool ? disks.map(disk => disk.volumeId) : [],
+      isItsPool: isItsPool && to.poolId !== poolId,
+      copied: isItsPool
+        ? [...new Set([...disks.map(disk => disk.volumeId), ...snapshots.flatMap(each => each.volumeIds)])]
+        : [],
     }),
     ...ofA,
   })

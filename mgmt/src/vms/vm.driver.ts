@@ -110,6 +110,12 @@ export interface UsedFile {
 /** The connections of a live migration: control, memory and disks. */
 export type MoveChannel = 'control' | 'memory' | 'disks'
 
+/** The file on the target of a live migration that a disk is copied to. */
+export interface DiskCopy extends DiskFile {
+  /** It already has the backing files of this file, the disk's current one, whose own data is all that it lacks. */
+  topOf?: string
+}
+
 /** Live migration between two hypervisors. */
 export interface RunningMoves {
   /**
@@ -125,7 +131,7 @@ export interface RunningMoves {
       connect(channel: MoveChannel): Promise<Duplex>
       /** Limits the bandwidth of memory and disks together. */
       pace: Pace
-      copies: ReadonlyMap<string, DiskFile>
+      copies: ReadonlyMap<string, DiskCopy>
       media?: Pick<VmSpec, 'cdromPath' | 'driversPath'> | undefined
       name?: string | undefined
     },

@@ -2496,6 +2496,10 @@ export type ReceiveVmMetricsRequest = {
   }>
 }
 
+export type ReceiveVolumeLayerResponse = {
+  file: VolumeFile
+}
+
 export type ReceiveVolumeResponse = {
   file: {
     path: string
@@ -3728,6 +3732,11 @@ export type VolumeCreate = {
   imageId?: string | null | undefined
   description?: string | undefined
   provisioning?: Provisioning | undefined
+}
+
+export type VolumeFile = {
+  path: string
+  format: 'qcow2' | 'raw'
 }
 
 export type VolumeImport = {
@@ -5695,6 +5704,21 @@ export interface Operations {
         body: Blob
       }
       response: ReceiveVolumeResponse
+    }
+    '/pools/{id}/volumes/{volumeId}/layers': {
+      request: {
+        params: {
+          id: string
+          volumeId: string
+        }
+        query: {
+          base?: string | undefined
+          totalBytes?: number | undefined
+          role: 'backing' | 'current'
+        }
+        body: Blob
+      }
+      response: ReceiveVolumeLayerResponse
     }
     '/settings/downloads': {
       request: {

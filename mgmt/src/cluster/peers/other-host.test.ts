@@ -88,12 +88,13 @@ test('a disk that only its host has goes to a pool that the other host reaches, 
   const host = (id: string, name: string) =>
     ({ id, name, state: { status: 'online', cpu: { threads: 8 }, memoryBytes: 2 ** 35 } }) as Host
   const hosts = [alpha, bravo, charlie].map(hostId => ({ hostId, status: 'online', problem: null }))
-  const [itsPool, state] = [newId(), { status: 'online', availableBytes: 2 ** 40 }]
+  const [itsPool, state] = [newId(), { status: 'online', availableBytes: 2 ** 40, content: ['volumes', 'images'] }]
   await core.store.commit([
     { op: 'put', key: recordKey('pools', itsPool), value: storedValue('pools', 'local-bravo', bravo) },
   ])
   const local = { id: itsPool, name: 'local-bravo', config: { shared: false, hostId: bravo }, state } as Pool
-  const pool = { id: nas, name: 'nas', config: { shared: true }, state: { hosts, availableBytes: 2 ** 40 } } as Pool
+  const onDevices = { hosts, availableBytes: 2 ** 40, content: ['volumes'] }
+  const pool = { id: nas, name: 'nas', config: { shared: true }, state: onDevices } as Pool
   const all = {
     hosts: async () => [host(alpha, 'alpha'), host(bravo, 'bravo'), host(charlie, 'charlie')],
     vms: async () => [],
@@ -122,6 +123,17 @@ test('a disk that only its host has goes to a pool that the other host reaches, 
       { id: itsPool, shared: false },
     ],
   })
+
+  // The disk was detached after a snapshot.
+  const later = {
+    ...vm,
+    config: { ...vm.config, disks: [] },
+    snapshots: [{ config: vm.config, volumeIds: [volumeId] }],
+  }
+  await expect(chooseOtherHost(later, {}, [], cluster)).rejects.toThrow('To copy it, choose a pool')
+  await expect(chooseOtherHost(later, { poolId: nas }, [], cluster)).rejects.toThrow('Choose a pool that stores files.')
+  expect(await chooseOtherHost(later, { poolId: itsPool }, [], cluster)).toMatchObject({ copied: [volumeId] })
+  expect(await judgeOtherHosts(later, [], cluster)).toMatchObject({ bound: null, pools: [{ id: itsPool }] })
   await core.close()
 })
 

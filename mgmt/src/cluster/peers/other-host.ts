@@ -64,32 +64,43 @@ const imagesOf = ({ cdromImageId, driversImageId }: VmConfig) => [cdromImageId, 
 
 const idsOf = (references: readonly Reference[]): string[] => references.flatMap(([, , id]) => id ?? [])
 
+const except = (references: readonly Reference[], others: readonly Reference[]): Reference[] =>
+  references.filter(([, , id]) => !others.some(other => other[2] === id))
+
 const listsOf = async ({ store, all }: Cluster): Promise<Lists> => {
   const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
   const guestCpus = new Map((await memberStore(store).list()).map(({ id, guestCpu }) => [id, guestCpu]))
   return { hosts, vms, pools, guestCpus }
 }
 
-/** What only the host of the VM has, and what to do about it. */
-async function boundBy(store: Store, vm: MovingVm, references: readonly Reference[]): Promise<string | undefined> {
+/** What only the host of the VM has, apart from the `copied` volumes, and what to do about it. */
+async function boundBy(store: Store, vm: MovingVm, copied: readonly Reference[]): Promise<string | undefined> {
   const kept = snapshotsOf(vm)
-  for (const reference of [...kept, ...references]) {
+  for (const reference of except([...volumesOf(vm), ...networksOf(vm), ...kept], copied)) {
     const [found] = await onOneHost(store, [reference])
     if (found === undefined) continue
-    const advice = kept.includes(reference) ? 'Delete the snapshots that need it first.' : ADVICE[reference[0]]
+    const isPast = kept.includes(reference) && reference[0] === 'networks'
+    const advice = isPast ? 'Delete the snapshots that need it first.' : ADVICE[reference[0]]
     return `only its host has ${found.what}. ${advice ?? ''}`.trimEnd()
   }
   return undefined
 }
 
-export const whyOnlyOnItsHost = (store: Store, vm: MovingVm): Promise<string | undefined> =>
-  boundBy(store, vm, [...volumesOf(vm), ...networksOf(vm)])
+export const whyOnlyOnItsHost = (store: Store, vm: MovingVm): Promise<string | undefined> => boundBy(store, vm, [])
 
-/** Volumes in pools that only the host of the VM has. */
+/** Volumes of its disks and snapshots in pools that only the host of the VM has. */
 async function localVolumes(store: Store, vm: MovingVm): Promise<Reference[]> {
-  const found = volumesOf(vm).map(async each => ((await onOneHost(store, [each])).length > 0 ? [each] : []))
+  const all = [...volumesOf(vm), ...snapshotsOf(vm).filter(([kind]) => kind === 'volumes')]
+  const found = [...new Map(all.map(each => [each[2], each])).values()].map(async each =>
+    (await onOneHost(store, [each])).length > 0 ? [each] : [],
+  )
   return (await Promise.all(found)).flat()
 }
+
+/** Snapshots can only be copied to pools that store files, as those for images do. */
+const takesSnapshots = ({ snapshots = [] }: MovingVm, copied: readonly Reference[], { state }: Pool): boolean =>
+  !snapshots.some(({ volumeIds }) => idsOf(copied).some(id => volumeIds.includes(id))) ||
+  state.content.includes('images')
 
 /** The name of a pool whose volumes only one host at a time can open. */
 async function exclusivePool(store: Store, references: readonly Reference[]): Promise<string | undefined> {
@@ -199,10 +210,13 @@ export async function chooseOtherHost(
   if (onlyId === vm.hostId || (onlyId !== undefined && hostId !== undefined && onlyId !== hostId))
     throw refuse(`the other host does not have the pool "${pool?.name}". Choose another pool.`)
   const target: Reference[] = pool?.config.shared ? [['pools', 'pool', poolId]] : []
-  const references = [...volumesOf(vm).filter(([, , id]) => !copied.some(each => each[2] === id)), ...target]
-  const bound = await boundBy(store, vm, [...references, ...networksOf(vm)])
+  const references = [...except(volumesOf(vm), copied), ...target]
+  const bound = await boundBy(store, vm, copied)
   if (bound !== undefined) throw refuse(bound)
   const lists = await listsOf(cluster)
+  const views = lists.pools.filter(({ id }) => id === poolId)
+  if (views.length > 0 && !views.some(view => takesSnapshots(vm, copied, view)))
+    throw refuse(`its snapshots cannot be copied to the pool "${pool?.name}". Choose a pool that stores files.`)
   const candidates = (
     await capacitiesFor(vm, [...references, ...othersOf(vm)], incoming, { store, lists, isSent: onlyId !== undefined })
   ).filter(({ id }) => (hostId ?? onlyId ?? id) === id)
@@ -230,10 +244,10 @@ export async function judgeOtherHosts(
 ): Promise<MoveChoices> {
   const { store } = cluster
   const copied = await localVolumes(store, vm)
-  const volumes = volumesOf(vm).filter(each => !copied.some(([, , id]) => id === each[2]))
-  const references = [...volumes, ...othersOf(vm)]
-  const [bound, lists] = [await boundBy(store, vm, [...volumes, ...networksOf(vm)]), await listsOf(cluster)]
-  const pools = [...new Map(lists.pools.map(pool => [pool.id, pool])).values()].filter(
+  const references = [...except(volumesOf(vm), copied), ...othersOf(vm)]
+  const [bound, lists] = [await boundBy(store, vm, copied), await listsOf(cluster)]
+  const usable = lists.pools.filter(pool => takesSnapshots(vm, copied, pool))
+  const pools = [...new Map(usable.map(pool => [pool.id, pool])).values()].filter(
     ({ config, state }) => copied.length > 0 && !config.maintenance && state.phase !== 'deleting',
   )
   const reaches = (id: string, poolId: string) =>

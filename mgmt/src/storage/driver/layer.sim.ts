@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import * as files from '../../system/files/files.ts'
-import type { DiskFile } from '../storage.driver.ts'
+import type { DiskFile, Layer } from '../storage.driver.ts'
 import type { LayerTool } from './layer.files.ts'
 import { chainOf } from './volume.files.ts'
 
@@ -51,6 +51,17 @@ export async function copySimDisk(from: string, to: string): Promise<void> {
 export async function mergeSimDisk(upper: string, lower: string): Promise<void> {
   const content = await contentOf(upper)
   if (content !== 0) await writeSimDisk(lower, content)
+}
+
+/** Creates a layer with the content of `from` itself, or with `isFlat` of its whole chain. */
+export async function copySimLayer(
+  from: string,
+  { file, base }: Layer,
+  { sizeBytes, lengthBytes, isFlat }: { sizeBytes: number; lengthBytes: number; isFlat: boolean },
+): Promise<void> {
+  await files.setLength(file.path, lengthBytes, 'wx')
+  await files.writeAt(file.path, 0, layerHeader(base, sizeBytes))
+  await (isFlat ? copySimDisk : mergeSimDisk)(from, file.path)
 }
 
 /** Enlarges the disk of a running VM. */

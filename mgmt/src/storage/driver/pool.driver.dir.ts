@@ -110,7 +110,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
     },
   )
 
-  return {
+  const driver: PoolDriver = {
     ...pool,
     layers,
 
@@ -221,6 +221,31 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       return { virtualSizeBytes }
     },
 
+    async packLayer({ file, base }, fileId, options) {
+      if (base === undefined) return void (await driver.packDisk(file, fileId, 'qcow2', options))
+      const path = pool.uploadPath(fileId)
+      const { virtualSizeBytes } = await qemuImg.info(file.path, file.format)
+      const percent = (done: number) => options.progress(Math.round((virtualSizeBytes * done) / 100), virtualSizeBytes)
+      await fill(path, options.signal, async signal => {
+        await qemuLayers.copyOverlay(file.path, path, base, percent, signal)
+        await qemuLayers.dropBase(path)
+      })
+    },
+
+    async unpackLayer(id, { file, base }, cancelled, provisioning) {
+      const path = pool.uploadPath(id)
+      const { format, refersToOtherFiles } = await driver.diskInfo({ folder: 'uploads', id }, cancelled)
+      if (format !== 'qcow2' || refersToOtherFiles) throw refused('This is not a layer of a volume.')
+      await fill(file.path, cancelled, async signal => {
+        const isThick = provisioning === 'thick'
+        if (base === undefined)
+          return await qemuImg.convertToQcow2({ path, format }, file.path, () => {}, signal, { isThick })
+        // Without a backing file, qemu-img would copy the gaps as zeros, which would hide the data below.
+        await qemuLayers.renameBase(path, base)
+        await qemuLayers.copyOverlay(path, file.path, base, () => {}, signal)
+      })
+    },
+
     async bootFirmwareOf(file, signal) {
       const path = pool.uploadedPath(file)
       return await pool.bootFirmwareIn(file, (position, length) => qemuImg.readQcow2(path, position, length, signal))
@@ -241,4 +266,5 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       await pool.promoteUpload(uploadId, imageId)
     },
   }
+  return driver
 }

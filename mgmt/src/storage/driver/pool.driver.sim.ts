@@ -6,7 +6,7 @@ import { usableBytesIn } from '../storage.rules.ts'
 import type { ImageKind } from '../storage.schema.ts'
 import type { Provisioning } from '../volumes/provisioning.schema.ts'
 import { createLayerFiles } from './layer.files.ts'
-import { readSimDisk, simLayerTool, writeSimDisk } from './layer.sim.ts'
+import { copySimLayer, readSimDisk, simLayerTool, writeSimDisk } from './layer.sim.ts'
 import { applyRemedy } from './pool.convert.ts'
 import { createFilePool } from './pool.files.ts'
 import { chainOf } from './volume.files.ts'
@@ -167,6 +167,16 @@ export function createSimPool(options: SimPoolOptions): SimPool {
       const content = await readSimDisk(path)
       if (content !== 0) await writeSimDisk(pool.uploadPath(fileId), content)
       return { virtualSizeBytes: (await files.measure(path))?.sizeBytes ?? 0 }
+    },
+    async packLayer({ file, base }, fileId) {
+      await mayFail(fileId)
+      const sizeBytes = (await files.measure(file.path))?.sizeBytes ?? 0
+      const how = { sizeBytes, lengthBytes: PACKED_BYTES, isFlat: base === undefined }
+      await copySimLayer(file.path, { file: { path: pool.uploadPath(fileId), format: 'qcow2' } }, how)
+    },
+    async unpackLayer(fileId, layer) {
+      const { virtualSizeBytes: sizeBytes } = await pool.diskIn(pool.uploadPath(fileId))
+      await copySimLayer(pool.uploadPath(fileId), layer, { sizeBytes, lengthBytes: sizeBytes, isFlat: false })
     },
     bootFirmwareOf: file => pool.bootFirmwareIn(file),
 

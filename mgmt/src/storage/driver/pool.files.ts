@@ -51,6 +51,8 @@ export type FilePool = Omit<
   | 'convertUpload'
   | 'foreignDisk'
   | 'packDisk'
+  | 'packLayer'
+  | 'unpackLayer'
   | 'layers'
 > & {
   folderPath(folder: Folder): string

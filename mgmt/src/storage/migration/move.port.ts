@@ -18,6 +18,8 @@ export interface SentVolume extends Record<string, unknown> {
   poolId: string
   /** On the target host. */
   file: DiskFile
+  /** After a transfer layer by layer, and no part of the configuration: the copies, by the paths of their originals. */
+  layers?: Record<string, DiskFile> | undefined
 }
 
 /** The pool that has the files which are not the volume: the copy before the commit, the original after it. */
@@ -29,7 +31,7 @@ export interface OtherPool {
 
 /**
  * How far the move of a volume has got, as its record states it:
- * - `sending`: another host has a copy, or is creating one.
+ * - `sending`: a copy for another host exists, or is being created.
  * - `mirroring`: the hypervisor writes to the copy too, and switches to it when it is complete.
  * - `switched`: the copy is the volume now, but the guest may still be paused.
  * - `cleanup`: the files in the other pool are to be deleted, unless a task is still copying to them.
@@ -66,10 +68,14 @@ export interface VolumeMovePort {
     to: { poolId: string; wasRunning: boolean },
     task: TaskContext,
   ): Promise<{ copy: VolumeCopy; growTo: number | undefined }>
-  /** The same in a pool of another host: a full copy, or with `isMirror` an empty one. The handover commits it. */
+  /**
+   * The same in a pool of another host: a full copy, or with `isMirror` an empty one. The handover commits it. With
+   * `snapshotFiles`, even none, the copy has these layers and their backing files, a mirror lacks only the data of the
+   * current file, and the pool may be a shared one; it has to store files.
+   */
   prepareTransfer(
     volumeId: string,
-    to: { hostId: string; poolId: string; isMirror: boolean; pace?: Pace },
+    to: { hostId: string; poolId: string; isMirror: boolean; snapshotFiles?: readonly DiskFile[]; pace?: Pace },
     task: TaskContext,
   ): Promise<{ sent: SentVolume; growTo: number | undefined }>
   /** Call it after the disk has grown to `growTo`: recovery corrects a size that is too small, but not one too large. */

@@ -1,17 +1,27 @@
+import type { IncomingHttpHeaders } from 'node:http'
 import { Readable } from 'node:stream'
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Api, Routes } from '../../core/api/http.ts'
 import { BYTES, endWithResponse, streamBodies } from '../../core/api/stream-body.ts'
+import { LayerHeader, ReceivedLayer } from './layers.transfer.ts'
 import { ReceivedVolume, type VolumeTransfers } from './volume.transfer.ts'
 
 const MAX_BYTES = 2 ** 46
 /** Streamed, and only described for the API documentation. */
 const Bytes = z.unknown().meta({ type: 'string', format: 'binary' })
 
+function bytesOf({ body, headers }: { body: unknown; headers: IncomingHttpHeaders }): [length: number, body: Readable] {
+  const length = Number(headers['content-length'])
+  if (!(body instanceof Readable) || !(length > 0))
+    throw new ApiError('unsupported_media_type', `Send the bytes as ${BYTES}, with their number.`)
+  endWithResponse(body)
+  return [length, body]
+}
+
 /** Receives the disks of VMs that move from other hosts. */
-export function volumeTransferRoutes(transfers: Pick<VolumeTransfers, 'receive'>): Routes {
+export function volumeTransferRoutes(transfers: Pick<VolumeTransfers, 'receive' | 'receiveLayer'>): Routes {
   const receive = (api: Api) => {
     streamBodies(api)
     api.put(
@@ -37,12 +47,31 @@ export function volumeTransferRoutes(transfers: Pick<VolumeTransfers, 'receive'>
         config: { permission: 'storage:write', audit: 'volume.receive' },
       },
       async request => {
-        const { body, params, query } = request
-        const length = Number(request.headers['content-length'])
-        if (!(body instanceof Readable) || !(length > 0))
-          throw new ApiError('unsupported_media_type', `Send the bytes as ${BYTES}, with their number.`)
-        endWithResponse(body)
-        return await transfers.receive(params.id, params.volumeId, length, body, query.fillBytes)
+        const { params, query } = request
+        return await transfers.receive(params.id, params.volumeId, ...bytesOf(request), query.fillBytes)
+      },
+    )
+    api.put(
+      '/pools/:id/volumes/:volumeId/layers',
+      {
+        schema: {
+          operationId: 'receiveVolumeLayer',
+          tags: ['pools'],
+          summary: 'Receive a layer of a volume whose VM migrates here with its snapshots',
+          description:
+            'Hosts of a cluster send this to each other. It is refused for volumes that are not being moved to this pool.',
+          params: z.strictObject({ id: Id, volumeId: Id }),
+          querystring: LayerHeader,
+          consumes: [BYTES],
+          body: Bytes,
+          response: { 200: ReceivedLayer },
+        },
+        bodyLimit: MAX_BYTES,
+        config: { permission: 'storage:write', audit: 'volume.receive' },
+      },
+      async request => {
+        const { params, query } = request
+        return await transfers.receiveLayer(params.id, params.volumeId, ...bytesOf(request), query)
       },
     )
   }

@@ -10,8 +10,11 @@ import type { ExportPort } from '../export/export.port.ts'
 import type { StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
 import { freeSpaceIn, noSpace, usableBytesIn } from '../storage.rules.ts'
+import type { StoredVolume } from '../storage.store.ts'
 import { scratchFiles } from '../uploads/upload.scratch.ts'
 import { Provisioning } from '../volumes/provisioning.schema.ts'
+import { planLayers } from './layers.rules.ts'
+import { type DeliverLayer, type LayerHeader, ReceivedLayer, sendLayers, storeLayer } from './layers.transfer.ts'
 import type { SentVolume, VolumeMovePort } from './move.port.ts'
 import { cleaned, phaseOf, sending } from './move.rules.ts'
 import { refuseLinkedClones } from './volume.move.ts'
@@ -31,6 +34,13 @@ export type ReceivedVolume = z.infer<typeof ReceivedVolume>
 export interface VolumeTransfers extends Pick<VolumeMovePort, 'prepareTransfer'> {
   /** With `fillBytes`, a running VM will write that much to the volume. */
   receive(poolId: string, volumeId: string, length: number, body: Readable, fillBytes?: number): Promise<ReceivedVolume>
+  receiveLayer(
+    poolId: string,
+    volumeId: string,
+    length: number,
+    body: Readable,
+    header: LayerHeader,
+  ): Promise<ReceivedLayer>
   /** Deletes the files that volumes of other hosts left in pools that only this one has. */
   removeLeftovers(): Promise<void>
 }
@@ -43,8 +53,10 @@ export function createVolumeTransfers(
   const { core, pools, records } = context
   const { volumes } = records
   const scratch = scratchFiles(context)
-  const removing = new Set<string>()
+  const removing = new Map<string, Promise<void>>()
   const receiving = new Set<string>()
+  /** What has arrived completely is stored to the end. */
+  const { signal } = new AbortController()
 
   /** True while the owner of a volume is sending it to this pool. */
   const isIncoming = async (volumeId: string, poolId: string) => {
@@ -66,8 +78,49 @@ export function createVolumeTransfers(
     core.events.resource('volumes', id, 'updated')
   }
 
+  const removeLeftovers = async () => {
+    for (const record of (await volumes.list()).filter(each => !core.owns(each))) {
+      const { id, config } = record
+      const pool = config.leftIn && !config.leftIn.next && (await records.pools.get(config.leftIn.poolId))
+      if (!pool || pool.config.shared || !core.owns(pool) || receiving.has(id)) continue
+      const removal =
+        removing.get(id) ??
+        remove(id)
+          .catch(error =>
+            core.log.warn({ err: error, volume: id }, 'the old files of a moved volume cannot be deleted'),
+          )
+          .finally(() => removing.delete(id))
+      removing.set(id, removal)
+      await removal
+    }
+  }
+
+  /** Has `store` write what the owner of a volume sends to a pool of this host. */
+  const accepting = async <T>(poolId: string, volumeId: string, store: (volume: StoredVolume) => Promise<T>) => {
+    const volume = await volumes.require(volumeId)
+    const notMoving = () => new ApiError('illegal_state', 'This volume is not being moved to this pool.')
+    const isShared = (await records.pools.get(poolId))?.config.shared
+    if (isShared || !(await isIncoming(volumeId, poolId))) throw notMoving()
+    // The copy of a cancelled move may still be written: it must not replace the next one.
+    if (receiving.has(volumeId))
+      throw new ApiError('in_use', 'An earlier copy of this volume has not finished yet. Try again in a moment.')
+    receiving.add(volumeId)
+    try {
+      const stored = await store(volume)
+      if (await isIncoming(volumeId, poolId)) return stored
+      await pools.driverOf(poolId).deleteVolume({ id: volumeId })
+      throw notMoving()
+    } finally {
+      receiving.delete(volumeId)
+      // The files of a move that was aborted meanwhile could not be deleted until now.
+      if (!(await isIncoming(volumeId, poolId))) await removeLeftovers()
+    }
+  }
+
   return {
-    async prepareTransfer(id, { hostId, poolId, isMirror, pace }, task) {
+    removeLeftovers,
+
+    async prepareTransfer(id, { hostId, poolId, isMirror, snapshotFiles, pace }, task) {
       const before = await volumes.require(id)
       const { name, phase, config } = before
       if (phase !== 'ready' || phaseOf(config) !== 'none')
@@ -77,14 +130,37 @@ export function createVolumeTransfers(
       const peer = peers()
       if (peer === undefined) throw new ApiError('illegal_state', 'This host is not in a cluster.')
 
+      const leftIn = { poolId: config.poolId, file: driver.currentFile(before) }
+      const put = (rest: string, body: Readable, length: number) =>
+        peer.send(hostId, `/api/v1/pools/${poolId}/volumes/${id}${rest}`, body, length, task.signal)
+      const begin = () => volumes.update(id, current => ({ config: sending(current.config, poolId) }))
+
+      if (snapshotFiles !== undefined) {
+        const current = await driver.layers.behind(leftIn.file)
+        const planned = planLayers(await driver.layers.list(), { id, current, snapshotFiles, isOpen: isMirror })
+        const isShared = (await records.pools.require(poolId)).config.shared
+        // Two pools may be the same directory of a server: the copy would replace what it reads.
+        if (isShared && (await pools.driverOf(poolId).listVolumeIds()).includes(id))
+          throw new ApiError('illegal_state', 'The target pool already has files of this volume. Choose another pool.')
+        // Only the owner writes to a shared pool: the work of another host could outlast an aborted move.
+        const deliver: DeliverLayer = async (header, body, length) => {
+          if (isShared) return await storeLayer(context, before, poolId, { header, body, length }, task.signal)
+          const query = new URLSearchParams(Object.entries(header).map(([key, value]) => [key, String(value)]))
+          return ReceivedLayer.parse(await put(`/layers?${query}`, body, length))
+        }
+        await begin()
+        const layers = await sendLayers(context, before, planned, { current, isOpen: isMirror, pace, deliver }, task)
+        const file = layers[current.path]
+        if (file === undefined) throw new Error('the current file was not sent')
+        return { sent: { ...config, poolId, file, leftIn: { ...leftIn, file: current }, layers }, growTo: undefined }
+      }
+
       const send = async (query: string, body: Readable, length: number) => {
-        const path = `/api/v1/pools/${poolId}/volumes/${id}${query}`
-        const received = ReceivedVolume.parse(await peer.send(hostId, path, body, length, task.signal))
+        const received = ReceivedVolume.parse(await put(query, body, length))
         const { provisioning: _, ...thin } = config
-        const leftIn = { poolId: config.poolId, file: driver.currentFile(before) }
         return { ...thin, ...received, poolId, leftIn } satisfies SentVolume
       }
-      await volumes.update(id, current => ({ config: sending(current.config, poolId) }))
+      await begin()
       if (isMirror) {
         const info = await driver.volumeInfo(before)
         if (info === undefined) throw new ApiError('illegal_state', `A file of "${name}" is missing.`)
@@ -109,60 +185,35 @@ export function createVolumeTransfers(
       }
     },
 
-    async receive(poolId, volumeId, length, body, fillBytes = 0) {
-      const { config } = await volumes.require(volumeId)
-      const notMoving = () => new ApiError('illegal_state', 'This volume is not being moved to this pool.')
-      if (!(await isIncoming(volumeId, poolId))) throw notMoving()
-      // The copy of a cancelled move may still be written: it must not replace the next one.
-      if (receiving.has(volumeId))
-        throw new ApiError('in_use', 'An earlier copy of this volume has not finished yet. Try again in a moment.')
-      receiving.add(volumeId)
-      let fileId: string | undefined
-      const files = pools.filesOf(pools.localId())
-      try {
+    receive: (poolId, volumeId, length, body, fillBytes = 0) =>
+      accepting(poolId, volumeId, async ({ config }) => {
         await pools.takesNew(poolId)
-        const target = pools.driverOf(poolId)
+        const [files, target] = [pools.filesOf(pools.localId()), pools.driverOf(poolId)]
         const neededBytes = fillBytes > 0 && target.storesZeros ? config.sizeBytes : fillBytes
         const spareBytes = usableBytesIn(await target.space())
         if (neededBytes > spareBytes) throw noSpace(neededBytes, spareBytes, 'Choose another pool.')
-        fileId = await scratch.create(pools.localId())
-        const { end, offset } = await files.appendUpload(fileId, 0, length, body)
-        if (end === 'no-space') throw new ApiError('no_space', 'The pool on the target host is full.')
-        if (end !== 'complete' || offset !== length)
-          throw new ApiError('unavailable', 'The connection between the hosts was interrupted.')
-        const freeSpace = freeSpaceIn(await target.space())
-        const { signal } = new AbortController()
-        const disk = await files.foreignDisk({ folder: 'uploads', id: fileId }, { freeSpace, progress() {}, signal })
-        const provisioning = hasFiles(target) ? config.provisioning : undefined
-        await target.deleteVolume({ id: volumeId })
-        await target.copyToVolume(disk, volumeId, config.sizeBytes, () => {}, signal, provisioning)
-        const file = await target.layers.settle({ id: volumeId })
-        if (!(await isIncoming(volumeId, poolId))) {
+        const fileId = await scratch.create(pools.localId())
+        try {
+          const { end, offset } = await files.appendUpload(fileId, 0, length, body)
+          if (end === 'no-space') throw new ApiError('no_space', 'The pool on the target host is full.')
+          if (end !== 'complete' || offset !== length)
+            throw new ApiError('unavailable', 'The connection between the hosts was interrupted.')
+          const freeSpace = freeSpaceIn(await target.space())
+          const disk = await files.foreignDisk({ folder: 'uploads', id: fileId }, { freeSpace, progress() {}, signal })
+          const provisioning = hasFiles(target) ? config.provisioning : undefined
           await target.deleteVolume({ id: volumeId })
-          throw notMoving()
+          await target.copyToVolume(disk, volumeId, config.sizeBytes, () => {}, signal, provisioning)
+          const file = await target.layers.settle({ id: volumeId })
+          // LVM rounds up.
+          const made = (await target.volumeInfo({ id: volumeId, config: { file } }))?.virtualSizeBytes ?? 0
+          const sizeBytes = Math.max(config.sizeBytes, disk.virtualSizeBytes, made)
+          return { file, sizeBytes, ...(provisioning === 'thick' && { provisioning }) }
+        } finally {
+          await scratch.discard(pools.localId(), fileId)
         }
-        // LVM rounds up.
-        const made = (await target.volumeInfo({ id: volumeId, config: { file } }))?.virtualSizeBytes ?? 0
-        const sizeBytes = Math.max(config.sizeBytes, disk.virtualSizeBytes, made)
-        return { file, sizeBytes, ...(provisioning === 'thick' && { provisioning }) }
-      } finally {
-        if (fileId !== undefined) await scratch.discard(pools.localId(), fileId)
-        receiving.delete(volumeId)
-      }
-    },
+      }),
 
-    async removeLeftovers() {
-      for (const record of (await volumes.list()).filter(each => !core.owns(each))) {
-        const { id, config } = record
-        const pool = config.leftIn && !config.leftIn.next && (await records.pools.get(config.leftIn.poolId))
-        if (!pool || pool.config.shared || !core.owns(pool) || removing.has(id)) continue
-        removing.add(id)
-        await remove(id)
-          .catch(error =>
-            core.log.warn({ err: error, volume: id }, 'the old files of a moved volume cannot be deleted'),
-          )
-          .finally(() => removing.delete(id))
-      }
-    },
+    receiveLayer: (poolId, volumeId, length, body, header) =>
+      accepting(poolId, volumeId, volume => storeLayer(context, volume, poolId, { header, body, length }, signal)),
   }
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { ExecError, exec, type Run } from '../exec.ts'
-import { type DiskFormat, parsePercent } from './qemu-img.ts'
+import { type DiskFormat, parsePercent, QCOW2_OPTIONS } from './qemu-img.ts'
 
 /**
  * qemu-img(1) for files with backing files. Formats are always stated and never probed. `run` is for block devices,
@@ -61,6 +61,26 @@ export async function rebase(
 /** Only writes the name of another backing file into `path`: it must have the same content as the current one. */
 export async function renameBase(path: string, base: LayerFile, run: Run = exec): Promise<void> {
   await run('qemu-img', ['rebase', '-u', '-f', 'qcow2', '-F', base.format, '-b', base.path, path])
+}
+
+/** Removes the name of the backing file from `path`: it then reads zeros wherever it has no data of its own. */
+export async function dropBase(path: string): Promise<void> {
+  await exec('qemu-img', ['rebase', '-u', '-f', 'qcow2', '-b', '', path])
+}
+
+/**
+ * Copies the overlay `path` without the data of its backing file. The copy is backed by `base`, which must have the
+ * same content as that file.
+ */
+export async function copyOverlay(
+  path: string,
+  target: string,
+  base: LayerFile,
+  percent: Percent,
+  signal: AbortSignal,
+): Promise<void> {
+  const to = ['-O', 'qcow2', '-o', QCOW2_OPTIONS, '-F', base.format, '-B', base.path]
+  await exec('qemu-img', ['convert', '-p', '-f', 'qcow2', ...to, path, target], copying(percent, signal))
 }
 
 const Checked = z.object({ 'image-end-offset': z.number() })

@@ -11,7 +11,7 @@ const COPY_MS = 24 * 3600 * 1000
 /** One cluster layout for all volumes; the guest's writes stay durable (no lazy refcounts). */
 const optionsOf = (space: 'off' | 'falloc') =>
   `compat=1.1,cluster_size=65536,lazy_refcounts=off,extended_l2=off,preallocation=${space}`
-const QCOW2_OPTIONS = optionsOf('off')
+export const QCOW2_OPTIONS = optionsOf('off')
 
 /** Allocates all space of a thick disk in advance. */
 const preallocated = (isThick: boolean) => (isThick ? 'falloc' : 'off')

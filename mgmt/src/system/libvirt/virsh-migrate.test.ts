@@ -28,6 +28,8 @@ it('copies only the disks that it is given, and describes them as the other host
     ...['--copy-storage-all', '--migrate-disks', 'vda,sdb', '--disks-uri', 'unix:///run/disks'],
     ...['--xml', '/tmp/live', '--persistent-xml', '/tmp/inactive'],
   ])
+  const shallow = migrateArgs('vm', sockets, { differences: { ...copied, isShallow: true } })
+  expect(shallow.filter(arg => arg.startsWith('--copy'))).toEqual(['--copy-storage-inc'])
 })
 
 it('copies no disk when only the definition differs', () => {

@@ -23,13 +23,14 @@ export interface Differences {
    * files that both hosts reach.
    */
   targets: readonly string[]
+  /** Those files have the backing files of the disks, so only the data of the top files is copied. */
+  isShallow?: boolean
   /** Files with the definitions that the domain gets there: for now, and for the next start. */
   liveXml: string
   inactiveXml: string
 }
 
-interface Changes {
-  targets: readonly string[]
+interface Changes extends Pick<Differences, 'targets' | 'isShallow'> {
   change(xml: string): string
 }
 
@@ -47,7 +48,10 @@ export const migrateArgs = (
   '--auto-converge',
   ...['--parallel', '--parallel-connections', '2', '--comp-methods', 'zstd', '--comp-zstd-level', '1'],
   ...(differences?.targets.length
-    ? ['--copy-storage-all', '--migrate-disks', differences.targets.join(','), '--disks-uri', `unix://${disks}`]
+    ? [
+        differences.isShallow ? '--copy-storage-inc' : '--copy-storage-all',
+        ...['--migrate-disks', differences.targets.join(','), '--disks-uri', `unix://${disks}`],
+      ]
     : []),
   ...(differences ? ['--xml', differences.liveXml, '--persistent-xml', differences.inactiveXml] : []),
   ...(name === undefined ? [] : ['--dname', name]),
@@ -67,11 +71,11 @@ export async function migrate(
   const run = async (differences?: Differences) =>
     void (await virsh.alone('migrate', migrateArgs(domain, sockets, { differences, name }), { timeoutMs: MOVE_MS }))
   if (differences === undefined) return await run()
-  const { targets, change } = differences
+  const { change, ...disks } = differences
   const read = async (...which: string[]) =>
     change(await virsh.alone('dumpxml', [domain, '--migratable', ...which], { timeoutMs: SHORT_MS }))
   await virsh.withFile(await read(), async liveXml => {
-    await virsh.withFile(await read('--inactive'), inactiveXml => run({ targets, liveXml, inactiveXml }))
+    await virsh.withFile(await read('--inactive'), inactiveXml => run({ ...disks, liveXml, inactiveXml }))
   })
 }
 

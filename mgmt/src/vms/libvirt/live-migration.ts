@@ -52,8 +52,13 @@ export function runningMoves(virsh: Virsh): RunningMoves {
   ) => {
     const { disks, cdromPath, driversPath } = parseDomain(xml).hardware
     const names = targetsOf(xml)
-    const moved = [...copies].map(([diskId, file]) => {
+    const moved = [...copies].map(([diskId, { topOf, ...file }]) => {
       const [disk, target] = [disks.find(each => each.id === diskId), names.get(alias.disk(diskId))]
+      if (disk !== undefined && topOf !== undefined && disk.path !== topOf)
+        throw new ApiError(
+          'illegal_state',
+          'The VM writes to another file than its volume. Shut it down to migrate it.',
+        )
       if (disk !== undefined && target !== undefined) return { disk: { ...disk, ...file }, target }
       throw new ApiError(
         'illegal_state',
@@ -68,6 +73,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
     const files = moved.map(({ disk }) => disk)
     return {
       targets: moved.map(({ target }) => target),
+      isShallow: [...copies.values()].every(({ topOf }) => topOf !== undefined),
       change: (definition: string) => {
         const changed = withFiles(definition, files)
         return media === undefined ? changed : withMedia(changed, media)

@@ -24,7 +24,9 @@ export const StoredMigration = z.strictObject({
   afterFailure: z.boolean().optional(),
   /** The target host of a live migration. */
   sentTo: Id.optional(),
-  copies: z.record(Id, z.looseObject({ poolId: Id, file: DiskFile })).optional(),
+  copies: z
+    .record(Id, z.looseObject({ poolId: Id, file: DiskFile, layers: z.record(z.string(), DiskFile).optional() }))
+    .optional(),
   left: z
     .strictObject({ ...firmware, schedule: SnapshotSchedule.optional(), snapshots: z.array(Id).optional() })
     .optional(),
@@ -85,10 +87,10 @@ export function encode(migration: Migration): StoredMigration {
 /**
  * What the source host asks of the target host: to copy the images in the CD drives, to prepare for a running VM, to
  * resume it, to discard its copy. The connection of `receive` stays open during the migration: only then are channels
- * accepted. The reply to `unlocked` comes when the task that takes the VM over has ended; release 6e324a39 closes that
- * connection.
+ * accepted. The reply to `unlocked` comes when the task that takes the VM over has ended, and `cleanup` deletes the
+ * volumes of a failed migration at once; release 6e324a39 closes the connections of these two.
  */
-const REQUESTS = ['images', 'receive', 'resume', 'drop', 'unlocked'] as const
+const REQUESTS = ['images', 'receive', 'resume', 'drop', 'unlocked', 'cleanup'] as const
 export type PeerRequest = (typeof REQUESTS)[number]
 
 export const isRequest = (what: string): what is PeerRequest => REQUESTS.some(each => each === what)

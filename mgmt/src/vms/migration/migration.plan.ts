@@ -49,7 +49,17 @@ export interface MoveRequest {
   volumeIds: readonly string[]
   snapshotIds: readonly string[]
   /** Volumes that the target host cannot reach, and the pool that they go to. */
-  copy?: { volumeIds: readonly string[]; poolId: string; isOnTarget: boolean } | undefined
+  copy?:
+    | {
+        volumeIds: readonly string[]
+        poolId: string
+        isOnTarget: boolean
+        /** Snapshots contain one of them. */
+        hasSnapshots?: boolean
+        /** Those that only snapshots contain: the running VM does not have them open. */
+        detachedIds?: readonly string[]
+      }
+    | undefined
   /** The target host lacks an image in a CD drive. */
   needsImages: boolean
 }
@@ -59,8 +69,11 @@ export type MoveStep =
   | { kind: 'copyImages' }
   /** To a shared pool. It is complete in itself, and stays there if the migration fails. */
   | { kind: 'moveDisk'; volumeId: string; poolId: string }
-  /** To local storage of the target host. The handover commits it. */
-  | { kind: 'transferDisk'; volumeId: string; poolId: string; isMirror: boolean }
+  /**
+   * To local storage of the target host, or `asLayers` to any pool. The handover commits it. The hypervisor copies
+   * either whole disks or their top layers, so that applies to all disks of a VM.
+   */
+  | { kind: 'transferDisk'; volumeId: string; poolId: string; isMirror: boolean; asLayers?: true }
   /** Finishes earlier migrations of the VM, and earlier moves of these volumes. */
   | { kind: 'release'; volumeIds: readonly string[] }
   | { kind: 'migrateLive' }
@@ -80,18 +93,20 @@ export interface MovePlan {
 export function planMove({ mode, volumeIds, snapshotIds, copy, needsImages, ...request }: MoveRequest): MovePlan {
   const isLive = mode === 'live'
   const start = request.start || mode === 'restart'
-  const transfers = copy?.isOnTarget ? copy.volumeIds : []
+  const transfers = copy?.isOnTarget || copy?.hasSnapshots ? copy.volumeIds : []
   const steps: MoveStep[] = []
   if (mode === 'restart') steps.push({ kind: 'shutDown' })
   if (needsImages) steps.push({ kind: 'copyImages' })
   if (copy !== undefined) {
-    const { poolId, isOnTarget } = copy
-    for (const volumeId of copy.volumeIds)
+    const { poolId, hasSnapshots, detachedIds = [] } = copy
+    for (const volumeId of copy.volumeIds) {
+      const isMirror = isLive && !detachedIds.includes(volumeId)
       steps.push(
-        isOnTarget
-          ? { kind: 'transferDisk', volumeId, poolId, isMirror: isLive }
+        transfers.includes(volumeId)
+          ? { kind: 'transferDisk', volumeId, poolId, isMirror, ...(hasSnapshots && { asLayers: true }) }
           : { kind: 'moveDisk', volumeId, poolId },
       )
+    }
   }
   steps.push(
     { kind: 'release', volumeIds: volumeIds.filter(id => !transfers.includes(id)) },

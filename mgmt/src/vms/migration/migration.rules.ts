@@ -1,6 +1,9 @@
 import type { MovingVm, RunningCpu } from '../../cluster/placement/placement.port.ts'
+import type { SentVolume } from '../../storage/migration/move.port.ts'
+import type { DiskFile } from '../../storage/storage.port.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
 import { whyNoMemory, withPresets } from '../hardware/hardware.rules.ts'
+import type { SnapshotConfig } from '../snapshots/snapshot.kind.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -70,6 +73,23 @@ export const whyNotMigratable = (
 export const volumesOf = ({ config }: Pick<StoredVm, 'config'>, snapshots: readonly StoredSnapshot[]): string[] => [
   ...new Set([...config.disks, ...snapshots.flatMap(snapshot => snapshot.config.disks)].map(disk => disk.volumeId)),
 ]
+
+/** The files in which these snapshots have a volume. */
+export const snapshotFilesOf = (snapshots: readonly StoredSnapshot[], volumeId: string): DiskFile[] =>
+  snapshots.flatMap(({ config }) => config.disks.filter(disk => disk.volumeId === volumeId).map(disk => disk.file))
+
+/** The configuration of a snapshot with the copies of its files; undefined when none of its volumes was copied. */
+export function withCopiedFiles(
+  { config }: Pick<StoredSnapshot, 'config'>,
+  copies: Readonly<Record<string, SentVolume>>,
+): SnapshotConfig | undefined {
+  if (config.disks.every(({ volumeId }) => copies[volumeId] === undefined)) return undefined
+  const disks = config.disks.map(disk => ({
+    ...disk,
+    file: copies[disk.volumeId]?.layers?.[disk.file.path] ?? disk.file,
+  }))
+  return { ...config, disks }
+}
 
 /** What placement has to know about a VM. */
 export const toMove = (vm: StoredVm, snapshots: readonly StoredSnapshot[]): MovingVm => ({

@@ -14,7 +14,7 @@ import { vmKind } from '../vm.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { decode, encode, incomingRecord, migrationRecord, snapshotStateRecord } from './compatibility.ts'
 import { afterAdoption, hostStateOf, type Migration } from './migration.plan.ts'
-import { volumesOf } from './migration.rules.ts'
+import { volumesOf, withCopiedFiles } from './migration.rules.ts'
 
 export type Recorded<M extends Migration = Migration> = M & { revision: number }
 
@@ -81,18 +81,17 @@ export function migrationStore({ store }: Pick<Core, 'store'>) {
     }: Handover): Promise<void> {
       const steps = [records.putting(vm.id, encode(next), revision), ...conditions]
       const attached = vm.config.disks.map(disk => disk.volumeId)
+      const copyOf = (id: string) => copies[id] && parseStored(volumeKind.config, copies[id])
       const parts = [
-        { kind: 'vms', id: vm.id } as const,
-        ...snapshots.map(({ id }) => ({ kind: 'snapshots', id }) as const),
-        ...volumesOf(vm, snapshots).map(id => ({ kind: 'volumes', id }) as const),
+        { kind: 'vms', id: vm.id, config: change.config } as const,
+        ...snapshots.map(each => ({ kind: 'snapshots', id: each.id, config: withCopiedFiles(each, copies) }) as const),
+        ...volumesOf(vm, snapshots).map(id => ({ kind: 'volumes', id, config: copyOf(id) }) as const),
       ]
-      for (const { kind, id } of parts) {
+      for (const { kind, id, config } of parts) {
         const owner = await ownerOf(store, kind, id)
         // Versions that do not know snapshots delete volumes that are part of one.
         if (owner === undefined && kind !== 'vms' && !attached.includes(id)) continue
         if (owner === undefined) throw new ApiError('illegal_state', 'The VM or one of its disks no longer exists.')
-        const copy = kind === 'volumes' ? copies[id] : undefined
-        const config = kind === 'vms' ? change.config : copy && parseStored(volumeKind.config, copy)
         steps.push(
           reassigning<unknown>(store, KINDS[kind], id, { hostId: next.hostId, config, ifRevision: owner.revision }),
         )

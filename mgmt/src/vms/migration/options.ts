@@ -3,7 +3,8 @@ import { chainIn } from '../snapshots/snapshot.context.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { runningCpuOf, toMove, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
+import { whySnapshotsStay } from './disks/local-disks.ts'
+import { runningCpuOf, snapshotFilesOf, toMove, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
 import type { VmMoveOptions } from './migration.schema.ts'
 
 const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
@@ -19,21 +20,24 @@ export async function moveOptions(
   },
 ): Promise<VmMoveOptions> {
   const { snapshots } = parts
-  const own = whyNotMigratable(vm, snapshots, records.all())
   const hardware = powerOf(vm) === 'running' ? observer.get(vm.id)?.live : undefined
   const running = hardware ? runningCpuOf(hardware) : undefined
   const { bound, bestId, copied, ...choices } = await parts.placement.otherHosts(
     { ...toMove(vm, snapshots), running },
     parts.inFlight,
   )
+  const own =
+    whyNotMigratable(vm, snapshots, records.all()) ?? (await whySnapshotsStay(tools.storage, snapshots, copied))
   const volumeIds = vm.config.disks.map(disk => disk.volumeId)
   const whyOnlyOff =
     hardware && (whyNotWhileRunning(hardware) ?? (await tools.storage.moves.whyNotOnTwoHosts(volumeIds)))
   const copies = copied.map(async volumeId => {
     const { storage } = tools
     const [{ name, path }, layers] = [await storage.volumeForVm(volumeId), await storage.layers.list(volumeId)]
-    const chain = chainIn(layers, path)
-    const usedBytes = layers.reduce((sum, each) => sum + (chain.includes(each.path) ? each.allocatedBytes : 0), 0)
+    const needed = new Set(
+      [{ path }, ...snapshotFilesOf(snapshots, volumeId)].flatMap(top => chainIn(layers, top.path)),
+    )
+    const usedBytes = layers.reduce((sum, each) => sum + (needed.has(each.path) ? each.allocatedBytes : 0), 0)
     return { volumeId, name, sizeBytes: (await storage.layers.space(volumeId)).sizeBytes, usedBytes }
   })
   return {

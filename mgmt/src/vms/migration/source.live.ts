@@ -3,9 +3,10 @@ import type { StreamPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Pace } from '../../core/lib/pace.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
+import type { SentVolume } from '../../storage/migration/move.port.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
-import type { MoveChannel } from '../vm.driver.ts'
+import type { DiskCopy, MoveChannel } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type PeerRequest, pathOf } from './compatibility.ts'
 import { readReply, request } from './link.ts'
@@ -18,6 +19,11 @@ const IMAGES_MS = 24 * 3600 * 1000
 const TELL_MS = 15_000
 
 type Task = Pick<TaskContext, 'signal' | 'log' | 'progress'>
+
+function diskCopyOf({ file, layers = {} }: SentVolume): DiskCopy {
+  const [topOf] = Object.entries(layers).find(([, copy]) => copy.path === file.path) ?? []
+  return { ...file, ...(topOf !== undefined && { topOf }) }
+}
 
 /** The phase `sending` of a live migration. At any moment, at most one of both copies runs. */
 export interface LiveSource {
@@ -124,7 +130,7 @@ export function createLiveSource(
         const copies = new Map(
           config.disks.flatMap(disk => {
             const copy = migration.copies[disk.volumeId]
-            return copy === undefined ? [] : [[disk.id, copy.file] as const]
+            return copy === undefined ? [] : [[disk.id, diskCopyOf(copy)] as const]
           }),
         )
         const failure = await driver

@@ -11,6 +11,7 @@ import type { StoredVm } from '../vm.store.ts'
 import type { DiskMoves } from './disks/disk-moves.ts'
 import { packFirmware } from './firmware.ts'
 import type { HostState, InPhase, MovePlan, MoveStep } from './migration.plan.ts'
+import { snapshotFilesOf } from './migration.rules.ts'
 import { migrationStore } from './migration.store.ts'
 import type { Bandwidth } from './queue/bandwidth.ts'
 import type { Recovery } from './recovery.ts'
@@ -86,10 +87,16 @@ function executors(context: VmContext, parts: SourceTools, { vm, target, task, b
       await parts.disks.moveWithin(volumeId, { poolId }, task, bandwidth.bytesPerSecond())
     },
 
-    async transferDisk({ volumeId, poolId, isMirror }) {
+    async transferDisk({ volumeId, poolId, isMirror, asLayers }) {
+      // The target host may still have files of an earlier migration.
+      if ((await tools.storage.moves.status(volumeId)).phase === 'cleanup')
+        await parts.live.tryRequest(id, target.id, 'cleanup')
       await parts.disks.release(volumeId)
-      const to = { hostId: target.id, poolId, isMirror, pace: bandwidth.pace }
-      copies[volumeId] = await parts.disks.transfer(volumeId, to, task)
+      // Another tool may have added a layer.
+      if (asLayers) await tools.noteFiles(vm)
+      const layers = asLayers && { snapshotFiles: snapshotFilesOf(parts.snapshotsOf(id), volumeId) }
+      const to = { hostId: target.id, poolId, isMirror, pace: bandwidth.pace, ...layers }
+      copies[volumeId] = await parts.disks.transfer(volumeId, { ...to, vmId: id }, task)
     },
 
     async release({ volumeIds }) {
@@ -174,6 +181,8 @@ export async function runMove(context: VmContext, parts: SourceTools, plan: Move
       await parts.disks
         .abortTransfer(id)
         .catch(cause => context.core.log.warn({ err: cause, volume: id }, 'the target host keeps a copy of a volume'))
+    // Otherwise the target host deletes its copies when it next looks for leftovers.
+    if (plan.transfers.length > 0) void parts.live.tryRequest(run.vm.id, run.target.id, 'cleanup')
     throw error
   }
 }

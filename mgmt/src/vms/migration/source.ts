@@ -10,6 +10,7 @@ import { rebootNote } from '../power/vm.reboot.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
+import { describeCopies, whySnapshotsStay } from './disks/local-disks.ts'
 import { type MoveMode, planMove } from './migration.plan.ts'
 import { runningCpuOf, toMove, volumesOf, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
 import type { VmMigrate } from './migration.schema.ts'
@@ -80,8 +81,16 @@ export function createSource(
     isRunning: boolean,
   ): Promise<{ target: Target; mode: MoveMode; running?: MovingVm['running']; whyNotLive?: string }> => {
     const snapshots = snapshotsOf(vm.id)
-    const choose = (running?: MovingVm['running']) =>
-      parts.placement.otherHost({ ...toMove(vm, snapshots), running }, { hostId, poolId }, inFlight())
+    const choose = async (running?: MovingVm['running']) => {
+      const target = await parts.placement.otherHost(
+        { ...toMove(vm, snapshots), running },
+        { hostId, poolId },
+        inFlight(),
+      )
+      const reason = await whySnapshotsStay(tools.storage, snapshots, target.copied)
+      if (reason !== undefined) throw new ApiError('illegal_state', `"${vm.name}" cannot be migrated: ${reason}`)
+      return target
+    }
     if (!isRunning || !live) return { target: await choose(), mode: isRunning && shutDown ? 'restart' : 'offline' }
     try {
       const hardware = observer.get(vm.id)?.live
@@ -147,7 +156,8 @@ export function createSource(
       const snapshots = snapshotsOf(vm.id)
       const [volumeIds, snapshotIds] = [volumesOf(vm, snapshots), idsOf(snapshots)]
       const { target, mode, running, whyNotLive, ticket } = await reserve(vm, wanted, isRunning)
-      const copy = poolId === undefined ? undefined : { volumeIds: target.copied, poolId, isOnTarget: target.isItsPool }
+      const copied = describeCopies(vm, snapshots, target.copied)
+      const copy = poolId === undefined ? undefined : { ...copied, poolId, isOnTarget: target.isItsPool }
       const plan = planMove({ mode, start, volumeIds, snapshotIds, copy, needsImages: target.needsImages === true })
 
       const awaitSlot = async (task: TaskControl) => {

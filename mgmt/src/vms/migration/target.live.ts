@@ -137,6 +137,9 @@ export function createLiveTarget(context: VmContext): LiveTarget {
       await driver.act(vmId, 'resume')
     },
     drop,
+    async cleanup() {
+      if (context.observer.known) await tools.storage.collectGarbage()
+    },
     async unlocked(vmId) {
       const holder = core.tasks.holder(vmId)
       if (holder?.kind === 'vm.arrive') await core.tasks.wait(holder.id)
@@ -147,9 +150,9 @@ export function createLiveTarget(context: VmContext): LiveTarget {
     const run = () => requests[what](vmId, from, stream)
     // The task that it waits for needs a turn itself.
     if (what === 'unlocked') return await run()
-    const isFirst = what === 'receive' || what === 'images'
+    const isForCopy = what === 'resume' || what === 'drop'
     // A VM that this host has adopted needs nothing more of its source host.
-    return await inTurn(vmId, async () => (isFirst || (await incoming.sourceOf(vmId)) === from ? run() : undefined))
+    return await inTurn(vmId, async () => (isForCopy && (await incoming.sourceOf(vmId)) !== from ? undefined : run()))
   }
 
   return {

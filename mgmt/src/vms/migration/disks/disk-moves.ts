@@ -18,13 +18,13 @@ export interface DiskMoves {
   toMove(volumeIds: readonly string[], poolId: string): Promise<string[]>
   /** Like `move`, in a task that has locked the volume and its VM. So are the next three. The limit is for a running VM. */
   moveWithin(volumeId: string, to: VolumeMove, task: TaskContext, bytesPerSecond?: number): Promise<void>
-  /** Creates the copy in local storage of a migration's target host: with `isMirror` an empty one, for a running VM. */
+  /** Creates the copy for the target host of the VM `vmId`: with `isMirror` an empty one, for a running VM. */
   transfer(
     volumeId: string,
-    to: Parameters<VolumeMovePort['prepareTransfer']>[1],
+    to: Parameters<VolumeMovePort['prepareTransfer']>[1] & { vmId: string },
     task: TaskContext,
   ): Promise<SentVolume>
-  /** Has the target host delete that copy, unless the VM may run on it. */
+  /** Discards that copy, unless the VM may run on it. */
   abortTransfer(volumeId: string): Promise<void>
   /** Deletes what only this host can delete of earlier moves, before it hands the volume over. Throws `illegal_state`. */
   release(volumeId: string): Promise<void>
@@ -42,8 +42,8 @@ export function createDiskMoves(
   /** Volumes whose old files cannot be deleted although their pool is online. */
   const failed = new Set<string>()
 
-  const refuseSnapshots = ({ id, name }: ResourceRef) => {
-    const usedBy = users.snapshotsOfVolume(id)
+  const refuseSnapshots = ({ id, name }: ResourceRef, exceptOf?: string) => {
+    const usedBy = users.snapshotsOfVolume(id).filter(vm => vm.id !== exceptOf)
     if (usedBy.length === 0) return
     const names = usedBy.map(vm => `"${vm.name}"`).join(', ')
     const message = `"${name}" is used by ${names}. Delete the snapshots that contain it first.`
@@ -224,8 +224,8 @@ export function createDiskMoves(
       return others
     },
 
-    async transfer(id, to, task) {
-      refuseSnapshots((await moves.status(id)).volume)
+    async transfer(id, { vmId, ...to }, task) {
+      refuseSnapshots((await moves.status(id)).volume, to.snapshotFiles && vmId)
       const { sent, growTo } = await moves.prepareTransfer(id, to, task)
       if (growTo !== undefined) await grow(id, growTo)
       return sent
@@ -234,7 +234,10 @@ export function createDiskMoves(
     async abortTransfer(id) {
       if (await users.mayHaveMigrated(id)) return
       // A mirror to a pool of this host is not ours to abort: the guest may still switch to it.
-      if ((await moves.confirmedStatus(id)).phase === 'sending') await moves.abort(id)
+      const status = await moves.confirmedStatus(id)
+      if (status.phase !== 'sending') return
+      await moves.abort(id)
+      if (status.otherPool.access === 'shared') await cleanUp(id)
     },
 
     async release(id) {

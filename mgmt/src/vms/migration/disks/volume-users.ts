@@ -53,9 +53,10 @@ export function volumeUsers(context: VmContext, usage: Usage): VolumeUsers {
     filesInUse: async volumeId => (await Promise.all(usersOf(volumeId).map(vm => driver.usedFiles(vm.id)))).flat(),
 
     async mayHaveMigrated(volumeId) {
-      const [vm] = usersOf(volumeId)
-      const phase = vm && (await migrationStore(core).get(vm.id))?.phase
-      return phase === 'sending' || phase === 'resuming'
+      // A volume that only snapshots contain migrates with their VM too.
+      const vms = [...usersOf(volumeId), ...usage.snapshotsOfVolume(volumeId)]
+      const migrations = await Promise.all(vms.map(({ id }) => migrationStore(core).get(id)))
+      return migrations.some(each => each?.phase === 'sending' || each?.phase === 'resuming')
     },
 
     async redefine(volumeId) {
