@@ -110,8 +110,10 @@ export function memberConfig(settings: MemberSettings, place: MemberPlace): stri
       ...(place.isVolatile && { 'unsafe-no-fsync': true }),
       ...(security && {
         'client-transport-security': security,
-        // The certificate names the host, which has no fixed address.
+        // The certificate names the host, which may connect from any of its addresses.
         'peer-transport-security': { ...security, 'skip-client-san-verification': true },
+        // etcd 3.5 ignores that key, and only reads the name of its own field.
+        PeerTLSInfo: { SkipClientSANVerify: true },
       }),
     },
     undefined,
