@@ -30,6 +30,8 @@ interface Session {
   readonly ending: AbortController
 }
 
+const REVIEW_AGAIN_MS = 30_000
+
 const illegal = (message: string) => new ApiError('illegal_state', message)
 
 export function createLiveTarget(context: VmContext): LiveTarget {
@@ -76,15 +78,25 @@ export function createLiveTarget(context: VmContext): LiveTarget {
     return turn
   }
 
+  const isAbandoned = async (vmId: string) => {
+    if (sessions.has(vmId) || (await incoming.sourceOf(vmId)) === undefined) return false
+    const migration = await migrationStore(core).get(vmId)
+    if (migration?.phase === 'sending') return migration.targetId !== core.hostId
+    return migration?.phase !== 'resuming' || migration.hostId !== core.hostId
+  }
+  const discardIfAbandoned = async (vmId: string) => {
+    if (!(await inTurn(vmId, () => isAbandoned(vmId)))) return
+    // This host's copy of the store may lack the whole migration, and the guest may run here and nowhere else.
+    await core.store.commit([])
+    await inTurn(vmId, async () => {
+      if (await isAbandoned(vmId)) await ((await isOurs(vmId)) ? forget(vmId) : drop(vmId))
+    })
+  }
   const review = (vmId: string): void => {
-    inTurn(vmId, async () => {
-      if (sessions.has(vmId) || (await incoming.sourceOf(vmId)) === undefined) return
-      const migration = await migrationStore(core).get(vmId)
-      if (migration?.phase === 'sending' && migration.targetId === core.hostId) return
-      if (migration?.phase === 'resuming' && migration.hostId === core.hostId) return
-      if (await isOurs(vmId)) await forget(vmId)
-      else await drop(vmId)
-    }).catch(error => core.log.warn({ err: error, vm: vmId }, 'the copy of a failed migration cannot be discarded'))
+    discardIfAbandoned(vmId).catch(error => {
+      core.log.warn({ err: error, vm: vmId }, 'the copy of a failed migration cannot be discarded')
+      if (error instanceof ApiError && error.code === 'unavailable') setTimeout(review, REVIEW_AGAIN_MS, vmId).unref()
+    })
   }
 
   const receive = async (vmId: string, from: string, stream: Duplex) => {

@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
+import { testCore } from '../../testing/core.ts'
+import { testSpec } from '../../testing/domain-spec.ts'
 import { testVms } from '../../testing/vms.ts'
-import { migrationStore } from './migration.store.ts'
+import { incomingStore, migrationStore } from './migration.store.ts'
 
 type Vms = Awaited<ReturnType<typeof testVms>>
 const arrive = async ({ core }: Vms, vmId: string) =>
@@ -65,4 +67,29 @@ test('a VM that is starting when the service stops is left to the next service',
   await t.service.close()
   const next = await t.again()
   await expect.poll(() => next.get(id).vm.state.power).toBe('running')
+})
+
+test('a VM that has migrated here is not discarded while the store of this host lags behind', async () => {
+  const [core, spec, sourceId] = [testCore(), testSpec({}, { disks: [], nics: [] }), newId()]
+  const migration = { hostId: sourceId, sourceName: 'alpha', hostState: {}, targetId: core.hostId, copies: {} }
+  let isBehind = true
+  const commit: typeof core.store.commit = async (operations, conditions) => {
+    if (isBehind && operations.length === 0) {
+      await migrationStore(core).put(spec.id, { phase: 'sending', ...migration })
+      isBehind = false
+    }
+    return await core.store.commit(operations, conditions)
+  }
+  await using t = await testVms({
+    core: { ...core, store: { ...core.store, commit } },
+    async prepare({ driver }) {
+      await driver.define(spec)
+      await driver.act(spec.id, 'start')
+      await incomingStore(core).put(spec.id, sourceId)
+    },
+  })
+  await expect.poll(async () => !isBehind || (await t.driver.get(spec.id)) === undefined).toBe(true)
+  expect(await t.driver.get(spec.id)).toMatchObject({ power: 'running' })
+  await migrationStore(core).delete(spec.id)
+  await expect.poll(() => t.driver.get(spec.id)).toBeUndefined()
 })
