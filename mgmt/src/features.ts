@@ -99,7 +99,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     get proxy() {
       return proxy.service
     },
-    monitoring: monitoringPort(() => features, context.core.tasks),
+    monitoring: monitoringPort(() => features, context.core),
     get supportData() {
       const all: Feature[] = Object.values(features)
       return Object.fromEntries(all.flatMap(({ supportData = {} }) => Object.entries(supportData)))

@@ -38,6 +38,8 @@ export interface MonitoringPort {
   vms(): Vm[]
   vmCounters(vmId: string): VmCounters
   vmsIn(...states: PowerState[]): Vm[]
+  /** The names of the VMs of all hosts, by the MAC addresses of their adapters. */
+  vmsByMac(): Promise<Record<string, string>>
   /** As this host sees them. */
   networks(): Promise<Network[]>
   pools(): Promise<Pool[]>

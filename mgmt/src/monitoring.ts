@@ -1,6 +1,9 @@
+import { readKind } from './core/kinds/kind-reader.ts'
+import type { Store } from './core/store/store.ts'
 import type { TaskRunner } from './core/tasks/index.ts'
 import type { Features } from './features.ts'
 import type { MonitoringPort } from './monitoring.port.ts'
+import { vmKind } from './vms/vm.kind.ts'
 
 const FAILED = 100
 const RECENT = 200
@@ -22,7 +25,7 @@ export const monitoringPort = (
     | 'cluster'
     | 'failover'
   >,
-  tasks: TaskRunner,
+  { tasks, store }: { tasks: TaskRunner; store: Store },
 ): MonitoringPort => ({
   hosts: () => features().hosts.service.list(),
   hostCounters: hostId => features().hosts.service.counters(hostId),
@@ -34,6 +37,10 @@ export const monitoringPort = (
     return records()
       .filter(record => states.includes(powerOf(record)))
       .map(view)
+  },
+  async vmsByMac() {
+    const all = await readKind(store, vmKind).list()
+    return Object.fromEntries(all.flatMap(({ name, config }) => config.nics.map(({ mac }) => [mac, name])))
   },
   networks: async () => (await features().networks.service.list()).map(features().networks.service.view),
   pools: async () => await features().storage.service.pools.list(),

@@ -38,6 +38,7 @@ async function requestsOfLevel2(api: ApiClient, vmName: string): Promise<Request
     patch(`/networks/${await idOf(api, '/networks', 'old-vlan')}`, { config: trunk }),
     post(`/hosts/${hostId}/iscsi/targets`, target),
     post('/cluster/iscsi/targets', target),
+    post('/cluster/members', { address: '127.0.0.1:1', code: 'AAAA-AAAA', role: 'witness' }),
   ]
 }
 
@@ -51,12 +52,12 @@ export async function expectLevel2ToBeRefused(api: ApiClient, vmName: string, re
   }
 }
 
-/** Without iSCSI, for which there is no storage system, and the network that the VM uses. */
+/** Without iSCSI and the witness, which need other machines, and the network that the VM uses. */
 export async function expectLevel2ToWork(api: ApiClient, vmName: string): Promise<void> {
   // The simulator switches some VMs on when it starts.
   const vm = `/api/v1/vms/${await idOf(api, '/vms', vmName)}`
   if ((await api.get<Vm>(vm)).state.power === 'running') await finished(api, api.post(`${vm}/actions/stop`))
-  for (const request of (await requestsOfLevel2(api, vmName)).slice(0, -3)) {
+  for (const request of (await requestsOfLevel2(api, vmName)).slice(0, -4)) {
     const { status, body } = await send(api, request)
     expect([request, status < 300, body.message]).toEqual([request, true, undefined])
     await finished(api, Promise.resolve(body))

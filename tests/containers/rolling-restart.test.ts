@@ -31,6 +31,11 @@ onContainers('hosts restart one after another', { name: 'rolling-restart' }, hos
     )
   }
 
+  const powerOn = async () => {
+    await hosts.first.boot()
+    await hosts.logIn()
+  }
+
   rollingRestartStage(hosts, {
     async slowBoot() {
       const { boots } = hosts.first
@@ -44,8 +49,8 @@ onContainers('hosts restart one after another', { name: 'rolling-restart' }, hos
     async powerOnLater() {
       await until('the first host is off', async () => !(await hosts.first.isRunning()), soon)
       await untilLeaseWouldExpire()
-      await hosts.first.boot()
-      await hosts.logIn()
+      await powerOn()
     },
+    powerOn,
   })
 })

@@ -101,8 +101,8 @@ export class ProtectedVms {
     await until(`${vm.name} is protected on ${hostName}`, isProtected, soon)
   }
 
-  async expectData(vm: Vm): Promise<void> {
-    using serial = await guestConsole(this.context, vm)
+  async expectData(vm: Vm, api = this.hosts.api): Promise<void> {
+    using serial = await guestConsole(Object.assign(this.context, { api }), vm)
     expect((await serial.command('read', /note=(.*)[\r\n]/, BUSY_MS))[1]).toContain(`${vm.name} was here`)
   }
 

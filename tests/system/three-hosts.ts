@@ -1,6 +1,7 @@
 import { expect } from 'vitest'
 import type { Cluster, FoundHost, JoinCode } from '../../mgmt/src/cluster/cluster.schema.ts'
 import type { JoinedHost } from '../../mgmt/src/cluster/join/join.schema.ts'
+import type { HostRole } from '../../mgmt/src/cluster/roles/role.schema.ts'
 import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
 import type { Change } from '../../mgmt/src/host/changes/change.schema.ts'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
@@ -66,9 +67,9 @@ export abstract class ThreeHosts<M extends Machine = Machine> {
   }
 
   /** Boots a new host, and adds it to the cluster of the first with the code on its console. */
-  async bootAndJoin(other: Other): Promise<void> {
+  async bootAndJoin(other: Other, role?: HostRole): Promise<void> {
     const { setupCode } = await this.boot(other)
-    await this.rename(await this.join(other, { state: 'new', code: setupCode }), other)
+    await this.rename(await this.join(other, { state: 'new', code: setupCode }, role), other)
   }
 
   /** Boots a new host, whose setup page joins the cluster of the first. */
@@ -107,7 +108,11 @@ export abstract class ThreeHosts<M extends Machine = Machine> {
   }
 
   /** Adds a host that was found on the network. Logs what took how long, and returns its id. */
-  async join(other: Other, { state, code }: { state: FoundHost['state']; code: string }): Promise<string> {
+  async join(
+    other: Other,
+    { state, code }: { state: FoundHost['state']; code: string },
+    role?: HostRole,
+  ): Promise<string> {
     const { api } = this
     const times: string[] = []
     let since = performance.now()
@@ -123,7 +128,7 @@ export abstract class ThreeHosts<M extends Machine = Machine> {
     const found = await until(`it is found as ${state}`, find, soon)
     if (this.first.accelerator !== 'container') expect(found.model).toContain('QEMU')
     note('found')
-    const access = { address: found.address, code }
+    const access = { address: found.address, code, ...(role && { role }) }
     const { log } = await taskDone(api, await api.post('/api/v1/cluster/members', access), BUSY_MS)
     note('joined')
     const isOnline = async () =>

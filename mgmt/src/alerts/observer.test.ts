@@ -35,6 +35,19 @@ it('one host ends the alerts of a host that was removed, but not those of a memb
   expect(second.isObserved({ kind: 'pool-unreachable', hostId: 'removed' })).toBe(false)
 })
 
+it('a witness reports the problems of the cluster only when no other host can', async () => {
+  const reports = async (hostId: string, status: string) => {
+    const members = [
+      { ...online('alpha'), role: 'witness' },
+      { ...online('bravo'), role: 'compute', status },
+    ]
+    const cluster = async () => ({ id: 'cluster', hostId, members, readOnlyReason: null })
+    return (await observerOn(hostId, { cluster }).look()).isReporter
+  }
+  expect([await reports('alpha', 'online'), await reports('bravo', 'online')]).toEqual([false, true])
+  expect(await reports('alpha', 'unreachable')).toBe(true)
+})
+
 it('a task that fails again and again is one problem a day', async () => {
   const createdAt = new Date().toISOString()
   const task = (id: string, vm: string) => ({ id, kind: 'vm.snapshot', title: id, targets: [{ id: vm }], createdAt })

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Cluster } from '../cluster/cluster.schema.ts'
+import { runsVms } from '../cluster/roles/role.rules.ts'
 import type { Core } from '../core/api/ports.ts'
 import type { HealthReport } from '../host/health/health.port.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
@@ -19,10 +20,14 @@ function alertId({ kind, subject }: Pick<Problem, 'kind' | 'subject'>): string {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`
 }
 
-/** The host that reports cluster-wide problems: the first that is responding. Any other can take over. */
+/**
+ * The host that reports cluster-wide problems: the first that is responding. Any other can take over, a witness last,
+ * because it does not see the pools.
+ */
 function isReporter({ id, hostId, members }: Cluster): boolean {
-  const online = members.filter(({ status }) => status === 'online').map(member => member.id)
-  return id === null || online.sort()[0] === hostId
+  const online = members.filter(({ status }) => status === 'online')
+  const able = online.some(runsVms) ? online.filter(runsVms) : online
+  return id === null || able.map(member => member.id).sort()[0] === hostId
 }
 
 /** Polls all sources, and caches each result until the next poll. */

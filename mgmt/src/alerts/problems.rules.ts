@@ -1,5 +1,6 @@
 import type { Certificate } from '../auth/auth.schema.ts'
 import type { ClusterMember } from '../cluster/cluster.schema.ts'
+import { nestedWitnessWarning, runsVms, vmOfHost } from '../cluster/roles/role.rules.ts'
 import type { Metrics, ResourceRef } from '../core/api/common.schema.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import { judgeDisk } from '../host/hardware/inventory.rules.ts'
@@ -40,7 +41,8 @@ const ofHost = ({ id, name }: Named, tab?: string) => ({
 const refOf = <K extends ResourceRef['kind']>(kind: K, { id, name }: Named) => ({ kind, id, name })
 
 /** `stoppedAt` is set for a host that was shut down, and has not returned. */
-export function absence({ id, name }: Pick<ClusterMember, 'id' | 'name'>, stoppedAt: string | undefined): Problem {
+export function absence(member: Pick<ClusterMember, 'id' | 'name' | 'role'>, stoppedAt: string | undefined): Problem {
+  const { id, name } = member
   const where = { ...ofHost({ id, name }), page: pageOf.cluster }
   if (stoppedAt !== undefined)
     return {
@@ -50,12 +52,13 @@ export function absence({ id, name }: Pick<ClusterMember, 'id' | 'name'>, stoppe
       title: `${name} is off`,
       message: 'It was shut down or restarted, and has not come back. Power it on, or check its console.',
     }
+  const effect = runsVms(member) ? 'Its virtual machines may still be running.' : 'The witness cannot vote.'
   return {
     ...where,
     kind: 'host-unreachable',
     severity: 'critical',
     title: `${name} is not responding`,
-    message: 'Its virtual machines may still be running. Check its power, network and console.',
+    message: `${effect} Check its power, network and console.`,
   }
 }
 
@@ -67,6 +70,24 @@ export const cutOff = (host: Named, reason: string): Problem => ({
   title: `The cluster is read-only on ${host.name}`,
   message: reason,
 })
+
+/** A witness that is a VM of its own cluster. `vmsByMac` are the VMs of all hosts. */
+export function witnessProblems(host: Host, vmsByMac: Readonly<Record<string, string>>): Problem[] {
+  const vm = vmOfHost(host.state.nics, vmsByMac)
+  if (vm === undefined) return []
+  return [
+    {
+      ...ofHost(host),
+      page: pageOf.cluster,
+      kind: 'service',
+      severity: 'warning',
+      subject: `${host.id} witness`,
+      title: `The witness ${host.name} runs on its own cluster`,
+      message: nestedWitnessWarning(host.name, vm),
+      raiseAfter: 0,
+    },
+  ]
+}
 
 export const failedCheck = (host: Named, check: string, reason: string): Problem => ({
   ...ofHost(host, 'logs'),
@@ -174,7 +195,9 @@ export function loadProblems({ state, ...host }: Pick<Host, 'id' | 'name' | 'sta
   const memory = (100 * mean(load.series.memoryUsedBytes ?? [])) / Math.max(1, state.memoryBytes)
   const of = (kind: 'processor' | 'memory', percent: number, title: string, message: string): Problem[] =>
     percent < BUSY_PERCENT[kind] ? [] : [{ ...ofHost(host, 'load'), kind, severity: 'warning', title, message }]
-  const move = 'Migrate virtual machines to other hosts, or reduce their size.'
+  const move = runsVms(state)
+    ? 'Migrate virtual machines to other hosts, or reduce their size.'
+    : 'Give the witness more resources.'
   return [
     ...of('processor', cpu, `High CPU usage on ${host.name}`, `For ten minutes or longer. ${move}`),
     ...of('memory', memory, `${host.name} is low on memory`, `Processes may be killed soon. ${move}`),

@@ -74,6 +74,11 @@ export function ownSources(
       every: 0,
       look: () => (cluster.readOnlyReason === null ? [] : [problems.cutOff(host, cluster.readOnlyReason)]),
     },
+    witness: {
+      kinds: ['service'],
+      every: MINUTE,
+      look: async () => (host.state.role === 'witness' ? problems.witnessProblems(host, await port.vmsByMac()) : []),
+    },
     health: { kinds: ['service'], every: MINUTE / 2, look: async () => failed((await health()).checks) },
     networks: {
       kinds: ['service'],

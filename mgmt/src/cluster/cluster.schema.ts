@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, Name, Timestamp } from '../core/api/common.schema.ts'
 import { FeatureLevel, LevelObstacle } from '../core/level/level.schema.ts'
+import { HostRole } from './roles/role.schema.ts'
 
 /** The state of another host as seen by this one. `unreachable`: it does not respond; its VMs may still be running. */
 export const MemberStatus = z.enum(['joining', 'online', 'unreachable', 'leaving'])
@@ -13,11 +14,15 @@ export const ClusterMember = z.strictObject({
   addresses: z.array(z.string()),
   version: z.string(),
   level: FeatureLevel.optional().meta({ description: 'highest feature level that its version supports' }),
+  role: HostRole,
   status: MemberStatus,
   /** Since when it has this status, as far as this host knows. */
   since: Timestamp.nullable(),
   /** A voting host. Changes require quorum: a majority of these hosts. */
   voter: z.boolean(),
+  silentVoter: z.boolean().optional().meta({
+    description: 'it holds a vote that it cannot cast at the moment: `voter` is false, but quorum still counts it',
+  }),
   joinedAt: Timestamp,
   /** Highest x86-64 level that its VMs can have: 3 is x86-64-v3. Absent until the host has reported it. */
   cpuLevel: z.number().int().optional(),
@@ -78,11 +83,15 @@ export type FoundHost = z.infer<typeof FoundHost>
 export const HostAccess = z.strictObject({ address: z.string().min(1).max(300), code: z.string().min(4).max(100) })
 export type HostAccess = z.infer<typeof HostAccess>
 
+/** The same with the role of the host that joins. */
+export const JoinRequest = HostAccess.extend({ role: HostRole.default('compute') })
+export type JoinRequest = z.infer<typeof JoinRequest>
+
 /** `joins`: this host joins the cluster of the one at this address, instead of the other way round. */
-export const JoinPlanRequest = HostAccess.extend({ joins: z.boolean().default(false) })
+export const JoinPlanRequest = JoinRequest.extend({ joins: z.boolean().default(false) })
 
 /** Joins a cluster from the setup page: the code on this host's screen proves that you are its owner. */
-export const SetupByJoining = HostAccess.extend({ setupCode: z.string().min(4).max(100) })
+export const SetupByJoining = JoinRequest.extend({ setupCode: z.string().min(4).max(100) })
 
 /** The changes on a host when it joins. */
 export const JoinPlan = z.strictObject({
@@ -91,6 +100,7 @@ export const JoinPlan = z.strictObject({
   changes: z.array(z.string()),
   /** Problems that have to be solved before it can join; empty when it can. */
   obstacles: z.array(z.string()),
+  warnings: z.array(z.string()).optional().meta({ description: 'reasons against the join that do not prevent it' }),
 })
 export type JoinPlan = z.infer<typeof JoinPlan>
 

@@ -15,6 +15,7 @@ import { type Member, memberStore } from './membership/member.store.ts'
 import { followMembers, type Members } from './membership/members.ts'
 import type { Peers } from './peers/index.ts'
 import type { PortLimit } from './port-limit.ts'
+import { isLastComputeHost, roleOf } from './roles/role.rules.ts'
 
 const TICK_MS = 2_000
 /** While the voters change. */
@@ -79,6 +80,12 @@ export function createClusterService(
     throw new ApiError('invalid_request', `Type the name of the ${what}, ${name}, to confirm.`)
   }
 
+  const refuseLastComputeHost = ({ id, name }: Member) => {
+    if (!isLastComputeHost(id, all())) return
+    const advice = 'First add another host, remove the witness, or change its role.'
+    throw new ApiError('illegal_state', `${name} is the only host of the cluster that runs VMs. ${advice}`)
+  }
+
   /** Publishes changes of this host to the others. */
   const describe = async () => {
     const found = await records.get(core.hostId)
@@ -116,7 +123,8 @@ export function createClusterService(
       await local.keepOwnRecords()
       keepAt = performance.now() + KEEP_EVERY_MS
     }
-    const hasMore = await local.settle(all(), { contactOf, unknownEndpoints: gossip.unknownEndpoints() })
+    const maxVoters = levels.view().current < 2 ? 3 : 5
+    const hasMore = await local.settle(all(), { contactOf, unknownEndpoints: gossip.unknownEndpoints(), maxVoters })
     await connect(0)
     if (local.writable() === true) await describe()
     return hasMore ? SOON_MS : TICK_MS
@@ -144,7 +152,7 @@ export function createClusterService(
   const alone = (): Cluster => {
     const { name, addresses, version, level, cpuLevel } = local.self()
     const member = { id: core.hostId, name, addresses, version, level, cpuLevel, voter: true, joinedAt: sinceWhen() }
-    const members = [{ ...member, status: 'online' as const, since: null, certificate: null }]
+    const members = [{ ...member, role: 'compute' as const, status: 'online' as const, since: null, certificate: null }]
     const notice = local.isCutOff() ? CUT_OFF : (levels.notice() ?? null)
     return { id: null, name, hostId: core.hostId, readOnlyReason: null, notice, level: levels.view(), members }
   }
@@ -172,7 +180,9 @@ export function createClusterService(
           addresses,
           version,
           level,
+          role: roleOf(member.isWitness),
           voter,
+          ...(member.voter && !voter && { silentVoter: true }),
           joinedAt,
           cpuLevel,
           since,
@@ -219,6 +229,7 @@ export function createClusterService(
       // Requests for other members are forwarded to them, so the host is unknown here.
       if (hostId !== core.hostId || !local.isMember()) throw notFound('member', hostId)
       const { name } = require(hostId)
+      refuseLastComputeHost(require(hostId))
       const reasons = all().length > 1 ? await whyNeeded() : []
       if (reasons.length > 0)
         throw new ApiError('illegal_state', `${name} cannot leave the cluster. ${reasons.join(' ')}`)
@@ -258,6 +269,7 @@ export function createClusterService(
           'illegal_state',
           `${name} is online. Remove it from the cluster normally, so that it keeps its VMs.`,
         )
+      refuseLastComputeHost(require(hostId))
       return await start(
         'cluster.gone',
         `Remove lost host ${name}`,
@@ -265,7 +277,8 @@ export function createClusterService(
         requestor,
       )(async task => {
         const { lostVms, kept } = await local.removeHost(hostId)
-        if (kept.length > 0) task.log(`Kept in shared pools, and now assigned to this host: ${kept.join(', ')}`)
+        const keeper = members?.get(core.hostId)?.isWitness ? 'another host' : 'this host'
+        if (kept.length > 0) task.log(`Kept in shared pools, and now assigned to ${keeper}: ${kept.join(', ')}`)
         if (lostVms.length > 0) task.log(`These VMs were on it: ${lostVms.join(', ')}`)
       })
     },

@@ -20,9 +20,12 @@ import { createPairingService } from './join/pairing.service.ts'
 import { confirmOnAllHosts } from './level/confirm.ts'
 import type { Self } from './membership/forming.ts'
 import { type LocalActions, localActions } from './membership/local-actions.ts'
+import { createRoleService } from './membership/role.service.ts'
 import { createPeers, type Peers } from './peers/index.ts'
 import { failoverCapacityRoutes } from './placement/failover-capacity.routes.ts'
+import { reservedVms } from './placement/reservations.ts'
 import { noPortLimit, portLimit } from './port-limit.ts'
+import { roleRoutes } from './roles/role.routes.ts'
 
 export { openLevels } from './level/levels.ts'
 export { openLocalMember } from './membership/local-member.ts'
@@ -99,6 +102,7 @@ export function clusterFeature(
     setup,
     local,
     levels,
+    roles: context.roles,
     guests: () => ports.guests,
     hosts: () => ports.hosts,
   })
@@ -121,12 +125,25 @@ export function clusterFeature(
       ...found.list().map(({ id, name }) => ({ id, name, isRunning: true, isMember: false })),
     ]
   }
-  const affinity = createAffinityService(core, { ...peers, vms: () => peers.all().vms() })
+  const roles = createRoleService(core, {
+    whyNeeded: () => ports.storage.whyNeeded(),
+    expectsVms: async () =>
+      (await reservedVms(core.store, await peers.hostStatuses())).some(({ hostId }) => hostId === core.hostId),
+  })
+  core.roles.onChange(() => {
+    for (const kind of ['members', 'hosts']) core.events.resource(kind, core.hostId, 'updated')
+  })
+  const affinity = createAffinityService(core, {
+    ...peers,
+    isWitness: core.roles.isWitness,
+    vms: () => peers.all().vms(),
+  })
   const balanced = balancing(context, ports, peers)
   return {
     service: { ...service, joining, peers, hostsAround },
     routes: [
       clusterRoutes(service, found, () => confirmOnAllHosts(core, levels, ports)),
+      roleRoutes(roles, service),
       joinRoutes(joining),
       pairingRoutes(joining),
       affinityRoutes(affinity),

@@ -85,8 +85,10 @@ export function createNetworkService(
   const specOf = ({ id, config }: StoredNetwork): NetworkSpec => ({ id, bridge: bridgeOf(id), config: config.network })
   const changed = (id: string, how: 'created' | 'updated' | 'deleted') => core.events.resource('networks', id, how)
   const usedBy = (id: string) => ports.usage.usersOfNetwork(id).length
-  /** A NAT network is a bridge on one host. All hosts have the others. */
-  const isHere = (record: StoredNetwork) => core.owns(record) || record.config.network.type !== 'nat'
+  const isWitness = () => core.roles.isWitness(core.hostId)
+  const isNat = ({ config }: StoredNetwork) => config.network.type === 'nat'
+  /** A NAT network is a bridge on one host. All hosts but witnesses have the others. */
+  const isHere = (record: StoredNetwork) => !isWitness() && (core.owns(record) || !isNat(record))
   const ownRecords = async () => (await records.list()).filter(core.owns)
   const readySpecs = async () =>
     (await records.list()).filter(record => record.phase === 'ready' && isHere(record)).map(specOf)
@@ -163,7 +165,11 @@ export function createNetworkService(
     }
   }
 
+  const removeBuiltInNat = async () => {
+    for (const record of await ownRecords()) if (record.config.builtIn && isNat(record)) await undo(specOf(record))
+  }
   const makeBuiltIn = async () => {
+    if (isWitness()) return await removeBuiltInNat()
     const current = (await records.list()).filter(record => record.config.builtIn && isHere(record))
     const has = (type: NetworkConfig['type']) => current.some(record => record.config.network.type === type)
     if (!has('bridged')) {
@@ -256,6 +262,8 @@ export function createNetworkService(
         }),
       )
       await attempt('the packet filter cannot be set', async () => driver.filter(await readySpecs()))
+      const followRole = () => void followOverlays().then(check)
+      ended.signal.addEventListener('abort', core.roles.onChange(followRole))
       await check()
       await leases.request()
       await attempt('leases cannot be watched', () => driver.watchLeases(() => void leases.request(), ended.signal))
@@ -274,7 +282,8 @@ export function createNetworkService(
     list: async () => (await records.list()).filter(record => record.phase === 'ready' && isHere(record)),
     ofUnreachableHost: async ({ id, problem }) =>
       (await records.list())
-        .filter(record => record.hostId === id && record.phase === 'ready')
+        // A witness knows nothing of the state of shared networks, which the other hosts list.
+        .filter(record => record.hostId === id && record.phase === 'ready' && (isNat(record) || !isWitness()))
         .map(record => {
           const shown = view(record)
           return isHere(record) ? shown : { ...shown, state: { ...shown.state, status: 'down', problem } }

@@ -7,7 +7,7 @@ import type { Pool, Volume } from './storage.schema.ts'
 
 /** Storage of a host that does not respond, from its records. */
 export function storageOfUnreachableHost(
-  { records, usage }: Pick<StorageContext, 'records' | 'usage'>,
+  { core, records, usage }: Pick<StorageContext, 'core' | 'records' | 'usage'>,
   images: Pick<ImageService, 'view' | 'shownImage'>,
 ): WithoutHost {
   return {
@@ -29,7 +29,7 @@ export function storageOfUnreachableHost(
 
     pools: async host =>
       (await records.pools.list())
-        .filter(({ hostId }) => hostId === host.id)
+        .filter(({ hostId }) => hostId === host.id && !core.roles.isWitness(hostId))
         .map((record): Pool => {
           const { id, name, phase, createdAt, updatedAt } = record
           const unknown = { capacityBytes: 0, usedBytes: 0, availableBytes: 0, problem: host.problem }

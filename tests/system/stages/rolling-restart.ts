@@ -7,6 +7,7 @@ import { until } from '../../lib/wait.ts'
 import { HOST_NAME } from '../context.ts'
 import { ProtectedVms, processOf } from '../protected-vms.ts'
 import { BRAVO, BUSY_MS, CHARLIE, soon, type ThreeHosts } from '../three-hosts.ts'
+import { addWitnessStage, lostHostStage } from './witness.ts'
 
 const PATH = '/api/v1/cluster/rolling-restart'
 /** One host after another, each with a boot under emulation. */
@@ -54,9 +55,11 @@ export interface Outages {
   slowBoot(): Promise<void>
   /** Waits until it is off, and switches it on later. */
   powerOnLater(): Promise<void>
+  /** Boots it at once after a power failure. */
+  powerOn(): Promise<void>
 }
 
-/** Two hosts, of which only the first votes, go down in turn. Their protected guest keeps running. */
+/** Two hosts, of which only the first votes, go down in turn. Their protected guest keeps running. Then they get a witness. */
 export function rollingRestartStage(hosts: ThreeHosts, outages?: Outages): void {
   describe('with high availability', () => {
     const vms = new ProtectedVms(hosts)
@@ -97,13 +100,18 @@ export function rollingRestartStage(hosts: ThreeHosts, outages?: Outages): void 
         await expectOn(BRAVO.name)
       })
 
-    it('with a third host, a VM that is shut down for the restart runs again', {
-      timeout: ALL_MS,
-    }, async () => {
-      await hosts.bootAndJoin(CHARLIE)
+    it('it returns to the first host', { timeout: ALL_MS }, async () => {
+      await vms.moveTo(vm, HOST_NAME)
+    })
+
+    addWitnessStage(hosts)
+
+    it('the witness restarts with the hosts, and a VM that is shut down runs again', { timeout: ALL_MS }, async () => {
       await restartAllHosts(hosts)
-      await vms.untilProtected(vm, BRAVO.name)
+      await vms.untilProtected(vm, HOST_NAME)
       await vms.expectData(vm)
     })
+
+    if (outages !== undefined) lostHostStage(hosts, vms, () => vm, outages.powerOn)
   })
 }

@@ -525,15 +525,22 @@ export type ClusterMember = {
   version: string
   /** highest feature level that its version supports */
   level?: number | undefined
+  role: HostRole
   status: MemberStatus
   since: string | null
   voter: boolean
+  /** it holds a vote that it cannot cast at the moment: `voter` is false, but quorum still counts it */
+  silentVoter?: boolean | undefined
   joinedAt: string
   cpuLevel?: number | undefined
   certificate: {
     validTo: string
     fingerprint256: string
   } | null
+}
+
+export type ClusterMemberUpdate = {
+  role: HostRole
 }
 
 export type ClusterUpdate = {
@@ -958,6 +965,7 @@ export type Host = {
     status: 'online' | 'offline' | 'shutting-down'
     /** on: no VM runs there, and none is created or started; entering: they are being shut down */
     maintenance: Maintenance
+    role?: HostRole | undefined
     version: string
     kernel: string
     /** QEMU and libvirt versions */
@@ -1001,11 +1009,6 @@ export type Host = {
   }
   createdAt: string
   updatedAt: string
-}
-
-export type HostAccess = {
-  address: string
-  code: string
 }
 
 export type HostActionRequest = {
@@ -1203,6 +1206,9 @@ export type HostRestartCheck = {
   version: string
   obstacles: string[]
 }
+
+/** compute: runs VMs; witness: only votes, and has no VMs, pools or VM networks */
+export type HostRole = 'compute' | 'witness'
 
 export type HostSecurity = {
   secureBoot: 'on' | 'off' | 'setup' | 'unsupported'
@@ -1715,6 +1721,7 @@ export type JoinOverview = {
   version: string
   time: string
   inventory: JoinInventory
+  role?: HostRole | undefined
 }
 
 export type JoinPlan = {
@@ -1727,12 +1734,21 @@ export type JoinPlan = {
   }
   changes: string[]
   obstacles: string[]
+  /** reasons against the join that do not prevent it */
+  warnings?: string[] | undefined
 }
 
 export type JoinPlanRequest = {
   address: string
   code: string
+  role?: HostRole | undefined
   joins?: boolean | undefined
+}
+
+export type JoinRequest = {
+  address: string
+  code: string
+  role?: HostRole | undefined
 }
 
 export type JoinedHost = {
@@ -2632,6 +2648,7 @@ export type Session = {
 export type SetupByJoining = {
   address: string
   code: string
+  role?: HostRole | undefined
   setupCode: string
 }
 
@@ -4668,7 +4685,7 @@ export interface Operations {
     }
     '/cluster/actions/join': {
       request: {
-        body: HostAccess
+        body: JoinRequest
       }
       response: TaskAccepted
     }
@@ -4692,7 +4709,7 @@ export interface Operations {
     }
     '/cluster/members': {
       request: {
-        body: HostAccess
+        body: JoinRequest
       }
       response: TaskAccepted
     }
@@ -5803,6 +5820,15 @@ export interface Operations {
         body: FailoverSettings
       }
       response: FailoverState
+    }
+    '/cluster/members/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ClusterMemberUpdate
+      }
+      response: ClusterMember
     }
     '/cluster/migration': {
       request: {

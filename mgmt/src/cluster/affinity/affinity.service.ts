@@ -1,5 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
+import type { HostRoles } from '../../core/api/roles.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { asStored, createResourceService, type ResourceCore } from '../../core/kinds/resource.service.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
@@ -15,7 +16,7 @@ const invalid = (message: string, field: string) => new ApiError('invalid_reques
 /** The affinity rules of the cluster. Any host may change them. */
 export function createAffinityService(
   core: ResourceCore,
-  cluster: Pick<MemberPort, 'hostIds' | 'hostName'> & { vms(): Promise<Vm[]> },
+  cluster: Pick<MemberPort, 'hostIds' | 'hostName'> & Pick<HostRoles, 'isWitness'> & { vms(): Promise<Vm[]> },
 ) {
   /** `known` is the rule before the change: its hosts may have been removed since. */
   const validate = ({ type, vmIds, tags, hostIds }: PlacementRuleConfig, known?: PlacementRuleConfig): undefined => {
@@ -28,6 +29,8 @@ export function createAffinityService(
     if (type !== 'hosts' && hostIds.length > 0) throw invalid('Only a rule of the type "hosts" has hosts.', 'hostIds')
     const strange = hostIds.find(each => !known?.hostIds.includes(each) && !members.includes(each))
     if (strange !== undefined) throw invalid(`There is no host with the id ${strange}.`, 'hostIds')
+    const witness = hostIds.find(each => !known?.hostIds.includes(each) && cluster.isWitness(each))
+    if (witness !== undefined) throw invalid(`${cluster.hostName(witness)} is a witness, and runs no VMs.`, 'hostIds')
   }
 
   return createResourceService(core, affinityRuleKind, {

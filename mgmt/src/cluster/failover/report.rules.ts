@@ -5,9 +5,9 @@ type Member = Pick<ClusterMember, 'id' | 'name' | 'status' | 'voter'>
 type HostReport = FailoverState['hosts'][number]
 
 /** How many more voting hosts may fail before the cluster loses its quorum; negative when it has lost it. */
-export function spareVotes(members: readonly Pick<Member, 'status' | 'voter'>[]): number {
-  const voters = members.filter(({ voter }) => voter)
-  const responding = voters.filter(({ status }) => status !== 'unreachable').length
+export function spareVotes(members: readonly Pick<ClusterMember, 'status' | 'voter' | 'silentVoter'>[]): number {
+  const voters = members.filter(({ voter, silentVoter }) => voter || silentVoter)
+  const responding = voters.filter(({ voter, status }) => voter && status !== 'unreachable').length
   return responding - (Math.floor(voters.length / 2) + 1)
 }
 

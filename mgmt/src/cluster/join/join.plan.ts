@@ -25,6 +25,7 @@ export interface RecordPlan {
   records: RawRecord[]
   /** Its name there. */
   hostName: string
+  isWitness?: boolean
   changes: string[]
   obstacles: string[]
 }

@@ -1,7 +1,7 @@
 import { accepted } from '../../core/api/accepted.ts'
 import { TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
-import { HostAccess, JoinCode, JoinPlan, JoinPlanRequest } from '../cluster.schema.ts'
+import { JoinCode, JoinPlan, JoinPlanRequest, JoinRequest } from '../cluster.schema.ts'
 import type { JoinService } from './join.service.ts'
 
 const tags = ['cluster']
@@ -62,7 +62,7 @@ export const joinRoutes =
           operationId: 'addClusterMember',
           summary: 'Add a host to the cluster, creating the cluster if necessary',
           tags,
-          body: HostAccess,
+          body: JoinRequest,
           response: { 202: TaskAccepted },
         },
       },
@@ -80,7 +80,7 @@ export const joinRoutes =
           operationId: 'joinCluster',
           summary: 'Join the cluster of another host, with its join code',
           tags,
-          body: HostAccess,
+          body: JoinRequest,
           response: { 202: TaskAccepted },
         },
       },

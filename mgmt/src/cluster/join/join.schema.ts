@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { HostRole } from '../roles/role.schema.ts'
 
 /** Messages between hosts while one joins the cluster of the other. Their versions may differ. */
 
@@ -55,6 +56,8 @@ export const JoinOverview = z.object({
   version: z.string(),
   time: Timestamp,
   inventory: JoinInventory,
+  /** Set when the cluster adds the host: the role that the administrator has chosen for it. */
+  role: HostRole.optional(),
 })
 export type JoinOverview = z.infer<typeof JoinOverview>
 

@@ -4,12 +4,15 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor } from '../../core/api/ports.ts'
 import type { RawRecord } from '../../core/kinds/scope.rules.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { HostNamePort, HostPort } from '../../host/overview/host.port.ts'
+import type { HostNamePort, HostPort, HostStatePort } from '../../host/overview/host.port.ts'
 import type { GuestPort } from '../../vms/vm.port.ts'
-import type { HostAccess, JoinCode, JoinPlan } from '../cluster.schema.ts'
+import type { JoinCode, JoinPlan, JoinRequest } from '../cluster.schema.ts'
 import { whyNotAtLevel } from '../level/level.rules.ts'
 import type { Levels } from '../level/levels.ts'
 import type { LocalActions } from '../membership/local-actions.ts'
+import { nestedWitnessWarning, vmOfHost } from '../roles/role.rules.ts'
+import type { Roles } from '../roles/roles.ts'
+import { whyNotWitness } from '../roles/witness-records.ts'
 import type { JoinCodes } from './codes.ts'
 import { incompatibilities, type RecordPlan, recordPlan } from './join.plan.ts'
 import {
@@ -31,23 +34,26 @@ const Plan = z.object({
   host: z.object({ id: z.string(), name: z.string(), version: z.string(), vms: z.number() }),
   changes: z.array(z.string()),
   obstacles: z.array(z.string()),
+  warnings: z.array(z.string()).optional(),
 })
+
+const AS_WITNESS = 'The host becomes a witness: it votes, but runs no VMs and uses no pools or VM networks.'
 
 export interface JoinService {
   /** The current code of this host, if any. */
   code(): JoinCode | undefined
   newCode(): JoinCode
   /** The changes on the host at this address when it joins this one, or on this one when it joins that. */
-  plan(access: HostAccess, joins: Partner['joins']): Promise<JoinPlan>
+  plan(access: JoinRequest, joins: Partner['joins']): Promise<JoinPlan>
   /** Adds the host at this address to this host's cluster, which is created first if there is none. */
-  add(access: HostAccess, requestor: Requestor): Promise<Task>
+  add(access: JoinRequest, requestor: Requestor): Promise<Task>
   /** Joins the cluster of the host at this address. */
-  join(access: HostAccess, requestor: Requestor): Promise<Task>
+  join(access: JoinRequest, requestor: Requestor): Promise<Task>
   /**
    * Joins from the setup page. The code on this host's screen proves that the user is its owner. Throws `forbidden`,
    * `illegal_state`, `rate_limited`.
    */
-  setUp(access: HostAccess & { setupCode: string }, address: string): Promise<JoinedHost>
+  setUp(access: JoinRequest & { setupCode: string }, address: string): Promise<JoinedHost>
   /** Requests of the other host, which its token authenticates. */
   readonly partner: {
     pair(request: PairingRequest, address: string): Promise<PairingResponse>
@@ -66,22 +72,39 @@ export function createJoinService(
     setup: SetupPort
     local: LocalActions
     levels: Levels
+    roles: Roles
     guests: () => GuestPort
-    hosts: () => HostPort & HostNamePort
+    hosts: () => HostPort & HostNamePort & HostStatePort
   },
 ): JoinService {
-  const { pairing, codes, setup, local, levels, guests, hosts } = options
+  const { pairing, codes, setup, local, levels, roles, guests, hosts } = options
   /** The feature level that each joining host has checked itself against. */
   const shownLevels = new Map<string, number>()
 
-  const overview = async (joiningId: string): Promise<JoinOverview> => {
+  const overview = async ({ id: joiningId, role }: Partner): Promise<JoinOverview> => {
     const { name: hostName, version, level } = local.self()
     const inventory = await local.inventory(joiningId)
     const current = levels.current()
     shownLevels.set(joiningId, current)
     const time = new Date().toISOString()
     const host = { hostId: core.hostId, hostName, version, time }
-    return { ...host, level: current + 1, levels: { current, supported: level }, inventory }
+    return { ...host, level: current + 1, levels: { current, supported: level }, inventory, ...(role && { role }) }
+  }
+
+  /** The cluster that this host is to join, with the role that was chosen on either side. */
+  const overviewOf = async (partner: Partner): Promise<JoinOverview> => {
+    const there = await partner.tell('/cluster/pairing/overview', JoinOverview)
+    return { ...there, role: partner.role ?? there.role }
+  }
+  const pairToAdd = async (access: JoinRequest): Promise<Partner> => {
+    if (access.role === 'witness') levels.check(2, 'A witness')
+    return await pairing.pair(access, 'add')
+  }
+  const warningsFor = ({ role, inventory }: JoinOverview): string[] => {
+    if (role !== 'witness') return []
+    const { name, state } = hosts().get(core.hostId).host
+    const vm = vmOfHost(state.nics, inventory.macs)
+    return vm === undefined ? [] : [nestedWitnessWarning(name, vm)]
   }
 
   /** The plan for this host's records in the cluster of `there`. */
@@ -96,34 +119,46 @@ export function createJoinService(
       there.inventory.hostIds,
     )
     if (local.isMember()) obstacles.push(`${name} already belongs to a cluster. Remove it from that cluster first.`)
+    const isWitness = there.role === 'witness'
+    if (isWitness && there.levels.current < 2)
+      obstacles.push(
+        `A witness requires feature level 2. Update all hosts of the cluster of ${there.hostName}, and confirm the update first.`,
+      )
     return (inventory: JoinInventory, records: readonly RawRecord[]): RecordPlan => {
       const plan = recordPlan(inventory, { id: core.hostId, name, records, isOff: id => !running.has(id) })
       // Now, because a feature of a higher level may have been used since the first check.
       const own = { name, supported: level, confirmed: levels.confirmed.get(), used: levels.used() }
       const ofLevel = whyNotAtLevel({ name: there.hostName, current: there.levels.current }, own)
-      return { ...plan, obstacles: [...obstacles, ...ofLevel, ...plan.obstacles] }
+      const ofRole = isWitness ? whyNotWitness(name, records) : []
+      return {
+        ...plan,
+        isWitness,
+        changes: isWitness ? [AS_WITNESS, ...plan.changes] : plan.changes,
+        obstacles: [...obstacles, ...ofLevel, ...ofRole, ...plan.obstacles],
+      }
     }
   }
 
   const planWith = async (partner: Partner): Promise<JoinPlan> => {
-    const there = await partner.tell('/cluster/pairing/overview', JoinOverview)
+    const there = await overviewOf(partner)
     const records = await local.records()
     const { changes, obstacles } = (await planner(there))(there.inventory, records)
     const { name, version } = local.self()
     const vms = records.filter(({ kind }) => kind === 'vms').length
-    return { host: { id: core.hostId, name, version, vms }, changes, obstacles }
+    return { host: { id: core.hostId, name, version, vms }, changes, obstacles, warnings: warningsFor(there) }
   }
 
   const joinWith = async (partner: Partner, log: (message: string) => void): Promise<JoinedHost> => {
     log(`Checking compatibility with the cluster of ${partner.name}`)
-    const there = await partner.tell('/cluster/pairing/overview', JoinOverview)
+    const there = await overviewOf(partner)
     const plan = await planner(there)
     const { obstacles } = plan(there.inventory, await local.records())
     if (obstacles.length > 0) throw new ApiError('illegal_state', obstacles.join(' '))
     log('Requesting a certificate from the cluster')
     const admission = await partner.tell('/cluster/pairing/admission', JoinAdmission, FORM_MS)
     log('Copying the records of this host')
-    const { changes, hostName } = await levels.limitedTo(there.levels.current, () => local.enter(admission, plan))
+    const enter = () => levels.limitedTo(there.levels.current, () => local.enter(admission, plan))
+    const { changes, hostName } = await (there.role === 'witness' ? roles.joinAsWitness(enter) : enter())
     for (const change of changes) log(change)
     // The record has the new name already, the machine does not.
     if (hostName !== hosts().hostName(core.hostId)) await hosts().setHostName(hostName)
@@ -157,14 +192,14 @@ export function createJoinService(
     newCode: codes.make,
 
     async plan(access, joins) {
-      const partner = await pairing.pair(access, joins === 'they' ? 'add' : 'join')
+      const partner = await (joins === 'they' ? pairToAdd(access) : pairing.pair(access, 'join'))
       return joins === 'they' ? await partner.tell('/cluster/pairing/plan', Plan) : await planWith(partner)
     },
 
     async add(access, { name: requestor }) {
-      const partner = await pairing.pair(access, 'add')
+      const partner = await pairToAdd(access)
       const targets = [{ kind: 'members' as const, id: partner.id, name: partner.name }]
-      const title = `Add host ${partner.name}`
+      const title = `Add ${access.role === 'witness' ? 'witness' : 'host'} ${partner.name}`
       return await core.tasks.start({ kind: 'cluster.add', title, targets, requestor }, async task => {
         if (!local.isMember()) {
           task.log('Checking compatibility')
@@ -199,7 +234,7 @@ export function createJoinService(
 
     partner: {
       pair: pairing.accept,
-      overview: async token => await overview(pairing.require(token, 'they').id),
+      overview: async token => await overview(pairing.require(token, 'they')),
       async admit(token) {
         const partner = pairing.require(token, 'they')
         // Without an account, the first visitor would become the administrator of both.

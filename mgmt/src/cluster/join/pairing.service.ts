@@ -3,7 +3,8 @@ import type { SetupPort } from '../../auth/setup.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { parseEndpoint } from '../../core/lib/endpoint.ts'
 import { randomSecret, sameText } from '../../core/lib/secrets.ts'
-import type { HostAccess } from '../cluster.schema.ts'
+import type { JoinRequest } from '../cluster.schema.ts'
+import type { HostRole } from '../roles/role.schema.ts'
 import type { JoinCodes } from './codes.ts'
 import type { HostAddress, RequestHost } from './host.client.ts'
 import { type PairingRequest, PairingResponse } from './join.schema.ts'
@@ -22,6 +23,8 @@ export interface Partner {
   name: string
   /** Whether this host joins the partner's cluster, or the other way round. */
   joins: 'we' | 'they'
+  /** Of the host that joins. Known only on the host where the administrator has chosen it. */
+  role?: HostRole | undefined
   tell<T>(path: string, response: z.ZodType<T>, timeoutMs?: number): Promise<T>
 }
 
@@ -39,12 +42,13 @@ export function createPairingService({ setup, codes, tell, self }: PairingOption
   const remember = (
     token: string,
     address: Required<HostAddress>,
-    { id, name, joins }: Pick<Partner, 'id' | 'name' | 'joins'>,
+    { id, name, joins, role }: Omit<Partner, 'tell'>,
   ): Partner => {
     const partner: Partner = {
       id,
       name,
       joins,
+      role,
       tell: (path, response, timeoutMs) =>
         tell(address, { path, body: () => ({ token }), response, ...(timeoutMs === undefined ? {} : { timeoutMs }) }),
     }
@@ -55,7 +59,7 @@ export function createPairingService({ setup, codes, tell, self }: PairingOption
 
   return {
     /** Proves to a host that the user has read its code, and verifies that the host knows the code. */
-    async pair({ address, code }: HostAccess, intent: PairingRequest['intent']): Promise<Partner> {
+    async pair({ address, code, role }: JoinRequest, intent: PairingRequest['intent']): Promise<Partner> {
       const endpoint = parseEndpoint(address)
       if ('problem' in endpoint) throw new ApiError('invalid_request', `The address is not valid: ${endpoint.problem}.`)
       const { host, port = HTTPS_PORT } = endpoint
@@ -76,7 +80,8 @@ export function createPairingService({ setup, codes, tell, self }: PairingOption
       // A man in the middle would have been refused by the host, and could only hide that.
       if (!sameText(proof, proofOf('receiver', code, said, theirs))) throw new ApiError('forbidden', WRONG)
       if (other.id === id) throw new ApiError('invalid_request', 'This is the address of this host itself.')
-      return remember(token, { host, port, fingerprint: theirs }, { ...other, joins: intent === 'add' ? 'they' : 'we' })
+      const joins = intent === 'add' ? 'they' : 'we'
+      return remember(token, { host, port, fingerprint: theirs }, { ...other, joins, role })
     },
 
     /** The other side of `pair`. Throws `forbidden`, `rate_limited`. */

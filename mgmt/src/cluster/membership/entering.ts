@@ -6,7 +6,7 @@ import type { RecordPlan } from '../join/join.plan.ts'
 import type { JoinAdmission, JoinInventory } from '../join/join.schema.ts'
 import { commitInBatches } from '../records/batches.ts'
 import { becomeMember, openCurrentCopy } from '../records/current-copy.ts'
-import { inventoryOf, withoutKnown } from '../records/shared-records.ts'
+import { heirOf, inventoryOf, isForAll, withOwner, withoutKnown } from '../records/shared-records.ts'
 import { volumesToTakeBack, withoutKnownImages } from '../records/shared-volumes.ts'
 import { writeCertificates } from './authority.ts'
 import type { Self } from './forming.ts'
@@ -55,10 +55,13 @@ export async function enterCluster(
       name: planned.hostName,
       state: 'joining',
       voter: false,
+      ...(planned.isWitness && { isWitness: true }),
       joinedAt,
     }
     const member: Operation = { op: 'put', key: memberKey(hostId), value: record }
-    return (await commitInBatches(cluster, [member, ...putsOf(planned.records)], [])) ? planned : undefined
+    const heirId = planned.isWitness ? heirOf(recordsIn(entries), hostId) : undefined
+    const records = planned.records.map(each => (heirId && isForAll(each) ? withOwner(each, heirId) : each))
+    return (await commitInBatches(cluster, [member, ...putsOf(records)], [])) ? planned : undefined
   }
 
   let done: RecordPlan | undefined

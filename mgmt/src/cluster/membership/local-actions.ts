@@ -41,8 +41,8 @@ export interface LocalActions {
   leave(): Promise<void>
   continueAlone(): Promise<void>
   /**
-   * Removes a lost host with its records. This host gets its volumes and images in shared pools. Returns their names,
-   * and those of the lost VMs.
+   * Removes a lost host with its records. This host gets its volumes and images in shared pools, or another one in
+   * place of a witness. Returns their names, and those of the lost VMs.
    */
   removeHost(hostId: string): Promise<{ lostVms: string[]; kept: string[] }>
   clusterId(): string | undefined
@@ -194,8 +194,8 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
     keepOwnRecords: keepOwn,
     settle: (members, surroundings) =>
       inTurn(async () => {
-        const { contactOf, unknownEndpoints } = surroundings
-        const known = { members, contacts: members.map(({ id }) => contactOf(id)), unknownEndpoints }
+        const { contactOf, unknownEndpoints, maxVoters } = surroundings
+        const known = { members, contacts: members.map(({ id }) => contactOf(id)), unknownEndpoints, maxVoters }
         const votes = members.some(({ id, voter }) => voter && id === hostId)
         // A host has work to do when it gains or loses its vote, and searches for the others when it has no quorum.
         const isWell = () => votes === local.votes && local.writable() === true && !mayBeUnfinished

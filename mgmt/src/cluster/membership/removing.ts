@@ -7,7 +7,7 @@ import { pathOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
 import { commitInBatches } from '../records/batches.ts'
-import { inheritedFrom, recordsOfHost } from '../records/shared-records.ts'
+import { heirOf, inheritedFrom, isWitnessRecord, recordsOfHost } from '../records/shared-records.ts'
 import { leftInSharedPools } from '../records/shared-volumes.ts'
 import { memberRecord } from './member.kind.ts'
 import { memberKey } from './member.store.ts'
@@ -32,11 +32,13 @@ async function remove(store: Store, hostId: string, volumeOwnerId?: string): Pro
     const all = recordsIn(entries)
     // It has joined again, with all that it has.
     const isBack = volumeOwnerId !== undefined && entries.some(({ key }) => key === member)
-    const passing = volumeOwnerId === undefined ? [] : leftInSharedPools(all, hostId, volumeOwnerId)
+    const heirId = heirOf(all, hostId) ?? all.find(({ kind, id }) => kind === 'members' && id !== hostId)?.id
+    const isForWitness = all.some(record => record.id === volumeOwnerId && isWitnessRecord(record))
+    const keeperId = isForWitness ? heirId : volumeOwnerId
+    const passing = keeperId === undefined ? [] : leftInSharedPools(all, hostId, keeperId)
     const passed = new Set(passing.map(pathOf))
     const removing = recordsOfHost(all, hostId).filter(record => !passed.has(pathOf(record)))
-    const newOwner = all.find(({ kind, id }) => kind === 'members' && id !== hostId)
-    const inherited = newOwner === undefined ? [] : inheritedFrom(all, hostId, newOwner.id)
+    const inherited = heirId === undefined ? [] : inheritedFrom(all, hostId, heirId)
     const changes = [...putsOf([...inherited, ...passing]), ...deletesOf(removing)]
     if (!isBack) {
       for (const record of passing) forwardedBy.set(pathOf(record), record)

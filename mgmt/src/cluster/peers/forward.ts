@@ -2,10 +2,11 @@ import type { Duplex } from 'node:stream'
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify'
 import { notFound } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { refusedOnWitness } from '../../core/api/roles.ts'
 import { type ServedBy, servedBy } from '../../core/api/serving.rules.ts'
 import { forwardedBy } from '../../core/http/forwarded.ts'
 import { allHosts, chooseForVm, type OwnLists } from '../placement/placement.ts'
-import { namedHost, parseBody, readBody, replay } from './chosen.ts'
+import { type Choice, namedHost, parseBody, readBody, replay } from './chosen.ts'
 import type { PeerClient } from './client.ts'
 import { resourceElsewhere } from './elsewhere.ts'
 import { callerOf, forwardRequest } from './forward-request.ts'
@@ -14,13 +15,15 @@ import type { Owners } from './owners.ts'
 import { tunnel } from './tunnel.ts'
 
 export interface Forwarding {
-  core: Pick<Core, 'owns' | 'store'>
+  core: Pick<Core, 'owns' | 'store' | 'roles'>
   owners: Owners
   /** Undefined while this host has no cluster. */
   peers(): PeerClient | undefined
   others(): Others | undefined
   /** The data of this host. */
   own: OwnLists
+  /** On a witness: the host that serves the requests for which a host needs pools or VM networks. */
+  standIn(): string | undefined
 }
 
 /** Only a new connection proves that a host can be reached after its network was changed. */
@@ -30,7 +33,8 @@ const needsProof = (url: string) => /^\/api\/v1\/changes\/[^/]+\/actions\/confir
  * Forwards each request to the host that it concerns. This hook runs after the guard and before everything else: the
  * body is not read, and the owner stores the records for `Idempotency-Key` and the audit log.
  */
-export function forwardRequests(app: FastifyInstance, { core, owners, peers, others, own }: Forwarding): void {
+export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): void {
+  const { core, owners, peers, others, own, standIn } = forwarding
   const routes = new Map<string, ServedBy>()
   const nameOf = (method: string, url: string) => `${method} ${url}`
   app.addHook('onRoute', ({ method, url, config }: RouteOptions) => {
@@ -54,7 +58,8 @@ export function forwardRequests(app: FastifyInstance, { core, owners, peers, oth
       return hostId
     }
     if (by === 'host') return core.owns({ hostId: id }) ? undefined : id
-    if (by === 'owner') return await owners.ofRecord(collection, id)
+    if (by === 'owner') return (await owners.ofRecord(collection, id)) ?? standIn()
+    if (by === 'compute') return standIn()
     if (by === 'holder') return await owners.ofHolding(collection, id)
     return undefined
   }
@@ -128,7 +133,10 @@ export function forwardRequests(app: FastifyInstance, { core, owners, peers, oth
       await request.resolveNames?.(wanted)
       const isVm = request.routeOptions.url === '/api/v1/vms'
       const named = await namedHost(wanted, request.query, owners)
-      const choice = named ?? (isVm ? await chooseForVm(wanted, core.store, all) : undefined)
+      if (named !== undefined && core.roles.isWitness(named.hostId)) throw refusedOnWitness(client.nameOf(named.hostId))
+      const standInId = standIn()
+      const placed = named ?? (isVm ? await chooseForVm(wanted, core.store, all) : undefined)
+      const choice: Choice | undefined = placed ?? (standInId === undefined ? undefined : { hostId: standInId })
       request.placedBecause = choice?.because
       // A host that is not a member is unknown to the route too, which returns the error.
       if (choice === undefined || core.owns(choice) || !client.knows(choice.hostId)) return done(null, replay(body))

@@ -18,6 +18,7 @@ import { neededImages } from '../placement/placement.images.ts'
 import type { PlacementPort } from '../placement/placement.port.ts'
 import { type AllHosts, allHosts, type OwnLists } from '../placement/placement.ts'
 import { hostToStartOn } from '../placement/start-host.ts'
+import { roleOf, standInOf } from '../roles/role.rules.ts'
 import { CLUSTER_PORTS } from '../tcp-ports.ts'
 import { describeCertificate, type MemberCertificate } from './certificates.ts'
 import { createPeerClient, type PeerClient } from './client.ts'
@@ -73,7 +74,7 @@ interface Running {
 const ALONE = 'This host is not in a cluster.'
 
 export function createPeers(options: {
-  core: Pick<Core, 'store' | 'owns' | 'hostId' | 'log'> & { events: NumberedEventHub }
+  core: Pick<Core, 'store' | 'owns' | 'hostId' | 'roles' | 'log'> & { events: NumberedEventHub }
   files: MembershipFiles
   /** Address to listen on; the port is that of the member's record. */
   address: string
@@ -100,6 +101,16 @@ export function createPeers(options: {
 
   const failoverCapacity = createFailoverCapacity(core.store, () => cluster().all)
 
+  const standIn = () => {
+    if (running === undefined || !core.roles.isWitness(core.hostId)) return undefined
+    const { members, client } = running
+    const statusOf = (id: string) => (client.contacts.of(id).responds ? 'online' : 'unreachable')
+    const others = members.all().filter(({ id }) => id !== core.hostId)
+    return standInOf(
+      others.map(({ id, name, isWitness }) => ({ id, name, role: roleOf(isWitness), status: statusOf(id) })),
+    )
+  }
+
   const request: Peers['request'] = async (hostId, wanted) => {
     if (running === undefined) throw new Error(ALONE)
     return await running.client.request(hostId, wanted)
@@ -118,6 +129,7 @@ export function createPeers(options: {
         peers: () => running?.client,
         others: () => running?.others,
         own: features.own,
+        standIn,
       })
     },
     serve(served) {
@@ -198,7 +210,7 @@ export function createPeers(options: {
       return lease?.yields ? lease.vmIds : []
     },
     hostStatuses: async () => await cluster().all.hosts(),
-    commonCpuLevel: () => commonCpuLevel(running?.members.all() ?? []),
+    commonCpuLevel: () => commonCpuLevel(running?.members.all().filter(({ isWitness }) => !isWitness) ?? []),
     hold() {
       holders += 1
       running?.others.follow()

@@ -202,6 +202,8 @@ export async function chooseOtherHost(
 ): ReturnType<PlacementPort['otherHost']> {
   const refuse = (reason: string) => new ApiError('illegal_state', `"${vm.name}" cannot be migrated: ${reason}`)
   const { store } = cluster
+  const named = hostId === undefined ? undefined : (await memberStore(store).get(hostId))?.member
+  if (named?.isWitness) throw refuse(`${named.name} is a witness, and runs no VMs.`)
   const copied = poolId === undefined ? [] : await localVolumes(store, vm)
   const pool = copied.length > 0 && poolId !== undefined ? await placed(store, 'pools', poolId) : undefined
   if (copied.length > 0 && pool === undefined && poolId !== undefined) throw refuse('there is no such pool.')

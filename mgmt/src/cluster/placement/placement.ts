@@ -12,6 +12,7 @@ import { vmKind } from '../../vms/vm.kind.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
 import type { Choice } from '../peers/chosen.ts'
 import type { Others } from '../peers/others.ts'
+import { runsVms } from '../roles/role.rules.ts'
 import { withRules } from './placement.affinity.ts'
 import { imagesMissingOn, neededImages } from './placement.images.ts'
 import { HOST_PROBLEMS, type HostCapacity, type Needs, placeVm } from './placement.rules.ts'
@@ -51,6 +52,7 @@ const Wanted = z.object({
 
 /** The data of all hosts, including this one. */
 export interface AllHosts {
+  /** Without witnesses, which are neither targets nor capacity. */
   hosts(): Promise<Host[]>
   vms(): Promise<Vm[]>
   pools(): Promise<Pool[]>
@@ -68,7 +70,7 @@ export function allHosts(own: OwnLists, others: () => Pick<Others, 'list'> | und
   const withOthers = async <T>(kind: string, mine: T[] | Promise<T[]>) =>
     [...(await mine), ...((await others()?.list(kind, DATA_MS)) ?? [])] as T[]
   return {
-    hosts: () => withOthers('hosts', own.hosts()),
+    hosts: async () => (await withOthers('hosts', own.hosts())).filter(({ state }) => runsVms(state)),
     vms: () => withOthers('vms', own.vms()),
     pools: () => withOthers('pools', own.pools()),
   }

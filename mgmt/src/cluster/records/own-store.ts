@@ -5,7 +5,7 @@ import { kindOf, leaderOf, pathOf, type RawRecord, scopeOf } from '../../core/ki
 import type { ReplicatedStore } from '../../core/store/replicated/replicated.ts'
 import type { Change, Operation, Store } from '../../core/store/store.ts'
 import { memberKey } from '../membership/member.store.ts'
-import { isForAll, ownerOf, withOwner } from './shared-records.ts'
+import { isForAll, isSharedPool, isWitnessRecord, ownerOf, withOwner } from './shared-records.ts'
 
 const RETRY_MS = 1_000
 
@@ -14,7 +14,10 @@ const RETRY_MS = 1_000
  * networks, shared pools. Settings of a resource that was deleted tell every host to remove what is left of it.
  */
 export function recordsToTake(records: readonly RawRecord[], hostId: string): RawRecord[] {
+  const isWitness = records.some(record => record.id === hostId && isWitnessRecord(record))
   const taken = records.flatMap(record => {
+    // It would try to connect to them after it has left.
+    if (isWitness && isSharedPool(record)) return []
     const scope = scopeOf(record)
     if (scope === 'installation' || scope === 'shared' || ownerOf(record) === hostId) return record
     return isForAll(record) ? withOwner(record, hostId) : []

@@ -49,6 +49,17 @@ export function recordsOfHost(records: readonly RawRecord[], hostId: string): Ra
   return withFollowers(own, records)
 }
 
+/** The record of a member that only votes. */
+export const isWitnessRecord = (record: RawRecord): boolean =>
+  declarationOf(pathOf(record)) === memberRecord &&
+  tryParseStored(memberRecord.schema, record.value)?.isWitness === true
+
+/** Another member that can own shared resources in place of this host. A witness cannot, because it does not use them. */
+export const heirOf = (records: readonly RawRecord[], hostId: string): string | undefined =>
+  records.find(
+    record => declarationOf(pathOf(record)) === memberRecord && record.id !== hostId && !isWitnessRecord(record),
+  )?.id
+
 /** Shared resources that belong to a host, with `newOwnerId` as their new owner. */
 export const inheritedFrom = (records: readonly RawRecord[], hostId: string, newOwnerId: string): RawRecord[] =>
   records.filter(record => ownerOf(record) === hostId && isForAll(record)).map(record => withOwner(record, newOwnerId))

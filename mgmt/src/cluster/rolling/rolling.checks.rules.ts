@@ -18,8 +18,8 @@ export function whyStay({ members, readOnlyReason }: State, hostId: string): str
   if (readOnlyReason !== null) return [readOnlyReason]
   // Of two hosts only one votes, so it cannot be spared.
   if (members.length < 3) return []
-  const voters = members.filter(({ voter }) => voter)
-  const left = voters.filter(({ id }) => id !== hostId).length
+  const voters = members.filter(({ voter, silentVoter }) => voter || silentVoter)
+  const left = voters.filter(({ id, voter }) => voter && id !== hostId).length
   if (left > 1 && 2 * left > voters.length) return []
   return ['The other hosts would have no quorum: a voting host is not in sync yet.']
 }

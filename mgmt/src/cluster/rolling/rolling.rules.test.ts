@@ -12,6 +12,7 @@ const member = (name: string, change: Partial<ClusterMember> = {}): ClusterMembe
   name,
   addresses: [],
   version: '1',
+  role: 'compute',
   status: 'online',
   since: null,
   voter: true,
@@ -29,6 +30,13 @@ describe('a host may restart', () => {
     expect(whyStay(state(three({}, { status: 'unreachable' })), 'a')).toEqual(['b is not responding.'])
     expect(whyStay(state(three({}, { voter: false })), 'a')).toEqual([expect.stringContaining('no quorum')])
     expect(whyStay(state([...three(), member('d', { voter: false })]), 'd')).toEqual([])
+  })
+
+  it('of five voting hosts, unless two others cannot vote', () => {
+    const silent = { voter: false, silentVoter: true }
+    expect(whyStay(state([...three(), member('d'), member('e', silent)]), 'a')).toEqual([])
+    const five = state([...three(), member('d', silent), member('e', silent)])
+    expect(whyStay(five, 'a')).toEqual([expect.stringContaining('no quorum')])
   })
 
   it('when there are two, although one of them cannot be spared', () => {

@@ -50,10 +50,11 @@ async function voters(silent?: LocalHost): Promise<string[]> {
       contactOf: () => ({ responds: true, since: null }),
       silence,
       unknownEndpoints: [],
+      maxVoters: 5,
     })
   }
-  const [witness] = hosts.filter(host => host !== silent)
-  const members = witness === undefined ? [] : await memberStore(witness.local.store).list()
+  const [observer] = hosts.filter(host => host !== silent)
+  const members = observer === undefined ? [] : await memberStore(observer.local.store).list()
   return members.flatMap(({ name, voter }) => (voter ? name : []))
 }
 

@@ -30,6 +30,7 @@ const AROUND = {
   contactOf: () => ({ responds: true, since: null }),
   silence: async () => new Map(),
   unknownEndpoints: [],
+  maxVoters: 5 as const,
 }
 const settle = async ({ local }: LocalHost) =>
   await settleVoters(local, client, await memberStore(local.store).list(), AROUND)

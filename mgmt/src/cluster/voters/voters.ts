@@ -29,6 +29,8 @@ export interface ClusterConditions {
    * was off.
    */
   unknownEndpoints: readonly Endpoint[]
+  /** Three below feature level 2, where a leader of an earlier version would remove the other two again. */
+  maxVoters: 3 | 5
 }
 
 /**
@@ -72,7 +74,7 @@ export async function settleVoters(
   return await lead(changesAt(own), { ...surroundings, members, store })
 }
 
-interface Leadership extends Pick<ClusterConditions, 'contactOf' | 'silence'> {
+interface Leadership extends Pick<ClusterConditions, 'contactOf' | 'silence' | 'maxVoters'> {
   members: readonly Member[]
   store: LocalMember['store']
 }
@@ -80,7 +82,7 @@ interface Leadership extends Pick<ClusterConditions, 'contactOf' | 'silence'> {
 /** Only the host with the etcd leader does this, so that two hosts never change the voters at once. */
 async function lead(
   changes: ReturnType<typeof voterChanges>,
-  { members, contactOf, silence, store }: Leadership,
+  { members, contactOf, silence, maxVoters, store }: Leadership,
 ): Promise<boolean> {
   const listed = await changes.list()
   const silentMs = await silence(members.filter(({ id }) => listed.some(({ hostId }) => hostId === id)))
@@ -90,11 +92,12 @@ async function lead(
     isSilentFor(id, SILENT_MS) && listed.some(({ hostId, isLearner }) => hostId === id && !isLearner)
   const hosts = members
     .filter(({ state }) => state !== 'joining')
-    .map(({ id, state }) => {
+    .map(({ id, state, isWitness = false }) => {
       const { responds, since } = contactOf(id)
       const isAway = !responds && since !== null && Date.now() - Date.parse(since) > LOST_MS
       const isLost = isAway || isSilentFor(id, LOST_MS)
-      return { hostId: id, isAlive: responds, isSilent: isSilent(id), isLeaving: state === 'leaving', isLost }
+      const isLeaving = state === 'leaving'
+      return { hostId: id, isAlive: responds, isSilent: isSilent(id), isLeaving, isLost, isWitness }
     })
   // etcd may fail to start on a host that is online, so the first candidate rotates every ten minutes.
   const first = Math.floor(Date.now() / LOST_MS) % Math.max(1, hosts.length)
@@ -102,7 +105,7 @@ async function lead(
   // needs a voter to find the cluster again.
   const joinedAt = (hostId: string) => members.find(({ id }) => id === hostId)?.joinedAt ?? ''
   const newestFirst = listed.toSorted((a, b) => (joinedAt(a.hostId) < joinedAt(b.hostId) ? 1 : -1))
-  const step = votersPlan([...hosts.slice(first), ...hosts.slice(0, first)], newestFirst)
+  const step = votersPlan([...hosts.slice(first), ...hosts.slice(0, first)], newestFirst, maxVoters)
   if (step !== undefined) {
     // etcd refuses a step that is too early: the next round tries again.
     await changes.take(step).catch(error => {

@@ -33,6 +33,7 @@ const FEATURES: Readonly<Record<string, number>> = {
   'vm-numa-pinning': 2,
   'vm-cluster-cpu': 2,
   'vm-nested-virtualisation': 2,
+  witness: 2,
 }
 
 const ApiInfo = z

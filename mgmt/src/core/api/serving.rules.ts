@@ -2,13 +2,14 @@ import { collectionNamed } from '../kinds/registry.ts'
 /**
  * The host of a cluster that serves a request.
  * - `any`: the one that received it
+ * - `compute`: the same, unless that is a witness
  * - `named`: the one in the query, otherwise the one that received it
  * - `host`: the one whose id is in the path
  * - `owner`: the one in the record of the resource
  * - `holder`: the one that has the resource, which has no shared record
  * - `chosen`: the one on which something is created, according to the body
  */
-export type ServedBy = 'any' | 'named' | 'host' | 'owner' | 'holder' | 'chosen'
+export type ServedBy = 'any' | 'compute' | 'named' | 'host' | 'owner' | 'holder' | 'chosen'
 
 /**
  * Paths that are not collections, and concern the receiving host or shared settings. A kind is never listed here: its

@@ -28,7 +28,7 @@ export const sharedTargetRoutes =
     api.post(
       '/cluster/iscsi/targets',
       {
-        config: { permission: 'settings:write', audit: 'cluster.connect-iscsi' },
+        config: { permission: 'settings:write', audit: 'cluster.connect-iscsi', servedBy: 'compute' },
         schema: {
           operationId: 'addClusterIscsiTarget',
           tags,

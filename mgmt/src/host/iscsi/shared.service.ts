@@ -36,7 +36,7 @@ async function succeeded(core: Pick<Core, 'tasks'>, { id }: Task): Promise<void>
 }
 
 export function createSharedTargets(
-  core: Pick<Core, 'store' | 'hostStore' | 'level' | 'tasks' | 'log' | 'hostId'>,
+  core: Pick<Core, 'store' | 'hostStore' | 'level' | 'roles' | 'tasks' | 'log' | 'hostId'>,
   own: Pick<IscsiService, 'get' | 'connect' | 'disconnect' | 'whyInUse'>,
   hosts: HostPort,
   peers: () => MemberPort,
@@ -46,7 +46,7 @@ export function createSharedTargets(
   const followed = followedStore(core.hostStore)
   const closing = new AbortController()
   const isHere = (hostId: string) => hosts.hostIds().includes(hostId)
-  const hostIds = () => [...new Set([...hosts.hostIds(), ...peers().hostIds()])]
+  const hostIds = () => [...new Set([...hosts.hostIds(), ...peers().hostIds()])].filter(id => !core.roles.isWitness(id))
   const nameOf = (hostId: string) => (isHere(hostId) ? hosts.hostName(hostId) : peers().hostName(hostId))
 
   /** Undefined for a host that does not respond. */
@@ -78,10 +78,21 @@ export function createSharedTargets(
     }
   }
 
+  /** For a host that has become a witness. It connects again if its role is changed back. */
+  const withdraw = async (hostId: string, id: string, config: SharedTarget) => {
+    if (!(await followed.isKnown(hostId, id, config))) return
+    const current = (await own.get(hostId)).targets.find(({ target }) => target === config.target)
+    if (current !== undefined) await succeeded(core, await own.disconnect(hostId, current.id, { name: 'system' }))
+    await followed.forget(hostId, id)
+  }
   /** Connects this host to the targets that it has not seen before. */
   const catchUp = async () => {
     for (const { id, config } of await store.list()) {
       for (const hostId of hosts.hostIds()) {
+        if (core.roles.isWitness(hostId)) {
+          await withdraw(hostId, id, config)
+          continue
+        }
         if (await followed.isKnown(hostId, id, config)) continue
         const chap = await store.loginOf(id, config)
         const { target, portals } = config
@@ -163,6 +174,7 @@ export function createSharedTargets(
   return {
     get,
     async start() {
+      closing.signal.addEventListener('abort', core.roles.onChange(catchUpSoon))
       await store.follow(catchUpSoon, { signal: closing.signal, log: core.log })
     },
     async close() {

@@ -49,5 +49,6 @@ export function followedStore(store: Store) {
       (await records.get(`${hostId}-${id}`))?.value.version === version,
     note: async (hostId: string, id: string, { version }: SharedTarget): Promise<void> =>
       void (await records.put(`${hostId}-${id}`, { version })),
+    forget: async (hostId: string, id: string): Promise<void> => void (await records.delete(`${hostId}-${id}`)),
   }
 }

@@ -159,8 +159,10 @@ export function createMaintenanceService(
     },
     async close() {},
     stateOf,
-    whyNoVms: hostId =>
-      stateOf(hostId) === 'off' ? undefined : `${ports.hosts.hostName(hostId)} is in maintenance mode`,
+    whyNoVms(hostId) {
+      if (core.roles.isWitness(hostId)) return `${ports.hosts.hostName(hostId)} is a witness`
+      return stateOf(hostId) === 'off' ? undefined : `${ports.hosts.hostName(hostId)} is in maintenance mode`
+    },
     async enter(hostId, by, options) {
       if (current.get(hostId)?.phase === 'on') refuse(hostId, 'already in maintenance mode')
       return await enter(hostId, by, options)

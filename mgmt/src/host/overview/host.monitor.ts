@@ -67,7 +67,7 @@ export class HostMonitor {
   }
 
   /** The state without the parts of other features; undefined until the host has responded once. */
-  state(): Omit<Host['state'], 'vms' | 'virtualisation' | 'maintenance'> | undefined {
+  state(): Omit<Host['state'], 'vms' | 'virtualisation' | 'maintenance' | 'role'> | undefined {
     if (this.#facts === undefined) return undefined
     return {
       status: this.#status,

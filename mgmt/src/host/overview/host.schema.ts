@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { HostName } from '../../auth/auth.schema.ts'
+import { HostRole } from '../../cluster/roles/role.schema.ts'
 import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
 import { DISK_SERIES } from '../../core/metrics/latency.rules.ts'
 import { ConfirmWithin } from '../changes/change.schema.ts'
@@ -46,6 +47,8 @@ export const Host = z.strictObject({
     maintenance: Maintenance.meta({
       description: 'on: no VM runs there, and none is created or started; entering: they are being shut down',
     }),
+    /** Hosts of earlier versions do not report it. They all run VMs. */
+    role: HostRole.optional(),
     version: z.string(),
     kernel: z.string(),
     hypervisor: z.string().meta({ description: 'QEMU and libvirt versions' }),

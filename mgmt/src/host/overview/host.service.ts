@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { roleOf } from '../../cluster/roles/role.rules.ts'
 import type { Metrics } from '../../core/api/common.schema.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
@@ -99,6 +100,7 @@ export function createHostService(
       virtualisation: virtualisation(known),
       vms: ports.usage.vmsOnHost(id),
       maintenance: ports.maintenance.stateOf(id),
+      role: roleOf(core.roles.isWitness(id)),
     }
     return { id, name, config, state: { ...state, ...more }, createdAt, updatedAt }
   }
@@ -206,7 +208,9 @@ export function createHostService(
 
     async ofUnreachableHost(host) {
       const record = await records.get(host.id)
-      return record === undefined ? [] : [offlineView(record, host, ports.usage.vmsOnHost(host.id).total)]
+      if (record === undefined) return []
+      const shown = offlineView(record, host, ports.usage.vmsOnHost(host.id).total)
+      return [{ ...shown, state: { ...shown.state, role: roleOf(core.roles.isWitness(host.id)) } }]
     },
 
     get(id) {

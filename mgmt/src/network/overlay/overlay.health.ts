@@ -36,7 +36,9 @@ export function createOverlayHealth(core: Pick<Core, 'hostId' | 'log'>, watched:
     const { members } = await cluster().get()
     const host = members.find(({ id }) => id === core.hostId)?.name ?? 'this host'
     // A host that is off or unreachable has an alert of its own.
-    const peers = members.filter(({ id, status }) => id !== core.hostId && status === 'online')
+    const peers = members.filter(
+      ({ id, status, role }) => id !== core.hostId && status === 'online' && role !== 'witness',
+    )
     const { failure, unreachable } = await driver.observe(peers.map(({ id }) => id)).catch(error => {
       core.log.warn({ err: error }, 'the state of overlay networks cannot be read')
       return { failure: 'OVN is not responding', unreachable: missed }

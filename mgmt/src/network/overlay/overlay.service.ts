@@ -82,6 +82,7 @@ export function createOverlayService(
   }
 
   const read = async (): Promise<OverlayNetwork[]> => {
+    if (core.roles.isWitness(core.hostId)) return []
     const records = await networks()
     if (records.length === 0 && (await store.assignments()).length === 0) return []
     const { adapters, assignments } = await assign(records)

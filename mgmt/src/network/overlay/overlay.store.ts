@@ -68,10 +68,10 @@ export function overlayStore(store: Store) {
       return { adapters, areAll }
     },
 
-    /** The other hosts of the cluster. */
+    /** The other hosts of the cluster, except witnesses. */
     async peers(ownId: string): Promise<OverlayPeer[]> {
       const keys = await keysOf()
-      const others = (await members.listReadable()).filter(({ id }) => id !== ownId)
+      const others = (await members.listReadable()).filter(({ id, value }) => id !== ownId && !value.isWitness)
       return others.map(({ id, value: { addresses } }) => ({
         hostId: id,
         publicKey: keys.get(id),

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { refusedOnWitness } from '../../core/api/roles.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refuseMismatch } from '../encryption/encryption.rules.ts'
 import { formerPoolOf } from '../encryption/source.rules.ts'
@@ -137,6 +138,9 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
   const announce = (input: PoolCreate): Promise<StoredPool> => {
     const { name, description, source } = input
     refuseMismatch(source, input.passphrase, input.unlockAutomatically)
+    const otherIds = source.type === 'ceph' ? (source.otherHosts ?? []).map(({ hostId }) => hostId) : []
+    const witnessId = [core.hostId, ...otherIds].find(core.roles.isWitness)
+    if (witnessId !== undefined) throw refusedOnWitness(peers?.hostName(witnessId))
     const type = typeOf(source)
     const turn = last.then(async () => {
       await refuseTaken(source)

@@ -85,9 +85,10 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
       core.events.resource('pools', ref.id, 'updated')
     })
   }
+  const usedHere = async () => (core.roles.isWitness(core.hostId) ? [] : await records.pools.list())
   /** Pools on managed Ceph clusters, as opposed to external ones. */
   const managed = async () =>
-    (await records.pools.list()).flatMap(pool => {
+    (await usedHere()).flatMap(pool => {
       const source = PoolSource.safeParse(pool.config.source).data
       const type: PoolType<PoolSource> | undefined = source && types[source.type]
       const isOwn = source !== undefined && !('monitors' in source && source.monitors !== undefined)
@@ -114,7 +115,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
     },
 
     async whyNeeded() {
-      const reasons = (await records.pools.list()).map(async pool => {
+      const reasons = (await usedHere()).map(async pool => {
         const source = PoolSource.safeParse(pool.config.source).data
         const type: PoolType<PoolSource> | undefined = source && types[source.type]
         return (source && (await type?.whyNeeded?.(pool, source))) ?? []

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { refusedOnWitness } from '../../core/api/roles.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refuseMismatch } from '../encryption/encryption.rules.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
@@ -13,6 +14,7 @@ export const createPoolGrowth =
   (context: StorageContext, types: PoolTypes) =>
   async (id: string, { disks, passphrase }: PoolDisks, requestor: Requestor): Promise<Task> => {
     const { core, pools, records } = context
+    if (core.roles.isWitness(core.hostId)) throw refusedOnWitness()
     const pool = await records.pools.require(id)
     const source = PoolSource.safeParse(pool.config.source).data
     const type: PoolType<PoolSource> | undefined = source && types[source.type]

@@ -15,7 +15,7 @@ import {
   VolumeImport,
 } from '../storage.schema.ts'
 import type { StorageService } from '../storage.service.ts'
-import { withAllHosts } from './pool.hosts.rules.ts'
+import { withAllHosts, withSharedPools } from './pool.hosts.rules.ts'
 
 const tags = ['pools']
 const PoolList = listOf(Pool)
@@ -41,7 +41,8 @@ export function poolRoutes({
       },
       async request => {
         const others = await fromOtherHosts<Pool>(request, 'pools')
-        return await paginateAll(await pools.list(), others, request.query, pool => withAllHosts(pool, others))
+        const own = withSharedPools(await pools.list(), others)
+        return await paginateAll(own, others, request.query, pool => withAllHosts(pool, others))
       },
     )
 

@@ -1,5 +1,6 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { refusedOnWitness } from '../../core/api/roles.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
 import { withFreeName } from '../../core/store/own.ts'
 import { saysLocked } from '../encryption/encryption.rules.ts'
@@ -133,8 +134,9 @@ export function createPoolService(
     }
     return { id, name, config: poolConfig(record), state, createdAt, updatedAt }
   }
-  /** Pools of this host, and shared ones. */
-  const isOurs = ({ hostId, config }: StoredPool) => hostId === core.hostId || config.shared === true
+  const isWitness = () => core.roles.isWitness(core.hostId)
+  /** Pools of this host, and shared ones, which a witness does not connect to. */
+  const isOurs = ({ hostId, config }: StoredPool) => (config.shared ? !isWitness() : hostId === core.hostId)
   const mine = async () => (await records.pools.list()).filter(isOurs)
 
   /** Whether a VM or a task of this host uses a volume of the pool. */
@@ -185,6 +187,7 @@ export function createPoolService(
     },
     usable,
     async takesNew(poolId) {
+      if (isWitness()) throw refusedOnWitness()
       const { name, config } = await find(poolId)
       if (config.maintenance)
         throw new ApiError(
@@ -209,6 +212,8 @@ export function createPoolService(
       const pools = await mine()
       // Another host may have added a shared pool since, or this host has joined a cluster.
       opened.follow(pools)
+      // Its own pool takes nothing, so it is no capacity either.
+      if (isWitness()) return []
       const sizes = await provisioned()
       return await Promise.all(pools.map(pool => view(pool, sizes)))
     },

@@ -23,7 +23,7 @@ export function createPoolRecovery(context: StorageContext, types: PoolTypes, pe
    * partitioned may have created volumes since.
    */
   const contentsElsewhere = async (): Promise<Set<string>> => {
-    const others = peers?.hostIds().filter(hostId => hostId !== core.hostId) ?? []
+    const others = peers?.hostIds().filter(hostId => hostId !== core.hostId && !core.roles.isWitness(hostId)) ?? []
     const contents = others.map(async hostId => {
       try {
         return (await peers?.contentsOf(hostId)) ?? []

@@ -1,7 +1,7 @@
 import { type FormEvent, useId, useState } from 'react'
 import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import type { FoundHost, JoinPlan } from '../../api/types.ts'
+import type { FoundHost, HostRole, JoinPlan } from '../../api/types.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -10,14 +10,18 @@ import { Input } from '../../ui/Input.tsx'
 import { Modal } from '../../ui/Modal.tsx'
 import { addressOf } from './found-hosts.ts'
 import { PlanSummary } from './PlanSummary.tsx'
+import { RoleField } from './RoleField.tsx'
+
+type Props = { found?: FoundHost | undefined; initialRole?: HostRole; onClose: () => void }
 
 /** Adds a host: its address and the code on its screen, then the changes, then the task. */
-export function AddHostDialog({ found, onClose }: { found?: FoundHost | undefined; onClose: () => void }) {
+export function AddHostDialog({ found, initialRole = 'compute', onClose }: Props) {
   const formId = useId()
   const [address, setAddress] = useState(found === undefined ? '' : addressOf(found))
   const [code, setCode] = useState('')
+  const [role, setRole] = useState(initialRole)
   const [plan, setPlan] = useState<JoinPlan>()
-  const access = { address: address.trim(), code: code.trim() }
+  const access = { address: address.trim(), code: code.trim(), role }
   const check = useAction({
     title: 'Check host',
     quiet: true,
@@ -50,7 +54,7 @@ export function AddHostDialog({ found, onClose }: { found?: FoundHost | undefine
           <>
             <Button onClick={() => setPlan(undefined)}>Back</Button>
             <Button variant="primary" busy={add.isPending} disabledReason={blocked} onClick={() => add.mutate()}>
-              Add host
+              {role === 'witness' ? 'Add witness' : 'Add host'}
             </Button>
           </>
         }
@@ -67,7 +71,11 @@ export function AddHostDialog({ found, onClose }: { found?: FoundHost | undefine
       open
       onClose={onClose}
       title={found === undefined ? 'Add host' : `Add ${found.name}`}
-      description="The host joins this cluster with its virtual machines, which keep running."
+      description={
+        role === 'witness'
+          ? 'A witness must be empty, and must not be a VM of this cluster.'
+          : 'The host joins this cluster with its virtual machines, which keep running.'
+      }
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>
@@ -97,6 +105,7 @@ export function AddHostDialog({ found, onClose }: { found?: FoundHost | undefine
             onChange={event => setCode(event.target.value)}
           />
         </Field>
+        <RoleField value={role} onChange={setRole} />
         <FormError error={check.error} />
       </form>
     </Modal>

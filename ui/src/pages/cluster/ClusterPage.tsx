@@ -23,6 +23,7 @@ import { RulesCard } from './placement/RulesCard.tsx'
 import { ReadOnlyNotice } from './ReadOnlyNotice.tsx'
 import { RenameDialog } from './RenameDialog.tsx'
 import { RollingCard } from './RollingCard.tsx'
+import { WitnessNotice } from './WitnessNotice.tsx'
 
 /** The cluster: its members, the effect of a failure of one, and adding and removing hosts. */
 export function ClusterPage() {
@@ -55,6 +56,7 @@ export function ClusterPage() {
             <ReadOnlyNotice cluster={cluster} />
             {cluster.notice !== null && <Notice tone="warn">{cluster.notice}</Notice>}
             <LevelNotice />
+            <WitnessNotice cluster={cluster} />
             <MembersCard cluster={cluster} />
             {cluster.members.length > 1 && <RulesCard cluster={cluster} />}
             {cluster.members.length > 1 && <HighAvailabilityCard cluster={cluster} />}

@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
+import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { failoverCapacity, highAvailability } from '../../api/failover-queries.ts'
@@ -56,7 +57,7 @@ export function FailoverCapacityCard({ cluster }: { cluster: Cluster }) {
   })
   if (!enabled || data === undefined) return null
   const { hostFailures, admissionControl } = { ...data.config, ...(save.isPending ? save.variables : {}) }
-  const length = Math.max(hostFailures, Math.min(MAX_FAILURES, cluster.members.length - 1))
+  const length = Math.max(hostFailures, Math.min(MAX_FAILURES, cluster.members.filter(runsVms).length - 1))
   return (
     <Card title="Failover capacity">
       <div className="flex flex-col gap-4">

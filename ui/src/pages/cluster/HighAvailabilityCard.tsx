@@ -61,8 +61,7 @@ export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
         />
         {state.enabled && voter !== undefined && (
           <Notice tone="warn">
-            If {voter} fails, there is no failover, because it is the only voting host. With three hosts, any one of
-            them can fail.
+            If {voter} fails, there is no failover, because it is the only voting host. Add a witness or a third host.
           </Notice>
         )}
       </div>

@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { explainCpuBaselines } from '../../../../mgmt/src/vms/hardware/cluster-cpu.rules.ts'
 import { explainCpuLevel } from '../../../../mgmt/src/vms/hardware/cpu-level.rules.ts'
 import { useDenied } from '../../api/can.ts'
@@ -18,8 +19,9 @@ import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { cx } from '../../util/cx.ts'
 import { paths } from '../../util/paths.ts'
-import { failureOf, failureText, MEMBER_TONES } from './cluster-labels.ts'
+import { failureOf, failureText, MEMBER_TONES, ROLE_LABELS } from './cluster-labels.ts'
 import { RecoverVmsDialog } from './RecoverVmsDialog.tsx'
+import { RoleDialog } from './RoleDialog.tsx'
 
 function Status({ member, isInMaintenance }: { member: ClusterMember; isInMaintenance: boolean }) {
   return (
@@ -47,9 +49,10 @@ function useRemoval() {
   return async (member: ClusterMember) => {
     const { name } = member
     if (member.status !== 'unreachable') {
-      const message =
-        'The host leaves the cluster and becomes a standalone host. It keeps its virtual machines, which keep ' +
-        'running.'
+      const effect = runsVms(member)
+        ? 'It keeps its virtual machines, which keep running.'
+        : 'The cluster loses its witness.'
+      const message = `The host leaves the cluster and becomes a standalone host. ${effect}`
       if (await confirm({ title: `Remove ${name} from the cluster?`, message, action: 'Remove', typeName: name }))
         remove.mutate(member)
       return
@@ -70,13 +73,14 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
   const hosts = useQuery(queries.hosts()).data ?? []
   const runningOn = (hostId: string) => hosts.find(({ id }) => id === hostId)?.state.vms.running ?? 0
   const protection = useQuery(highAvailability()).data
-  const processors = explainCpuBaselines(cluster.cpuBaselines) ?? explainCpuLevel(cluster.members)
+  const processors = explainCpuBaselines(cluster.cpuBaselines) ?? explainCpuLevel(cluster.members.filter(runsVms))
+  const [changing, setChanging] = useState<ClusterMember>()
   const isDegraded = cluster.members.some(({ status }) => status === 'unreachable')
   return (
     <Card title="Members" padded={false}>
       <SimpleTable
         label="Members"
-        head={['Host', 'Status', 'Address', 'Version', 'Voting', 'If it fails', '']}
+        head={['Host', 'Status', 'Role', 'Address', 'Version', 'Voting', 'If it fails', '']}
         empty="This host is not in a cluster."
         rows={cluster.members.map(member => ({
           key: member.id,
@@ -89,6 +93,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
               member={member}
               isInMaintenance={hosts.find(({ id }) => id === member.id)?.state.maintenance === 'on'}
             />,
+            ROLE_LABELS[member.role],
             <span key="address" className="num">
               {member.addresses[0] ?? '–'}
             </span>,
@@ -98,7 +103,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
               {failureOf(member, cluster, runningOn(member.id), protection?.hosts)}
             </span>,
             <span key="actions" className="flex justify-end gap-1">
-              {member.status === 'unreachable' && (
+              {member.status === 'unreachable' && runsVms(member) && (
                 <Button
                   size="sm"
                   aria-label={`Recover VMs of ${member.name}`}
@@ -106,6 +111,17 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
                   onClick={() => setRecovering(member)}
                 >
                   Recover VMs
+                </Button>
+              )}
+              {cluster.members.length > 1 && member.status === 'online' && (
+                <Button
+                  size="sm"
+                  variant="ghost"
+                  aria-label={`Change role of ${member.name}`}
+                  disabledReason={denied ?? cluster.readOnlyReason}
+                  onClick={() => setChanging(member)}
+                >
+                  Change role
                 </Button>
               )}
               <Button
@@ -131,6 +147,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
       {recovering && (
         <RecoverVmsDialog cluster={cluster} member={recovering} onClose={() => setRecovering(undefined)} />
       )}
+      {changing && <RoleDialog member={changing} onClose={() => setChanging(undefined)} />}
     </Card>
   )
 }

@@ -11,7 +11,7 @@ const List = ({ items }: { items: readonly string[] }) => (
 
 /** Preview of a join: the host's VMs and resources, what changes, and what prevents it. */
 export function PlanSummary({ plan }: { plan: JoinPlan }) {
-  const { host, changes, obstacles } = plan
+  const { host, changes, obstacles, warnings = [] } = plan
   const vms = host.vms === 0 ? 'no virtual machines' : host.vms === 1 ? 'one virtual machine' : `${host.vms} VMs`
   return (
     <>
@@ -20,6 +20,11 @@ export function PlanSummary({ plan }: { plan: JoinPlan }) {
           <List items={obstacles} />
         </Notice>
       )}
+      {warnings.map(warning => (
+        <Notice key={warning} tone="warn">
+          {warning}
+        </Notice>
+      ))}
       <p className="text-pretty">
         <strong className="font-medium">{host.name}</strong> runs version {host.version} and has {vms}.
       </p>

@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { api } from '../../api/client.ts'
 import { toFailure } from '../../api/errors.ts'
 import { vmRecoveryPreview } from '../../api/failover-queries.ts'
@@ -52,7 +53,7 @@ export function RecoverVmsDialog({ cluster, member, onClose }: Props) {
     if (chosen.length === 0) return 'Select at least one virtual machine'
     return data.problem ?? (isRisky && typed !== name ? `Type ${name} to confirm` : null)
   }
-  const hosts = cluster.members.filter(({ status }) => status === 'online')
+  const hosts = cluster.members.filter(runsVms).filter(({ status }) => status === 'online')
   return (
     <Modal
       open

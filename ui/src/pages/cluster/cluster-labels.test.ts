@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { ClusterMember } from '../../api/types.ts'
-import { failureOf, failureText } from './cluster-labels.ts'
+import { failureOf, failureText, needsWitness } from './cluster-labels.ts'
 
 const cluster = (count: number, voters: number, down: number[] = []) => ({
   members: Array.from(
@@ -33,6 +33,17 @@ test.each<[number, number, number[], string]>([
   [2, 1, [1], 'host-1 is not responding. The cluster has lost quorum and is read-only.'],
 ])('of %i hosts, %i vote, and %j are down', (count, voters, down, text) => {
   expect(failureText(cluster(count, voters, down))).toBe(text)
+})
+
+test('of five votes, those that have long been missing still count for quorum', () => {
+  const members = cluster(5, 3, [4, 5]).members.map(each => ({ ...each, silentVoter: !each.voter }))
+  expect(failureText({ members })).toMatch(/The cluster loses quorum if one more host fails/)
+})
+
+test('a witness is recommended to two hosts that run VMs', () => {
+  expect([1, 2, 3].map(count => needsWitness(cluster(count, 1)))).toEqual([false, true, false])
+  const members = cluster(2, 1).members.map(each => (each.voter ? each : { ...each, role: 'witness' as const }))
+  expect(needsWitness({ members })).toBe(false)
 })
 
 test("the effect of each host's failure depends on the other hosts, and on the VMs there", () => {

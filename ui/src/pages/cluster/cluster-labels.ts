@@ -1,5 +1,6 @@
 import { spareVotes } from '../../../../mgmt/src/cluster/failover/report.rules.ts'
-import type { Cluster, ClusterMember } from '../../api/types.ts'
+import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
+import type { Cluster, ClusterMember, HostRole } from '../../api/types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 import { plural } from '../../util/units.ts'
 
@@ -9,6 +10,11 @@ export const MEMBER_TONES: Record<ClusterMember['status'], { tone: Tone; label: 
   unreachable: { tone: 'bad', label: 'Not responding' },
   leaving: { tone: 'info', label: 'Leaving', busy: true },
 }
+
+export const ROLE_LABELS: Record<HostRole, string> = { compute: 'Compute host', witness: 'Witness' }
+
+export const needsWitness = ({ members }: Pick<Cluster, 'members'>): boolean =>
+  members.length === 2 && members.every(runsVms)
 
 const AND = new Intl.ListFormat('en-GB')
 const OR = new Intl.ListFormat('en-GB', { type: 'disjunction' })
@@ -26,8 +32,10 @@ export function failureText({ members }: Pick<Cluster, 'members'>): string {
     if (spare > 0) return `The cluster keeps quorum if any ${spare === 1 ? 'one host fails' : `${spare} hosts fail`}.`
     const why =
       members.length < 3
-        ? 'With three hosts, any one of them can fail.'
-        : 'The cluster has fewer than three voting hosts at the moment.'
+        ? 'With three voting hosts, any one of them can fail.'
+        : voting.length < 3
+          ? 'The cluster has fewer than three voting hosts at the moment.'
+          : 'Some voting hosts cannot vote at the moment.'
     return `If ${voters} fails, the cluster loses quorum and becomes read-only. ${why}`
   }
   const state = `${AND.format(down)} ${down.length === 1 ? 'is' : 'are'} not responding.`

@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { Plus, Upload } from 'lucide-react'
+import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { queries } from '../../api/queries.ts'
 import { ButtonLink, TextLink } from '../../components/Link.tsx'
 import { LoadCharts } from '../../components/load/LoadCharts.tsx'
@@ -77,7 +78,7 @@ export function DashboardPage() {
             <>
               <div className="grid gap-4 lg:grid-cols-3">
                 <VmsCard />
-                <CapacityCard hosts={list} pools={pools} />
+                <CapacityCard hosts={list.filter(({ state }) => runsVms(state))} pools={pools} />
               </div>
               <HostPicker hosts={list}>
                 {host => (

@@ -41,6 +41,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
     pages: [
       'clusters',
       'quorum',
+      'witness',
       'high-availability',
       'failover-capacity',
       'vm-recovery',

@@ -1,6 +1,7 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { Wrench } from 'lucide-react'
 import { useState } from 'react'
+import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { hostMaintenance } from '../../api/placement-queries.ts'
@@ -58,7 +59,7 @@ export function HostMaintenance({ host }: { host: Host }) {
       {isAsking && (
         <MaintenanceDialog
           host={host}
-          hasOthers={members.length > 1}
+          hasOthers={runsVms(host.state) && members.filter(runsVms).length > 1}
           onClose={() => setAsking(false)}
           onEnter={options => {
             setAsking(false)

@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useParams } from '@tanstack/react-router'
+import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { may } from '../../../../mgmt/src/core/api/permissions.ts'
 import { useSession } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
@@ -39,22 +40,28 @@ function Load({ host }: { host: Host }) {
 }
 
 function Overview({ host }: { host: Host }) {
+  const isWitness = !runsVms(host.state)
   return (
     <div className="flex flex-col gap-4 px-5 py-4">
       <MaintenanceNotice host={host} />
-      {!host.state.hardwareVirtualisation && (
+      {isWitness && (
+        <Notice tone="info" title="This host is a witness">
+          It votes in the cluster, but runs no virtual machines and uses no pools or VM networks.
+        </Notice>
+      )}
+      {!isWitness && !host.state.hardwareVirtualisation && (
         <Notice tone="warn" title="This host has no hardware virtualisation">
           Virtual machines are emulated and slow. Enable VT-x or AMD-V in the firmware, if the CPU supports it.
         </Notice>
       )}
-      {host.state.virtualisation === 'emulated' && (
+      {!isWitness && host.state.virtualisation === 'emulated' && (
         <Notice tone="info" title="This host runs in an emulator">
           Virtual machines are slow. New ones get BIOS firmware; those with UEFI firmware are slower still.
         </Notice>
       )}
       <HostSummary host={host} />
       {!host.state.live && <BootMirror host={host} />}
-      <GuestShutdownCard host={host} />
+      {!isWitness && <GuestShutdownCard host={host} />}
       <KeyboardCard host={host} />
       <HostHardware host={host} />
     </div>

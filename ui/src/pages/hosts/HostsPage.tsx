@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { Network, Plus } from 'lucide-react'
 import { useState } from 'react'
+import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import type { Host } from '../../api/types.ts'
@@ -72,7 +73,7 @@ const columns: readonly Column<Host>[] = [
     align: 'right',
     search: false,
     value: host => host.state.vms.running,
-    cell: host => `${host.state.vms.running} / ${host.state.vms.total}`,
+    cell: ({ state }) => (runsVms(state) ? `${state.vms.running} / ${state.vms.total}` : 'Witness'),
   },
   {
     id: 'booted',

@@ -1,6 +1,7 @@
 import { type FormEvent, useState } from 'react'
 import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
+import type { HostRole } from '../../api/types.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { focusFirstError } from '../../components/focus.ts'
 import { useAction } from '../../components/useAction.ts'
@@ -8,14 +9,16 @@ import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { paths } from '../../util/paths.ts'
+import { RoleField } from '../cluster/RoleField.tsx'
 
 /** Sets up a host as a member of a cluster, whose accounts it then uses. */
 export function JoinForm() {
   const [setupCode, setSetupCode] = useState('')
   const [address, setAddress] = useState('')
   const [code, setCode] = useState('')
+  const [role, setRole] = useState<HostRole>('compute')
   const [sent, setSent] = useState(false)
-  const body = { setupCode: setupCode.trim(), address: address.trim(), code: code.trim() }
+  const body = { setupCode: setupCode.trim(), address: address.trim(), code: code.trim(), role }
   const join = useAction({
     title: 'Join the cluster',
     quiet: true,
@@ -67,6 +70,7 @@ export function JoinForm() {
           onChange={event => setCode(event.target.value)}
         />
       </Field>
+      <RoleField value={role} onChange={setRole} />
       <FormError error={join.error} />
       <Button type="submit" variant="primary" size="lg" busy={join.isPending}>
         Join the cluster

@@ -1,7 +1,6 @@
-import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { queries } from '../../api/queries.ts'
 import type { Pool } from '../../api/types.ts'
+import { useComputeHosts } from '../../api/useComputeHosts.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -16,7 +15,7 @@ import { isCluster } from './pool-view.ts'
 
 /** Adds more disks of its host to a pool. */
 export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void }) {
-  const hosts = useQuery(queries.hosts()).data ?? []
+  const hosts = useComputeHosts() ?? []
   const [hostId, setHost] = useState(pool.config.hostId)
   const [chosen, setChosen] = useState<string[]>([])
   const [passphrase, setPassphrase] = useState(hasPassphrase(pool) ? '' : undefined)

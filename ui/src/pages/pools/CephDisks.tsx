@@ -1,5 +1,4 @@
-import { useQuery } from '@tanstack/react-query'
-import { queries } from '../../api/queries.ts'
+import { useComputeHosts } from '../../api/useComputeHosts.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { BlankDisks } from './BlankDisks.tsx'
@@ -14,7 +13,7 @@ type Props = {
 
 /** Chooses blank disks of one or more hosts. */
 export function CephDisks({ chosen, onChange }: Props) {
-  const hosts = useQuery(queries.hosts()).data ?? []
+  const hosts = useComputeHosts() ?? []
   const others = hosts.filter(({ id }) => chosen.every(({ hostId }) => hostId !== id))
   const nameOf = (hostId: string) => hosts.find(({ id }) => id === hostId)?.name ?? ''
   return (

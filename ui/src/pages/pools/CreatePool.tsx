@@ -4,6 +4,7 @@ import { useSession } from '../../api/can.ts'
 import { fieldErrors, toFailure } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
 import type { PoolSource } from '../../api/types.ts'
+import { useComputeHosts } from '../../api/useComputeHosts.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { revealFirstError } from '../../components/focus.ts'
 import { useAction } from '../../components/useAction.ts'
@@ -26,7 +27,7 @@ const ofSource = (errors: Readonly<Record<string, string>>) =>
 
 /** Creates a pool: first its type, then only the fields of that type. */
 export function CreatePool({ onClose }: { onClose: () => void }) {
-  const hosts = useQuery(queries.hosts()).data ?? []
+  const hosts = useComputeHosts() ?? []
   const taken = takenNames(useQuery(queries.pools()).data)
   const [type, setType] = useState<PoolSource['type']>('disk')
   const [host, setHost] = useState('')

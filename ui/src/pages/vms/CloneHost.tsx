@@ -1,6 +1,5 @@
-import { useQuery } from '@tanstack/react-query'
-import { queries } from '../../api/queries.ts'
 import type { Vm } from '../../api/types.ts'
+import { useComputeHosts } from '../../api/useComputeHosts.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { useHasOtherHosts } from './move/useMove.ts'
@@ -9,7 +8,7 @@ type Props = { original: Vm; hostId: string; onChange: (hostId: string) => void 
 
 /** The host for the clones of a VM, in a cluster. */
 export function CloneHost({ original, hostId, onChange }: Props) {
-  const hosts = useQuery(queries.hosts()).data ?? []
+  const hosts = useComputeHosts() ?? []
   if (!useHasOtherHosts()) return null
   const options = hosts.map(({ id, name, state }) => ({
     value: id,

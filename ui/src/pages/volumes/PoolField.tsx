@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { queries } from '../../api/queries.ts'
 import type { Pool } from '../../api/types.ts'
+import { defaultHostId } from '../../api/useComputeHosts.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { formatBytes } from '../../util/units.ts'
@@ -42,7 +43,9 @@ export function PoolField({ content, value, hostId, isPlaced = false, onChange }
     .sort((a, b) => a.name.localeCompare(b.name))
   if (pools.length < 2) return null
   // Each host has a default pool, and a request without a pool gets that of the host that carries it out.
-  const preset = isPlaced ? undefined : pools.find(pool => pool.state.default && isOn(pool, hostId ?? cluster?.hostId))
+  const preset = isPlaced
+    ? undefined
+    : pools.find(pool => pool.state.default && isOn(pool, hostId ?? (cluster && defaultHostId(cluster))))
   const automatic = isPlaced ? [{ value: '', label: 'Automatic: local storage of its host' }] : []
   return (
     <Field label="Pool">

@@ -25,7 +25,7 @@ function steps(hosts: readonly ClusterHost[], members: readonly Voter[], atMost?
 }
 
 describe('the plan for the voters', () => {
-  it('has one for one or two hosts, three from the third host on, five on request', () => {
+  it('has one for one or two hosts, three from the third host on, and five from the fifth where allowed', () => {
     expect([1, 2, 3, 4, 5, 64].map(count => votersWanted(count))).toEqual([1, 1, 3, 3, 3, 3])
     expect([1, 2, 3, 4, 5, 64].map(count => votersWanted(count, 5))).toEqual([1, 1, 3, 3, 5, 5])
     expect(steps([host('a'), host('b')], [voter('a')]).taken).toEqual([])
@@ -72,6 +72,39 @@ describe('the plan for the voters', () => {
     expect(steps([host('a'), { ...failed, hostId: 'b' }, failed], voters).taken).toEqual([])
   })
 
+  it('grows from three voters to five and shrinks again, one at a time', () => {
+    const hosts = [...'abcde'].map(id => host(id))
+    const grown = steps(hosts, [...'abc'].map(voter), 5)
+    expect(grown.taken).toEqual(['add d', 'promote d', 'add e', 'promote e'])
+    const fewer = hosts.with(4, host('e', { isLeaving: true }))
+    expect(steps(fewer, grown.members, 5).taken).toEqual(['remove e', 'remove a'])
+    // The voter that is down goes, not one of those that the quorum of three needs.
+    expect(steps(fewer.with(2, host('c', { isAlive: false })), grown.members, 5).taken).toEqual([
+      'remove e',
+      'remove c',
+    ])
+  })
+
+  it('gives a witness one of several votes, but not the only one', () => {
+    const witness = host('w', { isWitness: true })
+    const hosts = [...'abc'].map(id => host(id))
+    expect(steps([host('a'), witness], [voter('a')]).taken).toEqual([])
+    expect(steps([host('a'), witness], [voter('w')]).taken).toEqual(['add a', 'promote a', 'remove w'])
+    expect(steps([host('a'), host('b'), witness], [voter('a')]).members).toEqual([...'abw'].map(voter))
+    expect(steps([...hosts, witness], [...'abc'].map(voter)).taken).toEqual(['add w', 'promote w', 'remove a'])
+    const leaving = [host('a'), host('b', { isLeaving: true }), witness]
+    expect(steps(leaving, [...'abw'].map(voter)).members).toEqual([voter('a')])
+  })
+
+  it('passes no vote to a witness while it or a voter is down, and replaces a lost witness', () => {
+    const witness = host('w', { isWitness: true })
+    const hosts = [...'abc'].map(id => host(id))
+    expect(steps([...hosts, { ...witness, isAlive: false }], [...'abc'].map(voter)).taken).toEqual([])
+    expect(steps([...hosts.with(2, host('c', { isAlive: false })), witness], [...'abc'].map(voter)).taken).toEqual([])
+    const lost = { ...witness, isAlive: false, isLost: true }
+    expect(steps([...hosts, lost], [...'abw'].map(voter)).taken).toEqual(['remove w', 'add c', 'promote c'])
+  })
+
   it('removes a learner that does not respond', () => {
     const hosts = [host('a'), host('b', { isAlive: false }), host('c')]
     expect(steps(hosts, [voter('a'), learner('b')]).taken).toEqual(['remove b', 'add c', 'promote c'])
@@ -96,13 +129,13 @@ describe('the plan for the voters', () => {
       let members = ids.filter(() => oneIn(2)).map(voter)
       let hosts = ids.map(id => {
         const isSilent = members.some(({ hostId }) => hostId === id) && oneIn(8)
-        return host(id, { isAlive: !oneIn(5), isSilent, isLost: oneIn(8), isLeaving: oneIn(6) })
+        return host(id, { isAlive: !oneIn(5), isSilent, isLost: oneIn(8), isLeaving: oneIn(6), isWitness: oneIn(4) })
       })
       const spare = ids.find(id => !members.some(({ hostId }) => hostId === id))
       if (spare !== undefined && oneIn(4)) members.push(learner(spare))
       // One whose host was taken out already.
       if (oneIn(10)) members.push(voter('gone'))
-      const atMost = oneIn(3) ? 5 : 3
+      const atMost = oneIn(3) ? 3 : 5
       const isAlive = (id: string) =>
         hosts.some(({ hostId, isAlive, isSilent }) => hostId === id && isAlive && !isSilent)
       const hasMajority = () => {
@@ -121,7 +154,7 @@ describe('the plan for the voters', () => {
       }
       if (!had) continue
       // If all hosts respond, exactly the wanted number of voters is left, and no host that is leaving.
-      hosts = hosts.map(each => host(each.hostId, each.isLeaving ? { isLeaving: true } : {}))
+      hosts = hosts.map(({ hostId, isLeaving = false, isWitness = false }) => host(hostId, { isLeaving, isWitness }))
       const end = steps(hosts, members, atMost).members
       const staying = hosts.filter(({ isLeaving }) => !isLeaving)
       if (staying.length === 0) continue
@@ -130,6 +163,9 @@ describe('the plan for the voters', () => {
         end.every(({ hostId }) => staying.some(each => each.hostId === hostId)),
         about,
       ).toBe(true)
+      const preferred = staying.filter(({ isWitness }) => isWitness === end.length > 1)
+      const votes = ({ hostId }: ClusterHost) => end.some(each => each.hostId === hostId)
+      expect(preferred.length === 0 || preferred.some(votes), about).toBe(true)
     }
   })
 })

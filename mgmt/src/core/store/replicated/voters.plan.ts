@@ -12,6 +12,8 @@ export interface ClusterHost {
    * one.
    */
   isLost?: boolean
+  /** It exists to break ties, so it gets one of several votes, but not the only one. */
+  isWitness?: boolean
 }
 
 /** A member of etcd. */
@@ -60,9 +62,15 @@ export function votersPlan(
   const wanted = votersWanted(current.size, atMost)
   const learner = members.find(({ isLearner }) => isLearner)?.hostId
   const isMember = (id: string) => members.some(({ hostId }) => hostId === id)
-  const spare = hosts.find(({ hostId }) => isSound(hostId) && alive.has(hostId) && !isMember(hostId))
+  // Several voters should include a witness. A single one should not be a witness, whose failure would then end quorum.
+  const isPreferred = (id: string) => (current.get(id)?.isWitness === true) === wanted > 1
+  // A preferred host is added before the one that it replaces is removed, and only while all voters respond.
+  const wantsSwap = !sound.some(isPreferred) && voters.length === wanted && responding === wanted
+  const isNeeded = (id: string) => sound.length < wanted || (wantsSwap && isPreferred(id) && working.has(id))
+  const spares = hosts.map(({ hostId }) => hostId).filter(id => isSound(id) && alive.has(id) && !isMember(id))
+  const spare = spares.find(isNeeded)
   if (learner !== undefined) {
-    const isWanted = isSound(learner) && sound.length < wanted
+    const isWanted = isSound(learner) && isNeeded(learner)
     if (isWanted && alive.has(learner)) return { do: 'promote', hostId: learner }
     // etcd has one learner at a time, so one that does not respond blocks other hosts.
     if (!isWanted || spare !== undefined) return { do: 'remove', hostId: learner }
@@ -76,12 +84,14 @@ export function votersPlan(
     const canBeReplaced = (id: string) => spare !== undefined || alive.has(id)
     const dead = voters.find(id => !isSound(id) && !working.has(id) && canGo(id) && canBeReplaced(id))
     if (dead !== undefined) return { do: 'remove', hostId: dead }
-    if (spare !== undefined) return { do: 'add', hostId: spare.hostId }
   }
+  if (learner === undefined && spare !== undefined) return { do: 'add', hostId: spare }
   const leaving = voters.filter(id => !current.has(id))
   const lost = sound.length < wanted ? [] : voters.filter(id => current.has(id) && !isSound(id))
   // If there are too many, unresponsive ones are removed: they only make quorum harder to reach.
-  const surplus = sound.length > wanted ? sound.toSorted((a, b) => Number(working.has(a)) - Number(working.has(b))) : []
+  const kept = sound.findLast(id => isPreferred(id) && working.has(id))
+  const removable = sound.length > wanted ? sound.filter(id => id !== kept) : []
+  const surplus = removable.toSorted((a, b) => Number(working.has(a)) - Number(working.has(b)))
   const next = [...leaving, ...lost, ...surplus].find(canGo)
   return next === undefined ? undefined : { do: 'remove', hostId: next }
 }

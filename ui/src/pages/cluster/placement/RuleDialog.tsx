@@ -1,4 +1,5 @@
 import { type FormEvent, useId, useState } from 'react'
+import { runsVms } from '../../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { api } from '../../../api/client.ts'
 import type { Cluster, PlacementRule } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
@@ -83,14 +84,16 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
         {config.type === 'hosts' && (
           <fieldset className="flex flex-col gap-1.5">
             <legend className="mb-1.5 text-sm font-medium">Hosts</legend>
-            {cluster.members.map(({ id, name }) => (
-              <Checkbox
-                key={id}
-                label={name}
-                checked={config.hostIds.includes(id)}
-                onChange={isOn => toggle(id, isOn)}
-              />
-            ))}
+            {cluster.members
+              .filter(member => runsVms(member) || config.hostIds.includes(member.id))
+              .map(({ id, name }) => (
+                <Checkbox
+                  key={id}
+                  label={name}
+                  checked={config.hostIds.includes(id)}
+                  onChange={isOn => toggle(id, isOn)}
+                />
+              ))}
           </fieldset>
         )}
         <RadioCards

@@ -1,11 +1,13 @@
 import { useQuery } from '@tanstack/react-query'
 import { useEffect, useMemo, useReducer, useRef, useState } from 'react'
+import { runsVms } from '../../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { commonCpuLevel, presetCpuModel } from '../../../../../mgmt/src/vms/hardware/cpu-level.rules.ts'
 import { guestTypeOf } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
 import { explainPreset, presetPlatform } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
 import { fieldErrors, toFailure } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Image, Network } from '../../../api/types.ts'
+import { defaultHostId, useComputeHosts } from '../../../api/useComputeHosts.ts'
 import { focusFirstError } from '../../../components/focus.ts'
 import { useSearchParam } from '../../../components/page.ts'
 import { useAction } from '../../../components/useAction.ts'
@@ -48,7 +50,7 @@ export function useVmCreate(
   const vms = useQuery(queries.vms()).data
   const images = useQuery(queries.images()).data
   const networks = useQuery(queries.networks()).data
-  const hosts = useQuery(queries.hosts()).data
+  const hosts = useComputeHosts()
   const pools = useQuery(queries.pools()).data
   const [showAll, setShowAll] = useState(false)
   const [touched, setTouched] = useState<ReadonlySet<DraftField>>(new Set())
@@ -77,7 +79,7 @@ export function useVmCreate(
 
   const cluster = useQuery(queries.cluster()).data
   const isCluster = (cluster?.id ?? null) !== null
-  const hereId = cluster?.hostId
+  const hereId = cluster && defaultHostId(cluster)
   const placement = placementOf(draft, {
     hosts: hosts ?? [],
     pools: pools ?? [],
@@ -95,7 +97,7 @@ export function useVmCreate(
   }
   const platform = presetPlatform(draft, presetFor)
 
-  const members = cluster?.members ?? []
+  const members = cluster?.members.filter(runsVms) ?? []
   const cpuBaselines = cluster?.cpuBaselines
   const preset = presetCpuModel(commonCpuLevel(members), platform, cpuBaselines !== undefined)
   const cpuModel = draft.cpuModel ?? preset.cpuModel ?? 'host'

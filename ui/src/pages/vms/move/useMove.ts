@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
+import { runsVms } from '../../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Vm } from '../../../api/types.ts'
@@ -10,7 +11,7 @@ import type { Candidate, MovePlan } from './move-plan.ts'
 /** Whether there are other hosts that VMs could be migrated to. */
 export function useHasOtherHosts(): boolean {
   const cluster = useQuery({ ...queries.cluster(), refetchInterval: false })
-  return (cluster.data?.members.length ?? 0) > 1
+  return (cluster.data?.members.filter(runsVms).length ?? 0) > 1
 }
 
 /** The migration options of these VMs, read from their hosts a few at a time. */
