@@ -16,6 +16,7 @@ const FAKES = {
 case "$*" in
 *br-exists*) [ -e "$STATE/plugged" ]; exit ;;
 *'find interface'*) cat "$STATE/plugged"; exit ;;
+*'find Interface'*) for each; do grep -x "\${each#name=}" "$STATE/taken" 2>/dev/null; done; exit 0 ;;
 *br-get-external-id*) cat "$STATE/remembered" 2>/dev/null; exit 0 ;;
 esac
 echo "$*" >>"$STATE/log"
@@ -169,6 +170,17 @@ it('uses such an interface when the machine was installed over it, and looks for
   expect((await uplink()).log).toMatch(/limiquantix-card {2}--.*add-port br-uplink enp0s20/)
   await rm(join(dir, 'uplink.card'))
   expect((await uplink()).log).toMatch(/limiquantix-card enp1s0 --.*add-port br-uplink enp1s0/)
+})
+
+it('leaves the interfaces of further uplinks alone, unless no other is left', async () => {
+  await addInterface('enp1s0', { address: '52:54:00:00:00:01', carrier: true })
+  await addInterface('enp2s0', { address: '52:54:00:00:00:02', carrier: true })
+  await writeFile(join(dir, 'taken'), 'enp1s0\n')
+  const { log } = await uplink()
+  expect(log).toContain('add-port br-uplink enp2s0')
+  expect(log).not.toContain('enp1s0')
+  await rm(join(dir, 'net/enp2s0'), { recursive: true })
+  expect((await uplink()).log).toMatch(/--with-iface del-port enp1s0 .*add-port br-uplink enp1s0/)
 })
 
 it('records no interface before one has had a link, and waits for that', async () => {

@@ -24,6 +24,7 @@ import type { MaintenanceModePort, MaintenancePort } from './host/maintenance/ma
 import type { HostNamePort, HostPort, HostPowerPort, HostStatePort, PlatformPort } from './host/overview/host.port.ts'
 import type { UpdatePort } from './host/updates/update.port.ts'
 import type { MonitoringPort } from './monitoring.port.ts'
+import type { HostNetworkPort, UplinkPort } from './network/host-networks/host-network.port.ts'
 import type { NetworkPort } from './network/network.port.ts'
 import type { Simulation } from './sim.ts'
 import type { CopiesPort, NeededPort, StoragePort } from './storage/storage.port.ts'
@@ -61,6 +62,7 @@ export interface Ports {
   readonly changes: ChangePort
   readonly storage: StoragePort & NeededPort & CopiesPort
   readonly networks: NetworkPort
+  readonly hostNetworks: HostNetworkPort & UplinkPort
   readonly usage: UsagePort
   readonly imports: ImportPort
   readonly guests: GuestPort

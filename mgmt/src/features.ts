@@ -28,6 +28,7 @@ import { supportFeature } from './host/support/index.ts'
 import { timeFeature } from './host/time/index.ts'
 import { updatesFeature } from './host/updates/index.ts'
 import { monitoringPort } from './monitoring.ts'
+import { hostNetworksFeature } from './network/host-networks/index.ts'
 import { networksFeature } from './network/index.ts'
 import { prometheusFeature } from './prometheus/index.ts'
 import { proxyFeature } from './proxy/index.ts'
@@ -53,6 +54,9 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     },
     get networks() {
       return networks.service
+    },
+    get hostNetworks() {
+      return features.hostNetworks.service
     },
     get usage() {
       return features.vms.service
@@ -113,6 +117,9 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     get 'management-network'() {
       return features.management.executor
     },
+    get 'host-networks'() {
+      return features.hostNetworks.executor
+    },
     get firewall() {
       return features.firewall.executor
     },
@@ -139,6 +146,8 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     firewall: firewallFeature(context, ports),
     // An unconfirmed change is reverted before the others start, which may take long.
     changes,
+    // Storage is reached over them.
+    hostNetworks: hostNetworksFeature(context, ports),
     extensions: await extensionsFeature(context, ports),
     // Pools may be on its disks.
     iscsi: iscsiFeature(context, ports),

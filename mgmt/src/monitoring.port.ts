@@ -9,6 +9,7 @@ import type { HostMirror } from './host/mirror/mirror.schema.ts'
 import type { Host } from './host/overview/host.schema.ts'
 import type { TimeState } from './host/time/time.schema.ts'
 import type { HostUpdate } from './host/updates/update.schema.ts'
+import type { HostNetworkState } from './network/host-networks/host-network.schema.ts'
 import type { Network } from './network/network.schema.ts'
 import type { Pool } from './storage/storage.schema.ts'
 import type { CephCluster } from './storage/types/ceph/cluster.schema.ts'
@@ -42,6 +43,8 @@ export interface MonitoringPort {
   vmsByMac(): Promise<Record<string, string>>
   /** As this host sees them. */
   networks(): Promise<Network[]>
+  /** Undefined while there are none. */
+  hostNetworks(hostId: string): HostNetworkState | undefined
   pools(): Promise<Pool[]>
   /** The cluster of disks behind a pool. */
   disksOfPool(poolId: string): Promise<CephCluster>

@@ -17,6 +17,7 @@ export const monitoringPort = (
     | 'vms'
     | 'storage'
     | 'networks'
+    | 'hostNetworks'
     | 'hardware'
     | 'mirror'
     | 'time'
@@ -43,6 +44,7 @@ export const monitoringPort = (
     return Object.fromEntries(all.flatMap(({ name, config }) => config.nics.map(({ mac }) => [mac, name])))
   },
   networks: async () => (await features().networks.service.list()).map(features().networks.service.view),
+  hostNetworks: hostId => features().hostNetworks.service.lastState(hostId),
   pools: async () => await features().storage.service.pools.list(),
   disksOfPool: async poolId => await features().storage.service.poolClusters.get(poolId),
   diskHealth: async hostId => (await features().hardware.service.get(hostId)).disks,

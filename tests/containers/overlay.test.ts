@@ -1,13 +1,21 @@
-import { expect, it } from 'vitest'
+import { beforeAll, expect, it } from 'vitest'
 import { overlayStage } from '../system/stages/overlay.ts'
 import { BRAVO } from '../system/three-hosts.ts'
+import { hostNetworkStages } from './lab/host-networks.ts'
 import { onContainers } from './lab/suite.ts'
+import { addStorageSwitch } from './lab/switches.ts'
 
 const DEAD_OVN = /overlay networks cannot be set up.*is masked/s
 
+beforeAll(addStorageSwitch)
+
 onContainers('two hosts', { name: 'overlay', tolerated: [DEAD_OVN] }, hosts => {
+  const hostNetworks = hostNetworkStages(hosts)
+  hostNetworks.standalone()
+
   it('form a cluster', async () => await hosts.bootAndJoin(BRAVO))
 
+  hostNetworks.inCluster()
   overlayStage(hosts)
 
   it('had the flows of each VM in time when it started or arrived', () => {

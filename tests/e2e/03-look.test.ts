@@ -19,7 +19,7 @@ const PAGES = [
   ['/settings?tab=certificate', 'Settings'],
   ['/help', 'Getting started'],
   ['/help/answers', 'The answer file'],
-  ['/help/host-network', 'Host network and firewall'],
+  ['/help/host-network', 'Management network and firewall'],
   ['/help/monitoring', 'Performance and metrics'],
   // An address of a released version.
   ['/help/clusters#when-hosts-fail', 'Quorum and host failures'],

@@ -127,6 +127,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/hosts/HostPage.tsx'), 'HostPage'),
   ),
   page(
+    '/host-networks',
+    lazyRouteComponent(() => import('./pages/host-networks/HostNetworksPage.tsx'), 'HostNetworksPage'),
+  ),
+  page(
     '/cluster',
     lazyRouteComponent(() => import('./pages/cluster/ClusterPage.tsx'), 'ClusterPage'),
   ),

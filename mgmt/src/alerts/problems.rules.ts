@@ -10,6 +10,7 @@ import type { HostMirror } from '../host/mirror/mirror.schema.ts'
 import type { Host } from '../host/overview/host.schema.ts'
 import type { TimeState } from '../host/time/time.schema.ts'
 import type { HostUpdate } from '../host/updates/update.schema.ts'
+import type { HostNetworkState } from '../network/host-networks/host-network.schema.ts'
 import type { Network } from '../network/network.schema.ts'
 import type { Pool } from '../storage/storage.schema.ts'
 import type { CephCluster } from '../storage/types/ceph/cluster.schema.ts'
@@ -99,11 +100,12 @@ export const failedCheck = (host: Named, check: string, reason: string): Problem
 })
 
 /**
- * One for all networks of a host, because they usually fail together. The uplink has a health check. Its kind is one that
- * earlier versions can read.
+ * One for all networks of a host, because they usually fail together. The management uplink has a health check. Its kind
+ * is one that earlier versions can read.
  */
 export function networkProblems(host: Named, networks: readonly Network[]): Problem[] {
-  const unwell = networks.filter(({ config, state }) => config.type !== 'bridged' && state.status !== 'active')
+  const isWatched = ({ config }: Network) => config.type !== 'bridged' || config.uplink !== undefined
+  const unwell = networks.filter(network => isWatched(network) && network.state.status !== 'active')
   const down = unwell.filter(({ state }) => state.status === 'down')
   const [first, ...others] = down.length > 0 ? down : unwell
   if (first === undefined) return []
@@ -119,6 +121,29 @@ export function networkProblems(host: Named, networks: readonly Network[]): Prob
       title: `${which} ${status} on ${host.name}`,
       message: problem ?? 'See the logs of the host.',
       // Longer than a repair takes.
+      raiseAfter: 30,
+    },
+  ]
+}
+
+/** One for each host, about the worst of its uplinks and host networks. */
+export function hostNetworkProblems(host: Named, state: HostNetworkState | undefined): Problem[] {
+  const links = [
+    ...(state?.uplinks ?? []).map(link => ({ ...link, noun: 'Uplink' })),
+    ...(state?.networks ?? []).map(link => ({ ...link, noun: 'Host network' })),
+  ]
+  const down = links.find(({ status }) => status === 'down' || status === 'failed')
+  const worst = down ?? links.find(({ status }) => status === 'degraded')
+  if (worst === undefined) return []
+  return [
+    {
+      ...ofHost(host),
+      kind: 'service',
+      subject: `${host.id} host networks`,
+      page: '/host-networks',
+      severity: down ? 'critical' : 'warning',
+      title: `${worst.noun} ${worst.name} is ${down ? 'down' : 'degraded'} on ${host.name}`,
+      message: worst.problem ?? 'See the logs of the host.',
       raiseAfter: 30,
     },
   ]

@@ -85,6 +85,11 @@ export function ownSources(
       every: 0,
       look: async () => problems.networkProblems(host, await port.networks()),
     },
+    'host networks': {
+      kinds: ['service'],
+      every: 0,
+      look: () => problems.hostNetworkProblems(host, port.hostNetworks(host.id)),
+    },
     certificate: {
       kinds: ['certificate'],
       every: 5 * MINUTE,

@@ -15,7 +15,10 @@ export interface NeighbourPort {
 
 /** The other hosts of the cluster. */
 export interface PeerPort {
-  /** Sends `length` bytes with PUT, as this host. Returns the response, or throws the error of the other host. */
+  /**
+   * Sends `length` bytes with PUT, as this host, over the migration network. Returns the response, or throws the error of
+   * the other host.
+   */
   send(hostId: string, path: string, body: Readable, length: number, signal: AbortSignal): Promise<unknown>
 }
 
@@ -27,8 +30,11 @@ export interface PeerStream {
 
 /** Connections between hosts for other protocols than HTTP. */
 export interface StreamPort {
-  /** Opens one to another host. Rejects with `unavailable`. It ends when `signal` is aborted. */
-  openStream(hostId: string, path: string, signal: AbortSignal): Promise<Duplex>
+  /**
+   * Opens one to another host, over the management network unless both hosts have the `network`. Rejects with
+   * `unavailable`. It ends when `signal` is aborted.
+   */
+  openStream(hostId: string, path: string, signal: AbortSignal, network?: 'migration'): Promise<Duplex>
   /** Serves those that other hosts open, instead of the previous `serve`. */
   serveStreams(serve: (stream: Duplex, from: PeerStream) => void): void
 }

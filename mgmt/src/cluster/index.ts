@@ -68,7 +68,8 @@ export function clusterFeature(
     return { name: hostName(), ...own, port, ports: config.cluster.ports, version, level: SUPPORTED_LEVEL }
   }
   const local: LocalActions = localActions(context.local, self, () => service.reconnect())
-  const peers = createPeers({ core, files: context.local.files, address })
+  const migrationPaths = (hostId: string) => ports.hostNetworks.pathsTo(hostId, 'migration')
+  const peers = createPeers({ core, files: context.local.files, address, migrationPaths })
   const gossip = createGossip(core, {
     agent: agentOf(config),
     self,
@@ -81,7 +82,8 @@ export function clusterFeature(
     levels,
     peers,
     gossip,
-    limit: config.mode === 'appliance' ? portLimit(filter, core.log) : noPortLimit,
+    limit:
+      config.mode === 'appliance' ? portLimit(filter, core.log, () => ports.hostNetworks.addresses()) : noPortLimit,
     whyNeeded: () => ports.storage.whyNeeded(),
     sinceWhen: () => host().createdAt,
   })

@@ -9,16 +9,17 @@ export interface PortLimit {
   update(members: readonly Member[] | undefined): Promise<void>
 }
 
-/** `filter` runs a script for the kernel's packet filter. */
-export function portLimit(filter: (script: string) => Promise<void>, log: Pick<Logger, 'warn'>): PortLimit {
+/** `filter` runs a script for the kernel's packet filter. `further` are the addresses of members in host networks. */
+export function portLimit(
+  filter: (script: string) => Promise<void>,
+  log: Pick<Logger, 'warn'>,
+  further: () => string[] = () => [],
+): PortLimit {
   // Rules do not survive a boot, and a host that never had a cluster has none to remove.
   let current = renderPortLimit(CLUSTER_PORTS, undefined)
   return {
     async update(members) {
-      const next = renderPortLimit(
-        CLUSTER_PORTS,
-        members?.flatMap(({ addresses }) => addresses),
-      )
+      const next = renderPortLimit(CLUSTER_PORTS, members?.flatMap(({ addresses }) => addresses).concat(further()))
       if (next === current) return
       // If the kernel refuses the rules, they are not tried again: then connections are not limited.
       current = next

@@ -8,9 +8,10 @@ import { ipv4AddressesOf } from '../system/network/reach.ts'
 import * as systemctl from '../system/systemd/systemctl.ts'
 import { renderDnsmasq } from './dnsmasq.render.ts'
 import { renderGuard, UPLINK_FLOWS } from './guard/guard.render.ts'
+import { isUplinkBridge } from './host-networks/devices.rules.ts'
 import { gatewayOf, type NatConfig, natOf } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec, ObservedNetwork } from './network.driver.ts'
-import { bridgeMac, bridgeOf, isOurBridge } from './network.rules.ts'
+import { bridgeMac, bridgeOf, bridgeOfUplink, isOurBridge } from './network.rules.ts'
 import type { Lease } from './network.schema.ts'
 import { renderFilter, TABLE } from './nft.render.ts'
 
@@ -30,7 +31,7 @@ const ID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/
 const down = (problem: string): ObservedNetwork => ({ up: false, problem, gateway: null })
 
 /**
- * Networks on Open vSwitch. A bridged network uses the uplink's bridge. A NAT network has its own bridge, whose
+ * Networks on Open vSwitch. A bridged network uses the bridge of its uplink. A NAT network has its own bridge, whose
  * internal port has the gateway's address, its rules in the common nftables table, and a dnsmasq. Of an overlay network,
  * this is only the gateway.
  */
@@ -94,7 +95,10 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
     },
 
     guard: infrastructure => nft.run(renderGuard(infrastructure)),
-    guardUplink: () => ovs.addFlows(uplinkBridge, UPLINK_FLOWS),
+    async guardUplink() {
+      const further = (await ip.interfaceNames()).filter(isUplinkBridge)
+      for (const bridge of [uplinkBridge, ...further]) await ovs.addFlows(bridge, UPLINK_FLOWS)
+    },
     resolve: ipv4AddressesOf,
 
     async apply(spec) {
@@ -117,7 +121,9 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
     async observe(spec) {
       const nat = natOf(spec.config)
       if (nat !== undefined) return await observeNat(spec, nat)
-      if (await ip.exists(uplinkBridge)) return { up: true, problem: null, gateway: null }
+      const uplink = spec.config.type === 'bridged' ? spec.config.uplink : undefined
+      if (await ip.exists(bridgeOfUplink(uplink, uplinkBridge))) return { up: true, problem: null, gateway: null }
+      if (uplink !== undefined) return down(`The uplink "${uplink}" is missing on this host.`)
       return down(`The uplink's bridge ${uplinkBridge} is missing: see the log of limiquantix-uplink.service.`)
     },
 

@@ -24,7 +24,7 @@ export interface NetworkDriver {
   filter(specs: readonly NetworkSpec[]): Promise<void>
   /** Replaces the rules that protect these machines from guests, and the tunnels from unencrypted packets. */
   guard(infrastructure: Infrastructure): Promise<void>
-  /** Keeps guests on the uplink from hiding a VLAN tag behind another one. A restart of the switch undoes it. */
+  /** Keeps guests on any uplink from hiding a VLAN tag behind another one. A restart of the switch undoes it. */
   guardUplink(): Promise<void>
   /** The IPv4 addresses of a name. */
   resolve(name: string): Promise<string[]>

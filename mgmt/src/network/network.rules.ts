@@ -1,5 +1,8 @@
 import { ApiError } from '../core/api/errors.ts'
 import { overlap, parseSubnet } from '../core/lib/ipv4.ts'
+import { uplinkBridgeOf } from './host-networks/devices.rules.ts'
+import { isSameName } from './host-networks/host-network.rules.ts'
+import type { HostLinkState } from './host-networks/host-network.schema.ts'
 import { configProblem, type NatConfig, natOf, type UsedSubnet } from './nat.rules.ts'
 import type { Network, NetworkConfig } from './network.schema.ts'
 import { isSameVlans } from './vlan.rules.ts'
@@ -13,6 +16,10 @@ const ID_DIGITS = 10
 const digitsOf = (networkId: string) => networkId.replaceAll('-', '').slice(-ID_DIGITS)
 
 export const bridgeOf = (networkId: string): string => BRIDGE_PREFIX + digitsOf(networkId)
+
+/** The bridge of a bridged network. */
+export const bridgeOfUplink = (uplink: string | undefined, managementBridge: string): string =>
+  uplink === undefined ? managementBridge : uplinkBridgeOf(uplink)
 
 export const isOurBridge = (name: string): boolean => /^lqx[0-9a-f]{10}$/.test(name)
 
@@ -46,6 +53,15 @@ export function sharedSubnetProblem(id: string, config: NetworkConfig, others: R
   return null
 }
 
+/** What the state of its uplink means for a bridged network. */
+export function uplinkTrouble(uplink: HostLinkState | undefined) {
+  if (uplink === undefined || uplink.status === 'active') return undefined
+  return {
+    status: uplink.status === 'degraded' ? 'degraded' : 'down',
+    problem: `Uplink "${uplink.name}": ${uplink.problem}`,
+  }
+}
+
 /** An overlay network is only as healthy as on its worst host. `others` are the networks as other hosts see them. */
 export function withOtherHosts(network: Network, others: readonly Network[]): Network {
   if (network.config.type !== 'overlay' || network.state.status !== 'active') return network
@@ -61,6 +77,8 @@ export function checkChange(name: string, before: NetworkConfig, after: NetworkC
     throw new ApiError('illegal_state', `The type of "${name}" cannot be changed. Create another network.`)
   }
   if (usedBy === 0) return
+  if (before.type === 'bridged' && after.type === 'bridged' && !isSameName(before.uplink, after.uplink))
+    throw new ApiError('in_use', `${usedBy} network adapters use "${name}": remove them to change its uplink.`)
   const moves =
     (before.type !== 'bridged' && after.type !== 'bridged' && before.subnet !== after.subnet) ||
     (before.type === 'bridged' && after.type === 'bridged' && !isSameVlans(before, after))

@@ -6,7 +6,7 @@ import { parseTrunk, parseVlan } from './vlan.rules.ts'
 const Ipv4 = z.ipv4()
 const Cidr4 = z.cidrv4()
 
-/** VMs are connected to the physical network of the uplink, untagged, in a VLAN, or by a trunk. */
+/** VMs are connected to the physical network of an uplink, untagged, in a VLAN, or by a trunk. */
 export const BridgedConfig = z.strictObject({
   type: z.literal('bridged'),
   description: Description,
@@ -14,6 +14,7 @@ export const BridgedConfig = z.strictObject({
   trunk: z.string().optional().meta({
     description: 'VLANs that guests tag on their own: `all`, or a list such as `10,20-30`, in which 0 is untagged',
   }),
+  uplink: Name.optional().meta({ description: 'name of an uplink of the hosts; absent for the management uplink' }),
 })
 
 /** Long enough for every other VLAN. */
@@ -26,7 +27,9 @@ const BridgedInput = BridgedConfig.extend({
     description: '1 to 4094; null or 0 for untagged. 4095 and lists such as `10,20` are taken as `trunk`',
   }),
   trunk: VlanList.nullish().meta(BridgedConfig.shape.trunk.meta() ?? {}),
-}).transform(({ vlan, trunk, ...rest }, context): z.infer<typeof BridgedConfig> => {
+  uplink: Name.nullish().meta(BridgedConfig.shape.uplink.meta() ?? {}),
+}).transform(({ vlan, trunk, uplink, ...others }, context): z.infer<typeof BridgedConfig> => {
+  const rest = uplink ? { ...others, uplink } : others
   const refuse = (field: string, message: string) => {
     context.addIssue({ code: 'custom', path: [field], message })
     return z.NEVER

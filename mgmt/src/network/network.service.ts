@@ -7,11 +7,12 @@ import { newId } from '../core/lib/id.ts'
 import { withFreeName } from '../core/store/own.ts'
 import type { NetworkUsagePort } from '../vms/vm.port.ts'
 import { createGuard } from './guard/guard.ts'
+import type { UplinkPort } from './host-networks/host-network.port.ts'
 import { natOf, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
 import { overlayNetworkKind } from './network.kind.ts'
 import type { NetworkPort } from './network.port.ts'
-import { bridgeOf, checkChange, checkConfig, freeNatConfig } from './network.rules.ts'
+import { bridgeOf, bridgeOfUplink, checkChange, checkConfig, freeNatConfig, uplinkTrouble } from './network.rules.ts'
 import type { Lease, Network, NetworkConfig, NetworkCreate, NetworkUpdate } from './network.schema.ts'
 import { networkRecords, type StoredNetwork } from './network.store.ts'
 import { createNetworkWatch } from './network.watch.ts'
@@ -53,7 +54,11 @@ const failed = (name: string, cause: unknown) =>
 export function createNetworkService(
   core: Core,
   { networks: driver, overlay: overlayDriver }: { networks: NetworkDriver; overlay: OverlayDriver },
-  ports: { readonly usage: NetworkUsagePort; readonly cluster: Pick<ClusterPort, 'get'> },
+  ports: {
+    readonly usage: NetworkUsagePort
+    readonly cluster: Pick<ClusterPort, 'get'>
+    readonly hostNetworks?: UplinkPort
+  },
   { lookEveryMs: checkEveryMs = CHECK_EVERY_MS } = {},
 ): NetworkService {
   const records = networkRecords(core)
@@ -105,10 +110,11 @@ export function createNetworkService(
     return [...networks, ...own]
   }
 
-  /** Hosts of level 1 let every VLAN through a trunk, which is only right for `all`. */
-  const requireLevelFor = (config: NetworkConfig) => {
-    if (config.type === 'bridged' && config.trunk !== undefined && config.trunk !== 'all')
-      core.level.require(2, 'A trunk of selected VLANs')
+  const requireSupported = async (config: NetworkConfig) => {
+    if (config.type !== 'bridged') return
+    // Hosts of level 1 let every VLAN through a trunk, which is only right for `all`.
+    if (config.trunk !== undefined && config.trunk !== 'all') core.level.require(2, 'A trunk of selected VLANs')
+    if (config.uplink !== undefined) await ports.hostNetworks?.requireUplink(config.uplink)
   }
 
   const removeHere = async (spec: NetworkSpec) => {
@@ -227,10 +233,16 @@ export function createNetworkService(
   const view = (record: StoredNetwork): Network => {
     const { up, problem: found, gateway } = watch.observed(record.id)
     const { network, builtIn } = record.config
-    const trouble = network.type === 'overlay' ? overlay.troubleOf(record.id) : undefined
+    const uplink = network.type === 'bridged' ? network.uplink : undefined
+    const ofUplink = uplink === undefined ? undefined : uplinkTrouble(ports.hostNetworks?.uplinkState(uplink))
+    const trouble = network.type === 'overlay' ? overlay.troubleOf(record.id) : ofUplink
     const isUnguarded = network.type !== 'bridged' && !guard.isInPlace()
     const problem = trouble?.problem ?? found ?? (isUnguarded ? 'The packet filter rules are missing.' : null)
-    const bridges = { bridged: driver.uplinkBridge, nat: bridgeOf(record.id), overlay: INTEGRATION_BRIDGE }
+    const bridges = {
+      bridged: bridgeOfUplink(uplink, driver.uplinkBridge),
+      nat: bridgeOf(record.id),
+      overlay: INTEGRATION_BRIDGE,
+    }
     return {
       id: record.id,
       name: record.name,
@@ -299,14 +311,14 @@ export function createNetworkService(
 
     create: ({ name, config }) =>
       inTurn(async () => {
-        requireLevelFor(config)
+        await requireSupported(config)
         return await make(name, config, false)
       }),
 
     update: (id, { name, config }, revision) =>
       inTurn(async () => {
         const before = await records.require(id)
-        if (config !== undefined) requireLevelFor(config)
+        if (config !== undefined) await requireSupported(config)
         const network = config ?? before.config.network
         checkChange(before.name, before.config.network, network, usedBy(id))
         if (config !== undefined) checkConfig(config, await used(config.type, id))
@@ -358,7 +370,8 @@ export function createNetworkService(
         )
       if (phase !== 'ready') throw new ApiError('illegal_state', `The network "${name}" is not ready.`)
       const { network } = config
-      if (network.type === 'bridged') return { name, bridge: driver.uplinkBridge, vlan: portVlanOf(network) }
+      if (network.type === 'bridged')
+        return { name, bridge: bridgeOfUplink(network.uplink, driver.uplinkBridge), vlan: portVlanOf(network) }
       return { name, bridge: network.type === 'nat' ? bridgeOf(networkId) : INTEGRATION_BRIDGE, vlan: null }
     },
 

@@ -34,6 +34,17 @@ for switch in lan mesh; do
   [ -e "$host/unplugged" ] || ip link set "$switch-$number" up
 done
 
+# Two spare interfaces, if the test has added a switch for them (switches.ts).
+if [ -e /sys/class/net/san ]; then
+  for card in 1 2; do
+    cable=san$card-$number
+    ip link delete "$cable" 2>/dev/null || true
+    ip link add "$cable" mtu 9000 type veth peer name "in-$cable" address "52:54:00:00:1$card:$number"
+    ip link set "$cable" addrgenmode none master san up
+    set -- "$@" --network-interface="in-$cable:eth$card"
+  done
+fi
+
 # That tells systemd-nspawn not to wait for udev, which does not run in a lab.
 mount -o remount,bind,ro /sys
 

@@ -90,6 +90,18 @@ export const STAND_INS: readonly StandIn[] = [
       nft 'add table netdev lab; add chain netdev lab card { type filter hook ingress device eth0 priority 0; policy drop; }'`,
   },
   {
+    what: 'Spare network cards, which a test may add, are virtual interfaces too.',
+    coveredBy: ['host-networks'],
+    files: { [`${UNITS}/limiquantixd.service.d/cards.conf`]: '[Service]\nEnvironment=SYS_CLASS_NET=/run/lab-cards\n' },
+    atBoot: `
+      for card in eth1 eth2; do
+        [ -e /sys/class/net/$card ] || continue
+        mkdir -p /run/lab-cards/$card/device
+        for file in type address carrier; do ln -s /sys/class/net/$card/$file /run/lab-cards/$card/; done
+        nft "add chain netdev lab $card { type filter hook ingress device $card priority 0; policy drop; }"
+      done`,
+  },
+  {
     what: "No kernel module for Open vSwitch: it switches in user space, and completes the packets' checksums there.",
     coveredBy: ['appliance', 'overlay'],
     files: {

@@ -251,6 +251,8 @@ export type BridgedConfig = {
   vlan: number | null
   /** VLANs that guests tag on their own: `all`, or a list such as `10,20-30`, in which 0 is untagged */
   trunk?: string | undefined
+  /** name of an uplink of the hosts; absent for the management uplink */
+  uplink?: string | undefined
 }
 
 export type CephCluster = {
@@ -402,7 +404,7 @@ export type Change = {
   endedAt: string | null
 }
 
-export type ChangeKind = 'management-network' | 'certificate' | 'host-name' | 'firewall'
+export type ChangeKind = 'management-network' | 'certificate' | 'host-name' | 'firewall' | 'host-networks'
 
 export type ChangeList = {
   items: Change[]
@@ -1101,6 +1103,15 @@ export type HostLevel = {
   obstacle?: string | undefined
 }
 
+export type HostLinkState = {
+  name: string
+  /** down: no link. failed: the settings cannot be applied. unconfigured: it has no entry for this host */
+  status: 'active' | 'degraded' | 'down' | 'failed' | 'unconfigured'
+  problem: string | null
+  /** name of its bridge or interface on the host */
+  device: string
+}
+
 export type HostList = {
   items: Host[]
   total: number
@@ -1185,6 +1196,120 @@ export type HostMirror = {
   }>
   /** The task that is replacing a disk */
   taskId: string | null
+}
+
+export type HostNetwork = {
+  name: string
+  purposes: HostNetworkPurpose[]
+  /** name of an uplink; null for the management uplink */
+  uplink: string | null
+  /** null or 0 for untagged traffic */
+  vlan: number | null
+  mtu: number
+  subnet: string
+  /** hosts that join later take the first free address */
+  addressRange: {
+    first: string
+    last: string
+  } | null
+  hosts: Array<{
+    /** Resource identifier (UUID) */
+    hostId: string
+    address: string
+  }>
+}
+
+export type HostNetworkConfig = {
+  uplinks: Uplink[]
+  networks: HostNetwork[]
+}
+
+export type HostNetworkConfigInput = {
+  uplinks?: UplinkInput[] | undefined
+  networks?: HostNetworkInput[] | undefined
+}
+
+export type HostNetworkInput = {
+  name: string
+  purposes: HostNetworkPurpose[]
+  /** name of an uplink; null for the management uplink */
+  uplink?: string | null | undefined
+  /** null or 0 for untagged traffic */
+  vlan?: number | null | undefined
+  mtu?: number | undefined
+  subnet: string
+  /** hosts that join later take the first free address */
+  addressRange?: {
+    first: string
+    last: string
+  } | null | undefined
+  hosts: Array<{
+    /** id or name */
+    hostId: string
+    address: string
+  }>
+}
+
+export type HostNetworkOverview = {
+  config: HostNetworkConfig
+  /** in effect until it is confirmed or reverted */
+  pending: HostNetworkConfig | null
+  hosts: Array<{
+    /** Resource identifier (UUID) */
+    hostId: string
+    hostName: string
+    isWitness: boolean
+    state: HostNetworkState | null
+    /** why the state is unknown */
+    problem: string | null
+  }>
+}
+
+export type HostNetworkProbe = {
+  network: string
+  /** Resource identifier (UUID) */
+  hostId: string
+  /** the destination */
+  address: string
+  /** small-only: full-size packets are lost */
+  result: 'ok' | 'small-only' | 'unreachable'
+}
+
+export type HostNetworkProbes = {
+  probes: HostNetworkProbe[]
+}
+
+export type HostNetworkPurpose = 'storage' | 'migration'
+
+export type HostNetworkState = {
+  /** identifies the pending configuration that is in effect */
+  trial: string | null
+  interfaces: PhysicalInterface[]
+  management: ManagementUplink
+  uplinks: HostLinkState[]
+  networks: HostLinkState[]
+}
+
+export type HostNetworkTest = {
+  probes: HostNetworkProbe[]
+  /** empty when all packets arrived */
+  findings: Array<{
+    network: string | null
+    /** the host whose link is at fault, if the results single it out */
+    hostId: string | null
+    message: string
+  }>
+}
+
+export type HostNetworkTestRequest = {
+  /** other machines in the subnets of host networks, such as the portals of a storage system */
+  addresses?: string[] | undefined
+}
+
+export type HostNetworkUpdate = {
+  config: HostNetworkConfigInput
+  /** seconds after which the change is reverted unless it was confirmed */
+  confirmWithinSeconds?: number | undefined
 }
 
 export type HostNic = {
@@ -1706,7 +1831,12 @@ export type JoinInventory = {
     name: string
     vlan: number | null
     trunk?: string | undefined
+    uplink?: string | undefined
   }>
+  hostNetworks?: {
+    uplinks: string[]
+    subnets: string[]
+  } | undefined
 }
 
 export type JoinOverview = {
@@ -1953,6 +2083,14 @@ export type ManagementNetworkUpdate = {
   confirmWithinSeconds?: number | undefined
 }
 
+export type ManagementUplink = {
+  interfaces: string[]
+  bondMode: UplinkBondMode | null
+  vlan: number | null
+  /** IPv4, with prefix length */
+  addresses: string[]
+}
+
 export type MemberStatus = 'joining' | 'online' | 'unreachable' | 'leaving'
 
 export type MemoryModule = {
@@ -2047,6 +2185,8 @@ export type NetworkCreate = {
     vlan?: number | string | null | undefined
     /** VLANs that guests tag on their own: `all`, or a list such as `10,20-30`, in which 0 is untagged */
     trunk?: string | null | undefined
+    /** name of an uplink of the hosts; absent for the management uplink */
+    uplink?: string | null | undefined
   } | {
     type: 'nat'
     description?: string | undefined
@@ -2083,6 +2223,8 @@ export type NetworkUpdate = {
     vlan?: number | string | null | undefined
     /** VLANs that guests tag on their own: `all`, or a list such as `10,20-30`, in which 0 is untagged */
     trunk?: string | null | undefined
+    /** name of an uplink of the hosts; absent for the management uplink */
+    uplink?: string | null | undefined
   } | {
     type: 'nat'
     description?: string | undefined
@@ -2252,6 +2394,14 @@ export type PendingChange = {
   now: string
   /** what it has after a restart */
   next: string
+}
+
+export type PhysicalInterface = {
+  name: string
+  mac: string
+  up: boolean
+  speedMbps: number | null
+  mtu: number
 }
 
 export type PlacementRule = {
@@ -2984,6 +3134,36 @@ export type UpdateFetchRequest = {
 export type UpdateInstallRequest = {
   /** Install a version that is older than the running one */
   allowOlder?: boolean | undefined
+}
+
+export type Uplink = {
+  name: string
+  /** for VMs; the interfaces get a larger one if a host network needs it */
+  mtu: number
+  /** on hosts with several interfaces */
+  bondMode: UplinkBondMode
+  /** active-backup prefers the first interface */
+  hosts: Array<{
+    /** Resource identifier (UUID) */
+    hostId: string
+    interfaces: string[]
+  }>
+}
+
+export type UplinkBondMode = 'active-backup' | '802.3ad' | 'balance-slb'
+
+export type UplinkInput = {
+  name: string
+  /** for VMs; the interfaces get a larger one if a host network needs it */
+  mtu?: number | undefined
+  /** on hosts with several interfaces */
+  bondMode?: UplinkBondMode | undefined
+  /** active-backup prefers the first interface */
+  hosts: Array<{
+    /** id or name */
+    hostId: string
+    interfaces: string[]
+  }>
 }
 
 export type Upload = {
@@ -3879,6 +4059,11 @@ export interface Operations {
       request: unknown
       response: FailoverState
     }
+    '/cluster/host-networks': {
+      request: unknown
+      response: HostNetworkOverview
+      etag: true
+    }
     '/cluster/iscsi': {
       request: unknown
       response: ClusterIscsi
@@ -4047,6 +4232,14 @@ export interface Operations {
         }
       }
       response: Inventory
+    }
+    '/hosts/{id}/host-networks': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostNetworkState
     }
     '/hosts/{id}/iscsi': {
       request: {
@@ -4700,6 +4893,13 @@ export interface Operations {
       request: unknown
       response: JoinCode
     }
+    '/cluster/host-networks/actions/test': {
+      request: {
+        body: HostNetworkTestRequest
+        idempotencyKey?: string
+      }
+      response: HostNetworkTest
+    }
     '/cluster/iscsi/targets': {
       request: {
         body: ConnectTarget
@@ -4880,6 +5080,16 @@ export interface Operations {
         body: Blob
       }
       response: HostExtensions
+    }
+    '/hosts/{id}/host-networks/actions/test': {
+      request: {
+        params: {
+          id: string
+        }
+        body: HostNetworkTestRequest
+        idempotencyKey?: string
+      }
+      response: HostNetworkProbes
     }
     '/hosts/{id}/iscsi/actions/discover': {
       request: {
@@ -5629,6 +5839,13 @@ export interface Operations {
         ifMatch: string
       }
       response: Acme
+    }
+    '/cluster/host-networks': {
+      request: {
+        body: HostNetworkUpdate
+        ifMatch: string
+      }
+      response: Change
     }
     '/hosts/{id}/firewall': {
       request: {

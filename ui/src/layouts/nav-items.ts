@@ -2,6 +2,7 @@ import {
   Bell,
   BookOpen,
   Boxes,
+  Cable,
   Camera,
   Database,
   Disc3,
@@ -43,6 +44,7 @@ export const NAV: readonly NavGroup[] = [
     label: 'System',
     items: [
       { label: 'Hosts', href: paths.hosts(), icon: Server },
+      { label: 'Host networks', href: paths.hostNetworks(), icon: Cable },
       { label: 'Storage pools', href: paths.pools(), icon: Database },
       { label: 'Tasks', href: paths.tasks(), icon: ListChecks },
       { label: 'Audit', href: paths.audit(), icon: ScrollText, permission: 'audit:read' },

@@ -17,6 +17,7 @@ export const paths = {
   networks: () => '/networks',
   network: (id: string) => `/networks/${encodeURIComponent(id)}`,
   hosts: () => '/hosts',
+  hostNetworks: (hostId?: string) => `/host-networks${hostId ? `?host=${encodeURIComponent(hostId)}` : ''}`,
   cluster: () => '/cluster',
   host: (id: string, tab?: string) => `/hosts/${encodeURIComponent(id)}${tab ? `?tab=${tab}` : ''}`,
   tasks: () => '/tasks',

@@ -8,6 +8,8 @@ import {
   type RawRecord,
   scopeOf,
 } from '../../core/kinds/scope.rules.ts'
+import { isSameName } from '../../network/host-networks/host-network.rules.ts'
+import { hostNetworkObstacles } from '../../network/host-networks/joining.rules.ts'
 import { networkKind } from '../../network/network.kind.ts'
 import { isSameVlans } from '../../network/vlan.rules.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
@@ -38,8 +40,8 @@ export const macsOf = (record: RawRecord): string[] =>
 export function bridgedOf(record: RawRecord): JoinInventory['bridged'][number] | undefined {
   const network = record.kind === networkKind.name ? configOf(networkKind, record.value)?.network : undefined
   if (network?.type !== 'bridged') return undefined
-  const { vlan, trunk } = network
-  return { id: record.id, name: nameOf(record), vlan, ...(trunk !== undefined && { trunk }) }
+  const { vlan, trunk, uplink } = network
+  return { id: record.id, name: nameOf(record), vlan, ...(trunk !== undefined && { trunk }), ...(uplink && { uplink }) }
 }
 
 /** Listed among the names of a cluster for each resource without an owner, which a returning host has too. */
@@ -101,8 +103,10 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
 
   const replacements = new Map<string, string>()
   const merged = new Set<string>()
-  for (const { id, name, vlan, trunk } of own.flatMap(record => bridgedOf(record) ?? [])) {
-    const same = inventory.bridged.find(network => network.id === id || isSameVlans(network, { vlan, trunk }))
+  for (const { id, name, vlan, trunk, uplink } of own.flatMap(record => bridgedOf(record) ?? [])) {
+    const same = inventory.bridged.find(
+      network => network.id === id || (isSameVlans(network, { vlan, trunk }) && isSameName(network.uplink, uplink)),
+    )
     if (same === undefined) continue
     merged.add(id)
     if (same.id !== id) replacements.set(id, same.id)
@@ -110,6 +114,8 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
     if (name !== same.name)
       changes.push(`The network "${name}" is merged into the cluster network "${same.name}", which is also ${where}.`)
   }
+
+  obstacles.push(...hostNetworkObstacles(own, inventory.hostNetworks))
 
   const macs = new Map(Object.entries(inventory.macs))
   const ownMacs = new Set(own.flatMap(macsOf))

@@ -39,7 +39,17 @@ export const JoinInventory = z.object({
   names: z.array(z.string()),
   /** MAC addresses with their VMs. */
   macs: z.record(z.string(), z.string()),
-  bridged: z.array(z.object({ id: Id, name: z.string(), vlan: z.number().nullable(), trunk: z.string().optional() })),
+  bridged: z.array(
+    z.object({
+      id: Id,
+      name: z.string(),
+      vlan: z.number().nullable(),
+      trunk: z.string().optional(),
+      uplink: z.string().optional(),
+    }),
+  ),
+  /** Names of uplinks and subnets of host networks; absent if the cluster has never had any. */
+  hostNetworks: z.object({ uplinks: z.array(z.string()), subnets: z.array(z.string()) }).optional(),
 })
 export type JoinInventory = z.infer<typeof JoinInventory>
 

@@ -22,6 +22,9 @@ const CONNECT_MS = 3_000
 const HANDSHAKE_MS = 10_000
 const PROBE_MS = CONNECT_MS + 2 * HANDSHAKE_MS
 
+/** Addresses of a member in host networks. */
+export type PeerPaths = readonly { network: string; address: string }[]
+
 export interface PeerRequest {
   method?: string
   /** Including its query. */
@@ -33,6 +36,8 @@ export interface PeerRequest {
   caller?: Caller
   /** On a new connection, which proves that the member can be reached now. */
   freshConnection?: boolean
+  /** If there are any, they replace the management network, also when they fail: it may not bear the load. */
+  paths?: PeerPaths
 }
 
 export interface PeerClient {
@@ -47,7 +52,7 @@ export interface PeerClient {
   /** A WebSocket as a stream of bytes, for clients with other protocols. Rejects with `unavailable`. */
   connect(hostId: string, request: Required<Pick<PeerRequest, 'path' | 'caller' | 'signal'>>): Promise<Duplex>
   /** A connection for another protocol, until `signal` is aborted. Rejects with `unavailable`. */
-  stream(hostId: string, path: string, signal: AbortSignal): Promise<Duplex>
+  stream(hostId: string, path: string, signal: AbortSignal, paths?: PeerPaths): Promise<Duplex>
   nameOf(hostId: string): string
   /** The last known one. */
   certificateOf(hostId: string): MemberCertificate | undefined
@@ -59,6 +64,12 @@ export interface PeerClient {
 export function silentHost(name: string, since: string | null, cause?: unknown): ApiError {
   const when = since === null ? '' : ` (since ${since.slice(0, 16).replace('T', ' ')} UTC)`
   return new ApiError('unavailable', `The host ${name} is not responding${when}. Try again when it is back.`, { cause })
+}
+
+function unreachableOver(paths: PeerPaths, name: string, cause: unknown): ApiError {
+  const networks = paths.map(({ network }) => `"${network}"`).join(' or ')
+  const message = `The host ${name} cannot be reached over the host network ${networks}. Test it under Host networks.`
+  return new ApiError('unavailable', message, { cause })
 }
 
 /**
@@ -98,24 +109,29 @@ export function createPeerClient(options: {
    * Node tries all addresses one after another. Without a network that fails at once: the request has to listen to its
    * connection by then, or the error ends the service.
    */
-  const lookup: LookupFunction = (hostId, { all }, done) => {
-    const found = (members.get(hostId)?.addresses ?? []).map(address => ({ address, family: isIPv6(address) ? 6 : 4 }))
-    const [first] = found
-    if (first === undefined) setImmediate(done, new Error(`no address of ${nameOf(hostId)} is known`), [])
-    else if (all) setImmediate(done, null, found)
-    else setImmediate(done, null, first.address, first.family)
-  }
+  const lookupIn =
+    (paths: PeerPaths): LookupFunction =>
+    (hostId, { all }, done) => {
+      const addresses = paths.length > 0 ? paths.map(({ address }) => address) : members.get(hostId)?.addresses
+      const found = (addresses ?? []).map(address => ({ address, family: isIPv6(address) ? 6 : 4 }))
+      const [first] = found
+      if (first === undefined) setImmediate(done, new Error(`no address of ${nameOf(hostId)} is known`), [])
+      else if (all) setImmediate(done, null, found)
+      else setImmediate(done, null, first.address, first.family)
+    }
+  const lookup = lookupIn([])
 
   const connect = (hostId: string) =>
     connectTls({ host: hostId, servername: hostId, port: members.get(hostId)?.ports.api ?? 0, lookup, secureContext })
   const open: PeerClient['open'] = (hostId, wanted) => {
-    const { method = 'GET', path, caller, freshConnection, signal } = wanted
+    const { method = 'GET', path, caller, freshConnection, paths = [], signal } = wanted
     const settings: RequestOptions & { secureContext: SecureContext } = {
-      agent: freshConnection ? new Agent({ maxCachedSessions: 0 }) : agent,
+      // The agent reuses connections by name, whichever network they are in.
+      agent: freshConnection || paths.length > 0 ? new Agent({ maxCachedSessions: 0 }) : agent,
       host: hostId,
       servername: hostId,
       port: members.get(hostId)?.ports.api,
-      lookup,
+      lookup: lookupIn(paths),
       secureContext,
 
       method,
@@ -164,6 +180,7 @@ export function createPeerClient(options: {
       // Also after the response, whose reader detects the error itself.
       request.on('error', error => {
         if (wanted.signal?.aborted) return reject(error)
+        if (wanted.paths?.length) return reject(unreachableOver(wanted.paths, nameOf(hostId), error))
         if (!isConnected) contacts.lost(hostId)
         reject(silentHost(nameOf(hostId), contacts.of(hostId).since, error))
       })
@@ -205,13 +222,13 @@ export function createPeerClient(options: {
         throw silentHost(nameOf(hostId), null, error)
       }
     },
-    async stream(hostId, path, until) {
+    async stream(hostId, path, until, paths = []) {
       const { responds, since } = contacts.of(hostId)
       if (!responds) throw silentHost(nameOf(hostId), since)
       try {
-        return await openStream(headers => open(hostId, { path, headers }), AbortSignal.any([signal, until]))
+        return await openStream(headers => open(hostId, { path, headers, paths }), AbortSignal.any([signal, until]))
       } catch (error) {
-        throw silentHost(nameOf(hostId), null, error)
+        throw paths.length > 0 ? unreachableOver(paths, nameOf(hostId), error) : silentHost(nameOf(hostId), null, error)
       }
     },
     async request(hostId, wanted) {

@@ -21,7 +21,7 @@ import { hostToStartOn } from '../placement/start-host.ts'
 import { roleOf, standInOf } from '../roles/role.rules.ts'
 import { CLUSTER_PORTS } from '../tcp-ports.ts'
 import { describeCertificate, type MemberCertificate } from './certificates.ts'
-import { createPeerClient, type PeerClient } from './client.ts'
+import { createPeerClient, type PeerClient, type PeerPaths } from './client.ts'
 import type { Contact } from './contacts.ts'
 import { forwardRequests } from './forward.ts'
 import { type Heartbeat, watchMembers } from './heartbeat.ts'
@@ -78,8 +78,10 @@ export function createPeers(options: {
   files: MembershipFiles
   /** Address to listen on; the port is that of the member's record. */
   address: string
+  /** The addresses of a member in the migration networks. */
+  migrationPaths?(hostId: string): PeerPaths
 }): Peers {
-  const { core, files, address } = options
+  const { core, files, address, migrationPaths = () => [] } = options
   let application: Application | undefined
   const streams = streamServer()
   let withoutHost: WithoutHost = {}
@@ -180,15 +182,22 @@ export function createPeers(options: {
     request,
     async send(hostId, path, body, length, signal) {
       const headers = { 'content-type': BYTES, 'content-length': length }
-      const response = await request(hostId, { method: 'PUT', path, headers, body, signal })
+      const response = await request(hostId, {
+        method: 'PUT',
+        path,
+        headers,
+        body,
+        signal,
+        paths: migrationPaths(hostId),
+      })
       const content: unknown = JSON.parse(await text(response))
       if (response.statusCode === 200) return content
       const { code, message, details = {} } = ErrorBody.parse(content)
       throw new ApiError(code, message, { details })
     },
-    async openStream(hostId, path, signal) {
+    async openStream(hostId, path, signal, network) {
       if (running === undefined) throw new ApiError('unavailable', ALONE)
-      return await running.client.stream(hostId, path, signal)
+      return await running.client.stream(hostId, path, signal, network && migrationPaths(hostId))
     },
     serveStreams: streams.use,
     all: () => cluster().all,

@@ -12,6 +12,7 @@ import {
 } from '../../core/kinds/scope.rules.ts'
 import { tryParseStored } from '../../core/lib/parse-stored.ts'
 import type { Entry } from '../../core/store/store.ts'
+import { hostNetworkInventory } from '../../network/host-networks/joining.rules.ts'
 import { poolKind } from '../../storage/storage.kind.ts'
 import { bridgedOf, knownKey, macsOf } from '../join/join.plan.ts'
 import type { JoinInventory } from '../join/join.schema.ts'
@@ -98,5 +99,6 @@ export function inventoryOf(entries: readonly Entry[], joiningId: string): JoinI
     }),
     macs: Object.fromEntries(records.flatMap(record => macsOf(record).map(mac => [mac, nameOf(record)]))),
     bridged: records.flatMap(record => bridgedOf(record) ?? []),
+    ...hostNetworkInventory(records),
   }
 }

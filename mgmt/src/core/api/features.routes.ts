@@ -17,6 +17,7 @@ const FEATURES: Readonly<Record<string, number>> = {
   'iscsi-discovery-chap': 1,
   'switch-to-virtio': 1,
   'dry-run': 2,
+  'host-networks': 2,
   'iscsi-nonstandard-names': 2,
   'names-as-ids': 2,
   'task-wait': 2,

@@ -7,6 +7,8 @@ export interface RequestToPeer {
   headers?: OutgoingHttpHeaders
   body?: string
   signal?: AbortSignal
+  /** On a new connection, which proves that the member can be reached now. */
+  freshConnection?: boolean
 }
 
 /** The hosts of the cluster, for features that work on several. */

@@ -76,10 +76,12 @@ export function resolveNames(app: FastifyInstance, lookupOf: (collection: string
       | undefined
     const name = holder?.[key]
     const { url = '' } = request.routeOptions
+    // A field such as `hostId` says what it refers to, whatever list it is in.
+    const fields = String(key).endsWith('Id') ? [key, ...path] : path
     const collection =
       place === 'params'
         ? collectionOfParameter(url, String(key))
-        : path.map(each => collectionOfField(String(each), url)).find(Boolean)
+        : fields.map(each => collectionOfField(String(each), url)).find(Boolean)
     if (holder === undefined || typeof name !== 'string' || collection === undefined) return
     const lookup = lookupOf(collection)
     if (!lookup.name.safeParse(name).success) return

@@ -44,7 +44,13 @@ async function setUp(pebbleOptions: Partial<PebbleOptions> = {}) {
   })
   const pair = await store.load()
   const executor = certificateExecutor(store)
-  const executors = { certificate: executor, 'host-name': executor, 'management-network': executor, firewall: executor }
+  const executors = {
+    certificate: executor,
+    'host-name': executor,
+    'management-network': executor,
+    firewall: executor,
+    'host-networks': executor,
+  }
   const changes = createChangeService(core, { bootId: 'boot', hostIds: () => [core.hostId], executors, graceMs: 0 })
   await changes.start()
   const certificates = createCertificateService(store, changes, core.hostId)

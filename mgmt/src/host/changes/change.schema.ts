@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
 
 /** Settings that can lock the administrator out. */
-export const ChangeKind = z.enum(['management-network', 'certificate', 'host-name', 'firewall'])
+export const ChangeKind = z.enum(['management-network', 'certificate', 'host-name', 'firewall', 'host-networks'])
 export type ChangeKind = z.infer<typeof ChangeKind>
 
 /**

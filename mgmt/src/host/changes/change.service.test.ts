@@ -51,7 +51,13 @@ async function service(
 ) {
   const log = pino({ level: 'silent' })
   const core = { store, hostStore: store, log, hostId: HOST, events: { resource: () => {} } } as unknown as Core
-  const executors = { 'management-network': executor, certificate: executor, 'host-name': executor, firewall: executor }
+  const executors = {
+    'management-network': executor,
+    certificate: executor,
+    'host-name': executor,
+    firewall: executor,
+    'host-networks': executor,
+  }
   const changes = createChangeService(core, { bootId, hostIds: () => [HOST], executors, graceMs: 1, retryMs, now })
   open.push(changes)
   await changes.start()

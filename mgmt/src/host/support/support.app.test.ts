@@ -21,6 +21,7 @@ const DATA = [
   'keyboard',
   'extensions',
   'virtual-machines',
+  'host-networks',
   'networks',
   'volumes',
   'images',

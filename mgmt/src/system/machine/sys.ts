@@ -74,9 +74,9 @@ export async function hasKvm(): Promise<boolean> {
 }
 
 /** Names of the physical interfaces, including paravirtual devices. */
-export function listHardwareInterfaces(): string[] {
-  const names = readdirSync('/sys/class/net')
-  return names.filter(name => existsSync(`/sys/class/net/${name}/device`)).sort()
+export function listHardwareInterfaces(directory = '/sys/class/net'): string[] {
+  const names = readdirSync(directory)
+  return names.filter(name => existsSync(`${directory}/${name}/device`)).sort()
 }
 
 export interface Interface {
@@ -127,8 +127,8 @@ export async function readInterface(name: string): Promise<Interface | undefined
 }
 
 /** The physical interfaces by name. */
-export async function readHardwareInterfaces(): Promise<Interface[]> {
-  const found = await Promise.all(listHardwareInterfaces().map(readInterface))
+export async function readHardwareInterfaces(directory?: string): Promise<Interface[]> {
+  const found = await Promise.all(listHardwareInterfaces(directory).map(readInterface))
   return found.filter(each => each !== undefined)
 }
 

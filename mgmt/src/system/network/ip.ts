@@ -1,4 +1,4 @@
-import { access, readFile, writeFile } from 'node:fs/promises'
+import { access, readdir, readFile, writeFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { exec } from '../exec.ts'
 
@@ -47,4 +47,29 @@ export async function isForwarding(): Promise<boolean> {
 /** Enables IPv4 forwarding. */
 export async function enableForwarding(): Promise<void> {
   if (!(await isForwarding())) await writeFile(FORWARDING, '1')
+}
+
+/** Names of all interfaces, active or not. */
+export const interfaceNames = (): Promise<string[]> => readdir('/sys/class/net')
+
+export async function setMtu(name: string, mtu: number): Promise<void> {
+  await exec('ip', ['link', 'set', 'dev', name, 'mtu', String(mtu)])
+}
+
+/** Whether an interface is administratively up (IFF_UP), with or without a link. */
+export async function isEnabled(name: string): Promise<boolean> {
+  return Number(await readFile(`/sys/class/net/${name}/flags`, 'utf8')) % 2 === 1
+}
+
+/** Activates the port of a bridge, which has no address of its own. */
+export async function enableAsPort(name: string): Promise<void> {
+  await setKernelOption('ipv6', name, 'disable_ipv6', 1)
+  await exec('ip', ['link', 'set', 'dev', name, 'up'])
+}
+
+/** Sets an option of an interface, or of `all`. Does nothing for IPv6 if the kernel has none. */
+export async function setKernelOption(family: 'ipv4' | 'ipv6', name: string, option: string, value: number) {
+  await writeFile(`/proc/sys/net/${family}/conf/${name}/${option}`, String(value)).catch(error => {
+    if (family === 'ipv4' || error.code !== 'ENOENT') throw error
+  })
 }

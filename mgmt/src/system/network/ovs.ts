@@ -92,3 +92,8 @@ export async function listPorts(bridge: string): Promise<string[]> {
 export async function deletePort(bridge: string, name: string): Promise<void> {
   await exec('ovs-vsctl', [WAIT, '--if-exists', 'del-port', bridge, name])
 }
+
+/** Runs commands as one transaction. */
+export async function transact(commands: readonly (readonly string[])[]): Promise<void> {
+  if (commands.length > 0) await exec('ovs-vsctl', [WAIT, ...commands.flatMap(command => ['--', ...command])])
+}

@@ -46,6 +46,10 @@ export function createLiveSource(
   snapshotsOf: (vmId: string) => StoredSnapshot[],
 ): LiveSource {
   const migrations = migrationStore(core)
+  /** For the transfer. The requests that decide where the guest runs stay on the management network. */
+  const bulk: typeof peers = {
+    openStream: (hostId, path, signal) => peers.openStream(hostId, path, signal, 'migration'),
+  }
 
   const tell = async (targetId: string, vmId: string, what: PeerRequest) => {
     const { stream } = await request(peers, targetId, pathOf(vmId, what), AbortSignal.timeout(TELL_MS))
@@ -116,7 +120,7 @@ export function createLiveSource(
       const ending = new AbortController()
       const cancel = () => ending.abort(task.signal.reason)
       task.signal.addEventListener('abort', cancel, { once: true })
-      const { stream: session, media } = await request(peers, targetId, pathOf(id, 'receive'), ending.signal)
+      const { stream: session, media } = await request(bulk, targetId, pathOf(id, 'receive'), ending.signal)
       /** Why the target host has ended the migration. */
       let refusal: ApiError | undefined
       void readReply(session).catch(error => {
@@ -126,7 +130,7 @@ export function createLiveSource(
       task.signal.removeEventListener('abort', cancel)
       try {
         await migrations.put(id, migration)
-        const connect = (channel: MoveChannel) => peers.openStream(targetId, pathOf(id, channel), ending.signal)
+        const connect = (channel: MoveChannel) => bulk.openStream(targetId, pathOf(id, channel), ending.signal)
         const copies = new Map(
           config.disks.flatMap(disk => {
             const copy = migration.copies[disk.volumeId]

@@ -35,7 +35,10 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'encrypted-pools',
     ],
   },
-  { title: 'Networking', pages: ['networks', 'overlay-networks', 'host-network', 'certificates', 'reverse-proxy'] },
+  {
+    title: 'Networking',
+    pages: ['networks', 'overlay-networks', 'host-network', 'host-networks', 'certificates', 'reverse-proxy'],
+  },
   {
     title: 'Clusters',
     pages: [

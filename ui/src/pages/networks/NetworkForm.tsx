@@ -2,6 +2,7 @@ import { Field } from '../../ui/Field.tsx'
 import { Input, TextArea } from '../../ui/Input.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Switch } from '../../ui/Switch.tsx'
+import { UplinkField } from '../host-networks/UplinkField.tsx'
 import { derived, type NetworkDraft, type NetworkIssues, vlansOf } from './network-form.ts'
 import { trunkText } from './network-view.ts'
 
@@ -61,6 +62,7 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
       )}
       {draft.type === 'bridged' ? (
         <>
+          <UplinkField value={draft.uplink} error={errors.uplink} onChange={uplink => onChange({ uplink })} />
           <Switch
             label="Trunk"
             hint="Guests tag their own traffic, as a firewall or a router does."

@@ -16,6 +16,7 @@ import { type NetworkDraft, type NetworkIssues, networkDraft, networkIssues, net
 /** Form fields by property of the API's request. */
 const FIELD_OF: Record<string, keyof NetworkDraft> = {
   name: 'name',
+  'config.uplink': 'uplink',
   'config.vlan': 'vlan',
   'config.trunk': 'trunk',
   'config.subnet': 'subnet',

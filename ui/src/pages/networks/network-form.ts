@@ -17,6 +17,8 @@ export type NetworkDraft = {
   name: string
   type: NetworkConfig['type']
   description: string
+  /** Empty for the management uplink. */
+  uplink: string
   vlan: string
   isTrunk: boolean
   /** Empty for all VLANs. */
@@ -42,6 +44,7 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
     name: '',
     type: 'bridged',
     description: '',
+    uplink: '',
     vlan: '',
     isTrunk: false,
     trunk: '',
@@ -55,9 +58,9 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
   const { config } = existing
   const common = { ...blank, name: existing.name, type: config.type, description: config.description }
   if (config.type === 'bridged') {
-    const { vlan, trunk } = config
-    if (trunk === undefined) return { ...common, vlan: String(vlan ?? '') }
-    return { ...common, isTrunk: true, trunk: trunk === ALL ? '' : trunk }
+    const { vlan, trunk, uplink = '' } = config
+    if (trunk === undefined) return { ...common, uplink, vlan: String(vlan ?? '') }
+    return { ...common, uplink, isTrunk: true, trunk: trunk === ALL ? '' : trunk }
   }
   const { subnet } = config
   const addressed = { ...common, subnet, dnsServers: config.dnsServers.join(' ') }
@@ -138,7 +141,10 @@ export function networkRequest(draft: NetworkDraft): Pick<Network, 'name' | 'con
   if (draft.type === 'bridged') {
     const vlans = vlansOf(draft)
     if ('problem' in vlans) throw new Error(vlans.problem)
-    return { name, config: { type: 'bridged', description, ...vlans } }
+    return {
+      name,
+      config: { type: 'bridged', description, ...vlans, ...(draft.uplink !== '' && { uplink: draft.uplink }) },
+    }
   }
   const addressed = { description, subnet: subnetOf(draft), dnsServers: dnsOf(draft) }
   if (draft.type === 'overlay') return { name, config: { type: 'overlay', ...addressed } }

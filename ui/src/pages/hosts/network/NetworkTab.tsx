@@ -7,11 +7,13 @@ import { isOpenChange } from '../../../api/pending-change.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Change, Host, ManagementNetwork } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
+import { Link } from '../../../components/Link.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
+import { paths } from '../../../util/paths.ts'
 import { formatDateTime } from '../../../util/time.ts'
 import { ConfirmWithin } from './ConfirmWithin.tsx'
 import { FirewallForm } from './FirewallForm.tsx'
@@ -19,7 +21,7 @@ import { HostNameCard } from './HostNameCard.tsx'
 import { ManagementForm } from './ManagementForm.tsx'
 import { configOf, draftOf, whyNotSubmit } from './management-form.ts'
 
-function LastChange({ change }: { change: Change }) {
+export function LastChange({ change }: { change: Change }) {
   if (change.status !== 'reverted') return null
   return (
     <Notice tone="info" title={`${change.title}: reverted`}>
@@ -88,6 +90,13 @@ export function NetworkTab({ host }: { host: Host }) {
       {changes.map(change => (
         <LastChange key={change.id} change={change} />
       ))}
+      <p className="text-ink-2">
+        For further uplinks, and for storage and migration networks, see{' '}
+        <Link href={paths.hostNetworks(host.id)} className="underline">
+          Host networks
+        </Link>
+        .
+      </p>
       <Card title="Management network">
         <QueryState query={network} what="the management network">
           {/* A change made elsewhere resets the form. */}

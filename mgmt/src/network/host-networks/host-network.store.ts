@@ -1,0 +1,35 @@
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { openSingleton } from '../../core/kinds/record-store.ts'
+import type { Store } from '../../core/store/store.ts'
+import { networkKind, overlayNetworkKind } from '../network.kind.ts'
+import { hostNetworkRecord, type StoredHostNetworks } from './host-network.kind.ts'
+import { NO_HOST_NETWORKS } from './host-network.rules.ts'
+
+const NOTHING: StoredHostNetworks = { format: 1, config: NO_HOST_NETWORKS, hostIds: [] }
+
+export function hostNetworkStore(store: Store) {
+  const record = openSingleton(store, hostNetworkRecord)
+  const get = async (): Promise<{ value: StoredHostNetworks; revision: number }> =>
+    (await record.get()) ?? { value: NOTHING, revision: 0 }
+  return {
+    get,
+    follow: record.follow,
+    /** Repeats `change` until it is based on the current record; undefined leaves that as it is. */
+    async change(change: (value: StoredHostNetworks, revision: number) => StoredHostNetworks | undefined) {
+      for (;;) {
+        const { value, revision } = await get()
+        const next = change(value, revision)
+        if (next === undefined || (await record.put(next, revision)) !== undefined) return
+      }
+    },
+    /** The networks of VMs on all hosts. */
+    async guestNetworks() {
+      const others = (await readKind(store, networkKind).list()).map(({ name, config }) => ({
+        name,
+        config: config.network,
+      }))
+      return [...others, ...(await readKind(store, overlayNetworkKind).list())]
+    },
+  }
+}
+export type HostNetworkStore = ReturnType<typeof hostNetworkStore>

@@ -1,0 +1,58 @@
+import { pino } from 'pino'
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
+import { NO_WITNESSES } from '../../core/api/roles.ts'
+import { newId } from '../../core/lib/id.ts'
+import { openSqliteStore } from '../../core/store/sqlite.ts'
+import { createSimHostNetworks } from './host-network.driver.sim.ts'
+import { HostNetworkConfig } from './host-network.schema.ts'
+import { hostNetworkStore } from './host-network.store.ts'
+import { localHosts } from './local-hosts.ts'
+
+const hostId = newId()
+const settings = (address: string) => ({
+  hostIds: [hostId],
+  config: HostNetworkConfig.parse({
+    networks: [{ name: 'storage', purposes: ['storage'], subnet: '10.30.0.0/24', hosts: [{ hostId, address }] }],
+  }),
+})
+
+afterEach(() => void vi.useRealTimers())
+
+/** A host with a confirmed address, on which another one is pending. */
+async function hostWithTrial() {
+  const database = openSqliteStore(':memory:')
+  onTestFinished(() => database.close())
+  const store = hostNetworkStore(database)
+  const driver = createSimHostNetworks(() => [])
+  const start = async () => {
+    const local = localHosts(
+      { log: pino({ level: 'silent' }), roles: NO_WITNESSES },
+      { driver, store, hostIds: () => [hostId] },
+    )
+    await local.start()
+    onTestFinished(local.close)
+    return local
+  }
+  const hasAddress = (cidr: string) =>
+    vi.waitFor(async () => expect((await driver.observe(hostId)).ports).toMatchObject([{ cidr }]), 30_000)
+  await store.change(() => ({ format: 1, ...settings('10.30.0.1') }))
+  const local = await start()
+  await store.change(stored => ({ ...stored, trial: { id: newId(), seconds: 600, ...settings('10.30.0.2') } }))
+  await hasAddress('10.30.0.2/24')
+  return { local, start, hasAddress }
+}
+
+it('a host ends a trial by its own clock, although the record still has it', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true })
+  const { local, hasAddress } = await hostWithTrial()
+  vi.advanceTimersByTime(600_000)
+  await hasAddress('10.30.0.1/24')
+  expect(local.trial()).toBeUndefined()
+})
+
+it('a restart of the service ends a trial', async () => {
+  const { local, start, hasAddress } = await hostWithTrial()
+  await local.close()
+  await start()
+  await hasAddress('10.30.0.1/24')
+})

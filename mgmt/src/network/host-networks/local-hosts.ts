@@ -1,0 +1,135 @@
+import type { Core, Service } from '../../core/api/ports.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
+import type { HostNetworkDriver } from './host-network.driver.ts'
+import type { Settings, Trial } from './host-network.kind.ts'
+import { isEmpty, NO_HOST_NETWORKS } from './host-network.rules.ts'
+import type { HostNetworkConfig, HostNetworkState } from './host-network.schema.ts'
+import type { HostNetworkStore } from './host-network.store.ts'
+import { withJoinedHost } from './joining.rules.ts'
+import { layoutOf } from './layout.plan.ts'
+import { type Applied, stateOf } from './state.rules.ts'
+
+export interface LocalHosts extends Service {
+  /** The configuration that is in effect here, confirmed or not. */
+  inEffect(): HostNetworkConfig
+  /** The pending configuration, unless it has ended on this host. */
+  trial(): Trial | undefined
+  /** Returns to the confirmed configuration, without the store. */
+  endTrial(id: string): Promise<void>
+  /** Reads the state of a host now. */
+  look(hostId: string): Promise<HostNetworkState>
+  /** The state at the last check; undefined while nothing is configured. */
+  lastState(hostId: string): HostNetworkState | undefined
+}
+
+/** A check starts no process, and storage waits while an address is missing after a restart of the switch. */
+const CHECK_EVERY_MS = 5_000
+
+const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error)).split('\n').at(-1) ?? ''
+
+/**
+ * Keeps the hosts of this service as the record says. A trial ends by this host's own clock, because it may cut the host
+ * off from the cluster, and with a restart of the service or the host.
+ */
+export function localHosts(
+  { log, roles }: Pick<Core, 'log' | 'roles'>,
+  { driver, store, hostIds }: { driver: HostNetworkDriver; store: HostNetworkStore; hostIds(): string[] },
+): LocalHosts {
+  const inTurn = inTurns()
+  const closing = new AbortController()
+  const applied = new Map<string, Applied>()
+  const states = new Map<string, HostNetworkState>()
+  const ended = new Set<string>()
+  let current: { trial: Trial; timer: NodeJS.Timeout } | undefined
+  let config = NO_HOST_NETWORKS
+  let isFirstRound = true
+  let checks: NodeJS.Timeout | undefined
+
+  const noteTrial = (stored: Trial | undefined) => {
+    if (stored !== undefined && isFirstRound) ended.add(stored.id)
+    isFirstRound = false
+    const trial = stored === undefined || ended.has(stored.id) ? undefined : stored
+    if (trial?.id === current?.trial.id) return
+    clearTimeout(current?.timer)
+    current = trial && { trial, timer: setTimeout(() => void endTrial(trial.id), trial.seconds * 1000).unref() }
+  }
+
+  const addJoined = async (hostId: string) => {
+    const observed = await driver.observe(hostId)
+    // A witness needs neither storage nor migration, and is rarely cabled like the other hosts.
+    const extended = (known: HostNetworkConfig) =>
+      roles.isWitness(hostId) ? known : withJoinedHost(known, hostId, observed)
+    await store.change(stored =>
+      stored.hostIds.includes(hostId)
+        ? undefined
+        : { ...stored, config: extended(stored.config), hostIds: [...stored.hostIds, hostId] },
+    )
+  }
+
+  const converge = async (hostId: string, wanted: Settings, trial: string | null) => {
+    const before = applied.get(hostId)
+    const isClean = before !== undefined && isEmpty(before.config) && before.failure === undefined
+    let failure: string | undefined
+    try {
+      if (isEmpty(wanted.config) && isClean) states.delete(hostId)
+      else if (isEmpty(wanted.config) || wanted.hostIds.includes(hostId))
+        await driver.apply(hostId, layoutOf(wanted.config, hostId, await driver.observe(hostId)))
+      // A host that has joined keeps what it has until its entries are stored, which starts the next round.
+      else if (trial === null) await addJoined(hostId)
+    } catch (error) {
+      failure = reasonOf(error)
+      if (failure !== before?.failure && !isEmpty(wanted.config))
+        log.warn({ err: error }, 'host networks cannot be configured, trying again')
+    }
+    applied.set(hostId, { config: wanted.config, trial, failure })
+    if (!isEmpty(wanted.config)) await look(hostId).catch(() => {})
+  }
+
+  const look = async (hostId: string) => {
+    const tried = applied.get(hostId) ?? { config, trial: null, failure: undefined }
+    const state = stateOf(tried, hostId, await driver.observe(hostId))
+    states.set(hostId, state)
+    return state
+  }
+
+  const round = async () => {
+    if (closing.signal.aborted) return
+    const { value } = await store.get()
+    noteTrial(value.trial)
+    const trial = current?.trial
+    config = (trial ?? value).config
+    for (const hostId of hostIds()) await converge(hostId, trial ?? value, trial?.id ?? null)
+  }
+  /** Calls that arrive during a round share the next one. */
+  let next: Promise<void> | undefined
+  const sync = () => {
+    next ??= inTurn(() => {
+      next = undefined
+      return round()
+    }).catch(error => log.warn({ err: error }, 'the settings of host networks cannot be read'))
+    return next
+  }
+
+  const endTrial = async (id: string) => {
+    ended.add(id)
+    await sync()
+  }
+
+  return {
+    async start() {
+      await sync()
+      await store.follow(() => void sync(), { signal: closing.signal, log })
+      checks = setInterval(() => void sync(), CHECK_EVERY_MS).unref()
+    },
+    async close() {
+      closing.abort()
+      clearInterval(checks)
+      await inTurn(async () => clearTimeout(current?.timer))
+    },
+    inEffect: () => config,
+    trial: () => current?.trial,
+    endTrial,
+    look: hostId => inTurn(() => look(hostId)),
+    lastState: hostId => (isEmpty(config) ? undefined : states.get(hostId)),
+  }
+}

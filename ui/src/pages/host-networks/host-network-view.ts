@@ -1,0 +1,43 @@
+import { named } from '../../../../mgmt/src/network/host-networks/host-network.rules.ts'
+import type { HostLinkState, HostNetworkOverview, HostNetworkPurpose } from '../../api/types.ts'
+import type { Tone } from '../../ui/Badge.tsx'
+
+export type HostEntry = HostNetworkOverview['hosts'][number]
+
+export const MANAGEMENT_UPLINK = 'Management uplink'
+
+export const PURPOSES: Record<HostNetworkPurpose, { label: string; hint: string }> = {
+  storage: { label: 'Storage', hint: 'iSCSI, NFS and other storage systems in this subnet.' },
+  migration: { label: 'Migration', hint: 'Memory and disks of VMs that migrate between hosts.' },
+}
+
+export const LINK_VIEWS: Record<HostLinkState['status'], { tone: Tone; label: string }> = {
+  active: { tone: 'ok', label: 'Active' },
+  degraded: { tone: 'warn', label: 'Degraded' },
+  down: { tone: 'bad', label: 'Down' },
+  failed: { tone: 'bad', label: 'Not applied' },
+  unconfigured: { tone: 'neutral', label: 'Not configured' },
+}
+
+const WORST_FIRST = ['failed', 'down', 'degraded', 'unconfigured'] as const
+
+/** The worst status of an uplink or network on the hosts that respond. */
+export function summaryOf(hosts: readonly HostEntry[], list: 'uplinks' | 'networks', name: string) {
+  for (const status of WORST_FIRST) {
+    const known = hosts.filter(({ isWitness }) => !isWitness || status !== 'unconfigured')
+    const affected = known.filter(({ state }) => named(state?.[list] ?? [], name)?.status === status)
+    if (affected.length === 0) continue
+    const { tone, label } = LINK_VIEWS[status]
+    const where = affected.length === 1 ? affected[0]?.hostName : `${affected.length} hosts`
+    return { tone, label: hosts.length === 1 ? label : `${label} on ${where}` }
+  }
+  return LINK_VIEWS.active
+}
+
+export const vlanText = (vlan: number | null): string => (vlan === null ? 'No VLAN' : `VLAN ${vlan}`)
+
+export function linkText({ up, speedMbps }: { up: boolean; speedMbps: number | null }): string {
+  if (!up) return 'No link'
+  if (speedMbps === null) return 'Link up'
+  return speedMbps < 1000 ? `${speedMbps} Mbit/s` : `${speedMbps / 1000} Gbit/s`
+}
