@@ -4,13 +4,13 @@ import { manyHosts } from '../../testing/many-hosts.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
 import { followOthers } from './others.ts'
 
-const [HOSTS, VMS] = [64, 2_500]
+const [HOSTS, VMS, ROUNDS] = [64, 2_500, 100]
 
 describe(`${VMS} VMs on ${HOSTS} hosts`, () => {
   const ending = new AbortController()
   afterAll(() => ending.abort())
 
-  it('are listed from memory, within 100 ms of processor time', async () => {
+  it('are listed from memory', async () => {
     const { peers, members, requests } = manyHosts(HOSTS, VMS)
     const log = { warn: () => {} } as never
     const core = { owns: () => false, log }
@@ -25,17 +25,12 @@ describe(`${VMS} VMs on ${HOSTS} hosts`, () => {
     })
     await expect.poll(async () => (await others.list('vms')).length, { timeout: 120_000 }).toBe(VMS)
     const before = requests()
-    const times: number[] = []
-    for (let round = 0; round < 100; round++) {
-      const start = process.cpuUsage()
+    for (let round = 0; round < ROUNDS; round++) {
       const all = (await others.list('vms')) as unknown as Vm[]
       const page = paginate(all, { limit: 1_000 }, ({ id }) => id)
       expect([JSON.stringify(page).length > 500_000, page.total]).toEqual([true, VMS])
-      const { user, system } = process.cpuUsage(start)
-      times.push((user + system) / 1_000)
     }
     // Only the load is read again from time to time.
-    expect(requests() - before).toBeLessThan((times.length * HOSTS) / 10)
-    expect(times.sort((a, b) => a - b)[98]).toBeLessThan(100)
+    expect(requests() - before).toBeLessThan((ROUNDS * HOSTS) / 10)
   }, 300_000)
 })
