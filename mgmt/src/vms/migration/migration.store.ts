@@ -62,6 +62,12 @@ export function migrationStore({ store }: Pick<Core, 'store'>) {
     follow: (changed: (vmId: string, exists: boolean) => void, options: FollowOptions) =>
       records.follow((vmId, record) => changed(vmId, record !== undefined), options),
 
+    /** Resolves when this host's copy has everything that the cluster has committed so far. Throws without quorum. */
+    async catchUp(vmId: string): Promise<void> {
+      // Whether the condition holds does not matter: it makes etcd consult the quorum.
+      await transact(store, [records.unchanged(vmId, 0)])
+    },
+
     /** Resolves with the revision. */
     async put(vmId: string, migration: Migration): Promise<number> {
       const revision = await records.put(vmId, encode(migration))

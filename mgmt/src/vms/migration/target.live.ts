@@ -87,7 +87,7 @@ export function createLiveTarget(context: VmContext): LiveTarget {
   const discardIfAbandoned = async (vmId: string) => {
     if (!(await inTurn(vmId, () => isAbandoned(vmId)))) return
     // This host's copy of the store may lack the whole migration, and the guest may run here and nowhere else.
-    await core.store.commit([])
+    await migrationStore(core).catchUp(vmId)
     await inTurn(vmId, async () => {
       if (await isAbandoned(vmId)) await ((await isOurs(vmId)) ? forget(vmId) : drop(vmId))
     })
