@@ -69,7 +69,8 @@ export async function simulatedHost(
     ...app,
     api,
     cluster: async () => Cluster.parse(await app.deps.features.cluster.service.get()),
-    caughtUp: async () => void (await app.deps.core.store.commit([])),
+    // Without a condition, etcd would respond without consulting the quorum.
+    caughtUp: async () => void (await app.deps.core.store.commit([], [{ key: '/none', revision: 0 }])),
     id: app.deps.core.hostId,
     address: `127.0.0.1:${app.deps.config.listen.port}`,
     async run(method, path, body) {
