@@ -13,6 +13,8 @@ const ORDINARY = [
   // A VM ends while its statistics or its screen are read.
   /^libvirtd: .*(Interface not found|domain is not running|Domain not found|Unable to (read from|write to) monitor)/,
   /^libvirtd: .*(Missing monitor reply object|End of file from qemu monitor|domain is no longer running)/,
+  // A VM ends, and libvirt notices that at the socket of its agent first.
+  /^libvirtd: .*(End of file from agent socket|Unable to (read from|write to) agent)/,
   // A regular check meets the shutdown of the host, during which systemd starts nothing.
   /^limiquantixd: .*Transaction for \S+ is destructive/s,
 ]
