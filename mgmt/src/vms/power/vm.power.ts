@@ -1,10 +1,12 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { remainingDisks } from '../lifecycle/vm.spec.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
+import { vmKind } from '../vm.kind.ts'
 import type { VmAction } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { notingReboot } from './vm.reboot.ts'
@@ -99,7 +101,14 @@ export async function startVm(context: VmContext, id: string): Promise<void> {
   await tools.prepareCpu(record)
   // The host may have been put into maintenance since the request.
   context.checks.host(record.hostId)
+  // Its lease may have expired while the steps above waited for storage.
+  await refuseElsewhere(context, id)
   await tools.gate.starting(id, () => driver.act(id, 'start'))
+  // A start that waited for its storage can outlast a failover. The guest is still in its firmware then.
+  if ((await readKind(context.core.store, vmKind).header(id))?.hostId !== record.hostId) {
+    await driver.act(id, 'stop')
+    throw new ApiError('illegal_state', 'Not possible: It has failed over to another host.')
+  }
   await context.awaitNetworks(id)
 }
 
