@@ -52,6 +52,8 @@ export interface MonitoringPort {
   mirror(hostId: string): Promise<HostMirror>
   time(hostId: string): Promise<TimeState>
   update(hostId: string): Promise<HostUpdate>
+  /** Why this host cannot fence itself, while high availability is enabled. */
+  fencingProblem(): string | undefined
   certificate(): Certificate
   cluster(): Promise<Cluster>
   alerts(): Alert[]

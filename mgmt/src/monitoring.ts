@@ -13,6 +13,7 @@ export const monitoringPort = (
   features: () => Pick<
     Features,
     | 'alerts'
+    | 'failover'
     | 'hosts'
     | 'vms'
     | 'storage'
@@ -51,6 +52,7 @@ export const monitoringPort = (
   mirror: async hostId => await features().mirror.service.get(hostId),
   time: async hostId => (await features().time.service.get(hostId)).time.state,
   update: async hostId => await features().updates.service.get(hostId),
+  fencingProblem: () => features().failover.service.fencingProblem(),
   certificate: () => features().certificate.service.describe(),
   cluster: async () => await features().cluster.service.get(),
   alerts: () => features().alerts.service.list(),

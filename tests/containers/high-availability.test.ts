@@ -1,14 +1,14 @@
 import { it } from 'vitest'
+import { FENCING_FAULTS } from '../system/guard.ts'
 import { highAvailabilityStage } from '../system/stages/high-availability.ts'
 import { BRAVO, CHARLIE } from '../system/three-hosts.ts'
-import { KILLED_SERVICE } from './lab/health.ts'
+import { killed } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
 const tolerated = [
-  KILLED_SERVICE,
-  // It is killed while it starts.
-  /^systemd: Failed to start limiquantixd\.service/,
-  /the lease of this host has expired/,
+  ...FENCING_FAULTS,
+  killed('limiquantix-guard'),
+  /^limiquantix-guard: a protected VM cannot be paused/,
 ]
 
 onContainers('three hosts', { name: 'high-availability', tolerated }, hosts => {

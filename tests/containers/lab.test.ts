@@ -3,6 +3,7 @@ import { networkInterfaces } from 'node:os'
 import { expect, it } from 'vitest'
 import { inRepo } from '../lib/paths.ts'
 import { until } from '../lib/wait.ts'
+import { GUARD, HANG_GUARD } from '../system/guard.ts'
 import { soon } from '../system/three-hosts.ts'
 import { faultsIn } from './lab/health.rules.ts'
 import { tolerate } from './lab/health.ts'
@@ -51,16 +52,12 @@ onContainers('a host in a container', { name: 'lab' }, hosts => {
       expect(faults()).toMatch(fault)
   })
 
-  it('is reset by its guard when a VM cannot be killed, and keeps its disks', async () => {
+  it('is reset by its watchdog when its guard hangs, and keeps its disks', async () => {
     const bootId = await output('cat /proc/sys/kernel/random/boot_id')
-    // A zombie, like a VM that waits for its storage, is still there after SIGKILL.
-    await hosts.first.sh(`systemctl stop limiquantixd
-      cd /run/libvirt/qemu && echo '<uuid>stuck</uuid>' >stuck.xml
-      systemd-run sh -c 'sleep 1 & echo $$! >/run/libvirt/qemu/stuck.pid; exec sleep 600'
-      echo '1 stuck' >/run/limiquantix/guard && systemctl start limiquantix-guard`)
+    expect(await output(`systemctl start ${GUARD} && ${HANG_GUARD}`)).toBe('')
     await until('it is reset', () => hosts.first.boots === 2, soon)
     await hosts.first.started()
-    expect(hosts.first.resets).toBe(1)
+    expect(hosts.first.resets).toEqual(['watchdog'])
     expect(await output('cat /proc/sys/kernel/random/boot_id')).not.toBe(bootId)
     await hosts.logIn()
   })

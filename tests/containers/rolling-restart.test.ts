@@ -18,12 +18,12 @@ onContainers('hosts restart one after another', { name: 'rolling-restart' }, hos
     const line = lines.findLast(line => line.includes('"msg":"stopping"')) ?? expect.fail('its service has not stopped')
     return (JSON.parse(line) as { time: number }).time
   }
-  /** Until the other host has failed to renew its lease for so long that it would have fenced itself. */
+  /** Until the other host has failed to renew its lease for so long that it would have paused its VMs. */
   const untilLeaseWouldExpire = async () => {
     // Only the first of several equal failures is logged, and that may be long before the first host is off.
     const since = `--since=${timestamp(stoppedAt())}`
     const journal = () =>
-      hosts.machineOf(BRAVO).journal('--output=cat', since, `--until=${timestamp(Date.now() - TIMES.endMs)}`)
+      hosts.machineOf(BRAVO).journal('--output=cat', since, `--until=${timestamp(Date.now() - TIMES.pauseMs)}`)
     await until(
       'its renewals have failed',
       () => journal().includes('the lease of this host could not be renewed'),

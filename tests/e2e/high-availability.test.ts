@@ -37,7 +37,7 @@ it('high availability is switched on, and each VM says whether it is protected',
   const card = page.getByRole('region', { name: 'High availability' })
   await card.getByRole('switch', { name: /^Restart virtual machines on other hosts/ }).click()
   await card.getByText('If alpha fails, there is no failover', { exact: false }).waitFor()
-  await card.getByRole('row', { name: /^bravo 1 –$/ }).waitFor()
+  await card.getByRole('row', { name: 'bravo 1 Hardware 20 s –' }).waitFor()
   expect(await at.visitor.findingsInBothThemes()).toEqual([])
   await at.visitor.screenshot('high availability')
 
@@ -93,9 +93,9 @@ it('the protected VM of a failed host starts on the other one', async () => {
   await page.getByText('bravo is not responding. The cluster loses quorum if one more host fails.').waitFor()
   const card = page.getByRole('region', { name: 'High availability' })
   await card
-    .getByRole('row', { name: 'bravo 0 Not responding. Other hosts have taken over its protected VMs.' })
+    .getByRole('row', { name: 'bravo 0 Hardware 20 s Not responding. Other hosts have taken over its protected VMs.' })
     .waitFor()
-  await card.getByRole('row', { name: /^alpha 1 –$/ }).waitFor()
+  await card.getByRole('row', { name: 'alpha 1 Hardware – –' }).waitFor()
   await at.visitor.screenshot('the cluster after a failover')
   await page.goto('/tasks')
   await page.getByText('Restart the VMs of bravo on other hosts').first().waitFor()

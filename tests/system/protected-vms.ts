@@ -7,6 +7,7 @@ import { taskDone } from '../lib/tasks.ts'
 import { uploadImage } from '../lib/upload.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, StageContext } from './context.ts'
+import { guardStateOf } from './guard.ts'
 import { guestConsole } from './guest-console.ts'
 import type { Machine } from './machine.ts'
 import { BRAVO, BUSY_MS, CHARLIE, type NfsExport, soon, type ThreeHosts } from './three-hosts.ts'
@@ -90,13 +91,17 @@ export class ProtectedVms {
     return (await this.hosts.api.get<Vm>(`/api/v1/vms/${id}`)).state
   }
 
+  async reportOf(hostName: string): Promise<FailoverState['hosts'][number] | undefined> {
+    return (await this.hosts.api.get<FailoverState>(PATH)).hosts.find(({ name }) => name === hostName)
+  }
+
   /** Until the cluster reports it for its host, whose guard knows of it. The only voting host arms none. */
   async untilProtected(vm: Vm, hostName: string): Promise<void> {
     const isProtected = async () => {
-      const { output } = await this.machineOf(hostName).sh('cat /run/limiquantix/guard')
-      const host = (await this.hosts.api.get<FailoverState>(PATH)).hosts.find(({ name }) => name === hostName)
+      const { term } = await guardStateOf(this.machineOf(hostName))
+      const host = await this.reportOf(hostName)
       const isOnlyVoter = hostName === HOST_NAME && (await this.hosts.cluster()).members.length === 2
-      return (isOnlyVoter || output.includes(vm.id)) && host?.problem === null && host.vms > 0
+      return (isOnlyVoter || term?.vmIds.includes(vm.id)) && host?.problem === null && host.vms > 0
     }
     await until(`${vm.name} is protected on ${hostName}`, isProtected, soon)
   }

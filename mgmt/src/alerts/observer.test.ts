@@ -28,6 +28,13 @@ it('a source that hangs is asked once, and does not hold back the others', async
   expect(asked).toBe(1)
 })
 
+it('a host that cannot fence itself is a problem', async () => {
+  const { seen } = await observerOn('alpha', { fencingProblem: () => 'It cannot fence itself: no watchdog' }).look()
+  expect(seen.map(({ problem }) => problem)).toMatchObject([
+    { title: 'High availability does not protect the VMs of alpha', message: expect.stringContaining('no watchdog') },
+  ])
+})
+
 it('one host ends the alerts of a host that was removed, but not those of a member', async () => {
   const [first, second] = [await observerOn('alpha').look(), await observerOn('bravo').look()]
   expect(first.isObserved({ kind: 'pool-unreachable', hostId: 'removed' })).toBe(true)

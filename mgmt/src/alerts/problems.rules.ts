@@ -99,6 +99,12 @@ export const failedCheck = (host: Named, check: string, reason: string): Problem
   message: `${reason.replace(/\.$/, '')}. See the logs of the host.`,
 })
 
+export function fencingProblems(host: Named, reason: string | undefined): Problem[] {
+  if (reason === undefined) return []
+  const title = `High availability does not protect the VMs of ${host.name}`
+  return [{ ...failedCheck(host, 'fencing', reason), title }]
+}
+
 /**
  * One for all networks of a host, because they usually fail together. The management uplink has a health check. Its kind
  * is one that earlier versions can read.

@@ -80,6 +80,7 @@ export function ownSources(
       look: async () => (host.state.role === 'witness' ? problems.witnessProblems(host, await port.vmsByMac()) : []),
     },
     health: { kinds: ['service'], every: MINUTE / 2, look: async () => failed((await health()).checks) },
+    fencing: { kinds: ['service'], every: 0, look: () => problems.fencingProblems(host, port.fencingProblem()) },
     networks: {
       kinds: ['service'],
       every: 0,

@@ -12,7 +12,7 @@ import { until } from '../../lib/wait.ts'
 import type { Machine, ShellAnswer } from '../../system/machine.ts'
 import type { Terminal } from '../../system/terminal.ts'
 import { LAYERS } from './root.ts'
-import { writeStandIns } from './stand-ins.ts'
+import { WATCHDOG_SECONDS, writeStandIns } from './stand-ins.ts'
 
 const LAB = '/run/lab'
 /** `/lab/shared` in every host. */
@@ -53,13 +53,14 @@ export class Container implements Machine {
   address: string
   fingerprint = ''
   setupCode = ''
-  /** How often its guard has reset it. */
-  resets = 0
+  /** What has reset it, each time. */
+  readonly resets: ('guard' | 'watchdog')[] = []
   /** How often it was powered on, reboots and resets included. */
   boots = 0
   private readonly number: string
   private readonly directory: string
   private nspawn: ChildProcess | undefined
+  private watchdog: NodeJS.Timeout | undefined
   /** Output of systemd-nspawn, and of the product on its console. */
   private said = ''
   private shown = ''
@@ -84,14 +85,36 @@ export class Container implements Machine {
     return `http://${this.address}`
   }
 
-  private watchResets(): void {
-    const pipe = join(this.directory, 'own/sysrq')
+  private listen(name: string, received: (text: string) => void): void {
+    const pipe = join(this.directory, 'own', name)
     execFileSync('mkfifo', [pipe])
-    const requests = new Socket({ fd: openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK), writable: false })
-    requests.unref().on('data', async () => {
-      this.resets += 1
+    const socket = new Socket({ fd: openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK), writable: false })
+    socket.unref().on('data', chunk => received(String(chunk)))
+  }
+
+  private disarm(): void {
+    clearTimeout(this.watchdog)
+    this.watchdog = undefined
+  }
+
+  private watchResets(): void {
+    let isResetting = false
+    const reset = async (cause: Container['resets'][number]) => {
+      if (isResetting || this.nspawn === undefined) return
+      isResetting = true
+      this.resets.push(cause)
       await this.off()
       this.powerOn()
+      isResetting = false
+    }
+    this.listen('sysrq', () => void reset('guard'))
+    this.listen('watchdog', text => {
+      this.disarm()
+      if (text.endsWith('V') || this.nspawn === undefined) return
+      // The test may have been too busy to read the pipe, which it does before the next immediate.
+      const expire = () => setImmediate(() => this.watchdog === timer && void reset('watchdog'))
+      const timer: NodeJS.Timeout = setTimeout(expire, WATCHDOG_SECONDS * 1000).unref()
+      this.watchdog = timer
     })
   }
 
@@ -111,6 +134,7 @@ export class Container implements Machine {
       })
     nspawn.on('exit', code => {
       this.nspawn = undefined
+      this.disarm()
       if (code === WANTS_REBOOT) this.powerOn()
     })
     this.nspawn = nspawn

@@ -21,6 +21,8 @@ export interface StandIn {
   journal?: readonly RegExp[]
 }
 
+export const WATCHDOG_SECONDS = 10
+
 const UNITS = 'etc/systemd/system'
 const script = (text: string) => `#!/bin/sh\nset -eu\n${text.trim()}\n`
 /** A unit that succeeds without doing its work. */
@@ -135,15 +137,18 @@ export const STAND_INS: readonly StandIn[] = [
     },
   },
   {
-    what: "No watchdog: when the guard asks the kernel for a reset, the test's process ends the container and boots it.",
-    coveredBy: ['high-availability'],
+    what: "No watchdog or kernel reset: both are pipes to the test's process, which ends the container and boots it.",
+    coveredBy: ['watchdog', 'high-availability'],
     files: {
       'etc/systemd/system.conf.d/lab.conf': '[Manager]\nRuntimeWatchdogSec=0\nRebootWatchdogSec=0\n',
-      [`${UNITS}/limiquantix-guard.service.d/lab.conf`]: '[Service]\nExecStart=\nExecStart=/bin/sh /run/lab-guard\n',
+      'usr/lib/limiquantix/watchdog': script(''),
+      [`${UNITS}/limiquantix-guard.service.d/lab.conf`]:
+        '[Service]\nEnvironment=SYS_CLASS_WATCHDOG=/lab/watchdogs SYSRQ_TRIGGER=/lab/host/sysrq\n',
+      'lab/watchdogs/watchdog0/identity': 'Software Watchdog\n',
+      'lab/watchdogs/watchdog0/options': '0x8180\n',
+      'lab/watchdogs/watchdog0/timeout': `${WATCHDOG_SECONDS}\n`,
     },
-    atBoot: `
-      ln -s null /dev/watchdog0
-      sed 's,/proc/sysrq-trigger,/lab/host/sysrq,' /usr/lib/limiquantix/guard >/run/lab-guard`,
+    atBoot: 'ln -s /lab/host/watchdog /dev/watchdog0',
   },
   {
     what: 'No NFS client: an export is a directory that all hosts share, which keeps working when a cable is pulled.',

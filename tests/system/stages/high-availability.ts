@@ -3,39 +3,33 @@ import { TIMES } from '../../../mgmt/src/cluster/failover/failover.rules.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { until } from '../../lib/wait.ts'
 import { HOST_NAME } from '../context.ts'
+import { GUARD, guardStateOf, HANG_GUARD, leaseAgeOf, mainPidOf } from '../guard.ts'
 import type { Machine } from '../machine.ts'
 import { ProtectedVms, processOf } from '../protected-vms.ts'
 import { BRAVO, BUSY_MS, type Other, soon, type ThreeHosts } from '../three-hosts.ts'
 
 const SERVICE = 'limiquantixd.service'
-/** The other hosts wait for more than two minutes, and start the VM then. */
-const TAKEN_OVER = { deadlineMs: 2 * BUSY_MS, everyMs: 2_000 }
+/** Other hosts would have taken over by then. */
+const LONG_MS = 42_000
 /** On the console at the beginning of each boot. */
 const FIRMWARE = 'BdsDxe: starting'
 const TEST_MS = 3_600_000
-const SERVICE_PID = `systemctl show --property=MainPID --value ${SERVICE}`
-/**
- * Seven crashes, after which a back-off would have grown to a minute. The loop runs inside the host: the lease is not
- * renewed in the meantime, so any delay of the test would count against it.
- */
-const CRASH_LOOP = `pid=$(${SERVICE_PID})
-for _ in $(seq 7); do
-  [ "$pid" -gt 0 ] && kill -KILL "$pid" || exit 1
-  killed=$pid
-  while [ "$pid" = 0 ] || [ "$pid" = "$killed" ]; do sleep 0.2; pid=$(${SERVICE_PID}); done
-done`
+/** Drops the traffic with the first host, but not that with the NFS server behind it. */
+const ISOLATE = [
+  'nft add table ip isolated',
+  "nft 'add chain ip isolated incoming { type filter hook input priority 0; }'",
+  'nft add rule ip isolated incoming ip saddr 10.0.2.15 drop',
+  "nft 'add chain ip isolated outgoing { type filter hook postrouting priority 0; }'",
+  'nft add rule ip isolated outgoing ip daddr 10.0.2.15 drop',
+].join(' && ')
+
+const GUARD_FILES = '/run/limiquantix/guard'
+/** After an outage, the member of etcd on a host may need half a minute to catch up, and its copy of the store with it. */
+const HAS_CAUGHT_UP = `! systemctl is-active --quiet limiquantix-etcd || printf 'GET /health HTTP/1.0\\r\\n\\r\\n' | timeout 20 openssl s_client -quiet -connect 127.0.0.1:2379 -cert ${GUARD_FILES}/cert.pem -key ${GUARD_FILES}/key.pem 2>/dev/null | grep '"health":"true"'`
 
 const bootOf = async (machine: Machine) => (await machine.sh('cat /proc/sys/kernel/random/boot_id', 20_000)).output
-const serviceOf = async (machine: Machine) => Number((await machine.sh(SERVICE_PID)).output)
-
-/** The deadline of the guard, and the seconds since the renewal that set it. */
-async function leaseOf(machine: Machine): Promise<{ deadline: number; age: number }> {
-  const { output } = await machine.sh("cut -d' ' -f1 /run/limiquantix/guard /proc/uptime")
-  const [deadline = 0, uptime = 0] = output.split(/\s+/).map(Number)
-  return { deadline, age: uptime - deadline + TIMES.resetMs / 1000 }
-}
-const untilLeaseAge = (machine: Machine, seconds: number) =>
-  until(`the lease is ${seconds} s old`, async () => (await leaseOf(machine)).age >= seconds, soon)
+const untilLeaseAge = (machine: Machine, ms: number) =>
+  until(`the lease is ${ms / 1000} s old`, async () => (await leaseAgeOf(machine)) >= ms, soon)
 
 /** What can go wrong on a host that runs a protected and a local VM. Each leaves the protected one running there. */
 function faults(hosts: ThreeHosts, vms: ProtectedVms, host: Other, all: readonly Other[]) {
@@ -48,13 +42,34 @@ function faults(hosts: ThreeHosts, vms: ProtectedVms, host: Other, all: readonly
     const found = await Promise.all(others.map(name => processOf(vms.machineOf(name), vm).catch(() => '')))
     return others.filter((_, index) => found[index] !== '')
   }
+  const run = async (command: string) => {
+    const { code, output } = await machine().sh(command, BUSY_MS)
+    expect(code, output).toBe(0)
+    return output.trim()
+  }
+  const isPaused = async () => (await run(`ps -o stat= -p ${await processOf(machine(), vm)}`)).startsWith('T')
+  const guardLog = () => run(`journalctl --sync; journalctl --boot --output=cat --unit=${GUARD}`)
+  /** In containers, storage keeps working without the link. */
+  const setIsolated = async (isIsolated: boolean) => {
+    if (machine().accelerator === 'container') await machine().setLink(!isIsolated)
+    else await run(isIsolated ? ISOLATE : 'nft delete table ip isolated')
+  }
+  const untilRunsElsewhere = () =>
+    until('it runs on another host', async () => (await runsElsewhere()).length > 0, soon)
   const untilTakenOver = async () => {
-    await until('it runs on another host', async () => (await runsElsewhere()).length > 0, TAKEN_OVER)
-    await until('its new host reports it', async () => (await vms.stateOf(vm)).power === 'running', soon)
+    const isRunning = async () => {
+      const { power, hostName } = await vms.stateOf(vm)
+      return power === 'running' && hostName !== host.name
+    }
+    await until('another host reports it as running', isRunning, soon)
     await vms.expectData(vm)
   }
-  const expectReturn = async () => {
+  const untilBack = async () => {
     await hosts.allOnline()
+    await until('it has caught up', async () => (await machine().sh(HAS_CAUGHT_UP)).code === 0, soon)
+  }
+  const expectReturn = async () => {
+    await untilBack()
     const isForgotten = async () => !(await machine().sh('virsh -q list --all --uuid')).output.includes(vm.id)
     await until('the returned host has removed what it had of the VM', isForgotten, soon)
     const state = await vms.stateOf(vm)
@@ -69,66 +84,87 @@ function faults(hosts: ThreeHosts, vms: ProtectedVms, host: Other, all: readonly
     expect(before).not.toContain('')
     return async () => expect(await look()).toEqual(before)
   }
-  const untilReplaced = (pid: number) =>
-    until('another service runs', async () => ![0, pid].includes(await serviceOf(machine())), soon)
+  /** An emulated host needs longer to start a guard than its watchdog allows. */
+  const crashGuard = async () => {
+    if (machine().accelerator !== 'container') return
+    const pid = await mainPidOf(machine(), GUARD)
+    await run(`kill -KILL ${pid}`)
+    await until('the guard was restarted', async () => (await mainPidOf(machine(), GUARD)) !== pid, soon)
+  }
+  /** Resolves with a check whether the host was reset since. */
+  const watchReset = async () => {
+    const [before, shown] = [await bootOf(machine()), (await machine().console()).length]
+    return async () => {
+      // The boot loader of an emulated host would take a command for keys.
+      if (machine().accelerator !== 'container') return (await machine().console()).includes(FIRMWARE, shown)
+      const now = await bootOf(machine())
+      return /^[0-9a-f-]{36}\n$/.test(now) && now !== before
+    }
+  }
 
   return {
     async prepare() {
       vm = await vms.create(`survivor-${host.name}`, host.name)
       local = await vms.createLocal(`local-${host.name}`, host.name)
       expect((await vms.stateOf(vm)).highAvailability).toEqual({ protected: true, reason: null })
-      expect((await machine().sh('systemctl is-active limiquantix-guard.service')).output).toBe('active\n')
+      expect(await vms.reportOf(host.name)).toMatchObject(
+        machine().accelerator === 'container'
+          ? { watchdog: 'software', failoverSeconds: 35 }
+          : { watchdog: 'hardware', failoverSeconds: 39 },
+      )
+      expect(await run(`grep VmLck /proc/${await mainPidOf(machine(), GUARD)}/status`)).toMatch(/[1-9]\d* kB/)
     },
 
     async serviceFails() {
       const before = await processOf(machine(), vm)
       const expectUntouched = await watchLocalVm()
-      const expectRenewal = async () => {
-        const { deadline } = await leaseOf(machine())
-        await until('it renews the lease', async () => (await leaseOf(machine())).deadline > deadline, soon)
-        await until('it is ready', async () => (await machine().sh(`systemctl is-active ${SERVICE}`)).code === 0, soon)
-      }
-      await machine().sh(`systemctl restart ${SERVICE}`, BUSY_MS)
-      await expectRenewal()
-      const { code, output } = await machine().sh(CRASH_LOOP, BUSY_MS)
-      expect(code, output).toBe(0)
-      await expectRenewal()
-      const hung = await serviceOf(machine())
-      await machine().sh(`kill -STOP ${hung}`)
-      await untilReplaced(hung)
-      await expectRenewal()
-      expect([await processOf(machine(), vm), await runsElsewhere()]).toEqual([before, []])
+      const since = async () => (await guardStateOf(machine())).term?.since ?? expect.fail('there is no term')
+      const stoppedAt = await since()
+      await run(`systemctl stop ${SERVICE}`)
+      await crashGuard()
+      const isLongAfter = async () => (await since()) > stoppedAt + LONG_MS
+      await until('the guard renews the lease without the service', isLongAfter, soon)
+      await run(`systemctl start ${SERVICE}`)
+      expect([await processOf(machine(), vm), await isPaused(), await runsElsewhere()]).toEqual([before, false, []])
       await expectUntouched()
-    },
-
-    async serviceStaysDown() {
-      const expectUntouched = await watchLocalVm()
-      await machine().sh(`systemctl stop ${SERVICE}`, BUSY_MS)
-      await until('the guard has killed it', async () => (await processOf(machine(), vm)) === '', soon)
-      expect((await leaseOf(machine())).age).toBeLessThan(TIMES.takeOverMs / 1000)
-      expect(await runsElsewhere(), 'it did not run twice').toEqual([])
-      await untilTakenOver()
-      await expectUntouched()
-      await machine().sh(`systemctl start ${SERVICE}`, BUSY_MS)
-      await expectReturn()
     },
 
     async isCutOff() {
       const expectUntouched = await watchLocalVm()
-      await machine().setLink(false)
+      const logged = (await guardLog()).length
+      await setIsolated(true)
       try {
-        await untilLeaseAge(machine(), 15)
-        const { deadline } = await leaseOf(machine())
-        await machine().sh(`systemctl restart ${SERVICE}`, BUSY_MS)
-        await until('it is off where it was', async () => (await processOf(machine(), vm)) === '', soon)
-        expect(await runsElsewhere(), 'it did not run twice').toEqual([])
+        await untilLeaseAge(machine(), TIMES.startMs)
+        const { term } = await guardStateOf(machine())
+        await run(`systemctl restart --no-block ${SERVICE}`)
+        await crashGuard()
+        const hasPaused = async () => (await guardStateOf(machine())).paused?.includes(vm.id)
+        await until('the guard has paused it', hasPaused, soon)
         await untilTakenOver()
-        expect([(await leaseOf(machine())).deadline, await processOf(machine(), vm)]).toEqual([deadline, ''])
-        await expectUntouched()
+        expect([(await guardStateOf(machine())).term, await processOf(machine(), vm)]).toEqual([term, ''])
       } finally {
-        await machine().setLink(true)
+        await setIsolated(false)
       }
       await expectReturn()
+      expect((await guardLog()).slice(logged)).toMatch(/has expired: pausing.*is starting a paused VM.*was fenced/s)
+      await expectUntouched()
+    },
+
+    /** Resolves with a check that the same guest runs in the same process. */
+    async watchGuest() {
+      const look = async () => [await processOf(machine(), vm), await vms.bootOf(vm), await runsElsewhere()]
+      const [before, expectUntouched] = [await look(), await watchLocalVm()]
+      return async () => {
+        await until('it has resumed', async () => !(await isPaused()), soon)
+        await untilBack()
+        expect(await look()).toEqual(before)
+        await expectUntouched()
+      }
+    },
+
+    async expectLongPause() {
+      await untilLeaseAge(machine(), LONG_MS)
+      expect(await isPaused()).toBe(true)
     },
 
     async losesPower() {
@@ -138,37 +174,39 @@ function faults(hosts: ThreeHosts, vms: ProtectedVms, host: Other, all: readonly
       await expectReturn()
     },
 
-    /** The host is not connected to the others afterwards. */
-    async cannotKill() {
-      const [before, shown] = [await bootOf(machine()), (await machine().console()).length]
-      await machine().sh(`systemctl stop ${SERVICE}`, BUSY_MS)
-      // A process that its parent does not collect stays, as one does that waits for its storage.
-      const stuck = `sh -c 'sleep 600 & echo $! >/run/libvirt/qemu/stuck.pid; exec sleep 600'`
-      const { code, output } = await machine().sh(
-        [
-          `setsid -f ${stuck} >/dev/null 2>&1`,
-          `echo '<uuid>stuck</uuid>' >/run/libvirt/qemu/stuck.xml`,
-          'echo "$(($(cut -d. -f1 /proc/uptime) + 5)) stuck" >/run/limiquantix/guard.new',
-          'mv /run/limiquantix/guard.new /run/limiquantix/guard',
-        ].join(' && '),
-      )
-      expect(code, output).toBe(0)
-      const hasReset = async () => {
-        // The boot loader of an emulated host would take a command for keys.
-        if (machine().accelerator !== 'container') return (await machine().console()).includes(FIRMWARE, shown)
-        const now = await bootOf(machine())
-        return /^[0-9a-f-]{36}\n$/.test(now) && now !== before
+    async guardHangs() {
+      const hasReset = await watchReset()
+      await machine().setLink(false)
+      try {
+        await run(HANG_GUARD)
+        await untilRunsElsewhere()
+        expect([await hasReset(), await processOf(machine(), vm)]).toEqual([true, ''])
+        await untilTakenOver()
+      } finally {
+        await machine().setLink(true)
       }
+      await expectReturn()
+    },
+
+    /** The host is not connected to the others afterwards. */
+    async cannotPause() {
+      const hasReset = await watchReset()
+      const pid = await processOf(machine(), vm)
+      await machine().setLink(false)
+      // A frozen process does not react to the signal, like one that waits for its storage.
+      const freeze = `cd /sys/fs/cgroup && mkdir stuck && echo ${pid} >stuck/cgroup.procs && echo 1 >stuck/cgroup.freeze`
+      const waitForStorage = 'setsid -f stat -f /run/limiquantix-pools/* >/dev/null 2>&1'
+      await run(machine().accelerator === 'container' ? freeze : waitForStorage)
       await until('the host is reset', hasReset, soon)
     },
   }
 }
 
 const FAULTS = {
-  serviceFails: 'a service that restarts, crashes or hangs costs no VM',
-  isCutOff: 'a host that is cut off fences itself although its service restarts, and its VM starts on another one',
-  serviceStaysDown: 'the guard kills the protected VM of a host without its service, and spares the local one',
+  serviceFails: 'a host keeps its VMs while its service is down and its guard restarts',
+  isCutOff: 'a host that is cut off pauses its VM, and kills it when it starts on another one',
   losesPower: 'the VM of a host without power starts on another one, and stays there when the host is back',
+  cannotPause: 'a host on which a protected VM does not come to rest is reset',
 } as const
 
 /**
@@ -192,19 +230,23 @@ export function highAvailabilityStage(hosts: ThreeHosts, third?: Other): void {
     )
 
     if (beside === undefined) {
-      // Without `serviceFails`: an emulated service needs a minute or more to start, and the guard allows it less.
-      for (const fault of ['isCutOff', 'serviceStaysDown', 'losesPower'] as const)
+      for (const fault of ['serviceFails', 'isCutOff', 'losesPower', 'cannotPause'] as const)
         it(FAULTS[fault], bravo[fault], TEST_MS)
-    } else {
-      for (const [ofService, ofHost] of [
-        ['serviceFails', 'isCutOff'],
-        ['serviceStaysDown', 'losesPower'],
-      ] as const) {
-        const both = async () => void (await Promise.all([beside[ofService](), bravo[ofHost]()]))
-        it(`${FAULTS[ofService]}; ${FAULTS[ofHost]}`, both, TEST_MS)
-      }
+      return
     }
 
-    it('the guard resets a host on which a protected VM cannot be killed', bravo.cannotKill, TEST_MS)
+    it(`${FAULTS.serviceFails}; ${FAULTS.isCutOff}`, { timeout: TEST_MS }, async () => {
+      await Promise.all([beside.serviceFails(), bravo.isCutOff()])
+    })
+    it('without quorum, protected VMs are paused, and resume when it is restored', { timeout: TEST_MS }, async () => {
+      const checks = await Promise.all([bravo.watchGuest(), beside.watchGuest()])
+      const setLinks = (up: boolean) => Promise.all(all.map(host => hosts.machineOf(host).setLink(up)))
+      await setLinks(false)
+      await Promise.all([bravo.expectLongPause(), beside.expectLongPause()]).finally(() => setLinks(true))
+      await Promise.all(checks.map(expectResumed => expectResumed()))
+    })
+    it(FAULTS.losesPower, bravo.losesPower, TEST_MS)
+    it('the watchdog resets a host whose guard hangs, before its VM starts elsewhere', bravo.guardHangs, TEST_MS)
+    it(FAULTS.cannotPause, bravo.cannotPause, TEST_MS)
   })
 }

@@ -14,6 +14,7 @@ import { taskDone, taskEnd } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
 import { HOST_NAME, StageContext } from '../context.ts'
+import { FENCING_FAULTS } from '../guard.ts'
 import { guestConsole } from '../guest-console.ts'
 import type { Machine } from '../machine.ts'
 import { BRAVO, BUSY_MS, type NfsExport, soon, type ThreeHosts } from '../three-hosts.ts'
@@ -26,7 +27,7 @@ const often = { ...soon, everyMs: 300 }
 
 /** What this stage makes the hosts log as errors. */
 export const RECOVERY_FAULTS = [
-  /the lease of this host has expired/,
+  ...FENCING_FAULTS,
   // The migration during which the link fails.
   /^libvirtd: .*keepalive timeout/,
   // The merge that is made to fail.

@@ -735,6 +735,10 @@ export type FailoverState = {
     vms: number
     /** Its protected VMs that were interrupted by a failure */
     awaitingRestart: number
+    /** What resets it when it cannot fence itself. A software watchdog depends on a working kernel */
+    watchdog: 'hardware' | 'software' | null
+    /** How long other hosts wait before they restart its VMs; null when they do not */
+    failoverSeconds: number | null
     /** Why its VMs are not protected, or were not restarted on other hosts */
     problem: string | null
   }>

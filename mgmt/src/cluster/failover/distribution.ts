@@ -2,12 +2,12 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { FailoverPort } from '../../vms/failover/failover.port.ts'
-import { distributorOf, silenceOf, type Times, type Watch } from './failover.rules.ts'
+import type { Times } from './failover.rules.ts'
 import type { FailoverStore, StoredLease } from './failover.store.ts'
 
 export interface Distribution {
-  /** Restarts the VMs of failed hosts on others, if this host is responsible for that. Call it after each renewal. */
-  look(watch: Watch, leases: readonly StoredLease[]): void
+  /** Restarts the VMs of these leases on other hosts. Each has been unchanged for its whole failover delay. */
+  look(expired: readonly StoredLease[]): void
 }
 
 /** Fails over the VMs of failed hosts. Each step is one commit, so another host can take over at any time. */
@@ -24,8 +24,12 @@ export function createDistribution(options: {
   /** Leases whose VMs are being failed over, or whose failover a user has cancelled. */
   const known = new Set<string>()
 
-  const distribute = async ({ lease, revision }: StoredLease, name: string): Promise<void> => {
+  const distribute = async (stored: StoredLease, name: string): Promise<void> => {
+    const { lease } = stored
     const { hostId, turn } = lease
+    // Without the mark, the host would resume its paused VMs when it is back.
+    const revision = lease.fenced ? stored.revision : await store.replace({ ...lease, fenced: true }, stored.revision)
+    if (revision === undefined) return void known.delete(turn)
     const spec = {
       kind: 'cluster.failover',
       title: `Restart the VMs of ${name} on other hosts`,
@@ -34,7 +38,7 @@ export function createDistribution(options: {
       cancellable: true,
     }
     const { id } = await core.tasks.start(spec, async task => {
-      task.log(`${name} has stopped responding, and is fenced: its protected VMs are off`)
+      task.log(`${name} has stopped responding, and is fenced: its protected VMs no longer run`)
       const reasons = new Map<string, string>()
       for (;;) {
         for (const vm of vms().stillOn(hostId, lease.vmIds)) {
@@ -60,24 +64,25 @@ export function createDistribution(options: {
   }
 
   return {
-    look(watch, leases) {
-      if (distributorOf(watch, times) !== core.hostId) return
-      for (const stored of leases) {
+    look(expired) {
+      for (const stored of expired) {
         const { hostId, turn, yields, generation, vmIds } = stored.lease
+        if (known.has(turn)) continue
         const name = options.nameOf(hostId)
-        const isGone = name === undefined && silenceOf(watch, hostId) >= times.takeOverMs
-        if (isGone)
+        if (name === undefined) {
+          known.add(turn)
           store
             .remove(hostId)
             .catch(error => core.log.warn({ err: error }, 'the lease of a removed host could not be deleted'))
-        const mayTake = yields && generation === options.generation() && silenceOf(watch, hostId) >= times.takeOverMs
-        if (!mayTake || name === undefined || hostId === core.hostId || known.has(turn)) continue
+            .finally(() => known.delete(turn))
+        }
+        if (name === undefined || !yields || generation !== options.generation()) continue
         if (vms().stillOn(hostId, vmIds).length === 0) continue
         known.add(turn)
         distribute(stored, name).catch(error => {
           known.delete(turn)
           if (!options.signal.aborted)
-            core.log.error({ err: error, host: name }, 'its VMs could not be restarted on other hosts')
+            core.log.warn({ err: error, host: name }, 'its VMs could not be restarted on other hosts yet')
         })
       }
     },

@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest'
 import {
-  distributorOf,
+  failedHosts,
   hasQuorumWithout,
   losesQuorum,
+  type SeenLease,
   SIM_TIMES,
-  silenceOf,
   TIMES,
+  takeOverDelay,
   type Watch,
   watchLeases,
 } from './failover.rules.ts'
@@ -40,53 +41,54 @@ test('a voter that has failed does not count towards the quorum', () => {
   expect(losesQuorum(all, ['a'])).toBe(true)
 })
 
-/** Looks at the leases of `b` at these times, and renews the own one each time. */
-function look(turns: readonly [at: number, turn: string][]): Watch {
-  const leases = (turn: string, at: number) => [
-    { hostId: 'a', turn: `a${at}` },
-    { hostId: 'b', turn },
-  ]
-  const watch = turns.reduce<Watch | undefined>(
-    (before, [at, turn]) => watchLeases(before, { sentAt: at, at }, leases(turn, at), TIMES),
-    undefined,
-  )
-  return watch ?? expect.fail('no looks')
-}
-const every = (from: number, to: number, turn: string) =>
-  Array.from({ length: (to - from) / 10_000 + 1 }, (_, index): [number, string] => [from + index * 10_000, turn])
+const guard = { orderId: '', sentAt: 0, takeOverMs: 35_000, hasHardwareWatchdog: true, isUnattended: false }
+const renewed = (hostId: string, second: number): SeenLease => ({ hostId, turn: `${hostId}${second}`, guard })
 
-test('a host is silent since its lease was first seen as it is', () => {
-  expect(silenceOf(look([...every(0, 30_000, 'one'), ...every(40_000, 190_000, 'two')]), 'b')).toBe(150_000)
-  expect(silenceOf(look([[0, 'one']]), 'b')).toBe(0)
-  expect(silenceOf(look([[0, 'one']]), 'unknown')).toBe(0)
-})
-
-test('time in which this host was suspended, or had no majority, does not count', () => {
-  const resumed = look([...every(0, 120_000, 'one'), [500_000, 'one'], ...every(510_000, 560_000, 'one')])
-  expect(silenceOf(resumed, 'b')).toBe(60_000)
-})
-
-test('the first host that responds distributes the VMs', () => {
-  expect(distributorOf(look(every(0, 200_000, 'one')), TIMES)).toBe('a')
-  const watch = {
-    at: 100_000,
-    seen: new Map([
-      ['a', { turn: '', since: 0 }],
-      ['b', { turn: '', since: 90_000 }],
-    ]),
+/** The first second at which `b` takes over VMs, and of which hosts. It sees these leases at each second. */
+function firstFailover(leasesAt: (second: number) => SeenLease[]): [number, ...string[]] | undefined {
+  let watch: Watch = new Map()
+  for (let second = 0; second < 600; second++) {
+    const observer = { hostId: 'b', now: second * 1000 }
+    watch = watchLeases(watch, observer, leasesAt(second), TIMES)
+    const failed = failedHosts(watch, observer, TIMES)
+    if (failed.length > 0) return [second, ...failed]
   }
-  expect(distributorOf(watch, TIMES)).toBe('b')
+  return undefined
+}
+
+test('a host has failed when its lease is unchanged for the time that it has published', () => {
+  expect(firstFailover(second => [renewed('a', Math.min(second, 10)), renewed('b', second)])).toEqual([45, 'a'])
 })
 
-test.each([TIMES, SIM_TIMES])('a host has ended its VMs before others start them', times => {
+test('a host of an earlier version keeps its 130 seconds', () => {
+  expect(firstFailover(second => [{ hostId: 'a', turn: 'last' }, renewed('b', second)])).toEqual([130, 'a'])
+})
+
+test('time without quorum does not count, but a leader election does', () => {
+  const without = (from: number, to: number) => (second: number) => [
+    renewed('b', second > from && second < to ? from : second),
+    renewed('c', 0),
+  ]
+  expect(firstFailover(without(5, 300))).toEqual([335, 'c'])
+  expect(firstFailover(without(1, 9))).toEqual([35, 'c'])
+})
+
+test('the first host with a live lease and a working service coordinates', () => {
+  const leases = (isUnattended: boolean) => (second: number) => [
+    { ...renewed('a', second), guard: { ...guard, isUnattended } },
+    renewed('b', second),
+    renewed('c', 0),
+  ]
+  expect([firstFailover(leases(false)), firstFailover(leases(true))]).toEqual([undefined, [35, 'c']])
+})
+
+test.each([TIMES, SIM_TIMES])('a host has paused its VMs before others start them', times => {
   // A VM may start just before that is forbidden, and a renewal may be lost.
   expect(times.startMs).toBeGreaterThan(2 * times.renewMs)
-  expect(times.endMs).toBeGreaterThan(times.startMs)
-  expect(times.resetMs).toBeGreaterThan(times.endMs)
-  expect(times.takeOverMs).toBeGreaterThan(times.resetMs)
+  expect(times.pauseMs).toBeGreaterThan(times.startMs)
+  expect(times.earlier.takeOverMs).toBeGreaterThan(times.pauseMs)
 })
 
-test('a host whose guard has to be started again is reset before others start its VMs', () => {
-  const watchdogMs = 30_000
-  expect(TIMES.takeOverMs).toBeGreaterThan(TIMES.resetMs + watchdogMs + TIMES.renewMs)
+test('an earlier version waits long enough for the slowest watchdog that the guard uses', () => {
+  expect(takeOverDelay(90_000, TIMES)).toBeLessThan(TIMES.earlier.takeOverMs)
 })

@@ -2,26 +2,59 @@
  * The timing of self-fencing and failover. All times are milliseconds of a monotonic clock that includes time in
  * suspend. Clocks of two hosts are never compared. Pure.
  */
+import type { Lease } from './failover.schema.ts'
 
 export interface Times {
+  /** Interval at which the guard and the service check their deadlines. */
+  tickMs: number
   /** Interval between renewals of a lease. */
   renewMs: number
+  /** Interval at which the service checks what its lease should contain. */
+  reviewMs: number
   /** A VM only starts while the last renewal is not older than this. */
   startMs: number
-  /** Without a renewal for this time, a host fences itself: it forces its protected VMs off. */
-  endMs: number
-  /** The guard kills those that still run ten seconds before this time, and resets the host now if one survives. */
-  resetMs: number
-  /**
-   * After this time other hosts take over. The guard itself may hang: then it is started again, or the watchdog resets the
-   * host, half a minute later.
-   */
-  takeOverMs: number
+  /** Without a renewal for this time, the guard pauses the protected VMs. */
+  pauseMs: number
+  /** Time for a VM to pause and for its storage to complete its writes. After that, the guard resets the host. */
+  settleMs: number
+  /** Other hosts wait this much longer than the watchdog of a host needs: clocks drift, and a reset takes time. */
+  marginMs: number
+  /** Without its service for this time, the guard gives up a lease whose VMs are all off. */
+  abandonMs: number
+  /** Hosts of earlier versions, which renew the lease in the service and do not mark the leases of others. */
+  earlier: {
+    /** They have forced their VMs off after this time. */
+    endMs: number
+    /** The wait before their VMs are taken over, and before they take over VMs. */
+    takeOverMs: number
+  }
 }
 
-export const TIMES: Times = { renewMs: 10_000, startMs: 25_000, endMs: 40_000, resetMs: 70_000, takeOverMs: 130_000 }
-/** Simulated hosts share a computer with tests, so they may be slow, but start within seconds. */
-export const SIM_TIMES: Times = { renewMs: 1_000, startMs: 8_000, endMs: 10_000, resetMs: 15_000, takeOverMs: 20_000 }
+export const TIMES: Times = {
+  tickMs: 500,
+  renewMs: 2_000,
+  reviewMs: 5_000,
+  startMs: 10_000,
+  pauseMs: 20_000,
+  settleMs: 8_000,
+  marginMs: 5_000,
+  abandonMs: 60_000,
+  earlier: { endMs: 40_000, takeOverMs: 130_000 },
+}
+/** Simulated hosts share a computer with tests, so they may be slow, but have no watchdog to wait for. */
+export const SIM_TIMES: Times = {
+  ...TIMES,
+  tickMs: 200,
+  renewMs: 1_000,
+  reviewMs: 1_000,
+  startMs: 8_000,
+  pauseMs: 15_000,
+  earlier: { endMs: 10_000, takeOverMs: 20_000 },
+}
+
+/** The wait that a guard publishes: it stops feeding its watchdog when the VMs should be paused, and are not. */
+export const takeOverDelay = (watchdogMs: number, { pauseMs, marginMs }: Times): number =>
+  pauseMs + watchdogMs + marginMs
 
 /**
  * Whether the others have quorum without this host. If not, no host can take over its VMs, so it need not fence itself.
@@ -42,51 +75,53 @@ export function losesQuorum(
   return voters.length > 0 && 2 * remaining.length <= voters.length
 }
 
-/**
- * The time at which a host fences itself, if its last confirmed renewal was sent at `since`. A service that has just
- * started first gets a chance to renew the lease, as far as the guard's deadline allows.
- */
-export function expiryOf(since: number, serviceStart: number | undefined, { renewMs, endMs, resetMs }: Times): number {
-  const latest = since + (endMs + resetMs) / 2
-  return Math.max(since + endMs, Math.min((serviceStart ?? since) + renewMs, latest))
-}
+/** The part of a lease that tells whether it was renewed, and for how long it is valid. */
+export type SeenLease = Pick<Lease, 'hostId' | 'turn' | 'guard'>
 
-/** The part of a lease that tells whether it was renewed. */
-export interface SeenLease {
+/** Since when this host has seen the lease of each host unchanged, by host id. */
+export type Watch = ReadonlyMap<string, { readonly lease: SeenLease; readonly since: number }>
+
+/** The host that watches, and its time. */
+export interface Observer {
   readonly hostId: string
-  readonly turn: string
-}
-
-/** What a host has seen of the leases of all hosts. */
-export interface Watch {
-  /** The last time at which the own lease was renewed. */
-  readonly at: number
-  /** Since when the lease of a host has not changed, by its id. */
-  readonly seen: ReadonlyMap<string, { readonly turn: string; readonly since: number }>
+  readonly now: number
 }
 
 /**
- * Records the leases as they are after this host has renewed its own, which took from `sentAt` to `at`. Only then is
- * its view known to be current. Time without a current view does not count against other hosts: they may have been
- * unable to renew too.
+ * Records the leases in this host's copy of the store. That is only current while its own lease changes there. Time
+ * without a current view does not count against other hosts: they may have been unable to renew too.
  */
-export function watchLeases(
-  before: Watch | undefined,
-  { sentAt, at }: { sentAt: number; at: number },
-  leases: readonly SeenLease[],
-  { startMs }: Pick<Times, 'startMs'>,
-): Watch {
-  const isContinuous = before !== undefined && sentAt - before.at <= startMs
-  const seen = leases.map(({ hostId, turn }) => {
-    const known = isContinuous ? before.seen.get(hostId) : undefined
-    return [hostId, known?.turn === turn ? known : { turn, since: at }] as const
-  })
-  return { at, seen: new Map(seen) }
+export function watchLeases(before: Watch, observer: Observer, leases: readonly SeenLease[], times: Times): Watch {
+  const isContinuous = silenceOf(before, observer.hostId, observer.now) < times.pauseMs
+  const turnOf = (hostId: string) => before.get(hostId)?.lease.turn
+  const own = leases.find(({ hostId }) => hostId === observer.hostId)
+  const startsAnew = !isContinuous && own?.turn !== turnOf(observer.hostId)
+  return new Map(
+    leases.map(lease => {
+      const known = startsAnew || lease.turn !== turnOf(lease.hostId) ? undefined : before.get(lease.hostId)
+      return [lease.hostId, { lease, since: known?.since ?? observer.now }]
+    }),
+  )
 }
 
-/** For how long a host has not renewed its lease, as far as this one knows. */
-export const silenceOf = ({ at, seen }: Watch, hostId: string): number => at - (seen.get(hostId)?.since ?? at)
+/** For how long a host has not renewed its lease, as far as this one knows; for ever without a lease. */
+const silenceOf = (watch: Watch, hostId: string, now: number): number =>
+  now - (watch.get(hostId)?.since ?? Number.NEGATIVE_INFINITY)
 
-/** The host that coordinates failover: the first one with a live lease. Any other host could do it too. */
-export const distributorOf = (watch: Watch, { endMs }: Pick<Times, 'endMs'>): string | undefined =>
-  [...watch.seen.keys()].filter(id => silenceOf(watch, id) < endMs).sort()[0]
+/** How long a lease has to stay unchanged before its VMs may be taken over. */
+export const takeOverDelayOf = ({ guard }: Pick<Lease, 'guard'>, times: Times): number =>
+  guard?.takeOverMs ?? times.earlier.takeOverMs
+
+/**
+ * The hosts whose VMs are paused or off for certain, if the observer coordinates failover. That is the first host with
+ * a live lease and a working service; any other host could do it too.
+ */
+export function failedHosts(watch: Watch, { hostId, now }: Observer, times: Times): string[] {
+  const all = [...watch.values()]
+  const [coordinator] = all
+    .filter(({ lease: { guard }, since }) => now - since < (guard === undefined ? times.earlier.endMs : times.pauseMs))
+    .flatMap(({ lease }) => (lease.guard?.isUnattended ? [] : [lease.hostId]))
+    .sort()
+  if (coordinator !== hostId || silenceOf(watch, hostId, now) >= times.pauseMs) return []
+  return all.flatMap(({ lease, since }) => (now - since >= takeOverDelayOf(lease, times) ? [lease.hostId] : []))
+}

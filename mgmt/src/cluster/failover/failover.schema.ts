@@ -15,6 +15,14 @@ export const FailoverState = FailoverSettings.extend({
       responds: z.boolean(),
       vms: z.number().int().meta({ description: 'Running VMs that restart on other hosts if this host fails' }),
       awaitingRestart: z.number().int().meta({ description: 'Its protected VMs that were interrupted by a failure' }),
+      watchdog: z.enum(['hardware', 'software']).nullable().meta({
+        description: 'What resets it when it cannot fence itself. A software watchdog depends on a working kernel',
+      }),
+      failoverSeconds: z
+        .number()
+        .int()
+        .nullable()
+        .meta({ description: 'How long other hosts wait before they restart its VMs; null when they do not' }),
       problem: z
         .string()
         .nullable()
@@ -34,7 +42,7 @@ export const Lease = z.strictObject({
    * A cluster that was recovered from a loss of quorum does not know the leases that the other hosts have stored since.
    */
   generation: z.number().int(),
-  /** Whether the host forces these VMs off when it cannot renew the lease. Only then may other hosts restart them. */
+  /** Whether the host pauses or ends these VMs when it cannot renew the lease. Only then may other hosts restart them. */
   yields: z.boolean(),
   /** Its running protected VMs, in start order. */
   vmIds: z.array(Id),
@@ -42,5 +50,21 @@ export const Lease = z.strictObject({
   problem: z.string().nullable(),
   /** The host reboots or powers off as planned. Earlier versions do not report it. */
   shuttingDown: z.boolean().optional(),
+  /** Added by the guard. Absent when the service renews the lease, as in earlier versions. */
+  guard: z
+    .strictObject({
+      /** The order of the service that the lease was made from. */
+      orderId: z.string(),
+      /** When it was sent, by the clock of its host. */
+      sentAt: z.number(),
+      /** Once the lease is unchanged for this long, its VMs are paused or the host has been reset. */
+      takeOverMs: z.number().int(),
+      hasHardwareWatchdog: z.boolean(),
+      /** The service of the host is down, or its copy of the store has stalled. */
+      isUnattended: z.boolean(),
+    })
+    .optional(),
+  /** Set by another host before it takes over a VM. The host of the lease then kills its paused VMs. */
+  fenced: z.boolean().optional(),
 })
 export type Lease = z.infer<typeof Lease>

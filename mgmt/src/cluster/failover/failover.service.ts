@@ -3,14 +3,15 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import type { Revised } from '../../core/kinds/record-store.ts'
 import type { FailoverPort } from '../../vms/failover/failover.port.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import { type Member, memberStore } from '../membership/member.store.ts'
 import { createDistribution } from './distribution.ts'
-import { type Times, type Watch, watchLeases } from './failover.rules.ts'
-import type { FailoverSettings, FailoverState } from './failover.schema.ts'
-import { failoverStore } from './failover.store.ts'
-import type { GuardDriver } from './guard.driver.ts'
+import { failedHosts, type Times, type Watch, watchLeases } from './failover.rules.ts'
+import type { FailoverSettings, FailoverState, Lease } from './failover.schema.ts'
+import { failoverStore, type StoredLease } from './failover.store.ts'
+import type { GuardDriver } from './guard/guard.driver.ts'
 import { createPlannedDowntime, type DowntimePorts } from './planned-downtime.ts'
 import type { ProtectionPort } from './protection.port.ts'
 import { createProtections } from './protection.ts'
@@ -23,9 +24,12 @@ const LAST_MS = 3_000
 const SHUTDOWN_MS = 15_000
 /** VMs change several times when they start. */
 const SOON_MS = 500
+const POLL_MS = 100
 
 export interface FailoverService extends Service, ProtectionPort {
   get(): Promise<FailoverState>
+  /** Why this host cannot fence itself, while high availability is enabled. */
+  fencingProblem(): string | undefined
   /** Throws `illegal_state` on a host without a cluster. */
   set(settings: FailoverSettings): Promise<FailoverState>
 }
@@ -38,6 +42,7 @@ export function createFailoverService(
     times: Times
     vms(): FailoverPort
     generation(): number | undefined
+    etcdCluster(): string | undefined
     isHostStopping(): Promise<boolean>
   },
 ): FailoverService {
@@ -63,6 +68,7 @@ export function createFailoverService(
     guard,
     protections,
     members: readMembers,
+    etcdCluster: options.etcdCluster,
     whySuspended: downtime.whySuspended,
     isShuttingDown: () => isShuttingDown,
   })
@@ -72,38 +78,59 @@ export function createFailoverService(
   /** Undefined until it was read. */
   let enabled: boolean | undefined
   const isOn = () => enabled !== false && isMember()
-  let watch: Watch | undefined
+  const leases = new Map<string, StoredLease>()
+  let watch: Watch = new Map()
+  let heldLease = false
   let wake = Promise.withResolvers<void>()
   let working: Promise<unknown> = Promise.resolve()
 
-  const renew = async () => {
-    const heldLease = fencing.holdsLease()
-    const renewed = await fencing.renew()
-    // Autostart waits for this.
-    if (!heldLease) core.events.resource('hosts', core.hostId, 'updated')
-    const leases = await store.leases()
-    const seen = leases.map(({ lease: { hostId, turn } }) => ({ hostId, turn }))
-    watch = watchLeases(watch, renewed, seen, times)
-    distribution.look(watch, leases)
+  const noteLease = (hostId: string, found: Revised<Lease> | undefined) => {
+    if (found === undefined) leases.delete(hostId)
+    else leases.set(hostId, { lease: found.value, revision: found.revision })
+    if (hostId !== core.hostId) return
+    try {
+      fencing.noteLease(found?.value)
+    } catch (error) {
+      core.log.warn({ err: error }, 'the fencing guard is not receiving heartbeats')
+    }
   }
-  const turn = async () => {
-    if (isOn()) return await renew()
-    watch = undefined
-    await fencing.withdraw()
-    protections.forget()
+  const tick = () => {
+    if (!isOn()) {
+      watch = new Map()
+      heldLease = false
+      return
+    }
+    const observer = { hostId: core.hostId, now: guard.now() }
+    const seen = [...leases.values()].map(({ lease }) => lease)
+    watch = watchLeases(watch, observer, seen, times)
+    // The members are known after the first review.
+    if (members.length > 0) distribution.look(failedHosts(watch, observer, times).flatMap(id => leases.get(id) ?? []))
+    const holdsLease = fencing.holdsLease()
+    // Autostart waits for this.
+    if (holdsLease && !heldLease) core.events.resource('hosts', core.hostId, 'updated')
+    heldLease = holdsLease
+  }
+
+  /** False when it has to be repeated soon. */
+  const turn = async (): Promise<boolean> => {
+    if (!isOn()) {
+      protections.forget()
+      return await fencing.withdraw()
+    }
+    await fencing.review()
+    return true
   }
   const run = async () => {
     let failure = ''
     while (!signal.aborted) {
       const { promise: woken } = wake
-      let pauseMs = times.renewMs
+      let pauseMs = times.renewMs / 2
       try {
-        await turn()
+        if (await turn()) pauseMs = times.reviewMs
         failure = ''
       } catch (error) {
-        if (String(error) !== failure) core.log.warn({ err: error }, 'the lease of this host could not be renewed')
+        if (String(error) !== failure) core.log.warn({ err: error }, 'the lease of this host could not be updated')
         failure = String(error)
-        pauseMs = times.renewMs / 5
       }
       const over = new AbortController()
       await Promise.race([woken, delay(pauseMs, undefined, { signal: over.signal }).catch(() => {})])
@@ -113,7 +140,7 @@ export function createFailoverService(
   }
   const lookNow = () => wake.resolve()
   let isDue = false
-  /** Renew soon, so that the other hosts know which VMs are running. */
+  /** Review the lease soon, so that the other hosts know which VMs are running. */
   const lookSoon = () => {
     if (isDue || signal.aborted || !enabled || !isMember()) return
     isDue = true
@@ -128,11 +155,13 @@ export function createFailoverService(
     if (!enabled) return { enabled, hosts: [] }
     const leases = (await store.leases()).map(({ lease }) => lease)
     const { members } = await options.cluster()
-    return { enabled, hosts: hostReports(members, leases, (hostId, vmIds) => vms().stillOn(hostId, vmIds).length) }
+    const countOn = (hostId: string, vmIds: readonly string[]) => vms().stillOn(hostId, vmIds).length
+    return { enabled, hosts: hostReports(members, leases, countOn, times) }
   }
 
   return {
     get,
+    fencingProblem: () => (isOn() && !core.roles.isWitness(core.hostId) ? fencing.guardProblem() : undefined),
     async set(settings) {
       if (!isMember()) throw new ApiError('illegal_state', 'This host is not in a cluster yet.')
       await store.put(settings)
@@ -161,6 +190,7 @@ export function createFailoverService(
       }
       enabled = (await store.settings()).enabled
       await store.followSettings(note, { signal, log: core.log })
+      await store.followLeases(noteLease, { signal, log: core.log })
       await downtime.watch(lookNow, signal)
       core.events.subscribe(
         undefined,
@@ -168,8 +198,12 @@ export function createFailoverService(
         () => {},
       )
       const check = setInterval(() => {
-        fencing.fenceIfExpired().catch(error => core.log.error({ err: error }, 'self-fencing has failed'))
-      }, times.renewMs / 10)
+        try {
+          tick()
+        } catch (error) {
+          core.log.error({ err: error }, 'the leases of the hosts cannot be checked')
+        }
+      }, times.tickMs)
       signal.addEventListener('abort', () => clearInterval(check), { once: true })
       working = run()
     },
@@ -181,13 +215,16 @@ export function createFailoverService(
       const last = async () => {
         await working
         // A host that was shut down has no VMs that others should start.
-        if (isOn()) await fencing.renew()
+        if (!isOn()) return
+        await fencing.review()
+        while (!(await fencing.isPublished())) await delay(POLL_MS, undefined, { signal: late })
         if (!isShuttingDown) return
         await downtime
           .untilOthersSuspend(late)
           .catch(error => core.log.warn({ err: error }, 'other hosts have not suspended self-fencing'))
       }
       await Promise.race([last().catch(() => {}), once(late, 'abort')])
+      await guard.close()
     },
   }
 }

@@ -5,13 +5,7 @@ import type { Store } from '../../core/store/store.ts'
 import { FailoverSettings, Lease } from './failover.schema.ts'
 
 const settingsRecord = defineRecord({ key: 'settings/high-availability', schema: FailoverSettings, scope: 'cluster' })
-// A host whose copy has stalled, as on a full disk, must still be able to renew its lease.
-const leaseRecord = defineRecord({
-  key: 'settings/failover-lease-',
-  schema: Lease,
-  scope: 'cluster',
-  hasOneWriter: true,
-})
+export const leaseRecord = defineRecord({ key: 'settings/failover-lease-', schema: Lease, scope: 'cluster' })
 
 const DISABLED: FailoverSettings = { enabled: false }
 
@@ -34,6 +28,10 @@ export function failoverStore(store: Store) {
       if (found !== undefined) await settings.put(found.value, found.revision)
     },
     lease: async (hostId: string): Promise<Lease | undefined> => (await leases.get(hostId))?.value,
+    async storedLease(hostId: string): Promise<StoredLease | undefined> {
+      const found = await leases.get(hostId)
+      return found && { lease: found.value, revision: found.revision }
+    },
     leases: async (): Promise<StoredLease[]> =>
       (await leases.list()).map(({ value, revision }) => ({ lease: value, revision })),
     followLeases: leases.follow,
@@ -44,7 +42,8 @@ export function failoverStore(store: Store) {
       // Whether the condition holds does not matter: without one, etcd would respond without asking the majority.
       await transact(store, [leases.unchanged(hostId, 0)])
     },
-    renew: async (lease: Lease): Promise<void> => void (await leases.put(lease.hostId, lease)),
+    /** Resolves with the new revision; undefined when the lease is no longer at `revision`. */
+    replace: (lease: Lease, revision: number): Promise<number | undefined> => leases.put(lease.hostId, lease, revision),
     remove: async (hostId: string): Promise<void> => void (await leases.delete(hostId)),
   }
 }

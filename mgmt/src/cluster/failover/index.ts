@@ -1,17 +1,40 @@
+import { keyOf } from '../../core/kinds/keys.ts'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
 import { isSystemStopping } from '../../system/systemd/systemctl.ts'
+import { vmKind } from '../../vms/vm.kind.ts'
 import { failoverRoutes } from './failover.routes.ts'
 import { SIM_TIMES, TIMES } from './failover.rules.ts'
 import { createFailoverService, type FailoverService } from './failover.service.ts'
-import { createGuard } from './guard.driver.linux.ts'
-import { createSimGuard } from './guard.driver.sim.ts'
+import { leaseRecord } from './failover.store.ts'
+import { createGuardUnit } from './guard/guard.driver.linux.ts'
+import { createSimGuard } from './guard/guard.driver.sim.ts'
+import type { GuardDriver } from './guard/guard.driver.ts'
+import { storeLink } from './guard/link.store.ts'
 
-export function failoverFeature({ core, config, sim, local }: FeatureContext, ports: Ports): Feature<FailoverService> {
+const guardUnit = ({ core, config, local }: FeatureContext): GuardDriver =>
+  createGuardUnit(config.runDir, async () => {
+    const endpoints = local.current?.membership.endpoints
+    const keys = { leaseKey: keyOf(leaseRecord, core.hostId), vmKeyPrefix: keyOf(vmKind) }
+    return endpoints && { access: { ...keys, endpoints }, tls: local.files }
+  })
+
+const simGuard = ({ core }: FeatureContext, ports: Ports): GuardDriver =>
+  createSimGuard({
+    link: storeLink(core.store, core.hostId),
+    times: SIM_TIMES,
+    log: (level, message) => core.log[level === 'info' ? 'info' : 'warn'](message),
+    isOn: vmId => ports.failover.ownVms().some(({ id, isOn }) => id === vmId && isOn),
+    end: vmId => ports.failover.end(vmId),
+  })
+
+export function failoverFeature(context: FeatureContext, ports: Ports): Feature<FailoverService> {
+  const { core, sim, local } = context
   const service = createFailoverService(core, {
-    guard: sim ? createSimGuard() : createGuard(config.runDir),
+    guard: sim ? simGuard(context, ports) : guardUnit(context),
     times: sim ? SIM_TIMES : TIMES,
     vms: () => ports.failover,
     generation: () => local.current?.membership.generation,
+    etcdCluster: () => local.current?.store.cluster()?.toString(),
     cluster: () => ports.cluster.get(),
     // A simulated host ends with its service.
     isHostStopping: sim ? async () => true : isSystemStopping,

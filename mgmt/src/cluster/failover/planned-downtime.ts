@@ -15,7 +15,7 @@ const POLL_MS = 100
 
 /**
  * A planned reboot or shutdown can cost the cluster its quorum, as it always does for the voting host in a two-host
- * cluster. The other hosts could not renew their leases and would fence themselves, so they suspend self-fencing first:
+ * cluster. The other hosts could not renew their leases and would pause their VMs, so they suspend self-fencing first:
  * they store a lease that forbids taking over their VMs.
  */
 export interface PlannedDowntime {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { TIMES } from './failover.rules.ts'
 import { hostReports } from './report.rules.ts'
 
 const NAMES = ['alpha', 'bravo', 'charlie']
@@ -12,7 +13,8 @@ function report(down: string[], leased: Record<string, string[]>, owners: Record
     status: down.includes(id) ? ('unreachable' as const) : ('online' as const),
   }))
   const leases = NAMES.map(hostId => ({ hostId, yields: true, vmIds: leased[hostId] ?? [], problem: null }))
-  const reports = hostReports(members, leases, (hostId, vmIds) => vmIds.filter(id => owners[id] === hostId).length)
+  const countOn = (hostId: string, vmIds: readonly string[]) => vmIds.filter(id => owners[id] === hostId).length
+  const reports = hostReports(members, leases, countOn, TIMES)
   return reports.map(({ vms, awaitingRestart, problem }) => [vms, awaitingRestart, problem])
 }
 
@@ -41,5 +43,21 @@ test('without quorum no VM is reported as protected', () => {
     [0, 1, 'No quorum. It keeps 1 protected VM off until quorum is restored.'],
     [0, 2, 'Not responding. Its 2 protected VMs cannot restart on other hosts without quorum.'],
     [0, 0, 'Not responding.'],
+  ])
+})
+
+test('each host reports its watchdog, and how long the others wait for it', () => {
+  const members = NAMES.map(id => ({ id, name: id, voter: true, status: 'online' as const }))
+  const guard = { orderId: '', sentAt: 0, takeOverMs: 35_000, hasHardwareWatchdog: false, isUnattended: false }
+  const lease = { yields: true, vmIds: [], problem: null }
+  const leases = [
+    { ...lease, hostId: 'alpha', guard },
+    { ...lease, hostId: 'bravo', guard: { ...guard, hasHardwareWatchdog: true }, yields: false },
+    { ...lease, hostId: 'charlie' },
+  ]
+  expect(hostReports(members, leases, () => 0, TIMES)).toMatchObject([
+    { watchdog: 'software', failoverSeconds: 35 },
+    { watchdog: 'hardware', failoverSeconds: null },
+    { watchdog: null, failoverSeconds: 130 },
   ])
 })

@@ -1,4 +1,5 @@
 import type { ClusterMember } from '../cluster.schema.ts'
+import { type Times, takeOverDelayOf } from './failover.rules.ts'
 import type { FailoverState, Lease } from './failover.schema.ts'
 
 type Member = Pick<ClusterMember, 'id' | 'name' | 'status' | 'voter'>
@@ -20,14 +21,24 @@ function ofFailedHost(listed: number, remaining: number, canRestart: boolean): s
     : `Not responding. Its ${counted(remaining)} cannot restart on other hosts without quorum.`
 }
 
+function fencingOf(
+  lease: Pick<Lease, 'yields' | 'guard'> | undefined,
+  times: Times,
+): Pick<HostReport, 'watchdog' | 'failoverSeconds'> {
+  const failoverSeconds = lease?.yields ? Math.ceil(takeOverDelayOf(lease, times) / 1000) : null
+  if (lease?.guard === undefined) return { watchdog: null, failoverSeconds }
+  return { watchdog: lease.guard.hasHardwareWatchdog ? 'hardware' : 'software', failoverSeconds }
+}
+
 /**
  * The state of high availability on each host. A lease is only as current as its last renewal: that of a failed host
  * still lists the VMs that others have taken over. `countOn` returns how many of these VMs still belong to a host.
  */
 export function hostReports(
   members: readonly Member[],
-  leases: readonly Pick<Lease, 'hostId' | 'yields' | 'vmIds' | 'problem'>[],
+  leases: readonly Pick<Lease, 'hostId' | 'yields' | 'vmIds' | 'problem' | 'guard'>[],
   countOn: (hostId: string, vmIds: readonly string[]) => number,
+  times: Times,
 ): HostReport[] {
   const hasQuorum = spareVotes(members) >= 0
   return members.map(({ id, name, status }) => {
@@ -35,13 +46,16 @@ export function hostReports(
     const { vmIds = [], yields = false } = lease ?? {}
     const remaining = countOn(id, vmIds)
     const responds = status !== 'unreachable'
-    const interrupted = (problem: string) => ({ id, name, responds, vms: 0, awaitingRestart: remaining, problem })
+    const host = { id, name, responds, ...fencingOf(lease, times) }
+    const interrupted = (problem: string) => ({ ...host, vms: 0, awaitingRestart: remaining, problem })
     if (!responds && hasQuorum && !yields && remaining > 0)
       return interrupted(`Not responding. Failover was suspended for it, so it keeps its ${counted(remaining)}.`)
     if (!responds) return interrupted(ofFailedHost(vmIds.length, remaining, hasQuorum && yields))
     if (!hasQuorum && yields && remaining > 0)
-      return interrupted(`No quorum. It keeps ${counted(remaining)} off until quorum is restored.`)
+      return interrupted(
+        `No quorum. It keeps ${counted(remaining)} ${lease?.guard ? 'paused' : 'off'} until quorum is restored.`,
+      )
     const problem = lease === undefined ? 'High availability is not active on it yet.' : lease.problem
-    return { id, name, responds, vms: remaining, awaitingRestart: 0, problem }
+    return { ...host, vms: remaining, awaitingRestart: 0, problem }
   })
 }

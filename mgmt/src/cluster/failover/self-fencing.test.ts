@@ -1,338 +1,204 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
-import { CopyBehindError, type Entry, OutcomeUnknownError, type Store } from '../../core/store/store.ts'
+import type { Store } from '../../core/store/store.ts'
 import { type TestCore, testCore } from '../../testing/core.ts'
 import type { FailoverPort, OwnVm } from '../../vms/failover/failover.port.ts'
 import { TIMES } from './failover.rules.ts'
 import { failoverStore } from './failover.store.ts'
-import type { GuardOrder } from './guard.driver.ts'
+import type { GuardState, Order } from './guard/guard.rules.ts'
 import { createSelfFencing, type SelfFencing } from './self-fencing.ts'
 
-const [VM, OTHER] = [newId(), newId()]
+/** The service's part alone: the tests stand in for the guard. `random-runs.test.ts` has both together. */
+
+const VM = newId()
 let core: TestCore
 let now: number
-let order: GuardOrder | undefined
-let hypervisorResponds: boolean
-let suspension: string | undefined
-let isMember: boolean
-let on: Set<string>
-let resumed: string[]
-let voters: string[]
-/** Thrown by a commit, before or after it was stored. `onlyWrites` lets those without a change succeed. */
-let failure: { error: Error; isStored: boolean; onlyWrites?: boolean } | undefined
-let canEnd: boolean
-/** Why only this host can run the VM. */
-let bound: string | null
+let host: {
+  order?: Order | undefined
+  state: GuardState
+  on: string[]
+  resumed: string[]
+  guardError?: Error
+  hasQuorum: boolean
+  hypervisorResponds: boolean
+  isMember: boolean
+  isOnlyVoter: boolean
+  suspension?: string | undefined
+  /** Why only this host can run the VM. */
+  bound: string | null
+}
 let fencing: SelfFencing
 
 /** A service on this host; another one after it was restarted. */
 function start(): SelfFencing {
-  const copy = new Map<string, Entry | undefined>()
   const store: Store = {
     ...core.store,
-    async get(key) {
-      // A copy that cannot be written keeps what it had.
-      if (!(failure?.error instanceof CopyBehindError) || !copy.has(key)) copy.set(key, await core.store.get(key))
-      return copy.get(key)
-    },
-    async commit(...change) {
-      if (failure?.onlyWrites && change[0].length === 0) return await core.store.commit(...change)
-      if (failure === undefined || failure.isStored) {
-        const result = await core.store.commit(...change)
-        if (failure === undefined) return result
-      }
-      throw failure.error
-    },
+    commit: (...change) => (host.hasQuorum ? core.store.commit(...change) : Promise.reject(new Error('no quorum'))),
   }
   const vms: Partial<FailoverPort> = {
     ownVms() {
-      if (!hypervisorResponds) throw new ApiError('unavailable', 'libvirt does not respond')
-      return [VM, OTHER].map(id => ({ id, isOn: on.has(id) }) as OwnVm)
-    },
-    async end(id) {
-      if (!canEnd) throw new Error('the process does not end')
-      on.delete(id)
+      if (!host.hypervisorResponds) throw new ApiError('unavailable', 'libvirt does not respond')
+      return [{ id: VM, isOn: host.on.includes(VM) } as OwnVm]
     },
     arriving: async () => [],
-    resume: async ids => void resumed.push(...ids.filter(id => !on.has(id))),
+    resume: async ids => void host.resumed.push(...ids.filter(id => !host.on.includes(id))),
   }
+  const members = () => [
+    { id: core.hostId, voter: host.isOnlyVoter },
+    { id: 'other', voter: !host.isOnlyVoter },
+  ]
   return createSelfFencing({
     core,
     store: failoverStore(store),
     times: TIMES,
     generation: () => 1,
-    whySuspended: async () => suspension,
+    etcdCluster: () => '7',
+    whySuspended: async () => host.suspension,
     isShuttingDown: () => false,
     guard: {
       now: () => now,
-      start: async () => {},
-      arm: async next => {
-        order = next
-      },
-      order: async () => order,
-      heartbeat: async () => {},
-      stop: async () => {},
+      start: () => (host.guardError ? Promise.reject(host.guardError) : Promise.resolve()),
+      order: () => host.order,
+      setOrder: order => void Object.assign(host, { order }),
+      state: () => host.state,
+      heartbeat() {},
+      stop: async () => void Object.assign(host, { order: undefined, state: {} }),
+      close: async () => {},
     },
-    protections: { of: () => bound, look: async () => {}, forget() {} },
+    protections: { of: () => host.bound, look: async () => {}, forget() {} },
     vms: () => vms as FailoverPort,
-    members: async () =>
-      (isMember ? [core.hostId, ...voters] : []).map(id => ({ id, voter: voters.length === 0 || id !== core.hostId })),
+    members: async () => (host.isMember ? members() : []),
   })
 }
-const leaseNow = async () => await failoverStore(core.store).lease(core.hostId)
 
-beforeEach(() => {
+const stored = () => failoverStore(core.store).lease(core.hostId)
+const draft = () => (host.order?.action === 'renew' ? host.order.lease : expect.fail('there is no order to renew'))
+
+/** What the guard does with its order. */
+async function renew(service = fencing): Promise<void> {
+  const { yields, vmIds } = draft()
+  const orderId = host.order?.id ?? ''
+  const guard = { orderId, sentAt: now, takeOverMs: 35_000, hasHardwareWatchdog: true, isUnattended: false }
+  const lease = { ...draft(), turn: newId(), guard }
+  const store = failoverStore(core.store)
+  await store.replace(lease, (await store.storedLease(core.hostId))?.revision ?? 0)
+  const term = yields && vmIds.length > 0 ? { since: now, vmIds, cluster: '7', revision: 1 } : undefined
+  host.state = { term, fulfilled: orderId }
+  service.noteLease(lease)
+}
+
+beforeEach(async () => {
   core = testCore()
   now = 1_000_000
-  order = undefined
-  hypervisorResponds = true
-  suspension = undefined
-  isMember = true
-  on = new Set([VM])
-  resumed = []
-  voters = [newId()]
-  failure = undefined
-  canEnd = true
-  bound = null
+  const healthy = { hasQuorum: true, hypervisorResponds: true, isMember: true, isOnlyVoter: false }
+  host = { ...healthy, state: {}, on: [VM], resumed: [], bound: null }
   fencing = start()
+  await fencing.review()
+  await renew()
 })
 afterEach(() => core.close())
 
-const noMajority = () => ({ error: new Error('no majority'), isStored: false })
-
-test('a host that cannot renew its lease ends its VMs in time, and starts them when it can again', async () => {
-  await fencing.renew()
-  expect(await leaseNow()).toMatchObject({ yields: true, vmIds: [VM], problem: null })
-  expect([fencing.holdsLease(), order?.deadline]).toEqual([true, now + TIMES.resetMs])
-  const renewedAt = now
-  failure = noMajority()
+test('VMs may only start shortly after a renewal', () => {
+  expect([draft().vmIds, fencing.holdsLease()]).toEqual([[VM], true])
   now += TIMES.startMs
-  await expect(fencing.renew()).rejects.toThrow('no majority')
-  await fencing.fenceIfExpired()
-  expect([fencing.holdsLease(), [...on], order?.deadline]).toEqual([false, [VM], renewedAt + TIMES.resetMs])
-  now = renewedAt + TIMES.endMs
-  await fencing.fenceIfExpired()
-  expect([...on]).toEqual([])
-  // One that was starting at that moment.
-  on.add(VM)
-  now += 1_000
-  await fencing.fenceIfExpired()
-  expect([...on]).toEqual([])
-  failure = undefined
-  await fencing.renew()
-  expect(fencing.holdsLease()).toBe(true)
-  expect(resumed).toEqual([VM])
-})
-
-test('the guard stays armed for VMs that cannot be forced off', async () => {
-  await fencing.renew()
-  const limit = order?.deadline
-  canEnd = false
-  now += TIMES.endMs
-  await fencing.fenceIfExpired()
-  await fencing.fenceIfExpired()
-  expect([[...on], order?.deadline]).toEqual([[VM], limit])
-})
-
-test('a host that was suspended ends its VMs before anything else', async () => {
-  await fencing.renew()
-  now += 3_600_000
   expect(fencing.holdsLease()).toBe(false)
-  await fencing.fenceIfExpired()
-  expect([...on]).toEqual([])
 })
 
-test('the guard watches before others may start a VM, also when the response to that is lost', async () => {
-  failure = { error: new OutcomeUnknownError(), isStored: true, onlyWrites: true }
-  await expect(fencing.renew()).rejects.toThrow()
-  expect((await leaseNow())?.vmIds).toEqual([VM])
-  expect(order?.deadline).toBe(now + TIMES.resetMs)
-  now += TIMES.endMs
-  await fencing.fenceIfExpired()
-  expect([...on]).toEqual([])
+test('a lease of the previous boot allows no start, whatever its time', async () => {
+  Object.assign(host, { order: undefined, state: {}, on: [], hasQuorum: false })
+  const next = start()
+  next.noteLease(await stored())
+  await expect(next.review()).rejects.toThrow('no quorum')
+  expect([next.holdsLease(), host.order, host.resumed]).toEqual([false, undefined, []])
+  host.hasQuorum = true
+  await next.review()
+  await renew(next)
+  expect([next.holdsLease(), host.resumed]).toEqual([true, [VM]])
 })
 
-test('a VM that only this host can run since ends as long as the others do not know that', async () => {
-  await fencing.renew()
-  failure = noMajority()
-  bound = 'It uses devices of its host.'
-  await expect(fencing.renew()).rejects.toThrow()
-  expect(await start().covers(VM)).toBe(true)
-  now += TIMES.endMs
-  await fencing.fenceIfExpired()
-  expect([...on]).toEqual([])
-  failure = undefined
-  await fencing.renew()
-  await fencing.renew()
+test('VMs that the guard has killed stay in the lease, which is only renewed with a current copy', async () => {
+  Object.assign(host, { state: { ...host.state, fencing: { id: 'first', vmIds: [VM] } }, hasQuorum: false })
+  await fencing.review()
+  host.on = []
+  await expect(fencing.review()).rejects.toThrow('no quorum')
+  expect(host.order).toMatchObject({ afterFencing: undefined, lease: { vmIds: [VM] } })
+  host.hasQuorum = true
+  await fencing.review()
+  expect(host.order).toMatchObject({ afterFencing: 'first', lease: { vmIds: [VM] } })
+  await renew()
+  expect(host.resumed).toEqual([VM])
+})
+
+test('a restarted service that gets no response from libvirt keeps the VMs in the lease', async () => {
+  host.hypervisorResponds = false
+  const next = start()
+  await next.review()
+  await renew(next)
+  await next.review()
+  expect(draft().vmIds).toEqual([VM])
+})
+
+test('a VM that only this host can run since is covered as long as the others do not know that', async () => {
+  Object.assign(host, { hasQuorum: false, bound: 'It uses devices of its host.' })
+  await fencing.review()
+  expect([draft().vmIds, await start().covers(VM)]).toEqual([[], true])
+  await renew()
   expect(await fencing.covers(VM)).toBe(false)
 })
 
-test('nothing ends when the others know of no lease', async () => {
-  failure = noMajority()
-  await expect(fencing.renew()).rejects.toThrow()
-  now += TIMES.endMs
-  await fencing.fenceIfExpired()
-  expect([[...on], order?.deadline]).toEqual([[VM], undefined])
+test('the only voting host may start its VMs without quorum, also after a reboot', async () => {
+  host.isOnlyVoter = true
+  await fencing.review()
+  await renew()
+  Object.assign(host, { order: undefined, state: {}, hasQuorum: false })
+  now += 300_000
+  const next = start()
+  await expect(next.review()).rejects.toThrow('no quorum')
+  expect([fencing.holdsLease(), next.holdsLease()]).toEqual([true, true])
 })
 
-test('the only voting host keeps its VMs, also after a restart', async () => {
-  voters = []
-  await fencing.renew()
-  expect(await leaseNow()).toMatchObject({ yields: false, vmIds: [VM] })
-  failure = noMajority()
-  now += TIMES.takeOverMs
-  await fencing.fenceIfExpired()
-  expect([fencing.holdsLease(), [...on], order?.deadline]).toEqual([true, [VM], undefined])
-  const next = start()
-  expect(next.holdsLease()).toBe(false)
-  await expect(next.renew()).rejects.toThrow('no majority')
-  expect(next.holdsLease()).toBe(true)
+test('self-fencing stays suspended until there is quorum again', async () => {
+  host.suspension = 'The voting host reboots.'
+  await fencing.review()
+  await renew()
+  expect(await stored()).toMatchObject({ yields: false, vmIds: [VM], problem: host.suspension })
+  Object.assign(host, { suspension: undefined, hasQuorum: false })
+  await expect(start().review()).rejects.toThrow('no quorum')
+  expect(draft().yields).toBe(false)
+  host.hasQuorum = true
+  await fencing.review()
+  expect(draft().yields).toBe(true)
 })
 
-test('after a failure of the host, its VMs continue when the majority has confirmed the lease', async () => {
-  await fencing.renew()
-  on.clear()
-  const next = start()
-  failure = noMajority()
-  await expect(next.renew()).rejects.toThrow()
-  expect([next.holdsLease(), resumed]).toEqual([false, []])
-  failure = undefined
-  await next.renew()
-  expect([next.holdsLease(), resumed]).toEqual([true, [VM]])
-  await next.renew()
-  expect(await leaseNow()).toMatchObject({ vmIds: [] })
+test('a host without a guard offers no VMs, and says why', async () => {
+  host.guardError = new Error('no watchdog')
+  await fencing.review()
+  expect(await stored(), 'the watchdog enforces a term').toMatchObject({ vmIds: [VM], problem: null })
+  host.state = {}
+  await fencing.review()
+  expect(await stored()).toMatchObject({ vmIds: [], problem: 'It cannot fence itself: no watchdog' })
+  expect([host.order, fencing.holdsLease()]).toEqual([undefined, true])
+  expect(fencing.guardProblem()).toContain('no watchdog')
 })
 
 test('without high availability, others know of no VM before the guard stops', async () => {
-  await fencing.renew()
-  failure = noMajority()
-  await expect(fencing.withdraw()).rejects.toThrow()
-  expect(order?.deadline).toBeDefined()
-  failure = undefined
+  expect([await fencing.withdraw(), draft().vmIds, host.state.term?.vmIds]).toEqual([false, [], [VM]])
+  await renew()
+  expect([await fencing.withdraw(), host.order, await stored()]).toEqual([true, undefined, undefined])
+})
+
+test('a host that has left in order keeps its VMs', async () => {
+  host.isMember = false
   await fencing.withdraw()
-  expect([await leaseNow(), order?.deadline, [...on]]).toEqual([undefined, undefined, [VM]])
+  expect(host.order).toMatchObject({ action: 'end', hasLeftInOrder: true })
 })
 
-const lostResponse = () => ({ error: new OutcomeUnknownError(), isStored: false })
-const fullDisk = () => ({ error: new CopyBehindError(), isStored: true })
-
-/** Lets a service work for this long. Resolves with the longest time for which the others saw the lease unchanged. */
-async function work(service: SelfFencing, ms: number): Promise<number> {
-  let [turn, since, longest] = [(await leaseNow())?.turn, now, 0]
-  for (const end = now + ms; now < end; ) {
-    now += 5_000
-    await service.fenceIfExpired()
-    await service.renew().catch(() => {})
-    longest = Math.max(longest, now - since)
-    const current = (await leaseNow())?.turn
-    if (current !== turn) [turn, since] = [current, now]
-  }
-  return longest
-}
-
-test.each([noMajority, lostResponse])('a restart of the service does not extend the lease (%#)', async cutOff => {
-  await fencing.renew()
-  const armed = order
-  failure = cutOff()
-  await work(fencing, 15_000)
+test('a host that has lost its membership with a restart of the service leaves its VMs to the others', async () => {
+  host.isMember = false
   const next = start()
-  await work(next, 20_000)
-  expect([[...on], order]).toEqual([[VM], armed])
-  await work(next, 5_000)
-  expect([[...on], order]).toEqual([[], armed])
-  failure = undefined
-  await next.renew()
-  expect(resumed).toEqual([VM])
-})
-
-test('a restarted service that gets no response from libvirt leaves the VMs to the guard', async () => {
-  await fencing.renew()
-  const deadline = now + TIMES.resetMs
-  failure = noMajority()
-  hypervisorResponds = false
-  await work(start(), 300_000)
-  expect(order).toEqual({ deadline, vmIds: [VM] })
-})
-
-test('a service that starts late renews the lease before it forces anything off', async () => {
-  await fencing.renew()
-  now += TIMES.endMs + 5_000
-  const next = start()
-  await next.fenceIfExpired()
-  await next.renew()
-  await work(next, 60_000)
-  expect([...on]).toEqual([VM])
-})
-
-test('a service that crashes again and again forces the VMs off before the guard has to', async () => {
-  await fencing.renew()
-  failure = noMajority()
-  for (let ms = 0; ms < 55_000; ms += 5_000) {
-    now += 5_000
-    await start().fenceIfExpired()
-  }
-  expect([...on]).toEqual([])
-})
-
-test('a host that has lost its membership with a restart of the service still fences itself', async () => {
-  await fencing.renew()
-  isMember = false
-  const next = start()
-  await next.withdraw()
-  expect(order?.vmIds).toEqual([VM])
-  now += TIMES.endMs
-  await next.fenceIfExpired()
-  await next.withdraw()
-  expect([[...on], resumed, order]).toEqual([[], [], undefined])
-})
-
-test('a host whose copy of the store cannot be written keeps its VMs while the cluster accepts its renewals', async () => {
-  await fencing.renew()
-  failure = fullDisk()
-  expect(await work(fencing, 300_000)).toBeLessThan(TIMES.endMs)
-  expect(await work(start(), 300_000)).toBeLessThan(TIMES.endMs)
-  expect([[...on], order?.deadline]).toEqual([[VM], now + TIMES.resetMs])
-})
-
-test('a fenced host that cannot learn who has its VMs does not keep the others from restarting them', async () => {
-  await fencing.renew()
-  failure = noMajority()
-  await work(fencing, TIMES.endMs)
-  failure = fullDisk()
-  expect(await work(fencing, 300_000)).toBeGreaterThan(TIMES.takeOverMs)
-  // After a reboot.
-  order = undefined
-  expect(await work(start(), 300_000)).toBeGreaterThan(TIMES.takeOverMs)
-  expect([[...on], resumed]).toEqual([[], []])
-})
-
-test('a VM that the others never knew of is not forced off when the host returns', async () => {
-  await fencing.renew()
-  failure = noMajority()
-  await work(fencing, TIMES.endMs)
-  on.add(OTHER)
-  failure = { ...lostResponse(), onlyWrites: true }
-  await work(fencing, 10_000)
-  expect([...on]).toEqual([OTHER])
-  failure = undefined
-  await work(fencing, 10_000)
-  expect(order?.vmIds).toContain(OTHER)
-})
-
-test('a host that has suspended self-fencing keeps its VMs without quorum, also across a restart of the service', async () => {
-  await fencing.renew()
-  suspension = 'The voting host reboots.'
-  await fencing.renew()
-  expect(await leaseNow()).toMatchObject({ yields: false, vmIds: [VM], problem: suspension })
-  // It does not matter whether it still knows the reason.
-  suspension = undefined
-  failure = lostResponse()
-  await work(fencing, 300_000)
-  const next = start()
-  await work(next, 300_000)
-  expect([[...on], order, next.holdsLease()]).toEqual([[VM], undefined, false])
-  failure = undefined
-  await next.renew()
-  expect([(await leaseNow())?.yields, order?.vmIds]).toEqual([true, [VM]])
+  expect(await next.withdraw()).toBe(false)
+  expect(host.order).toMatchObject({ action: 'end', hasLeftInOrder: false })
+  Object.assign(host, { state: { fencing: { id: 'first', vmIds: [VM] }, fulfilled: host.order?.id }, on: [] })
+  expect([await next.withdraw(), host.resumed]).toEqual([true, []])
 })

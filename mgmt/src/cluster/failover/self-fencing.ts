@@ -1,40 +1,37 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { isSameValue } from '../../core/kinds/unknown-fields.ts'
 import { newId } from '../../core/lib/id.ts'
-import { CopyBehindError, OutcomeUnknownError } from '../../core/store/store.ts'
 import type { FailoverPort, OwnVm } from '../../vms/failover/failover.port.ts'
-import { expiryOf, hasQuorumWithout, type Times } from './failover.rules.ts'
+import { hasQuorumWithout, type Times } from './failover.rules.ts'
 import type { Lease } from './failover.schema.ts'
 import type { FailoverStore } from './failover.store.ts'
-import type { GuardDriver } from './guard.driver.ts'
+import type { GuardDriver } from './guard/guard.driver.ts'
+import { type Draft, type Instruction, onlyNarrows, union } from './guard/guard.rules.ts'
 import type { Protections } from './protection.ts'
 
 /**
- * Self-fencing: this host forces its protected VMs off when it cannot renew its lease. Other hosts restart them only
- * after that.
+ * The service's part of self-fencing. It decides which VMs the lease covers, starts them only while the lease is valid,
+ * and recovers them after a failure. The guard renews the lease and enforces it.
  */
 export interface SelfFencing {
-  /** Resolves with when the renewal was sent and confirmed. Throws without quorum. */
-  renew(): Promise<{ sentAt: number; at: number }>
-  /** Forces the protected VMs off once the lease has expired. To be called often, also while a renewal waits. */
-  fenceIfExpired(): Promise<void>
-  /** Resolves when no VM of this host is protected any more. Throws without quorum. */
-  withdraw(): Promise<void>
+  /** Tells the guard what the lease should contain. Throws when that needs quorum, and there is none. */
+  review(): Promise<void>
+  /** To be called when the lease of this host has changed in its copy of the store. */
+  noteLease(lease: Lease | undefined): void
+  /** Resolves with true once no VM of this host is protected any more. To be repeated until then. */
+  withdraw(): Promise<boolean>
   /** Whether VMs may start here: others have not taken them over. */
   holdsLease(): boolean
   /** Whether other hosts may restart this VM when this host goes silent. */
   covers(vmId: string): Promise<boolean>
-  /** Whether the set of running VMs differs from the one in the lease. */
+  /** Whether the set of running VMs differs from the one that the guard knows. */
   isOutdated(): boolean
+  /** Why this host has no guard, as of the last review. */
+  guardProblem(): string | undefined
+  /** Whether the result of the last review is in the store. */
+  isPublished(): Promise<boolean>
 }
-
-/** The VMs that other hosts may restart, and the earliest time from which they count. The guard enforces it. */
-interface Term {
-  readonly since: number
-  readonly vmIds: readonly string[]
-}
-
-const union = (...lists: Iterable<string>[]): string[] => [...new Set(lists.flatMap(list => [...list]))]
 
 export function createSelfFencing(options: {
   core: Pick<Core, 'hostId' | 'log'>
@@ -45,25 +42,23 @@ export function createSelfFencing(options: {
   vms(): FailoverPort
   members(): Promise<readonly { id: string; voter: boolean }[]>
   generation(): number
+  /** The id of the etcd cluster; undefined until this host has a copy of it. */
+  etcdCluster(): string | undefined
   /** Why this host must keep its VMs without quorum for now. */
   whySuspended(): Promise<string | undefined>
   isShuttingDown(): boolean
 }): SelfFencing {
   const { core, store, guard, times, protections, vms } = options
   const { hostId, log } = core
-  /** The last lease that was confirmed while the copy of the store was current, and when it was sent. */
-  let held: { lease: Lease; at: number } | undefined
-  /** Only a confirmed renewal extends or ends it. */
-  let term: Term | undefined
-  /** VMs that ran here before the host failed, or was isolated. */
+  /** The last renewal that has reached the copy of the store, after every takeover before it, and when it was sent. */
+  let held: { yields: boolean; at: number } | undefined
+  /** VMs that ran here before the host failed, or was fenced. */
   const toResume = new Set<string>()
-  /** The VMs of all leases that the others may know. */
-  const leased = new Set<string>()
-  let restoredAt: number | undefined
   let restoring: Promise<void> | undefined
-  let guardProblem: string | null = null
-  let isFencing = false
-  let fencings = 0
+  let wasMember = false
+  let guardProblem: string | undefined
+  /** The id of the guard's last fencing that this service knows of. */
+  let fencingId: string | undefined
   let isResuming = false
   let seen: readonly OwnVm[] | undefined
 
@@ -78,29 +73,24 @@ export function createSelfFencing(options: {
   }
   const running = () => (ownVms() ?? []).flatMap(({ id, isOn }) => (isOn ? [id] : []))
   const runningProtected = () => running().filter(id => protections.of(id) === null)
-
-  const setTerm = async (next: Term | undefined) => {
-    await guard.arm(next && { deadline: next.since + times.resetMs, vmIds: next.vmIds })
-    term = next
+  const ordered = () => {
+    const order = guard.order()
+    return order?.action === 'renew' ? order.lease.vmIds : []
   }
-  const isExpired = () => term !== undefined && guard.now() >= expiryOf(term.since, restoredAt, times)
-  /** Whether it is certain that no other host has taken over a VM of the lease. */
-  const isWithinTerm = () => term !== undefined && !isExpired()
-  const holdsLease = () =>
-    held !== undefined && ((!held.lease.yields && term === undefined) || guard.now() - held.at < times.startMs)
+  const leased = async () => union((await store.lease(hostId))?.vmIds ?? [], ordered(), guard.state().term?.vmIds ?? [])
 
-  /** The lease of the previous service, or the previous boot, still binds this one. */
+  const holdsLease = () => {
+    const { term, paused, fencing } = guard.state()
+    if (held === undefined || paused !== undefined || fencing !== undefined) return false
+    return (!held.yields && term === undefined) || guard.now() - held.at < times.startMs
+  }
+
+  /** The previous service, or the previous boot, may have left VMs to recover. */
   const readPrevious = async () => {
-    const order = await guard.order()
-    term = order && { since: order.deadline - times.resetMs, vmIds: order.vmIds }
-    restoredAt = guard.now()
-    const lease = await store.lease(hostId)
-    for (const id of union(lease?.vmIds ?? [], term?.vmIds ?? [])) {
-      toResume.add(id)
-      leased.add(id)
-    }
+    for (const id of await leased()) toResume.add(id)
     // On any other host, a later lease may be stored than its copy of the store shows.
-    if (lease?.yields === false && !hasQuorumWithout(hostId, await options.members())) held = { lease, at: 0 }
+    if ((await store.lease(hostId))?.yields === false && !hasQuorumWithout(hostId, await options.members()))
+      held ??= { yields: false, at: Number.NEGATIVE_INFINITY }
   }
   const restore = () => {
     restoring ??= readPrevious().catch(error => {
@@ -110,16 +100,16 @@ export function createSelfFencing(options: {
     return restoring
   }
 
-  /** After a confirmed renewal, this host knows which VMs others have taken over. */
+  /** After a renewal, this host knows which VMs others have taken over. */
   const resume = () => {
-    if (toResume.size === 0 || isResuming || isFencing) return
+    if (toResume.size === 0 || isResuming) return
     isResuming = true
-    const [ids, before] = [[...toResume], fencings]
+    const [ids, before] = [[...toResume], fencingId]
     vms()
       .resume(ids)
       .then(
         () => {
-          if (fencings === before) for (const id of ids) toResume.delete(id)
+          if (fencingId === before) for (const id of ids) toResume.delete(id)
         },
         error => log.warn({ err: error }, 'VMs that were running before this host failed cannot be restarted yet'),
       )
@@ -128,127 +118,135 @@ export function createSelfFencing(options: {
       })
   }
 
-  const fence = async (ids: readonly string[]) => {
-    log.error({ vms: ids }, 'the lease of this host has expired: forcing its protected VMs off')
-    fencings += 1
-    for (const id of ids) toResume.add(id)
-    const ended = await Promise.allSettled(ids.map(id => vms().end(id)))
-    const failure = ended.find(each => each.status === 'rejected')
-    // The next check tries again, and the guard does not wait for it.
-    if (failure !== undefined) log.error({ err: failure.reason }, 'a protected VM cannot be forced off')
+  /**
+   * Call it after looking at the VMs, so that one which the guard has killed is not taken for one that was shut down.
+   * Returns the id of the fencing once the hypervisor reports its VMs as off.
+   */
+  const noteFencing = (): string | undefined => {
+    const { fencing } = guard.state()
+    if (fencing === undefined) return undefined
+    fencingId = fencing.id
+    for (const id of fencing.vmIds) toResume.add(id)
+    return running().some(id => fencing.vmIds.includes(id)) ? undefined : fencing.id
   }
 
-  const draftLease = async (): Promise<Lease> => {
-    await protections.look(ownVms() ?? [])
-    const protectedIds = runningProtected()
-    // Others may have taken over VMs that run here, because this host was suspended.
-    if (!holdsLease() && !isWithinTerm()) for (const id of protectedIds) toResume.add(id)
-    guardProblem = await guard.start().then(
-      () => null,
-      error => `It cannot fence itself: ${error instanceof Error ? error.message : String(error)}`,
+  /** Why this host has no guard. One that has a term is back soon, or the watchdog resets the host. */
+  const startGuard = (): Promise<string | undefined> =>
+    guard.start().then(
+      () => undefined,
+      error => {
+        if (guard.state().term !== undefined) return undefined
+        return `It cannot fence itself: ${error instanceof Error ? error.message : String(error)}`
+      },
     )
-    const wanted = guardProblem === null ? union(protectedIds, toResume, await vms().arriving()) : []
+
+  const draftLease = async (isEnabled: boolean): Promise<Draft> => {
+    if (isEnabled) await protections.look(ownVms() ?? [])
+    const protectedIds = runningProtected()
+    noteFencing()
+    // Others may have taken over VMs that ran here without a guard.
+    if (!holdsLease() && guard.state().term === undefined) for (const id of protectedIds) toResume.add(id)
+    // Without a response from the hypervisor, the VMs of the last order may still run.
+    const wanted = union(seen === undefined ? ordered() : protectedIds, toResume)
     const canBeReplaced = hasQuorumWithout(hostId, await options.members())
     const suspension = canBeReplaced ? await options.whySuspended() : undefined
     return {
       format: 1,
       hostId,
-      turn: newId(),
       generation: options.generation(),
       yields: canBeReplaced && suspension === undefined,
-      // A VM that joined an expired term would be forced off at once. The next renewal adds it.
-      vmIds: isExpired() ? wanted.filter(id => term?.vmIds.includes(id)) : wanted,
-      problem: guardProblem ?? suspension ?? null,
+      vmIds: isEnabled ? union(wanted, await vms().arriving()) : [],
+      problem: suspension ?? null,
       shuttingDown: options.isShuttingDown(),
     }
   }
 
+  const instructionFor = async (isEnabled: boolean): Promise<Instruction> => {
+    const lease = await draftLease(isEnabled)
+    const cluster = options.etcdCluster()
+    if (cluster === undefined)
+      throw new ApiError('unavailable', 'This host is still loading the cluster configuration.')
+    return { action: 'renew', lease, cluster, afterFencing: noteFencing() }
+  }
+  const give = (instruction: Instruction) => {
+    const order = guard.order()
+    if (!isSameValue(order, { ...instruction, id: order?.id })) guard.setOrder({ ...instruction, id: newId() })
+  }
+
   /**
-   * A renewal keeps other hosts from restarting the VMs, so a host that cannot start them itself must not send one. It can
-   * only when its copy of the store is current. This also keeps it from starting a term while there is no quorum.
+   * Renewals keep other hosts from restarting the VMs, so a host that cannot start them itself must not begin to send
+   * any. It can only when its copy of the store is current.
    */
-  const nextLease = async (): Promise<Lease> => {
-    const lease = await draftLease()
-    const on = running()
-    if (lease.vmIds.length === 0 || (isWithinTerm() && [...toResume].every(id => on.includes(id)))) return lease
+  const instruct = async (isEnabled: boolean) => {
+    const [before, next] = [guard.order(), await instructionFor(isEnabled)]
+    if (onlyNarrows(before, next)) return give(next)
     await store.catchUp(hostId)
-    return await draftLease()
+    // The last renewals before a power failure may not have reached the copy.
+    if (before === undefined) for (const id of await leased()) toResume.add(id)
+    give(await instructionFor(isEnabled))
+  }
+
+  /** The lease of a host without a guard covers no VMs, and says why. */
+  const renewUnguarded = async (problem: string) => {
+    guard.setOrder(undefined)
+    const lease = { ...(await draftLease(true)), vmIds: [], problem, turn: newId() }
+    const at = guard.now()
+    if ((await store.replace(lease, (await store.storedLease(hostId))?.revision ?? 0)) === undefined) return
+    held = { yields: lease.yields, at }
+    resume()
   }
 
   return {
     holdsLease,
-
-    async covers(vmId) {
-      await restore()
-      return leased.has(vmId)
-    },
+    guardProblem: () => guardProblem,
+    covers: async vmId => (await leased()).includes(vmId),
 
     isOutdated() {
-      if (held === undefined || guardProblem !== null) return false
-      const [ids, known] = [runningProtected(), held.lease.vmIds]
-      return ids.length !== known.length || ids.some(id => !known.includes(id))
+      const [ids, known] = [runningProtected(), ordered()]
+      return guard.order() !== undefined && (ids.length !== known.length || ids.some(id => !known.includes(id)))
     },
 
-    async renew() {
-      await restore()
-      const lease = await nextLease()
-      const { vmIds } = lease
-      const binds = lease.yields && vmIds.length > 0
-      const sentAt = guard.now()
-      const before = term
-      // The guard is armed for a VM before the VM appears in the lease.
-      if (binds && vmIds.some(id => !before?.vmIds.includes(id)))
-        await setTerm({ since: before?.since ?? sentAt, vmIds: union(before?.vmIds ?? [], vmIds) })
-      for (const id of vmIds) leased.add(id)
-      const confirm = () => setTerm(binds ? { since: sentAt, vmIds } : undefined)
-      try {
-        await store.renew(lease)
-      } catch (error) {
-        if (error instanceof CopyBehindError && isWithinTerm()) {
-          // The other hosts see the renewal, so the VMs that run here keep running.
-          await confirm()
-          for (const id of running()) toResume.delete(id)
-        } else if (!(error instanceof OutcomeUnknownError) && term !== before) await setTerm(before)
-        throw error
-      }
-      const at = guard.now()
-      await confirm()
-      held = { lease, at: sentAt }
-      for (const id of leased) if (!vmIds.includes(id)) leased.delete(id)
-      resume()
-      return { sentAt, at }
+    async isPublished() {
+      const order = guard.order()
+      return order === undefined || (await store.lease(hostId))?.guard?.orderId === order.id
     },
 
-    async fenceIfExpired() {
+    async review() {
       await restore()
-      if (term === undefined) return
-      guard.heartbeat().catch(error => log.warn({ err: error }, 'the fencing guard is not receiving heartbeats'))
-      if (!isExpired() || isFencing) return
-      // Repeated at every check: a VM may have been starting during the previous one.
-      const ids = running().filter(id => term?.vmIds.includes(id))
-      if (ids.length === 0) return
-      isFencing = true
-      try {
-        await fence(ids)
-      } finally {
-        isFencing = false
+      wasMember = true
+      guardProblem = await startGuard()
+      await (guardProblem === undefined ? instruct(true) : renewUnguarded(guardProblem))
+    },
+
+    noteLease(lease) {
+      if (lease === undefined || lease.fenced) held = undefined
+      // The time in the lease of another order may be that of another boot.
+      else if (lease.guard !== undefined && lease.guard.orderId === guard.order()?.id) {
+        held = { yields: lease.yields, at: lease.guard.sentAt }
+        if (wasMember && holdsLease()) resume()
+        if (guard.now() - held.at < times.startMs) guard.heartbeat()
       }
     },
 
     async withdraw() {
+      const hasGuard = guard.order() !== undefined || guard.state().term !== undefined
+      if (!hasGuard && !wasMember && (await store.lease(hostId)) === undefined) return true
       await restore()
-      if (held === undefined && term === undefined && (await store.lease(hostId)) === undefined) return
       const isMember = (await options.members()).some(({ id }) => id === hostId)
-      if (term !== undefined && held === undefined && !isMember) {
-        // It has lost its membership with a restart of the service. The others still have its lease, and restart the VMs.
-        if (!isExpired() || ownVms() === undefined || running().some(id => term?.vmIds.includes(id))) return
-        toResume.clear()
+      if (hasGuard && (await startGuard()) === undefined) {
+        if (isMember) await instruct(false)
+        else give({ action: 'end', hasLeftInOrder: wasMember })
+        const { fulfilled, fencing } = guard.state()
+        if (fulfilled !== guard.order()?.id || noteFencing() !== fencing?.id) return false
       }
+      // It has lost its membership with a restart of the service. The others still have its lease, and restart the VMs.
+      if (!isMember && !wasMember) toResume.clear()
+      await guard.stop()
       await store.remove(hostId)
       held = undefined
-      await setTerm(undefined)
-      await guard.stop()
+      wasMember = false
       resume()
+      return true
     },
   }
 }

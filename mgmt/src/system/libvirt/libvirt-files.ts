@@ -1,4 +1,4 @@
-import { mkdir, open, readdir, rm, stat, writeFile } from 'node:fs/promises'
+import { mkdir, open, readdir, rm, stat, utimes, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { makeDirectory, modifiedAt, replaceFile, unfinished } from '../files/files.ts'
 
@@ -18,6 +18,16 @@ export async function startedAt(name: string, runDirectory = '/run/libvirt/qemu'
   } catch {
     return null
   }
+}
+
+/**
+ * Touches the image that a failed start of QEMU has found locked, and throws the error again. A fenced host that still
+ * has the VM paused then kills it, which releases the lock.
+ */
+export async function askForLockedImage(error: unknown): Promise<never> {
+  const [, path] = /Is another process using the image \[(\/run\/limiquantix-pools\/[^\]]+)\]/.exec(String(error)) ?? []
+  if (path !== undefined) await utimes(path, new Date(), new Date()).catch(() => {})
+  throw error
 }
 
 /** Whether any domain may be running, without asking libvirtd. True when the directory cannot be read. */

@@ -12,6 +12,8 @@ import timers from 'node:timers/promises'
 export interface Life {
   readonly machine: unknown
   isOver: boolean
+  /** It hangs: its timers wait for this moment. */
+  hangsUntil?: number
 }
 const lives = new AsyncLocalStorage<Life | undefined>()
 export const currentLife = (): Life | undefined => lives.getStore()
@@ -31,6 +33,7 @@ const endOfTurn = setImmediate
 const queue: Timer[] = []
 let now = 0
 let count = 0
+let dateOffset = 0
 /** Callbacks of `setImmediate` that have not run. */
 let immediates = 0
 
@@ -55,8 +58,12 @@ function start(run: () => void, ms = 0, life = currentLife()): Timer {
 }
 
 /** Schedules an event outside of all programs. */
-export const later = (ms: number, run: () => void): void => void start(run, ms, undefined)
+export const later = (ms: number, run: () => void): void => void within(undefined, () => start(run, ms))
 export const elapsed = (): number => now
+/** Sets the date forward or back. Timers and monotonic clocks are not affected. */
+export function jumpDate(ms: number): void {
+  dateOffset += ms
+}
 
 /** Lets time pass. */
 export async function advance(ms: number): Promise<void> {
@@ -69,7 +76,10 @@ export async function advance(ms: number): Promise<void> {
     if (next === undefined || next.at > end) break
     queue.pop()
     now = next.at
-    if (!next.isDone && !next.life?.isOver) within(next.life, next.run)
+    if (next.isDone || next.life?.isOver) continue
+    next.at = next.life?.hangsUntil ?? now
+    if (next.at > now) enqueue(next)
+    else within(next.life, next.run)
   }
   now = end
 }
@@ -78,6 +88,7 @@ export async function advance(ms: number): Promise<void> {
 export function forgetTimers(): void {
   queue.splice(0)
   now = 0
+  dateOffset = 0
 }
 
 /** The return value of a timer function. */
@@ -141,7 +152,7 @@ Object.assign(globalThis, {
   },
 })
 Object.defineProperty(performance, 'now', { value: () => now })
-Date.now = () => BEGIN + now
+Date.now = () => BEGIN + now + dateOffset
 AbortSignal.timeout = ms => {
   const controller = new AbortController()
   start(() => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')), ms)

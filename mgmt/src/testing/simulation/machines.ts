@@ -49,8 +49,9 @@ export function wake(): void {
 }
 
 /** Resolves when something may have changed; rejects when `signal` is aborted. */
-export async function change(signal: AbortSignal): Promise<void> {
+export async function change(signal?: AbortSignal): Promise<void> {
   await new Promise<void>((resolve, reject) => {
+    if (signal === undefined) return void waiting.push(resolve)
     const abort = () => reject(new Error('aborted', { cause: signal.reason }))
     if (signal.aborted) return abort()
     signal.addEventListener('abort', abort, { once: true })

@@ -3,6 +3,7 @@ import { ApiError, notFound } from '../../core/api/errors.ts'
 import { isReadable } from '../../system/disks/dd.ts'
 import { removeUnfinishedRules } from '../../system/libvirt/apparmor.ts'
 import {
+  askForLockedImage,
   isMarked,
   mark,
   removeLog,
@@ -221,8 +222,9 @@ class LibvirtDriver implements VmDriver {
     const [settled, running] = [withVariables(permanent), forOneRun(permanent)]
     const options = { newVariables: settled !== undefined }
     // Earlier versions could not change a definition that has the settings of the running VM.
-    if (running === permanent || isSaved) await this.#virsh.start(id, options)
-    else await this.#virsh.startOnce(running, options)
+    const start =
+      running === permanent || isSaved ? this.#virsh.start(id, options) : this.#virsh.startOnce(running, options)
+    await start.catch(askForLockedImage)
     if (settled !== undefined) await this.#virsh.define(settled)
   }
 

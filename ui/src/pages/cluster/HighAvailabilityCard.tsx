@@ -15,19 +15,23 @@ const onlyVoter = ({ members }: Cluster): string | undefined => {
   return more.length === 0 ? first?.name : undefined
 }
 
+const WATCHDOGS = { hardware: 'Hardware', software: 'Software only' }
+
 function Hosts({ state }: { state: FailoverState }) {
   return (
     <SimpleTable
       label="Protected hosts"
-      head={['Host', 'Running protected VMs', 'Problem']}
+      head={['Host', 'Running protected VMs', 'Watchdog', 'Failover after', 'Problem']}
       empty="There are no hosts."
-      rows={state.hosts.map(({ id, name, vms, problem }) => ({
+      rows={state.hosts.map(({ id, name, vms, watchdog, failoverSeconds, problem }) => ({
         key: id,
         cells: [
           <span key="name" className="font-medium">
             {name}
           </span>,
           vms,
+          watchdog === null ? '–' : WATCHDOGS[watchdog],
+          failoverSeconds === null ? '–' : `${failoverSeconds} s`,
           <span key="problem" className="block max-w-100 whitespace-normal">
             {problem ?? '–'}
           </span>,
@@ -49,12 +53,13 @@ export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
   if (state === undefined) return null
   const enabled = set.isPending ? set.variables : state.enabled
   const voter = onlyVoter(cluster)
+  const withSoftdog = state.hosts.filter(({ watchdog }) => watchdog === 'software').map(({ name }) => name)
   return (
     <Card title="High availability" padded={false}>
       <div className="flex flex-col gap-3 px-4 py-3">
         <Switch
           label="Restart virtual machines on other hosts when their host fails"
-          hint="Failover takes about two minutes and requires disks in shared pools. An isolated host fences itself: it forces these VMs off after 40 seconds, so that no VM runs twice."
+          hint="Failover takes about 45 seconds and requires disks in shared pools. A host without quorum pauses these VMs after 20 seconds, so that no VM runs twice."
           checked={enabled}
           disabled={denied !== null || cluster.readOnlyReason !== null || set.isPending}
           onChange={set.mutate}
@@ -62,6 +67,12 @@ export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
         {state.enabled && voter !== undefined && (
           <Notice tone="warn">
             If {voter} fails, there is no failover, because it is the only voting host. Add a witness or a third host.
+          </Notice>
+        )}
+        {withSoftdog.length > 0 && (
+          <Notice tone="info">
+            No hardware watchdog was found on {withSoftdog.join(', ')}. The software watchdog cannot reset a host whose
+            kernel has stopped. Enable the watchdog in the firmware settings, if there is one.
           </Notice>
         )}
       </div>

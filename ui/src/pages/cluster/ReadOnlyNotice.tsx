@@ -38,7 +38,7 @@ export function ReadOnlyNotice({ cluster }: { cluster: Cluster }) {
       }
     >
       {cluster.readOnlyReason} Virtual machines keep running, and can be started and stopped
-      {isProtecting && ', except those protected by high availability, which are forced off until quorum is restored'}.
+      {isProtecting && ', except those protected by high availability, which are paused until quorum is restored'}.
       Accounts, API tokens, networks and VM configurations cannot be changed. Host settings, such as the address, can
       still be changed and are kept.
     </Notice>

@@ -67,6 +67,6 @@ test('with high availability, VMs restart on other hosts while there is a majori
   const broken = protection.map(each => ({ ...each, problem: 'It cannot reset itself.' }))
   expect(failureOf(a, { members }, 3, broken)).toBe('3 VMs stop')
   const lost = { members: members.map(each => (each === b ? { ...b, status: 'unreachable' as const } : each)) }
-  const text = '3 VMs stop. The cluster loses quorum and becomes read-only, and 2 protected VMs on c are forced off'
+  const text = '3 VMs stop. The cluster loses quorum and becomes read-only, and 2 protected VMs on c are paused'
   expect(failureOf(a, lost, 3, protection)).toBe(text)
 })

@@ -69,13 +69,13 @@ export function failureOf(
     stopped > 0 && vms(stopped, 'stops', 'stop'),
   ].filter(effect => effect !== false)
   if (hasMajority) return effects.join(', ') || 'No impact'
-  // Without quorum, each host fences itself: it forces its protected VMs off, because other hosts could restart them.
+  // Without quorum, each host fences itself: it pauses its protected VMs, because other hosts could restart them.
   const fenced = members.filter(
     each => each.id !== member.id && responds(each) && protection.some(({ id, vms }) => id === each.id && vms > 0),
   )
-  const forcedOff = protection.reduce((sum, host) => sum + (fenced.some(({ id }) => id === host.id) ? host.vms : 0), 0)
-  const fencing = `, and ${plural(forcedOff, 'protected VM')} on ${AND.format(namesOf(fenced))} ${forcedOff === 1 ? 'is' : 'are'} forced off`
+  const paused = protection.reduce((sum, host) => sum + (fenced.some(({ id }) => id === host.id) ? host.vms : 0), 0)
+  const fencing = `, and ${plural(paused, 'protected VM')} on ${AND.format(namesOf(fenced))} ${paused === 1 ? 'is' : 'are'} paused`
   const quorum =
-    spareVotes(members) < 0 ? [] : [`The cluster loses quorum and becomes read-only${forcedOff > 0 ? fencing : ''}`]
+    spareVotes(members) < 0 ? [] : [`The cluster loses quorum and becomes read-only${paused > 0 ? fencing : ''}`]
   return [...effects, ...quorum].join('. ') || 'No impact'
 }

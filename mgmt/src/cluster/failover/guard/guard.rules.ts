@@ -1,0 +1,80 @@
+/** What the service and the guard tell each other, and when the guard fences its host. Pure. */
+import type { Times } from '../failover.rules.ts'
+import type { Lease } from '../failover.schema.ts'
+
+/** The part of a lease that the service decides. */
+export type Draft = Omit<Lease, 'turn' | 'guard' | 'fenced'>
+
+export type Instruction =
+  | {
+      readonly action: 'renew'
+      readonly lease: Draft
+      /** The id of the etcd cluster. Forcing quorum starts another one. */
+      readonly cluster: string
+      /** The id of a fencing whose VMs the service is going to recover. */
+      readonly afterFencing?: string | undefined
+    }
+  /** The host is no longer a member. Unless it has left in order, others restart the VMs of its last lease. */
+  | { readonly action: 'end'; readonly hasLeftInOrder: boolean }
+
+/** The guard follows an order until the service replaces it, also while the service is down. */
+export type Order = Instruction & { readonly id: string }
+
+/** The VMs that other hosts may take over, and the earliest time from which they count. */
+export interface Term {
+  readonly since: number
+  readonly vmIds: readonly string[]
+  readonly cluster: string
+  /** Of the lease, at a time when none of the VMs had been taken over; 0 when there was none. */
+  readonly revision: number
+}
+
+/** Outlasts the guard and the service, but not a reboot. Only the guard writes it. */
+export interface GuardState {
+  /** Includes a VM before any lease does. Only a confirmed renewal extends or ends it. */
+  readonly term?: Term | undefined
+  /** The VMs that the guard has paused. */
+  readonly paused?: readonly string[] | undefined
+  /** These VMs must not resume. The guard kills them, and renews again when the service has taken note of that. */
+  readonly fencing?: { readonly id: string; readonly vmIds: readonly string[] } | undefined
+  /** The id of the last order that has taken effect. */
+  readonly fulfilled?: string | undefined
+}
+
+/** The lease of this host as etcd has it. */
+export interface FoundLease {
+  /** 0 when there is none. */
+  readonly revision: number
+  readonly isFenced: boolean
+}
+
+export const union = (...lists: Iterable<string>[]): string[] => [...new Set(lists.flatMap(list => [...list]))]
+
+/** Whether other hosts may take over VMs because of this lease. */
+export const binds = ({ yields, vmIds }: Draft): boolean => yields && vmIds.length > 0
+
+export const isExpired = ({ since }: Term, now: number, { pauseMs }: Times): boolean => now >= since + pauseMs
+
+/**
+ * Whether other hosts may have taken over VMs of the term. A mark cannot be relied on when the lease was deleted with
+ * the membership of the host, or when this is a cluster that has replaced the one of the term.
+ */
+export function isForfeited(term: Term, found: FoundLease & { cluster: string }, now: number, times: Times): boolean {
+  const isLost = found.cluster !== term.cluster || (found.revision === 0 && term.revision > 0)
+  return found.isFenced || (isLost && isExpired(term, now, times))
+}
+
+/** Whether a host of an earlier version has had the time to take over VMs, which it does without marking the lease. */
+export const mayBeTakenUnmarked = ({ since }: Term, now: number, { earlier, marginMs }: Times): boolean =>
+  now >= since + earlier.takeOverMs - 2 * marginMs
+
+/** Whether an instruction lets other hosts do nothing that the previous one did not. */
+export function onlyNarrows(before: Instruction | undefined, next: Instruction): boolean {
+  if (before?.action !== 'renew' || next.action !== 'renew') return false
+  return (
+    next.cluster === before.cluster &&
+    (next.afterFencing === undefined || next.afterFencing === before.afterFencing) &&
+    (before.lease.yields || !next.lease.yields) &&
+    next.lease.vmIds.every(id => before.lease.vmIds.includes(id))
+  )
+}

@@ -1,0 +1,156 @@
+import { memberKey } from '../../../cluster/membership/member.store.ts'
+import { CLUSTER_PORTS } from '../../../cluster/tcp-ports.ts'
+import { ALL_RECORDS, keyOf } from '../../../core/kinds/keys.ts'
+import { ORIGIN } from '../../../core/store/replicated/messages.ts'
+import { toBase64 } from '../../../system/etcd/client.ts'
+import { vmKind } from '../../../vms/vm.kind.ts'
+import { advance, elapsed, forgetTimers, type Life, later, within } from '../clock.ts'
+import { EtcdGroup } from '../etcd.group.ts'
+import { beat } from '../etcd.runner.ts'
+import { wake, world } from '../machines.ts'
+import { randomFrom } from '../random.ts'
+import { Computer, createStorage, type Qemu } from './computer.ts'
+import { runEarlierService, runService, type Setting, startGuard } from './programs.ts'
+import type { VmRecord } from './vms.ts'
+
+const BOOT_MS = 20_000
+const idOf = (kind: number, number: number) => `0000000${kind}-0000-4000-8000-${String(number).padStart(12, '0')}`
+
+export interface ClusterOptions {
+  seed: number
+  hosts: number
+  /** The first host runs an earlier version. */
+  isMixed?: boolean
+  trace(text: string): void
+}
+
+/** Hosts with high availability and a protected VM each, and the faults that can happen to them. */
+export function createCluster({ seed, hosts, isMixed = false, trace }: ClusterOptions) {
+  // The programs of the previous run would keep waking up.
+  for (const each of world.machines) if (each instanceof Computer) each.powerOff()
+  forgetTimers()
+  world.random = randomFrom(seed)
+  const say = (text: string) => trace(`${(elapsed() / 1000).toFixed(1)} s: ${text}`)
+  const problems: string[] = []
+  const storage = createStorage(problem => void problems.push(problem))
+  const computers = Array.from({ length: hosts }, (_, index) => new Computer(idOf(1, index + 1), index + 1, storage))
+  world.machines = computers
+  const group = new EtcdGroup('cluster')
+  const voters = computers.slice(0, hosts < 3 ? 1 : 3)
+  for (const each of voters) each.etcd = group.addMember(each, each.id, false)
+  const owners = computers.slice(isMixed ? 1 : 0)
+  const vmIds = owners.map((_, index) => idOf(2, index + 1))
+
+  const put = (key: string, value: unknown) =>
+    group.transact({ success: [{ request_put: { key: toBase64(key), value: toBase64(JSON.stringify(value)) } }] })
+  const setEnabled = (enabled: boolean) => void put(`${ALL_RECORDS}settings/high-availability`, { enabled })
+  put(ORIGIN, 0)
+  setEnabled(true)
+  for (const each of computers) {
+    const network = { addresses: [each.address], port: 443, ports: CLUSTER_PORTS }
+    const member = { name: each.name, state: 'active', voter: voters.includes(each), joinedAt: '2026-01-01T00:00:00Z' }
+    put(memberKey(each.id), { format: 1, version: '1', level: 1, ...network, ...member })
+  }
+  for (const [index, { id: hostId }] of owners.entries())
+    put(keyOf(vmKind, vmIds[index]), { hostId, isArriving: true } satisfies VmRecord)
+
+  const copies = new Map(computers.map(each => [each, { entries: new Map(), revision: 1 }]))
+  const settingOf = (computer: Computer): Setting => ({
+    computer,
+    group,
+    vmIds,
+    copy: copies.get(computer) ?? { entries: new Map(), revision: 1 },
+    say: text => say(`${computer.name}: ${text}`),
+  })
+
+  const startService = (computer: Computer) => {
+    if (!computer.isOn || computer.life !== undefined) return
+    const life: Life = { machine: computer, isOver: false }
+    computer.life = life
+    const run = isMixed && computer === computers[0] ? runEarlierService : runService
+    within(life, () => run(settingOf(computer))).catch(error => void problems.push(String(error?.stack ?? error)))
+  }
+  const powerOn = (computer: Computer) => {
+    if (computer.isOn) return
+    say(`${computer.name} boots`)
+    computer.powerOn()
+    startService(computer)
+  }
+  for (const each of computers)
+    each.onReset = () => {
+      say(`${each.name} is reset by its ${each.resets.at(-1)}`)
+      later(BOOT_MS, () => powerOn(each))
+    }
+  const processesOf = (vmId: string): Qemu[] => computers.flatMap(each => each.processOf(vmId) ?? [])
+
+  /** Lets time pass. Throws when a VM has run twice. */
+  const pass = async (ms: number) => {
+    await advance(ms)
+    if (problems.length > 0) throw new Error(problems[0])
+  }
+  /** Resolves with the time that it took. */
+  const until = async (what: string, isDone: () => boolean, deadlineMs: number) => {
+    const from = elapsed()
+    while (!isDone()) {
+      if (elapsed() - from > deadlineMs) throw new Error(`not within ${deadlineMs / 1000} s: ${what}`)
+      await pass(500)
+    }
+    return elapsed() - from
+  }
+  const allRun = () =>
+    vmIds.every(
+      id =>
+        processesOf(id)
+          .map(({ state }) => state)
+          .join() === 'running',
+    )
+
+  return {
+    computers,
+    vmIds,
+    say,
+    pass,
+    until,
+    allRun,
+    processesOf,
+    setEnabled,
+    powerOn,
+    startService,
+    async start() {
+      beat()
+      computers.forEach(powerOn)
+      await until('all VMs run', allRun, 90_000)
+      await pass(10_000)
+    },
+    killService(computer: Computer) {
+      if (computer.life !== undefined) computer.life.isOver = true
+      computer.life = undefined
+      computer.service = undefined
+    },
+    killGuard(computer: Computer, restartMs: number) {
+      const { guard } = computer
+      if (guard === undefined) return
+      guard.isOver = true
+      computer.after(restartMs, () => {
+        if (computer.guard !== guard) return
+        computer.guard = undefined
+        startGuard(settingOf(computer))
+      })
+    },
+    hang(life: Life | undefined, ms: number) {
+      if (life !== undefined) life.hangsUntil = Math.max(life.hangsUntil ?? 0, elapsed() + ms)
+    },
+    /** Hosts on the same side are connected. */
+    connect(sideOf: (computer: Computer) => number) {
+      for (const each of computers) each.side = sideOf(each)
+      say(`the network has these sides: ${computers.map(({ side }) => side).join(' ')}`)
+      wake()
+    },
+    setDiskFull(computer: Computer, isFull: boolean) {
+      computer.isDiskFull = isFull
+      computer.runsEtcd = !isFull
+      wake()
+    },
+  }
+}
+export type Cluster = ReturnType<typeof createCluster>

@@ -1,0 +1,26 @@
+/**
+ * High availability in simulated time: `node main.child.ts FIRST-SEED COUNT` for random runs, or `node main.child.ts
+ * scenarios`. With TRACE=1 it prints all events.
+ */
+import '../clock.ts'
+
+const [{ randomRun }, { scenarios }] = await Promise.all([import('./random-run.ts'), import('./scenarios.ts')])
+const [first = 1, count = 1] = process.argv.slice(2).map(Number)
+const trace = process.env.TRACE === undefined ? () => {} : (text: string) => void process.stdout.write(`${text}\n`)
+const seeds = Array.from({ length: count }, (_, index) => first + index)
+const runs =
+  process.argv[2] === 'scenarios'
+    ? scenarios
+    : seeds.map(seed => ({ name: `seed ${seed}`, run: () => randomRun(seed, trace) }))
+// Stacks of errors that the programs handle cost much of the time.
+if (count > 1) Error.stackTraceLimit = 0
+let failed = 0
+for (const { name, run } of runs) {
+  trace(name)
+  await run(trace).catch(error => {
+    failed += 1
+    process.stderr.write(`${name}: ${error instanceof Error ? error.stack : error}\n`)
+  })
+}
+process.stdout.write(`${runs.length} runs, ${failed} failed\n`)
+process.exit(failed === 0 ? 0 : 1)

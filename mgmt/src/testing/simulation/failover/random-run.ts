@@ -1,0 +1,76 @@
+import { jumpDate } from '../clock.ts'
+import { world } from '../machines.ts'
+import { createCluster } from './cluster.ts'
+import type { Computer } from './computer.ts'
+
+const STEPS = 10
+/** After the last fault, every VM has to run again within this time. */
+const RECOVERY_MS = 300_000
+const DAY_MS = 86_400_000
+
+/**
+ * Hosts with protected VMs, whose network, storage, disks, clocks, services and guards fail. Everything follows from the
+ * seed. Rejects when a VM runs twice, resumes after it has run elsewhere, or is still off when all faults are gone.
+ */
+export async function randomRun(seed: number, trace: (text: string) => void): Promise<void> {
+  const hosts = [2, 3, 3, 3, 4][seed % 5] ?? 3
+  const isMixed = hosts > 2 && seed % 4 === 0
+  const cluster = createCluster({ seed, hosts, isMixed, trace })
+  const { computers, say } = cluster
+  const { random } = world
+  for (const each of computers) {
+    each.rate = 0.98 + random.below(41) / 1000
+    each.hasImpatientUser = seed % 3 === 0
+    if (random.oneIn(5)) each.watchdogMs = 30_000
+  }
+  const someTime = () => random.below(random.oneIn(3) ? 60_000 : 9_000)
+  const reconnect = () => {
+    cluster.connect(() => 0)
+    for (const each of computers) each.setStorageCut(false)
+  }
+
+  const faults: Record<string, (computer: Computer) => void> = {
+    'is cut off': computer => cluster.connect(each => (each === computer ? 1 + random.below(2) : each.side)),
+    'is cut off, also from its storage'(computer) {
+      cluster.connect(each => (each === computer ? 3 : each.side))
+      computer.setStorageCut(true)
+    },
+    'is one part of a split network': () => cluster.connect(() => random.below(3)),
+    'loses its power': computer => computer.powerOff(),
+    'loses its service'(computer) {
+      cluster.killService(computer)
+      if (!random.oneIn(4)) computer.after(2_000 + someTime(), () => cluster.startService(computer))
+    },
+    'has a hung service': computer => cluster.hang(computer.life, 2 * someTime()),
+    'loses its guard': computer => cluster.killGuard(computer, 500 + random.below(random.oneIn(3) ? 15_000 : 1_000)),
+    'has a hung guard': computer => cluster.hang(computer.guard, someTime()),
+    'has a full disk': computer => cluster.setDiskFull(computer, true),
+    'has a full /run': computer => Object.assign(computer, { isRunFull: true }),
+    'sees the date jump': () => jumpDate(random.below(2 * DAY_MS) - DAY_MS),
+  }
+  const repair = (computer: Computer) => {
+    computer.isRunFull = false
+    cluster.setDiskFull(computer, false)
+    cluster.powerOn(computer)
+    cluster.startService(computer)
+  }
+
+  await cluster.start()
+  // Faults that meet on one host are the dangerous ones.
+  let computer = random.pick(computers)
+  for (let step = 0; step < STEPS; step++) {
+    if (random.oneIn(3)) computer = random.pick(computers)
+    const [name, cause] = random.pick(Object.entries(faults)) ?? []
+    if (random.oneIn(5)) reconnect()
+    else if (random.oneIn(6)) computers.forEach(repair)
+    else if (computer?.isOn) {
+      say(`${computer.name} ${name}`)
+      cause?.(computer)
+    }
+    // An earlier version takes over only after a long time.
+    await cluster.pass(random.oneIn(isMixed ? 3 : 16) ? 150_000 : random.below(random.oneIn(2) ? 40_000 : 8_000))
+  }
+  reconnect()
+  computers.forEach(repair)
+  await cluster.until('every VM runs', cluster.allRun, RECOVERY_MS)
+}

@@ -1,0 +1,111 @@
+import type { ProtectionPort } from '../../../cluster/failover/protection.port.ts'
+import { ApiError } from '../../../core/api/errors.ts'
+import { keyOf } from '../../../core/kinds/keys.ts'
+import type { Condition, Store } from '../../../core/store/store.ts'
+import type { FailoverPort, OwnVm } from '../../../vms/failover/failover.port.ts'
+import { vmKind } from '../../../vms/vm.kind.ts'
+import { areConnected, world } from '../machines.ts'
+import type { Computer } from './computer.ts'
+import type { Copy } from './store.ts'
+
+/** All that is stored of a simulated VM. */
+export interface VmRecord {
+  hostId: string
+  /** Its host has to start it. */
+  isArriving: boolean
+}
+
+const LOOK_MS = 1_000
+/** A VM without disks or networks that would tie it to its host. */
+const UNBOUND = { vm: { config: { disks: [], nics: [] } }, bound: undefined }
+
+/** Gives a VM to a host whose service runs, on the conditions that the product uses. */
+export async function reassign(
+  { computer, store }: { computer: Computer; store: Store },
+  vmId: string,
+  failedId: string,
+  fence: Condition,
+): Promise<string | undefined> {
+  const entry = await store.get(keyOf(vmKind, vmId))
+  if (entry === undefined || (entry.value as VmRecord).hostId !== failedId) return undefined
+  const responding = world.machines.filter(each => each.service !== undefined && areConnected(computer, each))
+  const target = world.random.pick(responding.filter(({ id }) => id !== failedId))
+  if (target === undefined) throw new ApiError('illegal_state', 'No host can run it.')
+  const value: VmRecord = { hostId: target.id, isArriving: true }
+  const { key, revision } = entry
+  const { ok } = await store.commit([{ op: 'put', key, value }], [{ key, revision }, fence])
+  if (!ok) throw new ApiError('etag_mismatch', 'It was changed in the meantime.')
+  return target.name
+}
+
+/** What high availability uses of the VMs of a host. */
+export function simulatedVms(parts: {
+  computer: Computer
+  store: Store
+  copy: Copy
+  vmIds: readonly string[]
+  protection(): Pick<ProtectionPort, 'whyNotHere'>
+  /** Whether the lease of the host, in its copy, covers a VM. */
+  isLeased(vmId: string): Promise<boolean>
+}): FailoverPort {
+  const { computer, store, copy, vmIds } = parts
+  const entryOf = (vmId: string) => copy.entries.get(keyOf(vmKind, vmId))
+  const recordOf = (vmId: string) => entryOf(vmId)?.value as VmRecord | undefined
+  const on = (hostId: string) => vmIds.filter(id => recordOf(id)?.hostId === hostId)
+  const arriving = () => on(computer.id).filter(id => recordOf(id)?.isArriving)
+
+  const start = async (vmId: string) => {
+    if (computer.processOf(vmId) !== undefined) return
+    const reason = await parts.protection().whyNotHere(vmId)
+    if (reason !== undefined) throw new ApiError('unavailable', reason)
+    const { random } = world
+    // libvirt completes a start also when the service ends.
+    computer.after(500 + random.below(random.oneIn(10) ? 12_000 : 2_000), () => computer.startVm(vmId))
+    const end = performance.now() + 15_000
+    while (computer.processOf(vmId) === undefined) {
+      if (performance.now() > end) throw new ApiError('unavailable', 'It was killed while it started.')
+      await new Promise(resolve => setTimeout(resolve, 250))
+    }
+  }
+
+  const busy = new Set<string>()
+  const receive = async (vmId: string) => {
+    const entry = entryOf(vmId)
+    await start(vmId)
+    // Until then it is not protected, and staying off after a failure would be no error.
+    if (entry === undefined || !arriving().includes(vmId) || !(await parts.isLeased(vmId))) return
+    const { key, revision } = entry
+    const value: VmRecord = { hostId: computer.id, isArriving: false }
+    await store.commit([{ op: 'put', key, value }], [{ key, revision }])
+  }
+  setInterval(() => {
+    const isOff = (id: string) => computer.processOf(id) === undefined
+    const wanted = on(computer.id).filter(id => arriving().includes(id) || (computer.hasImpatientUser && isOff(id)))
+    for (const id of wanted.filter(id => !busy.has(id))) {
+      busy.add(id)
+      receive(id)
+        .catch(() => {})
+        .finally(() => busy.delete(id))
+    }
+  }, LOOK_MS)
+
+  return {
+    ownVms: () =>
+      on(computer.id).map(id => ({
+        id,
+        revision: entryOf(id)?.revision ?? 0,
+        isOn: computer.processOf(id) !== undefined,
+        staysOff: false,
+        describe: () => UNBOUND as unknown as ReturnType<OwnVm['describe']>,
+      })),
+    arriving: async () => arriving(),
+    stillOn: (hostId, ids) => on(hostId).flatMap(id => (ids.includes(id) ? [{ id, name: id }] : [])),
+    end: async vmId => computer.endVm(vmId),
+    async resume(ids) {
+      const own = on(computer.id)
+      for (const id of ids) if (!own.includes(id)) computer.endVm(id)
+      await Promise.all(ids.filter(id => own.includes(id)).map(start))
+    },
+    takeOver: (vmId, failed, fence) => reassign(parts, vmId, failed.id, fence),
+  }
+}
