@@ -7,6 +7,7 @@ import { benchApi } from './api.ts'
 import { benchAppliance } from './appliance.ts'
 import { benchCeph } from './ceph.ts'
 import { benchCluster } from './cluster.ts'
+import { benchFailover, benchFencing } from './failover.ts'
 import { type Figure, HEADER, row } from './goals.ts'
 import { benchLifecycle } from './lifecycle.ts'
 import { benchManyVms } from './many-vms.ts'
@@ -33,6 +34,8 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   writes: benchWrites,
   ceph: benchCeph,
   lifecycle: benchLifecycle,
+  fencing: benchFencing,
+  failover: benchFailover,
 }
 
 const { values } = parseArgs({ options: { only: { type: 'string' } } })

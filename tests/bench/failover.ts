@@ -1,0 +1,68 @@
+import { execFileSync, spawn } from 'node:child_process'
+import { readFileSync, rmSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import { text } from 'node:stream/consumers'
+import { inRepo } from '../lib/paths.ts'
+import { type Figure, figure } from './goals.ts'
+import { quantile } from './load.ts'
+
+const SEEDS = Number(process.env.SEEDS ?? 10_000)
+export const RESULT = inRepo('build/bench-failover.json')
+
+/** What `failover.lab.ts` has measured. */
+export interface Failovers {
+  seconds: number[]
+  guardMiB: { own: number; locked: number }
+}
+
+/** Random runs of the guard and the service in simulated time. */
+export async function benchFencing(): Promise<Figure[]> {
+  const program = inRepo('mgmt/src/testing/simulation/failover/main.child.ts')
+  const each = Math.ceil(SEEDS / availableParallelism())
+  const failures = async (_: unknown, index: number) => {
+    const args = [program, String(1 + index * each), String(each)]
+    const printed = await text(spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] }).stdout)
+    const [, failed] = /runs, (\d+) failed/.exec(printed) ?? []
+    if (failed === undefined) throw new Error('the random runs did not end')
+    return Number(failed)
+  }
+  const failed = await Promise.all(Array.from({ length: availableParallelism() }, failures))
+  const fields = {
+    key: 'fencing.runs',
+    what: 'Simulated runs in which a VM runs twice, or stays off',
+    goal: 'none',
+    unit: '',
+    note: `${each * failed.length} seeds: partitions, lost storage, crashes and hangs of service and guard, full disks, clock drift and jumps`,
+  }
+  return [
+    figure(
+      fields,
+      failed.reduce((sum, count) => sum + count),
+      { atMost: 0 },
+    ),
+  ]
+}
+
+/** Three hosts in containers. Needs root. */
+export async function benchFailover(): Promise<Figure[]> {
+  rmSync(RESULT, { force: true })
+  const args = ['run', '--config', inRepo('tests/bench/failover.config.ts')]
+  execFileSync(inRepo('node_modules/.bin/vitest'), args, { cwd: inRepo('.'), stdio: ['ignore', 2, 2] })
+  const { seconds, guardMiB }: Failovers = JSON.parse(readFileSync(RESULT, 'utf8'))
+  const sorted = seconds.toSorted((a, b) => a - b)
+  const time = {
+    key: 'failover.watchdog',
+    what: 'Loss of a host until its VM runs on another one, with a watchdog alone',
+    goal: '≤ 45 s',
+    unit: 's',
+    note: `p95 of ${sorted.length}, median ${quantile(sorted, 0.5).toFixed(1)} s; containers, until libvirt reports it as running`,
+  }
+  const memory = {
+    key: 'failover.guard-memory',
+    what: 'Memory of the fencing guard',
+    goal: '≤ 40 MiB',
+    unit: 'MiB',
+    note: `anonymous memory at the end; it also locks ${guardMiB.locked.toFixed(0)} MiB of the code that it shares with the service`,
+  }
+  return [figure(time, quantile(sorted, 0.95), { atMost: 45 }), figure(memory, guardMiB.own, { atMost: 40 })]
+}
