@@ -3,13 +3,13 @@ import { once } from 'node:events'
 import {
   closeSync,
   cpSync,
-  openSync,
-  utimesSync,
   mkdirSync,
   mkdtempSync,
+  openSync,
   readFileSync,
   rmSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
