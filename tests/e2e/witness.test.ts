@@ -61,6 +61,15 @@ it('a witness joins from its setup page, and is not offered for VMs', async () =
   await expect.poll(async () => (await options()).slice(2)).toEqual(['alpha', 'bravo'])
 })
 
+it('high availability lists the hosts that run VMs', async () => {
+  const { page } = at.visitor
+  await at.api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: true })
+  await page.goto('/cluster')
+  const names = page.getByRole('region', { name: 'Protected hosts, table' }).locator('tbody td:first-child')
+  await expect.poll(() => names.allTextContents()).toEqual(['alpha', 'bravo'])
+  await at.api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: false })
+})
+
 it('the role of a host is changed, unless it has VMs', async () => {
   const { page } = at.visitor
   const dialog = page.getByRole('dialog')

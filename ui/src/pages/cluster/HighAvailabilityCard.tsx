@@ -17,13 +17,13 @@ const onlyVoter = ({ members }: Cluster): string | undefined => {
 
 const WATCHDOGS = { hardware: 'Hardware', software: 'Software only' }
 
-function Hosts({ state }: { state: FailoverState }) {
+function Hosts({ hosts }: Pick<FailoverState, 'hosts'>) {
   return (
     <SimpleTable
       label="Protected hosts"
       head={['Host', 'Running protected VMs', 'Watchdog', 'Failover after', 'Problem']}
       empty="There are no hosts."
-      rows={state.hosts.map(({ id, name, vms, watchdog, failoverSeconds, problem }) => ({
+      rows={hosts.map(({ id, name, vms, watchdog, failoverSeconds, problem }) => ({
         key: id,
         cells: [
           <span key="name" className="font-medium">
@@ -53,7 +53,8 @@ export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
   if (state === undefined) return null
   const enabled = set.isPending ? set.variables : state.enabled
   const voter = onlyVoter(cluster)
-  const withSoftdog = state.hosts.filter(({ watchdog }) => watchdog === 'software').map(({ name }) => name)
+  const hosts = state.hosts.filter(({ id }) => cluster.members.find(member => member.id === id)?.role !== 'witness')
+  const withSoftdog = hosts.filter(({ watchdog }) => watchdog === 'software').map(({ name }) => name)
   return (
     <Card title="High availability" padded={false}>
       <div className="flex flex-col gap-3 px-4 py-3">
@@ -78,7 +79,7 @@ export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
       </div>
       {state.enabled && (
         <div className="border-t">
-          <Hosts state={state} />
+          <Hosts hosts={hosts} />
         </div>
       )}
     </Card>
