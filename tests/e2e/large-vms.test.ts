@@ -5,7 +5,7 @@ import { fixture } from './fixture.ts'
 
 const at = fixture({ setUp: true, seed: 0 })
 
-it('a VM gets NUMA nodes, a pinning that fits its host, more I/O threads and nested virtualisation', async () => {
+it('a VM gets NUMA nodes, a pinning that fits its host, huge pages, more I/O threads and nested virtualisation', async () => {
   const { page } = at.visitor
   const created = await at.api.post<{ taskId: string; resourceId: string }>('/api/v1/vms', { name: 'sql', cpus: 8 })
   await taskDone(at.api, created)
@@ -35,6 +35,10 @@ it('a VM gets NUMA nodes, a pinning that fits its host, more I/O threads and nes
   await save()
   await shows('Host CPUs 4-7,12-15')
 
+  await (await edit('Huge pages')).getByRole('switch').click()
+  await save()
+  await page.getByText('Reserved', { exact: true }).waitFor()
+
   await shows('8 network queues, 2 I/O threads')
   await (await edit('Parallel I/O')).getByLabel('I/O threads').fill('4')
   await save()
@@ -47,6 +51,7 @@ it('a VM gets NUMA nodes, a pinning that fits its host, more I/O threads and nes
   expect((await at.api.get<Vm>(`/api/v1/vms/${created.resourceId}`)).config).toMatchObject({
     numa: true,
     pinnedCpus: '4-7,12-15',
+    hugePages: true,
     ioThreads: 4,
     nestedVirtualisation: 'on',
   })

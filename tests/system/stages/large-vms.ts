@@ -152,7 +152,7 @@ export function largeVmStage(context: StageContext): void {
   })
 }
 
-/** What only KVM has: the host's CPU features, CPU hot-plug, vhost, and pinning by control groups. */
+/** What only KVM has: the host's CPU features, CPU hot-plug, vhost, huge pages, and pinning by control groups. */
 export function largeKvmStage(context: StageContext): void {
   const { ask, update, hostCpus } = toolsOf(context)
   const create = async (settings: Parameters<StageContext['createVm']>[0]) => {
@@ -174,19 +174,26 @@ export function largeKvmStage(context: StageContext): void {
       const cpuset = await context.run('cat /sys/fs/cgroup/machine.slice/*baseline*/libvirt/vcpu0/cpuset.cpus')
       const { cpuFeatures } = parseDomain(await context.virsh(`dumpxml ${vm.id}`)).hardware
       const { state } = await context.vm(vm.name)
+      const memory = await context.run('cat /proc/$(cat /run/libvirt/qemu/baseline.pid)/smaps_rollup')
       await context.act(vm.id, 'stop')
+      expect(memory).toMatch(/AnonHugePages: +[1-9]/)
       // x86-64-v3 has neither.
       expect(flags).toEqual(expect.arrayContaining(['adx', 'smap']))
       expect(cpuFeatures).toEqual(expect.arrayContaining(['adx', 'smap', 'sse2']))
       expect([nesting, cpuset, state.problem, state.pending]).toEqual([[], String(cpu), null, []])
     }, 600_000)
 
-    it('a guest with an x86-64 level can have nested virtualisation', async () => {
-      const vm = await create({ name: 'nesting', cpuModel: 'x86-64-v2', nestedVirtualisation: 'on' })
+    it('a guest with an x86-64 level can have nested virtualisation, and has huge pages until it stops', async () => {
+      const hugePages = async () => Number(await context.run("sed -n 's/^HugePages_Total://p' /proc/meminfo"))
+      const memory = { memoryMiB: 256, maxMemoryMiB: 512, hugePages: true }
+      const vm = await create({ name: 'nesting', cpuModel: 'x86-64-v2', nestedVirtualisation: 'on', ...memory })
       using serial = await guestConsole(context, vm)
-      const nesting = await nestingIn(serial)
+      const [nesting, reserved] = [await nestingIn(serial), await hugePages()]
+      await update(vm.id, { memoryMiB: 384 })
+      const devices = await ask<unknown[]>(vm.id, 'query-memory-devices')
       await context.act(vm.id, 'stop')
-      expect(nesting).toHaveLength(1)
+      expect([nesting.length, reserved, devices.length]).toEqual([1, 128, 1])
+      await expect.poll(hugePages, { timeout: GUEST_MS }).toBe(0)
     }, 600_000)
 
     it('a guest with two NUMA nodes uses its network queues, and gets a CPU in each node', async () => {

@@ -3315,6 +3315,8 @@ export type VmConfig = {
   numa?: boolean | undefined
   /** a host CPU for each of its CPUs, such as `4-7,20-23`; with `numa`, an equal part for each node */
   pinnedCpus?: string | undefined
+  /** all memory is reserved in 2 MiB pages while it runs */
+  hugePages?: boolean | undefined
   /** whether the guest can run a hypervisor; `auto` allows it only with the CPU model `host` */
   nestedVirtualisation?: 'auto' | 'on' | 'off' | undefined
   /** queue pairs of each virtio adapter */
@@ -3390,6 +3392,8 @@ export type VmCreate = {
   numa?: boolean | undefined
   /** a host CPU for each of its CPUs, such as `4-7,20-23`; with `numa`, an equal part for each node */
   pinnedCpus?: string | undefined
+  /** all memory is reserved in 2 MiB pages while it runs */
+  hugePages?: boolean | undefined
   /** whether the guest can run a hypervisor; `auto` allows it only with the CPU model `host` */
   nestedVirtualisation?: 'auto' | 'on' | 'off' | undefined
   /** queue pairs of each virtio adapter */
@@ -3630,6 +3634,8 @@ export type VmPreview = {
     numa?: boolean | undefined
     /** a host CPU for each of its CPUs, such as `4-7,20-23`; with `numa`, an equal part for each node */
     pinnedCpus?: string | undefined
+    /** all memory is reserved in 2 MiB pages while it runs */
+    hugePages?: boolean | undefined
     /** whether the guest can run a hypervisor; `auto` allows it only with the CPU model `host` */
     nestedVirtualisation?: 'auto' | 'on' | 'off' | undefined
     /** queue pairs of each virtio adapter */
@@ -3830,6 +3836,8 @@ export type VmUpdate = {
   numa?: boolean | null | undefined
   /** a host CPU for each of its CPUs, such as `4-7,20-23`; with `numa`, an equal part for each node */
   pinnedCpus?: string | null | undefined
+  /** all memory is reserved in 2 MiB pages while it runs */
+  hugePages?: boolean | null | undefined
   /** whether the guest can run a hypervisor; `auto` allows it only with the CPU model `host` */
   nestedVirtualisation?: 'auto' | 'on' | 'off' | null | undefined
   /** queue pairs of each virtio adapter */

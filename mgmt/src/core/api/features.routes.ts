@@ -32,6 +32,7 @@ const FEATURES: Readonly<Record<string, number>> = {
   'vm-identity': 2,
   'vm-io-queues': 2,
   'vm-numa-pinning': 2,
+  'vm-huge-pages': 2,
   'vm-cluster-cpu': 2,
   'vm-nested-virtualisation': 2,
   witness: 2,

@@ -32,6 +32,16 @@ test('a VM without these settings starts with its definition', () => {
   expect(forOneRun(xml)).toBe(xml)
 })
 
+test('a VM with huge pages keeps all of them while it runs, and only then', () => {
+  const spec = testSpec({ hugePages: true })
+  const memoryOf = (root: El) => [
+    ...values(find(root, 'memoryBacking', 'hugepages'), 'page', 'size'),
+    ...values(find(root, 'devices'), 'memballoon', 'freePageReporting'),
+  ]
+  expect([memoryOf(parseXml(buildDomain(spec))), memoryOf(running(spec.config))]).toEqual([['on'], ['2048', 'off']])
+  expect(parseDomain(forOneRun(buildDomain(spec))).hardware).toEqual(hardwareOf(spec))
+})
+
 test('CPUs are plugged into the nodes in turn, and none is unplugged if the first node cannot follow', () => {
   const ids = (count: number) => cpuChanges(running(GROWING), count)?.map(({ id, enable }) => (enable ? id : -id))
   expect([ids(7), ids(3), ids(2)]).toEqual([[2, 6, 3], [-5], []])

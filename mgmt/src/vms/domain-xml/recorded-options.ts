@@ -5,13 +5,14 @@ import { ownMetadata } from './spec.ts'
 
 /**
  * Options that our metadata records, because the other elements do not always show them: a VM may have no adapter yet,
- * and the layout of its CPUs is written out only when it starts.
+ * and the layout of its CPUs and memory is written out only when it starts.
  */
 const NAMES = {
   cpuModel: 'cpu-model',
   networkQueues: 'network-queues',
   numa: 'numa',
   pinnedCpus: 'pinned-cpus',
+  hugePages: 'huge-pages',
   nestedVirtualisation: 'nested',
 } as const
 type Recorded = keyof typeof NAMES
@@ -39,6 +40,7 @@ export function recordedOptions(root: El): Pick<Options, Exclude<Recorded, 'cpuM
     networkQueues: networkQueues.safeParse(Number(read('networkQueues') ?? 1)).data ?? 1,
     numa: read('numa') === 'true',
     pinnedCpus: pinnedCpus.safeParse(read('pinnedCpus')).data ?? '',
+    hugePages: read('hugePages') === 'true',
     nestedVirtualisation: nestedVirtualisation.safeParse(read('nestedVirtualisation')).data ?? 'auto',
   }
 }

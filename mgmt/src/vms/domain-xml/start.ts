@@ -3,6 +3,7 @@ import { addNumaNodes, pinCpus } from './cpu-layout.ts'
 import { ERROR_POLICY } from './devices.ts'
 import { keepingClusters } from './disk-space.ts'
 import { type El, elements, find, parseXml, writeXml } from './el.ts'
+import { useHugePages } from './huge-pages.ts'
 import { withMemoryHotplug } from './memory-hotplug.ts'
 import { setNesting } from './nesting.ts'
 import { alias, aliasOf } from './spec.ts'
@@ -38,5 +39,6 @@ export const forOneRun = (xml: string): string =>
     ourDisks(root).forEach(keepingClusters)
     addNumaNodes(root)
     pinCpus(root)
+    useHugePages(root)
     setNesting(root)
   })

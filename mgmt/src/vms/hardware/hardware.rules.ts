@@ -12,6 +12,7 @@ export const OPTION_PRESETS: Options = {
   threads: 1,
   numa: false,
   pinnedCpus: '',
+  hugePages: false,
   nestedVirtualisation: 'auto',
   networkQueues: 1,
   ioThreads: 1,
@@ -34,6 +35,7 @@ export const OPTION_NAMES: Record<keyof Options, string> = {
   threads: 'threads per core',
   numa: 'virtual NUMA',
   pinnedCpus: 'CPU pinning',
+  hugePages: 'huge pages',
   nestedVirtualisation: 'nested virtualisation',
   networkQueues: 'network queues',
   ioThreads: 'I/O threads',
@@ -76,6 +78,10 @@ export function whyNoMemory({
   // QEMU can save that from version 10.1 on.
   return clipboard ? 'it shares its clipboard' : undefined
 }
+
+/** Why this much memory cannot consist of huge pages. */
+export const whyNoHugePages = (vm: { hugePages?: boolean | undefined; memoryMiB: number }): string | undefined =>
+  vm.hugePages && vm.memoryMiB % 2 !== 0 ? 'With huge pages, the memory must be a multiple of 2 MiB.' : undefined
 
 /** What is wrong with the limits of a disk: QEMU would not start with them. */
 export function burstProblem({ iops, burstIops, mibPerSecond, burstMibPerSecond }: DiskLimits): string | undefined {

@@ -49,6 +49,7 @@ export const HardwareOptions = z.strictObject({
   pinnedCpus: CpuList.optional().meta({
     description: 'a host CPU for each of its CPUs, such as `4-7,20-23`; with `numa`, an equal part for each node',
   }),
+  hugePages: z.boolean().optional().meta({ description: 'all memory is reserved in 2 MiB pages while it runs' }),
   nestedVirtualisation: z.enum(['auto', 'on', 'off']).optional().meta({
     description: 'whether the guest can run a hypervisor; `auto` allows it only with the CPU model `host`',
   }),

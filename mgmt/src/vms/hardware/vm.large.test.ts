@@ -28,6 +28,7 @@ test('at feature level 1, new VMs have the hardware of earlier versions, and the
     { ioThreads: 2 },
     { sockets: 2, numa: true },
     { pinnedCpus: '0-7' },
+    { hugePages: true },
     { nestedVirtualisation: 'on' },
     { cpuModel: 'cluster' },
   ]
@@ -45,6 +46,14 @@ test('the pinning has to fit the host and the size of the VM, and waits for a re
   await expect(update(t, id, { cpus: 3 })).rejects.toMatchObject(refusal)
   const { state } = await update(t, id, { pinnedCpus: null })
   expect(state.pending).toEqual([{ name: 'CPU pinning', now: '2-3', next: 'none' }])
+})
+
+test('the memory of a VM with huge pages consists of whole pages', async () => {
+  await using t = await testVms()
+  const refusal = { code: 'invalid_request', details: { field: 'memoryMiB' } }
+  await expect(t.service.create(wanted({ hugePages: true, memoryMiB: 1025 }), BY)).rejects.toMatchObject(refusal)
+  const id = await t.make({ hugePages: true })
+  await expect(update(t, id, { memoryMiB: 1025 })).rejects.toMatchObject(refusal)
 })
 
 test('each start puts the cluster baseline into the definition', async () => {

@@ -102,6 +102,11 @@ const EXPLAINED: [RegExp, ConstructorParameters<typeof ApiError>[0], string][] =
   ],
   [/PCI device .* is in use/i, 'in_use', 'One of its PCI devices is in use by another VM.'],
   [
+    /unable to map backing store for guest RAM/i,
+    'illegal_state',
+    'The host cannot reserve enough huge pages. Stop other VMs, or disable huge pages for this one.',
+  ],
+  [
     /Cannot allocate memory|cannot set up guest memory/i,
     'illegal_state',
     'The host does not have enough free memory. Stop other VMs, or reduce the memory of this one.',

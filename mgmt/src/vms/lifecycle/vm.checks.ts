@@ -9,6 +9,7 @@ import { type Booting, whyNotTheseBuses } from '../devices/devices.rules.ts'
 import type { DiskBus } from '../devices/devices.schema.ts'
 import type { FolderService } from '../folders/folder.service.ts'
 import { type CpuLayout, whyCannotPin, whyNotThisLayout } from '../hardware/cpu-layout.rules.ts'
+import { whyNoHugePages } from '../hardware/hardware.rules.ts'
 import { type Platform, whyHostCannotRun } from '../hardware/presets.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { VmRecords } from '../vm.store.ts'
@@ -30,6 +31,7 @@ export interface Checks {
   platform(platform: Platform & Pick<VmConfig, 'guestType'>, hostId: string): void
   /** Its NUMA nodes and its pinning fit its CPUs, and those of the host. */
   cpuLayout(vm: CpuLayout & Pick<VmConfig, 'cpus'>, hostId: string): void
+  memory(vm: Pick<VmConfig, 'memoryMiB' | 'hugePages'>): void
   /** The VM can have disks on these buses, and boot from the first. */
   disks(vm: Booting, buses: readonly DiskBus[]): void
   iso(imageId: string): Promise<Medium>
@@ -83,6 +85,10 @@ export function createChecks(
       const reason = whyCannotPin(vm, hosts.cpuNodes(hostId))
       if (reason !== undefined)
         throw invalid(`${hosts.hostName(hostId)} ${reason}. Change the CPU pinning.`, 'pinnedCpus')
+    },
+    memory(vm) {
+      const reason = whyNoHugePages(vm)
+      if (reason !== undefined) throw invalid(reason, 'memoryMiB')
     },
     disks(vm, buses) {
       const reason = whyNotTheseBuses(vm, buses)

@@ -46,6 +46,7 @@ async function newConfig(context: VmContext, wanted: VmCreate): Promise<{ hostId
   // Earlier versions may drop the other presets: they stay in the definition.
   requireLevelFor(core.level, { cpuModel: presets.cpuModel, ...wanted })
   checks.cpuLayout(wanted, hostId)
+  checks.memory(wanted)
   checks.disks({ ...wanted, ...platform }, buses)
   const nics: VmConfig['nics'] = []
   for (const nic of wanted.nics) nics.push(await newNic(context, nic, nics))

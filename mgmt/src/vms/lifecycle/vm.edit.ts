@@ -108,6 +108,7 @@ async function checkedChanges(context: VmContext, record: StoredVm, update: VmUp
   requireLevelFor(context.core.level, Object.fromEntries(options))
   if (['cpus', 'sockets', 'numa', 'pinnedCpus'].some(key => changed.has(key)))
     context.checks.cpuLayout(config, record.hostId)
+  context.checks.memory(config)
   if (changed.has('firmware') || changed.has('bootOrder')) context.checks.disks(config, config.disks.map(busOf))
   if (changed.has('cdromImageId') && config.cdromImageId !== null) await context.checks.iso(config.cdromImageId)
   if (changed.has('driversImageId') && config.driversImageId) await context.checks.iso(config.driversImageId)

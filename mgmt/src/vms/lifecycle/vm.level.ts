@@ -17,7 +17,14 @@ export interface VmSettings extends Identity, HardwareOptions {
 const OTHER_USER_DATA =
   /^(## *template:|#(include|include-once|cloud-boothook|cloud-config-archive|part-handler)\s|(content-type|mime-version):)/i
 
-const OPTIONS_OF_LEVEL_2 = ['numa', 'pinnedCpus', 'nestedVirtualisation', 'networkQueues', 'ioThreads'] as const
+const OPTIONS_OF_LEVEL_2 = [
+  'numa',
+  'pinnedCpus',
+  'hugePages',
+  'nestedVirtualisation',
+  'networkQueues',
+  'ioThreads',
+] as const
 
 /** The first of these settings that a version of level 1 would drop or misread, as the subject of a sentence. */
 function ofLevel2(settings: VmSettings): string | undefined {

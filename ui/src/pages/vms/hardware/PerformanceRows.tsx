@@ -9,13 +9,14 @@ import type { Vm } from '../../../api/types.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
+import { Switch } from '../../../ui/Switch.tsx'
 import { plural } from '../../../util/units.ts'
 import { wholeNumber } from '../create/draft.ts'
 import { SettingRow } from './SettingRow.tsx'
 
 /** Settings for large VMs, and for those that run a hypervisor. */
 export function PerformanceRows({ vm }: { vm: Tagged<Vm> }) {
-  const { pinnedCpus, nestedVirtualisation, networkQueues, ioThreads } = withPresets(vm.config)
+  const { pinnedCpus, hugePages, nestedVirtualisation, networkQueues, ioThreads } = withPresets(vm.config)
   const recommended = withPresets(presetIo(vm.config))
   return (
     <>
@@ -36,6 +37,21 @@ export function PerformanceRows({ vm }: { vm: Tagged<Vm> }) {
           </>
         )}
         change={draft => whyNotThisLayout({ ...vm.config, ...draft })?.reason ?? draft}
+      />
+      <SettingRow
+        vm={vm}
+        label="Huge pages"
+        value={hugePages ? 'Reserved' : 'When available'}
+        draft={{ hugePages }}
+        fields={(draft, set) => (
+          <Switch
+            label="Reserve huge pages"
+            hint="Allocates all memory in 2 MiB pages when the VM starts. Other VMs cannot use what the guest leaves free."
+            checked={draft.hugePages}
+            onChange={value => set({ hugePages: value })}
+          />
+        )}
+        change={draft => draft}
       />
       <SettingRow
         vm={vm}
