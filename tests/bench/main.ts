@@ -11,6 +11,7 @@ import { benchFailover, benchFencing } from './failover.ts'
 import { type Figure, HEADER, row } from './goals.ts'
 import { benchLifecycle } from './lifecycle.ts'
 import { benchManyVms } from './many-vms.ts'
+import { benchMigrations } from './migrations.ts'
 import { benchOperations } from './operations.ts'
 import { benchPairs } from './pairs.ts'
 import { writeRows } from './readme.ts'
@@ -31,6 +32,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   appliance: benchAppliance,
   starts: benchPairs,
   operations: benchOperations,
+  migrations: benchMigrations,
   writes: benchWrites,
   ceph: benchCeph,
   lifecycle: benchLifecycle,

@@ -1,0 +1,153 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
+import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
+import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
+import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import { type Container, SHARED } from '../containers/lab/container.ts'
+import { ContainerHosts } from '../containers/lab/container-hosts.ts'
+import { GUESTS } from '../lib/paths.ts'
+import { taskDone } from '../lib/tasks.ts'
+import { uploadImage } from '../lib/upload.ts'
+import { until } from '../lib/wait.ts'
+import { HOST_NAME, StageContext } from '../system/context.ts'
+import { guestConsole } from '../system/guest-console.ts'
+import { BRAVO, BUSY_MS, soon } from '../system/three-hosts.ts'
+import type { Measured, Migration } from './migrations.ts'
+
+/** Runs in a lab, and writes what it has measured to the file that its argument names. */
+
+const SMALL = { vms: 20, memoryMiB: 128 }
+const DATA_MIB = 800
+/** Odd: ours end on bravo, where the bare ones begin. */
+const RUNS = 5
+const LONG_MS = 900_000
+
+interface Side {
+  id: string
+  machine: Container
+}
+
+const hosts = new ContainerHosts('bench')
+const context = new StageContext()
+
+async function run(machine: Container, command: string): Promise<string> {
+  const { code, output } = await machine.sh(command, BUSY_MS)
+  if (code !== 0) throw new Error(`on ${machine.name}: ${command}\n${output}`)
+  return output.trim()
+}
+
+/** From the request to the end of its task, by the clock that all share. */
+async function timed(path: string, body?: object): Promise<number> {
+  const began = Date.now()
+  const { endedAt }: Task = await taskDone(hosts.api, await hosts.api.post(`/api/v1${path}`, body), LONG_MS)
+  return Date.parse(endedAt ?? '') - began
+}
+
+const migrate = (vm: Vm, to: Side) => timed(`/vms/${vm.id}/actions/migrate`, { hostId: to.id, live: true })
+
+async function expectRunning({ machine }: Side, count: number): Promise<void> {
+  const running = Number(await run(machine, 'virsh -q list --state-running | wc -l'))
+  if (running !== count) throw new Error(`${machine.name} runs ${running} VMs instead of ${count}`)
+}
+
+type CreateVm = (name: string, memoryMiB: number) => Promise<Vm>
+
+async function evacuation(create: CreateVm, alpha: Side, bravo: Side): Promise<Measured['evacuation']> {
+  const vms: Vm[] = []
+  for (let index = 0; index < SMALL.vms; index++) vms.push(await create(`small-${index}`, SMALL.memoryMiB))
+  for (const vm of vms) (await guestConsole(context, vm)).close()
+  let oneByOne = 0
+  for (const vm of vms) oneByOne += await migrate(vm, bravo)
+  await expectRunning(bravo, vms.length)
+  const together = await timed(`/hosts/${bravo.id}/actions/enter-maintenance?moveVms=true&maxShutdowns=0`)
+  await expectRunning(alpha, vms.length)
+  await timed(`/hosts/${bravo.id}/actions/exit-maintenance`)
+  await Promise.all(vms.map(({ id }) => context.act(id, 'stop')))
+  return { ...SMALL, together, oneByOne }
+}
+
+/** The times at which libvirt on this host has reported an event. */
+function eventTimes({ machine }: Side, event: string): number[] {
+  const lines = readFileSync(join(SHARED, `${machine.name}.events`), 'utf8').split('\n')
+  return lines.filter(line => line.includes(`: ${event}`)).map(line => Date.parse(`${line.slice(0, 23)}Z`))
+}
+
+async function backAndForth(first: Side, second: Side, move: (from: Side, to: Side) => Promise<number>) {
+  const all: Migration[] = []
+  for (let [from, to] = [first, second]; all.length < RUNS; [from, to] = [to, from]) {
+    const began = Date.now()
+    const took = await move(from, to)
+    const next = (side: Side, event: string) =>
+      until(`${event} on ${side.machine.name}`, () => eventTimes(side, event).find(at => at >= began), soon)
+    all.push({ took, paused: (await next(to, 'Resumed')) - (await next(from, 'Suspended')) })
+    await expectRunning(to, 1)
+  }
+  return all
+}
+
+async function large(create: CreateVm, alpha: Side, bravo: Side): Promise<Measured['large']> {
+  const vm = await create('large', 1024)
+  {
+    using serial = await guestConsole(context, vm)
+    // Pages are compressed in small groups, so repeating 8 MiB gains nothing.
+    const fill = [
+      `mount -t tmpfs -o size=${DATA_MIB + 16}m tmpfs /tmp`,
+      'dd if=/dev/urandom of=/tmp/block bs=1M count=8',
+      `for n in $(seq ${DATA_MIB / 8 - 1}); do cp /tmp/block /tmp/$n || exit; done`,
+    ]
+    await serial.command(`sh ${fill.join(' && ')} && echo filled=$((1))`, /filled=1/, LONG_MS)
+  }
+  for (const { machine } of [alpha, bravo]) {
+    const [events, socket] = [`/lab/shared/${machine.name}.events`, `/lab/shared/${machine.name}.socket`]
+    const follow = 'stdbuf -oL virsh event --event lifecycle --loop --timestamp'
+    await run(machine, `systemd-run --property=StandardOutput=file:${events} ${follow}`)
+    const proxy = '/usr/lib/systemd/systemd-socket-proxyd /run/libvirt/libvirt-sock'
+    await run(machine, `systemd-run --socket-property=ListenStream=${socket} ${proxy}`)
+  }
+  const ours = await backAndForth(alpha, bravo, (_, to) => migrate(vm, to))
+  // They would react to a VM that changes its host behind their backs.
+  for (const { machine } of [alpha, bravo]) await run(machine, 'systemctl stop limiquantixd')
+  const bare = await backAndForth(bravo, alpha, async (from, { machine }) => {
+    const to = `qemu+unix:///system?socket=/lab/shared/${machine.name}.socket`
+    const command = `virsh migrate --live --p2p --migrateuri tcp://${machine.address} ${vm.id} '${to}'`
+    const began = Date.now()
+    await run(from.machine, command)
+    return Date.now() - began
+  })
+  return { dataMiB: DATA_MIB, ours, bare }
+}
+
+async function measure(): Promise<Measured> {
+  await hosts.start()
+  await hosts.bootAndJoin(BRAVO)
+  context.machine = hosts.first
+  context.api = hosts.api
+  const alpha = { id: (await hosts.named<Host>('hosts', HOST_NAME)).id, machine: hosts.first }
+  const bravo = { id: (await hosts.named<Host>('hosts', BRAVO.name)).id, machine: hosts.machineOf(BRAVO) }
+  await timed('/pools', { name: 'nas', source: (await hosts.startNfs()).source })
+  const isShared = ({ name, state }: Pool) =>
+    name === 'nas' && state.hosts?.filter(({ status }) => status === 'online').length === 2
+  const pool = await until(
+    'both hosts use the pool',
+    async () => (await hosts.list<Pool>('pools')).find(isShared),
+    soon,
+  )
+  const { id: imageId } = await uploadImage(hosts.api, { name: 'guest', kind: 'disk', path: GUESTS.disk })
+  const disks = [{ sizeGiB: 1, imageId, bus: 'virtio' as const, poolId: pool.id }]
+  const create: CreateVm = (name, memoryMiB) =>
+    context.createVm({ name, hostId: alpha.id, memoryMiB, disks, start: true })
+  const evacuated = await evacuation(create, alpha, bravo)
+  console.error(evacuated)
+  return { evacuation: evacuated, large: await large(create, alpha, bravo) }
+}
+
+try {
+  writeFileSync(process.argv[2] ?? '', JSON.stringify(await measure()))
+} catch (error) {
+  console.error(error)
+  for (const host of hosts.all) await host.saveArtifacts()
+  process.exitCode = 1
+}
+// The hosts end with the lab.
+process.exit()

@@ -1,0 +1,83 @@
+import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { setup as prepareLabs } from '../containers/lab/setup.ts'
+import { inRepo } from '../lib/paths.ts'
+import { type Figure, figure } from './goals.ts'
+import { quantile } from './load.ts'
+
+const DEADLINE_MS = 1_800_000
+
+/** In milliseconds. */
+export interface Migration {
+  took: number
+  paused: number
+}
+
+export interface Measured {
+  evacuation: { vms: number; memoryMiB: number; together: number; oneByOne: number }
+  large: { dataMiB: number; ours: Migration[]; bare: Migration[] }
+}
+
+/** Live migrations between two hosts in containers, whose guests are emulated. Needs root. */
+export async function benchMigrations(): Promise<Figure[]> {
+  const removeLabs = await prepareLabs()
+  const file = inRepo('build/bench-migrations.json')
+  try {
+    execFileSync(inRepo('tests/containers/lab/lab.sh'), [inRepo('tests/bench/migrations.child.ts'), file], {
+      env: { ...process.env, LAB_NODE: process.execPath },
+      stdio: ['ignore', 2, 2],
+      timeout: DEADLINE_MS,
+    })
+  } finally {
+    removeLabs()
+  }
+  return figuresOf(JSON.parse(readFileSync(file, 'utf8')))
+}
+
+const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`
+const median = (all: readonly Migration[], key: keyof Migration) =>
+  quantile(
+    all.map(each => each[key]).toSorted((a, b) => a - b),
+    0.5,
+  )
+
+function figuresOf({ evacuation, large: { dataMiB, ours, bare } }: Measured): Figure[] {
+  const { vms, memoryMiB, together, oneByOne } = evacuation
+  const [took, bareTook] = [median(ours, 'took'), median(bare, 'took')]
+  const [paused, barePaused] = [median(ours, 'paused'), median(bare, 'paused')]
+  return [
+    figure(
+      {
+        key: 'evacuationRatio',
+        what: `evacuating ${vms} VMs, over migrating them one by one`,
+        goal: '≤ 0.6 ×',
+        unit: '×',
+        note: `${seconds(together)} against ${seconds(oneByOne)}; idle guests of ${memoryMiB} MiB on shared storage; containers`,
+      },
+      together / oneByOne,
+      { atMost: 0.6 },
+    ),
+    figure(
+      {
+        key: 'liveMigrationRatio',
+        what: 'live migration of 1 GiB on shared storage, over virsh migrate',
+        goal: '≤ 1.2 ×',
+        unit: '×',
+        note: `${seconds(took)} against ${seconds(bareTook)} by unencrypted TCP, median of ${ours.length}; ${dataMiB} MiB of random data; containers`,
+      },
+      took / bareTook,
+      { atMost: 1.2 },
+    ),
+    figure(
+      {
+        key: 'liveMigrationPauseMs',
+        what: 'its pause of the guest, more than with virsh migrate',
+        goal: '≤ 100 ms',
+        unit: 'ms',
+        note: `${paused} ms against ${barePaused} ms, between libvirt's events on both hosts`,
+      },
+      paused - barePaused,
+      { atMost: 100 },
+    ),
+  ]
+}
