@@ -14,13 +14,15 @@ const LONG_MS = 42_000
 /** On the console at the beginning of each boot. */
 const FIRMWARE = 'BdsDxe: starting'
 const TEST_MS = 3_600_000
-/** Drops the traffic with the first host, but not that with the NFS server behind it. */
+/** Drops the traffic with the first host, which also has an IPv6 address, but not that with the NFS server behind it. */
 const ISOLATE = [
-  'nft add table ip isolated',
-  "nft 'add chain ip isolated incoming { type filter hook input priority 0; }'",
-  'nft add rule ip isolated incoming ip saddr 10.0.2.15 drop',
-  "nft 'add chain ip isolated outgoing { type filter hook postrouting priority 0; }'",
-  'nft add rule ip isolated outgoing ip daddr 10.0.2.15 drop',
+  'nft add table inet isolated',
+  "nft 'add chain inet isolated incoming { type filter hook input priority 0; }'",
+  'nft add rule inet isolated incoming ip saddr 10.0.2.15 drop',
+  'nft add rule inet isolated incoming ip6 saddr != ::1 drop',
+  "nft 'add chain inet isolated outgoing { type filter hook postrouting priority 0; }'",
+  'nft add rule inet isolated outgoing ip daddr 10.0.2.15 drop',
+  'nft add rule inet isolated outgoing ip6 daddr != ::1 drop',
 ].join(' && ')
 
 const GUARD_FILES = '/run/limiquantix/guard'
@@ -52,7 +54,7 @@ function faults(hosts: ThreeHosts, vms: ProtectedVms, host: Other, all: readonly
   /** In containers, storage keeps working without the link. */
   const setIsolated = async (isIsolated: boolean) => {
     if (machine().accelerator === 'container') await machine().setLink(!isIsolated)
-    else await run(isIsolated ? ISOLATE : 'nft delete table ip isolated')
+    else await run(isIsolated ? ISOLATE : 'nft delete table inet isolated')
   }
   const untilRunsElsewhere = () =>
     until('it runs on another host', async () => (await runsElsewhere()).length > 0, soon)
