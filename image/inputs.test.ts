@@ -1,4 +1,4 @@
-import { chmod, cp, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
+import { chmod, cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
@@ -36,4 +36,11 @@ it('changes with content, mode, links and new files; not with tests', async () =
   expect(await changed()).toBe(true)
   await writeFile(join(copy, 'rootfs-overlay/x.test.ts'), '')
   expect(await changed()).toBe(false)
+})
+
+it('does not change when the types are checked', async () => {
+  const before = await inputsHash(copy)
+  await mkdir(join(copy, 'ui'))
+  await writeFile(join(copy, 'ui/tsconfig.tsbuildinfo'), '{}')
+  expect(await inputsHash(copy)).toBe(before)
 })

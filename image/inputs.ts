@@ -25,7 +25,9 @@ const INPUTS = [
   'scripts/{apt-sources,boot-loader,ckbcomp,image,lib,mkosi,trixie}.sh',
 ]
 
-const isTest = (path: string) => /\.(test|contract)\.tsx?$/.test(path) || path.includes('node_modules/')
+/** Tests, and the state of the type checker, which `make test` writes while the image is built. */
+const isNoSource = (path: string) =>
+  /\.((test|contract)\.tsx?|tsbuildinfo)$/.test(path) || path.includes('node_modules/')
 
 /** A hash over names, modes and contents of all sources below `root`, by default those of the image. */
 export async function inputsHash(root: string, inputs: readonly string[] = INPUTS): Promise<string> {
@@ -34,7 +36,7 @@ export async function inputsHash(root: string, inputs: readonly string[] = INPUT
   for await (const entry of glob(inputs, { cwd: root, withFileTypes: true })) {
     if (entry.isDirectory()) continue
     const path = join(entry.parentPath, entry.name)
-    if (!isTest(path)) paths.add(path)
+    if (!isNoSource(path)) paths.add(path)
   }
   for (const path of [...paths].sort()) {
     const name = path.slice(root.length)
