@@ -1,6 +1,7 @@
 import { Socket } from 'node:dgram'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
+import { stopwatch } from '../../testing/stopwatch.ts'
 import { type Announcement, createDiscovery, type Discovery } from './discovery.ts'
 
 const LOOPBACK = '127.0.0.1'
@@ -26,10 +27,10 @@ test('a new host is found with its information, and so are its changes', async (
     clusterName: null,
   }
   const seen = () => alpha.found().filter(({ id }) => id === host.id)
-  const begin = performance.now()
+  using watch = stopwatch()
   bravo.announce(host)
   await vi.waitFor(() => expect(seen()).toEqual([{ ...host, address: LOOPBACK }]), 30_000)
-  expect(performance.now() - begin).toBeLessThan(2_000)
+  expect(watch.waitedMs()).toBeLessThan(2_000)
 
   bravo.announce({ ...host, state: 'cluster', clusterName: 'rack-1' })
   await vi.waitFor(() => expect(seen()).toMatchObject([{ state: 'cluster', clusterName: 'rack-1' }]), 30_000)

@@ -6,6 +6,7 @@ import { connect } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { CALLER_HEADER } from '../../core/http/forwarded.ts'
 import { testCluster } from '../../testing/cluster.ts'
+import { stopwatch } from '../../testing/stopwatch.ts'
 import { membershipFiles } from '../membership/membership.ts'
 import { encodeCaller } from './caller.ts'
 import { PING } from './heartbeat.ts'
@@ -23,10 +24,10 @@ test('the listener for members closes at once, even during a handshake', async (
       .resume(),
     'close',
   )
-  const began = performance.now()
+  using watch = stopwatch()
   await alpha?.cutOff()
   // Half of the handshake's timeout.
-  expect(performance.now() - began).toBeLessThan(5_000)
+  expect(watch.waitedMs()).toBeLessThan(5_000)
 })
 
 test('an upgrade to an unknown protocol is declined, and the connection serves the next request', async () => {

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { ApiEvent } from '../../core/events/event.schema.ts'
 import { newId } from '../../core/lib/id.ts'
 import { type TestHost, testCluster } from '../../testing/cluster.ts'
+import { stopwatch } from '../../testing/stopwatch.ts'
 
 type Listed = { id: string; name: string; state: { hostName: string; power: string; problem: string | null } }
 
@@ -110,11 +111,11 @@ describe('lists of a cluster', () => {
       ['alpha', 'online'],
       ['bravo', 'offline'],
     ])
-    const started = performance.now()
+    using watch = stopwatch()
     const change = await alpha.send('POST', `/api/v1/vms/${vm?.id}/actions/start`, headers)
     expect([change.statusCode, change.json().code, change.headers['retry-after']]).toEqual([503, 'unavailable', '5'])
     expect(change.json().message).toContain('The host bravo is not responding')
-    expect(performance.now() - started).toBeLessThan(1_000)
+    expect(watch.waitedMs()).toBeLessThan(1_000)
     await bravo.reconnect()
     await expect.poll(shown).toMatchObject({ power: vm?.state.power, problem: null })
   })
