@@ -12,6 +12,9 @@ const imports = importsBelow(SRC).filter(({ from }) => isProduct(from))
 /** They move records unchanged between the store of a host and that of a cluster, with keys from the declarations. */
 const movesStores = (path: string) => /^mgmt\/src\/cluster\/(records|membership)\//.test(path)
 
+/** Tells the fencing guard, a process without the store, which keys it reads and renews in etcd. */
+const ORDERS_GUARD = `${SRC}cluster/failover/index.ts`
+
 it('only core/ builds keys', () => {
   expect(linesThatMatch(outsideCore, /\/limiquantix\/v1|\b(ALL_RECORDS|recordKey|kindPrefix|nameKey)\b/)).toEqual([])
 })
@@ -19,7 +22,7 @@ it('only core/ builds keys', () => {
 it('features use the store through declarations, which preserve unknown fields', () => {
   const features = outsideCore.filter(path => !movesStores(path))
   const isRaw = (to: string) => /^mgmt\/src\/core\/(kinds\/keys|store\/follow)\.ts$/.test(to)
-  expect(imports.filter(({ from, to }) => features.includes(from) && isRaw(to))).toEqual([])
+  expect(imports.filter(({ from, to }) => features.includes(from) && isRaw(to))).toMatchObject([{ from: ORDERS_GUARD }])
   expect(linesThatMatch(features, /\bop: 'put'|[sS]tore\.(commit|watch)\(/)).toEqual([])
 })
 
