@@ -14,16 +14,51 @@ export interface History {
   advanced(signal: AbortSignal): Promise<void>
 }
 
+/** A watch that has read everything up to `revision`, and waits for `event`. */
+interface Waiting {
+  readonly prefix: string
+  readonly event: symbol
+  revision: number
+}
+
 /**
  * The database guarantees order and completeness, and a slow watcher takes no memory. Watches end when `closed` is
  * aborted.
  */
 export function history(sql: ReturnType<typeof statements>, closed: AbortSignal): History {
   const emitter = new EventEmitter().setMaxListeners(0)
-  const advanced = async (signal: AbortSignal) => void (await once(emitter, 'advanced', { signal }))
+  const emitted = async (event: string | symbol, signal: AbortSignal) => void (await once(emitter, event, { signal }))
+  const waiting = new Set<Waiting>()
+
+  const wake = (watch: Waiting) => {
+    waiting.delete(watch)
+    emitter.emit(watch.event)
+  }
+
+  /** The service has dozens of watches, and a commit concerns few. The others skip it without a query of their own. */
+  function wakeConcerned(): void {
+    if (waiting.size === 0) return
+    const [revision, compacted] = [sql.revision(), sql.compacted()]
+    const keys = sql.changedKeys(Math.min(...[...waiting].map(watch => watch.revision)))
+    for (const watch of [...waiting]) {
+      if (watch.revision <= compacted || keys.some(key => key.startsWith(watch.prefix))) wake(watch)
+      else watch.revision = Math.max(watch.revision, revision)
+    }
+  }
+
+  function advance(): void {
+    emitter.emit('advanced')
+    try {
+      wakeConcerned()
+    } catch {
+      // The commit has succeeded. Each watch reports the error when it reads.
+      for (const watch of [...waiting]) wake(watch)
+    }
+  }
 
   async function* watch(prefix: string, fromRevision: number, signal: AbortSignal): AsyncGenerator<Change> {
     const ended = AbortSignal.any([signal, closed])
+    const event = Symbol(prefix)
     let position = { revision: fromRevision, ordinal: Number.MAX_SAFE_INTEGER }
     while (!ended.aborted) {
       // The compacted history after `position` may have contained changes under the prefix.
@@ -40,13 +75,18 @@ export function history(sql: ReturnType<typeof statements>, closed: AbortSignal)
       // Everything up to `until` was read, even if nothing was under the prefix.
       if (until > position.revision) position = { revision: until, ordinal: Number.MAX_SAFE_INTEGER }
       if (sql.revision() !== until) continue
+      const idle = { prefix, event, revision: position.revision }
+      waiting.add(idle)
       try {
-        await advanced(ended)
+        await emitted(event, ended)
       } catch {
         return
+      } finally {
+        waiting.delete(idle)
       }
+      if (idle.revision > position.revision) position = { revision: idle.revision, ordinal: Number.MAX_SAFE_INTEGER }
     }
   }
 
-  return { watch, advanced, advance: () => void emitter.emit('advanced') }
+  return { watch, advance, advanced: signal => emitted('advanced', signal) }
 }

@@ -51,6 +51,7 @@ export function statements(db: SqlDatabase) {
     `SELECT revision, ordinal, key, value FROM history
      WHERE (revision, ordinal) > (?, ?) AND revision <= ? AND key >= ? AND key < ? ORDER BY revision, ordinal LIMIT ?`,
   )
+  const changedKeys = db.prepare<[number], string>('SELECT key FROM history WHERE revision > ?').pluck()
   const forget = db.prepare<[number]>('DELETE FROM history WHERE revision <= ?')
   const leases = db.prepare<[], { id: string; ttl: number }>('SELECT id, ttl_seconds AS ttl FROM lease')
   const addLease = db.prepare<[string, number]>('INSERT INTO lease (id, ttl_seconds) VALUES (?, ?)')
@@ -119,6 +120,8 @@ export function statements(db: SqlDatabase) {
             : { type: 'put', key: row.key, value: JSON.parse(row.value), revision: row.revision }
         return { change, position: { revision: row.revision, ordinal: row.ordinal } }
       }),
+    /** The keys that were changed after a revision. */
+    changedKeys: (after: number) => changedKeys.all(after),
     /** Gives the next commit a revision above this one. The earlier history is deleted. */
     advance: db.transaction((to: number) => {
       if (to <= revision()) return
