@@ -30,7 +30,7 @@ export function Modal(props: ModalProps) {
   return (
     <Dialog.Root open={open} onOpenChange={next => !next && !locked && onClose()}>
       <Dialog.Portal>
-        <Dialog.Backdrop className="fade fixed inset-0 z-40 bg-black/30 backdrop-blur-[1px]" />
+        <Dialog.Backdrop className="fade fixed inset-0 z-40 bg-black/30" />
         <Dialog.Popup
           role={role}
           initialFocus={initialFocus ?? first.initialFocus}
