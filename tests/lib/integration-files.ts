@@ -13,16 +13,18 @@ export const NOT_HERE = ['**/node_modules/**', '**/*.host.test.ts']
 /** Helpers that start etcd, Pebble, whole clusters, or the service as a process. */
 const SLOW_HELPERS =
   /\/(testing\/(etcd|tinyproxy|local-hosts|simulated-hosts|cluster-with-pool)|lib\/(pebble|segment|service|service-bundle))\.ts'/
-/** Tests that run a program of their own, to kill it or to replace its clock. */
-const CHILD_PROGRAM = /\.child\.ts'/
+/** Tests that run a program of their own, to kill it or to replace its clock, or the service from its sources. */
+const CHILD_PROGRAM = /\.child\.ts'|new URL\('\.\/main\.ts'/
+/** Tests that repeat an operation for each moment at which the service can be killed. */
+const KILLS = /\/testing\/death\.ts'/
 
 /**
- * Those of `BESIDE_SOURCES` that take seconds and wait for real servers. They belong to the project `integration`,
+ * Those of `BESIDE_SOURCES` that take seconds, and wait for real servers or kill the service. They belong to the project `integration`,
  * which `make test` runs and `make check` does not.
  */
 export function integrationFiles(): string[] {
   return globSync(BESIDE_SOURCES, { cwd: inRepo('.'), exclude: NOT_HERE }).filter(path => {
     const text = readFileSync(inRepo(path), 'utf8')
-    return SLOW_HELPERS.test(text) || CHILD_PROGRAM.test(text)
+    return [SLOW_HELPERS, CHILD_PROGRAM, KILLS].some(pattern => pattern.test(text))
   })
 }
