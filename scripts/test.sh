@@ -39,9 +39,11 @@ took packages 0
 
 reason=
 
-# The image is built beside the quick stages, since its downloads leave a processor idle.
+# The image and the guests are built beside the quick stages, since their downloads leave a processor idle. The tests
+# that need a guest build it if it is missing, and report a failure.
+build_guests() { tests/fixtures/guests/build.sh && tests/fixtures/guests/cloud/build.sh build/guests; }
 build_beside() {
-  node image/build.ts >"$ROOT/build/beside.log" 2>&1 &
+  (node image/build.ts && { build_guests || true; }) >"$ROOT/build/beside.log" 2>&1 &
   builder=$!
 }
 # Waits for it; its output matters only when it failed. A mirror that does not respond for a moment, or a conflict with
