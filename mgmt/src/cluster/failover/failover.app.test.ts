@@ -111,6 +111,8 @@ test('the VM of a failed host starts on another one, and not again on the first 
     { vms: 1, problem: null },
     { responds: false, vms: 0, awaitingRestart: 0, problem: expect.stringContaining('Other hosts have taken over') },
   ])
+  // What no host had capacity for could be recovered manually now.
+  expect(await alpha.deps.features.cluster.service.peers.awaitingFailover(bravo.id)).toEqual([])
 
   // The simulated host has its VMs as they were.
   bravo = await start('bravo', port)

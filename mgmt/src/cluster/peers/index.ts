@@ -216,7 +216,7 @@ export function createPeers(options: {
     },
     async awaitingFailover(hostId) {
       const lease = await failoverStore(core.store).lease(hostId)
-      return lease?.yields ? lease.vmIds : []
+      return lease?.yields && !lease.fenced ? lease.vmIds : []
     },
     hostStatuses: async () => await cluster().all.hosts(),
     commonCpuLevel: () => commonCpuLevel(running?.members.all().filter(({ isWitness }) => !isWitness) ?? []),

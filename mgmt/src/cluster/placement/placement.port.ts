@@ -111,7 +111,7 @@ export interface PlacementPort {
   localImageName(imageId: string): Promise<string | undefined>
   /** The name of a member that reaches this host; its own if the local host does. Undefined when none does. */
   whoReaches(hostId: string): Promise<string | undefined>
-  /** The VMs of a host that a failover is going to restart if it stays silent. */
+  /** The VMs of a host that a failover is going to restart if it stays silent. None once it is fenced. */
   awaitingFailover(hostId: string): Promise<readonly string[]>
   /** All hosts of the cluster. */
   hostStatuses(): Promise<readonly HostStatus[]>
