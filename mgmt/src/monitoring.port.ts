@@ -1,6 +1,7 @@
 import type { Alert } from './alerts/alert.schema.ts'
 import type { Certificate } from './auth/auth.schema.ts'
 import type { Cluster } from './cluster/cluster.schema.ts'
+import type { Bmc } from './cluster/failover/bmc/bmc.schema.ts'
 import type { FailoverCapacity } from './cluster/placement/failover-capacity.schema.ts'
 import type { Metrics } from './core/api/common.schema.ts'
 import type { Task } from './core/tasks/task.schema.ts'
@@ -54,6 +55,8 @@ export interface MonitoringPort {
   update(hostId: string): Promise<HostUpdate>
   /** Why this host cannot fence itself, while high availability is enabled. */
   fencingProblem(): string | undefined
+  /** The management controllers of all hosts; none while high availability is disabled. */
+  bmcs(): Promise<Bmc[]>
   certificate(): Certificate
   cluster(): Promise<Cluster>
   alerts(): Alert[]

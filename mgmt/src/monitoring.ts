@@ -52,6 +52,10 @@ export const monitoringPort = (
   mirror: async hostId => await features().mirror.service.get(hostId),
   time: async hostId => (await features().time.service.get(hostId)).time.state,
   update: async hostId => await features().updates.service.get(hostId),
+  async bmcs() {
+    const { service } = features().failover
+    return service.activeGeneration() === undefined ? [] : await service.bmcs.list()
+  },
   fencingProblem: () => features().failover.service.fencingProblem(),
   certificate: () => features().certificate.service.describe(),
   cluster: async () => await features().cluster.service.get(),

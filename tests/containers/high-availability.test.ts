@@ -2,6 +2,7 @@ import { it } from 'vitest'
 import { FENCING_FAULTS } from '../system/guard.ts'
 import { highAvailabilityStage } from '../system/stages/high-availability.ts'
 import { BRAVO, CHARLIE } from '../system/three-hosts.ts'
+import { bmcFencingStage } from './lab/bmc-fencing.ts'
 import { killed } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
@@ -17,5 +18,5 @@ onContainers('three hosts', { name: 'high-availability', tolerated }, hosts => {
     await hosts.bootAndJoin(CHARLIE)
   })
 
-  highAvailabilityStage(hosts, CHARLIE)
+  highAvailabilityStage(hosts, CHARLIE, vms => bmcFencingStage(hosts, vms))
 })

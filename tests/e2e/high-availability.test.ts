@@ -61,6 +61,36 @@ it('shows the reserved memory, and enables admission control', async () => {
   await at.visitor.screenshot('failover capacity')
 })
 
+it('a BMC is added once its certificate is trusted, tested, and removed', async () => {
+  const { page } = at.visitor
+  await page.goto('/cluster')
+  const card = page.getByRole('region', { name: 'BMC fencing' })
+  await card.getByRole('button', { name: 'Add the BMC of bravo' }).click()
+  const dialog = page.getByRole('dialog', { name: 'BMC of bravo' })
+  const press = (name: string) => dialog.getByRole('button', { name, exact: true }).click()
+  await dialog.getByLabel('Address').fill('bravo-bmc:0')
+  await dialog.getByLabel('User name').fill('fence')
+  await dialog.getByLabel('Password').fill('wrong')
+  await press('Save')
+  await dialog.getByText('enter a port from 1 to 65535').first().waitFor()
+  await dialog.getByLabel('Address').fill('https://bravo-bmc.example/login')
+  await press('Save')
+  await dialog.getByText('Verify the certificate of the BMC').waitFor()
+  await at.visitor.screenshot('the certificate of a BMC')
+  await press('Trust certificate')
+  await dialog.getByText('The BMC rejected the user name or password.').waitFor()
+  await dialog.getByLabel('Password').fill('correct')
+  await press('Save')
+  await card.getByRole('row', { name: /^bravo Redfish bravo-bmc.example Ready/ }).waitFor()
+  await page.getByRole('row', { name: 'bravo 1 Hardware 7 s (BMC) –' }).waitFor()
+  await card.getByRole('button', { name: 'Test the BMC of bravo' }).click()
+  await page.getByText('alpha reached the BMC of bravo').first().waitFor()
+  await at.visitor.screenshot('BMC fencing')
+  await card.getByRole('button', { name: 'Remove the BMC of bravo' }).click()
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Remove' }).click()
+  await card.getByRole('row', { name: /^bravo – – Not configured/ }).waitFor()
+})
+
 it('a VM is left out in its settings', async () => {
   const { page } = at.visitor
   await page.goto(`/vms/${(await find('router')).id}?tab=settings`)

@@ -1,3 +1,4 @@
+import type { Bmc } from '../cluster/failover/bmc/bmc.schema.ts'
 import type { FailoverCapacity } from '../cluster/placement/failover-capacity.schema.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { VmAtRisk } from '../vms/failover/failover.port.ts'
@@ -40,6 +41,23 @@ export function capacityProblems({ state: { problem, criticalHost } }: FailoverC
       title: 'Insufficient failover capacity',
       message: `${problem} Shut down VMs, add memory or hosts, or bring unavailable hosts back into service.`,
       raiseAfter: 60,
+    },
+  ]
+}
+
+export function bmcProblems({ hostId, hostName, problem }: Bmc): Problem[] {
+  if (problem === null) return []
+  return [
+    {
+      resource: { kind: 'hosts', id: hostId, name: hostName },
+      page: '/cluster',
+      kind: 'service',
+      severity: 'warning',
+      subject: `${hostId} bmc`,
+      title: `${hostName} cannot be fenced through its BMC`,
+      message: `${problem} Until this is resolved, a failover waits for the watchdog of the host.`,
+      // Longer than a BMC takes to restart.
+      raiseAfter: 180,
     },
   ]
 }

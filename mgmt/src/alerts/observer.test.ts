@@ -35,6 +35,17 @@ it('a host that cannot fence itself is a problem', async () => {
   ])
 })
 
+it('a BMC that has failed its check is a problem, which one host reports', async () => {
+  const bmcs = async () => [
+    { hostId: 'alpha', hostName: 'alpha', problem: null },
+    { hostId: 'bravo', hostName: 'bravo', problem: 'It is not responding.' },
+  ]
+  expect((await observerOn('alpha', { bmcs }).look()).seen.map(({ problem }) => problem)).toMatchObject([
+    { title: 'bravo cannot be fenced through its BMC', message: expect.stringContaining('It is not responding.') },
+  ])
+  expect((await observerOn('bravo', { bmcs }).look()).seen).toEqual([])
+})
+
 it('one host ends the alerts of a host that was removed, but not those of a member', async () => {
   const [first, second] = [await observerOn('alpha').look(), await observerOn('bravo').look()]
   expect(first.isObserved({ kind: 'pool-unreachable', hostId: 'removed' })).toBe(true)

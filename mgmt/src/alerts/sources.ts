@@ -5,7 +5,7 @@ import type { Host } from '../host/overview/host.schema.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import type { AlertKind } from './alert.schema.ts'
 import { EVENT_SECONDS } from './conditions.rules.ts'
-import { capacityProblems, restartProblems, riskProblem } from './high-availability.rules.ts'
+import { bmcProblems, capacityProblems, restartProblems, riskProblem } from './high-availability.rules.ts'
 import * as problems from './problems.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 
@@ -154,6 +154,7 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       every: MINUTE / 4,
       look: async () => (await port.pools()).filter(({ config }) => config.shared).flatMap(problems.spaceProblems),
     },
+    bmcs: { kinds: ['service'], every: MINUTE / 4, look: async () => (await port.bmcs()).flatMap(bmcProblems) },
     capacity: {
       kinds: ['memory'],
       every: MINUTE / 2,

@@ -12,7 +12,7 @@ export interface SimulatedHost extends TestApp {
   address: string
   /** As an administrator, with another token after the host has joined a cluster. */
   api(
-    method: 'GET' | 'POST' | 'PATCH' | 'DELETE',
+    method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE',
     path: string,
     body?: object,
   ): Promise<{ status: number; body: unknown }>

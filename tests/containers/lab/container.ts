@@ -1,4 +1,5 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { constants, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { Socket } from 'node:net'
@@ -50,6 +51,8 @@ function mountNewPool(directory: string): void {
 export class Container implements Machine {
   readonly accelerator = 'container'
   readonly name: string
+  /** Of its system, as its firmware reports it. */
+  readonly uuid = randomUUID()
   address: string
   fingerprint = ''
   setupCode = ''
@@ -73,6 +76,7 @@ export class Container implements Machine {
     this.directory = join(LAB, 'hosts', name)
     prepareLab()
     mkdirSync(join(this.directory, 'own'), { recursive: true })
+    writeFileSync(join(this.directory, 'own/product_uuid'), this.uuid)
     mountNewPool(join(this.directory, 'local'))
     this.watchResets()
   }
@@ -118,7 +122,11 @@ export class Container implements Machine {
     })
   }
 
-  private powerOn(): void {
+  get hasPower(): boolean {
+    return this.nspawn !== undefined
+  }
+
+  powerOn(): void {
     const [script, tools] = [inRepo('tests/containers/lab/boot.sh'), inRepo('build/image/tools')]
     // Its time since the boot begins now, as a kernel's does.
     const monotonic = process.hrtime.bigint() / 1_000_000_000n

@@ -1,6 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { fetchIpmiSimulator } from '../../lib/ipmi-server.ts'
 import { buildGuest } from '../../system/guest-images.ts'
 import { setup as buildGuests } from '../../system/setup.ts'
 import { prepareRoot } from './root.ts'
@@ -23,6 +24,7 @@ export async function setup(): Promise<() => void> {
   if (process.getuid?.() !== 0) throw new Error('hosts in containers need root')
   await prepareRoot()
   buildGuests()
+  fetchIpmiSimulator()
   await buildGuest('cloud')
   return removeEndedGroups
 }

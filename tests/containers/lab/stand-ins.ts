@@ -50,6 +50,11 @@ export const STAND_INS: readonly StandIn[] = [
     atBoot: 'for each in block class/block dev/block; do mount -t tmpfs -o ro tmpfs /sys/$each; done',
   },
   {
+    what: 'No SMBIOS: the system UUID is a file. A BMC is a mock of Redfish and `ipmi_sim`, which end and boot the container.',
+    coveredBy: ['hardware'],
+    files: { [`${UNITS}/limiquantixd.service.d/dmi.conf`]: '[Service]\nEnvironment=SYS_CLASS_DMI=/lab/host\n' },
+  },
+  {
     what: "No screen, keyboard or serial port: tests read the console's text from its file. The power button is a signal.",
     coveredBy: ['appliance', 'console'],
     masked: ['limiquantix-keyboard.service', 'limiquantix-menu@.service'],

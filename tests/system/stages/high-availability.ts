@@ -27,7 +27,7 @@ const ISOLATE = [
 
 const GUARD_FILES = '/run/limiquantix/guard'
 /** After an outage, the member of etcd on a host may need half a minute to catch up, and its copy of the store with it. */
-const HAS_CAUGHT_UP = `! systemctl is-active --quiet limiquantix-etcd || printf 'GET /health HTTP/1.0\\r\\n\\r\\n' | timeout 20 openssl s_client -quiet -connect 127.0.0.1:2379 -cert ${GUARD_FILES}/cert.pem -key ${GUARD_FILES}/key.pem 2>/dev/null | grep '"health":"true"'`
+export const HAS_CAUGHT_UP = `! systemctl is-active --quiet limiquantix-etcd || printf 'GET /health HTTP/1.0\\r\\n\\r\\n' | timeout 20 openssl s_client -quiet -connect 127.0.0.1:2379 -cert ${GUARD_FILES}/cert.pem -key ${GUARD_FILES}/key.pem 2>/dev/null | grep '"health":"true"'`
 
 const bootOf = async (machine: Machine) => (await machine.sh('cat /proc/sys/kernel/random/boot_id', 20_000)).output
 const untilLeaseAge = (machine: Machine, ms: number) =>
@@ -213,9 +213,10 @@ const FAULTS = {
 
 /**
  * Guests with their disks on an NFS server outlast the failures of their hosts. With a `third` host, the faults of the
- * service happen there at the same time: they do not affect its vote, and most of each test is waiting.
+ * service happen there at the same time: they do not affect its vote, and most of each test is waiting. `first` adds
+ * tests before the faults.
  */
-export function highAvailabilityStage(hosts: ThreeHosts, third?: Other): void {
+export function highAvailabilityStage(hosts: ThreeHosts, third?: Other, first?: (vms: ProtectedVms) => void): void {
   describe('high availability', () => {
     const vms = new ProtectedVms(hosts)
     const all = third === undefined ? [BRAVO] : [BRAVO, third]
@@ -224,6 +225,8 @@ export function highAvailabilityStage(hosts: ThreeHosts, third?: Other): void {
 
     beforeAll(async () => await vms.start('high-availability'), 2_400_000)
     afterAll(async () => await vms.stop())
+
+    first?.(vms)
 
     it(
       'protects VMs in a shared pool',

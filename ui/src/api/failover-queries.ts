@@ -25,3 +25,6 @@ export const vmRecoveryPreview = (hostId: string, where: { targetId?: string }, 
     placeholderData: keepPreviousData,
     gcTime: 0,
   })
+
+/** The regular check changes their status without an event. */
+export const bmcs = () => queryOptions({ ...read(['members', 'list', 'bmcs'], '/cluster/bmcs'), refetchInterval: 5000 })

@@ -242,6 +242,61 @@ export type BindTpm = {
   secret: string
 }
 
+export type Bmc = {
+  /** Resource identifier (UUID) */
+  hostId: string
+  hostName: string
+  protocol: BmcProtocol
+  address: string
+  user: string
+  fingerprint: string | null
+  powerOn: boolean
+  /** It reports the UUID or serial number of the host */
+  verified: boolean
+  /** Why its last check failed. It is then not used for fencing */
+  problem: string | null
+}
+
+export type BmcList = {
+  items: Bmc[]
+}
+
+export type BmcProtocol = 'redfish' | 'ipmi'
+
+export type BmcSettings = {
+  protocol: BmcProtocol
+  /** A name or an IP address, with the port unless it is 443 for Redfish, or 623 for IPMI */
+  address: string
+  user: string
+  /** Omit it to keep the current one, if protocol, address and fingerprint stay the same */
+  password?: string | undefined
+  /** For Redfish: SHA-256 of the certificate to trust. A test reports it */
+  fingerprint?: string | null | undefined
+  /** Power the host on again after it was fenced */
+  powerOn?: boolean | undefined
+  /** Accept the BMC although no UUID or serial number shows that it belongs to the host */
+  allowUnverified?: boolean | undefined
+}
+
+export type BmcTest = {
+  /** The name of the host that contacted the BMC */
+  testedFrom: string
+  /** Why the BMC cannot be used for fencing */
+  problem: string | null
+  /** Of its certificate, if the settings name none or another one. No password was sent */
+  untrustedFingerprint: string | null
+  power: 'on' | 'off' | 'changing' | null
+  /** The server that the BMC controls */
+  system: SystemIdentity | null
+  /** That server has the UUID or serial number of the host */
+  verified: boolean
+}
+
+export type BmcTestRequest = {
+  /** By default, the saved ones */
+  settings?: BmcSettings | undefined
+}
+
 export type BootDevice = 'disk' | 'cdrom' | 'network'
 
 export type BridgedConfig = {
@@ -737,6 +792,8 @@ export type FailoverState = {
     awaitingRestart: number
     /** What resets it when it cannot fence itself. A software watchdog depends on a working kernel */
     watchdog: 'hardware' | 'software' | null
+    /** What ends its VMs before they fail over. The watchdog also applies when the BMC does not respond */
+    fencing: 'bmc' | 'watchdog' | null
     /** How long other hosts wait before they restart its VMs; null when they do not */
     failoverSeconds: number | null
     /** Why its VMs are not protected, or were not restarted on other hosts */
@@ -3038,6 +3095,11 @@ export type SupportBundles = {
   items: SupportBundle[]
 }
 
+export type SystemIdentity = {
+  uuid: string
+  serial: string
+}
+
 export type SystemVolume = {
   name: 'state' | 'local'
   encrypted: boolean
@@ -4054,6 +4116,10 @@ export interface Operations {
       response: Balancing
       etag: true
     }
+    '/cluster/bmcs': {
+      request: unknown
+      response: BmcList
+    }
     '/cluster/code': {
       request: unknown
       response: GetJoinCodeResponse
@@ -4252,6 +4318,14 @@ export interface Operations {
         }
       }
       response: HostNetworkState
+    }
+    '/hosts/{id}/identity': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: SystemIdentity
     }
     '/hosts/{id}/iscsi': {
       request: {
@@ -4944,6 +5018,16 @@ export interface Operations {
         idempotencyKey?: string
       }
       response: TaskAccepted
+    }
+    '/cluster/members/{id}/bmc/actions/test': {
+      request: {
+        params: {
+          id: string
+        }
+        body: BmcTestRequest
+        idempotencyKey?: string
+      }
+      response: BmcTest
     }
     '/cluster/pairing': {
       request: {
@@ -5859,6 +5943,15 @@ export interface Operations {
       }
       response: Change
     }
+    '/cluster/members/{id}/bmc': {
+      request: {
+        params: {
+          id: string
+        }
+        body: BmcSettings
+      }
+      response: Bmc
+    }
     '/hosts/{id}/firewall': {
       request: {
         params: {
@@ -6225,6 +6318,14 @@ export interface Operations {
         }
       }
       response: TaskAccepted
+    }
+    '/cluster/members/{id}/bmc': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: undefined
     }
     '/cluster/placement-rules/{id}': {
       request: {

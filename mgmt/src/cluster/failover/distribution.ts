@@ -6,7 +6,7 @@ import type { Times } from './failover.rules.ts'
 import type { FailoverStore, StoredLease } from './failover.store.ts'
 
 export interface Distribution {
-  /** Restarts the VMs of these leases on other hosts. Each has been unchanged for its whole failover delay. */
+  /** Restarts the VMs of these leases on other hosts. Each is fenced, or was unchanged for its whole failover delay. */
   look(expired: readonly StoredLease[]): void
 }
 

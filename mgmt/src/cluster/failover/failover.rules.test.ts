@@ -92,3 +92,8 @@ test.each([TIMES, SIM_TIMES])('a host has paused its VMs before others start the
 test('an earlier version waits long enough for the slowest watchdog that the guard uses', () => {
   expect(takeOverDelay(90_000, TIMES)).toBeLessThan(TIMES.earlier.takeOverMs)
 })
+
+test('a host that is fenced has failed at once, and no longer coordinates', () => {
+  const first = (second: number) => ({ ...renewed('a', Math.min(second, 10)), fenced: second >= 18 })
+  expect(firstFailover(second => [first(second), renewed('b', second)])).toEqual([18, 'a'])
+})

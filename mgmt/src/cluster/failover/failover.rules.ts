@@ -76,7 +76,7 @@ export function losesQuorum(
 }
 
 /** The part of a lease that tells whether it was renewed, and for how long it is valid. */
-export type SeenLease = Pick<Lease, 'hostId' | 'turn' | 'guard'>
+export type SeenLease = Pick<Lease, 'hostId' | 'turn' | 'guard' | 'fenced'>
 
 /** Since when this host has seen the lease of each host unchanged, by host id. */
 export type Watch = ReadonlyMap<string, { readonly lease: SeenLease; readonly since: number }>
@@ -120,8 +120,10 @@ export function failedHosts(watch: Watch, { hostId, now }: Observer, times: Time
   const all = [...watch.values()]
   const [coordinator] = all
     .filter(({ lease: { guard }, since }) => now - since < (guard === undefined ? times.earlier.endMs : times.pauseMs))
-    .flatMap(({ lease }) => (lease.guard?.isUnattended ? [] : [lease.hostId]))
+    .flatMap(({ lease }) => (lease.guard?.isUnattended || lease.fenced ? [] : [lease.hostId]))
     .sort()
   if (coordinator !== hostId || silenceOf(watch, hostId, now) >= times.pauseMs) return []
-  return all.flatMap(({ lease, since }) => (now - since >= takeOverDelayOf(lease, times) ? [lease.hostId] : []))
+  return all.flatMap(({ lease, since }) =>
+    lease.fenced || now - since >= takeOverDelayOf(lease, times) ? [lease.hostId] : [],
+  )
 }

@@ -18,6 +18,9 @@ export const FailoverState = FailoverSettings.extend({
       watchdog: z.enum(['hardware', 'software']).nullable().meta({
         description: 'What resets it when it cannot fence itself. A software watchdog depends on a working kernel',
       }),
+      fencing: z.enum(['bmc', 'watchdog']).nullable().meta({
+        description: 'What ends its VMs before they fail over. The watchdog also applies when the BMC does not respond',
+      }),
       failoverSeconds: z
         .number()
         .int()
@@ -50,6 +53,8 @@ export const Lease = z.strictObject({
   problem: z.string().nullable(),
   /** The host reboots or powers off as planned. Earlier versions do not report it. */
   shuttingDown: z.boolean().optional(),
+  /** Other hosts may power it off through the BMC with this id: it runs on the server that the BMC was saved for. */
+  bmcId: Id.optional(),
   /** Added by the guard. Absent when the service renews the lease, as in earlier versions. */
   guard: z
     .strictObject({
@@ -64,6 +69,8 @@ export const Lease = z.strictObject({
       isUnattended: z.boolean(),
     })
     .optional(),
+  /** The host that is about to power it off. Its VMs may still run, and a renewal removes the mark. */
+  poweringOffBy: Id.optional(),
   /** Set by another host before it takes over a VM. The host of the lease then kills its paused VMs. */
   fenced: z.boolean().optional(),
 })

@@ -7,6 +7,8 @@ import type { Revised } from '../../core/kinds/record-store.ts'
 import type { FailoverPort } from '../../vms/failover/failover.port.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import { type Member, memberStore } from '../membership/member.store.ts'
+import type { BmcDriver } from './bmc/bmc.driver.ts'
+import { createPowerFencing } from './bmc/power-fencing.ts'
 import { createDistribution } from './distribution.ts'
 import { failedHosts, type Times, type Watch, watchLeases } from './failover.rules.ts'
 import type { FailoverSettings, FailoverState, Lease } from './failover.schema.ts'
@@ -39,6 +41,9 @@ export function createFailoverService(
   core: Core,
   options: DowntimePorts & {
     guard: GuardDriver
+    bmc: BmcDriver
+    /** Whether the service of another host responds before `signal` is aborted. */
+    responds(hostId: string, signal: AbortSignal): Promise<boolean>
     times: Times
     vms(): FailoverPort
     generation(): number | undefined
@@ -71,6 +76,7 @@ export function createFailoverService(
     etcdCluster: options.etcdCluster,
     whySuspended: downtime.whySuspended,
     isShuttingDown: () => isShuttingDown,
+    bmcId: () => powerFencing.ownBmcId(),
   })
   const nameOf = (hostId: string) => members.find(({ id }) => id === hostId)?.name
   const distribution = createDistribution({ ...parts, nameOf, signal })
@@ -83,6 +89,25 @@ export function createFailoverService(
   let heldLease = false
   let wake = Promise.withResolvers<void>()
   let working: Promise<unknown> = Promise.resolve()
+
+  const observe = () => ({ hostId: core.hostId, now: guard.now() })
+  const powerFencing = createPowerFencing({
+    core,
+    times,
+    signal,
+    driver: options.bmc,
+    observer: observe,
+    leaseOf: hostId => leases.get(hostId),
+    members: () => members,
+    hasVmsToTakeOver(hostId) {
+      const lease = leases.get(hostId)?.lease
+      return (
+        lease?.yields === true && lease.generation === generation() && vms().stillOn(hostId, lease.vmIds).length > 0
+      )
+    },
+    isPlannedDown: downtime.includes,
+    responds: options.responds,
+  })
 
   const noteLease = (hostId: string, found: Revised<Lease> | undefined) => {
     if (found === undefined) leases.delete(hostId)
@@ -98,13 +123,14 @@ export function createFailoverService(
     if (!isOn()) {
       watch = new Map()
       heldLease = false
-      return
+      return powerFencing.look([])
     }
-    const observer = { hostId: core.hostId, now: guard.now() }
+    const observer = observe()
     const seen = [...leases.values()].map(({ lease }) => lease)
     watch = watchLeases(watch, observer, seen, times)
     // The members are known after the first review.
     if (members.length > 0) distribution.look(failedHosts(watch, observer, times).flatMap(id => leases.get(id) ?? []))
+    powerFencing.look(seen)
     const holdsLease = fencing.holdsLease()
     // Autostart waits for this.
     if (holdsLease && !heldLease) core.events.resource('hosts', core.hostId, 'updated')
@@ -156,7 +182,7 @@ export function createFailoverService(
     const leases = (await store.leases()).map(({ lease }) => lease)
     const { members } = await options.cluster()
     const countOn = (hostId: string, vmIds: readonly string[]) => vms().stillOn(hostId, vmIds).length
-    return { enabled, hosts: hostReports(members, leases, countOn, times) }
+    return { enabled, hosts: hostReports(members, leases, countOn, times, powerFencing.bmcOf) }
   }
 
   return {
@@ -192,6 +218,7 @@ export function createFailoverService(
       await store.followSettings(note, { signal, log: core.log })
       await store.followLeases(noteLease, { signal, log: core.log })
       await downtime.watch(lookNow, signal)
+      await powerFencing.start(lookNow)
       core.events.subscribe(
         undefined,
         event => event.type === 'resource' && event.kind === 'vms' && lookSoon(),

@@ -2,6 +2,11 @@ import { keyOf } from '../../core/kinds/keys.ts'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
 import { isSystemStopping } from '../../system/systemd/systemctl.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
+import { createBmcDriver } from './bmc/bmc.driver.linux.ts'
+import { createSimBmcDriver } from './bmc/bmc.driver.sim.ts'
+import { bmcRoutes } from './bmc/bmc.routes.ts'
+import { type BmcService, createBmcService } from './bmc/bmc.service.ts'
+import { respondsBefore } from './bmc/responds.ts'
 import { failoverRoutes } from './failover.routes.ts'
 import { SIM_TIMES, TIMES } from './failover.rules.ts'
 import { createFailoverService, type FailoverService } from './failover.service.ts'
@@ -27,26 +32,34 @@ const simGuard = ({ core }: FeatureContext, ports: Ports): GuardDriver =>
     end: vmId => ports.failover.end(vmId),
   })
 
-export function failoverFeature(context: FeatureContext, ports: Ports): Feature<FailoverService> {
+export function failoverFeature(
+  context: FeatureContext,
+  ports: Ports,
+): Feature<FailoverService & { bmcs: BmcService }> {
   const { core, sim, local } = context
+  const [peers, cluster] = [() => ports.peers, () => ports.cluster.get()]
+  const driver = sim ? createSimBmcDriver(core.hostId, peers) : createBmcDriver(process.env.SYS_CLASS_DMI)
+  const bmcs = createBmcService(core, { driver, peers, cluster })
   const service = createFailoverService(core, {
     guard: sim ? simGuard(context, ports) : guardUnit(context),
+    bmc: driver,
+    responds: (hostId, signal) => respondsBefore(ports.peers, hostId, signal),
     times: sim ? SIM_TIMES : TIMES,
     vms: () => ports.failover,
     generation: () => local.current?.membership.generation,
     etcdCluster: () => local.current?.store.cluster()?.toString(),
-    cluster: () => ports.cluster.get(),
+    cluster,
     // A simulated host ends with its service.
     isHostStopping: sim ? async () => true : isSystemStopping,
-    peers: () => ports.peers,
+    peers,
     stopLeading() {
       local.mayLead = false
     },
   })
   return {
-    service,
-    routes: [failoverRoutes(service)],
+    service: { ...service, bmcs },
+    routes: [failoverRoutes(service), bmcRoutes(bmcs)],
     background: { 'high availability': service },
-    supportData: { 'high-availability': () => service.get() },
+    supportData: { 'high-availability': async () => ({ ...(await service.get()), bmcs: await bmcs.list() }) },
   }
 }

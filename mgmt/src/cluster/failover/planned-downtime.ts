@@ -21,6 +21,8 @@ const POLL_MS = 100
 export interface PlannedDowntime {
   /** Why this host suspends self-fencing, as a sentence for operators. */
   whySuspended(): Promise<string | undefined>
+  /** Whether another host is going down, or is down, as planned. */
+  includes(hostId: string): Promise<boolean>
   /** Calls `changed` when that may have changed, until `signal` is aborted. */
   watch(changed: () => void, signal: AbortSignal): Promise<void>
   /**
@@ -53,6 +55,8 @@ export function createPlannedDowntime(
   }
 
   return {
+    includes: async hostId => (await plannedIds()).includes(hostId),
+
     async whySuspended() {
       const [all, ids] = [await members.list(), await plannedIds()]
       const names = all.filter(({ id, voter }) => voter && ids.includes(id)).map(({ name }) => name)

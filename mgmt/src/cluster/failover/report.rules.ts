@@ -1,8 +1,11 @@
 import type { ClusterMember } from '../cluster.schema.ts'
+import type { StoredBmc } from './bmc/bmc.schema.ts'
+import { BMC_DELAY_MS, isUsable } from './bmc/power-fencing.rules.ts'
 import { type Times, takeOverDelayOf } from './failover.rules.ts'
 import type { FailoverState, Lease } from './failover.schema.ts'
 
 type Member = Pick<ClusterMember, 'id' | 'name' | 'status' | 'voter'>
+type Bmc = Pick<StoredBmc, 'id' | 'problem'>
 type HostReport = FailoverState['hosts'][number]
 
 /** How many more voting hosts may fail before the cluster loses its quorum; negative when it has lost it. */
@@ -22,12 +25,14 @@ function ofFailedHost(listed: number, remaining: number, canRestart: boolean): s
 }
 
 function fencingOf(
-  lease: Pick<Lease, 'yields' | 'guard'> | undefined,
+  lease: Pick<Lease, 'yields' | 'guard' | 'bmcId'> | undefined,
+  bmc: Bmc | undefined,
   times: Times,
-): Pick<HostReport, 'watchdog' | 'failoverSeconds'> {
-  const failoverSeconds = lease?.yields ? Math.ceil(takeOverDelayOf(lease, times) / 1000) : null
-  if (lease?.guard === undefined) return { watchdog: null, failoverSeconds }
-  return { watchdog: lease.guard.hasHardwareWatchdog ? 'hardware' : 'software', failoverSeconds }
+): Pick<HostReport, 'watchdog' | 'fencing' | 'failoverSeconds'> {
+  const watchdog = lease?.guard === undefined ? null : lease.guard.hasHardwareWatchdog ? 'hardware' : 'software'
+  if (!lease?.yields) return { watchdog, fencing: null, failoverSeconds: null }
+  if (isUsable(bmc, lease)) return { watchdog, fencing: 'bmc', failoverSeconds: Math.ceil(BMC_DELAY_MS / 1000) }
+  return { watchdog, fencing: 'watchdog', failoverSeconds: Math.ceil(takeOverDelayOf(lease, times) / 1000) }
 }
 
 /**
@@ -36,9 +41,10 @@ function fencingOf(
  */
 export function hostReports(
   members: readonly Member[],
-  leases: readonly Pick<Lease, 'hostId' | 'yields' | 'vmIds' | 'problem' | 'guard'>[],
+  leases: readonly Pick<Lease, 'hostId' | 'yields' | 'vmIds' | 'problem' | 'guard' | 'bmcId'>[],
   countOn: (hostId: string, vmIds: readonly string[]) => number,
   times: Times,
+  bmcOf: (hostId: string) => Bmc | undefined = () => undefined,
 ): HostReport[] {
   const hasQuorum = spareVotes(members) >= 0
   return members.map(({ id, name, status }) => {
@@ -46,7 +52,7 @@ export function hostReports(
     const { vmIds = [], yields = false } = lease ?? {}
     const remaining = countOn(id, vmIds)
     const responds = status !== 'unreachable'
-    const host = { id, name, responds, ...fencingOf(lease, times) }
+    const host = { id, name, responds, ...fencingOf(lease, bmcOf(id), times) }
     const interrupted = (problem: string) => ({ ...host, vms: 0, awaitingRestart: remaining, problem })
     if (!responds && hasQuorum && !yields && remaining > 0)
       return interrupted(`Not responding. Failover was suspended for it, so it keeps its ${counted(remaining)}.`)

@@ -47,6 +47,8 @@ export function createSelfFencing(options: {
   /** Why this host must keep its VMs without quorum for now. */
   whySuspended(): Promise<string | undefined>
   isShuttingDown(): boolean
+  /** The BMC through which other hosts may power this one off. */
+  bmcId(): Promise<string | undefined>
 }): SelfFencing {
   const { core, store, guard, times, protections, vms } = options
   const { hostId, log } = core
@@ -150,6 +152,7 @@ export function createSelfFencing(options: {
     const wanted = union(seen === undefined ? ordered() : protectedIds, toResume)
     const canBeReplaced = hasQuorumWithout(hostId, await options.members())
     const suspension = canBeReplaced ? await options.whySuspended() : undefined
+    const bmcId = await options.bmcId()
     return {
       format: 1,
       hostId,
@@ -158,6 +161,7 @@ export function createSelfFencing(options: {
       vmIds: isEnabled ? union(wanted, await vms().arriving()) : [],
       problem: suspension ?? null,
       shuttingDown: options.isShuttingDown(),
+      ...(bmcId !== undefined && { bmcId }),
     }
   }
 

@@ -16,6 +16,7 @@ const FEATURES: Readonly<Record<string, number>> = {
   'import-preview': 1,
   'iscsi-discovery-chap': 1,
   'switch-to-virtio': 1,
+  'bmc-fencing': 2,
   'dry-run': 2,
   'host-networks': 2,
   'iscsi-nonstandard-names': 2,

@@ -64,6 +64,12 @@ export async function readDmi(): Promise<{ vendor: string; product: string; seri
   }
 }
 
+/** The system UUID and serial number in SMBIOS; values that are not reported are empty. Only root can read them. */
+export async function readSystemIdentity(directory = '/sys/class/dmi/id'): Promise<{ uuid: string; serial: string }> {
+  const dmi = async (name: string) => (await attribute(`${directory}/${name}`)) ?? ''
+  return { uuid: await dmi('product_uuid'), serial: await dmi('product_serial') }
+}
+
 /**
  * True when KVM is loaded for this CPU and its device exists. Only checked for reading, because QEMU opens it under
  * libvirt.

@@ -20,9 +20,10 @@ export interface PinnedRequest {
   timeoutMs?: number
 }
 
-const opened = (host: string, port: number, signal: AbortSignal): Promise<TLSSocket> =>
+/** A TLS connection that accepts any certificate. The caller checks its fingerprint before sending anything. */
+export const connectUnverified = (host: string, port: number, signal: AbortSignal): Promise<TLSSocket> =>
   new Promise((resolve, reject) => {
-    // Hosts have self-signed certificates: the fingerprint counts.
+    signal.throwIfAborted()
     const socket = connect({
       host,
       port,
@@ -54,7 +55,7 @@ async function jsonOf(response: IncomingMessage): Promise<unknown> {
 export async function postPinned(options: PinnedRequest): Promise<{ status: number; body: unknown }> {
   const { host, port, path, fingerprint, timeoutMs = 30_000 } = options
   const limit = AbortSignal.any([...(options.signal ? [options.signal] : []), AbortSignal.timeout(timeoutMs)])
-  const socket = await opened(host, port, AbortSignal.any([limit, AbortSignal.timeout(CONNECT_MS)]))
+  const socket = await connectUnverified(host, port, AbortSignal.any([limit, AbortSignal.timeout(CONNECT_MS)]))
   try {
     const found = socket.getPeerCertificate().fingerprint256
     if (fingerprint !== undefined && found !== fingerprint) throw new Error('another host responds at this address')

@@ -82,6 +82,8 @@ export class EtcdGroup {
     return !this.keys.has(ORIGIN) || voters.filter(each => each.machine.etcd === each).length * 2 <= voters.length
   }
 
+  committed = (key: string): string | undefined => this.keys.get(key)?.value
+
   voters = () => this.members.filter(({ isLearner }) => !isLearner)
 
   /** The leader, while a majority is connected to it. Another one is elected after some time. */

@@ -10,6 +10,7 @@ import { Notice } from '../../ui/Notice.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { paths } from '../../util/paths.ts'
 import { AddHostDialog } from './AddHostDialog.tsx'
+import { BmcCard } from './bmc/BmcCard.tsx'
 import { CertificatesCard } from './CertificatesCard.tsx'
 import { FailoverCapacityCard } from './FailoverCapacityCard.tsx'
 import { FoundHosts } from './FoundHosts.tsx'
@@ -60,6 +61,7 @@ export function ClusterPage() {
             <MembersCard cluster={cluster} />
             {cluster.members.length > 1 && <RulesCard cluster={cluster} />}
             {cluster.members.length > 1 && <HighAvailabilityCard cluster={cluster} />}
+            {cluster.members.length > 1 && <BmcCard cluster={cluster} />}
             {cluster.members.length > 1 && <FailoverCapacityCard cluster={cluster} />}
             {cluster.members.length > 1 && <BalancingCard cluster={cluster} />}
             {cluster.members.length > 1 && <MigrationCard cluster={cluster} />}

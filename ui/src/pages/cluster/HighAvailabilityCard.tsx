@@ -23,7 +23,7 @@ function Hosts({ hosts }: Pick<FailoverState, 'hosts'>) {
       label="Protected hosts"
       head={['Host', 'Running protected VMs', 'Watchdog', 'Failover after', 'Problem']}
       empty="There are no hosts."
-      rows={hosts.map(({ id, name, vms, watchdog, failoverSeconds, problem }) => ({
+      rows={hosts.map(({ id, name, vms, watchdog, fencing, failoverSeconds, problem }) => ({
         key: id,
         cells: [
           <span key="name" className="font-medium">
@@ -31,7 +31,7 @@ function Hosts({ hosts }: Pick<FailoverState, 'hosts'>) {
           </span>,
           vms,
           watchdog === null ? '–' : WATCHDOGS[watchdog],
-          failoverSeconds === null ? '–' : `${failoverSeconds} s`,
+          failoverSeconds === null ? '–' : `${failoverSeconds} s${fencing === 'bmc' ? ' (BMC)' : ''}`,
           <span key="problem" className="block max-w-100 whitespace-normal">
             {problem ?? '–'}
           </span>,

@@ -46,6 +46,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'quorum',
       'witness',
       'high-availability',
+      'bmc-fencing',
       'failover-capacity',
       'vm-recovery',
       'live-migration',

@@ -1,3 +1,5 @@
+import assert from 'node:assert/strict'
+import { bmcRecord } from '../../../cluster/failover/bmc/bmc.store.ts'
 import { memberKey } from '../../../cluster/membership/member.store.ts'
 import { CLUSTER_PORTS } from '../../../cluster/tcp-ports.ts'
 import { ALL_RECORDS, keyOf } from '../../../core/kinds/keys.ts'
@@ -9,6 +11,7 @@ import { EtcdGroup } from '../etcd.group.ts'
 import { beat } from '../etcd.runner.ts'
 import { wake, world } from '../machines.ts'
 import { randomFrom } from '../random.ts'
+import { type SimulatedBmc, storedBmcOf } from './bmcs.ts'
 import { Computer, createStorage, type Qemu } from './computer.ts'
 import { runEarlierService, runService, type Setting, startGuard } from './programs.ts'
 import type { VmRecord } from './vms.ts'
@@ -21,11 +24,12 @@ export interface ClusterOptions {
   hosts: number
   /** The first host runs an earlier version. */
   isMixed?: boolean
+  hasBmcs?: boolean
   trace(text: string): void
 }
 
 /** Hosts with high availability and a protected VM each, and the faults that can happen to them. */
-export function createCluster({ seed, hosts, isMixed = false, trace }: ClusterOptions) {
+export function createCluster({ seed, hosts, isMixed = false, hasBmcs = false, trace }: ClusterOptions) {
   // The programs of the previous run would keep waking up.
   for (const each of world.machines) if (each instanceof Computer) each.powerOff()
   forgetTimers()
@@ -53,12 +57,15 @@ export function createCluster({ seed, hosts, isMixed = false, trace }: ClusterOp
   }
   for (const [index, { id: hostId }] of owners.entries())
     put(keyOf(vmKind, vmIds[index]), { hostId, isArriving: true } satisfies VmRecord)
+  for (const each of hasBmcs ? computers : []) put(keyOf(bmcRecord, each.id), storedBmcOf(each))
 
+  const bmcs = new Map<string, SimulatedBmc>()
   const copies = new Map(computers.map(each => [each, { entries: new Map(), revision: 1 }]))
   const settingOf = (computer: Computer): Setting => ({
     computer,
     group,
     vmIds,
+    bmcs,
     copy: copies.get(computer) ?? { entries: new Map(), revision: 1 },
     say: text => say(`${computer.name}: ${text}`),
   })
@@ -76,11 +83,24 @@ export function createCluster({ seed, hosts, isMixed = false, trace }: ClusterOp
     computer.powerOn()
     startService(computer)
   }
-  for (const each of computers)
+  const runFirmware = (computer: Computer) => {
+    computer.hasPower = true
+    later(BOOT_MS, () => computer.hasPower && powerOn(computer))
+  }
+  for (const each of computers) {
     each.onReset = () => {
       say(`${each.name} is reset by its ${each.resets.at(-1)}`)
-      later(BOOT_MS, () => powerOn(each))
+      runFirmware(each)
     }
+    const commands: SimulatedBmc['commands'] = []
+    const setPower: SimulatedBmc['setPower'] = power => {
+      say(`${each.name} is powered ${power} by its BMC`)
+      commands.push(power)
+      if (power === 'off') each.powerOff()
+      else if (!each.hasPower) runFirmware(each)
+    }
+    bmcs.set(each.name, { behaviour: 'quick', controls: each, commands, setPower })
+  }
   const processesOf = (vmId: string): Qemu[] => computers.flatMap(each => each.processOf(vmId) ?? [])
 
   /** Lets time pass. Throws when a VM has run twice. */
@@ -108,6 +128,9 @@ export function createCluster({ seed, hosts, isMixed = false, trace }: ClusterOp
   return {
     computers,
     vmIds,
+    bmcOf: ({ name }: Computer) => bmcs.get(name) ?? assert.fail(`${name} has no BMC`),
+    put,
+    stored: (key: string): unknown => JSON.parse(group.committed(key) ?? 'null'),
     say,
     pass,
     until,

@@ -47,6 +47,8 @@ export class Computer implements Machine {
   readonly address: string
   readonly directory = ''
   isOn = false
+  /** Also while its firmware runs, before it is on. */
+  hasPower = false
   side = 0
   changedAt = 0
   endedAt = 0
@@ -91,6 +93,7 @@ export class Computer implements Machine {
 
   powerOn(): void {
     this.isOn = true
+    this.hasPower = true
     this.runsEtcd = true
     this.boots += 1
     this.bootedAt = elapsed()
@@ -101,7 +104,7 @@ export class Computer implements Machine {
     for (const life of [this.life, this.guard]) if (life !== undefined) life.isOver = true
     for (const qemu of this.processes) Object.assign(qemu, { state: 'ended', hasPendingWrites: false })
     Object.assign(this, { isOn: false, life: undefined, service: undefined, guard: undefined })
-    Object.assign(this, { run: {}, isRunFull: false, processes: [] })
+    Object.assign(this, { hasPower: false, run: {}, isRunFull: false, processes: [] })
     this.watchdogFiresAt = undefined
     wake()
   }

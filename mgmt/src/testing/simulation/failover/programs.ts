@@ -11,9 +11,11 @@ import { keyOf } from '../../../core/kinds/keys.ts'
 import { newId } from '../../../core/lib/id.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import { vmKind } from '../../../vms/vm.kind.ts'
-import { type Life, within } from '../clock.ts'
+import { elapsed, type Life, within } from '../clock.ts'
 import { etcdClient } from '../etcd.client.ts'
 import type { EtcdGroup } from '../etcd.group.ts'
+import { areConnected, world } from '../machines.ts'
+import { type SimulatedBmc, simulatedBmcDriver } from './bmcs.ts'
 import type { Computer } from './computer.ts'
 import { type Copy, openStore } from './store.ts'
 import { reassign, simulatedVms } from './vms.ts'
@@ -24,6 +26,8 @@ export interface Setting {
   readonly group: EtcdGroup
   readonly copy: Copy
   readonly vmIds: readonly string[]
+  /** By address. */
+  readonly bmcs: ReadonlyMap<string, SimulatedBmc>
   say(text: string): void
 }
 
@@ -79,8 +83,14 @@ function simulatedTasks(say: Setting['say']) {
     async start(_spec: unknown, run: (context: TaskContext) => Promise<void>) {
       const id = newId()
       const result = run({ taskId: id, signal: never, log: say, progress() {}, unlock() {} })
-      const [succeeded, failed] = [() => ({ status: 'succeeded' }), () => ({ status: 'failed' })]
-      ended.set(id, result.then(succeeded, failed))
+      const failed = (error: unknown) => {
+        say(String(error))
+        return { status: 'failed' }
+      }
+      ended.set(
+        id,
+        result.then(() => ({ status: 'succeeded' }), failed),
+      )
       return { id }
     },
     wait: (id: string) => ended.get(id),
@@ -97,7 +107,7 @@ export async function runService(setting: Setting): Promise<void> {
   const core = {
     store,
     hostId,
-    log: { warn: write, error: write } as unknown as Logger,
+    log: { info() {}, warn: write, error: write } as unknown as Logger,
     owns: (record: { hostId: string }) => record.hostId === hostId,
     tasks: simulatedTasks(say),
     events: {
@@ -111,6 +121,16 @@ export async function runService(setting: Setting): Promise<void> {
   const vms = simulatedVms({ computer, store, copy, vmIds, isLeased, protection: () => service })
   const service: ReturnType<typeof createFailoverService> = createFailoverService(core, {
     guard: guardDriver(setting),
+    bmc: simulatedBmcDriver(computer, setting.bmcs),
+    async responds(id, signal) {
+      const other = world.machines.find(each => each.id === id)
+      const isUp = () => other?.service !== undefined && (other.life?.hangsUntil ?? 0) <= elapsed()
+      while (!signal.aborted) {
+        if (other !== undefined && isUp() && areConnected(computer, other)) return true
+        await delay(TIMES.tickMs)
+      }
+      return false
+    },
     times: TIMES,
     vms: () => vms,
     generation: () => 1,

@@ -1,5 +1,6 @@
 import { jumpDate } from '../clock.ts'
 import { world } from '../machines.ts'
+import { LATE_MS } from './bmcs.ts'
 import { createCluster } from './cluster.ts'
 import type { Computer } from './computer.ts'
 
@@ -9,13 +10,15 @@ const RECOVERY_MS = 300_000
 const DAY_MS = 86_400_000
 
 /**
- * Hosts with protected VMs, whose network, storage, disks, clocks, services and guards fail. Everything follows from the
- * seed. Rejects when a VM runs twice, resumes after it has run elsewhere, or is still off when all faults are gone.
+ * Hosts with protected VMs, whose network, storage, disks, clocks, services, guards and BMCs fail. Everything follows from
+ * the seed. Rejects when a VM runs twice, resumes after it has run elsewhere, or is still off when all faults are gone.
  */
 export async function randomRun(seed: number, trace: (text: string) => void): Promise<void> {
   const hosts = [2, 3, 3, 3, 4][seed % 5] ?? 3
   const isMixed = hosts > 2 && seed % 4 === 0
-  const cluster = createCluster({ seed, hosts, isMixed, trace })
+  // BMCs require a feature level that earlier versions do not have.
+  const hasBmcs = !isMixed && seed % 7 < 4
+  const cluster = createCluster({ seed, hosts, isMixed, hasBmcs, trace })
   const { computers, say } = cluster
   const { random } = world
   for (const each of computers) {
@@ -48,6 +51,12 @@ export async function randomRun(seed: number, trace: (text: string) => void): Pr
     'has a full /run': computer => Object.assign(computer, { isRunFull: true }),
     'sees the date jump': () => jumpDate(random.below(2 * DAY_MS) - DAY_MS),
   }
+  const upsetBmc = (computer: Computer) => {
+    const bmc = cluster.bmcOf(computer)
+    bmc.behaviour = random.pick(['quick', 'quick', 'slow', 'late', 'deaf', 'silent'] as const) ?? 'quick'
+    bmc.controls = (random.oneIn(5) && random.pick(computers)) || computer
+    say(`the BMC of ${computer.name} is ${bmc.behaviour}, and controls ${bmc.controls.name}`)
+  }
   const repair = (computer: Computer) => {
     computer.isRunFull = false
     cluster.setDiskFull(computer, false)
@@ -58,9 +67,16 @@ export async function randomRun(seed: number, trace: (text: string) => void): Pr
   await cluster.start()
   // Faults that meet on one host are the dangerous ones.
   let computer = random.pick(computers)
+  if (hasBmcs && computer !== undefined) {
+    // Only a host in an otherwise healthy cluster is powered off, so the next faults would rarely meet a fencing.
+    upsetBmc(computer)
+    faults['is cut off']?.(computer)
+    await cluster.pass(5_000 + random.below(12_000))
+  }
   for (let step = 0; step < STEPS; step++) {
     if (random.oneIn(3)) computer = random.pick(computers)
     const [name, cause] = random.pick(Object.entries(faults)) ?? []
+    if (hasBmcs && computer !== undefined && random.oneIn(2)) upsetBmc(computer)
     if (random.oneIn(5)) reconnect()
     else if (random.oneIn(6)) computers.forEach(repair)
     else if (computer?.isOn) {
@@ -72,5 +88,11 @@ export async function randomRun(seed: number, trace: (text: string) => void): Pr
   }
   reconnect()
   computers.forEach(repair)
+  if (hasBmcs) {
+    for (const each of computers) Object.assign(cluster.bmcOf(each), { behaviour: 'quick', controls: each })
+    // A host stays off if its BMC fails to power it on for minutes, and late commands are still under way.
+    await cluster.pass(LATE_MS)
+    computers.forEach(repair)
+  }
   await cluster.until('every VM runs', cluster.allRun, RECOVERY_MS)
 }

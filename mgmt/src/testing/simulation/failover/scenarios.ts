@@ -1,17 +1,23 @@
 import assert from 'node:assert/strict'
-import { type Cluster, createCluster } from './cluster.ts'
+import { BMC_SCENARIOS } from './bmc-scenarios.ts'
+import { type Cluster, type ClusterOptions, createCluster } from './cluster.ts'
 import type { Computer, Qemu } from './computer.ts'
 
 /** The last host and its VM, in a cluster that has run for a while. */
-interface Scene extends Cluster {
+export interface Scene extends Cluster {
   host: Computer
   vm: Qemu
   cutOff(): void
   runsElsewhere(): boolean
 }
 
+export interface Scenario extends Pick<ClusterOptions, 'isMixed' | 'hasBmcs'> {
+  hosts?: number
+  run(scene: Scene): Promise<void>
+}
+
 /** What random runs cannot tell: how soon VMs run again, and that no VM is ended without need. */
-const SCENARIOS: Record<string, { isMixed?: boolean; hosts?: number; run(scene: Scene): Promise<void> }> = {
+const SCENARIOS: Record<string, Scenario> = {
   'the VM of a host without power runs elsewhere within a minute': {
     async run({ host, until, runsElsewhere }) {
       host.powerOff()
@@ -129,10 +135,10 @@ const SCENARIOS: Record<string, { isMixed?: boolean; hosts?: number; run(scene: 
   },
 }
 
-export const scenarios = Object.entries(SCENARIOS).map(([name, { run, isMixed = false, hosts = 3 }]) => ({
+export const scenarios = Object.entries({ ...SCENARIOS, ...BMC_SCENARIOS }).map(([name, { run, ...options }]) => ({
   name,
   async run(trace: (text: string) => void): Promise<void> {
-    const cluster = createCluster({ seed: 1, hosts, isMixed, trace })
+    const cluster = createCluster({ seed: 1, hosts: 3, ...options, trace })
     await cluster.start()
     const [vm] = cluster.processesOf(cluster.vmIds.at(-1) ?? '')
     assert.ok(vm)

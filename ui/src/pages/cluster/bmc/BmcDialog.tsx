@@ -1,0 +1,173 @@
+import { type FormEvent, useId, useState } from 'react'
+import { api } from '../../../api/client.ts'
+import { fieldErrors } from '../../../api/errors.ts'
+import type { Bmc, BmcTest, ClusterMember } from '../../../api/types.ts'
+import { FormError } from '../../../components/FormError.tsx'
+import { useAction } from '../../../components/useAction.ts'
+import { Button } from '../../../ui/Button.tsx'
+import { CopyText } from '../../../ui/CopyText.tsx'
+import { Field } from '../../../ui/Field.tsx'
+import { Input } from '../../../ui/Input.tsx'
+import { Modal } from '../../../ui/Modal.tsx'
+import { Notice } from '../../../ui/Notice.tsx'
+import { RadioCards } from '../../../ui/RadioCards.tsx'
+import { Switch } from '../../../ui/Switch.tsx'
+
+export const PROTOCOLS = { redfish: 'Redfish', ipmi: 'IPMI' }
+const CARDS = [
+  { value: 'redfish', label: PROTOCOLS.redfish, description: 'HTTPS, port 443. Recommended' },
+  { value: 'ipmi', label: PROTOCOLS.ipmi, description: 'IPMI 2.0 over LAN, UDP port 623' },
+] as const
+
+type Form = Pick<Bmc, 'protocol' | 'address' | 'user' | 'fingerprint' | 'powerOn'> & {
+  password: string
+  allowUnverified: boolean
+}
+
+function formOf(saved: Bmc | undefined): Form {
+  const { protocol = 'redfish', address = '', user = '', fingerprint = null, powerOn = true } = saved ?? {}
+  return { protocol, address, user, fingerprint, powerOn, password: '', allowUnverified: saved?.verified === false }
+}
+
+const settingsOf = ({ password, ...rest }: Form) => ({ ...rest, ...(password !== '' && { password }) })
+
+type ResultProps = { result: BmcTest; name: string; form: Form; change: (fields: Partial<Form>) => void }
+
+function Result({ result, name, form, change }: ResultProps) {
+  const { untrustedFingerprint, problem, testedFrom, verified } = result
+  if (untrustedFingerprint !== null)
+    return (
+      <Notice tone="warn" title="Verify the certificate of the BMC">
+        <p>The password has not been sent yet. Compare this SHA-256 fingerprint with the one that the BMC shows.</p>
+        <CopyText text={untrustedFingerprint} label="fingerprint" wrap />
+      </Notice>
+    )
+  if (problem !== null)
+    return (
+      <Notice tone="bad" title={`The test from ${testedFrom} failed`}>
+        {problem}
+      </Notice>
+    )
+  if (verified)
+    return (
+      <Notice tone="info" title={`The test from ${testedFrom} succeeded`}>
+        The BMC belongs to {name}, and reports that the power is on.
+      </Notice>
+    )
+  return (
+    <>
+      <Notice tone="warn" title="The identity of the server cannot be verified">
+        The BMC responds, but there is no UUID or serial number to compare. If it belongs to another server, fencing
+        powers that one off, and VMs can run twice and corrupt their disks.
+      </Notice>
+      <Switch
+        label={`This BMC belongs to ${name}`}
+        checked={form.allowUnverified}
+        onChange={allowUnverified => change({ allowUnverified })}
+      />
+    </>
+  )
+}
+
+type Props = { member: ClusterMember; saved: Bmc | undefined; onClose: () => void }
+
+/** Saving begins with a test, which may ask to confirm the certificate or the identity. */
+export function BmcDialog({ member: { id, name }, saved, onClose }: Props) {
+  const formId = useId()
+  const [form, setForm] = useState(() => formOf(saved))
+  const action = useAction({
+    title: `Configure the BMC of ${name}`,
+    quiet: true,
+    async run({ form, isSaving }: { form: Form; isSaving: boolean }) {
+      const [params, settings] = [{ id }, settingsOf(form)]
+      const result = await api('POST', '/cluster/members/{id}/bmc/actions/test', { params, body: { settings } })
+      const isSaved = isSaving && result.problem === null && (result.verified || form.allowUnverified)
+      if (isSaved) await api('PUT', '/cluster/members/{id}/bmc', { params, body: settings })
+      return { result, isSaved }
+    },
+    refresh: [['members']],
+    onSuccess: ({ isSaved }) => isSaved && onClose(),
+  })
+  const change = (fields: Partial<Form>) => setForm({ ...form, ...fields })
+  const changeAccess = (fields: Partial<Form>) => {
+    change(fields)
+    action.reset()
+  }
+  /** What was confirmed for one BMC does not apply to another. */
+  const changeBmc = (fields: Partial<Form>) => changeAccess({ ...fields, fingerprint: null, allowUnverified: false })
+  const result = action.data?.result
+  const untrusted = result?.untrustedFingerprint ?? null
+  const run = (isSaving: boolean) => action.mutate({ form, isSaving })
+  const submit = (event: FormEvent) => {
+    event.preventDefault()
+    if (untrusted === null && !action.isPending) run(true)
+  }
+  const trust = () => {
+    change({ fingerprint: untrusted })
+    action.mutate({ form: { ...form, fingerprint: untrusted }, isSaving: action.variables?.isSaving === true })
+  }
+  const errors = fieldErrors(action.error)
+  const errorOf = (field: keyof Form) => errors[`settings.${field}`] ?? errors[field]
+  const isBusy = (isSaving: boolean) => action.isPending && action.variables.isSaving === isSaving
+  return (
+    <Modal
+      open
+      onClose={onClose}
+      title={`BMC of ${name}`}
+      description="The other hosts must be able to reach it. Testing and saving do not change the power state."
+      footer={
+        <>
+          <Button onClick={onClose}>Cancel</Button>
+          <Button busy={isBusy(false)} onClick={() => run(false)}>
+            Test
+          </Button>
+          {untrusted === null ? (
+            <Button key="save" type="submit" form={formId} variant="primary" busy={isBusy(true)}>
+              Save
+            </Button>
+          ) : (
+            <Button key="trust" variant="primary" onClick={trust}>
+              Trust certificate
+            </Button>
+          )}
+        </>
+      }
+    >
+      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
+        <RadioCards
+          label="Protocol"
+          cards={CARDS}
+          value={form.protocol}
+          onChange={protocol => changeBmc({ protocol })}
+        />
+        <Field label="Address" hint="A name or an IP address, optionally with a port." error={errorOf('address')}>
+          <Input value={form.address} onChange={event => changeBmc({ address: event.target.value })} />
+        </Field>
+        <div className="grid gap-4 sm:grid-cols-2">
+          <Field label="User name" hint="It needs the role Operator." error={errorOf('user')}>
+            <Input
+              autoComplete="off"
+              value={form.user}
+              onChange={event => changeAccess({ user: event.target.value })}
+            />
+          </Field>
+          <Field label="Password" hint={saved && 'Leave it empty to keep the current one.'} error={errorOf('password')}>
+            <Input
+              type="password"
+              autoComplete="new-password"
+              value={form.password}
+              onChange={event => changeAccess({ password: event.target.value })}
+            />
+          </Field>
+        </div>
+        <Switch
+          label="Power the host on again after fencing"
+          checked={form.powerOn}
+          onChange={powerOn => change({ powerOn })}
+        />
+        {result && <Result result={result} name={name} form={form} change={change} />}
+        <FormError error={action.error} />
+      </form>
+    </Modal>
+  )
+}
