@@ -12,6 +12,8 @@ export const RESULT = inRepo('build/bench-failover.json')
 /** What `failover.lab.ts` has measured. */
 export interface Failovers {
   seconds: number[]
+  /** The same with fencing through a BMC. */
+  bmcSeconds: number[]
   guardMiB: { own: number; locked: number }
 }
 
@@ -32,7 +34,7 @@ export async function benchFencing(): Promise<Figure[]> {
     what: 'Simulated runs in which a VM runs twice, or stays off',
     goal: 'none',
     unit: '',
-    note: `${each * failed.length} seeds: partitions, lost storage, crashes and hangs of service and guard, full disks, clock drift and jumps`,
+    note: `${each * failed.length} seeds: partitions, lost storage, crashes and hangs of service and guard, slow and silent BMCs, full disks, clock drift and jumps`,
   }
   return [
     figure(
@@ -48,7 +50,7 @@ export async function benchFailover(): Promise<Figure[]> {
   rmSync(RESULT, { force: true })
   const args = ['run', '--config', inRepo('tests/bench/failover.config.ts')]
   execFileSync(inRepo('node_modules/.bin/vitest'), args, { cwd: inRepo('.'), stdio: ['ignore', 2, 2] })
-  const { seconds, guardMiB }: Failovers = JSON.parse(readFileSync(RESULT, 'utf8'))
+  const { seconds, bmcSeconds, guardMiB }: Failovers = JSON.parse(readFileSync(RESULT, 'utf8'))
   const sorted = seconds.toSorted((a, b) => a - b)
   const time = {
     key: 'failover.watchdog',
@@ -57,6 +59,14 @@ export async function benchFailover(): Promise<Figure[]> {
     unit: 's',
     note: `p95 of ${sorted.length}, median ${quantile(sorted, 0.5).toFixed(1)} s; containers, until libvirt reports it as running`,
   }
+  const fenced = bmcSeconds.toSorted((a, b) => a - b)
+  const bmcTime = {
+    key: 'failover.bmc',
+    what: 'Loss of a host until its VM runs on another one, with fencing through a BMC',
+    goal: '≤ 15 s',
+    unit: 's',
+    note: `p95 of ${fenced.length}, median ${quantile(fenced, 0.5).toFixed(1)} s; its cable is pulled; a Redfish mock and ipmi_sim in turns, which cut the power at once`,
+  }
   const memory = {
     key: 'failover.guard-memory',
     what: 'Memory of the fencing guard',
@@ -64,5 +74,9 @@ export async function benchFailover(): Promise<Figure[]> {
     unit: 'MiB',
     note: `anonymous memory at the end; it also locks ${guardMiB.locked.toFixed(0)} MiB of the code that it shares with the service`,
   }
-  return [figure(time, quantile(sorted, 0.95), { atMost: 45 }), figure(memory, guardMiB.own, { atMost: 40 })]
+  return [
+    figure(time, quantile(sorted, 0.95), { atMost: 45 }),
+    figure(bmcTime, quantile(fenced, 0.95), { atMost: 15 }),
+    figure(memory, guardMiB.own, { atMost: 40 }),
+  ]
 }
