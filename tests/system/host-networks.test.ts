@@ -18,6 +18,9 @@ const TARGET = { name: 'iqn.2026-12.example:fabric', serial: 'FABRIC-1', user: '
 const PORTAL = '10.30.0.2'
 /** The third interface, in a network namespace and in VLAN 40. */
 const PEER = '10.40.0.200'
+/** As a switch port does. A lower MTU would not do: Linux and virtio still receive larger frames. */
+const DROP_JUMBO_FRAMES =
+  'add table inet port; add chain inet port incoming { type filter hook input priority 0; }; add rule inet port incoming ip length > 1500 drop'
 const CARDS = [0, 1, 2]
 const macOf = (card: number) => `52:54:00:00:30:0${card}`
 
@@ -97,9 +100,9 @@ describe.runIf(process.env.FULL === '1')('host networks on the kernel of the ima
     await untilAllPass()
     expect(await context.run(`cat /sys/class/net/${portOf('shared')}/mtu`)).toBe('9000')
     expect(await context.run('cat /sys/class/net/br-uplink/mtu')).toBe('1500')
-    await context.run('ip -n peer link set vlan40 mtu 1500')
+    await context.run(`ip netns exec peer nft '${DROP_JUMBO_FRAMES}'`)
     expect(await api.findings(PEER)).toMatchObject([{ message: expect.stringContaining('9000 bytes are lost') }])
-    await context.run('ip -n peer link set vlan40 mtu 9000')
+    await context.run('ip netns exec peer nft delete table inet port')
   }, 900_000)
 
   it('fail over to the second link', async () => {
