@@ -5,7 +5,7 @@ import { migrationLimitsStage } from '../system/stages/migration-limits.ts'
 import { movingRunningVmsStage } from '../system/stages/moving-running-vms.ts'
 import { RECOVERY_FAULTS, recoveryStage } from '../system/stages/recovery.ts'
 import { BRAVO, soon } from '../system/three-hosts.ts'
-import { KILLED_SERVICE } from './lab/health.ts'
+import { KILLED_SERVICE, tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
 /** What libvirt reports on either host depends on the moment at which a migration is cancelled or its service killed. */
@@ -28,5 +28,5 @@ onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
     await until('serf runs again', async () => ![0, pid].includes(await runningSerf()), soon)
   })
 
-  recoveryStage(hosts)
+  recoveryStage(hosts, tolerate)
 })

@@ -34,10 +34,13 @@ export const RECOVERY_FAULTS = [
   /block-commit.*Permission denied/s,
 ]
 
+/** The guard kills QEMU in the middle of a migration, and libvirt reports whichever step of its cleanup fails then. */
+const KILLED_BY_GUARD = /^libvirtd: /
+
 type Accepted = { taskId: string }
 
 /** What high availability does for VMs, on two hosts. Bravo is isolated once, then powered off, and returns. */
-export function recoveryStage(hosts: ThreeHosts): void {
+export function recoveryStage(hosts: ThreeHosts, tolerate: (fault: RegExp) => void): void {
   describe('recovery of VMs', () => {
     const context = new StageContext()
     const vms = new Map<string, Vm>()
@@ -183,6 +186,7 @@ export function recoveryStage(hosts: ThreeHosts): void {
     })
 
     it('of an isolated host, only VMs that cannot be running are recovered', { timeout: TEST_MS }, async () => {
+      tolerate(KILLED_BY_GUARD)
       // So slow that the migration is still under way when the link fails.
       await run(bravo(), `virsh -q migrate-setspeed ${vm('traveller').id} 1`)
       const move = { hostId: ids.alpha, live: true }
@@ -205,6 +209,7 @@ export function recoveryStage(hosts: ThreeHosts): void {
     })
 
     it('protected VMs fail over in their order, also during a merge or a migration', { timeout: TEST_MS }, async () => {
+      tolerate(KILLED_BY_GUARD)
       const names = ['database', 'application', 'merging', 'traveller']
       for (const name of names) await untilState(name, { hostName: HOST_NAME, power: 'running' })
       const startOf = async (name: string) => Date.parse((await stateOf(name)).startedAt ?? '')
