@@ -12,7 +12,8 @@ export function firstVmStage(context: StageContext): void {
     it('boots from an ISO, and its screen is in the browser', async () => {
       const { visitor } = context
       await createFromIso(visitor, GUESTS.anywhere, TASK_MS)
-      await screenInBrowser(visitor, 'anywhere', { colours: 2, deadlineMs: GUEST_MS })
+      // The booting guest leaves an emulated host little of its one processor.
+      await screenInBrowser(visitor, 'anywhere', { colours: 2, deadlineMs: 3 * GUEST_MS })
       const vm = await context.vm('anywhere')
       await context.expectPower(vm, 'running')
       // Until it has booted, the screen changes between two screenshots.
