@@ -126,8 +126,9 @@ export function recoveryStage(hosts: ThreeHosts, tolerate: (fault: RegExp) => vo
         await untilState('crasher', { power: 'running', hostName: BRAVO.name })
         const pid = await processOf(bravo(), 'crasher')
         await bravo().sh(how === 'panic' ? panic : `kill -KILL ${pid}`)
+        // On the other host, it may get the same process id.
         const isReplaced = async () =>
-          ![pid, ''].includes((await processOf(bravo(), 'crasher')) || (await processOf(hosts.first, 'crasher')))
+          ![pid, ''].includes(await processOf(bravo(), 'crasher')) || (await processOf(hosts.first, 'crasher')) !== ''
         await until('it runs again', isReplaced, often)
       }
       await untilState('crasher', { power: 'running', hostName: HOST_NAME })
