@@ -29,7 +29,7 @@ function step(file: string, args: readonly string[]): Promise<void> {
 /** Builds the image if it is out of date. Returns whether it was built. */
 export async function ensureImage(): Promise<boolean> {
   await using _ = await buildLock('image')
-  if (await ensureKeys()) console.log('=> created signing keys in keys/; keep them, see make keys')
+  if (await ensureKeys()) console.log('==> created signing keys in keys/; keep them, see make keys')
   const hash = await inputsHash(ROOT)
   const stamp = await readFile(IMAGE_STAMP, 'utf8').catch(() => '')
   if (stamp === hash && existsSync(IMAGE)) {

@@ -56,5 +56,5 @@ export const signingKey = async (): Promise<KeyObject> => createPrivateKey(await
 
 if (import.meta.main) {
   const made = await ensureKeys()
-  console.log(`=> ${made ? 'created' : 'found'} keys in ${KEYS}, for signing updates and boot images`)
+  console.log(`==> ${made ? 'created' : 'found'} keys in ${KEYS}, for signing updates and boot images`)
 }

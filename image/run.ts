@@ -25,7 +25,7 @@ const disk = join(RUN_DIR, 'disk.qcow2')
 async function machine(settings: RunSettings): Promise<Appliance> {
   const running = await Appliance.attach(RUN_DIR)
   if (running !== undefined && !settings.fresh) {
-    console.log('=> the appliance is already running')
+    console.log('==> the appliance is already running')
     return running
   }
   await running?.off()
@@ -68,7 +68,7 @@ async function answering(appliance: Appliance): Promise<string> {
   } finally {
     clearInterval(tick)
     if (tick !== undefined) process.stdout.write('\r')
-    console.log('=> answered after => ==> responded after')
+    console.log(`==> waited for ${Math.round((performance.now() - started) / 1000)} s`)
   }
 }
 
