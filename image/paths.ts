@@ -22,4 +22,4 @@ export const KVM_CACHE = join(ROOT, 'build/kvm-probe')
 export const EMULATOR = join(ROOT, 'scripts/emulator.sh')
 /** Keymaps of the console, one for each keyboard layout. */
 export const KEYMAPS = join(ROOT, 'build/keymaps')
-export const RUN_DIR = join(ROOT, 'build/run')
+export const RUN_DIR = process.env.LQX_RUN_DIR ?? join(ROOT, 'build/run')
