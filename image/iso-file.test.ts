@@ -18,6 +18,7 @@ const SIZE = 65 * 1024 ** 2
  */
 const FAKES = {
   udevadm: `#!/bin/sh
+[ "$1" = wait ] || exit 0
 for path; do :; done
 echo x >>"$STATE/waits"
 [ -e "$path" ] || [ "$(wc -l <"$STATE/waits")" -gt 6 ]
@@ -85,6 +86,19 @@ it('finds the ISO that was booted among the files of a drive, and writes to none
   expect(await lines('loops')).toContain('--find right.iso')
   expect((await lines('loops')).join()).not.toContain('debian')
   expect(await told('tty0')).toBe('')
+})
+
+it('keeps an ISO attached until udev has probed it, however slow its drive is', async () => {
+  await put('devices', '/dev/sda1 vfat\n')
+  await putIso('dev/sda1/slow.iso', 'LIMIQUANTIX')
+  const probe = 'if [ "$1" = settle ] && [ -e "$STATE/loops" ]; then touch "$STATE/root"; fi'
+  await put(
+    'bin/udevadm',
+    FAKES.udevadm.replace('\n', () => `\n${probe}\n`),
+    0o755,
+  )
+  expect(search()).toBe(0)
+  expect(await lines('loops')).toEqual(['--find slow.iso'])
 })
 
 it('prints on all consoles what to do when there is none', async () => {

@@ -39,6 +39,8 @@ attach() {
   # The name of the volume, where ISO 9660 has it.
   [ "$(dd if="$1" bs=1 skip=32808 count=11 status=none | tr -d '\0')" = LIMIQUANTIX ] || return 1
   loop=$(losetup --find --show --read-only --partscan --sector-size 512 "$1") || return 1
+  # No ISO gets a second try, and udev takes long to probe its partitions on a slow drive.
+  udevadm settle --timeout=180 --exit-if-exists="$root" || :
   udevadm wait --timeout=10 "$root" && return
   losetup --detach "$loop"
   return 1
