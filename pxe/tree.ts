@@ -74,10 +74,10 @@ async function isUpToDate(url: string | undefined): Promise<boolean> {
 export async function ensureTree(url?: string): Promise<string> {
   await ensureImage()
   if (await isUpToDate(url)) {
-    console.log('=> the network boot tree is up to date')
+    console.log('==> the network boot tree is up to date')
     return TREE
   }
-  console.log('=> building the network boot tree')
+  console.log('==> building the network boot tree')
   const fresh = `${TREE}.new`
   await rm(fresh, { recursive: true, force: true })
   await mkdir(fresh, { recursive: true })
