@@ -112,6 +112,8 @@ export interface VolumeDriver {
   currentFile(volume: VolumeRef): DiskFile
   /** Makes a file available on this host, before tools read it. Without this method, they always are. */
   connect?(file: DiskFile): Promise<void>
+  /** Lets this host connect a volume of another one, whose VM is being live migrated here, until `signal` is aborted. */
+  admit?(volumeId: string, signal: AbortSignal): void
   /** Only pools that store files can create thick volumes. */
   createVolume(volumeId: string, sizeBytes: number, signal: AbortSignal, provisioning?: Provisioning): Promise<void>
   /** Full copy of a disk image, which may be in another pool, enlarged to `sizeBytes`; progress in bytes. */

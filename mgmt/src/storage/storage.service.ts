@@ -128,7 +128,7 @@ export function createStorageService(
     images,
     imageCopies,
     volumes,
-    moves: { ...createVolumeMoves(context, drivers.poolTypes), prepareTransfer: transfers.prepareTransfer },
+    moves: { ...createVolumeMoves(context), prepareTransfer: transfers.prepareTransfer },
     clones: createVolumeClones(context),
     imports: createVolumeImports(context, drivers.poolTypes),
     transfers,

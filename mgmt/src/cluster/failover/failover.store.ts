@@ -2,10 +2,10 @@ import { defineRecord } from '../../core/kinds/declarations.ts'
 import { type FollowOptions, openRecords, openSingleton } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
-import { FailoverSettings, Lease } from './failover.schema.ts'
+import { leaseRecord } from './failover.kind.ts'
+import { FailoverSettings, type Lease } from './failover.schema.ts'
 
 const settingsRecord = defineRecord({ key: 'settings/high-availability', schema: FailoverSettings, scope: 'cluster' })
-export const leaseRecord = defineRecord({ key: 'settings/failover-lease-', schema: Lease, scope: 'cluster' })
 
 const DISABLED: FailoverSettings = { enabled: false }
 

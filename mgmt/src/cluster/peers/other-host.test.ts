@@ -166,7 +166,7 @@ test('a running VM goes to a host whose processor and version it can continue on
   const source = { type: 'shared-disk', group: 'san' }
   await core.store.commit([put('pools', poolId, { shared: true, source }), put('volumes', volumeId, { poolId })])
   vm.config.disks = [{ id: newId(), volumeId, bus: 'virtio' }]
-  await expect(moving(false)).rejects.toThrow('can open the disks in the pool "san" only after the VM was shut down')
+  expect(await moving(false)).toMatchObject({ id: bravo })
   expect(await chooseOtherHost(vm, {}, [], cluster)).toMatchObject({ id: bravo })
   await core.close()
 })

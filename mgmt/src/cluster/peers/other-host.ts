@@ -102,17 +102,6 @@ const takesSnapshots = ({ snapshots = [] }: MovingVm, copied: readonly Reference
   !snapshots.some(({ volumeIds }) => idsOf(copied).some(id => volumeIds.includes(id))) ||
   state.content.includes('images')
 
-/** The name of a pool whose volumes only one host at a time can open. */
-async function exclusivePool(store: Store, references: readonly Reference[]): Promise<string | undefined> {
-  for (const [kind, , id] of references) {
-    const found = typeof id === 'string' ? await placed(store, kind, id) : undefined
-    const poolId = kind === 'pools' ? id : found?.config.poolId
-    const pool = typeof poolId === 'string' ? await placed(store, 'pools', poolId) : undefined
-    if (pool?.config.source?.type === 'shared-disk') return pool.name
-  }
-  return undefined
-}
-
 /** The other hosts with what they have left, and what stands against each. */
 async function capacitiesFor(
   vm: MovingVm,
@@ -128,7 +117,6 @@ async function capacitiesFor(
     ({ hostId }) => !capacities.some(({ id, problem }) => id === hostId && problem !== null),
   )
   const away = await unreachablePools(store, [...references, ...snapshotsOf(vm)], pools)
-  const exclusive = vm.running && (await exclusivePool(store, references))
   // In its CD drives. Those that are missing are copied.
   const images = await neededImages(store, imagesOf(vm.config))
   const hasLowerLevel = await lowerLevelThan(store, vm.hostId)
@@ -146,7 +134,7 @@ async function capacitiesFor(
       (cannotRun ? 'runs in an emulator, which cannot run it' : null) ??
       (stuck ? `does not have the image "${stuck.name}", and cannot copy it` : null) ??
       (isTooOld(candidate.id) ? 'has an older version, which cannot take this VM: update it first' : null) ??
-      (vm.running && host ? (whyNotWhileRunning(vm, host, lists, exclusive) ?? null) : null)
+      (vm.running && host ? (whyNotWhileRunning(vm, host, lists) ?? null) : null)
     return { ...withIncoming(candidate, incoming, vms), problem, copies }
   })
   return await withRules(store, vm, { capacities: candidates, vms, incoming })
@@ -157,9 +145,7 @@ function whyNotWhileRunning(
   { hostId, running }: MovingVm,
   host: Host,
   { hosts, guestCpus }: Lists,
-  exclusive: string | undefined,
 ): string | undefined {
-  if (exclusive !== undefined) return `can open the disks in the pool "${exclusive}" only after the VM was shut down`
   // QEMU understands the memory that an earlier version sends, but not the other way round.
   if (isOlder(host, hosts, hostId)) return 'has an older version, which cannot take a running VM: update it first'
   const cpu = hosts.find(({ id }) => id === hostId)?.state.cpu.model
@@ -264,12 +250,11 @@ export async function judgeOtherHosts(
       ? reaches(id, poolId) && reaches(vm.hostId, poolId)
       : config.hostId === id && state.status === 'online' && !hasLowerLevel(id)
   const { running, ...withoutState } = vm
-  const exclusive = running && (await exclusivePool(store, references))
   const candidates = (await capacitiesFor(withoutState, references, incoming, { store, lists })).map(candidate => {
     const poolIds = pools.filter(pool => takes(candidate.id, pool)).map(({ id }) => id)
     const problem = copied.length > 0 && poolIds.length === 0 ? 'has no pool that takes its disks' : null
     const host = hostOf(candidate.id)
-    const whileRunning = (running && host && whyNotWhileRunning(vm, host, lists, exclusive)) ?? null
+    const whileRunning = (running && host && whyNotWhileRunning(vm, host, lists)) ?? null
     return { ...candidate, problem: candidate.problem ?? problem, poolIds, whileRunning }
   })
   const able = running ? candidates.filter(({ whileRunning }) => whileRunning === null) : []

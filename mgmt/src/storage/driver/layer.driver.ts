@@ -36,6 +36,11 @@ export interface LayerDriver {
    * automatically.
    */
   extendIfFull?(file: DiskFile): Promise<void>
+  /**
+   * Reduces the device of a file that is only read to the space that it uses; `fit`, `merge` and `rebase` enlarge it
+   * again. Without this method, unused space is not allocated.
+   */
+  shrink?(file: DiskFile): Promise<void>
   /** Merges `upper` into its backing file `lower`. No running VM may use either. */
   merge(upper: DiskFile, lower: DiskFile, progress: Progress, signal: AbortSignal): Promise<void>
   /** Rebases `file` onto `base`, or onto nothing, and copies the data that it would lack. */

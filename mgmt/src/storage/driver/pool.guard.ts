@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 
-/** These only derive paths from ids, without accessing the pool. */
-const WITHOUT_POOL: ReadonlySet<PropertyKey> = new Set(['volumePath', 'currentFile', 'imagePath', 'statePath'])
+/** These do not access the pool. */
+const WITHOUT_POOL: ReadonlySet<PropertyKey> = new Set(['volumePath', 'currentFile', 'imagePath', 'statePath', 'admit'])
 /** Returns a stream instead of a promise. */
 const SYNCHRONOUS: ReadonlySet<PropertyKey> = new Set(['streamUpload'])
 /** Read-only calls: the caller gets the reason as soon as the pool is offline, although the call itself may hang. */

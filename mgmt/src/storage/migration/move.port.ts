@@ -57,8 +57,6 @@ export interface VolumeMovePort {
   interrupted(): Promise<MoveStatus[]>
   /** Throws when the volume cannot be moved there. */
   check(volumeId: string, to: VolumeMove, use: { isOpen: boolean }): Promise<void>
-  /** Why two hosts cannot open these volumes, or their copies in `poolId`, at once, as a live migration requires. */
-  whyNotOnTwoHosts(volumeIds: readonly string[], poolId?: string): Promise<string | undefined>
 
   /** Copies a volume that is not in use. */
   prepareCopy(volumeId: string, to: VolumeMove, task: TaskContext): Promise<VolumeCopy>

@@ -5,8 +5,6 @@ import { hasFiles } from '../storage.driver.ts'
 import { checkNewVolume, noSpace, notReady, usableBytesIn } from '../storage.rules.ts'
 import type { VolumeMove } from '../storage.schema.ts'
 import type { StoredVolume } from '../storage.store.ts'
-import type { PoolTypes } from '../types/pool.types.ts'
-import { PoolSource } from '../types/source.schema.ts'
 import { builtOn } from '../volumes/layer.service.ts'
 import type { Provisioning } from '../volumes/provisioning.schema.ts'
 import type { MoveStatus, OtherPool, VolumeCopy, VolumeMovePort } from './move.port.ts'
@@ -30,10 +28,7 @@ export async function refuseLinkedClones({ pools, records }: StorageContext, { i
 }
 
 /** Moves between pools that this host has. */
-export function createVolumeMoves(
-  context: StorageContext,
-  poolTypes: PoolTypes,
-): Omit<VolumeMovePort, 'prepareTransfer'> {
+export function createVolumeMoves(context: StorageContext): Omit<VolumeMovePort, 'prepareTransfer'> {
   const { core, pools, records } = context
   const { volumes } = records
   const change = async (id: string, next: (config: StoredVolume['config']) => StoredVolume['config']) =>
@@ -126,17 +121,6 @@ export function createVolumeMoves(
           `"${name}" is ${current}, and can be converted to ${provisioning} only while its VM is off.`,
         )
       checkNewVolume(config.sizeBytes, undefined, await pools.driverOf(to.poolId).space(), provisioning)
-    },
-
-    async whyNotOnTwoHosts(volumeIds, poolId) {
-      const current = await Promise.all(volumeIds.map(async id => (await volumes.get(id))?.config.poolId))
-      for (const id of new Set([...current, poolId])) {
-        const pool = id === undefined ? undefined : await records.pools.get(id)
-        const source = PoolSource.safeParse(pool?.config.source).data
-        if (source !== undefined && poolTypes[source.type]?.oneHostPerVolume)
-          return `the pool "${pool?.name}" allows only one host at a time to use a volume`
-      }
-      return undefined
     },
 
     async prepareCopy(id, to, task) {

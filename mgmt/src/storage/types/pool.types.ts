@@ -33,8 +33,6 @@ export type PoolTask = Pick<TaskContext, 'signal' | 'progress' | 'log'> &
 export interface PoolType<Source> {
   /** All hosts of a cluster use such a pool. */
   readonly shared: boolean
-  /** Two hosts never have the same volume open, not even during a live migration. */
-  readonly oneHostPerVolume?: boolean
   /**
    * Throws an `ApiError` with the reason, before anything is written: a disk in use, a missing export. `others` are the
    * pools of other hosts, whose disks this one may see too.

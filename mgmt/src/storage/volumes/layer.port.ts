@@ -18,8 +18,8 @@ export type CopyTask = Pick<TaskContext, 'signal' | 'progress'>
 export interface LayerPort {
   /** Prepares a volume that is not in use for snapshots. True when its current file has a new name. */
   settle(volumeId: string): Promise<boolean>
-  /** Activates the devices of a volume for an incoming live migration. */
-  connect(volumeId: string): Promise<void>
+  /** Activates the devices of a volume for an incoming live migration, which lasts until `signal` is aborted. */
+  connect(volumeId: string, signal: AbortSignal): Promise<void>
   /** A file name that the volume does not use yet. */
   nextFile(volumeId: string): Promise<DiskFile>
   /** Creates `file` as an empty overlay of `base`. */
@@ -38,12 +38,14 @@ export interface LayerPort {
     task: CopyTask,
   ): Promise<{ id: string }>
   /** Size of the volume, and the free space of its pool: in total, and above the reserve for running VMs. */
-  space(volumeId: string): Promise<{ sizeBytes: number; availableBytes: number; spareBytes: number }>
+  space(volumeId: string): Promise<{ sizeBytes: number; availableBytes: number; spareBytes: number; isThick?: boolean }>
   /**
    * For a VM that paused for lack of space: enlarges the device of the volume if that is full. False while its pool is
    * full. Throws `no_space` when the device cannot be enlarged.
    */
   ensureWritable(volumeId: string): Promise<boolean>
+  /** Frees the unused space of a snapshot's file in a pool that allocates files in full. Nothing may be writing to it. */
+  shrink(volumeId: string, file: DiskFile): Promise<void>
   /** Other volumes that are based on files of this one. */
   clonesOf(volumeId: string): Promise<string[]>
   /** Called before a running VM merges `upper` into `lower`: reserves space for it there. */

@@ -39,8 +39,9 @@ export function createLayerService(context: StorageContext): LayerPort {
       await records.volumes.update(volumeId, ({ config }) => ({ config: { ...config, file } }))
       return true
     },
-    async connect(volumeId) {
+    async connect(volumeId, signal) {
       const { record, driver } = await open(volumeId)
+      driver.admit?.(volumeId, signal)
       await driver.connect?.(driver.currentFile(record))
     },
     nextFile: async volumeId => await (await open(volumeId)).layers.nextFile(volumeId),
@@ -97,14 +98,25 @@ export function createLayerService(context: StorageContext): LayerPort {
       const { record, driver } = await open(volumeId)
       const space = await driver.space()
       const { sizeBytes } = record.config
-      return { sizeBytes, availableBytes: space.availableBytes, spareBytes: usableBytesIn(space) }
+      const { availableBytes, isThick } = space
+      return { sizeBytes, availableBytes, spareBytes: usableBytesIn(space), ...(isThick && { isThick }) }
     },
     async ensureWritable(volumeId) {
       const { record, driver, layers } = await open(volumeId)
       const { availableBytes, isThick = false } = await driver.space()
       if (!isThick && availableBytes < ENOUGH_BYTES) return false
+      // The device on the target host would keep its size.
+      if (isThick && core.tasks.holder(volumeId)?.kind === 'vm.migrate') return false
       await layers.extendIfFull?.(driver.currentFile(record))
       return true
+    },
+    async shrink(volumeId, file) {
+      const { record, driver, layers } = await open(volumeId)
+      // Hosts of level 1 do not enlarge such a file before they rebase it.
+      if (layers.shrink === undefined || core.level.current() < 2) return
+      if (file.path === driver.currentFile(record).path) return
+      core.level.require(2, 'Shrinking a snapshot')
+      await layers.shrink(file)
     },
     clonesOf: async volumeId => builtOn(await (await open(volumeId)).layers.list(), volumeId),
     fit: async (volumeId, upper, lower) => await (await open(volumeId)).layers.fit(upper, lower),

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { ExecError } from '../exec.ts'
 import { readArgumentsOf } from '../machine/proc.ts'
 import { runOutside } from '../systemd/run-outside.ts'
@@ -55,8 +56,15 @@ async function report(...options: string[]): Promise<VolumeGroup[]> {
   return parseReport(await lvm('fullreport', [...options, ...how, ...fields], READ_MS))
 }
 
+const deadlines = new AsyncLocalStorage<number>()
+
+/** Runs `work`, whose changes are refused unless they start before `deadline`, a time of `performance.now()`. */
+export const changingUntil = <T>(deadline: number, work: () => Promise<T>): Promise<T> => deadlines.run(deadline, work)
+
 /** Changes something, so the cache is outdated. */
 async function run(verb: string, ...args: string[]): Promise<void> {
+  if (performance.now() > (deadlines.getStore() ?? Number.POSITIVE_INFINITY))
+    throw new Error(`${verb} was not started: the disk has taken too long to respond`)
   try {
     await lvm(verb, ['--quiet', ...args])
   } finally {
@@ -75,8 +83,9 @@ const addingTags = (tags: readonly string[]) => tags.flatMap(tag => ['--addtag',
  */
 export async function isAtWork(places: readonly string[], proc?: string): Promise<boolean> {
   const names = (arg: string) => places.some(place => arg === place || arg.startsWith(`${place}/`))
-  // Activating volumes writes nothing.
-  const changes = (args: readonly string[]) => args.some(names) && !args.includes('--activate')
+  // Activating or refreshing volumes writes nothing.
+  const changes = (args: readonly string[]) =>
+    args.some(names) && !args.includes('--activate') && !args.includes('--refresh')
   return (await readArgumentsOf('lvm', proc)).some(args => args === undefined || changes(args))
 }
 
@@ -141,6 +150,10 @@ export const activateVolumes = (group: string, names: readonly string[]): Promis
 export const deactivateVolumes = (group: string, names: readonly string[]): Promise<void> =>
   change('lvchange', '--activate', 'n', ...names.map(name => `${group}/${name}`))
 
+/** Gives active volumes the extents that they have in the metadata now, even while they are in use. */
+export const refreshVolumes = (group: string, names: readonly string[]): Promise<void> =>
+  change('lvchange', '--refresh', ...names.map(name => `${group}/${name}`))
+
 /** Activates the volumes of a group; idempotent. */
 export const activateGroup = (group: string): Promise<void> => change('vgchange', '--activate', 'y', group)
 export const deactivateGroup = (group: string): Promise<void> => change('vgchange', '--activate', 'n', group)
@@ -204,6 +217,10 @@ export const createWholeVolume = (group: string, name: string): Promise<void> =>
 /** Enlarges a volume or a pool, even while it is in use. */
 export const growVolume = (group: string, name: string, sizeBytes: number): Promise<void> =>
   change('lvextend', '--size', `${sizeBytes}b`, `${group}/${name}`)
+
+/** Frees the end of a volume, whatever it contains, even while it is in use. */
+export const reduceVolume = (group: string, name: string, sizeBytes: number): Promise<void> =>
+  change('lvreduce', '--force', '--fs', 'ignore', '--size', `${sizeBytes}b`, `${group}/${name}`)
 
 /** Enlarges the metadata of a thin pool. */
 export const growMetadata = (group: string, pool: string, byBytes: number): Promise<void> =>

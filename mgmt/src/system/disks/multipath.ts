@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises'
 import { runOutside } from '../systemd/run-outside.ts'
 import { startUnit } from '../systemd/systemctl.ts'
 
@@ -8,9 +9,19 @@ export async function startMultipath(): Promise<void> {
   await startUnit('multipathd.service')
 }
 
+/** Whether this host has ever had such a device. */
+export async function hasRegisteredDisks(): Promise<boolean> {
+  return /^\//m.test(await readFile('/etc/multipath/wwids', 'utf8').catch(() => ''))
+}
+
 /** Removes such a device. Rejects while it is in use. */
 export async function removeMultipath(name: string): Promise<void> {
   await runOutside('multipath', ['-f', name], { capabilities: CAPABILITIES, network: true })
+}
+
+/** Gives such a device (`dm-3`) the size of its paths. multipathd does that too, but only after udev has told it. */
+export async function resizeMultipath(device: string): Promise<void> {
+  await runOutside('multipathd', ['resize', 'map', device], { network: true })
 }
 
 /** The paths in the output of `dmsetup status`: `8:16 A` for one in use, `8:16 F` for a failed one. Pure. */

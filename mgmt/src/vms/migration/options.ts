@@ -28,9 +28,7 @@ export async function moveOptions(
   )
   const own =
     whyNotMigratable(vm, snapshots, records.all()) ?? (await whySnapshotsStay(tools.storage, snapshots, copied))
-  const volumeIds = vm.config.disks.map(disk => disk.volumeId)
-  const whyOnlyOff =
-    hardware && (whyNotWhileRunning(hardware) ?? (await tools.storage.moves.whyNotOnTwoHosts(volumeIds)))
+  const whyOnlyOff = hardware && whyNotWhileRunning(hardware)
   const copies = copied.map(async volumeId => {
     const { storage } = tools
     const [{ name, path }, layers] = [await storage.volumeForVm(volumeId), await storage.layers.list(volumeId)]

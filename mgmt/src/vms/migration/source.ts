@@ -94,10 +94,7 @@ export function createSource(
     if (!isRunning || !live) return { target: await choose(), mode: isRunning && shutDown ? 'restart' : 'offline' }
     try {
       const hardware = observer.get(vm.id)?.live
-      const reason = hardware
-        ? (whyNotWhileRunning(hardware) ??
-          (await tools.storage.moves.whyNotOnTwoHosts(volumesOf(vm, snapshots), poolId)))
-        : 'it is off'
+      const reason = hardware ? whyNotWhileRunning(hardware) : 'it is off'
       if (!hardware || reason !== undefined)
         throw new ApiError('illegal_state', `"${vm.name}" cannot be live migrated: ${reason}.`)
       const running = runningCpuOf(hardware)

@@ -118,7 +118,7 @@ export function createLiveTarget(context: VmContext): LiveTarget {
     })
     await incoming.put(vmId, from)
     const volumeIds = remainingDisks(record.config).map(disk => disk.volumeId)
-    for (const volumeId of volumeIds) await tools.storage.layers.connect(volumeId)
+    for (const volumeId of volumeIds) await tools.storage.layers.connect(volumeId, session.ending.signal)
     const spec = await tools.specOf(record)
     const name = await driver.expectVm(spec)
     if (stream.destroyed) throw illegal('The source host has cancelled the migration.')

@@ -32,10 +32,13 @@ export async function requireSpaceForMerge({ storage }: SnapshotContext, snapsho
     const own = layers.find(layer => sameFile(layer, file))
     const above = layers.filter(layer => layer.base !== undefined && sameFile(layer.base, file))
     if (own === undefined || above.length === 0) continue
-    const { availableBytes, sizeBytes } = await storage.layers.space(volumeId)
+    const { availableBytes, sizeBytes, isThick } = await storage.layers.space(volumeId)
     const written = Math.max(...above.map(layer => layer.allocatedBytes))
+    const unallocated = ({ allocatedBytes }: typeof own) => Math.max(0, sizeBytes - allocatedBytes)
+    // Each file that is written to gets its full size first. With several branches, that includes those above.
+    if (isThick) for (const layer of [own, ...(above.length > 1 ? above : [])]) needed += unallocated(layer)
     // Blocks in both files need no more space; a full disk does not grow.
-    needed += Math.min(written, Math.max(0, sizeBytes - own.allocatedBytes))
+    else needed += Math.min(written, unallocated(own))
     if (needed <= availableBytes) continue
     throw new ApiError(
       'no_space',

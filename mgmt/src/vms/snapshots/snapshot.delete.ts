@@ -2,6 +2,7 @@ import type { DiskFile } from '../../storage/storage.port.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
 import type { Move } from './snapshot.kind.ts'
+import { shrinkSnapshots } from './snapshot.shrink.ts'
 import type { StoredSnapshot } from './snapshot.store.ts'
 
 /**
@@ -21,6 +22,7 @@ export async function deleteSnapshot(context: SnapshotContext, id: string, task:
       if (child.config.parentId === id) await context.note(child.id, { parentId: marked.config.parentId })
     }
     await snapshots.delete(id)
+    await shrinkSnapshots(context, vmId, task)
   } finally {
     vms.moving.delete(vmId)
     await vms.observer

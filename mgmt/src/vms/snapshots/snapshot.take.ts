@@ -3,6 +3,7 @@ import type { StoredVm } from '../vm.store.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, type Work } from './snapshot.context.ts'
 import type { Move } from './snapshot.kind.ts'
 import type { SnapshotCreate } from './snapshot.schema.ts'
+import { shrinkSnapshots } from './snapshot.shrink.ts'
 import type { StoredSnapshot } from './snapshot.store.ts'
 
 /** The snapshot that a VM is based on now, according to its files, whichever tool changed them. */
@@ -64,7 +65,9 @@ export async function takeSnapshot(
       task.log('Failed; rolling back')
       if (!(await undoOrCompleteTake(context, snapshot))) throw error
     }
-    return await completeTake(context, snapshot)
+    const taken = await completeTake(context, snapshot)
+    await shrinkSnapshots(context, vm.id, task)
+    return taken
   } finally {
     vms.moving.delete(vm.id)
     await vms.observer

@@ -66,6 +66,8 @@ export function createLvmLayers(
 
     fit: async (upper, lower) => hold(lower, await volumes.virtualSizeOf(upper)),
 
+    ...(volumes.shrink && { shrink: volumes.shrink }),
+
     async extendIfFull(file) {
       const device = file.format === 'qcow2' ? await volumes.find(file.path) : undefined
       const sizeBytes = device && extendedSize(device.sizeBytes, await qemuLayers.endOf(file.path))
@@ -78,6 +80,7 @@ export function createLvmLayers(
       await copying(lower, merge, progress)
     },
     async rebase(file, base, progress, signal) {
+      if (volumes.shrink) await hold(file, await volumes.virtualSizeOf(file))
       await copying(file, percent => qemuLayers.rebase(file.path, base, percent, signal, run), progress)
       await volumes.noteBase?.(file)
     },

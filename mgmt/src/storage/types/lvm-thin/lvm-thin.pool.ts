@@ -73,6 +73,7 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
     storesZeros: true,
     currentFile,
     connect: async file => await volumes.connect?.(file),
+    ...(volumes.admit && { admit: volumes.admit }),
     space: () => volumes.space(),
     volumePath: id => firstFile(id).path,
     createVolume: (volumeId, sizeBytes, signal) => make(volumeId, sizeBytes, signal),

@@ -51,6 +51,10 @@ export interface Volumes {
   list(): Promise<Found[]>
   /** Makes the device and its backing devices available on this host. Without this method, they always are. */
   connect?(file: DiskFile): Promise<void>
+  /** See `VolumeDriver`. */
+  admit?(volumeId: string, signal: AbortSignal): void
+  /** See `LayerDriver`. */
+  shrink?(file: DiskFile): Promise<void>
   find(path: string): Promise<Found | undefined>
   /** The size that the VM sees. */
   virtualSizeOf(file: DiskFile): Promise<number>

@@ -5,15 +5,15 @@ import { ApiError } from '../../../core/api/errors.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import { requireBlank } from '../../../host/disks/disk.rules.ts'
+import { mappedVolumes, unmapVolume } from '../../../system/disks/dmsetup.ts'
 import { lengthOf } from '../../../system/disks/extents.ts'
-import { rescan } from '../../../system/disks/iscsiadm.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
 import { poolKind, volumeKind } from '../../storage.kind.ts'
 import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'
 import { createDevicePool } from '../lvm-thin/lvm-thin.pool.ts'
 import { placeOf } from '../lvm-thin/lvm-thin.rules.ts'
 import type { PoolRef, PoolType, PoolTypeOptions } from '../pool.types.ts'
-import { type SharedGroup, sharedGroup } from './shared-disk.group.ts'
+import { followDiskSizes, type SharedGroup, sharedGroup } from './shared-disk.group.ts'
 import { firstTags, refuseLocal, requireFormer, whyCannotLeave } from './shared-disk.rules.ts'
 import { type SharedVolumes, sharedVolumes } from './shared-disk.volumes.ts'
 import type { SharedDiskSource } from './source.schema.ts'
@@ -53,11 +53,10 @@ export function sharedDiskType(
 
   /** Uses the new space of a disk that was enlarged on the storage system. */
   const grow = async ({ group }: Opened) => {
-    for (const { path, sizeBytes } of (await group.read()).disks) {
-      const existing = await lengthOf(path)
-      // Another host has done so, and this one does not know the new size yet.
-      if (existing < sizeBytes) await rescan()
-      else if (existing - sizeBytes > LEAST_BYTES) await group.change(async () => lvm.resizeDisk(path))
+    const found = await group.read()
+    await followDiskSizes(found)
+    for (const { path, sizeBytes } of found.disks) {
+      if ((await lengthOf(path)) - sizeBytes > LEAST_BYTES) await group.change(async () => lvm.resizeDisk(path))
     }
   }
   /** Picks up the changes of other hosts, and applies those of this host. The pool stays online when that fails. */
@@ -91,7 +90,6 @@ export function sharedDiskType(
 
   return {
     shared: true,
-    oneHostPerVolume: true,
 
     async check({ disk, group: name }, { others }) {
       if (disk !== undefined) refuseLocal(requireBlank((await inspectDisks()).disks, disk, others))
@@ -128,6 +126,8 @@ export function sharedDiskType(
       const found = (await lvm.readGroups({ maxAgeMs: 0 })).find(({ name }) => name === group.name)
       const active = found?.volumes.filter(({ isActive }) => isActive).map(({ name }) => name) ?? []
       if (active.length > 0) await lvm.deactivateVolumes(group.name, active)
+      // Other hosts have deleted these.
+      for (const name of await mappedVolumes(group.name)) await unmapVolume(group.name, name)
       for (const path of found?.disks.map(disk => disk.path) ?? disks) await lvm.forgetDisk(path).catch(() => {})
     },
 

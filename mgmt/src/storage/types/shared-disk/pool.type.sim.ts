@@ -29,7 +29,6 @@ export function createSimSharedDiskType(
   })
   return {
     ...type,
-    oneHostPerVolume: true,
     open(pool, source) {
       const driver = type.open(pool, source)
       return hasFiles(driver) ? withoutFiles(driver) : driver

@@ -30,10 +30,6 @@ it('a disk of a storage system becomes a pool that both hosts of a cluster use',
     const volume = { name: 'data', poolId: resourceId, sizeBytes: 2 ** 30 }
     const made = (await bravo.send('POST', '/api/v1/volumes', admin, volume)).json()
     expect((await bravo.deps.core.tasks.wait(made.taskId)).error).toBeNull()
-    const { service } = bravo.deps.features.storage
-    expect(await service.moves.whyNotOnTwoHosts([made.resourceId])).toContain('only one host at a time')
-    expect(await service.moves.whyNotOnTwoHosts([], resourceId)).toContain('"san"')
-    expect(await service.moves.whyNotOnTwoHosts([])).toBeUndefined()
     const refused = (await alpha.send('DELETE', `/api/v1/pools/${resourceId}`, admin)).json()
     expect(refused).toMatchObject({ code: 'in_use', message: expect.stringContaining('"data"') })
   } finally {

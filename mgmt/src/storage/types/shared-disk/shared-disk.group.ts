@@ -1,9 +1,12 @@
+import { leaseRecord } from '../../../cluster/failover/failover.kind.ts'
 import { memberRecord } from '../../../cluster/membership/member.kind.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import type { Store } from '../../../core/store/store.ts'
+import { lengthOf } from '../../../system/disks/extents.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
+import { rescanDisk } from '../../../system/disks/scsi.ts'
 import { volumeKind } from '../../storage.kind.ts'
 import { groupLock } from './shared-disk.lock.ts'
 import { isEmptyChange, isNamed, type KnownHosts, reviewGroup } from './shared-disk.rules.ts'
@@ -26,7 +29,9 @@ export interface SharedGroup {
   read(how?: Age): Promise<lvm.VolumeGroup>
   /** Runs `work` under the cluster-wide lock of the group, so it may write to it. */
   change<T>(work: (group: lvm.VolumeGroup) => Promise<T>): Promise<T>
-  /** The same before the group exists. */
+  /** Whether `change` would wait for another host. Needs quorum; afterwards, `ownerOf` is up to date. */
+  isLockedElsewhere(): Promise<boolean>
+  /** Like `change`, before the group exists. */
   create(work: () => Promise<void>): Promise<void>
   /** Throws `unavailable` on a host that is not listed in the group's tags: its volumes may belong to others by now. */
   requireNamed(group: lvm.VolumeGroup): Promise<void>
@@ -36,6 +41,14 @@ export interface SharedGroup {
   settle(): Promise<void>
   /** The host that a volume belongs to, by its record. */
   ownerOf(volumeId: string): Promise<string | undefined>
+}
+
+/** Another host may have enlarged the group, and allocated space beyond the end of the disk as this one knows it. */
+export async function followDiskSizes({ disks }: lvm.VolumeGroup): Promise<void> {
+  for (const { path, sizeBytes } of disks) {
+    // It fails while a path is down. Only volumes in the new space depend on it, and LVM refuses to activate those.
+    if ((await lengthOf(path)) < sizeBytes) await rescanDisk(path).catch(() => {})
+  }
 }
 
 export function sharedGroup(name: string, poolId: string, membership: Membership): SharedGroup {
@@ -51,6 +64,10 @@ export function sharedGroup(name: string, poolId: string, membership: Membership
     poolId,
     nameOf: hostName,
     isMember: async id => (await known()).members.has(id),
+    async isFenced(id) {
+      const lease = (await openRecords(store, leaseRecord).get(id))?.value
+      return lease?.fenced === true && lease.guard !== undefined
+    },
     isAtWork: () => lvm.isAtWork([name, ...disks]),
   })
   const read = async (how?: Age) => {
@@ -61,12 +78,14 @@ export function sharedGroup(name: string, poolId: string, membership: Membership
   }
   const review = async (group: lvm.VolumeGroup) => reviewGroup(group.tags, poolId, await known())
 
+  const hold = <T>(work: () => Promise<T>) => lock.hold(deadline => lvm.changingUntil(deadline, work))
   const change: SharedGroup['change'] = work =>
-    lock.hold(async () => {
+    hold(async () => {
       // Re-read: other hosts may have changed the metadata.
       const group = await read({ maxAgeMs: 0 })
       const found = await review(group)
       if (typeof found === 'string') throw new ApiError('unavailable', found)
+      await followDiskSizes(group)
       if (!isEmptyChange(found)) await lvm.changeTags(name, found)
       return await work(group)
     })
@@ -75,7 +94,8 @@ export function sharedGroup(name: string, poolId: string, membership: Membership
     name,
     read,
     change,
-    create: work => lock.hold(work),
+    create: hold,
+    isLockedElsewhere: lock.isHeldElsewhere,
     async requireNamed(group) {
       const found = isNamed(group.tags, hostId) ? undefined : await review(group)
       if (typeof found === 'string') throw new ApiError('unavailable', found)

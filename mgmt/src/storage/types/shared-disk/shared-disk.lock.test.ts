@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { openSqliteStore } from '../../../core/store/sqlite.ts'
-import { groupLock, type LockOptions } from './shared-disk.lock.ts'
+import { groupLock, type LockOptions, VOID_AFTER_MS } from './shared-disk.lock.ts'
 
 /** Two hosts of a cluster. */
 function cluster() {
@@ -15,6 +15,7 @@ function cluster() {
       nameOf: id => id,
       waitMs: 300,
       isMember: async id => members.has(id),
+      isFenced: async () => false,
       isAtWork: async () => working.has(hostId),
       ...change,
     })
@@ -60,4 +61,32 @@ test('a failed change releases it', async () => {
   const { lockOf } = cluster()
   await expect(lockOf('alpha').hold(() => Promise.reject(new Error('full')))).rejects.toThrow('full')
   await lockOf('bravo').hold(nothing)
+})
+
+test('the lock of a fenced host is void once its last write has ended, and that of another host is not', async () => {
+  const { working, lockOf } = cluster()
+  let [time, isFenced] = [0, true]
+  const alpha = lockOf('alpha', { now: () => time })
+  const bravo = lockOf('bravo', { now: () => time, isFenced: async () => isFenced, waitMs: 0 })
+  const failWithLock = () => {
+    working.clear()
+    return alpha.hold(async deadline => {
+      expect(deadline - time).toBeLessThan(VOID_AFTER_MS / 2)
+      working.add('alpha')
+    })
+  }
+  await failWithLock()
+  await bravo.tidy()
+  time += VOID_AFTER_MS - 1
+  await expect(bravo.hold(nothing)).rejects.toThrow('was fenced, so the lock expires')
+  // The time counts for each lock separately.
+  await failWithLock()
+  time += 1
+  expect(await bravo.isHeldElsewhere()).toBe(true)
+
+  time += VOID_AFTER_MS
+  isFenced = false
+  await expect(bravo.hold(nothing)).rejects.toThrow('remove it from the cluster')
+  isFenced = true
+  await bravo.hold(nothing)
 })

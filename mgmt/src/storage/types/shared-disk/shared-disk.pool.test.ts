@@ -25,6 +25,8 @@ const disk = vi.hoisted(() => ({
   host: '',
   tags: [] as string[],
   freeBytes: 0,
+  stuckHost: '',
+  refreshed: [] as string[],
   volumes: new Map<string, { sizeBytes: number; tags: string[] }>(),
   active: new Map<string, Set<string>>(),
 }))
@@ -33,6 +35,10 @@ vi.mock('../../../system/systemd/run-outside.ts', async () => {
   const { exec } = await import('../../../system/exec.ts')
   return { runOutside: exec }
 })
+vi.mock('../../../system/disks/dmsetup.ts', () => ({
+  mappedVolumes: async () => [...(disk.active.get(disk.host) ?? [])],
+  unmapVolume: async (_group: string, name: string) => void disk.active.get(disk.host)?.delete(name),
+}))
 vi.mock('../../../system/disks/lvm.ts', () => {
   const path = (name: string) => join(disk.root, name)
   const activeHere = () => disk.active.get(disk.host) ?? new Set<string>()
@@ -95,7 +101,13 @@ vi.mock('../../../system/disks/lvm.ts', () => {
     },
     activateVolumes: async (_group: string, names: string[]) => void names.map(name => activeHere().add(name)),
     deactivateVolumes: async (_group: string, names: string[]) => void names.map(name => activeHere().delete(name)),
-    isAtWork: async () => false,
+    refreshVolumes: async (_group: string, names: string[]) => void disk.refreshed.push(...names),
+    async reduceVolume(_group: string, name: string, sizeBytes: number) {
+      needed(name).sizeBytes = sizeBytes
+      await truncate(path(name), sizeBytes)
+    },
+    changingUntil: (_deadline: number, work: () => Promise<unknown>) => work(),
+    isAtWork: async () => disk.host === disk.stuckHost,
     hasNoMetadataSpace: () => false,
     isInUse: () => false,
   }
@@ -128,7 +140,12 @@ const remove = async (hostId: string) =>
 beforeEach(async () => {
   store = openSqliteStore(':memory:')
   await store.commit([ALPHA, BRAVO].map(id => ({ op: 'put' as const, key: recordKey('members', id), value: {} })))
-  Object.assign(disk, { root: await mkdtemp(join(tmpdir(), 'lqx-san-')), freeBytes: 2 ** 40 })
+  Object.assign(disk, {
+    root: await mkdtemp(join(tmpdir(), 'lqx-san-')),
+    freeBytes: 2 ** 40,
+    stuckHost: '',
+    refreshed: [],
+  })
   disk.tags = firstTags(POOL, ALPHA, 'alpha')
   disk.volumes.clear()
   disk.active = new Map([ALPHA, BRAVO].map(id => [id, new Set()]))
@@ -251,4 +268,73 @@ test('the device of a disk that discards have fragmented is enlarged when its en
     await pool.layers.extendIfFull?.(file)
     expect(Math.floor((deviceBytes() - first) / MIB)).toBe(256)
   }
+})
+
+const owners = () => [...disk.volumes.values()].map(({ tags }) => ownerIn(tags))
+async function volumeOfAlpha(sizeBytes = 4 * MIB) {
+  const id = newId()
+  await belongs(id, ALPHA)
+  const { pool } = on(ALPHA)
+  await pool.createVolume(id, sizeBytes, never)
+  return { id, file: pool.currentFile({ id }) }
+}
+
+test('the target of a live migration has a refreshed device while the migration lasts, and changes nothing', async () => {
+  const { id, file } = await volumeOfAlpha()
+  disk.active.get(BRAVO)?.add(`${id}.1.qcow2`)
+  const { pool, volumes } = on(BRAVO)
+  const migration = new AbortController()
+  pool.admit?.(id, migration.signal)
+  await pool.connect?.(file)
+  await volumes.settle()
+  expect([disk.active.get(BRAVO)?.size, disk.refreshed, owners()]).toEqual([1, [`${id}.1.qcow2`], [ALPHA]])
+  await expect(pool.growVolume({ id }, 64 * MIB)).rejects.toThrow('belongs to another host')
+  migration.abort()
+  await volumes.settle()
+  expect(disk.active.get(BRAVO)?.size).toBe(0)
+  await expect(pool.connect?.(file)).rejects.toThrow('belongs to another host')
+})
+
+test('a VM starts on another host while the failed one holds the lock, and the tag follows later', async () => {
+  disk.stuckHost = ALPHA
+  const { id } = await volumeOfAlpha()
+  await belongs(id, BRAVO)
+  await on(BRAVO).pool.layers.settle({ id })
+  await on(BRAVO).volumes.settle()
+  expect([disk.active.get(BRAVO)?.size, owners()]).toEqual([1, [ALPHA]])
+  disk.stuckHost = ''
+  await on(ALPHA).group.settle()
+  await on(BRAVO).volumes.settle()
+  expect(owners()).toEqual([BRAVO])
+})
+
+test('a host without quorum does not take over a volume, whatever its record says', async () => {
+  const { id } = await volumeOfAlpha()
+  await belongs(id, BRAVO)
+  const cutOff = { ...store, commit: () => Promise.reject(new Error('no quorum')) }
+  await expect(on(BRAVO, cutOff).pool.layers.settle({ id })).rejects.toThrow('no quorum')
+  expect(disk.active.get(BRAVO)?.size).toBe(0)
+})
+
+test('the device of a volume that another host has deleted is removed', async () => {
+  const { id } = await volumeOfAlpha()
+  await belongs(id, BRAVO)
+  await on(BRAVO).pool.deleteVolume({ id })
+  await on(ALPHA).volumes.settle()
+  expect(disk.active.get(ALPHA)?.size).toBe(0)
+})
+
+test('a snapshot keeps the space of its data, and gets its full size before it is written to', async () => {
+  const { id, file } = await volumeOfAlpha(256 * MIB)
+  const { layers } = on(ALPHA).pool
+  const sizes = () => [...disk.volumes.values()].map(({ sizeBytes }) => Math.floor(sizeBytes / MIB))
+  await exec('qemu-io', ['-f', 'qcow2', '-t', 'unsafe', '-c', 'write -P 5 200M 20M', file.path])
+  const upper = await layers.nextFile(id)
+  await layers.add(file, upper)
+  for (const each of [file, upper]) await layers.shrink?.(each)
+  expect(sizes()).toEqual([36, 16])
+  await exec('qemu-io', ['-f', 'qcow2', '-r', '-c', 'read -P 5 200M 20M', upper.path])
+  await layers.fit(upper, file)
+  await layers.rebase(upper, undefined, ignore, never)
+  expect(sizes()).toEqual([272, 272])
 })

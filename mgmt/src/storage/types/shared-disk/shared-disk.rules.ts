@@ -116,18 +116,20 @@ interface Found {
 /**
  * The devices that a host must activate or deactivate, so that it has exactly those of its own volumes and their
  * backing files. `ownerOf` is the owner of a volume according to its record. Volumes without a record are left
- * unchanged.
+ * unchanged, and so are those of VMs that are `incoming`.
  */
 export function devicesToChange(
   volumes: readonly Found[],
   hostId: string,
   ownerOf: (volumeId: string) => string | undefined,
+  incoming: readonly string[] = [],
 ): { activate: string[]; deactivate: string[]; take: string[] } {
   const byName = new Map(volumes.map(each => [each.name, each]))
   const ownerBy = ({ name }: Found) => ownerOf(partOf(name)?.volumeId ?? '')
   const own = volumes.filter(each => ownerBy(each) === hostId)
   const needed = new Set<Found>()
-  for (const volume of own) {
+  const admitted = volumes.filter(({ name }) => incoming.includes(partOf(name)?.volumeId ?? ''))
+  for (const volume of [...own, ...admitted]) {
     for (let next: Found | undefined = volume; next !== undefined && !needed.has(next); ) {
       needed.add(next)
       next = byName.get(baseIn(next.tags) ?? '')
@@ -143,6 +145,13 @@ export function devicesToChange(
     take: namesOf(own.filter(each => !isTaken(each))),
   }
 }
+
+/** QEMU rewrites the dirty bitmaps of backing files, in new clusters. */
+const SPARE_BYTES = 16 * 1024 ** 2
+
+/** The size of the device for a read-only qcow2 disk that ends at `endBytes`, in whole extents. */
+export const shrunkSize = (endBytes: number, extentBytes: number): number =>
+  Math.ceil((endBytes + SPARE_BYTES) / extentBytes) * extentBytes
 
 /** Throws `invalid_request` for a disk that no other host can see. */
 export function refuseLocal(disk: Disk): void {

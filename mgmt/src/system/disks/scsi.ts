@@ -1,0 +1,33 @@
+import { readdir, realpath } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import { runOutside } from '../systemd/run-outside.ts'
+import { resizeMultipath } from './multipath.ts'
+
+const BLOCKS = '/sys/class/block'
+
+/** In a process of its own: the write returns only when the storage system has responded. */
+async function writeAttributes(paths: readonly string[], value: string): Promise<void> {
+  if (paths.length > 0) await runOutside('tee', paths, { input: value, timeoutMs: 60_000 })
+}
+
+/** Reads the size of a SCSI disk again, on each of its paths. */
+export async function rescanDisk(device: string): Promise<void> {
+  const name = basename(await realpath(device))
+  const paths = await readdir(join(BLOCKS, name, 'slaves'))
+  await rescanPaths(paths.length > 0 ? paths : [name])
+  if (paths.length > 0) await resizeMultipath(name)
+}
+
+/** Has adapters (`host3`) look for new disks. */
+export const scanAdapters = (names: readonly string[]): Promise<void> =>
+  writeAttributes(
+    names.map(name => `/sys/class/scsi_host/${name}/scan`),
+    '- - -',
+  )
+
+/** Reads the sizes of single paths (`sdb`) again. */
+export const rescanPaths = (names: readonly string[]): Promise<void> =>
+  writeAttributes(
+    names.map(name => join(BLOCKS, name, 'device/rescan')),
+    '1',
+  )
