@@ -24,6 +24,7 @@ import { networkBootFeature } from './host/network-boot/index.ts'
 import type { HostDriver } from './host/overview/host.driver.ts'
 import { hostsFeature } from './host/overview/index.ts'
 import { securityFeature } from './host/security/index.ts'
+import { storageAdaptersFeature } from './host/storage-adapters/index.ts'
 import { supportFeature } from './host/support/index.ts'
 import { timeFeature } from './host/time/index.ts'
 import { updatesFeature } from './host/updates/index.ts'
@@ -149,8 +150,9 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     // Storage is reached over them.
     hostNetworks: hostNetworksFeature(context, ports),
     extensions: await extensionsFeature(context, ports),
-    // Pools may be on its disks.
+    // Pools may be on their disks.
     iscsi: iscsiFeature(context, ports),
+    storageAdapters: storageAdaptersFeature(context, ports),
     storage,
     networks,
     // VMs that start with the host may have devices that this makes.

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chownSync, mkdirSync, writeFileSync } from 'node:fs'
+import { chownSync, mkdirSync, truncateSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { inRepo } from './paths.ts'
@@ -137,10 +137,15 @@ export interface Target {
   password: string
   /** The discovery requires the password too. */
   isHidden?: boolean
+  /** With which the target authenticates to clients that ask for it. */
+  mutual?: { user: string; password: string }
 }
 
 /** Offers a file as the disk of a target, to clients that know the password. */
 export class IscsiServer extends Server {
+  /** Enlarges the disk. It is missing for a moment: tgtd reads the size only when it opens the file. */
+  grow: (sizeBytes: number) => void = () => {}
+
   static async start(directory: string, port: number, disk: string, target: Target): Promise<IscsiServer> {
     const root = programs()
     // Several can run at the same time, each with a socket for its commands.
@@ -154,9 +159,21 @@ export class IscsiServer extends Server {
       })
     const first = ['--tid', '1']
     tell('target', 'new', ...first, '-T', target.name)
-    tell('logicalunit', 'new', ...first, '--lun', '1', '-b', disk)
-    const properties = `scsi_sn=${target.serial},thin_provisioning=1`
-    tell('logicalunit', 'update', ...first, '--lun', '1', '--params', properties)
+    const unit = [...first, '--lun', '1']
+    const addUnit = () => {
+      tell('logicalunit', 'new', ...unit, '-b', disk)
+      tell('logicalunit', 'update', ...unit, '--params', `scsi_sn=${target.serial},thin_provisioning=1`)
+    }
+    addUnit()
+    server.grow = sizeBytes => {
+      truncateSync(disk, sizeBytes)
+      tell('logicalunit', 'delete', ...unit)
+      addUnit()
+    }
+    if (target.mutual) {
+      tell('account', 'new', '--user', target.mutual.user, '--password', target.mutual.password)
+      tell('account', 'bind', ...first, '--user', target.mutual.user, '--outgoing')
+    }
     tell('account', 'new', '--user', target.user, '--password', target.password)
     tell('account', 'bind', ...first, '--user', target.user)
     if (target.isHidden) tell('account', 'bind', '--user', target.user)

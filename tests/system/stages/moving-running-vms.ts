@@ -10,25 +10,13 @@ import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
 import { HOST_NAME, StageContext } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
+import { COMPARE, WRITE } from '../guest-writes.ts'
 import type { Machine } from '../machine.ts'
 import { untilSettled } from '../migration.ts'
 import { BRAVO, BUSY_MS, type NfsExport, soon, type ThreeHosts } from '../three-hosts.ts'
 
 const NOTE = 'written on the first host'
 
-/** Has a guest write a block each second to its memory and to its disk, past the system on it. */
-const WRITE = [
-  'sh touch /tmp/all',
-  '(n=160000; while [ ! -e /tmp/end ]; do dd if=/dev/urandom of=/tmp/block bs=4k count=1; cat /tmp/block >>/tmp/all',
-  'dd if=/tmp/block of=/dev/vda bs=4k seek=$n conv=fsync; n=$((n+1)); sleep 1; done; touch /tmp/ended) >/dev/null 2>&1 &',
-].join('; ')
-/** Ends that, and compares both. */
-const COMPARE = [
-  'sh touch /tmp/end; until [ -e /tmp/ended ]; do sleep 1; done; echo 3 >/proc/sys/vm/drop_caches',
-  'n=$(($(wc -c </tmp/all)/4096)); memory=$(sha256sum </tmp/all)',
-  'disk=$(dd if=/dev/vda bs=4k skip=160000 count=$n 2>/dev/null | sha256sum)',
-  '[ "$memory" = "$disk" ] && echo same=$n || echo differs=$n',
-].join('; ')
 const BLOCKS = /blocks=(\d+)\s/
 
 /** A guest that runs all the time moves between two hosts, with its disk on an NFS server. */

@@ -200,6 +200,11 @@ export const queries = {
       staleTime: 60_000,
     }),
   /** Paths are added and removed without an event. */
+  storageAdapters: (id: string) =>
+    queryOptions({
+      ...read(['hosts', 'one', id, 'storage-adapters'], '/hosts/{id}/storage-adapters', { params: { id } }),
+      refetchInterval: 10_000,
+    }),
   iscsi: (id: string) =>
     queryOptions({
       ...read(['hosts', 'one', id, 'iscsi'], '/hosts/{id}/iscsi', { params: { id } }),

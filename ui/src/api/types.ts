@@ -80,6 +80,17 @@ export type AcmeUpdate = {
   } | null | undefined
 }
 
+export type AdapterDisk = {
+  /** /dev/mapper/WWID with multipathing */
+  path: string
+  multipath: boolean
+  paths: Array<{
+    adapter: string
+    device: string
+    online: boolean
+  }>
+}
+
 export type Alert = {
   /** identifies the problem; the same each time it recurs */
   id: string
@@ -621,6 +632,11 @@ export type ConnectTarget = {
   chap?: {
     user: string
     password: string
+    /** Mutual CHAP: the credentials with which the target authenticates */
+    mutual?: {
+      user: string
+      password: string
+    } | undefined
   } | undefined
 }
 
@@ -1412,6 +1428,11 @@ export type HostSecurity = {
   tpmBinding: 'none' | 'working' | 'broken'
 }
 
+export type HostStorageAdapters = {
+  adapters: StorageAdapter[]
+  disks: AdapterDisk[]
+}
+
 export type HostTime = {
   config: TimeConfig
   state: TimeState
@@ -1856,6 +1877,8 @@ export type IscsiTarget = {
   }>
   /** CHAP user; null: none */
   user: string | null
+  /** CHAP user of the target, with mutual CHAP */
+  mutualUser?: string | undefined
   /** Its disks, as /dev/mapper/WWID, regardless of the number of paths */
   disks: string[]
   /** Why a portal is not connected */
@@ -3081,6 +3104,19 @@ export type StartOrderInput = {
   position: number
   /** time that it gets before the next VM starts */
   delaySeconds?: number | undefined
+}
+
+export type StorageAdapter = {
+  /** kernel name, which can change with each boot */
+  name: string
+  type: 'fc' | 'sas'
+  driver: string
+  /** its WWPN or SAS addresses, which storage systems must allow */
+  addresses: string[]
+  /** WWNN of a Fibre Channel adapter */
+  nodeName: string | null
+  status: 'online' | 'offline'
+  speed: string | null
 }
 
 export type SupportBundle = {
@@ -4482,6 +4518,14 @@ export interface Operations {
       }
       response: HostSecurity
     }
+    '/hosts/{id}/storage-adapters': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostStorageAdapters
+    }
     '/hosts/{id}/support-bundles': {
       request: {
         params: {
@@ -5302,6 +5346,15 @@ export interface Operations {
         body: RenewRecoveryKey
       }
       response: RecoveryKey
+    }
+    '/hosts/{id}/storage-adapters/actions/rescan': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
     }
     '/hosts/{id}/support-bundles': {
       request: {

@@ -24,8 +24,12 @@ const silent = (portal: Portal, cause: unknown) =>
     { cause },
   )
 
-function explained(error: unknown, portal: Portal): unknown {
+function explained(error: unknown, portal: Portal, { isMutual = false } = {}): unknown {
   const at = portalText(portal)
+  if (isMutual && iscsiadm.reasonOf(error) !== undefined && !iscsiadm.isUnreachable(error)) {
+    const message = `The login to ${at} with mutual CHAP failed. Check the users and passwords of both directions, the target name, and that the target allows this host’s initiator name.`
+    return new ApiError('unavailable', message, { cause: error })
+  }
   if (iscsiadm.isRefused(error)) {
     const message =
       `${at} rejected this host. Check the CHAP user and password, and that the target allows this host’s ` +
@@ -90,7 +94,7 @@ export function createLinuxIscsiDriver(): IscsiDriver {
       try {
         await iscsiadm.connect(target, portal, login, signal)
       } catch (error) {
-        throw explained(error, portal)
+        throw explained(error, portal, { isMutual: login?.mutual !== undefined })
       }
     },
 

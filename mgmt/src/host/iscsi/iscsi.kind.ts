@@ -1,8 +1,13 @@
 import { z } from 'zod'
 import { defineRecord } from '../../core/kinds/declarations.ts'
-import { SharedTarget, TargetConfig } from './iscsi.schema.ts'
+import { type IscsiLogin, SharedTarget, TargetConfig } from './iscsi.schema.ts'
 
-const Password = z.strictObject({ password: z.string() })
+const Password = z.strictObject({
+  password: z.string(),
+  mutual: z.strictObject({ user: z.string(), password: z.string() }).optional(),
+})
+
+export const secretsOf = ({ user: _, ...secrets }: IscsiLogin): z.infer<typeof Password> => secrets
 
 /**
  * Targets without a standard name are stored where earlier versions do not read: one of them would hide all others there.

@@ -26,7 +26,15 @@ const text = z.string().regex(/^[\x21-\x7e]+$/, 'use letters, digits and symbols
 
 /** The credentials for CHAP. */
 const Login = z.strictObject({ user: text.max(255), password: text.min(1).max(255) })
-export type IscsiLogin = z.infer<typeof Login>
+
+const SessionLogin = Login.extend({
+  mutual: Login.optional().meta({ description: 'Mutual CHAP: the credentials with which the target authenticates' }),
+}).refine(({ password, mutual }) => password !== mutual?.password, {
+  // Otherwise a false target could have a host answer its own challenge (RFC 7143, 9.2.1).
+  message: 'use different passwords for the two directions',
+  path: ['mutual', 'password'],
+})
+export type IscsiLogin = z.infer<typeof SessionLogin>
 
 /** The targets of a host, without the password. */
 export const TargetConfig = z.strictObject({
@@ -42,6 +50,7 @@ export const IscsiTarget = z.strictObject({
   state: z.enum(['connected', 'degraded', 'disconnected']).meta({ description: 'Degraded: some portals are missing' }),
   portals: z.array(z.strictObject({ address: z.string(), connected: z.boolean() })),
   user: z.string().nullable().meta({ description: 'CHAP user; null: none' }),
+  mutualUser: z.string().optional().meta({ description: 'CHAP user of the target, with mutual CHAP' }),
   disks: z.array(z.string()).meta({ description: 'Its disks, as /dev/mapper/WWID, regardless of the number of paths' }),
   problem: z.string().nullable().meta({ description: 'Why a portal is not connected' }),
 })
@@ -71,7 +80,7 @@ export type FoundTargets = z.infer<typeof FoundTargets>
 export const ConnectTarget = z.strictObject({
   target: TargetName,
   portals: z.array(PortalAddress).min(1).max(16).meta({ description: 'Each is a path to the same disks' }),
-  chap: Login.optional().meta({ description: 'Not needed if the target checks only the initiator name' }),
+  chap: SessionLogin.optional().meta({ description: 'Not needed if the target checks only the initiator name' }),
 })
 export type ConnectTarget = z.infer<typeof ConnectTarget>
 

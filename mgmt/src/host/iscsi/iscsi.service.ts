@@ -83,7 +83,11 @@ export function createIscsiService(
       driver.sessions(hostId),
       store.list(hostId),
     ])
-    return { initiatorName, targets: targets.map(each => viewOf(each, sessions, connections.problemOf(each.id))) }
+    const views = targets.map(async each => {
+      const mutualUser = (await store.loginOf(each))?.mutual?.user
+      return { ...viewOf(each, sessions, connections.problemOf(each.id)), ...(mutualUser && { mutualUser }) }
+    })
+    return { initiatorName, targets: await Promise.all(views) }
   }
   const find = async (hostId: string, id: string): Promise<StoredTarget> => {
     known(hostId)
@@ -129,7 +133,7 @@ export function createIscsiService(
 
     async connect(hostId, { target, portals, chap }, requestor, { keep = false } = {}) {
       known(hostId)
-      requireLevelFor(core.level, target)
+      requireLevelFor(core.level, target, chap)
       const before = (await store.list(hostId)).find(({ config }) => config.target === target)
       const id = before?.id ?? newId()
       const config: TargetConfig = {
@@ -141,7 +145,7 @@ export function createIscsiService(
       const task = await core.tasks.start(taskFor(hostId, 'host.connect-iscsi', title, requestor), async context => {
         const earlier = before && (await store.loginOf(before))
         const stored = { id, hostId, config }
-        await store.put(stored, (chap ?? earlier)?.password)
+        await store.put(stored, chap ?? earlier)
         const problems = await connections.connect(stored, context.signal)
         for (const problem of problems) context.log(problem.message)
         if (problems.length < config.portals.length) {
@@ -149,12 +153,12 @@ export function createIscsiService(
           const isProven = sessions.some(({ portal }) => portals.includes(portalText(portal)))
           // The other paths need the password that they were connected with, at the latest when the host starts.
           if (before && chap && !isProven)
-            await store.put({ ...stored, config: { ...config, user: before.config.user } }, earlier?.password)
+            await store.put({ ...stored, config: { ...config, user: before.config.user } }, earlier)
           return
         }
         if (keep) throw problems[0]
         // No portal responded with the new settings: the previous ones are restored.
-        if (before) await store.put(before, earlier?.password)
+        if (before) await store.put(before, earlier)
         else await connections.forget(stored)
         throw problems[0]
       })

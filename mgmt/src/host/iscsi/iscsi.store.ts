@@ -1,7 +1,7 @@
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
-import { hostPasswordRecord, hostTargetRecord, otherHostTargetRecord } from './iscsi.kind.ts'
+import { hostPasswordRecord, hostTargetRecord, otherHostTargetRecord, secretsOf } from './iscsi.kind.ts'
 import { isStandardName } from './iscsi.rules.ts'
 import type { IscsiLogin, TargetConfig } from './iscsi.schema.ts'
 
@@ -22,10 +22,10 @@ export function iscsiStore(store: Store) {
       const all = [...(await standard.list(prefix)), ...(await others.list(prefix))]
       return all.map(({ id, value }) => ({ id: id.slice(prefix.length), hostId, config: value }))
     },
-    async put({ hostId, id, config }: StoredTarget, password: string | undefined): Promise<void> {
+    async put({ hostId, id, config }: StoredTarget, login: IscsiLogin | undefined): Promise<void> {
       const own = `${hostId}-${id}`
       await transact(store, [
-        password === undefined ? passwords.deleting(own) : passwords.putting(own, { password }),
+        login === undefined ? passwords.deleting(own) : passwords.putting(own, secretsOf(login)),
         (isStandardName(config.target) ? standard : others).putting(own, config),
       ])
     },

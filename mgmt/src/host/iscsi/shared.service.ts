@@ -185,7 +185,7 @@ export function createSharedTargets(
 
     async connect(wanted, requestor) {
       const { target, portals, chap } = wanted
-      requireLevelFor(core.level, target)
+      requireLevelFor(core.level, target, chap)
       const before = (await store.list()).find(({ config }) => config.target === target)
       const id = before?.id ?? newId()
       const spec = { kind: 'cluster.connect-iscsi', title: `Connect all hosts to ${target}`, requestor: requestor.name }
@@ -198,7 +198,7 @@ export function createSharedTargets(
           user: chap?.user ?? before?.config.user ?? null,
         }
         await followed.note(core.hostId, id, config)
-        await store.put(id, config, chap?.password)
+        await store.put(id, config, chap)
         await awaitOthers(target, context)
       })
       return { id, task }

@@ -4,6 +4,7 @@ import type { Store } from '../../core/store/store.ts'
 import {
   followedTargetRecord,
   otherSharedTargetRecord,
+  secretsOf,
   sharedPasswordRecord,
   sharedTargetRecord,
 } from './iscsi.kind.ts'
@@ -26,9 +27,9 @@ export function sharedStore(store: Store) {
       return found && user !== null ? { user, ...found.value } : undefined
     },
     /** Keeps the password that is stored when there is no new one. */
-    async put(id: string, config: SharedTarget, password: string | undefined): Promise<void> {
+    async put(id: string, config: SharedTarget, login: IscsiLogin | undefined): Promise<void> {
       await transact(store, [
-        ...(password === undefined ? [] : [passwords.putting(id, { password })]),
+        ...(login === undefined ? [] : [passwords.putting(id, secretsOf(login))]),
         (isStandardName(config.target) ? standard : others).putting(id, config),
       ])
     },

@@ -27,6 +27,8 @@ export interface Portal {
 export interface Login {
   user: string
   password: string
+  /** The credentials of the target. */
+  mutual?: { user: string; password: string } | undefined
 }
 
 const written = ({ address, port }: Portal) => `${address.includes(':') ? `[${address}]` : address}:${port}`
@@ -132,8 +134,11 @@ export async function discover(
 /** Settings of a record with another login. Pure. */
 export function withLogin(record: string, login: Login | undefined): string {
   const auth = login ? { authmethod: 'CHAP', username: login.user, password: login.password } : { authmethod: 'None' }
-  const lines = Object.entries(auth).map(([name, value]) => `node.session.auth.${name} = ${value}`)
-  const others = record.split('\n').filter(line => !/^node\.session\.auth\.(authmethod|username|password) /.test(line))
+  const mutual = login?.mutual && { username_in: login.mutual.user, password_in: login.mutual.password }
+  const lines = Object.entries({ ...auth, ...mutual }).map(([name, value]) => `node.session.auth.${name} = ${value}`)
+  const others = record
+    .split('\n')
+    .filter(line => !/^node\.session\.auth\.(authmethod|username|password)(_in)? /.test(line))
   const end = others.findIndex(line => line.startsWith('# END'))
   return others.toSpliced(end === -1 ? others.length : end, 0, ...lines).join('\n')
 }

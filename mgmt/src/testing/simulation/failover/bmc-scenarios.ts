@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { bmcRecord } from '../../../cluster/failover/bmc/bmc.store.ts'
-import { leaseRecord } from '../../../cluster/failover/failover.store.ts'
+import { leaseRecord } from '../../../cluster/failover/failover.kind.ts'
 import { keyOf } from '../../../core/kinds/keys.ts'
 import { storedBmcOf } from './bmcs.ts'
 import type { Scenario, Scene } from './scenarios.ts'

@@ -15,6 +15,7 @@ import { StateBadge } from '../../../ui/StateBadge.tsx'
 import { paths } from '../../../util/paths.ts'
 import { formatBytes } from '../../../util/units.ts'
 import { IscsiCard } from '../iscsi/IscsiCard.tsx'
+import { AdaptersCard } from './AdaptersCard.tsx'
 import { describeUse, eraseWarning, whyNotWipe } from './disk-view.ts'
 
 const HEALTH: Record<HostDisk['health'], { tone: Tone; label: string }> = {
@@ -88,6 +89,7 @@ export function DisksTab({ host }: { host: Host }) {
           )}
         </QueryState>
       </Card>
+      <AdaptersCard host={host} />
       <IscsiCard host={host} />
     </div>
   )

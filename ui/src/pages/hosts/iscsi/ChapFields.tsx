@@ -5,8 +5,10 @@ export type Login = { user: string; password: string }
 export const NO_LOGIN: Login = { user: '', password: '' }
 
 /** The CHAP part of a request; empty without a user. */
-export const chapIn = ({ user, password }: Login) =>
-  user.trim() === '' ? {} : { chap: { user: user.trim(), password } }
+export const chapIn = ({ user, password }: Login, mutual?: Login) =>
+  user.trim() === ''
+    ? {}
+    : { chap: { user: user.trim(), password, ...(mutual && { mutual: { ...mutual, user: mutual.user.trim() } }) } }
 
 type Props = { label: string; hint?: string; value: Login; onChange: (login: Login) => void }
 

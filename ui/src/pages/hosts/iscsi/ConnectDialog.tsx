@@ -11,7 +11,7 @@ import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Modal } from '../../../ui/Modal.tsx'
 import { Select } from '../../../ui/Select.tsx'
-import { ChapFields, chapIn, NO_LOGIN } from './ChapFields.tsx'
+import { ChapFields, chapIn, type Login, NO_LOGIN } from './ChapFields.tsx'
 import { clusterIscsi } from './cluster-iscsi.ts'
 
 type Found = FoundTargets['items'][number]
@@ -22,6 +22,13 @@ const WAYS = [
   { value: 'typed', label: 'Enter the target name' },
 ] as const
 
+function whyNotMutual(login: Login, mutual: Login | undefined): string | null {
+  if (mutual === undefined) return null
+  if ([login, mutual].some(({ user, password }) => user.trim() === '' || password === ''))
+    return 'Enter the users and passwords of both directions'
+  return login.password === mutual.password ? 'Use different passwords for the two directions' : null
+}
+
 /** Connects a target that a storage system lists, or whose name is entered. */
 export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => void }) {
   const formId = useId()
@@ -31,6 +38,7 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
   const [target, setTarget] = useState('')
   const [portals, setPortals] = useState<readonly string[]>([])
   const [login, setLogin] = useState(NO_LOGIN)
+  const [mutual, setMutual] = useState<Login>()
   const [way, setWay] = useState<(typeof WAYS)[number]['value']>('discovery')
   const [discoveryLogin, setDiscoveryLogin] = useState(NO_LOGIN)
   const [typed, setTyped] = useState('')
@@ -66,7 +74,7 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
     title: 'Connect a target',
     quiet: true,
     run: async () => {
-      const body = { ...wanted, portals: [...wanted.portals], ...chapIn(login) }
+      const body = { ...wanted, portals: [...wanted.portals], ...chapIn(login, mutual) }
       if (isForAll) await api('POST', '/cluster/iscsi/targets', { body })
       else await api('POST', '/hosts/{id}/iscsi/targets', { params: { id: host.id }, body })
     },
@@ -74,7 +82,7 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
     onSuccess: onClose,
   })
   const missing = isTyped ? 'Enter an address and the target name' : 'Select a target and a portal'
-  const reason = wanted.portals.length === 0 || wanted.target === '' ? missing : null
+  const reason = wanted.portals.length === 0 || wanted.target === '' ? missing : whyNotMutual(login, mutual)
   const startOver = () => {
     setFound([])
     discover.reset()
@@ -199,6 +207,13 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
               value={login}
               onChange={setLogin}
             />
+            <Checkbox
+              label="Mutual CHAP"
+              hint="The storage system must authenticate to the hosts too."
+              checked={mutual !== undefined}
+              onChange={checked => setMutual(checked ? NO_LOGIN : undefined)}
+            />
+            {mutual && <ChapFields label="Target" value={mutual} onChange={setMutual} />}
             {hosts.length > 1 && (
               <Checkbox
                 label={`Connect all ${hosts.length} hosts`}

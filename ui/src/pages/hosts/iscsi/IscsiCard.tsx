@@ -33,7 +33,7 @@ function Targets({ host, targets }: { host: Host; targets: Target[] }) {
   return (
     <SimpleTable
       label="iSCSI targets"
-      head={['Target', 'Status', 'Portals', 'Disks', '']}
+      head={['Target', 'Status', 'Authentication', 'Portals', 'Disks', '']}
       empty="Not connected to any storage system."
       rows={targets.map(each => ({
         key: each.id,
@@ -45,6 +45,7 @@ function Targets({ host, targets }: { host: Host; targets: Target[] }) {
             <StateBadge {...TARGET_STATES[each.state]} />
             {each.problem && <p className="text-xs text-pretty text-ink-2">{each.problem}</p>}
           </div>,
+          each.user === null ? 'None' : `${each.mutualUser === undefined ? '' : 'Mutual '}CHAP`,
           <ul key="portals" className="num">
             {each.portals.map(({ address, connected }) => (
               <li key={address} className={connected ? undefined : 'text-ink-3'}>
