@@ -38,6 +38,11 @@ async function requestsOfLevel2(api: ApiClient, vmName: string): Promise<Request
     patch(`/networks/${await idOf(api, '/networks', 'old-vlan')}`, { config: trunk }),
     post(`/hosts/${hostId}/iscsi/targets`, target),
     post('/cluster/iscsi/targets', target),
+    post('/cluster/iscsi/targets', {
+      ...target,
+      target: 'iqn.2026-12.example:disks',
+      chap: { user: 'host', password: 'one', mutual: { user: 'array', password: 'another' } },
+    }),
     post('/cluster/members', { address: '127.0.0.1:1', code: 'AAAA-AAAA', role: 'witness' }),
   ]
 }
@@ -57,7 +62,7 @@ export async function expectLevel2ToWork(api: ApiClient, vmName: string): Promis
   // The simulator switches some VMs on when it starts.
   const vm = `/api/v1/vms/${await idOf(api, '/vms', vmName)}`
   if ((await api.get<Vm>(vm)).state.power === 'running') await finished(api, api.post(`${vm}/actions/stop`))
-  for (const request of (await requestsOfLevel2(api, vmName)).slice(0, -4)) {
+  for (const request of (await requestsOfLevel2(api, vmName)).slice(0, -5)) {
     const { status, body } = await send(api, request)
     expect([request, status < 300, body.message]).toEqual([request, true, undefined])
     await finished(api, Promise.resolve(body))

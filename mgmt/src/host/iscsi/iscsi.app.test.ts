@@ -91,6 +91,21 @@ describe('iSCSI targets of a host', () => {
     expect(await state()).toBe('connected')
   })
 
+  it('keep mutual CHAP when a path is added, and need another password for it', async () => {
+    const request = { target: BACKUP, portals: ['10.0.0.5'] }
+    const login = { user: 'host1', password: 'correct-password' }
+    const same = await server.send('POST', `${path}/targets`, admin, { ...request, chap: { ...login, mutual: login } })
+    expect([same.json().code, same.body]).toEqual(['invalid_request', expect.stringContaining('different passwords')])
+    const mutual = { user: 'array', password: 'password-of-array' }
+    await run('POST', `${path}/targets`, { ...request, chap: { ...login, mutual } })
+    await run('POST', `${path}/targets`, { ...request, portals: ['10.0.0.8'] })
+    expect((await get()).targets[1]?.mutualUser).toBe('array')
+    for (const url of [path, '/api/v1/audit'])
+      expect((await server.send('GET', url, admin)).body).not.toContain(mutual.password)
+    await run('POST', `${path}/targets`, { ...request, chap: login })
+    expect((await get()).targets[1]?.mutualUser).toBeUndefined()
+  })
+
   it('are disconnected', async () => {
     const [target] = (await get()).targets
     expect(await run('DELETE', `${path}/targets/${target?.id}`)).toMatchObject({ status: 'succeeded' })

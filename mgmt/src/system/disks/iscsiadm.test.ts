@@ -26,5 +26,8 @@ it('replaces the login in the settings of a target', () => {
     '# BEGIN RECORD 2.1.11\nnode.name = x\nnode.startup = manual\nnode.session.auth.authmethod = CHAP\n' +
       'node.session.auth.username = host1\nnode.session.auth.password = secret = 12\n# END RECORD\n',
   )
+  const mutual = withLogin(chap, { user: 'host1', password: 'one', mutual: { user: 'array', password: 'two' } })
+  expect(mutual).toContain('auth.username_in = array\nnode.session.auth.password_in = two\n')
+  expect(withLogin(mutual, undefined)).not.toContain('_in')
   expect(withLogin(chap, undefined)).not.toContain('host1')
 })

@@ -30,6 +30,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'local-pools',
       'nfs',
       'iscsi',
+      'fibre-channel',
       'shared-disk',
       'ceph',
       'encrypted-pools',
