@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { runOutside } from '../systemd/run-outside.ts'
 import { parseReport } from './lvm.parse.ts'
-import { createGroup, createSharedGroup, extendGroup, growVolume, isAtWork } from './lvm.ts'
+import { changingUntil, createGroup, createSharedGroup, extendGroup, growVolume, isAtWork } from './lvm.ts'
 
 vi.mock('../systemd/run-outside.ts', () => ({ runOutside: vi.fn(async () => ({ stdout: '' })) }))
 
@@ -81,4 +81,14 @@ test('a command may still write to a group until its process has ended, also wit
   expect(await isWorking('lvm', 'D', '/usr/sbin/lvm lvremove other/a ')).toBe(false)
   expect(await isWorking('lvm', 'D', '/usr/sbin/lvm lvchange --activate y san/a ')).toBe(false)
   expect(await isWorking('kworker/0:1', 'I', '')).toBe(false)
+})
+
+test('no change starts after the deadline of its lock, which applies to nothing else', async () => {
+  vi.mocked(runOutside).mockClear()
+  const grow = () => growVolume('san', 'disk', 4096)
+  await expect(changingUntil(performance.now() - 1, grow)).rejects.toThrow('was not started')
+  expect(runOutside).not.toHaveBeenCalled()
+  await changingUntil(performance.now() + 60_000, grow)
+  await grow()
+  expect(runOutside).toHaveBeenCalledTimes(2)
 })
