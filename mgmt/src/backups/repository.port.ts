@@ -1,0 +1,13 @@
+import type { BackupEngine, Repository } from './engine/engine.driver.ts'
+
+export type { BackupResult, DiskSource } from './engine/engine.driver.ts'
+
+/** The repositories of the backup targets, for the feature whose data they hold. */
+export interface RepositoryPort {
+  readonly engine: Pick<BackupEngine, 'backup' | 'readFiles' | 'startExport' | 'stopExport' | 'exports'>
+  /**
+   * The repository that a target leads to now, on this host. It only reads the store, so it can be called before the
+   * feature has started. Throws `not_found`, or `unavailable`.
+   */
+  open(targetId: string): Promise<{ repository: Repository; repositoryId: string }>
+}

@@ -1,0 +1,43 @@
+import type { BackupResult } from '../../backups/repository.port.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { BackedUpVm, VmRestore } from './restore.schema.ts'
+
+/** A backup on a target. */
+export interface BackupRef {
+  targetId: string
+  backupId: string
+}
+
+export interface VmBackupRequest {
+  targetId: string
+  /** Stored with the backup, beside `name` (of the VM) and `consistency`. */
+  labels: Record<string, string>
+  /** Freezes the file systems of a guest whose agent responds. */
+  quiesce: boolean
+  bytesPerSecond?: number | undefined
+}
+
+/** `offline`: the VM was off. `quiesced`: its file systems were frozen. `crash`: as after a power failure. */
+export type Consistency = 'offline' | 'quiesced' | 'crash'
+
+export interface VmBackupResult extends BackupResult {
+  consistency: Consistency
+}
+
+/** Backup and restore of this host's VMs. All throw `ApiError` before they start a task, `locked` while a VM is busy. */
+export interface VmBackupPort {
+  /**
+   * Starts the task `vm.backup`, which locks the VM and can be cancelled. `result` settles when the task has ended, and
+   * rejects with its error.
+   */
+  backUp(
+    vmId: string,
+    request: VmBackupRequest,
+    by: Requestor,
+  ): Promise<{ task: Task; result: Promise<VmBackupResult> }>
+  /** The VM that a backup contains. */
+  describe(backup: BackupRef, signal: AbortSignal): Promise<BackedUpVm>
+  /** Starts the task `vm.restore`. Call it on the host `hostId`, or with `replaceVmId` on the host of that VM. */
+  restore(backup: BackupRef, wanted: VmRestore, by: Requestor): Promise<{ task: Task; vmId: string }>
+}

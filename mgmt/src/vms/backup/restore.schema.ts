@@ -1,0 +1,52 @@
+import { z } from 'zod'
+import { Id, Name } from '../../core/api/common.schema.ts'
+import { LIMITS } from '../hardware/limits.rules.ts'
+import { Firmware } from '../vm.schema.ts'
+
+/** The VM in a backup. */
+export const BackedUpVm = z.strictObject({
+  id: Id,
+  name: Name,
+  cpus: z.number().int(),
+  memoryMiB: z.number().int(),
+  firmware: Firmware,
+  disks: z.array(
+    z.strictObject({
+      id: Id,
+      name: z.string().meta({ description: 'of its volume' }),
+      file: z.string().meta({ description: 'its raw image in the restic snapshot' }),
+      sizeBytes: z.number().int(),
+    }),
+  ),
+  nics: z.array(
+    z.strictObject({
+      id: Id,
+      mac: z.string(),
+      networkName: z.string(),
+      networkId: Id.nullable().meta({ description: 'current network with that id or name; null when there is none' }),
+    }),
+  ),
+})
+export type BackedUpVm = z.infer<typeof BackedUpVm>
+
+export const VmRestore = z.strictObject({
+  replaceVmId: Id.optional().meta({
+    description: 'restores in place: the VM of the backup, which must be off. When absent, a new VM is created',
+  }),
+  name: Name.optional().meta({ description: 'of a new VM; that in the backup when absent' }),
+  hostId: Id.optional().meta({ description: 'host of a new VM; the one that gets the request when absent' }),
+  poolId: Id.optional().meta({
+    description: 'pool for the disks; when absent, their former pools if the host uses them, else its local storage',
+  }),
+  diskIds: z.array(Id).min(1).max(LIMITS.disks.max).optional().meta({
+    description: 'restores only these disks; in place, the other disks and the settings stay as they are',
+  }),
+  nics: z
+    .array(z.strictObject({ id: Id, networkId: Id.nullable().meta({ description: 'null omits the adapter' }) }))
+    .max(LIMITS.nics.max)
+    .optional()
+    .meta({ description: 'other networks for adapters; required for those whose network does not exist' }),
+  disconnected: z.boolean().default(false).meta({ description: 'disconnects all network adapters' }),
+  start: z.boolean().default(false).meta({ description: 'starts the VM when it is restored' }),
+})
+export type VmRestore = z.infer<typeof VmRestore>
