@@ -28,6 +28,7 @@ import type { HostNetworkPort, UplinkPort } from './network/host-networks/host-n
 import type { NetworkPort } from './network/network.port.ts'
 import type { Simulation } from './sim.ts'
 import type { CopiesPort, NeededPort, StoragePort } from './storage/storage.port.ts'
+import type { VmBackupPort } from './vms/backup/backup.port.ts'
 import type { FailoverPort } from './vms/failover/failover.port.ts'
 import type { VmMovePort } from './vms/migration/migration.port.ts'
 import type { GuestPort, ImportPort, UsagePort } from './vms/vm.port.ts'
@@ -66,6 +67,7 @@ export interface Ports {
   readonly usage: UsagePort
   readonly imports: ImportPort
   readonly guests: GuestPort
+  readonly vmBackups: VmBackupPort
   readonly vmMoves: VmMovePort
   readonly failover: FailoverPort
   readonly protection: ProtectionPort

@@ -73,6 +73,9 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     get protection() {
       return features.failover.service
     },
+    get vmBackups() {
+      return features.vms.service.backups
+    },
     get vmMoves() {
       return features.vms.service.migration
     },

@@ -43,9 +43,13 @@ export interface VolumePort {
    */
   createVolume(
     input: {
+      /** Generated when absent. */
+      id?: string
       name: string
       sizeBytes: number
       imageId: string | null
+      /** Instead of an image: an export of this size to copy, as `nbd+unix:///NAME?socket=PATH`. */
+      nbdUri?: string | undefined
       poolId?: string | undefined
       provisioning?: Provisioning | undefined
       owner: ResourceRef

@@ -102,6 +102,7 @@ export interface TestVmsOptions {
   placement?: Partial<VmPorts['placement']>
   protection?: VmPorts['protection']
   failoverTimes?: VmServiceOptions['failoverTimes']
+  repositories?: VmServiceOptions['repositories']
   peers?: PeerPort
   /** Connections to other hosts. */
   streams?: StreamPort
@@ -171,6 +172,7 @@ export async function testVms(options: TestVmsOptions = {}) {
       shutdownMs,
       agentMs,
       failoverTimes: options.failoverTimes,
+      repositories: options.repositories,
     })
   }
   const service = build(true)

@@ -19,6 +19,7 @@ export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature
   const service = createVmService(core, driver, ports, {
     prepare: sim && (() => sim.seedVms(core, ports)),
     peers: () => ports.peers,
+    repositories: () => ports.repositories,
   })
   const openScreen = (id: string, signal: AbortSignal) => service.openConsole(id, 'vnc', signal)
   // Several simulations run on one computer.

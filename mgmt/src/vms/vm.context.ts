@@ -52,6 +52,8 @@ export interface VmContext {
    * VMs whose disks are being moved to other files: until that is over, their definitions do not show the current ones.
    */
   readonly moving: Set<string>
+  /** VMs that were started from a backup which has not been copied completely. */
+  readonly restoring: Set<string>
   /** The newest request for each CD drive that waits until its image is copied to this host. */
   readonly pendingInserts: Map<string, symbol>
   /** VMs whose guest was asked to shut down and has not done so yet. */
@@ -102,6 +104,9 @@ const locked = (name: string, what: string, taskId?: string) =>
     details: taskId === undefined ? {} : { taskId },
   })
 
+export const NOT_RESTORED = 'Its restore from a backup is incomplete. Start it to continue, or delete it.'
+const WHILE_RESTORING: readonly VmVerb[] = ['console', 'start', 'stop', 'delete', 'editHardware']
+
 /** Null for unknown values. */
 const rounded = (value = Number.NaN, parts: number): number | null =>
   Number.isNaN(value) ? null : Math.round(value * parts) / parts
@@ -130,6 +135,7 @@ export function createContext(
   const editing = new Set<string>()
   const shuttingDown = new Set<string>()
   const moving = new Set<string>()
+  const restoring = new Set<string>()
   const resolve = specResolver(storage, networks)
   /** Another tool may have taken a snapshot: the files in the definition are the volumes' current ones. */
   const noteFiles = async ({ id: vmId, config }: Pick<StoredVm, 'id' | 'config'>, observed: ObservedVm | undefined) => {
@@ -185,6 +191,7 @@ export function createContext(
       taskId: core.tasks.holder(record.id)?.id ?? null,
       isShuttingDown: shuttingDown.has(record.id),
       drift: drift(record.id),
+      restoreProblem: restoring.has(record.id) && !core.tasks.holder(record.id) ? NOT_RESTORED : undefined,
       customisationProblem: parts.customisationProblem(record.id),
       hasAgent: parts.hasAgent(record.id),
       highAvailability: ports.protection.protectionOf(record.id),
@@ -232,6 +239,7 @@ export function createContext(
     },
     shuttingDown,
     moving,
+    restoring,
     pendingInserts: new Map(),
     view,
     powerOf: ({ id }) =>
@@ -266,6 +274,7 @@ export function createContext(
     assertCan(verb, record) {
       if (verb !== 'console') assertFree(record.id, record.name)
       if (verb !== 'console' && moving.has(record.id)) throw locked(record.name, 'a snapshot is being finished')
+      if (restoring.has(record.id) && !WHILE_RESTORING.includes(verb)) throw new ApiError('illegal_state', NOT_RESTORED)
       const hostRefusal = () => whyHostCannotRun(record.config, ports.hosts.virtualisation(record.hostId))
       const vm = view(record)
       const reason = whyNot(verb, vm) ?? (verb === 'start' ? hostRefusal() : undefined)

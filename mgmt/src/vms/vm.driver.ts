@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream'
 import type { Pace } from '../core/lib/pace.ts'
 import type { PortVlan } from '../network/vlan.rules.ts'
 import type { DiskFile } from '../storage/storage.port.ts'
+import type { BackupDriver } from './backup/driver/backup.driver.ts'
 import type { DiskBus, NicModel } from './devices/devices.schema.ts'
 import type { Hardware } from './domain-xml/spec.ts'
 import type { ClusterCpu } from './hardware/cluster-cpu.rules.ts'
@@ -162,6 +163,7 @@ export type VmDriverEvent = { type: 'changed'; id: string } | { type: 'all' }
  * the user can do something about it.
  */
 export interface VmDriver extends RunningMoves {
+  readonly backups: BackupDriver
   list(): Promise<ObservedVm[]>
   /** Throws when the hypervisor does not respond. The number of VMs does not affect how long it takes. */
   ping(): Promise<void>

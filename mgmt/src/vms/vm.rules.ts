@@ -20,6 +20,7 @@ export type VmVerb =
   | 'removeCloudInit'
   | 'snapshot'
   | 'revert'
+  | 'restore'
 
 interface Rule {
   /** Power states in which it is allowed. */
@@ -56,6 +57,7 @@ export const VM_RULES: Record<VmVerb, Rule> = {
   moveDisk: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or unknown' },
   snapshot: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or unknown' },
   revert: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or unknown' },
+  restore: { states: OFF, reason: 'it is on; shut it down first' },
   changeMedia: { states: [...OFF, 'running', 'paused'], reason: 'its state is unknown' },
 }
 
@@ -76,7 +78,7 @@ export function whyNot(
   }
   if ((verb === 'start' || verb === 'revert') && vm.config?.template)
     return 'Not possible: it is a template; clone it, or convert it to a VM'
-  if (verb === 'delete' && vm.state.phase === 'ready' && vm.config?.protected)
+  if ((verb === 'delete' || verb === 'restore') && vm.state.phase === 'ready' && vm.config?.protected)
     return 'Not possible: it is protected; disable protection in its settings first'
   const rule = VM_RULES[verb]
   return rule.states.includes(vm.state.power) ? undefined : `Not possible: ${rule.reason}`

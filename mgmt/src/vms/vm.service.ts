@@ -1,3 +1,4 @@
+import type { RepositoryPort } from '../backups/repository.port.ts'
 import type { Metrics } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { MemberPort } from '../core/api/peers.ts'
@@ -5,6 +6,7 @@ import type { Core, Requestor, Service } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { VmCounters } from '../monitoring.port.ts'
+import { createVmBackups, type VmBackups } from './backup/index.ts'
 import { cloneTo } from './clones/vm.clone-elsewhere.ts'
 import { frozenCopier } from './clones/vm.copy-frozen.ts'
 import { type ConsoleSessions, createConsoleSessions } from './console/console-sessions.ts'
@@ -40,6 +42,7 @@ import { exportVm } from './ovf/vm.export.ts'
 import { autostart, startAgain } from './power/vm.autostart.ts'
 import { actOnVm, startForUser } from './power/vm.power.ts'
 import { finishReboots } from './power/vm.reboot.ts'
+import { runningOn } from './power/vm.running.ts'
 import { createSpaceWatch } from './power/vm.space.ts'
 import { createScheduleService, type ScheduleService } from './schedule/schedule.service.ts'
 import { refuseFrozen, refuseInSnapshot } from './snapshots/snapshot.checks.ts'
@@ -63,6 +66,7 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   readonly migration: Pick<MigrationService, 'migrate' | 'options' | 'returns'>
   readonly diskMoves: Pick<DiskMoves, 'move' | 'recover'>
   readonly failover: VmFailover
+  readonly backups: VmBackups
   list(): Vm[]
   /** This host's VMs as they are stored; `view` adds their state. Throws `unavailable` until they are read. */
   records(): StoredVm[]
@@ -117,6 +121,7 @@ export interface VmServiceOptions {
   prepare?: (() => Promise<void>) | undefined
   /** The other hosts of the cluster. */
   peers?: () => MemberPort
+  repositories?: (() => RepositoryPort) | undefined
 }
 
 const BY_THE_SERVICE = { name: 'system' }
@@ -164,6 +169,7 @@ export function createVmService(
       await schedules.forget(vm.id)
       await seenAgents.forget(vm.id)
       await failover.forget(vm.id)
+      await backups.forget(vm.id)
     },
     async settle(id) {
       await migration.settle(id)
@@ -204,6 +210,7 @@ export function createVmService(
     snapshots: snapshotStore,
   })
   const guests = createGuestService(context, agentOf)
+  const backups: VmBackups = createVmBackups({ ...context, networks, guests, agentOf }, options.repositories)
   const customiser = createCustomiser(context, agentOf, options)
   const space = createSpaceWatch(context)
   const consoles = createConsoleSessions(driver)
@@ -242,6 +249,7 @@ export function createVmService(
     migration,
     diskMoves,
     failover,
+    backups,
     async start() {
       await options.prepare?.()
       await records.load(closing.signal)
@@ -253,7 +261,7 @@ export function createVmService(
       const own = ownRecords()
       const unfinished = own.filter(record => record.phase !== 'ready').map(record => record.id)
       const repair = observer.whenKnown().then(async () => {
-        await repairInterrupted(context, unfinished)
+        await repairInterrupted(context, unfinished).finally(() => backups.recover(closing.signal))
         await snapshots.recover()
         await finishChanges(context, async id => {
           if (observer.get(id)?.live) await adjust(context, context.require(id))
@@ -347,6 +355,7 @@ export function createVmService(
     remove: async (id, deleteVolumes, by) => await deleteVm(context, context.require(id), deleteVolumes, by),
     async power(id, action, by) {
       const record = context.require(id)
+      if (action === 'start' && context.restoring.has(id)) return await backups.resume(id, by)
       if (action === 'start') return await startForUser(context, record, by, migration.startElsewhere)
       return await actOnVm(context, record, action, by, options.shutdownMs)
     },
@@ -368,17 +377,7 @@ export function createVmService(
     ...usage,
     growOpenVolume: (volumeId, sizeBytes) => growDisk(context, volumeId, sizeBytes),
     ...frozenCopier(context, snapshots),
-    async running(hostId) {
-      if (!observer.known) throw new ApiError('unavailable', 'The virtualisation service of the host does not respond.')
-      const on = [...observer.all()].filter(
-        ({ id, power }) =>
-          (records.find(id)?.hostId ?? core.hostId) === hostId && power !== 'off' && power !== 'crashed',
-      )
-      return on.map(({ id, name, power }) => {
-        const startPosition = records.find(id)?.config.startOrder?.position
-        return { id, name, isPaused: power === 'paused', startPosition }
-      })
-    },
+    running: hostId => runningOn(context, hostId),
     act: (id, action) => driver.act(id, action),
     moveAway: migration.moveAway,
     async moveRunning(...evacuation) {

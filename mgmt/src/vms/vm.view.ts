@@ -30,6 +30,8 @@ export interface ViewContext extends ConfigContext {
   isShuttingDown: boolean
   /** Where its definition differs from its config, in words. */
   drift: string | undefined
+  /** Why its disks are incomplete. */
+  restoreProblem?: string | undefined
   /** Why a clone did not get its own identity. */
   customisationProblem?: string | undefined
   /** A guest agent has responded in it before. */
@@ -70,6 +72,7 @@ function problemOf(record: StoredVm, around: ViewContext): string | null {
   if (observed === undefined) {
     return 'Its definition is gone from the hypervisor. Start it to define it again; its disks are untouched.'
   }
+  if (around.restoreProblem !== undefined) return around.restoreProblem
   if (observed.problem !== null) return observed.problem
   if (observed.power === 'off' && around.hostRefusal !== undefined) return around.hostRefusal
   if (around.customisationProblem !== undefined)

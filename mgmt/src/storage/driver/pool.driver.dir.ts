@@ -1,5 +1,6 @@
 import { dirname } from 'node:path'
 import { ApiError } from '../../core/api/errors.ts'
+import { removeBrokenBitmaps } from '../../system/disks/qemu-img.bitmaps.ts'
 import * as qemuLayers from '../../system/disks/qemu-img.layers.ts'
 import * as qemuImg from '../../system/disks/qemu-img.ts'
 import * as files from '../../system/files/files.ts'
@@ -32,6 +33,9 @@ const noSpace = (cause: unknown) =>
   new ApiError('no_space', 'The pool is full. Free up space, or choose a smaller size.', { cause })
 
 const refused = (reason: string) => new ApiError('verification_failed', reason)
+
+/** A file that is missing or locked is reported by the step that needs it. */
+const repairBitmaps = (file: DiskFile) => removeBrokenBitmaps(file).catch(() => {})
 
 /**
  * Runs `make` for a new file; when that fails in any way, the file is deleted and a full disk is reported as
@@ -112,7 +116,14 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
 
   const driver: PoolDriver = {
     ...pool,
-    layers,
+    layers: {
+      ...layers,
+      async settle(volume, how) {
+        const file = await layers.settle(volume, how)
+        if (!how?.isNew) await repairBitmaps(file)
+        return file
+      },
+    },
 
     async space() {
       await online()
@@ -159,6 +170,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
     async growVolume(volume, sizeBytes) {
       await online()
       const { path, format } = pool.currentFile(volume)
+      await repairBitmaps({ path, format })
       try {
         await qemuImg.resize(path, format, sizeBytes, undefined, { isThick: volume.config?.provisioning === 'thick' })
         await files.sync(path)

@@ -142,14 +142,17 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
   }
 
   /** Creates the file of a record in the phase `creating`; when that fails, both are deleted. */
-  const make = async (record: StoredVolume, image: StoredImage | undefined, task: TaskContext) => {
+  const make = async (record: StoredVolume, image: StoredImage | undefined, task: TaskContext, nbdUri?: string) => {
     const { sizeBytes, provisioning } = record.config
     const driver = driverOf(record)
+    const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
     try {
-      if (image === undefined) {
+      if (nbdUri !== undefined) {
+        const disk = { path: nbdUri, format: 'raw', virtualSizeBytes: sizeBytes } as const
+        await driver.copyToVolume(disk, record.id, sizeBytes, progress, task.signal, provisioning)
+      } else if (image === undefined) {
         await driver.createVolume(record.id, sizeBytes, task.signal, provisioning)
       } else {
-        const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
         const here = await images.require(await bringImage(image.id, task))
         const disk = await pools.filesOf(here.config.poolId).diskImage(here.id)
         task.log(`Copying "${image.name}" to "${record.name}"`)
@@ -222,7 +225,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     },
 
     async createVolume(input, task) {
-      const { name, owner, sizeBytes, poolId = pools.localId(), provisioning } = input
+      const { id = newId(), name, owner, sizeBytes, poolId = pools.localId(), provisioning } = input
       const image = await source(poolId, input.imageId, sizeBytes, provisioning)
       const config = {
         poolId,
@@ -231,9 +234,9 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         ...(provisioning === 'thick' && { provisioning }),
         ...originOf(image),
       }
-      const record = await volumes.create({ id: newId(), name, config, phase: 'creating', hostId: core.hostId, owner })
+      const record = await volumes.create({ id, name, config, phase: 'creating', hostId: core.hostId, owner })
       changed(record.id, 'created')
-      return await make(record, image, task)
+      return await make(record, image, task, input.nbdUri)
     },
 
     async update(id, change, revision) {

@@ -171,13 +171,20 @@ const isForeign = ({ format, part }: DiskSource): boolean =>
 
 const SECTOR = 512
 
+/** How QEMU reaches a file, a device, or the export that an NBD URI names. */
+function protocolOf(path: string): object {
+  const [, name, socket] = /^nbd\+unix:\/\/\/([^?]*)\?socket=(.+)$/.exec(path) ?? []
+  if (socket !== undefined) return { driver: 'nbd', server: { type: 'unix', path: socket }, export: name }
+  return { driver: path.startsWith('/dev/') ? 'host_device' : 'file', filename: path }
+}
+
 /**
  * Names a file together with its driver, so that nothing is probed. No parent is opened for a file of unknown origin:
  * QEMU looks for its name in other places than the check of the header.
  */
 function described(source: DiskSource): string {
   const { path, format, part } = source
-  const file = { driver: path.startsWith('/dev/') ? 'host_device' : 'file', filename: path }
+  const file = protocolOf(path)
   // In a tar archive, the rest of the last sector is filled with zeros.
   const size = Math.ceil((part?.sizeBytes ?? 0) / SECTOR) * SECTOR
   const inside = part === undefined ? file : { driver: 'raw', offset: part.position, size, file }

@@ -276,6 +276,11 @@ export class Virsh {
     await this.alone(name, responds ? [domain] : [domain, '--mode', 'acpi'], { timeoutMs: GUEST_MS })
   }
 
+  /** Runs a command in one of the sessions for changes. */
+  inSession(command: VirshCommand, timeoutMs?: number): Promise<string> {
+    return this.#run(command, timeoutMs)
+  }
+
   /** Runs a command in a process of its own. */
   async alone(name: string, args: readonly string[], options: ExecOptions): Promise<string> {
     try {

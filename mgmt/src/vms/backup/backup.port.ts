@@ -25,6 +25,15 @@ export interface VmBackupResult extends BackupResult {
   consistency: Consistency
 }
 
+export interface BootTestResult {
+  /** `passed`: the guest agent responded. `unconfirmed`: the VM kept running, but has never had an agent. */
+  status: 'passed' | 'unconfirmed' | 'failed'
+  message: string
+  seconds: number
+  /** PNG; null when the VM had stopped. */
+  screenshot: Buffer | null
+}
+
 /** Backup and restore of this host's VMs. All throw `ApiError` before they start a task, `locked` while a VM is busy. */
 export interface VmBackupPort {
   /**
@@ -40,4 +49,12 @@ export interface VmBackupPort {
   describe(backup: BackupRef, signal: AbortSignal): Promise<BackedUpVm>
   /** Starts the task `vm.restore`. Call it on the host `hostId`, or with `replaceVmId` on the host of that VM. */
   restore(backup: BackupRef, wanted: VmRestore, by: Requestor): Promise<{ task: Task; vmId: string }>
+  /** Starts the task `vm.boot-test` on this host. `result` rejects when the VM could not be started at all. */
+  bootTest(
+    backup: BackupRef,
+    options: { timeoutSeconds?: number | undefined },
+    by: Requestor,
+  ): Promise<{ task: Task; result: Promise<BootTestResult> }>
+  /** Backups that VMs of any host were started from, and still read from. They must not be deleted. */
+  neededBackups(): Promise<(BackupRef & { vmId: string })[]>
 }

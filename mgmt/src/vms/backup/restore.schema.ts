@@ -48,5 +48,8 @@ export const VmRestore = z.strictObject({
     .meta({ description: 'other networks for adapters; required for those whose network does not exist' }),
   disconnected: z.boolean().default(false).meta({ description: 'disconnects all network adapters' }),
   start: z.boolean().default(false).meta({ description: 'starts the VM when it is restored' }),
+  instant: z.boolean().optional().meta({
+    description: 'starts a new VM at once, and copies its disks while it runs; needs a pool that stores files',
+  }),
 })
 export type VmRestore = z.infer<typeof VmRestore>

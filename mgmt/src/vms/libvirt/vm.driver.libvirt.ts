@@ -16,6 +16,7 @@ import { isLeaving, isNotRunning } from '../../system/libvirt/virsh-error.ts'
 import { virshEvents } from '../../system/libvirt/virsh-events.ts'
 import type { DomainStats } from '../../system/libvirt/virsh-output.ts'
 import { cryptPassword } from '../../system/openssl.ts'
+import { libvirtBackups } from '../backup/driver/backup.driver.libvirt.ts'
 import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
 import { openLibvirtConsole } from '../console/libvirt-console.ts'
 import { buildDomain } from '../domain-xml/build.ts'
@@ -57,6 +58,7 @@ const isActive = (stats: DomainStats): boolean => !['off', 'crashed'].includes(p
 class LibvirtDriver implements VmDriver {
   readonly #virsh: Virsh
   readonly #detachMs: number
+  readonly backups: VmDriver['backups']
   readonly switchDisks: SnapshotVerbs['switchDisks']
   readonly endSnapshot: SnapshotVerbs['endSnapshot']
   readonly restore: SnapshotVerbs['restore']
@@ -81,6 +83,7 @@ class LibvirtDriver implements VmDriver {
   constructor(virsh: Virsh, detachMs: number) {
     this.#virsh = virsh
     this.#detachMs = detachMs
+    this.backups = libvirtBackups(virsh)
     const snapshots = libvirtSnapshots(virsh)
     this.switchDisks = snapshots.switchDisks
     this.endSnapshot = snapshots.endSnapshot

@@ -85,8 +85,12 @@ export function createEvacuation(
     const { signal, log } = batch.task
     for (let attempt = 1; !signal.aborted; attempt++) {
       const holder = core.tasks.holder(id)
+      if (holder?.kind === 'vm.backup') {
+        log(`Cancelling the task "${holder.title}"`)
+        cancel(holder.id)
+      }
       // Otherwise a VM that is already being migrated would be shut down.
-      if (holder?.kind === 'vm.migrate' || holder?.kind === 'vm.arrive') {
+      if (holder !== undefined && ['vm.migrate', 'vm.arrive', 'vm.backup'].includes(holder.kind)) {
         onQueued()
         await Promise.race([core.tasks.wait(holder.id), once(signal, 'abort')])
       }

@@ -4,7 +4,7 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { remainingDisks } from '../lifecycle/vm.spec.ts'
-import type { VmContext } from '../vm.context.ts'
+import { NOT_RESTORED, type VmContext } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
 import { vmKind } from '../vm.kind.ts'
 import type { VmAction } from '../vm.schema.ts'
@@ -78,6 +78,7 @@ async function refuseElsewhere(context: VmContext, id: string): Promise<void> {
 /** Starts a VM; first defines it when its definition is missing or does not match the config. */
 export async function startVm(context: VmContext, id: string): Promise<void> {
   const { driver, observer, tools } = context
+  if (context.restoring.has(id)) throw new ApiError('illegal_state', NOT_RESTORED)
   await refuseElsewhere(context, id)
   await context.settle(id)
   await tools.finishRemovals(id)

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { EventEmitter, on } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../core/api/errors.ts'
+import { simBackups } from '../backup/driver/backup.driver.sim.ts'
 import { BUSES } from '../devices/devices.rules.ts'
 import { alias, type Hardware, hardwareOf, uniqueName } from '../domain-xml/spec.ts'
 import { pendingChanges } from '../hardware/hardware.ts'
@@ -220,6 +221,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
       if (vm.live !== null) vm.live.cdromPath = path
       changed(id)
     },
+    backups: simBackups({ wait, isOn: id => vms.get(id)?.live != null, start: id => setPower(need(id), 'running') }),
     ...simSnapshots({
       wait,
       fail: (id, step) => fail(need(id).spec.name, step),

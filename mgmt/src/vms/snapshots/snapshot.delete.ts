@@ -1,4 +1,5 @@
 import type { DiskFile } from '../../storage/storage.port.ts'
+import { checkpointStore } from '../backup/checkpoint.store.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
 import type { Move } from './snapshot.kind.ts'
@@ -89,8 +90,11 @@ async function mergeInto(
   if (isOpen) {
     await storage.layers.fit(volumeId, next, file)
     await vms.driver.mergeDisk(vmId, { upper: next.path, lower: file.path, onMoved: move }, task)
-  } else if (!isOver && layers.some(layer => sameFile(layer, next)))
+  } else if (!isOver && layers.some(layer => sameFile(layer, next))) {
+    // Unlike libvirt, qemu-img does not carry bitmaps over.
+    await checkpointStore(vms.core).forget(vmId)
     await storage.layers.merge(volumeId, next, file, task)
+  }
   await move()
   // The service may have ended while the guest was paused for the last part.
   if (wasRunning && (await vms.driver.get(vmId))?.power === 'paused') await vms.driver.act(vmId, 'resume')

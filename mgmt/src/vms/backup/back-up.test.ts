@@ -1,0 +1,57 @@
+import { expect, it, vi } from 'vitest'
+import { testVmBackups } from '../../testing/vm-backups.ts'
+import { BY } from '../../testing/vms.ts'
+import { checkpointStore } from './checkpoint.store.ts'
+
+it('continues from the last backup in the same repository, also after a failed one', async () => {
+  await using t = await testVmBackups()
+  const id = await t.make()
+  const first = await t.backUp(id)
+  expect(first).toMatchObject({ incremental: false, consistency: 'offline' })
+  expect(await t.backUp(id, 'other')).toMatchObject({ incremental: false })
+  const backup = vi.spyOn(t.engine, 'backup').mockRejectedValueOnce(new Error('lost'))
+  await expect(t.backUp(id)).rejects.toThrow('lost')
+  expect(await t.driver.backups.captured()).toEqual([])
+  expect(await t.backUp(id)).toMatchObject({ incremental: true })
+  expect(backup.mock.lastCall?.[1].parentId).toBe(first.backupId)
+  await t.ended(t.service.remove(id, true, BY))
+  expect(await checkpointStore(t.core).of(id)).toEqual([])
+})
+
+it.each([
+  ['after a month', { auditedAt: '2020-01-01T00:00:00.000Z' }],
+  ['after a revert', { generationId: 'earlier' }],
+])('reads everything once %s, although the bitmap is there', async (_, change) => {
+  await using t = await testVmBackups()
+  const id = await t.make()
+  await t.backUp(id)
+  const checkpoints = checkpointStore(t.core)
+  for (const checkpoint of await checkpoints.of(id)) await checkpoints.add(id, { ...checkpoint, ...change })
+  expect([(await t.backUp(id)).incremental, (await t.backUp(id)).incremental]).toEqual([false, true])
+})
+
+it('stores nothing when the VM stops while it is read', async () => {
+  await using t = await testVmBackups()
+  const id = await t.make({ start: true })
+  const { backup } = t.engine
+  t.engine.backup = (...call) => t.driver.act(id, 'stop').then(() => backup(...call))
+  await expect(t.backUp(id)).rejects.toThrow('The VM stopped during the backup')
+  expect(await checkpointStore(t.core).of(id)).toEqual([])
+})
+
+it.each([
+  ['quiesced', undefined],
+  ['crash', 'guest-fsfreeze-freeze'],
+  ['crash', 'guest-fsfreeze-status'],
+])('is %s when the agent refuses %s, and never leaves the guest frozen', async (consistency, refused) => {
+  let status = 'thawed'
+  const askAgent = async (_: string, { execute }: { execute: string }) => {
+    if (execute === 'guest-fsfreeze-freeze') status = 'frozen'
+    if (execute === 'guest-fsfreeze-thaw') status = 'thawed'
+    if (execute === refused) throw new Error('refused')
+    return status
+  }
+  await using t = await testVmBackups({ wrapDriver: driver => ({ ...driver, askAgent }) })
+  expect(await t.backUp(await t.make({ start: true }))).toMatchObject({ backup: { labels: { consistency } } })
+  expect(status).toBe('thawed')
+})

@@ -1,0 +1,108 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { newId } from '../../core/lib/id.ts'
+import { formatSize } from '../../core/lib/size.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { remainingDisks } from '../lifecycle/vm.spec.ts'
+import { isOff } from '../power/vm.power.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { type BackupContext, disksOf, messageOf } from './backup.context.ts'
+import type { Consistency, VmBackupRequest, VmBackupResult } from './backup.port.ts'
+import { checkpointStore } from './checkpoint.store.ts'
+import { filesToBackUp } from './contents.ts'
+import { CHECKPOINT_PREFIX } from './driver/tracking.rules.ts'
+import { whileFrozen } from './quiesce.ts'
+
+/** Other tools can change a disk without its bitmap, so everything is read and compared after this time. */
+const AUDIT_MS = 30 * 24 * 3600 * 1000
+const RELEASE_AGAIN_MS = 10_000
+
+/** The checks of a start: a backup of an outdated file would look like a good one. */
+async function prepareVolumes({ tools, observer }: BackupContext, vm: StoredVm): Promise<void> {
+  const { storage } = tools
+  await tools.noteFiles(vm)
+  const observed = observer.get(vm.id)
+  for (const { id, volumeId } of remainingDisks(vm.config)) {
+    if (observed?.live?.disks.some(disk => disk.id === id)) continue
+    await storage.layers.connect(volumeId)
+    const named = observed?.hardware.disks.find(disk => disk.id === id)
+    await storage.refuseIncomplete(volumeId, named)
+    tools.refuseFrozen(volumeId, (await storage.volumeForVm(volumeId)).path)
+  }
+}
+
+/** A capture that stays fills local storage and blocks snapshots, so a failure is retried in the background. */
+export async function releaseCapture(context: BackupContext, vmId: string): Promise<void> {
+  const { core, driver } = context
+  try {
+    await driver.backups.release(vmId)
+  } catch (error) {
+    core.log.warn({ err: error, vm: vmId }, 'a backup could not be ended yet')
+    // The next backup releases it first.
+    const again = () => core.tasks.holder(vmId)?.kind === 'vm.backup' || void releaseCapture(context, vmId)
+    setTimeout(again, RELEASE_AGAIN_MS).unref()
+  }
+}
+
+/** Backs up a VM, in a task that has locked it. */
+export async function backUp(
+  context: BackupContext,
+  vm: StoredVm,
+  { targetId, labels, quiesce, bytesPerSecond }: VmBackupRequest,
+  task: TaskContext,
+): Promise<VmBackupResult> {
+  const { core, observer } = context
+  const { backups: driver } = context.driver
+  const { generationId } = vm.config
+  const checkpoints = checkpointStore(core)
+  const repositories = context.repositories()
+  const { repository, repositoryId } = await repositories.open(targetId)
+  const elsewhere = await context.whyNotHere(vm.id)
+  if (elsewhere !== undefined) throw new ApiError('illegal_state', `Not possible: ${elsewhere}`)
+  await context.settle(vm.id)
+  await prepareVolumes(context, vm)
+  const disks = await disksOf(context, vm)
+  const current = async () => (await checkpoints.of(vm.id)).filter(each => each.generationId === generationId)
+  const since = (await current()).find(({ id }) => id === repositoryId)
+  const audit = since !== undefined && Math.abs(Date.now() - Date.parse(since.auditedAt)) > AUDIT_MS
+  const checkpoint = CHECKPOINT_PREFIX + newId()
+
+  let consistency: Consistency = 'offline'
+  const around = async (capture: () => Promise<void>) => {
+    consistency = 'crash'
+    if (!quiesce || context.powerOf(vm) !== 'running') await capture()
+    else if (await whileFrozen(context, vm.id, capture, task)) consistency = 'quiesced'
+  }
+  try {
+    task.signal.throwIfAborted()
+    const { sources, signal, verify } = await driver.capture(vm.id, disks, { checkpoint, since, around })
+    const time = new Date().toISOString()
+    for (const { name, bitmap } of sources)
+      task.log(`Reading ${bitmap === undefined || audit ? 'all' : 'the changed'} blocks of ${name}`)
+    const request = {
+      ...{ subject: vm.id, time, audit, bytesPerSecond, parentId: since?.backupId },
+      labels: { ...labels, name: vm.name, consistency },
+      disks: sources,
+      files: await filesToBackUp(context, vm, sources),
+      afterRead: verify,
+    }
+    const operation = { log: task.log, progress: task.progress, signal: AbortSignal.any([task.signal, signal]) }
+    const result = await repositories.engine.backup(repository, request, operation).catch(async cause => {
+      operation.signal.throwIfAborted()
+      if (consistency === 'offline' || !isOff(await observer.refresh(vm.id))) throw cause
+      throw new ApiError('unavailable', 'The VM stopped during the backup. Run it again.', { cause })
+    })
+    task.log(`Read ${formatSize(result.readBytes)}, and added ${formatSize(result.backup.addedBytes)} to the target`)
+    const sizes = Object.fromEntries(sources.map(({ name, sizeBytes }) => [name, sizeBytes]))
+    const auditedAt = since && !audit && sources.some(({ bitmap }) => bitmap) ? since.auditedAt : time
+    await checkpoints
+      .add(vm.id, { id: repositoryId, name: checkpoint, backupId: result.backup.id, generationId, sizes, auditedAt })
+      .catch(error => task.log(`The next backup will read these blocks again: ${messageOf(error)}`))
+    return { ...result, consistency }
+  } finally {
+    await releaseCapture(context, vm.id)
+    const names = (await current()).map(({ name }) => name)
+    await driver
+      .keepCheckpoints(vm.id, disks, names)
+      .catch(error => core.log.warn({ err: error, vm: vm.name }, 'unused bitmaps remain until the next backup'))
+  }
+}

@@ -1,0 +1,51 @@
+import { z } from 'zod'
+import { Timestamp } from '../../core/api/common.schema.ts'
+import type { Core } from '../../core/api/ports.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+
+/** The moment of a VM's last backup in one repository. */
+const Checkpoint = z.strictObject({
+  /** Of the repository. */
+  id: z.string(),
+  /** Of the bitmaps; never reused. */
+  name: z.string(),
+  backupId: z.string(),
+  /** Of the VM. A revert or a restore changes it. */
+  generationId: z.string().optional(),
+  /** In bytes, by the names of the disks. */
+  sizes: z.record(z.string(), z.number()),
+  /** When all disks were last read in full. */
+  auditedAt: Timestamp,
+})
+export type Checkpoint = z.infer<typeof Checkpoint>
+
+const checkpointsRecord = defineRecord({
+  key: 'settings/checkpoints-of-vm-',
+  schema: z.strictObject({ checkpoints: z.array(Checkpoint) }),
+  scope: { follows: 'vms' },
+})
+
+/** Each costs QEMU 2 MiB per TiB of disk. Those of deleted targets are displaced in time. */
+const MAX_CHECKPOINTS = 8
+
+export function checkpointStore({ store }: Pick<Core, 'store'>) {
+  const records = openRecords(store, checkpointsRecord)
+  const of = async (vmId: string): Promise<Checkpoint[]> =>
+    (await records.listReadable(vmId))[0]?.value.checkpoints ?? []
+  return {
+    of,
+    /** Replaces the one of the same repository. */
+    async add(vmId: string, checkpoint: Checkpoint): Promise<void> {
+      const others = (await of(vmId)).filter(({ id }) => id !== checkpoint.id)
+      await records.put(vmId, { checkpoints: [...others, checkpoint].slice(-MAX_CHECKPOINTS) })
+    },
+    /**
+     * Makes the next backups read everything. Required before a backing file loses its bitmaps while its overlay keeps
+     * them: what is left would look complete.
+     */
+    async forget(vmId: string): Promise<void> {
+      if (await records.has(vmId)) await records.delete(vmId)
+    },
+  }
+}

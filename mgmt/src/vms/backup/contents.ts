@@ -1,0 +1,105 @@
+import { promisify } from 'node:util'
+import { gzip } from 'node:zlib'
+import { z } from 'zod'
+import type { DiskSource } from '../../backups/repository.port.ts'
+import { Id, Name } from '../../core/api/common.schema.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import { parseStored } from '../../core/lib/parse-stored.ts'
+import { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
+import { Layout } from '../layout/layout.schema.ts'
+import { remainingDisks } from '../lifecycle/vm.spec.ts'
+import { packFirmware, unpack } from '../migration/firmware.ts'
+import { VmConfig } from '../vm.schema.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { type BackupContext, diskName } from './backup.context.ts'
+import type { BackupRef } from './backup.port.ts'
+
+/** The files that a backup has beside its disks. */
+
+const MANIFEST = 'vm.json'
+const FIRMWARE = [
+  ['variables', 'uefi-variables.fd'],
+  ['tpm', 'tpm-state'],
+] as const
+
+const Volume = z.strictObject({ name: Name, sizeBytes: z.number().int(), poolId: Id, provisioning: Provisioning })
+
+/** All that a blank host needs to create the VM again. Backups outlive versions: only add optional fields. */
+const Manifest = z.strictObject({
+  format: z.literal(1),
+  id: Id,
+  name: Name,
+  hostId: Id,
+  config: VmConfig,
+  layout: Layout.optional(),
+  hasAgent: z.boolean(),
+  /** By the names of the disks in the backup. */
+  volumes: z.record(z.string(), Volume),
+  /** Names by id. */
+  networks: z.record(z.string(), z.string()),
+})
+export type Manifest = z.infer<typeof Manifest>
+
+/** Compressed, in base64. */
+export const PackedFirmware = z.strictObject({ variables: z.string().optional(), tpm: z.string().optional() })
+
+export interface Contents extends Manifest {
+  firmware: z.infer<typeof PackedFirmware>
+}
+
+export function volumeIn({ volumes }: Manifest, diskId: string): z.infer<typeof Volume> {
+  const volume = volumes[diskName(diskId)]
+  if (volume !== undefined) return volume
+  throw new ApiError('invalid_request', `The backup has no disk with the id ${diskId}.`)
+}
+
+export async function filesToBackUp(
+  { driver, observer, tools: { storage }, networks, hasAgent }: BackupContext,
+  { id, name, hostId, config }: StoredVm,
+  sources: readonly DiskSource[],
+): Promise<Record<string, Buffer>> {
+  const manifest: Manifest = {
+    format: 1,
+    ...{ id, name, hostId },
+    config: { ...config, disks: remainingDisks(config) },
+    layout: observer.get(id)?.layout,
+    hasAgent: hasAgent(id),
+    volumes: {},
+    networks: {},
+  }
+  for (const disk of manifest.config.disks) {
+    const { name } = await storage.volumeForVm(disk.volumeId)
+    const { poolId, provisioning } = storage.describeVolume(disk.volumeId) ?? {}
+    const sizeBytes = sources.find(source => source.name === diskName(disk.id))?.sizeBytes
+    manifest.volumes[diskName(disk.id)] = Volume.parse({ name, sizeBytes, poolId, provisioning })
+  }
+  for (const { networkId } of config.nics) {
+    // A missing network is no reason to go without a backup.
+    const network = await networks.attachment(networkId).catch(() => undefined)
+    if (network !== undefined) manifest.networks[networkId] = network.name
+  }
+  const files: Record<string, Buffer> = { [MANIFEST]: Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`) }
+  const firmware = await packFirmware({ driver, layers: storage.layers }, id)
+  for (const [part, file] of FIRMWARE) if (firmware[part]) files[file] = await unpack(firmware[part])
+  return files
+}
+
+function parseManifest(file: Buffer | undefined): Manifest {
+  if (file === undefined) throw new ApiError('invalid_request', 'This backup does not contain a VM.')
+  try {
+    return parseStored(Manifest, JSON.parse(file.toString()))
+  } catch (cause) {
+    const message = 'This version cannot read the settings of the VM in this backup. Update the host.'
+    throw new ApiError('illegal_state', message, { cause })
+  }
+}
+
+export async function readContents(context: BackupContext, backup: BackupRef, signal: AbortSignal): Promise<Contents> {
+  const repositories = context.repositories()
+  const { repository } = await repositories.open(backup.targetId)
+  const files = await repositories.engine.readFiles(repository, backup.backupId, { signal })
+  const firmware: Contents['firmware'] = {}
+  for (const [part, file] of FIRMWARE)
+    if (files[file]) firmware[part] = (await promisify(gzip)(files[file])).toString('base64')
+  return { ...parseManifest(files[MANIFEST]), firmware }
+}

@@ -1,0 +1,187 @@
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { DiskSource } from '../../../backups/repository.port.ts'
+import { ApiError } from '../../../core/api/errors.ts'
+import { isBlockDevice } from '../../../core/lib/block-device.ts'
+import * as bitmaps from '../../../system/disks/qemu-img.bitmaps.ts'
+import { type NbdServer, serveDisk } from '../../../system/disks/qemu-nbd.ts'
+import { listNames, removeTree } from '../../../system/files/files.ts'
+import { makeForQemu } from '../../../system/libvirt/unix-sockets.ts'
+import type { Virsh } from '../../../system/libvirt/virsh.ts'
+import * as jobs from '../../../system/libvirt/virsh-backup.ts'
+import { asApiError } from '../../libvirt/messages.ts'
+import type { BackupDisk, BackupDriver, CaptureRequest } from './backup.driver.ts'
+import { attachedDisk, backupXml, CHANGES, checkpointXml } from './backup-xml.ts'
+import { linkedDisks } from './linked-disks.ts'
+import { watchScratch } from './scratch.ts'
+import { CHECKPOINT_PREFIX, layersWithChanges } from './tracking.rules.ts'
+
+/** Each has a directory for each captured VM, named like its AppArmor profile (share/limiquantix/apparmor/guest). */
+const SOCKETS = '/run/limiquantix/backup'
+const SCRATCH = '/srv/local/backup-scratch'
+const PROFILE = 'libvirt-'
+const directoryOf = (root: string, vmId: string) => join(root, PROFILE + vmId)
+
+const POLL_MS = 50
+const END_MS = 60_000
+
+interface Inspected extends BackupDisk {
+  /** Its name in the domain, while QEMU has it open. */
+  target: string | undefined
+  top: bitmaps.TrackedLayer
+  /** The files with the changes since the earlier checkpoint; none when the whole disk has to be read. */
+  changed: bitmaps.TrackedLayer[]
+}
+const isOpen = (disk: Inspected): disk is Inspected & { target: string } => disk.target !== undefined
+
+/** Only qcow2 stores bitmaps, and a logical volume has no space to spare for them. */
+const isTrackable = ({ file }: BackupDisk) => file.format === 'qcow2' && !isBlockDevice(file.path)
+
+/** What `release` has to stop in this process. */
+interface Session {
+  servers: NbdServer[]
+  stopWatching?: () => void
+}
+
+const explained = (error: unknown): never => {
+  throw asApiError(error)
+}
+
+/** libvirt's pull mode for the disks that QEMU has open, and qemu-nbd for the others (docs/adr/0065). */
+export function libvirtBackups(virsh: Virsh): BackupDriver {
+  const sessions = new Map<string, Session>()
+
+  const inspect = async (vmId: string, disks: readonly BackupDisk[], since?: CaptureRequest['since']) => {
+    const xml = await virsh.findXml(vmId, 'live')
+    const attached = disks.map(disk => attachedDisk(xml, disk))
+    const nodes = attached.some(Boolean) ? await jobs.blockNodes(virsh, vmId) : []
+    const nodeOf = (index: string) => {
+      const named = (role: string) => nodes.find(({ name }) => name === `libvirt-${index}-${role}`)
+      // A raw file has no format node.
+      const node = named('format') ?? named('storage')
+      if (node === undefined) throw new Error(`QEMU has no block node for the file ${index}`)
+      return node
+    }
+    const all: Inspected[] = []
+    for (const [at, disk] of disks.entries()) {
+      const chain = attached[at]?.indexes.map(nodeOf) ?? (await bitmaps.storedLayers(disk.file))
+      const [top] = chain
+      if (top === undefined) throw new Error(`${disk.file.path} cannot be read`)
+      const size = isTrackable(disk) ? since?.sizes[disk.name] : undefined
+      const changed = since && size !== undefined ? layersWithChanges(chain, since.name, size) : []
+      all.push({ ...disk, target: attached[at]?.target, top, changed })
+    }
+    return all
+  }
+
+  const sourceOf = (vmId: string, disk: Inspected, { since }: CaptureRequest): DiskSource => ({
+    name: disk.name,
+    exportName: disk.name,
+    socket: join(directoryOf(SOCKETS, vmId), isOpen(disk) ? 'nbd' : disk.name),
+    sizeBytes: disk.top.sizeBytes,
+    ...(disk.changed.length > 0 && { bitmap: isOpen(disk) ? CHANGES : since?.name }),
+  })
+
+  const serveClosed = async (vmId: string, disk: Inspected, request: CaptureRequest) => {
+    const { file, changed } = disk
+    const { since, checkpoint } = request
+    // qemu-nbd exports only the topmost bitmap of a name.
+    if (since) for (const lower of changed.slice(1)) await bitmaps.mergeBitmap(file.path, since.name, lower.name)
+    if (isTrackable(disk)) await bitmaps.addBitmap(file.path, checkpoint)
+    return await serveDisk(file, sourceOf(vmId, disk, request))
+  }
+
+  const beginJob = async (vmId: string, disks: (Inspected & { target: string })[], request: CaptureRequest) => {
+    const { since, checkpoint, around } = request
+    const targetsOf = (which: (disk: Inspected) => boolean) => disks.filter(which).map(({ target }) => target)
+    const [incremental, tracked] = [targetsOf(({ changed }) => changed.length > 0), targetsOf(isTrackable)]
+    if (since && incremental.length > 0)
+      await jobs.redefineCheckpoint(virsh, vmId, checkpointXml(since.name, incremental))
+    const exported = disks.map(({ target, name }) => ({
+      target,
+      exportName: name,
+      scratch: join(directoryOf(SCRATCH, vmId), `${name}.qcow2`),
+      since: incremental.includes(target) ? since?.name : undefined,
+    }))
+    const xml = backupXml(join(directoryOf(SOCKETS, vmId), 'nbd'), exported)
+    const next = tracked.length > 0 ? checkpointXml(checkpoint, tracked) : undefined
+    await around(() => jobs.beginBackup(virsh, vmId, xml, next))
+  }
+
+  const endJob = async (vmId: string) => {
+    const deadline = performance.now() + END_MS
+    if (!(await jobs.isBackingUp(virsh, vmId))) return
+    // It may be ending already.
+    const cause = await jobs.abortBackup(virsh, vmId).catch((error: unknown) => error)
+    while (await jobs.isBackingUp(virsh, vmId)) {
+      if (performance.now() > deadline)
+        throw new ApiError('unavailable', 'The hypervisor has not ended the backup of this VM.', { cause })
+      await delay(POLL_MS)
+    }
+  }
+
+  const idsIn = async (root: string) => (await listNames(root)).map(name => name.slice(PROFILE.length))
+
+  const release = async (vmId: string) => {
+    const session = sessions.get(vmId)
+    await Promise.all(session?.servers.map(server => server.stop()) ?? [])
+    if ((await idsIn(SCRATCH)).includes(vmId))
+      await virsh.unlessGone(vmId, async () => {
+        if ((await virsh.active()).some(({ id }) => id === vmId)) await endJob(vmId)
+        // libvirt's records of checkpoints do not follow a VM to other files or hosts, so none are kept.
+        for (const name of await jobs.checkpointNames(virsh, vmId))
+          if (name.startsWith(CHECKPOINT_PREFIX)) await jobs.undefineCheckpoint(virsh, vmId, name)
+      })
+    session?.stopWatching?.()
+    sessions.delete(vmId)
+    for (const root of [SOCKETS, SCRATCH]) await removeTree(directoryOf(root, vmId))
+  }
+
+  const capture: BackupDriver['capture'] = async (vmId, wanted, request) => {
+    await release(vmId)
+    const disks = await inspect(vmId, wanted, request.since)
+    const open = disks.filter(isOpen)
+    const session: Session = { servers: [] }
+    const givenUp = new AbortController()
+    sessions.set(vmId, session)
+    await makeForQemu(directoryOf(SOCKETS, vmId))
+    for (const disk of disks) if (!isOpen(disk)) session.servers.push(await serveClosed(vmId, disk, request))
+    if (open.length > 0) {
+      if (await jobs.isBackingUp(virsh, vmId))
+        throw new ApiError('locked', 'Another tool is backing up this VM. Try again when it has finished.')
+      await makeForQemu(directoryOf(SCRATCH, vmId))
+      session.stopWatching = await watchScratch(SCRATCH, error => {
+        givenUp.abort(error)
+        // At once, because the reader may be waiting for its target. `release` reports a failure.
+        endJob(vmId).catch(() => {})
+      })
+      await beginJob(vmId, open, request)
+    }
+    return {
+      sources: disks.map(disk => sourceOf(vmId, disk, request)),
+      signal: givenUp.signal,
+      async verify() {
+        const hasJob = open.length === 0 || (await jobs.isBackingUp(virsh, vmId).catch(explained))
+        givenUp.signal.throwIfAborted()
+        if (!hasJob || !session.servers.every(server => server.isRunning()))
+          throw new ApiError('unavailable', 'The hypervisor ended the backup early. Run it again.')
+      },
+    }
+  }
+
+  return {
+    ...linkedDisks(virsh),
+    capture: (...what) => capture(...what).catch(explained),
+    release: vmId => release(vmId).catch(explained),
+    captured: async () => [...new Set([...(await idsIn(SOCKETS)), ...(await idsIn(SCRATCH))])],
+    async keepCheckpoints(vmId, disks, names) {
+      for (const disk of await inspect(vmId, disks)) {
+        for (const { name } of disk.top.bitmaps) {
+          if (!name.startsWith(CHECKPOINT_PREFIX) || names.includes(name)) continue
+          if (isOpen(disk)) await jobs.removeOpenBitmap(virsh, vmId, disk.top.name, name)
+          else if (isTrackable(disk)) await bitmaps.removeBitmap(disk.file.path, name)
+        }
+      }
+    },
+  }
+}

@@ -1,0 +1,58 @@
+import { ApiError } from '../../../core/api/errors.ts'
+import { measure } from '../../../system/files/files.ts'
+import type { BackupDriver } from './backup.driver.ts'
+
+const STEPS = 5
+
+/** What the simulated hypervisor provides. */
+interface SimHost {
+  wait(): Promise<unknown>
+  isOn(vmId: string): boolean
+  start(vmId: string): void
+}
+
+/** Knows which checkpoints each file has, and serves no data. */
+export function simBackups({ wait, isOn, start }: SimHost): BackupDriver {
+  const captured = new Set<string>()
+  const checkpoints = new Map<string, string[]>()
+  const checkpointsIn = (path: string) => checkpoints.get(path) ?? []
+  return {
+    async capture(vmId, disks, { checkpoint, since, around }) {
+      const wasOn = isOn(vmId)
+      captured.add(vmId)
+      if (wasOn && disks.length > 0) await around(async () => void (await wait()))
+      const sources = disks.map(async ({ name, file: { path } }) => {
+        const sizeBytes = (await measure(path))?.sizeBytes ?? 0
+        const isTracked = since?.sizes[name] === sizeBytes && checkpointsIn(path).includes(since.name)
+        checkpoints.set(path, [...checkpointsIn(path), checkpoint])
+        return { name, exportName: name, socket: `${path}.sock`, sizeBytes, ...(isTracked && { bitmap: since.name }) }
+      })
+      return {
+        sources: await Promise.all(sources),
+        signal: new AbortController().signal,
+        async verify() {
+          if (captured.has(vmId) && isOn(vmId) === wasOn) return
+          throw new ApiError('unavailable', 'The hypervisor ended the backup early. Run it again.')
+        },
+      }
+    },
+    release: async vmId => void captured.delete(vmId),
+    captured: async () => [...captured],
+    async keepCheckpoints(_vmId, disks, names) {
+      const isKept = (name: string) => names.includes(name)
+      for (const { file } of disks) checkpoints.set(file.path, checkpointsIn(file.path).filter(isKept))
+    },
+    link: async () => {},
+    async startLinked(vmId) {
+      await wait()
+      start(vmId)
+    },
+    async pull(_vmId, _disk, { signal, progress }) {
+      for (let step = 1; step <= STEPS; step++) {
+        await wait()
+        signal.throwIfAborted()
+        progress(step, STEPS)
+      }
+    },
+  }
+}

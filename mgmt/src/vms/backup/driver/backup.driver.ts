@@ -1,0 +1,48 @@
+import type { DiskSource } from '../../../backups/repository.port.ts'
+import type { DiskFile } from '../../../storage/storage.port.ts'
+import type { CopyTask } from '../../../storage/volumes/layer.port.ts'
+
+export interface BackupDisk {
+  id: string
+  /** Its name in backups, and that of its NBD export. */
+  name: string
+  /** The current file of its volume. */
+  file: DiskFile
+}
+
+export interface CaptureRequest {
+  /** Changes are tracked under this name from now on, for the disks that support it. */
+  checkpoint: string
+  /** An earlier checkpoint, and the sizes of the disks that it covers, by their names. */
+  since: { name: string; sizes: Readonly<Record<string, number>> } | undefined
+  /** Wraps the moment at which the disks of a VM that is on are captured. */
+  around(capture: () => Promise<void>): Promise<void>
+}
+
+/** A point-in-time view of the disks of a VM. */
+export interface Capture {
+  /** With a bitmap only where it has all changes since the earlier checkpoint. */
+  sources: DiskSource[]
+  /** Aborted with `no_space` when the view was given up so that the guest can continue to write. */
+  signal: AbortSignal
+  /** Throws unless the view has lasted until now: otherwise what was read may be newer. */
+  verify(): Promise<void>
+}
+
+/** The part of the hypervisor that backups use. */
+export interface BackupDriver {
+  /** Serves the disks by NBD until `release`, which is also required after a failure. */
+  capture(vmId: string, disks: readonly BackupDisk[], request: CaptureRequest): Promise<Capture>
+  /** Idempotent; also for a capture of a service that was killed. */
+  release(vmId: string): Promise<void>
+  /** The VMs that `release` has not been called for. */
+  captured(): Promise<string[]>
+  /** Stops tracking changes for all checkpoints but these. */
+  keepCheckpoints(vmId: string, disks: readonly BackupDisk[], names: readonly string[]): Promise<void>
+  /** Makes empty qcow2 files overlays of the NBD exports at `socket`. */
+  link(disks: readonly BackupDisk[], socket: string): Promise<void>
+  /** Starts a VM of whose disks some may be such overlays. */
+  startLinked(vmId: string, disks: readonly BackupDisk[], socket: string): Promise<void>
+  /** Copies the export into an overlay, whether its VM is on or off. A repeated call continues. */
+  pull(vmId: string, disk: BackupDisk, task: CopyTask): Promise<void>
+}

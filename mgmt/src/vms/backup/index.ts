@@ -1,0 +1,163 @@
+import type { RepositoryPort } from '../../backups/repository.port.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import { CANCELLED } from '../../core/tasks/task-engine.ts'
+import { isOff } from '../power/vm.power.ts'
+import { backUp, releaseCapture } from './back-up.ts'
+import { type BackupContext, diskName } from './backup.context.ts'
+import type { BackupRef, VmBackupPort } from './backup.port.ts'
+import { checkpointStore } from './checkpoint.store.ts'
+import { readContents, volumeIn } from './contents.ts'
+import { planBootTest, runBootTest } from './restore/boot-test.ts'
+import { exportedVms, stopExport } from './restore/exports.ts'
+import { interruptedReplacements, restoreInPlace, settleReplacement } from './restore/in-place.ts'
+import { continueRestore, linksOf, restoreInstantly } from './restore/instant.ts'
+import { createInTask, restoreAsNew } from './restore/new-vm.ts'
+import { networkFor } from './restore/settings.ts'
+
+export interface VmBackups extends VmBackupPort {
+  /** Ends, undoes or continues what a crash has interrupted. Nothing new starts before that. Never rejects. */
+  recover(closing: AbortSignal): Promise<void>
+  /** Starts a VM whose instant start was interrupted, and continues the copy. */
+  resume(vmId: string, by: Requestor): Promise<Task>
+  /** Deletes the records about a VM that is being deleted. */
+  forget(vmId: string): Promise<void>
+}
+
+const BY_THE_SERVICE = { name: 'system' }
+/** For the settings in a backup, which a request waits for. */
+const READ_MS = 120_000
+
+function noTargets(): never {
+  throw new ApiError('illegal_state', 'This host has no backup targets.')
+}
+
+export function createVmBackups(
+  parts: Omit<BackupContext, 'repositories'>,
+  repositories: (() => RepositoryPort) | undefined,
+): VmBackups {
+  const context: BackupContext = { ...parts, repositories: repositories ?? noTargets }
+  const { core, records, restoring } = context
+  const links = linksOf(context)
+  const recovered = Promise.withResolvers<void>()
+
+  const whenRecovered = async () => {
+    if (!context.observer.known)
+      throw new ApiError('unavailable', 'The virtualisation service of the host is not responding.')
+    await recovered.promise
+  }
+  const read = async (backup: BackupRef) => {
+    await whenRecovered()
+    return await readContents(context, backup, AbortSignal.timeout(READ_MS))
+  }
+  /** Starts a task, and hands out the outcome of the work in it once its locks are released. */
+  const withResult = async <T>(start: (keep: (work: Promise<T>) => Promise<void>) => Promise<Task>) => {
+    let outcome: Promise<T> | undefined
+    const task = await start(async work => {
+      outcome = work
+      await work
+    })
+    const result = core.tasks.wait(task.id).then(() => outcome ?? Promise.reject(CANCELLED))
+    // The task shows the error, so a caller may ignore it.
+    result.catch(() => {})
+    return { task, result }
+  }
+  const recoverEach = async (ids: () => Promise<string[]>, recover: (id: string) => Promise<unknown>) => {
+    const report = (error: unknown) => core.log.error({ err: error }, 'an interrupted backup or restore remains')
+    try {
+      for (const id of await ids()) await recover(id).catch(report)
+    } catch (error) {
+      report(error)
+    }
+  }
+  const recoverExport = async (id: string) => {
+    const vm = records.find(id)
+    const isNeeded = vm !== undefined && core.owns(vm) && (await links.has(id))
+    await (isNeeded ? continueRestore(context, vm, BY_THE_SERVICE, { starts: false }) : stopExport(context, id))
+  }
+
+  return {
+    async backUp(vmId, request, by) {
+      await whenRecovered()
+      const vm = context.require(vmId)
+      context.assertCan('snapshot', vm)
+      const volumeIds = vm.config.disks.map(({ volumeId }) => volumeId)
+      const title = `Back up ${vm.name}`
+      return await withResult(keep =>
+        context.task('vm.backup', title, vm, by, task => keep(backUp(context, vm, request, task)), { volumeIds }),
+      )
+    },
+
+    async describe(backup, signal) {
+      const contents = await readContents(context, backup, signal)
+      const { cpus, memoryMiB, firmware, ...config } = contents.config
+      const disks = config.disks.map(({ id }) => {
+        const { name, sizeBytes } = volumeIn(contents, id)
+        return { id, name, file: `${diskName(id)}.raw`, sizeBytes }
+      })
+      const nics = config.nics.map(async ({ id, mac, networkId }) => ({
+        id,
+        mac,
+        networkName: contents.networks[networkId] ?? networkId,
+        networkId: await networkFor(context, contents, networkId),
+      }))
+      return { id: contents.id, name: contents.name, cpus, memoryMiB, firmware, disks, nics: await Promise.all(nics) }
+    },
+
+    async restore(backup, wanted, by) {
+      const { replaceVmId } = wanted
+      if (replaceVmId === undefined)
+        return await (wanted.instant ? restoreInstantly : restoreAsNew)(context, backup, await read(backup), wanted, by)
+      context.assertCan('restore', context.require(replaceVmId))
+      return await restoreInPlace(context, backup, await read(backup), { ...wanted, replaceVmId }, by)
+    },
+
+    async bootTest(backup, { timeoutSeconds }, by) {
+      const contents = await read(backup)
+      const plan = await planBootTest(context, contents)
+      const spec = { kind: 'vm.boot-test', title: `Boot test of a backup of ${contents.name}`, by }
+      const test = { backup, timeoutSeconds, hasAgent: contents.hasAgent }
+      return await withResult(async keep => {
+        const created = await createInTask(context, plan, spec, (_, task) =>
+          keep(runBootTest(context, plan, test, task)),
+        )
+        return created.task
+      })
+    },
+
+    neededBackups: async () => (await links.list()).map(({ id, value }) => ({ ...value, vmId: id })),
+
+    async resume(vmId, by) {
+      const vm = context.require(vmId)
+      context.assertCan('start', vm)
+      return await continueRestore(context, vm, by, { starts: true })
+    },
+
+    async forget(vmId) {
+      await checkpointStore(core).forget(vmId)
+      if (await links.has(vmId)) await links.delete(vmId)
+      restoring.delete(vmId)
+    },
+
+    async recover(signal) {
+      const withExports = async () => {
+        await links.follow((id, link) => void (link ? restoring.add(id) : restoring.delete(id)), {
+          signal,
+          log: core.log,
+        })
+        const running = [...restoring].filter(id => !isOff(context.observer.get(id)))
+        return [...new Set([...(await exportedVms(context)), ...running])]
+      }
+      if (repositories !== undefined) {
+        await recoverEach(context.driver.backups.captured, id => releaseCapture(context, id))
+        await recoverEach(withExports, recoverExport)
+        await recoverEach(
+          () => interruptedReplacements(context),
+          id => settleReplacement(context, id, message => core.log.warn({ vm: id }, message)),
+        )
+      }
+      recovered.resolve()
+    },
+  }
+}

@@ -1,0 +1,79 @@
+import { z } from 'zod'
+import { newId } from '../../../core/lib/id.ts'
+import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import type { ObservedVm } from '../../vm.driver.ts'
+import { type BackupContext, disksOf } from '../backup.context.ts'
+import type { BackupRef, BootTestResult } from '../backup.port.ts'
+import type { Contents } from '../contents.ts'
+import { VmRestore } from '../restore.schema.ts'
+import { withExport } from './exports.ts'
+import { createLinkedVm } from './instant.ts'
+import { type NewVm, planNewVm } from './new-vm.ts'
+
+/** How long a guest gets until its agent has to respond, and how long one without an agent runs. */
+const SECONDS = { withAgent: 600, withoutAgent: 60 }
+const ASK_MS = 1_000
+
+/** A copy without network adapters or CDs. It never becomes `ready`, so it is deleted even after a crash. */
+export async function planBootTest(context: BackupContext, contents: Contents): Promise<NewVm> {
+  const { template: _, customisation: _identity, driversImageId: _drivers, ...settings } = contents.config
+  const config = { ...settings, nics: [], tags: [], cdromImageId: null }
+  const wanted = VmRestore.parse({
+    name: `${contents.name.slice(0, 46)}-boot-test-${newId().slice(-6)}`,
+    instant: true,
+  })
+  return await planNewVm(context, { ...contents, config }, wanted, { isTest: true })
+}
+
+const hasHalted = (vm: ObservedVm | undefined) => vm?.power !== 'running'
+
+async function watch(
+  { agentOf, observer }: BackupContext,
+  vmId: string,
+  { hasAgent, limit }: { hasAgent: boolean; limit: number },
+  task: TaskContext,
+): Promise<Omit<BootTestResult, 'screenshot'>> {
+  const began = performance.now()
+  const seconds = () => Math.round((performance.now() - began) / 1000)
+  const ended = (status: BootTestResult['status'], message: string) => ({ status, message, seconds: seconds() })
+  const responds = () =>
+    agentOf(vmId)('guest-ping', z.unknown()).then(
+      () => true,
+      () => false,
+    )
+  await observer.refresh(vmId)
+  while (seconds() < limit) {
+    task.signal.throwIfAborted()
+    task.progress(seconds(), limit)
+    if (await responds()) return ended('passed', `The guest agent responded after ${seconds()} s.`)
+    if (await observer.until(vmId, hasHalted, ASK_MS, task.signal))
+      return ended('failed', observer.get(vmId)?.problem ?? 'The VM stopped while it was booting.')
+  }
+  return hasAgent
+    ? ended('failed', `The guest agent did not respond within ${limit} s.`)
+    : ended('unconfirmed', `The VM ran for ${limit} s. It has no guest agent, so check the screenshot.`)
+}
+
+export async function runBootTest(
+  context: BackupContext,
+  plan: NewVm,
+  { backup, hasAgent, timeoutSeconds }: { backup: BackupRef; hasAgent: boolean; timeoutSeconds: number | undefined },
+  task: TaskContext,
+): Promise<BootTestResult> {
+  const { driver, tools } = context
+  const limit = timeoutSeconds ?? (hasAgent ? SECONDS.withAgent : SECONDS.withoutAgent)
+  return await withExport(context, plan.record.id, backup, task, async socket => {
+    const vm = await createLinkedVm(context, plan, socket, task)
+    await tools.prepareCpu(vm)
+    task.log('Starting a temporary VM from the backup, without network adapters')
+    try {
+      await driver.backups.startLinked(vm.id, await disksOf(context, vm), socket)
+      const outcome = await watch(context, vm.id, { hasAgent, limit }, task)
+      task.log(outcome.message)
+      return { ...outcome, screenshot: await driver.screenshot(vm.id).catch(() => null) }
+    } finally {
+      // Before its export ends, or QEMU would wait for that to return.
+      await driver.act(vm.id, 'stop')
+    }
+  })
+}

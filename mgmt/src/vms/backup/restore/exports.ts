@@ -1,0 +1,42 @@
+import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import type { BackupContext } from '../backup.context.ts'
+import type { BackupRef } from '../backup.port.ts'
+
+/** An export is named like the AppArmor profile of the VM that it is for, which may open no other. */
+const PREFIX = 'libvirt-'
+
+/** Serves the disks of a backup for a VM, and returns the NBD socket. */
+export async function startExport(
+  context: BackupContext,
+  vmId: string,
+  { targetId, backupId }: BackupRef,
+  { signal }: Pick<TaskContext, 'signal'>,
+): Promise<string> {
+  const repositories = context.repositories()
+  const { repository } = await repositories.open(targetId)
+  return await repositories.engine.startExport(repository, { id: PREFIX + vmId, backupId }, { signal })
+}
+
+export async function stopExport(context: BackupContext, vmId: string): Promise<void> {
+  await context.repositories().engine.stopExport(PREFIX + vmId)
+}
+
+export async function withExport<T>(
+  context: BackupContext,
+  vmId: string,
+  backup: BackupRef,
+  task: Pick<TaskContext, 'signal'>,
+  use: (socket: string) => Promise<T>,
+): Promise<T> {
+  // One that was left would serve another backup.
+  await stopExport(context, vmId)
+  try {
+    return await use(await startExport(context, vmId, backup, task))
+  } finally {
+    await stopExport(context, vmId)
+  }
+}
+
+/** The VMs that have one. */
+export const exportedVms = async (context: BackupContext): Promise<string[]> =>
+  (await context.repositories().engine.exports()).flatMap(id => (id.startsWith(PREFIX) ? id.slice(PREFIX.length) : []))

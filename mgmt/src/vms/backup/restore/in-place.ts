@@ -1,0 +1,132 @@
+import { z } from 'zod'
+import { Id } from '../../../core/api/common.schema.ts'
+import { ApiError } from '../../../core/api/errors.ts'
+import type { Requestor } from '../../../core/api/ports.ts'
+import { defineRecord } from '../../../core/kinds/declarations.ts'
+import { openRecords } from '../../../core/kinds/record-store.ts'
+import type { Task } from '../../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import { busOf } from '../../devices/devices.rules.ts'
+import { newGeneration } from '../../devices/identity.ts'
+import { LIMITS } from '../../hardware/limits.rules.ts'
+import { unpackFirmware } from '../../migration/firmware.ts'
+import { isOff, startVm } from '../../power/vm.power.ts'
+import { type BackupContext, messageOf } from '../backup.context.ts'
+import type { BackupRef } from '../backup.port.ts'
+import { type Contents, PackedFirmware } from '../contents.ts'
+import type { VmRestore } from '../restore.schema.ts'
+import { withExport } from './exports.ts'
+import { configAfter } from './in-place.rules.ts'
+import { refuseTemplateStart, settingsFor } from './settings.ts'
+import { createVolumes, planDisks } from './volumes.ts'
+
+/** A restore in place fills new volumes, and one commit switches the VM to them. Until then it is untouched. */
+const replacementRecord = defineRecord({
+  key: 'settings/restoring-vm-',
+  schema: z.strictObject({
+    /** The VM has it from that commit on. */
+    generationId: z.string().optional(),
+    newVolumeIds: z.array(Id),
+    oldVolumeIds: z.array(Id),
+    firmware: PackedFirmware.optional(),
+  }),
+  scope: 'host',
+})
+const journalOf = ({ core }: BackupContext) => openRecords(core.hostStore, replacementRecord)
+
+export const interruptedReplacements = (context: BackupContext): Promise<string[]> => journalOf(context).ids()
+
+/** Completes a restore that was committed, and removes the remains of any other. Idempotent. */
+export async function settleReplacement(context: BackupContext, vmId: string, log: TaskContext['log']): Promise<void> {
+  const { core, records, driver, observer, tools } = context
+  const journal = journalOf(context)
+  const entry = (await journal.get(vmId))?.value
+  if (entry === undefined) return
+  const found = records.find(vmId)
+  // Written again, so that a commit with an unknown outcome cannot take effect later.
+  const vm = found && core.owns(found) ? await records.update(vmId, {}) : undefined
+  const isCommitted = vm !== undefined && vm.config.generationId === entry.generationId
+  if (isCommitted && isOff(await driver.get(vmId))) {
+    context.moving.add(vmId)
+    try {
+      await driver.define(await tools.specOf(vm))
+      if (entry.firmware) await unpackFirmware({ driver, layers: tools.storage.layers }, vmId, entry.firmware)
+      await observer.refresh(vmId)
+    } finally {
+      context.moving.delete(vmId)
+    }
+  }
+  const used = new Set([...records.complete()].flatMap(({ config }) => config.disks.map(disk => disk.volumeId)))
+  for (const id of new Set(isCommitted ? entry.oldVolumeIds : entry.newVolumeIds).difference(used)) {
+    try {
+      tools.refuseInSnapshot(id)
+      await tools.storage.deleteVolume(id)
+    } catch (error) {
+      log(`A volume that the VM no longer uses is kept. ${messageOf(error)}`)
+    }
+  }
+  await journal.delete(vmId)
+  core.events.resource('vms', vmId, 'updated')
+}
+
+const invalid = (message: string, field: string) => new ApiError('invalid_request', message, { details: { field } })
+
+export async function restoreInPlace(
+  context: BackupContext,
+  backup: BackupRef,
+  contents: Contents,
+  wanted: VmRestore & { replaceVmId: string },
+  by: Requestor,
+): Promise<{ task: Task; vmId: string }> {
+  const { records, tools } = context
+  const vm = context.require(wanted.replaceVmId)
+  if (vm.id !== contents.id) throw invalid(`This is not a backup of ${vm.name}. Restore it as a new VM.`, 'replaceVmId')
+  if (wanted.instant) throw invalid('Only a new VM can be started from a backup.', 'instant')
+  if ((wanted.name ?? vm.name) !== vm.name) throw invalid('A VM that is restored in place keeps its name.', 'name')
+  if ((wanted.hostId ?? vm.hostId) !== vm.hostId)
+    throw invalid('A VM that is restored in place keeps its host.', 'hostId')
+  refuseTemplateStart(vm.config, wanted)
+  const isWhole = wanted.diskIds === undefined
+  const settings = isWhole ? await settingsFor(context, contents, wanted, { ...vm, isCopy: false }) : undefined
+  const plans = await planDisks(context, contents, wanted, vm.config.disks)
+  const restored = plans.map(({ disk }) => disk)
+  const config = { ...configAfter(vm.config, settings?.config, restored), ...newGeneration() }
+  if (wanted.disconnected) config.nics = config.nics.map(nic => ({ ...nic, connected: false }))
+  if (config.disks.length > LIMITS.disks.max) throw invalid(`A VM has at most ${LIMITS.disks.max} disks.`, 'diskIds')
+  context.checks.disks(config, config.disks.map(busOf))
+  const replaced = vm.config.disks.filter(disk => restored.some(({ id }) => id === disk.id))
+
+  const run = async (task: TaskContext) => {
+    await context.settle(vm.id)
+    await settleReplacement(context, vm.id, task.log)
+    for (const note of settings?.notes ?? []) task.log(note)
+    await journalOf(context).put(vm.id, {
+      generationId: config.generationId,
+      newVolumeIds: restored.map(({ volumeId }) => volumeId),
+      oldVolumeIds: replaced.map(({ volumeId }) => volumeId),
+      ...(isWhole && { firmware: contents.firmware }),
+    })
+    try {
+      await withExport(context, vm.id, backup, task, socket => createVolumes(context, vm, plans, socket, task))
+      task.signal.throwIfAborted()
+      if (!isOff(await context.driver.get(vm.id)))
+        throw new ApiError('illegal_state', 'Another tool has started the VM. Shut it down, and restore it again.')
+      if (isWhole && replaced.length < vm.config.disks.length)
+        task.log('Disks that were added after the backup are detached, and kept as volumes')
+      await records.update(vm.id, { config })
+    } finally {
+      await settleReplacement(context, vm.id, task.log)
+    }
+    if (!wanted.start) return
+    task.log('Starting the VM')
+    const release = await tools.gate.admit(context.require(vm.id))
+    await startVm(context, vm.id).finally(release)
+    await context.observer.refresh(vm.id)
+  }
+  if (context.require(vm.id).revision !== vm.revision)
+    throw new ApiError('locked', `"${vm.name}" has just been changed. Try again.`)
+  context.assertCan('restore', vm)
+  const volumeIds = [...replaced, ...restored].map(({ volumeId }) => volumeId)
+  const task = await context.task('vm.restore', `Restore ${vm.name} from a backup`, vm, by, run, { volumeIds })
+  return { task, vmId: vm.id }
+}

@@ -1,0 +1,148 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { z } from 'zod'
+import { ApiError } from '../../../core/api/errors.ts'
+import type { Requestor } from '../../../core/api/ports.ts'
+import { defineRecord } from '../../../core/kinds/declarations.ts'
+import { openRecords } from '../../../core/kinds/record-store.ts'
+import { assertOwn } from '../../../core/store/own.ts'
+import type { Task } from '../../../core/tasks/task.schema.ts'
+import { CANCELLED, type TaskContext } from '../../../core/tasks/task-engine.ts'
+import type { StoredVm } from '../../vm.store.ts'
+import { type BackupContext, disksOf, messageOf } from '../backup.context.ts'
+import type { BackupRef } from '../backup.port.ts'
+import type { Contents } from '../contents.ts'
+import type { VmRestore } from '../restore.schema.ts'
+import { startExport, stopExport } from './exports.ts'
+import { createInTask, defineNewVm, type NewVm, planNewVm } from './new-vm.ts'
+import { passes } from './settings.ts'
+import { createVolumes, forEachDisk } from './volumes.ts'
+
+/** Instant start: a VM runs on overlays of a backup, while that is copied into them. */
+
+const RETRY_MS = 10_000
+
+/** The backup that a VM still depends on. */
+const linkRecord = defineRecord({
+  key: 'settings/backup-behind-vm-',
+  schema: z.strictObject({ targetId: z.string(), backupId: z.string() }),
+  scope: { follows: 'vms' },
+})
+export const linksOf = ({ core }: BackupContext) => openRecords(core.store, linkRecord)
+
+export async function createLinkedVm(
+  context: BackupContext,
+  plan: NewVm,
+  socket: string,
+  task: TaskContext,
+): Promise<StoredVm> {
+  await createVolumes(context, context.require(plan.record.id), plan.disks, undefined, task)
+  const vm = await defineNewVm(context, plan)
+  await context.driver.backups.link(await disksOf(context, vm), socket)
+  return vm
+}
+
+async function start(context: BackupContext, vm: StoredVm, socket: string, task: TaskContext): Promise<void> {
+  const { checks, driver, tools } = context
+  task.log('Starting the VM from the backup')
+  checks.host(vm.hostId)
+  const elsewhere = await context.whyNotHere(vm.id)
+  if (elsewhere !== undefined) throw new ApiError('illegal_state', `Not possible: ${elsewhere}`)
+  await tools.prepareCpu(vm)
+  const disks = await disksOf(context, vm)
+  const release = await tools.gate.admit(vm)
+  await tools.gate.starting(vm.id, () => driver.backups.startLinked(vm.id, disks, socket)).finally(release)
+  await context.observer.refresh(vm.id)
+}
+
+/** The guest has written to the disks, so this does not give up. Only a user ends it. */
+async function pullAll(context: BackupContext, vm: StoredVm, backup: BackupRef, task: TaskContext): Promise<void> {
+  const { driver, observer, tools } = context
+  const sizes = vm.config.disks.map(({ volumeId }) => tools.storage.describeVolume(volumeId)?.sizeBytes ?? 0)
+  task.log('Copying the disks')
+  for (let reason = ''; ; ) {
+    // It may have failed over.
+    assertOwn(context.core, context.require(vm.id))
+    try {
+      await startExport(context, vm.id, backup, task)
+      // A read from the backup has failed, and nothing else resumes a VM that a task has locked.
+      if ((await observer.refresh(vm.id))?.pausedFor && (await context.whyNotHere(vm.id)) === undefined)
+        await driver.act(vm.id, 'resume')
+      const disks = (await disksOf(context, vm)).map((disk, at) => ({ ...disk, sizeBytes: sizes[at] ?? 0 }))
+      await forEachDisk(disks, task, (disk, part) => driver.backups.pull(vm.id, disk, part))
+      await linksOf(context).delete(vm.id)
+      context.restoring.delete(vm.id)
+      return
+    } catch (error) {
+      task.signal.throwIfAborted()
+      if (messageOf(error) !== reason) task.log(`The copy was interrupted, and will continue. ${messageOf(error)}`)
+      reason = messageOf(error)
+      await delay(RETRY_MS, undefined, { signal: task.signal })
+    }
+  }
+}
+
+/** Ends the export after `run`, unless the service is stopping: the guest then continues to read from it. */
+async function thenEndExport(context: BackupContext, vmId: string, task: TaskContext, run: () => Promise<void>) {
+  try {
+    await run()
+  } catch (error) {
+    if (task.signal.aborted && task.signal.reason !== CANCELLED) throw error
+    if (context.records.find(vmId)?.phase === 'ready' && context.observer.get(vmId) !== undefined) {
+      await context.driver.act(vmId, 'stop')
+      await context.observer.refresh(vmId)
+      task.log('The VM is off, and keeps what it has written. Start it to continue the restore, or delete it.')
+    }
+    await stopExport(context, vmId)
+    throw error
+  }
+  await stopExport(context, vmId)
+}
+
+export async function restoreInstantly(
+  context: BackupContext,
+  backup: BackupRef,
+  contents: Contents,
+  wanted: VmRestore,
+  by: Requestor,
+): Promise<{ task: Task; vmId: string }> {
+  const plan = await planNewVm(context, contents, wanted)
+  if (!(await passes(() => context.checks.pool(wanted.poolId, 'thick')))) {
+    const message = 'Instant start needs a pool that stores files. Choose another, and move the disks afterwards.'
+    throw new ApiError('invalid_request', message, { details: { field: 'poolId' } })
+  }
+  const spec = { kind: 'vm.restore', title: `Start ${plan.record.name} from a backup`, by }
+  return await createInTask(context, plan, spec, ({ id }, task) =>
+    thenEndExport(context, id, task, async () => {
+      await stopExport(context, id)
+      const socket = await startExport(context, id, backup, task)
+      await createLinkedVm(context, plan, socket, task)
+      await linksOf(context).put(id, { targetId: backup.targetId, backupId: backup.backupId })
+      context.restoring.add(id)
+      // Before the guest writes: an interrupted creation is undone.
+      const vm = await context.records.update(id, { phase: 'ready' })
+      await start(context, vm, socket, task)
+      await pullAll(context, vm, backup, task)
+    }),
+  )
+}
+
+/** Continues after a cancellation, or a restart of the service or the host. */
+export async function continueRestore(
+  context: BackupContext,
+  vm: StoredVm,
+  by: Requestor,
+  { starts }: { starts: boolean },
+): Promise<Task> {
+  return await context.task('vm.restore', `Continue the restore of ${vm.name}`, vm, by, task =>
+    thenEndExport(context, vm.id, task, async () => {
+      const backup = (await linksOf(context).get(vm.id))?.value
+      if (backup === undefined) return
+      if (starts) {
+        await context.settle(vm.id)
+        await context.driver.define(await context.tools.specOf(vm))
+        await start(context, vm, await startExport(context, vm.id, backup, task), task)
+      }
+      await pullAll(context, vm, backup, task)
+    }),
+  )
+}

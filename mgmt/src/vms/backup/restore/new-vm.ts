@@ -1,0 +1,119 @@
+import type { Requestor } from '../../../core/api/ports.ts'
+import { newId } from '../../../core/lib/id.ts'
+import type { Task } from '../../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import { withOwnIdentity } from '../../devices/identity.ts'
+import { alias } from '../../domain-xml/spec.ts'
+import type { Layout } from '../../layout/layout.schema.ts'
+import { undoCreate } from '../../lifecycle/vm.create.ts'
+import { runSteps } from '../../lifecycle/vm.steps.ts'
+import { unpackFirmware } from '../../migration/firmware.ts'
+import type { VmConfig } from '../../vm.schema.ts'
+import type { StoredVm } from '../../vm.store.ts'
+import type { BackupContext } from '../backup.context.ts'
+import type { BackupRef } from '../backup.port.ts'
+import type { Contents } from '../contents.ts'
+import type { VmRestore } from '../restore.schema.ts'
+import { withExport } from './exports.ts'
+import { refuseTemplateStart, settingsFor } from './settings.ts'
+import { createVolumes, type PlannedDisk, planDisks } from './volumes.ts'
+
+export interface NewVm {
+  record: Pick<StoredVm, 'id' | 'name' | 'hostId' | 'config'>
+  disks: PlannedDisk[]
+  layout: Layout | undefined
+  firmware: Contents['firmware']
+  notes: string[]
+}
+
+/** The ids of adapters name switch ports, so they are new. Their addresses stay, and with them the guest's names for them. */
+function withNewNics(config: VmConfig, layout: Layout | undefined): { config: VmConfig; layout: Layout | undefined } {
+  const aliases = new Map<string, string>()
+  const nics = config.nics.map(nic => {
+    const id = newId()
+    aliases.set(alias.nic(nic.id), alias.nic(id))
+    return { ...nic, id }
+  })
+  const devices = Object.entries(layout?.devices ?? {}).map(([name, place]) => [aliases.get(name) ?? name, place])
+  return { config: { ...config, nics }, layout: layout && { ...layout, devices: Object.fromEntries(devices) } }
+}
+
+/** A VM takes the place of an original that no longer exists; otherwise it is a copy with an identity of its own. */
+export async function planNewVm(
+  context: BackupContext,
+  contents: Contents,
+  wanted: VmRestore,
+  { isTest = false } = {},
+): Promise<NewVm> {
+  const { core, records, checks, tools, driver } = context
+  const { name = contents.name, hostId = core.hostId } = wanted
+  checks.host(hostId)
+  checks.name(name)
+  refuseTemplateStart(contents.config, wanted)
+  const biosUuid = contents.config.biosUuid ?? contents.id
+  const isCopy = isTest || [...records.complete()].some(vm => vm.id === contents.id || vm.config.biosUuid === biosUuid)
+  const { config, notes } = await settingsFor(context, contents, wanted, { hostId, isCopy })
+  const common = { disks: await planDisks(context, contents, wanted), firmware: contents.firmware, notes }
+  // Undoing a creation deletes all volumes of that id, also those that were kept when the original was deleted.
+  const isIdFree = async () =>
+    (await tools.storage.volumesOwnedBy(contents.id)).length === 0 && (await driver.get(contents.id)) === undefined
+  if (!isCopy && (await isIdFree()))
+    return { ...common, layout: contents.layout, record: { id: contents.id, name, hostId, config } }
+  const { protected: _, ...copy } = withOwnIdentity(config)
+  const own = withNewNics(isCopy ? { ...copy, autostart: false } : { ...config, biosUuid }, contents.layout)
+  return { ...common, layout: own.layout, record: { id: newId(), name, hostId, config: own.config } }
+}
+
+/** Creates the record, and starts the task that completes the VM. Unless that makes it `ready`, it is deleted again. */
+export async function createInTask(
+  context: BackupContext,
+  plan: NewVm,
+  { kind, title, by }: { kind: string; title: string; by: Requestor },
+  complete: (vm: StoredVm, task: TaskContext) => Promise<void>,
+): Promise<{ task: Task; vmId: string }> {
+  const { core, records, observer } = context
+  const vm = await records.create({ ...plan.record, phase: 'creating' })
+  core.events.resource('vms', vm.id, 'created')
+  const run = async (task: TaskContext) => {
+    try {
+      for (const note of plan.notes) task.log(note)
+      await complete(vm, task)
+    } finally {
+      await undoCreate(context, vm.id, task)
+      await observer.refresh(vm.id).catch(() => {})
+    }
+  }
+  try {
+    return { task: await context.task(kind, title, vm, by, run), vmId: vm.id }
+  } catch (error) {
+    await records.delete(vm.id)
+    context.forget(vm.id)
+    throw error
+  }
+}
+
+/** Defines the VM, whose volumes exist. */
+export async function defineNewVm({ records, driver, tools }: BackupContext, plan: NewVm): Promise<StoredVm> {
+  const disks = plan.disks.map(({ disk }) => disk)
+  const vm = await records.update(plan.record.id, ({ config }) => ({ config: { ...config, disks } }))
+  await driver.define({ ...(await tools.specOf(vm)), layout: plan.layout }, { isNew: true })
+  await unpackFirmware({ driver, layers: tools.storage.layers }, vm.id, plan.firmware)
+  return vm
+}
+
+export async function restoreAsNew(
+  context: BackupContext,
+  backup: BackupRef,
+  contents: Contents,
+  wanted: VmRestore,
+  by: Requestor,
+): Promise<{ task: Task; vmId: string }> {
+  const plan = await planNewVm(context, contents, wanted)
+  const spec = { kind: 'vm.restore', title: `Restore ${plan.record.name} from a backup`, by }
+  return await createInTask(context, plan, spec, async (vm, task) => {
+    await withExport(context, vm.id, backup, task, socket => createVolumes(context, vm, plan.disks, socket, task))
+    await defineNewVm(context, plan)
+    const start = wanted.start ? [{ kind: 'start' } as const] : []
+    await runSteps(context.tools, vm.id, [{ kind: 'setReady' }, ...start], { ...task, progress: () => {} })
+  })
+}

@@ -1,0 +1,100 @@
+import { ApiError } from '../../../core/api/errors.ts'
+import { readKind } from '../../../core/kinds/kind-reader.ts'
+import { networkKind, overlayNetworkKind } from '../../../network/network.kind.ts'
+import { newGeneration } from '../../devices/identity.ts'
+import { newMac } from '../../lifecycle/vm.checks.ts'
+import type { VmConfig } from '../../vm.schema.ts'
+import type { BackupContext } from '../backup.context.ts'
+import { type Manifest, volumeIn } from '../contents.ts'
+import type { VmRestore } from '../restore.schema.ts'
+
+/** Adapts the settings in a backup to a host that may lack what they refer to. */
+
+/** False when a check refuses something. */
+export const passes = async (check: () => unknown): Promise<boolean> => {
+  try {
+    await check()
+    return true
+  } catch (error) {
+    if (error instanceof ApiError) return false
+    throw error
+  }
+}
+
+/** The network of this host that has the id or the name of one in a backup. */
+export async function networkFor(context: BackupContext, { networks }: Manifest, id: string): Promise<string | null> {
+  const { store } = context.core
+  const all = [...(await readKind(store, networkKind).list()), ...(await readKind(store, overlayNetworkKind).list())]
+  const named = all.filter(({ name }) => name.toLowerCase() === networks[id]?.toLowerCase())
+  for (const each of [{ id }, ...named]) if (await passes(() => context.checks.network(each.id))) return each.id
+  return null
+}
+
+const invalid = (message: string, field: string) => new ApiError('invalid_request', message, { details: { field } })
+
+export function chosenDisks(manifest: Manifest, diskIds: VmRestore['diskIds']): VmConfig['disks'] {
+  for (const id of diskIds ?? []) volumeIn(manifest, id)
+  return manifest.config.disks.filter(({ id }) => diskIds?.includes(id) ?? true)
+}
+
+async function nicsFor(context: BackupContext, manifest: Manifest, wanted: VmRestore, notes: string[]) {
+  const { nics: chosen = [], disconnected, replaceVmId } = wanted
+  const unknown = chosen.find(({ id }) => manifest.config.nics.every(nic => nic.id !== id))
+  if (unknown !== undefined) throw invalid(`The backup has no network adapter with the id ${unknown.id}.`, 'nics')
+  const others = [...context.records.complete()].filter(({ id }) => id !== replaceVmId)
+  const nics: VmConfig['nics'] = []
+  for (const nic of manifest.config.nics) {
+    const choice = chosen.find(({ id }) => id === nic.id)
+    if (choice?.networkId === null) continue
+    const networkId = choice?.networkId ?? (await networkFor(context, manifest, nic.networkId))
+    const name = manifest.networks[nic.networkId] ?? nic.networkId
+    if (networkId === null)
+      throw invalid(`This host has no network "${name}". Choose another for the adapter ${nic.mac}.`, 'nics')
+    await context.checks.network(networkId)
+    const owner = others.find(({ config }) => config.nics.some(({ mac }) => mac === nic.mac))
+    if (owner !== undefined) notes.push(`${owner.name} has the MAC address ${nic.mac}, so the adapter gets a new one`)
+    nics.push({ ...nic, networkId, ...(owner && { mac: newMac() }), ...(disconnected && { connected: false }) })
+  }
+  return nics
+}
+
+/** The config without disks, and lines for the log about what differs. Throws when this host cannot have such a VM. */
+export async function settingsFor(
+  context: BackupContext,
+  manifest: Manifest,
+  wanted: VmRestore,
+  { hostId, isCopy }: { hostId: string; isCopy: boolean },
+): Promise<{ config: VmConfig; notes: string[] }> {
+  const { checks, tools } = context
+  const { folderId, cdromImageId, driversImageId, usbDevices, pciDevices, pinnedCpus, ...others } = manifest.config
+  const notes: string[] = []
+  const medium = async (id: string | null | undefined) => {
+    if (!id) return null
+    const here = tools.storage.imageHere(id)
+    if (await passes(() => tools.storage.imageForVm(here))) return here
+    notes.push('A CD drive stays empty, because its image is not on this host')
+    return null
+  }
+  const keepsDevices = !isCopy && hostId === manifest.hostId
+  if (!keepsDevices && (usbDevices?.length || pciDevices?.length || pinnedCpus))
+    notes.push('Passthrough devices and CPU pinning are not restored')
+  const drivers = await medium(driversImageId)
+  const config: VmConfig = {
+    ...others,
+    ...newGeneration(),
+    ...(keepsDevices && usbDevices && { usbDevices }),
+    ...(keepsDevices && pciDevices && { pciDevices }),
+    ...(keepsDevices && pinnedCpus && { pinnedCpus }),
+    ...(folderId && (await passes(() => checks.folder(folderId))) && { folderId }),
+    ...(drivers && { driversImageId: drivers }),
+    cdromImageId: await medium(cdromImageId),
+    disks: [],
+    nics: await nicsFor(context, manifest, wanted, notes),
+  }
+  checks.platform(config, hostId)
+  return { config, notes }
+}
+
+export function refuseTemplateStart({ template }: VmConfig, { start, instant }: VmRestore): void {
+  if (template && (start || instant)) throw invalid('A template cannot be started.', 'start')
+}

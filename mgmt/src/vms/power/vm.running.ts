@@ -1,0 +1,18 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { GuestPort } from '../vm.port.ts'
+
+/** The VMs that are on, including those of other tools. */
+export async function runningOn(
+  { core, records, observer }: VmContext,
+  hostId: string,
+): ReturnType<GuestPort['running']> {
+  if (!observer.known) throw new ApiError('unavailable', 'The virtualisation service of the host does not respond.')
+  const on = [...observer.all()].filter(
+    ({ id, power }) => (records.find(id)?.hostId ?? core.hostId) === hostId && power !== 'off' && power !== 'crashed',
+  )
+  return on.map(({ id, name, power }) => {
+    const startPosition = records.find(id)?.config.startOrder?.position
+    return { id, name, isPaused: power === 'paused', startPosition }
+  })
+}
