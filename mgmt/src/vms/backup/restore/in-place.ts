@@ -57,7 +57,8 @@ export async function settleReplacement(context: BackupContext, vmId: string, lo
     }
   }
   const used = new Set([...records.complete()].flatMap(({ config }) => config.disks.map(disk => disk.volumeId)))
-  for (const id of new Set(isCommitted ? entry.oldVolumeIds : entry.newVolumeIds).difference(used)) {
+  for (const id of isCommitted ? entry.oldVolumeIds : entry.newVolumeIds) {
+    if (used.has(id)) continue
     try {
       tools.refuseInSnapshot(id)
       await tools.storage.deleteVolume(id)

@@ -18,7 +18,7 @@ export interface PlannedDisk {
   sizeBytes: number
   /** Undefined for local storage. */
   poolId: string | undefined
-  provisioning: Provisioning
+  provisioning: Provisioning | undefined
 }
 
 /** `current` are the disks of the VM that is replaced, which may have been moved since the backup. */

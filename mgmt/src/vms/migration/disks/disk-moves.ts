@@ -36,7 +36,7 @@ export interface DiskMoves {
 }
 
 export function createDiskMoves(
-  core: Pick<Core, 'tasks' | 'log'>,
+  core: Pick<Core, 'store' | 'tasks' | 'log'>,
   moves: VolumeMovePort,
   users: VolumeUsers,
 ): DiskMoves {
