@@ -1,4 +1,5 @@
 import type { SetupPort } from './auth/setup.port.ts'
+import type { RepositoryPort } from './backups/repository.port.ts'
 import type { ClusterPort, NeighbourPort, PeerPort, StreamPort } from './cluster/cluster.port.ts'
 import type { ProtectionPort } from './cluster/failover/protection.port.ts'
 import type { Levels } from './cluster/level/levels.ts'
@@ -27,7 +28,7 @@ import type { MonitoringPort } from './monitoring.port.ts'
 import type { HostNetworkPort, UplinkPort } from './network/host-networks/host-network.port.ts'
 import type { NetworkPort } from './network/network.port.ts'
 import type { Simulation } from './sim.ts'
-import type { CopiesPort, NeededPort, StoragePort } from './storage/storage.port.ts'
+import type { CopiesPort, NeededPort, PoolDirectoryPort, StoragePort } from './storage/storage.port.ts'
 import type { VmBackupPort } from './vms/backup/backup.port.ts'
 import type { FailoverPort } from './vms/failover/failover.port.ts'
 import type { VmMovePort } from './vms/migration/migration.port.ts'
@@ -61,7 +62,7 @@ export interface Ports {
   readonly hosts: HostPort & HostNamePort & HostPowerPort & HostStatePort & PlatformPort
   readonly neighbours: NeighbourPort
   readonly changes: ChangePort
-  readonly storage: StoragePort & NeededPort & CopiesPort
+  readonly storage: StoragePort & NeededPort & CopiesPort & PoolDirectoryPort
   readonly networks: NetworkPort
   readonly hostNetworks: HostNetworkPort & UplinkPort
   readonly usage: UsagePort
@@ -78,6 +79,7 @@ export interface Ports {
   readonly cluster: ClusterPort
   readonly placement: PlacementPort
   readonly peers: PeerPort & MemberPort & StreamPort
+  readonly repositories: RepositoryPort
   readonly proxy: ProxyPort
   readonly monitoring: MonitoringPort
   readonly supportData: SupportData

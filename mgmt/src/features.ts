@@ -1,5 +1,6 @@
 import { alertsFeature } from './alerts/index.ts'
 import { hashPassword } from './auth/password.ts'
+import { backupsFeature } from './backups/index.ts'
 import { failoverFeature } from './cluster/failover/index.ts'
 import { clusterFeature } from './cluster/index.ts'
 import { rollingRestartFeature } from './cluster/rolling/index.ts'
@@ -103,6 +104,9 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     get certificate() {
       return features.certificate.service
     },
+    get repositories() {
+      return features.backups.service
+    },
     get proxy() {
       return proxy.service
     },
@@ -159,6 +163,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     // VMs that start with the host may have devices that this makes.
     hardware: hardwareFeature(context, ports),
     vms: vmsFeature(context, ports),
+    backups: backupsFeature(context, ports),
     logs: logsFeature(context, ports),
     support: supportFeature(context, ports),
     updates: await updatesFeature(context, ports),

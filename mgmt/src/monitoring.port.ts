@@ -1,4 +1,5 @@
 import type { Alert } from './alerts/alert.schema.ts'
+import type { Problem } from './alerts/problems.rules.ts'
 import type { Certificate } from './auth/auth.schema.ts'
 import type { Cluster } from './cluster/cluster.schema.ts'
 import type { Bmc } from './cluster/failover/bmc/bmc.schema.ts'
@@ -60,6 +61,7 @@ export interface MonitoringPort {
   certificate(): Certificate
   cluster(): Promise<Cluster>
   alerts(): Alert[]
+  backupProblems(): Promise<Problem[]>
   /** Newest first. */
   failedTasks(): Task[]
   /** Times at which high availability has started VMs of another host. */

@@ -13,6 +13,7 @@ export const monitoringPort = (
   features: () => Pick<
     Features,
     | 'alerts'
+    | 'backups'
     | 'failover'
     | 'hosts'
     | 'vms'
@@ -60,6 +61,7 @@ export const monitoringPort = (
   certificate: () => features().certificate.service.describe(),
   cluster: async () => await features().cluster.service.get(),
   alerts: () => features().alerts.service.list(),
+  backupProblems: () => features().backups.service.problems(),
   failedTasks: () => tasks.list({ status: 'failed', limit: FAILED }).items.filter(task => task.requestor === 'system'),
   takeOvers: () => tasks.list({ limit: RECENT }).items.filter(task => task.kind === 'cluster.failover'),
   restarts: () => tasks.list({ status: 'succeeded', limit: RECENT }).items.filter(task => task.kind === 'vm.restart'),

@@ -14,6 +14,7 @@ import { operationOf } from './operation.ts'
 const TAGS = {
   alerts: 'Alerts, and metrics for Prometheus',
   auth: 'Setup, sessions, users, API tokens and the audit log',
+  backups: 'Backup targets and jobs, backups and restores',
   changes: 'Pending changes: settings that revert unless they are confirmed',
   cluster: 'Membership, high availability, load balancing, placement rules and rolling restarts',
   events: 'The stream of changes to resources and tasks',

@@ -24,6 +24,7 @@ export const AlertKind = z.enum([
   'vm',
   'vms-restarted',
   'task',
+  'backup',
 ])
 export type AlertKind = z.infer<typeof AlertKind>
 

@@ -32,6 +32,7 @@ export const TIMING: Readonly<Record<AlertKind, Timing>> = {
   update: { raiseAfter: 0, quiet: 0 },
   vm: { raiseAfter: 0, quiet: 5 * MINUTE },
   'vms-restarted': { raiseAfter: 0, quiet: 0, isEvent: true },
+  backup: { raiseAfter: 0, quiet: 5 * MINUTE },
   task: { raiseAfter: 0, quiet: 0, isEvent: true },
 }
 

@@ -155,6 +155,7 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       look: async () => (await port.pools()).filter(({ config }) => config.shared).flatMap(problems.spaceProblems),
     },
     bmcs: { kinds: ['service'], every: MINUTE / 4, look: async () => (await port.bmcs()).flatMap(bmcProblems) },
+    backups: { kinds: ['backup'], every: MINUTE / 2, look: () => port.backupProblems() },
     capacity: {
       kinds: ['memory'],
       every: MINUTE / 2,

@@ -140,6 +140,7 @@ export interface VolumeDriver {
 /** A pool that stores files too: images, and the uploads they are created from. */
 export interface PoolDriver extends VolumeDriver {
   readonly layers: LayerDriver & StateDriver
+  rootPath(): string
   imagePath(imageId: string): string
   /** A disk image to copy from. Throws `verification_failed` when it refers to other files. */
   diskImage(imageId: string): Promise<DiskImage>

@@ -98,6 +98,12 @@ export interface PoolPort {
   poolsOnDisks(): Promise<{ ref: ResourceRef; disks: readonly string[]; isOwn: boolean }[]>
 }
 
+/** Pools as a place for other files. */
+export interface PoolDirectoryPort {
+  /** The top directory of a pool. Throws `unavailable` while it is offline, `invalid_request` if it stores no files. */
+  directoryOf(poolId: string): Promise<string>
+}
+
 /** The storage interface that VMs use. */
 export interface StoragePort extends VolumePort, ImagePort, PoolPort {
   readonly archives: ArchivePort

@@ -25,7 +25,8 @@ import { createPoolService, type PoolService } from './pools/pool.service.ts'
 import { createPoolWatch } from './pools/pool.watch.ts'
 import { recoverStorage } from './recovery/storage.recovery.ts'
 import type { StorageContext } from './storage.context.ts'
-import type { CopiesPort, NeededPort, StoragePort } from './storage.port.ts'
+import { hasFiles } from './storage.driver.ts'
+import type { CopiesPort, NeededPort, PoolDirectoryPort, StoragePort } from './storage.port.ts'
 import { type StoredPool, storageRecords } from './storage.store.ts'
 import { storageOfUnreachableHost } from './storage.unreachable-host.ts'
 import { createUploadService, type UploadService } from './uploads/upload.service.ts'
@@ -35,7 +36,7 @@ import { createVolumeImports, type VolumeImports } from './volumes/volume.import
 import { refuseIncomplete } from './volumes/volume.incomplete.ts'
 import { createVolumeService, type VolumeService } from './volumes/volume.service.ts'
 
-export interface StorageService extends Service, StoragePort, NeededPort, CopiesPort {
+export interface StorageService extends Service, StoragePort, NeededPort, CopiesPort, PoolDirectoryPort {
   readonly pools: PoolService
   readonly poolChanges: PoolChanges
   readonly poolClusters: PoolClusters
@@ -146,6 +147,13 @@ export function createStorageService(
     requirePool(poolId, provisioning) {
       pools.driverOf(poolId)
       if (provisioning === 'thick') pools.refuseThinOnly(poolId)
+    },
+    async directoryOf(poolId) {
+      const driver = pools.driverOf(poolId)
+      if (!hasFiles(driver))
+        throw new ApiError('invalid_request', 'This pool only stores volumes. Choose another pool.')
+      await pools.usable(poolId)
+      return driver.rootPath()
     },
     poolsOnDisks: pools.onDisks,
     whyNeeded: poolClusters.whyNeeded,

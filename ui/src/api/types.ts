@@ -106,7 +106,7 @@ export type AlertAcknowledge = {
   comment?: string | undefined
 }
 
-export type AlertKind = 'host-unreachable' | 'host-off' | 'cut-off' | 'service' | 'disk' | 'mirror' | 'pool-unreachable' | 'pool-space' | 'pool-overcommitted' | 'pool-copies' | 'processor' | 'memory' | 'certificate' | 'time' | 'update' | 'vm' | 'vms-restarted' | 'task'
+export type AlertKind = 'host-unreachable' | 'host-off' | 'cut-off' | 'service' | 'disk' | 'mirror' | 'pool-unreachable' | 'pool-space' | 'pool-overcommitted' | 'pool-copies' | 'processor' | 'memory' | 'certificate' | 'time' | 'update' | 'vm' | 'vms-restarted' | 'task' | 'backup'
 
 export type AlertList = {
   items: Alert[]
@@ -203,6 +203,330 @@ export type AutomaticUnlock = {
   /** passphrase of an encrypted pool; never stored */
   passphrase: string
   enabled: boolean
+}
+
+export type BackedUpVm = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  cpus: number
+  memoryMiB: number
+  firmware: Firmware
+  disks: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    /** of its volume */
+    name: string
+    /** its raw image in the restic snapshot */
+    file: string
+    sizeBytes: number
+  }>
+  nics: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    mac: string
+    networkName: string
+    /** current network with that id or name; null when there is none */
+    networkId: string | null
+  }>
+}
+
+export type Backup = {
+  /** id of the restic snapshot */
+  id: string
+  /** Resource identifier (UUID) */
+  backupTargetId: string
+  /** null for a manual backup, which never expires */
+  backupJobId: string | null
+  /** Resource identifier (UUID) */
+  vmId: string
+  vmName: string
+  time: string
+  consistency: 'offline' | 'quiesced' | 'crash'
+  /** of its disks */
+  sizeBytes: number
+  /** what it added to the repository */
+  addedBytes: number
+}
+
+export type BackupAccess = S3BackupAccess | NfsBackupLocationInput | PoolBackupLocation
+
+export type BackupCoverage = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  /** scheduled: awaits its first backup; absent: the VM was deleted, or belongs to another installation */
+  status: 'current' | 'scheduled' | 'overdue' | 'failed' | 'no-job' | 'absent'
+  problem: string | null
+  /** the enabled jobs that select it */
+  backupJobIds: string[]
+  backups: number
+  lastBackupAt: string | null
+  /** of the disks in its newest backup */
+  sizeBytes: number
+  /** those of the last 31 days that have backups */
+  days: Array<{
+    date: string
+    backups: number
+    addedBytes: number
+  }>
+}
+
+export type BackupCoverageList = {
+  items: BackupCoverage[]
+  total: number
+  nextPage?: string | undefined
+  /** why the backups of some targets are missing */
+  problems: string[]
+}
+
+export type BackupDetails = {
+  /** id of the restic snapshot */
+  id: string
+  /** Resource identifier (UUID) */
+  backupTargetId: string
+  /** null for a manual backup, which never expires */
+  backupJobId: string | null
+  /** Resource identifier (UUID) */
+  vmId: string
+  vmName: string
+  time: string
+  consistency: 'offline' | 'quiesced' | 'crash'
+  /** of its disks */
+  sizeBytes: number
+  /** what it added to the repository */
+  addedBytes: number
+  vm: BackedUpVm
+}
+
+export type BackupJob = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: BackupJobConfig
+  state: {
+    /** how many it selects now */
+    vms: number
+    nextAt: string | null
+    lastBackupAt: string | null
+    /** VMs whose last backup failed */
+    failures: Array<{
+      /** Resource identifier (UUID) */
+      vmId: string
+      vmName: string
+      message: string
+    }>
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type BackupJobConfig = {
+  /** a disabled job only runs on request, and its backups do not expire */
+  enabled: boolean
+  /** Resource identifier (UUID) */
+  backupTargetId: string
+  /** including those that are created later */
+  allVms: boolean
+  vmIds: string[]
+  /** VMs with any of these tags */
+  tags: string[]
+  /** VMs in these folders, at any depth */
+  folderIds: string[]
+  excludedVmIds: string[]
+  schedule: Schedule
+  retention: BackupRetention
+  /** freezes the file systems of guests whose agent responds */
+  quiesce: boolean
+  /** limit for each host */
+  bandwidthMiBps: number | null
+  /** a second target, to which each run copies its backups */
+  copyBackupTargetId: string | null
+  /** on the second target; null for the same */
+  copyRetention: BackupRetention | null
+}
+
+export type BackupJobCreate = {
+  name: string
+  /** a disabled job only runs on request, and its backups do not expire */
+  enabled?: boolean | undefined
+  /** id or name */
+  backupTargetId: string
+  /** including those that are created later */
+  allVms?: boolean | undefined
+  vmIds?: string[] | undefined
+  /** VMs with any of these tags */
+  tags?: string[] | undefined
+  /** VMs in these folders, at any depth */
+  folderIds?: string[] | undefined
+  excludedVmIds?: string[] | undefined
+  schedule: ScheduleInput
+  retention?: BackupRetentionInput | undefined
+  /** freezes the file systems of guests whose agent responds */
+  quiesce?: boolean | undefined
+  /** limit for each host */
+  bandwidthMiBps?: number | null | undefined
+  /** a second target, to which each run copies its backups */
+  copyBackupTargetId?: string | null | undefined
+  /** on the second target; null for the same */
+  copyRetention?: BackupRetentionInput | null | undefined
+}
+
+export type BackupJobList = {
+  items: BackupJob[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type BackupJobUpdate = {
+  /** a disabled job only runs on request, and its backups do not expire */
+  enabled?: boolean | undefined
+  /** id or name */
+  backupTargetId?: string | undefined
+  /** including those that are created later */
+  allVms?: boolean | undefined
+  vmIds?: string[] | undefined
+  /** VMs with any of these tags */
+  tags?: string[] | undefined
+  /** VMs in these folders, at any depth */
+  folderIds?: string[] | undefined
+  excludedVmIds?: string[] | undefined
+  schedule?: ScheduleInput | undefined
+  retention?: BackupRetentionInput | undefined
+  /** freezes the file systems of guests whose agent responds */
+  quiesce?: boolean | undefined
+  /** limit for each host */
+  bandwidthMiBps?: number | null | undefined
+  /** a second target, to which each run copies its backups */
+  copyBackupTargetId?: string | null | undefined
+  /** on the second target; null for the same */
+  copyRetention?: BackupRetentionInput | null | undefined
+  name?: string | undefined
+}
+
+export type BackupList = {
+  items: Backup[]
+  total: number
+  nextPage?: string | undefined
+  /** why the backups of some targets are missing */
+  problems: string[]
+}
+
+export type BackupLocation = S3BackupLocation | NfsBackupLocation | PoolBackupLocation
+
+export type BackupRetention = {
+  /** the newest backups */
+  last: number
+  /** the last backup of this many days */
+  daily: number
+  /** the same for weeks, which begin on Monday */
+  weekly: number
+  /** the same for months */
+  monthly: number
+  /** the same for years */
+  yearly: number
+}
+
+export type BackupRetentionInput = {
+  /** the newest backups */
+  last?: number | undefined
+  /** the last backup of this many days */
+  daily?: number | undefined
+  /** the same for weeks, which begin on Monday */
+  weekly?: number | undefined
+  /** the same for months */
+  monthly?: number | undefined
+  /** the same for years */
+  yearly?: number | undefined
+}
+
+export type BackupTarget = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: {
+    location: BackupLocation
+    /** only for restores: no backups are added or deleted */
+    readOnly: boolean
+    /** when retention and verification run each day */
+    maintenance: {
+      /** hours and minutes; an hourly schedule uses only the minutes */
+      time: string
+      timeZone: string
+    }
+    /** all data is read back over this many days; with 0, only the structure is checked */
+    verifyDays: number
+    /** an alert is raised as the repository approaches this size; it is not enforced */
+    quotaGiB: number | null
+  }
+  state: {
+    address: string
+    repositoryId: string
+    /** the only host that can use it; null when all can */
+    hostId: string | null
+    status: 'healthy' | 'warning' | 'damaged' | 'unavailable'
+    problem: string | null
+    usage: BackupUsage | null
+    verifiedAt: string | null
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type BackupTargetCreate = {
+  name: string
+  location: BackupAccess
+  /** encrypts the repository; it is never returned */
+  passphrase: string
+  /** connects a repository instead of creating one */
+  existing?: boolean | undefined
+  /** only for restores: no backups are added or deleted */
+  readOnly?: boolean | undefined
+  /** when retention and verification run each day */
+  maintenance?: {
+    /** hours and minutes; an hourly schedule uses only the minutes */
+    time?: string | undefined
+    timeZone?: string | undefined
+  } | undefined
+  /** all data is read back over this many days; with 0, only the structure is checked */
+  verifyDays?: number | undefined
+  /** an alert is raised as the repository approaches this size; it is not enforced */
+  quotaGiB?: number | null | undefined
+}
+
+export type BackupTargetList = {
+  items: BackupTarget[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type BackupTargetUpdate = {
+  name?: string | undefined
+  /** a new address or new keys for the same repository */
+  location?: BackupAccess | undefined
+  /** only for restores: no backups are added or deleted */
+  readOnly?: boolean | undefined
+  /** when retention and verification run each day */
+  maintenance?: {
+    /** hours and minutes; an hourly schedule uses only the minutes */
+    time?: string | undefined
+    timeZone?: string | undefined
+  } | undefined
+  /** all data is read back over this many days; with 0, only the structure is checked */
+  verifyDays?: number | undefined
+  /** an alert is raised as the repository approaches this size; it is not enforced */
+  quotaGiB?: number | null | undefined
+}
+
+export type BackupUsage = {
+  usedBytes: number
+  /** of the file system; null for S3 */
+  freeBytes: number | null
+  capacityBytes: number | null
+}
+
+export type BackupsDelete = {
+  backupIds: string[]
 }
 
 export type Balancing = {
@@ -2341,6 +2665,30 @@ export type NewNic = {
   connected?: boolean | undefined
 }
 
+export type NfsBackupLocation = {
+  type: 'nfs'
+  /** Name or address of the server, or the whole export as in `nas.example:/srv/vms` */
+  server: string
+  /** Exported directory, unless `server` includes it */
+  path?: string | undefined
+  /** NFS 4 by default. With 3, hosts do not see the locks of other hosts */
+  version?: '3' | '4' | undefined
+  /** of the repository, directly in the export */
+  directory: string
+}
+
+export type NfsBackupLocationInput = {
+  type: 'nfs'
+  /** Name or address of the server, or the whole export as in `nas.example:/srv/vms` */
+  server: string
+  /** Exported directory, unless `server` includes it */
+  path?: string | undefined
+  /** NFS 4 by default. With 3, hosts do not see the locks of other hosts */
+  version?: '3' | '4' | undefined
+  /** of the repository, directly in the export */
+  directory?: string | undefined
+}
+
 export type NfsSource = {
   type: 'nfs'
   /** Name or address of the server, or the whole export as in `nas.example:/srv/vms` */
@@ -2585,6 +2933,12 @@ export type Pool = {
   }
   createdAt: string
   updatedAt: string
+}
+
+export type PoolBackupLocation = {
+  type: 'pool'
+  /** Resource identifier (UUID) */
+  poolId: string
 }
 
 export type PoolCreate = {
@@ -2844,6 +3198,61 @@ export type RollingState = {
 }
 
 export type RollingStep = 'waiting' | 'preparing' | 'emptying' | 'restarting' | 'returning' | 'done'
+
+export type S3BackupAccess = {
+  type: 's3'
+  endpoint: string
+  /** by default taken from the endpoint, or us-east-1 */
+  region?: string | undefined
+  bucket: string
+  prefix?: string | undefined
+  accessKeyId: string
+  /** PEM; trusted instead of the public CAs */
+  caCertificate?: string | undefined
+  /** Object Lock in compliance mode: what is written cannot be deleted for this many days */
+  lockDays?: number | undefined
+  /** reads a versioned bucket as it was at this time; the target is read-only */
+  asOf?: string | undefined
+  secretAccessKey: string
+}
+
+export type S3BackupLocation = {
+  type: 's3'
+  endpoint: string
+  /** by default taken from the endpoint, or us-east-1 */
+  region?: string | undefined
+  bucket: string
+  prefix: string
+  accessKeyId: string
+  /** PEM; trusted instead of the public CAs */
+  caCertificate?: string | undefined
+  /** Object Lock in compliance mode: what is written cannot be deleted for this many days */
+  lockDays?: number | undefined
+  /** reads a versioned bucket as it was at this time; the target is read-only */
+  asOf?: string | undefined
+}
+
+export type Schedule = {
+  every: 'once' | 'hour' | 'day' | 'week'
+  /** date of a one-time schedule, such as 2026-12-31 */
+  date?: string | undefined
+  /** day of a weekly schedule */
+  weekdays: Weekday[]
+  /** hours and minutes; an hourly schedule uses only the minutes */
+  time: string
+  timeZone: string
+}
+
+export type ScheduleInput = {
+  every: 'once' | 'hour' | 'day' | 'week'
+  /** date of a one-time schedule, such as 2026-12-31 */
+  date?: string | undefined
+  /** day of a weekly schedule */
+  weekdays?: Weekday[] | undefined
+  /** hours and minutes; an hourly schedule uses only the minutes */
+  time?: string | undefined
+  timeZone?: string | undefined
+}
 
 export type Session = {
   username: string
@@ -3336,6 +3745,13 @@ export type Vm = {
   updatedAt: string
 }
 
+export type VmBackUp = {
+  /** id or name */
+  backupTargetId: string
+  /** freezes the file systems if the guest agent responds */
+  quiesce?: boolean | undefined
+}
+
 export type VmClone = {
   /** with a count above 1 it gets a number: web-1, web-2 …, db-1.example.org */
   name: string
@@ -3815,6 +4231,32 @@ export type VmRecoveryPreview = {
   }>
 }
 
+export type VmRestore = {
+  /** restores in place: the VM of the backup, which must be off. When absent, a new VM is created */
+  replaceVmId?: string | undefined
+  /** of a new VM; that in the backup when absent */
+  name?: string | undefined
+  /** host of a new VM; the one that gets the request when absent */
+  hostId?: string | undefined
+  /** pool for the disks; when absent, their former pools if the host uses them, else its local storage */
+  poolId?: string | undefined
+  /** restores only these disks; in place, the other disks and the settings stay as they are */
+  diskIds?: string[] | undefined
+  /** other networks for adapters; required for those whose network does not exist */
+  nics?: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    /** null omits the adapter */
+    networkId: string | null
+  }> | undefined
+  /** disconnects all network adapters */
+  disconnected?: boolean | undefined
+  /** starts the VM when it is restored */
+  start?: boolean | undefined
+  /** starts a new VM at once, and copies its disks while it runs; needs a pool that stores files */
+  instant?: boolean | undefined
+}
+
 export type VmShownDisk = {
   /** Resource identifier (UUID) */
   id: string
@@ -4067,6 +4509,76 @@ export interface Operations {
         }
       }
       response: AuditList
+    }
+    '/backup-jobs': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: BackupJobList
+    }
+    '/backup-jobs/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: BackupJob
+      etag: true
+    }
+    '/backup-targets': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: BackupTargetList
+    }
+    '/backup-targets/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: BackupTarget
+      etag: true
+    }
+    '/backup-targets/{id}/backups/{backupId}': {
+      request: {
+        params: {
+          id: string
+          backupId: string
+        }
+      }
+      response: BackupDetails
+    }
+    '/backups': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          vmId?: string | undefined
+          backupTargetId?: string | undefined
+          backupJobId?: string | undefined
+        }
+      }
+      response: BackupList
+    }
+    '/backups/coverage': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          vmId?: string | undefined
+          timeZone?: string | undefined
+        }
+      }
+      response: BackupCoverageList
     }
     '/certificate': {
       request: {
@@ -4912,6 +5424,90 @@ export interface Operations {
       }
       response: Alert
     }
+    '/backup-jobs': {
+      request: {
+        body: BackupJobCreate
+        idempotencyKey?: string
+      }
+      response: BackupJob
+      etag: true
+    }
+    '/backup-jobs/{id}/actions/run': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          hostId?: string | undefined
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/backup-targets': {
+      request: {
+        body: BackupTargetCreate
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/backup-targets/{id}/actions/delete-backups': {
+      request: {
+        params: {
+          id: string
+        }
+        body: BackupsDelete
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/backup-targets/{id}/actions/maintain': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/backup-targets/{id}/actions/repair': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/backup-targets/{id}/actions/rescan': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/backup-targets/{id}/actions/verify': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/backup-targets/{id}/backups/{backupId}/actions/restore': {
+      request: {
+        params: {
+          id: string
+          backupId: string
+        }
+        body: VmRestore
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/certificate/acme/actions/order': {
       request: {
         query?: {
@@ -5634,6 +6230,16 @@ export interface Operations {
       }
       response: ImportPreview
     }
+    '/vms/{id}/actions/back-up': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmBackUp
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/vms/{id}/actions/clone': {
       request: {
         params: {
@@ -6115,6 +6721,28 @@ export interface Operations {
     }
   }
   PATCH: {
+    '/backup-jobs/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: BackupJobUpdate
+        ifMatch: string
+      }
+      response: BackupJob
+      etag: true
+    }
+    '/backup-targets/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: BackupTargetUpdate
+        ifMatch: string
+      }
+      response: BackupTarget
+      etag: true
+    }
     '/cluster': {
       request: {
         body: ClusterUpdate
@@ -6303,6 +6931,24 @@ export interface Operations {
     }
   }
   DELETE: {
+    '/backup-jobs/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/backup-targets/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
     '/cluster/iscsi/targets/{id}': {
       request: {
         params: {

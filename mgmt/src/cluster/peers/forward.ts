@@ -59,7 +59,10 @@ export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): v
     }
     if (by === 'host') return core.owns({ hostId: id }) ? undefined : id
     if (by === 'owner') return (await owners.ofRecord(collection, id)) ?? standIn()
-    if (by === 'compute') return standIn()
+    if (by === 'compute') {
+      const hostId = (await request.routeOptions.config.hostOf?.(request)) ?? standIn()
+      return hostId === undefined || core.owns({ hostId }) ? undefined : hostId
+    }
     if (by === 'holder') return await owners.ofHolding(collection, id)
     return undefined
   }
@@ -132,7 +135,8 @@ export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): v
       const wanted = parseBody(body)
       await request.resolveNames?.(wanted)
       const isVm = request.routeOptions.url === '/api/v1/vms'
-      const named = await namedHost(wanted, request.query, owners)
+      const hostId = await request.routeOptions.config.hostOf?.(request, wanted)
+      const named = hostId === undefined ? await namedHost(wanted, request.query, owners) : { hostId }
       if (named !== undefined && core.roles.isWitness(named.hostId)) throw refusedOnWitness(client.nameOf(named.hostId))
       const standInId = standIn()
       const placed = named ?? (isVm ? await chooseForVm(wanted, core.store, all) : undefined)

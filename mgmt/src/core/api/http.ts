@@ -32,6 +32,8 @@ declare module 'fastify' {
     idempotent?: boolean
     /** Which host of a cluster serves it; by default derived from the path (`core/api/serving.rules.ts`). */
     servedBy?: ServedBy
+    /** With `compute` and `chosen`: the host that has to serve it, if any. Neither request nor body is validated yet. */
+    hostOf?(request: FastifyRequest, body?: unknown): Promise<string | undefined>
   }
   interface FastifyRequest {
     /** Set by the auth guard on every non-public route. */

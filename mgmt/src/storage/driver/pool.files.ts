@@ -114,6 +114,7 @@ export function createFilePool(options: FilePoolOptions): FilePool {
     folderPath: folder => join(options.root, folder),
     volumePath: id => path('volumes', id),
     currentFile,
+    rootPath: () => options.root,
     imagePath: id => path('images', id),
     uploadPath: id => path('uploads', id),
     uploadedPath: ({ folder, id }) => path(folder, id),

@@ -1,7 +1,13 @@
 import { ApiError } from '../../core/api/errors.ts'
 
 /** These only derive paths from ids, without accessing the pool. */
-const WITHOUT_POOL: ReadonlySet<PropertyKey> = new Set(['volumePath', 'currentFile', 'imagePath', 'statePath'])
+const WITHOUT_POOL: ReadonlySet<PropertyKey> = new Set([
+  'volumePath',
+  'currentFile',
+  'rootPath',
+  'imagePath',
+  'statePath',
+])
 /** Returns a stream instead of a promise. */
 const SYNCHRONOUS: ReadonlySet<PropertyKey> = new Set(['streamUpload'])
 /** Read-only calls: the caller gets the reason as soon as the pool is offline, although the call itself may hang. */

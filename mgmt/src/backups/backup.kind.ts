@@ -1,0 +1,90 @@
+import { z } from 'zod'
+import { Id, Timestamp } from '../core/api/common.schema.ts'
+import { defineCollection, defineKind, defineRecord, type Resource } from '../core/kinds/declarations.ts'
+import { BackupJobConfig } from './jobs/job.schema.ts'
+import { BackupAccess, BackupName, BackupUsage, targetSettings } from './targets/target.schema.ts'
+
+const permissions = { read: 'backups:read', write: 'backups:write' } as const
+const common = { scope: 'shared', since: 2, nameSchema: BackupName, permissions } as const
+
+/** Contains secrets: only `viewOf` may turn it into a response. */
+const TargetRecord = z.strictObject({
+  location: BackupAccess,
+  passphrase: z.string(),
+  repositoryId: z.string(),
+  ...targetSettings,
+})
+export type StoredTarget = Resource<z.infer<typeof TargetRecord>>
+
+export const targetKind = defineKind({
+  ...common,
+  name: 'backup-targets',
+  noun: 'backup target',
+  config: TargetRecord,
+  references: { poolId: { to: 'pools', ids: ({ location }) => (location.type === 'pool' ? [location.poolId] : []) } },
+})
+
+export type StoredJob = Resource<BackupJobConfig>
+
+export const jobKind = defineKind({
+  ...common,
+  name: 'backup-jobs',
+  noun: 'backup job',
+  config: BackupJobConfig,
+  references: {
+    backupTargetId: { to: 'backup-targets', ids: config => [config.backupTargetId] },
+    copyBackupTargetId: { to: 'backup-targets', ids: config => [config.copyBackupTargetId] },
+    vmIds: { to: 'vms', ids: config => config.vmIds, weak: true },
+    excludedVmIds: { to: 'vms', ids: config => config.excludedVmIds, weak: true },
+    folderIds: { to: 'folders', ids: config => config.folderIds, weak: true },
+  },
+})
+
+/** Backups are only stored in their repositories. Their events have the id of the target. */
+defineCollection({ name: 'backups', noun: 'backup', servedBy: 'compute', permissions })
+
+const TargetStatus = z
+  .strictObject({
+    /** Changes whenever a host adds or deletes backups, so that the others read the list again. */
+    contentId: Id,
+    usage: BackupUsage,
+    /** Why it could not be read the last time. */
+    accessError: z.string().nullable(),
+    maintainedAt: Timestamp,
+    maintenanceError: z.string().nullable(),
+    /** Null while deleted backups wait for their space to be freed. */
+    prunedAt: Timestamp.nullable(),
+    verifiedAt: Timestamp,
+    /** The part of the data that was read last. */
+    verifiedPart: z.number().int(),
+    /** The first problem that verification found. */
+    damage: z.string().nullable(),
+    damagedPacks: z.array(z.string()),
+    /** The last VM with changes that its bitmaps had missed. */
+    untracked: z.strictObject({ vmName: z.string(), at: Timestamp }),
+  })
+  .partial()
+export type TargetStatus = z.infer<typeof TargetStatus>
+
+export const statusRecord = defineRecord({
+  key: 'settings/backup-status-',
+  schema: TargetStatus,
+  scope: { follows: 'backup-targets' },
+})
+
+const Attempt = z.strictObject({
+  /** Of the job. */
+  id: Id,
+  /** What was due until then is done, with or without success. */
+  doneAt: Timestamp,
+  succeededAt: Timestamp.nullable(),
+  error: z.string().nullable(),
+})
+export type Attempt = z.infer<typeof Attempt>
+
+/** By VM rather than by host, so that a VM that migrates is neither skipped nor backed up twice. */
+export const attemptsRecord = defineRecord({
+  key: 'settings/backup-attempts-',
+  schema: z.strictObject({ jobs: z.array(Attempt) }),
+  scope: { follows: 'vms' },
+})

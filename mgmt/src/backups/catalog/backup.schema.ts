@@ -1,0 +1,60 @@
+import { z } from 'zod'
+import { Id, ListQuery, listOf, Timestamp } from '../../core/api/common.schema.ts'
+import { clockFields } from '../../core/lib/schedule.schema.ts'
+import { BackedUpVm } from '../../vms/backup/restore.schema.ts'
+
+const BackupId = z
+  .string()
+  .regex(/^[0-9a-f]{64}$/, 'use the 64 digits of the id')
+  .meta({ description: 'id of the restic snapshot' })
+
+export const Backup = z.strictObject({
+  id: BackupId,
+  backupTargetId: Id,
+  backupJobId: Id.nullable().meta({ description: 'null for a manual backup, which never expires' }),
+  vmId: Id,
+  vmName: z.string(),
+  time: Timestamp,
+  consistency: z.enum(['offline', 'quiesced', 'crash']),
+  sizeBytes: z.number().meta({ description: 'of its disks' }),
+  addedBytes: z.number().meta({ description: 'what it added to the repository' }),
+})
+export type Backup = z.infer<typeof Backup>
+
+const problems = z.array(z.string()).meta({ description: 'why the backups of some targets are missing' })
+
+export const BackupList = listOf(Backup).extend({ problems })
+export const BackupQuery = ListQuery.extend({
+  vmId: Id.optional(),
+  backupTargetId: Id.optional(),
+  backupJobId: Id.optional(),
+})
+export const BackupParams = z.strictObject({ id: Id, backupId: BackupId })
+export const BackupDetails = Backup.extend({ vm: BackedUpVm })
+export const BackupsDelete = z.strictObject({ backupIds: z.array(BackupId).min(1).max(1000) })
+
+export const VmBackUp = z.strictObject({
+  backupTargetId: Id,
+  quiesce: z.boolean().default(true).meta({ description: 'freezes the file systems if the guest agent responds' }),
+})
+export type VmBackUp = z.infer<typeof VmBackUp>
+
+/** The backups of a VM at a glance. */
+export const BackupCoverage = z.strictObject({
+  id: Id.meta({ 'x-reference': 'vms' }),
+  name: z.string(),
+  status: z.enum(['current', 'scheduled', 'overdue', 'failed', 'no-job', 'absent']).meta({
+    description: 'scheduled: awaits its first backup; absent: the VM was deleted, or belongs to another installation',
+  }),
+  problem: z.string().nullable(),
+  backupJobIds: z.array(Id).meta({ description: 'the enabled jobs that select it' }),
+  backups: z.number().int(),
+  lastBackupAt: Timestamp.nullable(),
+  sizeBytes: z.number().meta({ description: 'of the disks in its newest backup' }),
+  days: z.array(z.strictObject({ date: z.iso.date(), backups: z.number().int(), addedBytes: z.number() })).meta({
+    description: 'those of the last 31 days that have backups',
+  }),
+})
+export type BackupCoverage = z.infer<typeof BackupCoverage>
+export const BackupCoverageList = listOf(BackupCoverage).extend({ problems })
+export const BackupCoverageQuery = ListQuery.extend({ vmId: Id.optional(), timeZone: clockFields.timeZone })

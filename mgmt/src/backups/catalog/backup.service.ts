@@ -1,0 +1,81 @@
+import type { Requestor } from '../../core/api/ports.ts'
+import type { BackupRef, VmBackupRequest } from '../../vms/backup/backup.port.ts'
+import type { VmRestore } from '../../vms/backup/restore.schema.ts'
+import type { BackupContext } from '../backup.context.ts'
+import type { StoredTarget } from '../backup.kind.ts'
+import { failure } from '../engine/failure.rules.ts'
+import { within } from '../patience.ts'
+import { requireWritable } from '../targets/target.rules.ts'
+import type { TargetService } from '../targets/target.service.ts'
+import type { VmBackUp } from './backup.schema.ts'
+import type { Catalog } from './catalog.ts'
+import { coverageOf } from './coverage.rules.ts'
+
+const DESCRIBE_MS = 120_000
+
+type Filter = Partial<Record<'vmId' | 'backupTargetId' | 'backupJobId', string | undefined>>
+
+export type BackupService = ReturnType<typeof createBackupService>
+
+/** Single backups: taking, finding and restoring them. */
+export function createBackupService(context: BackupContext, targets: TargetService, catalog: Catalog) {
+  const { store, ports, closing } = context
+
+  /** `result` settles when the backup is in the catalog. */
+  const take = async (
+    vmId: string,
+    target: StoredTarget,
+    request: Omit<VmBackupRequest, 'targetId'>,
+    by: Requestor,
+  ) => {
+    requireWritable(target)
+    const started = await ports.vmBackups.backUp(vmId, { ...request, targetId: target.id }, by)
+    const result = started.result.then(async ({ backup, untrackedChunks }) => {
+      await catalog.changed(target, backup)
+      const untracked = { vmName: backup.labels.name ?? vmId, at: new Date().toISOString() }
+      if (untrackedChunks > 0) await store.noteStatus(target.id, { untracked })
+      return backup
+    })
+    return { task: started.task, result }
+  }
+
+  return {
+    take,
+
+    async backUpNow(vmId: string, { backupTargetId, quiesce }: VmBackUp, by: Requestor) {
+      const target = await targets.require(backupTargetId)
+      const { task, result } = await take(vmId, target, { labels: {}, quiesce }, by)
+      // The task reports a failure.
+      result.then(() => targets.measure(target)).catch(() => {})
+      return task
+    },
+
+    /** With a target, it fails when that cannot be read. */
+    async list({ vmId, backupTargetId, backupJobId }: Filter) {
+      const { backups, problems } =
+        backupTargetId === undefined
+          ? await catalog.all()
+          : { backups: await catalog.of(await targets.require(backupTargetId)), problems: [] }
+      const ofVm = backups.filter(each => vmId === undefined || each.vmId === vmId)
+      return { backups: ofVm.filter(each => backupJobId === undefined || each.backupJobId === backupJobId), problems }
+    },
+
+    async coverage({ vmId, timeZone }: Pick<Filter, 'vmId'> & { timeZone: string }) {
+      const { backups, problems } = await catalog.all()
+      const rows = coverageOf(backups, await store.jobs.list(), await store.inventory(), { now: Date.now(), timeZone })
+      return { rows: rows.filter(({ id }) => vmId === undefined || id === vmId), problems }
+    },
+
+    async describe(ref: BackupRef) {
+      const backup = (await catalog.of(await targets.require(ref.targetId))).find(({ id }) => id === ref.backupId)
+      if (backup === undefined) throw failure('no_backup')
+      return {
+        ...backup,
+        vm: await within(DESCRIBE_MS, closing, ({ signal }) => ports.vmBackups.describe(ref, signal)),
+      }
+    },
+
+    hostOfVm: async (vmId: string) => (await store.vms.header(vmId))?.hostId,
+    restore: (ref: BackupRef, wanted: VmRestore, by: Requestor) => ports.vmBackups.restore(ref, wanted, by),
+  }
+}

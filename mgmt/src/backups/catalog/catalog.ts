@@ -1,0 +1,122 @@
+import { withDeadline } from '../../core/lib/deadline.ts'
+import { newId } from '../../core/lib/id.ts'
+import { parseStored } from '../../core/lib/parse-stored.ts'
+import { askPeer } from '../../core/tasks/run-on-peer.ts'
+import { type BackupContext, messageOf } from '../backup.context.ts'
+import type { StoredTarget } from '../backup.kind.ts'
+import type { StoredBackup } from '../engine/engine.driver.ts'
+import { within } from '../patience.ts'
+import { type Backup, BackupList } from './backup.schema.ts'
+import { backupsOf } from './coverage.rules.ts'
+
+/** Other installations may write to the repository too. */
+const FRESH_MS = 900_000
+const FAILURE_KEPT_MS = 30_000
+const LIST_MS = 600_000
+/** How long one target may delay a list of all. */
+const WAIT_MS = 10_000
+
+interface Listing {
+  revision: number
+  contentId: string | undefined
+  expiresAt: number
+  backups: Promise<Backup[]>
+}
+
+export type Catalog = ReturnType<typeof createCatalog>
+
+/** The backups of each target. The repository is the only record of them; a host reads it on demand, and caches it. */
+export function createCatalog(context: BackupContext) {
+  const { core, store, engine, repositories, ports, closing } = context
+  const listings = new Map<string, Listing>()
+  /** Changes of this host that lists have to wait for. */
+  const pending = new Map<string, Promise<unknown>>()
+
+  const fromPeer = async (hostId: string, targetId: string) => {
+    const backups: Backup[] = []
+    const query = new URLSearchParams({ backupTargetId: targetId, limit: '1000' })
+    for (;;) {
+      const response = await askPeer(ports.peers, hostId, { path: `/api/v1/backups?${query}`, signal: closing })
+      const { items, nextPage } = parseStored(BackupList, response)
+      backups.push(...items)
+      if (nextPage === undefined) return backups
+      query.set('pageToken', nextPage)
+    }
+  }
+
+  const read = async ({ id, config }: StoredTarget) => {
+    const hostId = await repositories.otherHostOf(config.location)
+    if (hostId !== undefined) return await fromPeer(hostId, id)
+    const repository = await repositories.open(config)
+    return backupsOf(id, await within(LIST_MS, closing, operation => engine.list(repository, operation)))
+  }
+
+  const of = async (target: StoredTarget): Promise<Backup[]> => {
+    const { id, revision } = target
+    await pending.get(id)
+    const { contentId } = await store.statusOf(id)
+    const known = listings.get(id)
+    if (known?.revision === revision && known.contentId === contentId && performance.now() < known.expiresAt)
+      return await known.backups
+    const listing = { revision, contentId, expiresAt: performance.now() + FRESH_MS, backups: read(target) }
+    listings.set(id, listing)
+    try {
+      return await listing.backups
+    } catch (error) {
+      listing.expiresAt = performance.now() + FAILURE_KEPT_MS
+      throw error
+    }
+  }
+
+  const announce = async (id: string, added: StoredBackup | undefined) => {
+    const contentId = newId()
+    const before = await store.noteStatus(id, { contentId })
+    const known = listings.get(id)
+    listings.delete(id)
+    if (added !== undefined && known !== undefined && known.contentId === before.contentId) {
+      const backups = known.backups.then(all => [
+        ...all.filter(each => each.id !== added.id),
+        ...backupsOf(id, [added]),
+      ])
+      listings.set(id, { ...known, contentId, backups })
+      backups.catch(() => listings.delete(id))
+    }
+    core.events.resource('backups', id, 'updated')
+  }
+
+  return {
+    of,
+    forget(targetId: string) {
+      listings.delete(targetId)
+      pending.delete(targetId)
+    },
+    reread(target: StoredTarget) {
+      listings.delete(target.id)
+      return of(target)
+    },
+
+    /** Tells all hosts that backups were added or deleted. Naming the one that was added saves reading the list again. */
+    changed({ id }: StoredTarget, added?: StoredBackup): Promise<void> {
+      const done = Promise.resolve(pending.get(id)).then(() => announce(id, added))
+      pending.set(id, Promise.allSettled([done]))
+      return done
+    },
+
+    /** The backups of all targets that respond. */
+    async all(): Promise<{ backups: Backup[]; problems: string[] }> {
+      const ofOne = async (target: StoredTarget) => {
+        const without = (reason: string) => ({ backups: [], problems: [`${target.name}: ${reason}`] })
+        const reading = of(target).then(
+          backups => ({ backups, problems: [] }),
+          error => without(messageOf(context, error)),
+        )
+        return await withDeadline(reading, WAIT_MS, 'slow').catch(() => {
+          void reading.then(() => core.events.resource('backups', target.id, 'updated'))
+          return without('Its backups are still being listed.')
+        })
+      }
+      const results = await Promise.all((await store.targets.list()).map(ofOne))
+      return { backups: results.flatMap(each => each.backups), problems: results.flatMap(each => each.problems) }
+    },
+  }
+}

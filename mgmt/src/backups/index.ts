@@ -1,0 +1,70 @@
+import type { Problem } from '../alerts/problems.rules.ts'
+import type { Feature, FeatureContext, Ports } from '../feature.ts'
+import type { BackupContext } from './backup.context.ts'
+import { type BackupStore, backupStore } from './backup.store.ts'
+import { backupRoutes } from './catalog/backup.routes.ts'
+import { createBackupService } from './catalog/backup.service.ts'
+import { createCatalog } from './catalog/catalog.ts'
+import { createBackupEngine } from './engine/index.ts'
+import { jobRoutes } from './jobs/job.routes.ts'
+import { createJobService } from './jobs/job.service.ts'
+import { jobProblems, targetProblems } from './problems.rules.ts'
+import type { RepositoryPort } from './repository.port.ts'
+import { createScheduler } from './scheduler.ts'
+import { createMaintenanceService } from './targets/maintenance.service.ts'
+import { createLinuxMounts } from './targets/mount.driver.linux.ts'
+import { createSimMounts } from './targets/mount.driver.sim.ts'
+import { createRepositories } from './targets/repositories.ts'
+import { targetRoutes } from './targets/target.routes.ts'
+import { createTargetService } from './targets/target.service.ts'
+
+export interface Backups extends RepositoryPort {
+  /** Those of the whole installation, from the store alone. */
+  problems(): Promise<Problem[]>
+  /** Starts the tasks that are due. */
+  tick(): Promise<void>
+}
+
+async function problemsIn(store: BackupStore): Promise<Problem[]> {
+  const targets = await store.targets.list()
+  if (targets.length === 0) return []
+  const [inventory, now] = [await store.inventory(), Date.now()]
+  const problems = (await store.jobs.list()).flatMap(job => jobProblems(job, inventory, now))
+  for (const target of targets) problems.push(...targetProblems(target, await store.statusOf(target.id), now))
+  return problems
+}
+
+export function backupsFeature(featureContext: FeatureContext, ports: Ports): Feature<Backups> {
+  const { core, sim } = featureContext
+  const stopping = new AbortController()
+  const closing = stopping.signal
+  const store = backupStore(core)
+  const engine = createBackupEngine(featureContext)
+  const repositories = createRepositories(core, store, ports, sim ? createSimMounts() : createLinuxMounts(closing))
+  const context: BackupContext = { core, ports, store, engine, repositories, closing, retryMs: sim ? 100 : 15_000 }
+
+  const targets = createTargetService(context)
+  const catalog = createCatalog(context)
+  const backups = createBackupService(context, targets, catalog)
+  const maintenance = createMaintenanceService(context, targets, catalog)
+  const jobs = createJobService(context, { targets, catalog, backups })
+  const scheduler = createScheduler(context, { jobs, targets, maintenance, catalog })
+
+  const open: RepositoryPort['open'] = async targetId => {
+    const { config } = await targets.require(targetId)
+    return { repository: await repositories.open(config), repositoryId: config.repositoryId }
+  }
+  const close = async () => {
+    stopping.abort()
+    scheduler.stop()
+  }
+  return {
+    service: { engine, open, problems: () => problemsIn(store), tick: scheduler.tick },
+    routes: [targetRoutes(targets, maintenance), jobRoutes(jobs), backupRoutes(backups, targets)],
+    background: { backups: { start: scheduler.start, close } },
+    supportData: {
+      'backup-targets': targets.list,
+      'backup-jobs': async () => await jobs.resources.view(await jobs.resources.list()),
+    },
+  }
+}

@@ -1,0 +1,117 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import { dueAround } from '../../core/lib/schedule.rules.ts'
+import { formatSize } from '../../core/lib/size.ts'
+import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
+import { type BackupContext, messageOf } from '../backup.context.ts'
+import type { Attempt, StoredJob } from '../backup.kind.ts'
+import type { BackupService } from '../catalog/backup.service.ts'
+import type { Catalog } from '../catalog/catalog.ts'
+import { failureOf } from '../engine/failure.rules.ts'
+import { backOff, PATIENCE_MS, whenUnlocked } from '../patience.ts'
+import type { TargetService } from '../targets/target.service.ts'
+import type { InventoryVm } from './job.rules.ts'
+import { missingCopies } from './retention.rules.ts'
+
+export interface RunParts {
+  targets: TargetService
+  catalog: Catalog
+  backups: BackupService
+}
+
+const isLocked = (error: unknown) => error instanceof ApiError && error.code === 'locked'
+
+/** Backs up VMs of this host, one after another, each in a task of its own. One that fails does not stop the others. */
+export async function runJob(
+  context: BackupContext,
+  { targets, catalog, backups }: RunParts,
+  { job, vms, by }: { job: StoredJob; vms: readonly InventoryVm[]; by: Requestor },
+  task: TaskContext,
+): Promise<void> {
+  const { core, store, engine, repositories, retryMs } = context
+  const { quiesce, bandwidthMiBps, copyBackupTargetId, schedule } = job.config
+  const bytesPerSecond = bandwidthMiBps === null ? undefined : bandwidthMiBps * 1024 ** 2
+  const target = await targets.require(job.config.backupTargetId)
+  // A busy VM must not cost the others their next run.
+  const patientUntil = Math.min(Date.now() + PATIENCE_MS, dueAround(schedule, Date.now()).next)
+  const waiting = new Set(vms)
+  const failures = new Map<InventoryVm, string>()
+
+  const note = ({ id }: InventoryVm, result: Partial<Attempt>) =>
+    store.noteAttempt(id, { id: job.id, doneAt: new Date().toISOString(), ...result })
+  const fail = async (vm: InventoryVm, error: string) => {
+    failures.set(vm, error)
+    task.log(`${vm.name}: ${error}`)
+    await note(vm, { error })
+  }
+
+  const backUp = async (vm: InventoryVm) => {
+    const current = await store.vms.get(vm.id)
+    if (current?.phase !== 'ready' || !core.owns(current)) return task.log(`${vm.name} is no longer on this host`)
+    const started = await backups.take(vm.id, target, { labels: { job: job.id }, quiesce, bytesPerSecond }, by)
+    const cancel = () => {
+      if (task.signal.reason === CANCELLED && core.tasks.holder(vm.id)?.id === started.task.id)
+        core.tasks.cancel(started.task.id)
+    }
+    cancel()
+    task.signal.addEventListener('abort', cancel)
+    const { addedBytes } = await started.result.finally(() => task.signal.removeEventListener('abort', cancel))
+    task.log(`${vm.name}: backed up, ${formatSize(addedBytes)} added`)
+    await note(vm, { succeededAt: new Date().toISOString(), error: null })
+  }
+
+  /** Gives each waiting VM a turn. Those that are busy keep waiting. */
+  const round = async () => {
+    for (const vm of waiting) {
+      task.signal.throwIfAborted()
+      try {
+        await backUp(vm)
+      } catch (error) {
+        task.signal.throwIfAborted()
+        const isPatient = Date.now() < patientUntil
+        if (isPatient && failureOf(error) === 'busy') return
+        if (isPatient && isLocked(error)) continue
+        await fail(vm, messageOf(context, error))
+      }
+      waiting.delete(vm)
+      task.progress(vms.length - waiting.size, vms.length)
+    }
+  }
+
+  /** Includes what earlier runs could not copy. */
+  const copyTo = async (secondId: string) => {
+    const second = await targets.require(secondId)
+    try {
+      const lists = { originals: await catalog.of(target), copies: await catalog.of(second) }
+      const backupIds = missingCopies(job, lists, new Set(vms.map(({ id }) => id)), Date.now()).map(({ id }) => id)
+      if (backupIds.length === 0) return
+      task.log(`Copying ${backupIds.length} ${backupIds.length === 1 ? 'backup' : 'backups'} to ${second.name}`)
+      const [from, to] = [await repositories.open(target.config), await repositories.open(second.config)]
+      const copying = whenUnlocked(retryMs, task, () => engine.copy(from, { to, backupIds, bytesPerSecond }, task))
+      await copying.finally(() => catalog.changed(second))
+      await targets.measure(second, task.signal)
+    } catch (error) {
+      task.signal.throwIfAborted()
+      const message = `The backup was not copied to "${second.name}". ${messageOf(context, error)}`
+      for (const vm of vms) if (!failures.has(vm)) await fail(vm, message)
+    }
+  }
+
+  try {
+    task.progress(0, vms.length)
+    await round()
+    if (waiting.size > 0) task.log(`Waiting for other tasks to finish: ${[...waiting].map(vm => vm.name).join(', ')}`)
+    for (let count = 0; waiting.size > 0; count++) {
+      await backOff(retryMs, count, task.signal)
+      await round()
+    }
+  } finally {
+    // A cancelled run stays cancelled, whereas one that a restart has interrupted continues.
+    if (task.signal.reason === CANCELLED) for (const vm of waiting) await note(vm, {})
+  }
+  if (failures.size < vms.length) await targets.measure(target, task.signal)
+  if (copyBackupTargetId !== null) await copyTo(copyBackupTargetId)
+  const [first] = failures
+  if (first !== undefined)
+    throw new ApiError('unavailable', `${failures.size} of ${vms.length} VMs failed. ${first[0].name}: ${first[1]}`)
+}

@@ -1,0 +1,78 @@
+import { z } from 'zod'
+import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { Schedule } from '../../core/lib/schedule.schema.ts'
+import { TagsInput } from '../../vms/vm.schema.ts'
+import { BackupName } from '../targets/target.schema.ts'
+
+const count = (max: number, description: string) => z.number().int().min(0).max(max).default(0).meta({ description })
+
+/** A backup is kept if any rule keeps it. Periods without a backup do not count. */
+export const BackupRetention = z
+  .strictObject({
+    last: count(500, 'the newest backups'),
+    daily: count(400, 'the last backup of this many days'),
+    weekly: count(260, 'the same for weeks, which begin on Monday'),
+    monthly: count(120, 'the same for months'),
+    yearly: count(30, 'the same for years'),
+  })
+  .refine(rules => Object.values(rules).some(each => each > 0), 'keep at least one backup')
+export type BackupRetention = z.infer<typeof BackupRetention>
+
+const ids = z.array(Id).max(500)
+
+export const BackupJobConfig = z.strictObject({
+  enabled: z.boolean().meta({ description: 'a disabled job only runs on request, and its backups do not expire' }),
+  backupTargetId: Id,
+  allVms: z.boolean().meta({ description: 'including those that are created later' }),
+  vmIds: ids,
+  tags: TagsInput.meta({ description: 'VMs with any of these tags' }),
+  folderIds: ids.meta({ description: 'VMs in these folders, at any depth' }),
+  excludedVmIds: ids,
+  schedule: Schedule,
+  retention: BackupRetention,
+  quiesce: z.boolean().meta({ description: 'freezes the file systems of guests whose agent responds' }),
+  bandwidthMiBps: z.number().int().min(1).max(100_000).nullable().meta({ description: 'limit for each host' }),
+  copyBackupTargetId: Id.nullable().meta({ description: 'a second target, to which each run copies its backups' }),
+  copyRetention: BackupRetention.nullable().meta({ description: 'on the second target; null for the same' }),
+})
+export type BackupJobConfig = z.infer<typeof BackupJobConfig>
+const { shape } = BackupJobConfig
+
+export const BackupJobCreate = z.strictObject({
+  name: BackupName,
+  enabled: shape.enabled.default(true),
+  backupTargetId: Id,
+  allVms: shape.allVms.default(false),
+  vmIds: ids.default([]),
+  tags: shape.tags.default([]),
+  folderIds: shape.folderIds.default([]),
+  excludedVmIds: ids.default([]),
+  schedule: Schedule,
+  retention: BackupRetention.default({ last: 0, daily: 7, weekly: 4, monthly: 6, yearly: 0 }),
+  quiesce: shape.quiesce.default(true),
+  bandwidthMiBps: shape.bandwidthMiBps.default(null),
+  copyBackupTargetId: shape.copyBackupTargetId.default(null),
+  copyRetention: shape.copyRetention.default(null),
+})
+export const BackupJobUpdate = BackupJobConfig.extend({ name: BackupName }).partial()
+
+export const BackupJob = z.strictObject({
+  id: Id,
+  name: BackupName,
+  config: BackupJobConfig,
+  state: z.strictObject({
+    vms: z.number().int().meta({ description: 'how many it selects now' }),
+    nextAt: Timestamp.nullable(),
+    lastBackupAt: Timestamp.nullable(),
+    failures: z.array(z.strictObject({ vmId: Id, vmName: z.string(), message: z.string() })).meta({
+      description: 'VMs whose last backup failed',
+    }),
+  }),
+  createdAt: Timestamp,
+  updatedAt: Timestamp,
+})
+export type BackupJob = z.infer<typeof BackupJob>
+
+export const BackupJobRunQuery = z.strictObject({
+  hostId: Id.optional().meta({ description: 'backs up only the VMs of this host' }),
+})

@@ -1,0 +1,36 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { TaskContext } from '../core/tasks/task-engine.ts'
+import type { Operation } from './engine/engine.driver.ts'
+import { failure, failureOf } from './engine/failure.rules.ts'
+
+/** Pruning a large repository takes hours, and so does the first backup of a large VM. */
+export const PATIENCE_MS = 6 * 3_600_000
+
+/** Waits longer in each round, up to 32 times `firstMs`. */
+export async function backOff(firstMs: number, round: number, signal: AbortSignal): Promise<void> {
+  await delay(firstMs * 2 ** Math.min(round, 5), undefined, { signal }).catch(() => signal.throwIfAborted())
+}
+
+/** Repeats `work` while the repository is locked. Its holder may be another installation, so nothing announces its end. */
+export async function whenUnlocked<T>(retryMs: number, task: TaskContext, work: () => Promise<T>): Promise<T> {
+  const until = performance.now() + PATIENCE_MS
+  for (let round = 0; ; round++) {
+    try {
+      return await work()
+    } catch (error) {
+      if (failureOf(error) !== 'busy' || performance.now() > until) throw error
+    }
+    if (round === 0) task.log('Waiting for other operations on the repository to finish')
+    await backOff(retryMs, round, task.signal)
+  }
+}
+
+/** For work outside a task, which no user can cancel. */
+export async function within<T>(ms: number, closing: AbortSignal, work: (operation: Operation) => Promise<T>) {
+  const deadline = AbortSignal.timeout(ms)
+  try {
+    return await work({ signal: AbortSignal.any([closing, deadline]) })
+  } catch (error) {
+    throw deadline.aborted ? failure('unreachable') : error
+  }
+}

@@ -1,0 +1,46 @@
+import type { Problem } from '../alerts/problems.rules.ts'
+import type { StoredJob, StoredTarget, TargetStatus } from './backup.kind.ts'
+import { type Inventory, jobRef, type Member, membersOf, overdueMembers } from './jobs/job.rules.ts'
+import { findingsOf, targetRef } from './targets/target.rules.ts'
+
+const MAX_NAMED = 3
+
+function namesOf(members: readonly Member[]): string {
+  const names = members.slice(0, MAX_NAMED).map(({ vm }) => vm.name)
+  const more = members.length > MAX_NAMED ? [`${members.length - MAX_NAMED} more`] : []
+  return new Intl.ListFormat('en-GB').format([...names, ...more])
+}
+
+/** At most two for a job, because its VMs usually fail together. */
+export function jobProblems(job: StoredJob, inventory: Inventory, now: number): Problem[] {
+  if (!job.config.enabled) return []
+  const failed = membersOf(job, inventory).filter(({ attempt }) => attempt?.error)
+  const overdue = overdueMembers(job, inventory, now)
+  const where = { kind: 'backup', resource: jobRef(job), page: '/backups' } as const
+  const problems: Problem[] = []
+  if (failed.length > 0) {
+    const title = `Backup job ${job.name} failed for ${namesOf(failed)}`
+    problems.push({
+      ...where,
+      subject: `${job.id} failed`,
+      severity: 'warning',
+      title,
+      message: failed[0]?.attempt?.error ?? '',
+    })
+  }
+  if (overdue.length > 0) {
+    const title = `No recent backup of ${namesOf(overdue)}`
+    const message = `The job ${job.name} is more than 12 hours late. Check its tasks and its target, then run it.`
+    problems.push({ ...where, subject: `${job.id} overdue`, severity: 'critical', title, message })
+  }
+  return problems
+}
+
+export const targetProblems = (target: StoredTarget, status: TargetStatus, now: number): Problem[] =>
+  findingsOf(target, status, now).map(({ topic, ...finding }) => ({
+    ...finding,
+    kind: 'backup',
+    subject: `${target.id} ${topic}`,
+    resource: targetRef(target),
+    page: '/backups?tab=targets',
+  }))

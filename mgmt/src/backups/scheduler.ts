@@ -1,0 +1,89 @@
+import { runsVms } from '../cluster/roles/role.rules.ts'
+import { inTurns } from '../core/lib/in-turn.ts'
+import { dueAround } from '../core/lib/schedule.rules.ts'
+import { type BackupContext, BY_SCHEDULE } from './backup.context.ts'
+import type { StoredTarget } from './backup.kind.ts'
+import type { Catalog } from './catalog/catalog.ts'
+import { dueMembers, latest } from './jobs/job.rules.ts'
+import type { JobService } from './jobs/job.service.ts'
+import type { MaintenanceService } from './targets/maintenance.service.ts'
+import type { TargetService } from './targets/target.service.ts'
+
+const TICK_MS = 30_000
+const MEASURE_MS = { available: 3_600_000, unavailable: 300_000 }
+
+interface Parts {
+  jobs: JobService
+  targets: TargetService
+  maintenance: MaintenanceService
+  catalog: Catalog
+}
+
+/**
+ * Starts what is due. Each host backs up its own VMs, and the first host that reaches a target maintains it. Should two
+ * hosts both take themselves for the first, the lock of the repository keeps them apart.
+ */
+export function createScheduler(context: BackupContext, { jobs, targets, maintenance, catalog }: Parts) {
+  const { core, store, ports, repositories, closing } = context
+  const measuredAt = new Map<string, number>()
+  const targetIds = new Set<string>()
+  const inTurn = inTurns()
+  let timer: NodeJS.Timeout | undefined
+
+  const warn = (error: unknown) => {
+    if (!closing.aborted) core.log.warn({ err: error }, 'scheduled backup work was not started')
+  }
+
+  const lookAfter = async (target: StoredTarget, now: number) => {
+    const { id, config, createdAt } = target
+    const { maintainedAt, accessError } = await store.statusOf(id)
+    const { last } = dueAround({ every: 'day', weekdays: [], ...config.maintenance }, now)
+    if (!config.readOnly && latest([maintainedAt, createdAt], now) < last) {
+      await maintenance.maintain(target, BY_SCHEDULE)
+      return await store.removeOrphans()
+    }
+    const age = Math.abs(now - (measuredAt.get(id) ?? Date.parse(createdAt)))
+    if (age < MEASURE_MS[accessError ? 'unavailable' : 'available']) return
+    measuredAt.set(id, now)
+    targets.measure(target).catch(warn)
+  }
+
+  const startDue = async () => {
+    const cluster = await ports.cluster.get()
+    // Without quorum nothing could be recorded as done, and the VMs may run elsewhere by now.
+    if (cluster.readOnlyReason !== null || core.roles.isWitness(core.hostId)) return
+    const isIdle = ({ id }: { id: string }) => core.tasks.holder(id) === undefined
+    // In this order: the inventory has to include what a run that has just ended has recorded.
+    const idleJobs = (await store.jobs.list()).filter(isIdle)
+    const inventory = await store.inventory()
+    for (const job of idleJobs) {
+      const vms = dueMembers(job, inventory, Date.now()).flatMap(({ vm }) => (core.owns(vm) ? [vm] : []))
+      if (vms.length > 0) await jobs.start(job, vms, BY_SCHEDULE).catch(warn)
+    }
+    const able = cluster.members.filter(member => member.status === 'online' && runsVms(member))
+    const [first = core.hostId] = able.map(({ id }) => id).sort()
+    for (const target of (await store.targets.list()).filter(isIdle)) {
+      const hostId = (await repositories.hostOf(target.config.location)) ?? first
+      if (core.owns({ hostId })) await lookAfter(target, Date.now()).catch(warn)
+    }
+  }
+  const tick = () => inTurn(startDue)
+
+  /** The timer only runs while there are targets. */
+  const noteTarget = (id: string, revision: number | undefined) => {
+    if (targetIds.has(id)) void repositories.unmountUnused()
+    if (revision === undefined) {
+      targetIds.delete(id)
+      measuredAt.delete(id)
+      catalog.forget(id)
+    } else targetIds.add(id)
+    if (targetIds.size > 0) timer ??= setInterval(() => tick().catch(warn), TICK_MS).unref()
+    else stop()
+  }
+  const stop = () => {
+    clearInterval(timer)
+    timer = undefined
+  }
+
+  return { tick, stop, start: () => store.targets.follow(noteTarget, { signal: closing, log: core.log }) }
+}

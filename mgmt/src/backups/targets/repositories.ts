@@ -1,0 +1,73 @@
+import { join } from 'node:path'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
+import type { Ports } from '../../feature.ts'
+import type { BackupStore } from '../backup.store.ts'
+import type { Repository, RepositoryLocation } from '../engine/engine.driver.ts'
+import { POOL_DIRECTORY, regionOf } from './location.rules.ts'
+import type { MountDriver } from './mount.driver.ts'
+import type { BackupAccess } from './target.schema.ts'
+
+export type Repositories = ReturnType<typeof createRepositories>
+
+/** Leads from a target to its repository, as this host reaches it. */
+export function createRepositories(
+  core: Core,
+  store: BackupStore,
+  ports: Pick<Ports, 'storage' | 'peers'>,
+  mounts: MountDriver,
+) {
+  /** Locations that are being probed, and that no record names yet. */
+  const onTrial = new Set<BackupAccess>()
+
+  /** The only host that reaches a location; undefined when all do. */
+  const hostOf = async (location: BackupAccess) => {
+    const pool = location.type === 'pool' ? await store.pools.get(location.poolId) : undefined
+    return pool?.config.shared ? undefined : pool?.hostId
+  }
+  const otherHostOf = async (location: BackupAccess) => {
+    const hostId = await hostOf(location)
+    return hostId === undefined || core.owns({ hostId }) ? undefined : hostId
+  }
+
+  const reach = async (location: BackupAccess): Promise<RepositoryLocation> => {
+    if (location.type === 's3') return { ...location, region: location.region ?? regionOf(location.endpoint) }
+    if (location.type === 'nfs')
+      return { type: 'directory', path: join(await mounts.mount(location), location.directory) }
+    const hostId = await otherHostOf(location)
+    if (hostId !== undefined) {
+      const message = `The backup target is in a local pool of ${ports.peers.hostName(hostId)}, which other hosts cannot reach. Use an S3 or NFS target.`
+      throw new ApiError('illegal_state', message)
+    }
+    return { type: 'directory', path: join(await ports.storage.directoryOf(location.poolId), POOL_DIRECTORY) }
+  }
+
+  const unmountUnused = async () => {
+    try {
+      const used = [...onTrial, ...(await store.targets.list()).map(({ config }) => config.location), ...onTrial]
+      await mounts.keepOnly(used.filter(each => each.type === 'nfs'))
+    } catch (error) {
+      core.log.warn({ err: error }, 'the export of a former backup target cannot be unmounted')
+    }
+  }
+
+  return {
+    hostOf,
+    otherHostOf,
+    unmountUnused,
+    open: async ({ location, passphrase }: { location: BackupAccess; passphrase: string }): Promise<Repository> => ({
+      location: await reach(location),
+      passphrase,
+    }),
+    /** Keeps a location mounted during `work`, and afterwards only if a target has it by then. */
+    async trying<T>(location: BackupAccess, work: () => Promise<T>): Promise<T> {
+      onTrial.add(location)
+      try {
+        return await work()
+      } finally {
+        onTrial.delete(location)
+        await unmountUnused()
+      }
+    },
+  }
+}

@@ -1,0 +1,106 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { formatSize } from '../../core/lib/size.ts'
+import type { StoredTarget, TargetStatus } from '../backup.kind.ts'
+import { addressOf } from './location.rules.ts'
+import type { BackupAccess, BackupLocation, BackupTarget } from './target.schema.ts'
+
+const FULL = { warning: 0.85, critical: 0.95 }
+const UNTRACKED_SHOWN_MS = 7 * 86_400_000
+
+export const targetRef = ({ id, name }: { id: string; name: string }) => ({ kind: 'backup-targets', id, name })
+
+export const isOfThePast = (location: BackupAccess): boolean => location.type === 's3' && location.asOf !== undefined
+
+export function requireWritable({ name, config }: StoredTarget): void {
+  if (config.readOnly)
+    throw new ApiError('illegal_state', `The backup target "${name}" is read-only. Edit it, or choose another target.`)
+}
+
+export interface Finding {
+  topic: 'unavailable' | 'damaged' | 'space' | 'maintenance' | 'tracking'
+  severity: 'warning' | 'critical'
+  title: string
+  message: string
+}
+
+function spaceFindings({ name, config }: StoredTarget, { usage }: TargetStatus): Finding[] {
+  if (usage === undefined || config.readOnly) return []
+  const { usedBytes, freeBytes, capacityBytes } = usage
+  const quota = config.quotaGiB === null ? null : config.quotaGiB * 1024 ** 3
+  const [tightest] = [
+    ...(capacityBytes && freeBytes !== null ? [{ free: freeBytes, share: 1 - freeBytes / capacityBytes }] : []),
+    ...(quota ? [{ free: Math.max(0, quota - usedBytes), share: usedBytes / quota }] : []),
+  ].sort((a, b) => b.share - a.share)
+  if (tightest === undefined || tightest.share < FULL.warning) return []
+  const isCritical = tightest.share >= FULL.critical
+  return [
+    {
+      topic: 'space',
+      severity: isCritical ? 'critical' : 'warning',
+      title: `Backup target ${name} is ${isCritical ? 'nearly full' : 'filling up'}`,
+      message: `Free space: ${formatSize(tightest.free)}. Add capacity, or keep fewer backups.`,
+    },
+  ]
+}
+
+/** What is wrong with a target, the worst first. */
+export function findingsOf(target: StoredTarget, status: TargetStatus, now: number): Finding[] {
+  const { accessError, damage, maintenanceError, untracked } = status
+  const subject = `Backup target ${target.name}`
+  const found: Finding[] = []
+  if (accessError)
+    found.push({
+      topic: 'unavailable',
+      severity: 'critical',
+      title: `${subject} is not available`,
+      message: accessError,
+    })
+  if (damage) {
+    const message = `Some backups may not be restorable. Repair the target, run its jobs, and verify it again. (${damage})`
+    found.push({ topic: 'damaged', severity: 'critical', title: `${subject} is damaged`, message })
+  }
+  if (maintenanceError && found.length === 0) {
+    const title = `Maintenance of the backup target ${target.name} failed`
+    found.push({ topic: 'maintenance', severity: 'warning', title, message: maintenanceError })
+  }
+  found.push(...spaceFindings(target, status))
+  if (untracked && now - Date.parse(untracked.at) < UNTRACKED_SHOWN_MS) {
+    const title = `Earlier backups of ${untracked.vmName} may be incomplete`
+    const message = `A disk of ${untracked.vmName} had changes that were not tracked. Backups from ${untracked.at.slice(0, 10)} on contain them.`
+    found.push({ topic: 'tracking', severity: 'warning', title, message })
+  }
+  return found
+}
+
+function withoutSecret(location: BackupAccess): BackupLocation {
+  if (location.type !== 's3') return location
+  const { secretAccessKey: _, ...shown } = location
+  return shown
+}
+
+export function viewOf(
+  target: StoredTarget,
+  status: TargetStatus,
+  { hostId, poolName, now }: { hostId: string | undefined; poolName: string | undefined; now: number },
+): BackupTarget {
+  const { id, name, createdAt, updatedAt } = target
+  const { location, repositoryId, readOnly, maintenance, verifyDays, quotaGiB } = target.config
+  const [worst] = findingsOf(target, status, now)
+  const topic = worst?.topic ?? 'healthy'
+  return {
+    id,
+    name,
+    config: { location: withoutSecret(location), readOnly, maintenance, verifyDays, quotaGiB },
+    state: {
+      address: addressOf(location, poolName),
+      repositoryId,
+      hostId: hostId ?? null,
+      status: topic === 'healthy' || topic === 'unavailable' || topic === 'damaged' ? topic : 'warning',
+      problem: worst?.message ?? null,
+      usage: status.usage ?? null,
+      verifiedAt: status.verifiedAt ?? null,
+    },
+    createdAt,
+    updatedAt,
+  }
+}
