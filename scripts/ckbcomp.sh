@@ -4,18 +4,7 @@
 # is not there, and never installed.
 set -eu
 . "$(dirname -- "$0")/lib.sh"
-. "$ROOT/scripts/trixie.sh"
 
 unpacked=$(cache_dir)/ckbcomp
-
-if [ ! -d "$unpacked" ]; then
-  say "fetching keyboard layouts from Debian $suite" >&2
-  apt_update
-  rm -rf "$unpacked.new"
-  cd "$apt/download"
-  rm -f console-setup_*.deb xkb-data_*.deb
-  apt_private download console-setup xkb-data >&2 || die "the keyboard layouts cannot be downloaded from the Debian mirror"
-  for package in console-setup_*.deb xkb-data_*.deb; do dpkg -x "$package" "$unpacked.new"; done
-  mv "$unpacked.new" "$unpacked"
-fi
+fetch_once "$unpacked" "$ROOT/scripts/unpack.sh" console-setup xkb-data
 printf '%s\n' "$unpacked"

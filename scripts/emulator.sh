@@ -9,7 +9,6 @@
 # QEMU is unpacked with the libraries it needs. This can go with Debian 12.
 set -eu
 . "$(dirname -- "$0")/lib.sh"
-. "$ROOT/scripts/trixie.sh"
 
 unpacked=$(cache_dir)/qemu
 
@@ -19,26 +18,9 @@ own_will_do() {
     awk 'NR == 1 { split($4, v, "."); ok = v[1] > 8 || (v[1] == 8 && v[2] >= 1) } END { exit !ok }'
 }
 
-fetch() {
-  say "fetching QEMU from Debian $suite" >&2
-  apt_update
-  packages=$apt/qemu
-  rm -rf "$packages" "$unpacked.new" "$unpacked"
-  mkdir -p "$packages/partial" "$unpacked.new"
-  apt_private -o Dir::Cache::archives="$packages" -y --no-install-recommends --download-only \
-    install qemu-system-x86 >&2 || die "QEMU cannot be downloaded from the Debian mirror"
-  for package in "$packages"/*.deb; do dpkg -x "$package" "$unpacked.new"; done
-  rm -rf "$packages"
-  mv "$unpacked.new" "$unpacked"
-}
-
 if own_will_do; then exec qemu-system-x86_64 "$@"; fi
 
-mkdir -p "$(cache_dir)"
-exec 9>"$unpacked.lock"
-flock 9
-[ -d "$unpacked" ] || fetch
-exec 9>&-
+fetch_once "$unpacked" extract_with_dependencies qemu-system-x86
 
 lib=$unpacked/usr/lib/x86_64-linux-gnu
 share=$unpacked/usr/share

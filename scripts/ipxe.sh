@@ -8,19 +8,7 @@
 # files to Linux under UEFI. Only unpacked, never installed.
 set -eu
 . "$(dirname -- "$0")/lib.sh"
-. "$ROOT/scripts/trixie.sh"
 
 unpacked=$(cache_dir)/ipxe
-
-fetch() {
-  say "fetching iPXE from Debian $suite" >&2
-  apt_update
-  (cd "$apt/download" && rm -f ipxe_*.deb && apt_private download ipxe) >&2 ||
-    die "iPXE cannot be downloaded from the Debian mirror"
-  rm -rf "$unpacked.new" "$unpacked"
-  dpkg -x "$apt/download"/ipxe_*.deb "$unpacked.new"
-  mv "$unpacked.new" "$unpacked"
-}
-
-[ -f "$unpacked/usr/lib/ipxe/snponly.efi" ] || fetch
+fetch_once "$unpacked" "$ROOT/scripts/unpack.sh" ipxe
 printf '%s\n' "$unpacked/usr/lib/ipxe/snponly.efi"

@@ -18,4 +18,39 @@ cache_dir() {
   printf '%s\n' "${LQX_CACHE_DIR:-$ROOT/build/cache}"
 }
 
+# fetch_once DIRECTORY COMMAND [ARGUMENT...]: unless DIRECTORY exists, run `COMMAND NEW ARGUMENT...` to fill the empty
+# directory NEW, which then gets that name. Concurrent callers wait, and an interrupted run is repeated.
+fetch_once() (
+  target=$1 fill=$2
+  shift 2
+  mkdir -p "$(dirname -- "$target")"
+  exec 9>"$target.lock"
+  flock 9
+  [ ! -d "$target" ] || exit 0
+  say "fetching ${target##*/}" >&2
+  rm -rf "$target.new"
+  mkdir "$target.new"
+  "$fill" "$target.new" "$@" >&2
+  mv "$target.new" "$target"
+)
+
+# extract_native DIRECTORY PACKAGE...: packages of this machine's own Debian, with the dependencies that it lacks.
+extract_native() (
+  directory=$1
+  shift
+  mkdir "$directory/packages"
+  apt-get -qq -y --no-install-recommends --download-only --reinstall -o APT::Sandbox::User=root \
+    -o "Dir::Cache::archives=$directory/packages" install "$@" || die "$* cannot be downloaded; run apt-get update"
+  for package in "$directory"/packages/*.deb; do dpkg -x "$package" "$directory"; done
+)
+
+# extract_with_dependencies DIRECTORY PACKAGE...: packages of Debian 13, with everything that they depend on.
+extract_with_dependencies() (
+  directory=$1
+  shift
+  "$ROOT/scripts/trixie-packages.sh" "$directory/packages" "$@"
+  for package in "$directory"/packages/*.deb; do dpkg -x "$package" "$directory"; done
+  rm -rf "$directory/packages"
+)
+
 ROOT=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd)

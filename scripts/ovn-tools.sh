@@ -8,26 +8,20 @@ unpacked=$(cache_dir)/ovn-tools
 libraries=usr/lib/x86_64-linux-gnu
 
 fetch() {
-  say "fetching OVN and Open vSwitch" >&2
-  rm -rf "$unpacked.new" "$unpacked"
-  mkdir -p "$unpacked.new/bin"
-  "$ROOT/scripts/unpack.sh" "$unpacked.new" ovn-common ovn-central ovn-host openvswitch-common openvswitch-switch \
+  mkdir -p "$1/bin"
+  "$ROOT/scripts/unpack.sh" "$1" ovn-common ovn-central ovn-host openvswitch-common openvswitch-switch \
     libbpf1 libc6 libcap-ng0 libcap2 libelf1t64 libevent-2.1-7t64 libnghttp2-14 libnuma1 libssl3t64 libudev1 libunbound8 \
-    libxdp1 libzstd1 zlib1g >&2
-  ln -s usr/share "$unpacked.new/share"
+    libxdp1 libzstd1 zlib1g
+  ln -s usr/share "$1/share"
   # With their own libraries, whatever Debian this machine has.
   for program in bin/ovn-controller bin/ovn-northd bin/ovs-vsctl bin/ovsdb-client bin/ovsdb-tool sbin/ovsdb-server \
     lib/openvswitch-switch/ovs-vswitchd; do
     name=${program##*/}
     printf '#!/bin/sh\nexec "%s" --library-path "%s" "%s" "$@"\n' "$unpacked/$libraries/ld-linux-x86-64.so.2" \
-      "$unpacked/$libraries" "$unpacked/usr/$program" >"$unpacked.new/bin/$name"
-    chmod +x "$unpacked.new/bin/$name"
+      "$unpacked/$libraries" "$unpacked/usr/$program" >"$1/bin/$name"
+    chmod +x "$1/bin/$name"
   done
-  mv "$unpacked.new" "$unpacked"
 }
 
-mkdir -p "$(cache_dir)"
-exec 9>"$unpacked.lock"
-flock 9
-[ -d "$unpacked" ] || fetch
+fetch_once "$unpacked" fetch
 printf '%s\n' "$unpacked"

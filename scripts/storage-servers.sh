@@ -6,20 +6,5 @@ set -eu
 . "$(dirname -- "$0")/lib.sh"
 
 unpacked=$(cache_dir)/storage-servers
-
-fetch() {
-  say "fetching nfs-ganesha and tgt" >&2
-  rm -rf "$unpacked.new" "$unpacked"
-  mkdir -p "$unpacked.new/packages"
-  apt-get -qq -y --no-install-recommends --download-only --reinstall -o APT::Sandbox::User=root \
-    -o "Dir::Cache::archives=$unpacked.new/packages" install nfs-ganesha nfs-ganesha-vfs tgt >&2 ||
-    die "nfs-ganesha and tgt cannot be downloaded; run apt-get update"
-  for package in "$unpacked.new"/packages/*.deb; do dpkg -x "$package" "$unpacked.new"; done
-  mv "$unpacked.new" "$unpacked"
-}
-
-mkdir -p "$(cache_dir)"
-exec 9>"$unpacked.lock"
-flock 9
-[ -d "$unpacked" ] || fetch
+fetch_once "$unpacked" extract_native nfs-ganesha nfs-ganesha-vfs tgt
 printf '%s\n' "$unpacked"
