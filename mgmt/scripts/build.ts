@@ -60,13 +60,13 @@ async function strippedNode(): Promise<string> {
   return path
 }
 
-async function executable(main: string, script: string, guard: string): Promise<string> {
+async function executable(main: string, script: string, others: Record<string, string>): Promise<string> {
   const path = join(out, 'limiquantixd')
   const [settings, compiled] = [join(out, 'sea.json'), join(out, 'compiled')]
   const executable = await strippedNode()
   await exec(executable, [join(root, 'mgmt/scripts/compile.ts'), script, compiled], { timeoutMs: 300_000 })
   const options = { main, output: path, executable, disableExperimentalSEAWarning: true, useCodeCache: true }
-  await writeFile(settings, JSON.stringify({ ...options, assets: { script, compiled, guard } }))
+  await writeFile(settings, JSON.stringify({ ...options, assets: { script, compiled, ...others } }))
   await exec(process.execPath, ['--build-sea', settings], { timeoutMs: 300_000 })
   await Promise.all([settings, executable, compiled, main].map(file => rm(file)))
   return path
@@ -79,7 +79,8 @@ const addon = join(dirname(require.resolve('better-sqlite3/package.json')), 'pre
 await copyFile(addon, join(out, 'better_sqlite3.node'))
 const main = await bundle('scripts/executable.main.ts', 'main.cjs', { head: '', foot: '' })
 const guard = await bundle('src/cluster/failover/guard/guard.main.ts', 'guard.cjs', WRAPPER)
-const path = await executable(main, await bundle('src/main.ts', 'limiquantixd.cjs', WRAPPER), guard)
+const backupWorker = await bundle('src/backups/engine/worker/worker.main.ts', 'backup-worker.cjs', WRAPPER)
+const path = await executable(main, await bundle('src/main.ts', 'limiquantixd.cjs', WRAPPER), { guard, backupWorker })
 await writeFile(join(out, 'version'), `${version}\n`)
 const { stdout, stderr } = await exec(path, ['version'])
 const reported = stdout.trim()

@@ -5,5 +5,6 @@ import { launch } from './launcher.ts'
 const scriptOf = (name: string) => Buffer.from(getRawAsset(name)).toString('latin1')
 
 if (process.argv[2] === 'guard') launch(scriptOf('guard'))
+else if (process.argv[2] === 'backup-worker') launch(scriptOf('backupWorker'))
 else if (launch(scriptOf('script'), Buffer.from(getRawAsset('compiled'))).cachedDataRejected === true)
   process.emitWarning('what was compiled before does not fit, and is compiled again')

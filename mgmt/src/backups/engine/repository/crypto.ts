@@ -1,0 +1,79 @@
+import crypto, { createCipheriv, createDecipheriv, createHash, randomBytes, timingSafeEqual } from 'node:crypto'
+import { promisify } from 'node:util'
+import { zstdCompress, zstdDecompressSync } from 'node:zlib'
+import { piecesOf } from '../backends/backend.ts'
+
+/** restic's encryption: a random IV, AES-256-CTR, and Poly1305-AES over the ciphertext. */
+
+/** 64 bytes: the key of AES-256, then `k` and `r` of Poly1305-AES. */
+export type Key = Buffer
+
+const [IV_BYTES, TAG_BYTES] = [16, 16]
+
+interface Mac {
+  update(data: Buffer): Mac
+  final(): Buffer
+}
+/** Newer than Node's type definitions. */
+const { createMac } = crypto as unknown as { createMac(algorithm: 'poly1305', key: Buffer): Mac }
+
+export const sha256 = (parts: Buffer[]): string =>
+  parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest('hex')
+
+function tagOf(key: Key, iv: Buffer, ciphertext: Buffer[]): Buffer {
+  const nonce = createCipheriv('aes-128-ecb', key.subarray(32, 48), null).update(iv)
+  const mac = createMac('poly1305', Buffer.concat([key.subarray(48), nonce]))
+  return ciphertext.reduce((each, part) => each.update(part), mac).final()
+}
+
+/** The IV, any number of pieces of ciphertext, and the tag. */
+export type Sealed = [Buffer, ...Buffer[], Buffer]
+
+export function startSealing(key: Key) {
+  const iv = randomBytes(IV_BYTES)
+  const cipher = createCipheriv('aes-256-ctr', key.subarray(0, 32), iv)
+  const ciphertext: Buffer[] = []
+  return {
+    add: (plain: Buffer) => void ciphertext.push(cipher.update(plain)),
+    finish: (): Sealed => [iv, ...ciphertext, tagOf(key, iv, ciphertext)],
+  }
+}
+
+export function seal(key: Key, plain: Buffer): Sealed {
+  const sealing = startSealing(key)
+  sealing.add(plain)
+  return sealing.finish()
+}
+
+export const asSealed = (bytes: Buffer): Sealed => [
+  bytes.subarray(0, IV_BYTES),
+  bytes.subarray(IV_BYTES, -TAG_BYTES),
+  bytes.subarray(IV_BYTES).subarray(-TAG_BYTES),
+]
+
+/** Authenticates everything, then decrypts a piece at a time. Undefined when the key is wrong or the data damaged. */
+export function unsealPieces(key: Key, [iv, ...ciphertext]: Sealed, pieceBytes?: number) {
+  const tag = ciphertext.pop()
+  if (tag?.length !== TAG_BYTES || !timingSafeEqual(tagOf(key, iv, ciphertext), tag)) return undefined
+  const decipher = createDecipheriv('aes-256-ctr', key.subarray(0, 32), iv)
+  return piecesOf(ciphertext, pieceBytes).map((piece): Buffer => decipher.update(piece))
+}
+
+export function unseal(key: Key, sealed: Sealed): Buffer | undefined {
+  const pieces = unsealPieces(key, sealed, Number.POSITIVE_INFINITY)?.toArray()
+  return pieces?.length === 1 ? pieces[0] : pieces && Buffer.concat(pieces)
+}
+
+const zstd = promisify(zstdCompress)
+
+/** In Node's thread pool, and into one buffer. */
+export const compress = (plain: Buffer): Promise<Buffer> =>
+  zstd(plain, { chunkSize: plain.length + 1024, pledgedSrcSize: plain.length })
+
+/** The content of a blob, if it is what its id says. `plainLength` is 0 for one that is not compressed. */
+export function openBlob(key: Key, id: string, sealed: Sealed, plainLength: number): Buffer | undefined {
+  const stored = unseal(key, sealed)
+  const limits = { chunkSize: plainLength + 64, maxOutputLength: plainLength }
+  const plain = stored !== undefined && plainLength > 0 ? zstdDecompressSync(stored, limits) : stored
+  return plain !== undefined && sha256([plain]) === id ? plain : undefined
+}

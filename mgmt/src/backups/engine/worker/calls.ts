@@ -1,0 +1,21 @@
+import { backup } from './backup.ts'
+import { check, copy, extendObjectLock, forget, prune, repair } from './maintenance.ts'
+import { list, readFiles } from './reading.ts'
+import { init, probe, usage } from './target.ts'
+
+/** What a worker can do for the service. Arguments and results travel as JSON. */
+export const CALLS = {
+  probe,
+  init,
+  usage,
+  list,
+  backup,
+  readFiles,
+  forget,
+  prune,
+  check,
+  repair,
+  copy,
+  extendObjectLock,
+}
+export type Calls = typeof CALLS

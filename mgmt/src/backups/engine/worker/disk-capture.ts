@@ -1,0 +1,150 @@
+import { setImmediate as yieldToEvents } from 'node:timers/promises'
+import { NbdClient } from '../../../system/nbd/client.ts'
+import { ALLOCATION, STATE } from '../../../system/nbd/wire.ts'
+import type { DiskSource } from '../engine.driver.ts'
+import { failure } from '../failure.rules.ts'
+import { inLanes } from '../lanes.ts'
+import type { BlobIndex } from '../repository/blob-index.ts'
+import type { BlobWriter } from '../repository/blob-writer.ts'
+import { chunkBytesFor } from '../repository/snapshot.rules.ts'
+import { ChunkList } from '../repository/tree.ts'
+
+const LANES = 4
+/** Chunks that are planned at a time. Allocation is only asked for where one of them has changed. */
+const WINDOW = 4096
+
+/** What is known about a chunk. `reusable`: unchanged, and the repository still has the parent's. */
+const MARK = { dirty: 1, reusable: 2, allocated: 4 }
+
+interface Capture {
+  index: BlobIndex
+  writer: BlobWriter
+  audit: boolean
+  signal: AbortSignal
+  log(message: string): void
+}
+
+/** Brings the list of a disk up to date: `plan` finds the chunks to read, and `read` stores them. */
+export class DiskCapture implements Disposable {
+  readonly source: DiskSource
+  readonly list: ChunkList
+  /** Whether the changes since the parent are known. */
+  isTracked = false
+  plannedBytes = 0
+  untrackedChunks = 0
+  private readonly capture: Capture
+  private readonly hasParent: boolean
+  private readonly marks: Uint8Array
+  private client: NbdClient | undefined
+
+  /** Takes over the parent's list. */
+  constructor(source: DiskSource, parent: ChunkList | undefined, capture: Capture) {
+    const chunkBytes = chunkBytesFor(source.sizeBytes, parent?.chunkBytes)
+    const usable = parent?.chunkBytes === chunkBytes ? parent : undefined
+    this.source = source
+    this.capture = capture
+    this.hasParent = usable !== undefined
+    this.list = usable?.resized(source.sizeBytes) ?? new ChunkList(source.sizeBytes, chunkBytes)
+    this.marks = new Uint8Array(this.list.count)
+  }
+
+  async plan(): Promise<void> {
+    await this.markDirty()
+    const client = await this.connect(ALLOCATION)
+    for (let first = 0; first < this.list.count; first += WINDOW) {
+      const end = Math.min(first + WINDOW, this.list.count)
+      if (this.isTracked) this.capture.index.inOneRead(() => this.markReusable(first, end))
+      if (!this.outdated(first, end).next().done) await this.markAllocated(client, first, end)
+      for (const chunk of this.outdated(first, end))
+        if (this.is(chunk, MARK.allocated)) this.plannedBytes += this.list.lengthAt(chunk)
+      await yieldToEvents(undefined, { signal: this.capture.signal })
+    }
+  }
+
+  async read(onRead: (bytes: number) => void): Promise<void> {
+    const { list, capture } = this
+    const client = this.client ?? (await this.connect(ALLOCATION))
+    const buffer = Buffer.allocUnsafe(LANES * list.chunkBytes)
+    const zeros = Buffer.alloc(list.chunkBytes)
+    const zeroIds = new Map<number, Promise<string>>()
+    const store = async (chunk: number, lane: number) => {
+      const length = list.lengthAt(chunk)
+      if (this.is(chunk, MARK.allocated)) {
+        const data = buffer.subarray(lane * list.chunkBytes, lane * list.chunkBytes + length)
+        await client.read(chunk * list.chunkBytes, data)
+        onRead(length)
+        if (!data.equals(zeros)) return await capture.writer.addChunk(data)
+      }
+      const id = zeroIds.get(length) ?? capture.writer.addChunk(zeros.subarray(0, length))
+      zeroIds.set(length, id)
+      return await id
+    }
+    await inLanes(this.outdated(0, list.count), LANES, async (chunk, lane) => {
+      const id = await store(chunk, lane)
+      if (this.is(chunk, MARK.reusable) && id !== list.idAt(chunk)) this.untrackedChunks++
+      list.set(chunk, id)
+    })
+    client.close()
+  }
+
+  [Symbol.dispose](): void {
+    this.client?.close()
+  }
+
+  private async connect(context: string): Promise<NbdClient> {
+    const { socket, exportName, name, sizeBytes } = this.source
+    this.client?.close()
+    this.client = await NbdClient.open(socket, exportName, context, this.capture.signal)
+    if (this.client.sizeBytes !== sizeBytes)
+      throw failure('source', `${name} has ${this.client.sizeBytes} bytes instead of ${sizeBytes}`)
+    return this.client
+  }
+
+  private is(chunk: number, mark: number): boolean {
+    return ((this.marks[chunk] ?? 0) & mark) !== 0
+  }
+
+  private mark(first: number, end: number, mark: number): void {
+    for (let chunk = first; chunk < end; chunk++) this.marks[chunk] = (this.marks[chunk] ?? 0) | mark
+  }
+
+  private *outdated(first: number, end: number): Generator<number> {
+    for (let chunk = first; chunk < end; chunk++) if (this.capture.audit || !this.is(chunk, MARK.reusable)) yield chunk
+  }
+
+  private async markExtents(client: NbdClient, first: number, end: number, markOf: (flags: number) => number) {
+    const { chunkBytes, sizeBytes } = this.list
+    for await (const { offset, length, flags } of client.extents(
+      first * chunkBytes,
+      Math.min(end * chunkBytes, sizeBytes),
+    ))
+      this.mark(Math.floor(offset / chunkBytes), Math.ceil((offset + length) / chunkBytes), markOf(flags))
+  }
+
+  private async markDirty(): Promise<void> {
+    const { bitmap, name } = this.source
+    if (!this.hasParent || bitmap === undefined) return
+    const client = await this.connect(`qemu:dirty-bitmap:${bitmap}`)
+    if (!client.hasContext) return this.capture.log(`The changes of ${name} are not known, so all of it is read.`)
+    await this.markExtents(client, 0, this.list.count, flags => (flags & STATE.dirty ? MARK.dirty : 0))
+    this.isTracked = true
+  }
+
+  private markReusable(first: number, end: number): void {
+    let found = ''
+    for (let chunk = first; chunk < end; chunk++) {
+      const id = this.list.idAt(chunk)
+      if (this.is(chunk, MARK.dirty) || (id !== found && !this.capture.index.hasChunk(id))) continue
+      found = id
+      this.mark(chunk, chunk + 1, MARK.reusable)
+    }
+  }
+
+  private async markAllocated(client: NbdClient, first: number, end: number): Promise<void> {
+    if (!client.hasContext) return this.mark(first, end, MARK.allocated)
+    // Twice: QEMU looks at the scratch file and then at the live disk, where the guest may have discarded the block in
+    // between. By the second time, that block is in the scratch file.
+    for (let pass = 0; pass < 2; pass++)
+      await this.markExtents(client, first, end, flags => (flags & STATE.zero ? 0 : MARK.allocated))
+  }
+}
