@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fetchIpmiSimulator } from '../../lib/ipmi-server.ts'
+import { fetchS3Server } from '../../lib/s3-server.ts'
 import { buildGuest } from '../../system/guest-images.ts'
 import { setup as buildGuests } from '../../system/setup.ts'
 import { prepareRoot } from './root.ts'
@@ -25,6 +26,7 @@ export async function setup(): Promise<() => void> {
   await prepareRoot()
   buildGuests()
   fetchIpmiSimulator()
+  await fetchS3Server()
   await buildGuest('cloud')
   return removeEndedGroups
 }
