@@ -1,0 +1,103 @@
+import { expect } from 'vitest'
+import type { Backup } from '../../mgmt/src/backups/catalog/backup.schema.ts'
+import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
+import type { VmRestore } from '../../mgmt/src/vms/backup/restore.schema.ts'
+import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import { taskDone } from '../lib/tasks.ts'
+import { until } from '../lib/wait.ts'
+import type { StageContext } from './context.ts'
+
+const PASSPHRASE = 'passphrase-of-the-vm-backups'
+export type Accepted = { taskId: string; resourceId: string }
+
+/** Backups of VMs on one target, through the API; and what restic and libvirt say about them. */
+export class BackupRequests {
+  readonly context: StageContext
+  private targetId = ''
+  /** A pattern of the shell. */
+  private repository = ''
+
+  constructor(context: StageContext) {
+    this.context = context
+  }
+
+  post(path: string, body?: object): Promise<Accepted> {
+    return this.context.api.post<Accepted>(`/api/v1${path}`, body)
+  }
+
+  /** Waits for a task. */
+  async done(request: Accepted | Promise<Accepted>): Promise<{ id: string; log: string }> {
+    const accepted = await request
+    const { log } = await taskDone(this.context.api, accepted, this.context.taskMs)
+    return { id: accepted.resourceId, log: log.map(({ message }) => message).join('\n') }
+  }
+
+  async localPoolId(): Promise<string> {
+    const { items } = await this.context.api.get<{ items: Pool[] }>('/api/v1/pools')
+    return items.find(({ name }) => name === 'local')?.id ?? expect.fail('there is no local pool')
+  }
+
+  /** On an NFS export, or without one in local storage. */
+  async addTarget(nfs?: object, { existing = false } = {}): Promise<void> {
+    const location = nfs ?? { type: 'pool', poolId: await this.localPoolId() }
+    const target = { name: 'of-vms', passphrase: PASSPHRASE, location, existing }
+    this.targetId = (await this.done(this.post('/backup-targets', target))).id
+    this.repository = nfs ? '/run/limiquantix-pools/backup-*/limiquantix-backups' : '/srv/local/backups'
+  }
+
+  async removeTarget(): Promise<void> {
+    await this.context.api.change('DELETE', `/api/v1/backup-targets/${this.targetId}`)
+  }
+
+  /** Newest first. */
+  async list(vmId: string): Promise<Backup[]> {
+    const query = `vmId=${vmId}&backupTargetId=${this.targetId}`
+    return (await this.context.api.get<{ items: Backup[] }>(`/api/v1/backups?${query}`)).items
+  }
+
+  startBackup(vmId: string): Promise<Accepted> {
+    return this.post(`/vms/${vmId}/actions/back-up`, { backupTargetId: this.targetId })
+  }
+
+  /** `read` says for each disk whether `all` or `the changed` blocks were read. */
+  async backUp(vmId: string, meanwhile?: () => Promise<void>): Promise<Backup & { read: string }> {
+    const known = new Set((await this.list(vmId)).map(({ id }) => id))
+    const accepted = await this.startBackup(vmId)
+    await meanwhile?.()
+    const { log } = await this.done(accepted)
+    const backup = await until('it is listed', async () => (await this.list(vmId)).find(({ id }) => !known.has(id)))
+    return { ...backup, read: [...log.matchAll(/^Reading (.*) blocks of/gm)].map(([, which]) => which).join(', ') }
+  }
+
+  pathOf({ id }: Pick<Backup, 'id'>): string {
+    return `/backup-targets/${this.targetId}/backups/${id}`
+  }
+
+  startRestore(backup: Backup, wanted: Partial<VmRestore>): Promise<Accepted> {
+    return this.post(`${this.pathOf(backup)}/actions/restore`, wanted)
+  }
+
+  async restore(backup: Backup, wanted: Partial<VmRestore> = {}): Promise<Vm> {
+    return await this.vm((await this.done(this.startRestore(backup, wanted))).id)
+  }
+
+  vm(id: string): Promise<Vm> {
+    return this.context.api.get<Vm>(`/api/v1/vms/${id}`)
+  }
+
+  async removeVm(id: string): Promise<void> {
+    if (['running', 'paused'].includes((await this.vm(id)).state.power)) await this.context.act(id, 'stop')
+    await this.context.deleteVm(id)
+  }
+
+  restic(args: string): Promise<string> {
+    const restic = `RESTIC_PASSWORD=${PASSPHRASE} restic --no-cache --no-lock -q -r ${this.repository}`
+    return this.context.run(`${restic} ${args}`, this.context.taskMs)
+  }
+
+  /** Sockets, scratch files and exports. */
+  leftovers(): Promise<string> {
+    const places = '/run/limiquantix/backup /run/limiquantix/backup-exports /srv/local/backup-scratch'
+    return this.context.run(`find ${places} -mindepth 1 2>/dev/null || true`)
+  }
+}
