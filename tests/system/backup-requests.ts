@@ -95,6 +95,18 @@ export class BackupRequests {
     return this.context.run(`${restic} ${args}`, this.context.taskMs)
   }
 
+  /** Overwrites the beginning of a blob in the repository, until the result is disposed of. */
+  async damage(blobId: string): Promise<AsyncDisposable> {
+    const found = await this.restic(`find --show-pack-id --blob ${blobId}`)
+    const [, id = ''] = /pack (\w{64})/.exec(found) ?? []
+    const offset = /offset (\d+)/.exec(found)?.[1]
+    const pack = await this.context.run(`ls ${this.repository}/data/*/${id}`)
+    await this.context.run(
+      `cp ${pack} /run/pack && dd if=/dev/zero of=${pack} bs=1 seek=${offset} count=16 conv=notrunc`,
+    )
+    return { [Symbol.asyncDispose]: async () => void (await this.context.run(`cat /run/pack >${pack}`)) }
+  }
+
   /** Sockets, scratch files and exports. */
   leftovers(): Promise<string> {
     const places = '/run/limiquantix/backup /run/limiquantix/backup-exports /srv/local/backup-scratch'

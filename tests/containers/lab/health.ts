@@ -15,6 +15,8 @@ const ORDINARY = [
   /^libvirtd: .*(Missing monitor reply object|End of file from qemu monitor|domain is no longer running)/,
   // A VM ends, and libvirt notices that at the socket of its agent first.
   /^libvirtd: .*(End of file from agent socket|Unable to (read from|write to) agent)/,
+  // At the end of a backup, libvirt stops the NBD server once for each disk.
+  /^libvirtd: .*'nbd-server-stop': NBD server not running/,
   // A regular check meets the shutdown of the host, during which systemd starts nothing.
   /^limiquantixd: .*Transaction for \S+ is destructive/s,
 ]

@@ -1,8 +1,11 @@
+import { hash } from 'node:crypto'
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { until } from '../../lib/wait.ts'
 import type { BackupRequests } from '../backup-requests.ts'
 import { expectDisks, ModelledVm } from '../modelled-vm.ts'
+
+const CHUNK = 256 * 1024
 
 /** Of the UEFI variables and the state of the TPM. */
 const firmwareFiles = ({ id }: Pick<Vm, 'id'>) =>
@@ -33,6 +36,17 @@ export function backupRestoreStage(
       firmware = await firmwareOf(backups, original)
       backup = await vm.backUp()
       await vm.power(false)
+    })
+
+    it('changes nothing when the backup is damaged', async () => {
+      const before = await context.poolFiles()
+      const chunk = hash('sha256', backup.content[1]?.subarray(CHUNK, 2 * CHUNK) ?? '')
+      await using _ = await backups.damage(chunk)
+      await expect(backups.restore(backup, { replaceVmId: vm.id })).rejects.toThrow(
+        'Disk 2 of the backup cannot be read',
+      )
+      expect((await backups.vm(vm.id)).config).toEqual(original.config)
+      expect(await context.poolFiles()).toEqual(before)
     })
 
     it('replaces one disk', async () => {

@@ -1,20 +1,31 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { failureOf } from '../../../backups/engine/failure.rules.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { BackupContext } from '../backup.context.ts'
 import type { BackupRef } from '../backup.port.ts'
 
 /** An export is named like the AppArmor profile of the VM that it is for, which may open no other. */
 const PREFIX = 'libvirt-'
+const BUSY_MS = 15_000
 
 /** Serves the disks of a backup for a VM, and returns the NBD socket. */
 export async function startExport(
   context: BackupContext,
   vmId: string,
   { targetId, backupId }: BackupRef,
-  { signal }: Pick<TaskContext, 'signal'>,
+  { signal, log }: Pick<TaskContext, 'signal' | 'log'>,
 ): Promise<string> {
   const repositories = context.repositories()
   const { repository } = await repositories.open(targetId)
-  return await repositories.engine.startExport(repository, { id: PREFIX + vmId, backupId }, { signal })
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await repositories.engine.startExport(repository, { id: PREFIX + vmId, backupId }, { signal })
+    } catch (error) {
+      if (failureOf(error) !== 'busy') throw error
+      if (attempt === 1) log('Waiting for the verification or cleanup of the target. Cancel that task to continue now.')
+      await delay(BUSY_MS, undefined, { signal })
+    }
+  }
 }
 
 export async function stopExport(context: BackupContext, vmId: string): Promise<void> {
@@ -25,7 +36,7 @@ export async function withExport<T>(
   context: BackupContext,
   vmId: string,
   backup: BackupRef,
-  task: Pick<TaskContext, 'signal'>,
+  task: Pick<TaskContext, 'signal' | 'log'>,
   use: (socket: string) => Promise<T>,
 ): Promise<T> {
   // One that was left would serve another backup.

@@ -75,8 +75,9 @@ async function pullAll(context: BackupContext, vm: StoredVm, backup: BackupRef, 
     } catch (error) {
       task.signal.throwIfAborted()
       if (messageOf(error) !== reason) task.log(`The copy was interrupted, and will continue. ${messageOf(error)}`)
+      // The first time, the guest may merely have shut down.
+      if (reason !== '') await delay(RETRY_MS, undefined, { signal: task.signal })
       reason = messageOf(error)
-      await delay(RETRY_MS, undefined, { signal: task.signal })
     }
   }
 }

@@ -1,3 +1,4 @@
+import { ApiError } from '../../../core/api/errors.ts'
 import { newId } from '../../../core/lib/id.ts'
 import { withFreeName } from '../../../core/store/own.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
@@ -5,7 +6,7 @@ import type { Provisioning } from '../../../storage/volumes/provisioning.schema.
 import type { VmDisk } from '../../devices/device-config.schema.ts'
 import { volumeName } from '../../lifecycle/vm.plan.ts'
 import type { StoredVm } from '../../vm.store.ts'
-import { type BackupContext, diskName } from '../backup.context.ts'
+import { type BackupContext, diskName, messageOf } from '../backup.context.ts'
 import { type Manifest, volumeIn } from '../contents.ts'
 import type { VmRestore } from '../restore.schema.ts'
 import { chosenDisks, passes } from './settings.ts'
@@ -79,6 +80,11 @@ export async function createVolumes(
     if (nbdUri) task.log(`Restoring disk ${number}`)
     await withFreeName(volumeName(vm.name, number), disk.volumeId, name =>
       tools.storage.createVolume({ ...volume, id: disk.volumeId, name, owner, imageId: null, nbdUri }, part),
-    )
+    ).catch(cause => {
+      // qemu-img learns no more than that from an NBD server.
+      if (task.signal.aborted || !/error while reading/.test(messageOf(cause))) throw cause
+      const message = `Disk ${number} of the backup cannot be read. Check that the target responds, then verify it.`
+      throw new ApiError('verification_failed', message, { cause })
+    })
   })
 }
