@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../core/api/common.schema.ts'
 import { defineCollection, defineKind, defineRecord, type Resource } from '../core/kinds/declarations.ts'
+import { BackupBootTest } from './catalog/backup.schema.ts'
 import { BackupJobConfig } from './jobs/job.schema.ts'
 import { BackupAccess, BackupName, BackupUsage, targetSettings } from './targets/target.schema.ts'
 
@@ -70,6 +71,16 @@ export const statusRecord = defineRecord({
   key: 'settings/backup-status-',
   schema: TargetStatus,
   scope: { follows: 'backup-targets' },
+})
+
+const BootTest = z.strictObject({ targetId: Id, vmId: Id, backupId: z.string(), hostId: Id, result: BackupBootTest })
+export type StoredBootTest = z.infer<typeof BootTest>
+
+/** Its id is that of the target, followed by that of the VM. */
+export const bootTestRecord = defineRecord({
+  key: 'settings/backup-boot-test-',
+  schema: BootTest,
+  scope: { follows: ({ targetId }: StoredBootTest) => ({ kind: 'backup-targets', id: targetId }) },
 })
 
 const Attempt = z.strictObject({

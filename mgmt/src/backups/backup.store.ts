@@ -6,7 +6,16 @@ import { joinWrites, transact } from '../core/kinds/transaction.ts'
 import { poolKind } from '../storage/storage.kind.ts'
 import { folderKind } from '../vms/folders/folder.kind.ts'
 import { vmKind } from '../vms/vm.kind.ts'
-import { type Attempt, attemptsRecord, jobKind, statusRecord, type TargetStatus, targetKind } from './backup.kind.ts'
+import {
+  type Attempt,
+  attemptsRecord,
+  bootTestRecord,
+  jobKind,
+  type StoredBootTest,
+  statusRecord,
+  type TargetStatus,
+  targetKind,
+} from './backup.kind.ts'
 import type { Inventory } from './jobs/job.rules.ts'
 
 export type BackupStore = ReturnType<typeof backupStore>
@@ -17,6 +26,7 @@ export function backupStore(core: Core) {
   const jobs = readKind(store, jobKind)
   const vms = readKind(store, vmKind)
   const statuses = openRecords(store, statusRecord)
+  const bootTests = openRecords(store, bootTestRecord)
   const attempts = openRecords(store, attemptsRecord)
 
   /** Never rejects: a backup that is in its repository has succeeded, even if the cluster has just lost quorum. */
@@ -58,6 +68,12 @@ export function backupStore(core: Core) {
       events.resource('backup-jobs', change.id, 'updated')
     },
 
+    bootTests: async () => (await bootTests.listReadable()).map(({ value }) => value),
+    async noteBootTest(test: StoredBootTest): Promise<void> {
+      await note(bootTests, `${test.targetId}-${test.vmId}`, () => test)
+      events.resource('backups', test.targetId, 'updated')
+    },
+
     inventory: async (): Promise<Inventory> => ({
       vms: (await vms.list()).filter(({ phase }) => phase === 'ready'),
       folders: (await readKind(store, folderKind).list()).map(({ id, name, config }) => ({ id, name, ...config })),
@@ -69,6 +85,8 @@ export function backupStore(core: Core) {
       const hasJobs = (await jobs.ids()).length > 0
       for (const id of await attempts.ids()) if (!hasJobs || !(await vms.has(id))) await attempts.delete(id)
       for (const id of await statuses.ids()) if (!(await targets.has(id))) await statuses.delete(id)
+      for (const { id, value } of await bootTests.listReadable())
+        if (!(await targets.has(value.targetId))) await bootTests.delete(id)
     },
   }
 }

@@ -1,7 +1,11 @@
+import { join } from 'node:path'
 import type { Problem } from '../alerts/problems.rules.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import type { BackupContext } from './backup.context.ts'
 import { type BackupStore, backupStore } from './backup.store.ts'
+import { bootTestRoutes } from './boot-tests/boot-test.routes.ts'
+import { createBootTestService } from './boot-tests/boot-test.service.ts'
+import { screenshotsIn } from './boot-tests/screenshots.ts'
 import { backupRoutes } from './catalog/backup.routes.ts'
 import { createBackupService } from './catalog/backup.service.ts'
 import { createCatalog } from './catalog/catalog.ts'
@@ -11,6 +15,8 @@ import { createJobService } from './jobs/job.service.ts'
 import { jobProblems, targetProblems } from './problems.rules.ts'
 import type { RepositoryPort } from './repository.port.ts'
 import { createScheduler } from './scheduler.ts'
+import { settingsRoutes } from './settings/settings.routes.ts'
+import { createSettingsService } from './settings/settings.service.ts'
 import { createMaintenanceService } from './targets/maintenance.service.ts'
 import { createLinuxMounts } from './targets/mount.driver.linux.ts'
 import { createSimMounts } from './targets/mount.driver.sim.ts'
@@ -35,7 +41,7 @@ async function problemsIn(store: BackupStore): Promise<Problem[]> {
 }
 
 export function backupsFeature(featureContext: FeatureContext, ports: Ports): Feature<Backups> {
-  const { core, sim } = featureContext
+  const { core, config, sim } = featureContext
   const stopping = new AbortController()
   const closing = stopping.signal
   const store = backupStore(core)
@@ -46,13 +52,15 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
   const targets = createTargetService(context)
   const catalog = createCatalog(context)
   const backups = createBackupService(context, targets, catalog)
-  const maintenance = createMaintenanceService(context, targets, catalog)
-  const jobs = createJobService(context, { targets, catalog, backups })
-  const scheduler = createScheduler(context, { jobs, targets, maintenance, catalog })
+  const settings = createSettingsService(context)
+  const maintenance = createMaintenanceService(context, targets, catalog, settings)
+  const bootTests = createBootTestService(context, screenshotsIn(join(config.poolDir, 'boot-tests')))
+  const jobs = createJobService(context, { targets, catalog, backups, bootTests, settings })
+  const scheduler = createScheduler(context, { jobs, targets, maintenance, catalog, bootTests })
 
   const open: RepositoryPort['open'] = async targetId => {
-    const { config } = await targets.require(targetId)
-    return { repository: await repositories.open(config), repositoryId: config.repositoryId }
+    const target = await targets.require(targetId)
+    return { repository: await repositories.open(target.config), repositoryId: target.config.repositoryId }
   }
   const close = async () => {
     stopping.abort()
@@ -60,7 +68,13 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
   }
   return {
     service: { engine, open, problems: () => problemsIn(store), tick: scheduler.tick },
-    routes: [targetRoutes(targets, maintenance), jobRoutes(jobs), backupRoutes(backups, targets)],
+    routes: [
+      targetRoutes(targets, maintenance),
+      jobRoutes(jobs),
+      settingsRoutes(settings, targets),
+      backupRoutes(backups, targets),
+      bootTestRoutes(bootTests, backups, targets),
+    ],
     background: { backups: { start: scheduler.start, close } },
     supportData: {
       'backup-targets': targets.list,

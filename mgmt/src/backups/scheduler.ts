@@ -3,6 +3,7 @@ import { inTurns } from '../core/lib/in-turn.ts'
 import { dueAround } from '../core/lib/schedule.rules.ts'
 import { type BackupContext, BY_SCHEDULE } from './backup.context.ts'
 import type { StoredTarget } from './backup.kind.ts'
+import type { BootTestService } from './boot-tests/boot-test.service.ts'
 import type { Catalog } from './catalog/catalog.ts'
 import { dueMembers, latest } from './jobs/job.rules.ts'
 import type { JobService } from './jobs/job.service.ts'
@@ -17,13 +18,14 @@ interface Parts {
   targets: TargetService
   maintenance: MaintenanceService
   catalog: Catalog
+  bootTests: BootTestService
 }
 
 /**
  * Starts what is due. Each host backs up its own VMs, and the first host that reaches a target maintains it. Should two
  * hosts both take themselves for the first, the lock of the repository keeps them apart.
  */
-export function createScheduler(context: BackupContext, { jobs, targets, maintenance, catalog }: Parts) {
+export function createScheduler(context: BackupContext, { jobs, targets, maintenance, catalog, bootTests }: Parts) {
   const { core, store, ports, repositories, closing } = context
   const measuredAt = new Map<string, number>()
   const targetIds = new Set<string>()
@@ -34,11 +36,19 @@ export function createScheduler(context: BackupContext, { jobs, targets, mainten
     if (!closing.aborted) core.log.warn({ err: error }, 'scheduled backup work was not started')
   }
 
+  /** The due times that this host has acted on. A store that refuses writes must not cause a new run at each tick. */
+  const turns = new Map<string, number>()
+  const isNewTurn = (key: string, dueAt: number) => {
+    const isNew = turns.get(key) !== dueAt
+    turns.set(key, dueAt)
+    return isNew
+  }
+
   const lookAfter = async (target: StoredTarget, now: number) => {
     const { id, config, createdAt } = target
     const { maintainedAt, accessError } = await store.statusOf(id)
     const { last } = dueAround({ every: 'day', weekdays: [], ...config.maintenance }, now)
-    if (!config.readOnly && latest([maintainedAt, createdAt], now) < last) {
+    if (!config.readOnly && latest([maintainedAt, createdAt], now) < last && isNewTurn(id, last)) {
       await maintenance.maintain(target, BY_SCHEDULE)
       return await store.removeOrphans()
     }
@@ -57,7 +67,10 @@ export function createScheduler(context: BackupContext, { jobs, targets, mainten
     const idleJobs = (await store.jobs.list()).filter(isIdle)
     const inventory = await store.inventory()
     for (const job of idleJobs) {
-      const vms = dueMembers(job, inventory, Date.now()).flatMap(({ vm }) => (core.owns(vm) ? [vm] : []))
+      const now = Date.now()
+      const { last } = dueAround(job.config.schedule, now)
+      const due = dueMembers(job, inventory, now).map(({ vm }) => vm)
+      const vms = due.filter(vm => core.owns(vm) && isNewTurn(`${job.id} ${vm.id}`, last))
       if (vms.length > 0) await jobs.start(job, vms, BY_SCHEDULE).catch(warn)
     }
     const able = cluster.members.filter(member => member.status === 'online' && runsVms(member))
@@ -76,6 +89,7 @@ export function createScheduler(context: BackupContext, { jobs, targets, mainten
       targetIds.delete(id)
       measuredAt.delete(id)
       catalog.forget(id)
+      bootTests.forget(id).catch(error => core.log.warn({ err: error }, 'screenshots cannot be deleted'))
     } else targetIds.add(id)
     if (targetIds.size > 0) timer ??= setInterval(() => tick().catch(warn), TICK_MS).unref()
     else stop()

@@ -205,6 +205,15 @@ export type AutomaticUnlock = {
   enabled: boolean
 }
 
+export type BackedUpSettings = {
+  hosts: Array<{
+    name: string
+    time: string
+    /** by topic; the format depends on the version */
+    settings: Record<string, unknown>
+  }>
+}
+
 export type BackedUpVm = {
   /** Resource identifier (UUID) */
   id: string
@@ -247,9 +256,24 @@ export type Backup = {
   sizeBytes: number
   /** what it added to the repository */
   addedBytes: number
+  /** only the last one of each VM and target is kept */
+  bootTest?: BackupBootTest | undefined
 }
 
 export type BackupAccess = S3BackupAccess | NfsBackupLocationInput | PoolBackupLocation
+
+export type BackupBootTest = {
+  /** passed: the guest agent responded; unconfirmed: the VM kept running, but has no agent */
+  status: 'passed' | 'unconfirmed' | 'failed'
+  message: string
+  at: string
+  hasScreenshot: boolean
+}
+
+export type BackupBootTestStart = {
+  /** how long to wait for the guest */
+  timeoutSeconds?: number | undefined
+}
 
 export type BackupCoverage = {
   /** Resource identifier (UUID) */
@@ -296,6 +320,8 @@ export type BackupDetails = {
   sizeBytes: number
   /** what it added to the repository */
   addedBytes: number
+  /** only the last one of each VM and target is kept */
+  bootTest?: BackupBootTest | undefined
   vm: BackedUpVm
 }
 
@@ -338,8 +364,12 @@ export type BackupJobConfig = {
   retention: BackupRetention
   /** freezes the file systems of guests whose agent responds */
   quiesce: boolean
+  /** each host that takes part also stores a report of its settings */
+  includeSettings: boolean
   /** limit for each host */
   bandwidthMiBps: number | null
+  /** a new backup of each running VM gets a boot test at this interval */
+  bootTestDays: number | null
   /** a second target, to which each run copies its backups */
   copyBackupTargetId: string | null
   /** on the second target; null for the same */
@@ -364,8 +394,12 @@ export type BackupJobCreate = {
   retention?: BackupRetentionInput | undefined
   /** freezes the file systems of guests whose agent responds */
   quiesce?: boolean | undefined
+  /** each host that takes part also stores a report of its settings */
+  includeSettings?: boolean | undefined
   /** limit for each host */
   bandwidthMiBps?: number | null | undefined
+  /** a new backup of each running VM gets a boot test at this interval */
+  bootTestDays?: number | null | undefined
   /** a second target, to which each run copies its backups */
   copyBackupTargetId?: string | null | undefined
   /** on the second target; null for the same */
@@ -395,8 +429,12 @@ export type BackupJobUpdate = {
   retention?: BackupRetentionInput | undefined
   /** freezes the file systems of guests whose agent responds */
   quiesce?: boolean | undefined
+  /** each host that takes part also stores a report of its settings */
+  includeSettings?: boolean | undefined
   /** limit for each host */
   bandwidthMiBps?: number | null | undefined
+  /** a new backup of each running VM gets a boot test at this interval */
+  bootTestDays?: number | null | undefined
   /** a second target, to which each run copies its backups */
   copyBackupTargetId?: string | null | undefined
   /** on the second target; null for the same */
@@ -4557,6 +4595,23 @@ export interface Operations {
       }
       response: BackupDetails
     }
+    '/backup-targets/{id}/backups/{backupId}/screenshot': {
+      request: {
+        params: {
+          id: string
+          backupId: string
+        }
+      }
+      response: Blob
+    }
+    '/backup-targets/{id}/settings': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: BackedUpSettings
+    }
     '/backups': {
       request: {
         query?: {
@@ -5493,6 +5548,20 @@ export interface Operations {
         params: {
           id: string
         }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/backup-targets/{id}/backups/{backupId}/actions/boot-test': {
+      request: {
+        params: {
+          id: string
+          backupId: string
+        }
+        query?: {
+          hostId?: string | undefined
+        }
+        body: BackupBootTestStart
         idempotencyKey?: string
       }
       response: TaskAccepted

@@ -18,8 +18,8 @@ import {
 } from './backup.schema.ts'
 import type { BackupService } from './backup.service.ts'
 
-const one = '/backup-targets/:id/backups/:backupId'
-const refOf = ({ id, backupId }: { id: string; backupId: string }) => ({ targetId: id, backupId })
+export const BACKUP_PATH = '/backup-targets/:id/backups/:backupId'
+export const refOf = ({ id, backupId }: { id: string; backupId: string }) => ({ targetId: id, backupId })
 const byTime = ({ time, backupTargetId, id }: Backup) => `${time} ${backupTargetId} ${id}`
 
 export function backupRoutes(backups: BackupService, targets: TargetService): Routes {
@@ -68,7 +68,7 @@ export function backupRoutes(backups: BackupService, targets: TargetService): Ro
     )
 
     api.get(
-      one,
+      BACKUP_PATH,
       {
         schema: {
           operationId: 'getBackup',
@@ -83,7 +83,7 @@ export function backupRoutes(backups: BackupService, targets: TargetService): Ro
     )
 
     api.post(
-      `${one}/actions/restore`,
+      `${BACKUP_PATH}/actions/restore`,
       {
         schema: {
           operationId: 'restoreBackup',

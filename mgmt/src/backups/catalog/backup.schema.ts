@@ -8,6 +8,19 @@ const BackupId = z
   .regex(/^[0-9a-f]{64}$/, 'use the 64 digits of the id')
   .meta({ description: 'id of the restic snapshot' })
 
+export const BackupBootTest = z.strictObject({
+  status: z.enum(['passed', 'unconfirmed', 'failed']).meta({
+    description: 'passed: the guest agent responded; unconfirmed: the VM kept running, but has no agent',
+  }),
+  message: z.string(),
+  at: Timestamp,
+  hasScreenshot: z.boolean(),
+})
+
+export const BackupBootTestStart = z.strictObject({
+  timeoutSeconds: z.number().int().min(1).max(3600).optional().meta({ description: 'how long to wait for the guest' }),
+})
+
 export const Backup = z.strictObject({
   id: BackupId,
   backupTargetId: Id,
@@ -18,6 +31,7 @@ export const Backup = z.strictObject({
   consistency: z.enum(['offline', 'quiesced', 'crash']),
   sizeBytes: z.number().meta({ description: 'of its disks' }),
   addedBytes: z.number().meta({ description: 'what it added to the repository' }),
+  bootTest: BackupBootTest.optional().meta({ description: 'only the last one of each VM and target is kept' }),
 })
 export type Backup = z.infer<typeof Backup>
 

@@ -7,7 +7,7 @@ import { failure } from '../engine/failure.rules.ts'
 import { within } from '../patience.ts'
 import { requireWritable } from '../targets/target.rules.ts'
 import type { TargetService } from '../targets/target.service.ts'
-import type { VmBackUp } from './backup.schema.ts'
+import type { Backup, VmBackUp } from './backup.schema.ts'
 import type { Catalog } from './catalog.ts'
 import { coverageOf } from './coverage.rules.ts'
 
@@ -39,8 +39,20 @@ export function createBackupService(context: BackupContext, targets: TargetServi
     return { task: started.task, result }
   }
 
+  const find = async (ref: BackupRef) => {
+    const backup = (await catalog.of(await targets.require(ref.targetId))).find(({ id }) => id === ref.backupId)
+    if (backup === undefined) throw failure('no_backup')
+    return backup
+  }
+
+  const addingBootTests = async () => {
+    const results = new Map((await store.bootTests()).map(({ backupId, result }) => [backupId, result]))
+    return (backup: Backup): Backup => ({ ...backup, bootTest: results.get(backup.id) })
+  }
+
   return {
     take,
+    require: find,
 
     async backUpNow(vmId: string, { backupTargetId, quiesce }: VmBackUp, by: Requestor) {
       const target = await targets.require(backupTargetId)
@@ -56,7 +68,7 @@ export function createBackupService(context: BackupContext, targets: TargetServi
         backupTargetId === undefined
           ? await catalog.all()
           : { backups: await catalog.of(await targets.require(backupTargetId)), problems: [] }
-      const ofVm = backups.filter(each => vmId === undefined || each.vmId === vmId)
+      const ofVm = backups.filter(each => vmId === undefined || each.vmId === vmId).map(await addingBootTests())
       return { backups: ofVm.filter(each => backupJobId === undefined || each.backupJobId === backupJobId), problems }
     },
 
@@ -67,8 +79,7 @@ export function createBackupService(context: BackupContext, targets: TargetServi
     },
 
     async describe(ref: BackupRef) {
-      const backup = (await catalog.of(await targets.require(ref.targetId))).find(({ id }) => id === ref.backupId)
-      if (backup === undefined) throw failure('no_backup')
+      const backup = (await addingBootTests())(await find(ref))
       return {
         ...backup,
         vm: await within(DESCRIBE_MS, closing, ({ signal }) => ports.vmBackups.describe(ref, signal)),

@@ -59,6 +59,12 @@ export function overdueMembers(job: StoredJob, inventory: Inventory, now: number
   )
 }
 
+/** A failed test is repeated with each backup. Half a day of slack keeps a daily test from slipping to every other day. */
+export function isBootTestDue({ config }: StoredJob, last: { status: string; at: string } | undefined, now: number) {
+  if (config.bootTestDays === null) return false
+  return last?.status === 'failed' || now - latest([last?.at], now) > (config.bootTestDays - 0.5) * 86_400_000
+}
+
 export function jobView(job: StoredJob, inventory: Inventory, now: number): BackupJob {
   const { id, name, config, createdAt, updatedAt } = job
   const members = membersOf(job, inventory)

@@ -5,18 +5,22 @@ import { formatSize } from '../../core/lib/size.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { Attempt, StoredJob } from '../backup.kind.ts'
+import type { BootTestService } from '../boot-tests/boot-test.service.ts'
 import type { BackupService } from '../catalog/backup.service.ts'
 import type { Catalog } from '../catalog/catalog.ts'
 import { failureOf } from '../engine/failure.rules.ts'
 import { backOff, PATIENCE_MS, whenUnlocked } from '../patience.ts'
+import type { SettingsService } from '../settings/settings.service.ts'
 import type { TargetService } from '../targets/target.service.ts'
-import type { InventoryVm } from './job.rules.ts'
+import { type InventoryVm, isBootTestDue } from './job.rules.ts'
 import { missingCopies } from './retention.rules.ts'
 
 export interface RunParts {
   targets: TargetService
   catalog: Catalog
   backups: BackupService
+  bootTests: BootTestService
+  settings: SettingsService
 }
 
 const isLocked = (error: unknown) => error instanceof ApiError && error.code === 'locked'
@@ -24,7 +28,7 @@ const isLocked = (error: unknown) => error instanceof ApiError && error.code ===
 /** Backs up VMs of this host, one after another, each in a task of its own. One that fails does not stop the others. */
 export async function runJob(
   context: BackupContext,
-  { targets, catalog, backups }: RunParts,
+  { targets, catalog, backups, bootTests, settings }: RunParts,
   { job, vms, by }: { job: StoredJob; vms: readonly InventoryVm[]; by: Requestor },
   task: TaskContext,
 ): Promise<void> {
@@ -35,6 +39,8 @@ export async function runJob(
   // A busy VM must not cost the others their next run.
   const patientUntil = Math.min(Date.now() + PATIENCE_MS, dueAround(schedule, Date.now()).next)
   const waiting = new Set(vms)
+  /** The new backups of VMs that were running. */
+  const bootable = new Map<InventoryVm, string>()
   const failures = new Map<InventoryVm, string>()
 
   const note = ({ id }: InventoryVm, result: Partial<Attempt>) =>
@@ -45,17 +51,33 @@ export async function runJob(
     await note(vm, { error })
   }
 
+  /** For a step that concerns all VMs. Those that have failed already keep their own reason. */
+  const failOthers = async (what: string, error: unknown) => {
+    task.signal.throwIfAborted()
+    const message = `${what} ${messageOf(context, error)}`
+    for (const vm of vms) if (!failures.has(vm)) await fail(vm, message)
+  }
+
+  /** Waits for a task that this one has started, and passes a cancellation on to it. */
+  const follow = <T>(started: { task: { id: string }; result: Promise<T> }): Promise<T> => {
+    const cancel = () => {
+      try {
+        if (task.signal.reason === CANCELLED) core.tasks.cancel(started.task.id)
+      } catch {
+        // It has just ended.
+      }
+    }
+    cancel()
+    task.signal.addEventListener('abort', cancel)
+    return started.result.finally(() => task.signal.removeEventListener('abort', cancel))
+  }
+
   const backUp = async (vm: InventoryVm) => {
     const current = await store.vms.get(vm.id)
     if (current?.phase !== 'ready' || !core.owns(current)) return task.log(`${vm.name} is no longer on this host`)
     const started = await backups.take(vm.id, target, { labels: { job: job.id }, quiesce, bytesPerSecond }, by)
-    const cancel = () => {
-      if (task.signal.reason === CANCELLED && core.tasks.holder(vm.id)?.id === started.task.id)
-        core.tasks.cancel(started.task.id)
-    }
-    cancel()
-    task.signal.addEventListener('abort', cancel)
-    const { addedBytes } = await started.result.finally(() => task.signal.removeEventListener('abort', cancel))
+    const { id, addedBytes, labels } = await follow(started)
+    if (labels.consistency !== 'offline') bootable.set(vm, id)
     task.log(`${vm.name}: backed up, ${formatSize(addedBytes)} added`)
     await note(vm, { succeededAt: new Date().toISOString(), error: null })
   }
@@ -91,9 +113,34 @@ export async function runJob(
       await copying.finally(() => catalog.changed(second))
       await targets.measure(second, task.signal)
     } catch (error) {
+      await failOthers(`The backup was not copied to "${second.name}".`, error)
+    }
+  }
+
+  const saveSettings = async () => {
+    try {
+      await settings.save(target, task)
+      if (copyBackupTargetId !== null) await settings.save(await targets.require(copyBackupTargetId), task)
+    } catch (error) {
+      await failOthers('The backup was stored, but the settings report was not.', error)
+    }
+  }
+
+  const testBoots = async () => {
+    const earlier = (await store.bootTests()).filter(({ targetId }) => targetId === target.id)
+    for (const [vm, backupId] of bootable) {
       task.signal.throwIfAborted()
-      const message = `The backup was not copied to "${second.name}". ${messageOf(context, error)}`
-      for (const vm of vms) if (!failures.has(vm)) await fail(vm, message)
+      if (!isBootTestDue(job, earlier.find(({ vmId }) => vmId === vm.id)?.result, Date.now())) continue
+      try {
+        const { status, message } = await follow(
+          await bootTests.start({ targetId: target.id, backupId }, vm.id, {}, by),
+        )
+        if (status === 'failed') throw new ApiError('verification_failed', message)
+        task.log(`${vm.name}: boot test ${status}`)
+      } catch (error) {
+        task.signal.throwIfAborted()
+        await fail(vm, `The backup was stored, but its boot test failed. ${messageOf(context, error)}`)
+      }
     }
   }
 
@@ -111,6 +158,8 @@ export async function runJob(
   }
   if (failures.size < vms.length) await targets.measure(target, task.signal)
   if (copyBackupTargetId !== null) await copyTo(copyBackupTargetId)
+  if (job.config.includeSettings && failures.size < vms.length) await saveSettings()
+  await testBoots()
   const [first] = failures
   if (first !== undefined)
     throw new ApiError('unavailable', `${failures.size} of ${vms.length} VMs failed. ${first[0].name}: ${first[1]}`)

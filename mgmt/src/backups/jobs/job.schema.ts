@@ -31,7 +31,11 @@ export const BackupJobConfig = z.strictObject({
   schedule: Schedule,
   retention: BackupRetention,
   quiesce: z.boolean().meta({ description: 'freezes the file systems of guests whose agent responds' }),
+  includeSettings: z.boolean().meta({ description: 'each host that takes part also stores a report of its settings' }),
   bandwidthMiBps: z.number().int().min(1).max(100_000).nullable().meta({ description: 'limit for each host' }),
+  bootTestDays: z.number().int().min(1).max(365).nullable().meta({
+    description: 'a new backup of each running VM gets a boot test at this interval',
+  }),
   copyBackupTargetId: Id.nullable().meta({ description: 'a second target, to which each run copies its backups' }),
   copyRetention: BackupRetention.nullable().meta({ description: 'on the second target; null for the same' }),
 })
@@ -50,7 +54,9 @@ export const BackupJobCreate = z.strictObject({
   schedule: Schedule,
   retention: BackupRetention.default({ last: 0, daily: 7, weekly: 4, monthly: 6, yearly: 0 }),
   quiesce: shape.quiesce.default(true),
+  includeSettings: shape.includeSettings.default(false),
   bandwidthMiBps: shape.bandwidthMiBps.default(null),
+  bootTestDays: shape.bootTestDays.default(null),
   copyBackupTargetId: shape.copyBackupTargetId.default(null),
   copyRetention: shape.copyRetention.default(null),
 })

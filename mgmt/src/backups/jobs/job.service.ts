@@ -26,11 +26,6 @@ export function createJobService(context: BackupContext, parts: RunParts) {
       if (copyBackupTargetId === backupTargetId) throw invalid('Choose a different target for the copies.')
       const used = (await store.targets.list()).filter(({ id }) => id === backupTargetId || id === copyBackupTargetId)
       for (const target of used) requireWritable(target)
-      const keys = used.flatMap(({ config: { location } }) => (location.type === 's3' ? location.accessKeyId : []))
-      if (new Set(keys).size > 1)
-        throw invalid(
-          'Copying between two S3 targets requires the same access key for both. Create a second job instead.',
-        )
       return undefined
     },
     async view(jobs) {

@@ -9,6 +9,7 @@ import type { Repository } from '../engine/engine.driver.ts'
 import { failure } from '../engine/failure.rules.ts'
 import { expiredOn } from '../jobs/retention.rules.ts'
 import { whenUnlocked } from '../patience.ts'
+import type { SettingsService } from '../settings/settings.service.ts'
 import { isOfThePast, requireWritable, targetRef } from './target.rules.ts'
 import type { TargetService } from './target.service.ts'
 
@@ -22,7 +23,12 @@ const now = () => new Date().toISOString()
 export type MaintenanceService = ReturnType<typeof createMaintenanceService>
 
 /** The tasks that work on a repository as a whole. */
-export function createMaintenanceService(context: BackupContext, targets: TargetService, catalog: Catalog) {
+export function createMaintenanceService(
+  context: BackupContext,
+  targets: TargetService,
+  catalog: Catalog,
+  settings: SettingsService,
+) {
   const { core, store, engine, repositories, retryMs } = context
 
   const start = (
@@ -65,6 +71,8 @@ export function createMaintenanceService(context: BackupContext, targets: Target
     return { error, needsRepair: damagedPacks.length > 0 }
   }
 
+  const neededIds = async () => new Set((await context.ports.vmBackups.neededBackups()).map(each => each.backupId))
+
   const forget = async (target: StoredTarget, task: TaskContext, ids: string[]) => {
     await store.noteStatus(target.id, { prunedAt: null })
     await alone(target, task, repository => engine.forget(repository, ids, task)).finally(() => catalog.changed(target))
@@ -83,12 +91,10 @@ export function createMaintenanceService(context: BackupContext, targets: Target
     if (needsRepair) throw error
     const backups = await catalog.reread(target)
     const expired = expiredOn(id, backups, await store.jobs.list(), new Set(await store.vms.ids()), Date.now())
-    if (expired.length > 0)
-      await forget(
-        target,
-        task,
-        expired.map(each => each.id),
-      )
+    const needed = await neededIds()
+    const unneeded = expired.map(each => each.id).filter(each => !needed.has(each))
+    unneeded.push(...(await settings.expired(target, task)))
+    if (unneeded.length > 0) await forget(target, task, unneeded)
     if (error !== undefined) throw error
     const { prunedAt } = await store.statusOf(id)
     if (prunedAt && Date.now() - Date.parse(prunedAt) < PRUNE_EVERY_MS) return
@@ -147,6 +153,9 @@ export function createMaintenanceService(context: BackupContext, targets: Target
       // The repository may also hold snapshots of other programs.
       const known = new Set((await catalog.of(target)).map(({ id }) => id))
       if (!ids.every(id => known.has(id))) throw failure('no_backup')
+      const needed = await neededIds()
+      if (ids.some(id => needed.has(id)))
+        throw new ApiError('in_use', 'A VM still runs from this backup. Wait until its restore has finished.')
       return await start(target, { verb: 'delete-backups', title: 'Delete backups from', by }, task =>
         forget(target, task, [...new Set(ids)]),
       )

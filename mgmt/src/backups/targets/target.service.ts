@@ -136,6 +136,8 @@ export function createTargetService(context: BackupContext) {
       const task = core.tasks.holder(id)
       if (task !== undefined)
         throw new ApiError('locked', `"${name}" is busy with the task "${task.title}". Wait for it, or cancel it.`)
+      if ((await context.ports.vmBackups.neededBackups()).some(({ targetId }) => targetId === id))
+        throw new ApiError('in_use', `A VM still runs from a backup on "${name}". Wait until its restore has finished.`)
       await targets.delete(id, revision)
       await store.removeOrphans()
     },

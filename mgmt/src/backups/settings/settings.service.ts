@@ -1,0 +1,98 @@
+import { affinityRuleKind } from '../../cluster/affinity/affinity.kind.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { BackupContext } from '../backup.context.ts'
+import type { StoredTarget } from '../backup.kind.ts'
+import type { Operation } from '../engine/engine.driver.ts'
+import { newestFirst, retained } from '../jobs/retention.rules.ts'
+import { whenUnlocked, within } from '../patience.ts'
+import type { BackedUpSettings } from './settings.schema.ts'
+
+const FILE = 'settings.json'
+const READ_MS = 120_000
+const RETENTION = { last: 0, daily: 14, weekly: 0, monthly: 12, yearly: 0 }
+
+/** Of the data for support bundles, which is free of secrets. */
+const TOPICS = [
+  'hosts',
+  'host-networks',
+  'networks',
+  'pools',
+  'iscsi',
+  'time',
+  'proxy',
+  'high-availability',
+  'backup-targets',
+  'backup-jobs',
+]
+
+export type SettingsService = ReturnType<typeof createSettingsService>
+
+/** Reports of the settings, from which an administrator rebuilds a site. Each is a snapshot with the id of its host. */
+export function createSettingsService({ core, store, ports, engine, repositories, closing, retryMs }: BackupContext) {
+  const collect = async () => {
+    const report: Record<string, unknown> = {
+      folders: (await store.inventory()).folders,
+      'affinity-rules': await readKind(core.store, affinityRuleKind).list(),
+    }
+    for (const topic of TOPICS) {
+      try {
+        report[topic] = await ports.supportData[topic]?.(core.hostId)
+      } catch (error) {
+        // The other topics are worth keeping.
+        report[topic] = { error: error instanceof ApiError ? error.message : 'not available' }
+      }
+    }
+    return Buffer.from(JSON.stringify(report, null, 2))
+  }
+
+  const reportsByHost = async ({ config }: StoredTarget, operation: Operation) => {
+    const all = await engine.list(await repositories.open(config), operation)
+    return Map.groupBy(newestFirst(all.filter(({ files }) => files.includes(FILE))), ({ subject }) => subject)
+  }
+
+  return {
+    async save({ name, config }: StoredTarget, task: TaskContext): Promise<void> {
+      const repository = await repositories.open(config)
+      const labels = { name: ports.hosts.get(core.hostId).host.name }
+      const request = {
+        subject: core.hostId,
+        time: new Date().toISOString(),
+        labels,
+        disks: [],
+        files: { [FILE]: await collect() },
+      }
+      await whenUnlocked(retryMs, task, () => engine.backup(repository, request, { signal: task.signal }))
+      task.log(`Saved the settings of ${labels.name} to ${name}`)
+    },
+
+    /** Ids of the old reports of this installation's hosts. */
+    async expired(target: StoredTarget, operation: Operation): Promise<string[]> {
+      if (!(await store.jobs.list()).some(({ config }) => config.includeSettings)) return []
+      const byHost = await reportsByHost(target, operation)
+      return ports.peers.hostIds().flatMap(hostId => {
+        const reports = byHost.get(hostId) ?? []
+        const kept = new Set(retained(reports, RETENTION, 'UTC', Date.now()))
+        return reports.filter(each => !kept.has(each)).map(({ id }) => id)
+      })
+    },
+
+    /** The newest report of each host. */
+    read: (target: StoredTarget): Promise<BackedUpSettings> =>
+      within(READ_MS, closing, async operation => {
+        const newest = [...(await reportsByHost(target, operation)).values()].flatMap(all => all.slice(0, 1))
+        if (newest.length === 0)
+          throw new ApiError(
+            'not_found',
+            `"${target.name}" has no settings report. Enable it in a job, and run the job.`,
+          )
+        const hosts: BackedUpSettings['hosts'] = []
+        for (const { id, subject, labels, time } of newest) {
+          const files = await engine.readFiles(await repositories.open(target.config), id, operation)
+          hosts.push({ name: labels.name ?? subject, time, settings: JSON.parse(String(files[FILE])) })
+        }
+        return { hosts }
+      }),
+  }
+}
