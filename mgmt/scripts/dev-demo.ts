@@ -85,5 +85,14 @@ export async function fillDevCluster(api: DevApi): Promise<void> {
 
   const databases = (await list('/vms')).filter(({ name }) => name.startsWith('db-')).map(({ id }) => id)
   await add('/cluster/placement-rules', { name: 'databases', type: 'apart', vmIds: databases })
+  const location = { type: 'nfs', server: 'vault.example', path: '/srv/backups' }
+  await add('/backup-targets', { name: 'vault', location, passphrase: 'development only' })
+  await add('/backup-jobs', {
+    name: 'nightly',
+    backupTargetId: 'vault',
+    tags: ['production'],
+    schedule: { every: 'day' },
+  })
+  await api.until(() => api.run('POST', '/backup-jobs/nightly/actions/run', {}).then(() => true))
   await api.until(() => api.call('PATCH', '/cluster/high-availability', { enabled: true }))
 }

@@ -99,6 +99,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/vms/snapshots/AllSnapshotsPage.tsx'), 'AllSnapshotsPage'),
   ),
   page(
+    '/backups',
+    lazyRouteComponent(() => import('./pages/backups/BackupsPage.tsx'), 'BackupsPage'),
+  ),
+  page(
     '/images',
     lazyRouteComponent(() => import('./pages/images/ImagesPage.tsx'), 'ImagesPage'),
   ),

@@ -1,4 +1,5 @@
 import {
+  Archive,
   Bell,
   BookOpen,
   Boxes,
@@ -35,6 +36,7 @@ export const NAV: readonly NavGroup[] = [
     items: [
       { label: 'Virtual machines', href: paths.vms(), icon: Boxes },
       { label: 'Snapshots', href: paths.snapshots(), icon: Camera },
+      { label: 'Backups', href: paths.backups(), icon: Archive },
       { label: 'Images', href: paths.images(), icon: Disc3 },
       { label: 'Volumes', href: paths.volumes(), icon: HardDrive },
       { label: 'Networks', href: paths.networks(), icon: Network },

@@ -11,6 +11,7 @@ export const paths = {
   vm: (id: string, tab?: string) => `/vms/${encodeURIComponent(id)}${tab ? `?tab=${tab}` : ''}`,
   vmConsole: (id: string) => `/vms/${encodeURIComponent(id)}/console`,
   snapshots: () => '/snapshots',
+  backups: (tab?: string) => (tab ? `/backups?tab=${tab}` : '/backups'),
   images: () => '/images',
   volumes: () => '/volumes',
   pools: () => '/pools',
@@ -49,6 +50,10 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
       return paths.volumes()
     case 'pools':
       return paths.pools()
+    case 'backup-jobs':
+      return paths.backups('jobs')
+    case 'backup-targets':
+      return paths.backups('targets')
     case 'tokens':
       return paths.settings('tokens')
     default:

@@ -5,19 +5,24 @@ import { compareValues } from '../../../table/columns.ts'
 import { Combobox } from '../../../ui/Combobox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 
-type Props = { value: readonly string[]; onChange: (ids: readonly string[]) => void }
+type Props = {
+  label?: string
+  withTemplates?: boolean
+  value: readonly string[]
+  onChange: (ids: readonly string[]) => void
+}
 
 /** Chooses several VMs by their names. */
-export function VmPicker({ value, onChange }: Props) {
+export function VmPicker({ label = 'Virtual machines', withTemplates = false, value, onChange }: Props) {
   const vms = useQuery(queries.vms()).data ?? []
   const items = vms
-    .filter(({ id, config }) => !value.includes(id) && !config.template)
+    .filter(({ id, config }) => !value.includes(id) && (withTemplates || !config.template))
     .map(({ id, name, state }) => ({ value: id, label: name, description: `On ${state.hostName}` }))
     .toSorted((a, b) => compareValues(a.label, b.label))
   const nameOf = (id: string) => vms.find(vm => vm.id === id)?.name ?? 'A deleted VM'
   return (
     <div className="flex flex-col gap-1.5">
-      <Field label="Virtual machines">
+      <Field label={label}>
         <Combobox
           clearOnSelect
           items={items}

@@ -1,0 +1,60 @@
+import { text } from 'node:stream/consumers'
+import { expect, it } from 'vitest'
+import { taskDone } from '../lib/tasks.ts'
+import { fixture } from './fixture.ts'
+
+const at = fixture({ setUp: true, host: 'alpha', seed: 0 })
+
+it('a new user adds a target, runs a job, and restores a VM', async () => {
+  const { page } = at.visitor
+  const click = (name: string) => page.getByRole('button', { name, exact: true }).click()
+  const fill = (label: string, value: string) => page.getByLabel(label, { exact: true }).fill(value)
+  const vm = { name: 'web', memoryMiB: 256, disks: [{ sizeGiB: 1 }], nics: [{ networkId: 'uplink' }] }
+  await taskDone(at.api, await at.api.post('/api/v1/vms', vm))
+
+  await page.getByRole('navigation', { name: 'Main' }).getByRole('link', { name: 'Backups' }).click()
+  await click('Add target')
+  const fields = { Name: 'Off-site', Endpoint: 'error-503.example', Bucket: 'backups', 'Access key ID': 'id' }
+  for (const [label, value] of Object.entries(fields)) await fill(label, value)
+  await fill('Secret access key', 'very-secret')
+  const [download] = await Promise.all([page.waitForEvent('download'), click('Download recovery sheet')])
+  const sheet = await text(await download.createReadStream())
+  expect(sheet).not.toContain('very-secret')
+  await fill('Confirm the passphrase', /^Passphrase: (.+)$/m.exec(sheet)?.[1] ?? '')
+  await click('Test and add')
+  await page.getByRole('dialog').getByText('The backup target is not responding').waitFor()
+  await at.visitor.screenshot('backups add target')
+  await fill('Endpoint', 's3.example')
+  await click('Test and add')
+  await page.getByText('1 VM is not in any backup job').waitFor()
+
+  await click('Create job')
+  await fill('Name', 'Nightly')
+  for (const label of ['Weekly', 'Monthly']) await fill(label, '')
+  await page.getByText('Preview: about 7 backups of each VM').waitFor()
+  await at.visitor.screenshot('backups create job')
+  await click('Create')
+  await click('Run now')
+  await page.getByText('Succeeded').waitFor()
+  await at.visitor.screenshot('backups jobs')
+  await page.getByRole('tab', { name: 'Targets' }).click()
+  await page.getByText('s3:https://s3.example/backups').waitFor()
+  await at.visitor.screenshot('backups targets')
+
+  await page.getByRole('tab', { name: 'Virtual machines' }).click()
+  await page.getByRole('img', { name: 'Backed up on 1 of the last 28 days' }).waitFor()
+  await at.visitor.screenshot('backups calendar')
+  await click('web')
+  await click('Restore…')
+  await fill('Name', 'web-2')
+  await at.visitor.screenshot('backups restore')
+  await click('Restore')
+  const restored = () => at.api.get('/api/v1/vms?exactName=web-2')
+  await expect.poll(restored, { timeout: 30_000 }).toMatchObject({ items: [{ state: { phase: 'ready' } }] })
+
+  await page.goto(`${at.service.url}/vms/web?tab=backups`)
+  await click('Back up now')
+  await click('Back up')
+  await page.getByText('VM was off, manual').waitFor()
+  await at.visitor.screenshot('backups of a VM')
+})

@@ -1,0 +1,130 @@
+import { Ellipsis } from 'lucide-react'
+import { useState } from 'react'
+import { paramsOf } from '../../api/backup-queries.ts'
+import { useDenied } from '../../api/can.ts'
+import { api, apiUrl } from '../../api/client.ts'
+import type { Backup, BackupTarget } from '../../api/types.ts'
+import { useAction } from '../../components/useAction.ts'
+import { confirm } from '../../stores/confirm.ts'
+import { Button } from '../../ui/Button.tsx'
+import { Card } from '../../ui/Card.tsx'
+import { IconButton } from '../../ui/IconButton.tsx'
+import { Menu, MenuItem } from '../../ui/Menu.tsx'
+import { Modal } from '../../ui/Modal.tsx'
+import { SimpleTable } from '../../ui/SimpleTable.tsx'
+import { StateBadge } from '../../ui/StateBadge.tsx'
+import { formatDateTime } from '../../util/time.ts'
+import { formatBytes, plural } from '../../util/units.ts'
+import { BOOT_TEST, CONSISTENCY } from './backup-labels.ts'
+import { RestoreDialog } from './RestoreDialog.tsx'
+
+const SHOWN = 30
+
+function BootTestDialog({ backup, onClose }: { backup: Backup; onClose: () => void }) {
+  const maySee = useDenied('vms:console') === null
+  const src = apiUrl('/backup-targets/{id}/backups/{backupId}/screenshot', { params: paramsOf(backup) })
+  return (
+    <Modal
+      open
+      size="lg"
+      title={`Boot test of ${backup.vmName}`}
+      description={backup.bootTest?.message}
+      onClose={onClose}
+    >
+      {maySee && backup.bootTest?.hasScreenshot && (
+        <img src={src} alt="The screen at the end of the test" className="w-full rounded-sm" />
+      )}
+    </Modal>
+  )
+}
+
+/** The backups of one VM, newest first. */
+export function BackupTable({ backups, targets }: { backups: readonly Backup[]; targets: readonly BackupTarget[] }) {
+  const denied = useDenied('backups:write')
+  const restoreDenied = useDenied('vms:write')
+  const [restored, setRestored] = useState<Backup>()
+  const [tested, setTested] = useState<Backup>()
+  const [showsAll, setShowsAll] = useState(false)
+  const test = useAction<Backup>({
+    title: 'Boot test',
+    run: backup =>
+      api('POST', '/backup-targets/{id}/backups/{backupId}/actions/boot-test', { params: paramsOf(backup), body: {} }),
+    refresh: [['tasks']],
+  })
+  const remove = useAction<{ id: string; backupIds: string[] }>({
+    title: 'Delete backups',
+    run: ({ id, backupIds }) =>
+      api('POST', '/backup-targets/{id}/actions/delete-backups', { params: { id }, body: { backupIds } }),
+    refresh: [['tasks']],
+  })
+  const askToRemove = async ({ backupTargetId: id, vmName, time }: Backup, doomed: readonly Backup[]) => {
+    const title = `Delete ${plural(doomed.length, 'backup')} of ${vmName}?`
+    const which = `The backup of ${formatDateTime(time)}${doomed.length > 1 ? ' and all older ones' : ''}`
+    const message = `${which} will be deleted from this target. This cannot be undone.`
+    if (await confirm({ title, message, action: 'Delete', typeName: vmName }))
+      remove.mutate({ id, backupIds: doomed.map(each => each.id) })
+  }
+
+  const cellsOf = (backup: Backup) => {
+    const target = targets.find(({ id }) => id === backup.backupTargetId)
+    const keptBecause = denied ?? (target?.config.readOnly ? 'The target is read-only' : null)
+    const withOlder = () => backups.filter(each => each.backupTargetId === target?.id && each.time <= backup.time)
+    const time = formatDateTime(backup.time)
+    return [
+      <span key="time" className="flex flex-col py-1.5">
+        <span className="num font-medium">{time}</span>
+        <span className="text-xs text-ink-3">
+          {CONSISTENCY[backup.consistency]}
+          {backup.backupJobId === null && ', manual'}
+        </span>
+      </span>,
+      target?.name,
+      formatBytes(backup.addedBytes),
+      backup.bootTest && (
+        <button key="test" type="button" className="hover:underline" onClick={() => setTested(backup)}>
+          <StateBadge {...BOOT_TEST[backup.bootTest.status]} />
+        </button>
+      ),
+      <span key="actions" className="flex justify-end gap-1">
+        <Button size="sm" disabledReason={restoreDenied} onClick={() => setRestored(backup)}>
+          Restore…
+        </Button>
+        <Menu trigger={<IconButton size="sm" label={`Actions for the backup of ${time}`} icon={<Ellipsis />} />}>
+          <MenuItem disabledReason={denied} onSelect={() => test.mutate(backup)}>
+            Run boot test
+          </MenuItem>
+          <MenuItem danger disabledReason={keptBecause} onSelect={() => void askToRemove(backup, [backup])}>
+            Delete…
+          </MenuItem>
+          <MenuItem danger disabledReason={keptBecause} onSelect={() => void askToRemove(backup, withOlder())}>
+            Delete this and older…
+          </MenuItem>
+        </Menu>
+      </span>,
+    ]
+  }
+  const shown = showsAll ? backups : backups.slice(0, SHOWN)
+  return (
+    <Card padded={false}>
+      <SimpleTable
+        label="Backups"
+        head={['Time', 'Target', 'Data added', 'Boot test', '']}
+        empty="No backups yet."
+        rows={shown.map(backup => ({ key: `${backup.backupTargetId} ${backup.id}`, cells: cellsOf(backup) }))}
+      />
+      {shown.length < backups.length && (
+        <Button variant="ghost" className="m-2" onClick={() => setShowsAll(true)}>
+          Show all {backups.length}
+        </Button>
+      )}
+      {restored && (
+        <RestoreDialog
+          backup={restored}
+          onlyHostId={targets.find(({ id }) => id === restored.backupTargetId)?.state.hostId ?? undefined}
+          onClose={() => setRestored(undefined)}
+        />
+      )}
+      {tested && <BootTestDialog backup={tested} onClose={() => setTested(undefined)} />}
+    </Card>
+  )
+}

@@ -1,0 +1,130 @@
+import { useQuery } from '@tanstack/react-query'
+import { useMemo, useState } from 'react'
+import { datesIn } from '../../../../mgmt/src/backups/jobs/retention.rules.ts'
+import { backupQueries } from '../../api/backup-queries.ts'
+import type { BackupCoverage } from '../../api/types.ts'
+import { Ago } from '../../components/Ago.tsx'
+import { QueryError } from '../../components/QueryState.tsx'
+import { ownZone } from '../../components/schedule.ts'
+import type { Column } from '../../table/columns.ts'
+import { DataTable } from '../../table/DataTable.tsx'
+import { EmptyState } from '../../ui/EmptyState.tsx'
+import { Modal } from '../../ui/Modal.tsx'
+import { Notice } from '../../ui/Notice.tsx'
+import { StateBadge } from '../../ui/StateBadge.tsx'
+import { cx } from '../../util/cx.ts'
+import { formatBytes, plural } from '../../util/units.ts'
+import { COVERAGE } from './backup-labels.ts'
+import { VmBackups } from './VmBackups.tsx'
+
+const DAYS = 28
+const ORDER = Object.keys(COVERAGE)
+
+function Days({ row, dates }: { row: BackupCoverage; dates: readonly string[] }) {
+  const byDate = new Map(row.days.map(day => [day.date, day]))
+  const label = `Backed up on ${dates.filter(date => byDate.has(date)).length} of the last ${DAYS} days`
+  return (
+    <span role="img" aria-label={label} className="flex gap-0.5">
+      {dates.map(date => {
+        const day = byDate.get(date)
+        const text = day ? `${plural(day.backups, 'backup')}, ${formatBytes(day.addedBytes)} added` : 'no backup'
+        const isMonday = new Date(date).getUTCDay() === 1
+        return (
+          <span
+            key={date}
+            title={`${date}: ${text}`}
+            className={cx('h-4 w-2 rounded-[2px]', day ? 'bg-ok' : 'bg-active', isMonday && 'ml-1')}
+          />
+        )
+      })}
+    </span>
+  )
+}
+
+function columnsOf(today: string, open: (row: BackupCoverage) => void): Column<BackupCoverage>[] {
+  const dates = Array.from({ length: DAYS }, (_, index) =>
+    new Date(Date.parse(today) - (DAYS - 1 - index) * 86_400_000).toISOString().slice(0, 10),
+  )
+  const number = { align: 'right', search: false } as const
+  return [
+    {
+      id: 'name',
+      header: 'Name',
+      value: row => row.name,
+      cell: row => (
+        <button type="button" className="truncate font-medium hover:underline" onClick={() => open(row)}>
+          {row.name}
+        </button>
+      ),
+    },
+    {
+      id: 'status',
+      header: 'Status',
+      width: '8.5rem',
+      search: false,
+      value: row => `${ORDER.indexOf(row.status)} ${row.name}`,
+      cell: row => <StateBadge {...COVERAGE[row.status]} />,
+    },
+    { id: 'days', header: 'Last 4 weeks', width: '20.5rem', from: 'lg', cell: row => <Days row={row} dates={dates} /> },
+    {
+      ...number,
+      id: 'last',
+      header: 'Last backup',
+      width: '8rem',
+      from: 'sm',
+      value: row => row.lastBackupAt,
+      cell: row => (row.lastBackupAt ? <Ago at={row.lastBackupAt} /> : 'Never'),
+    },
+    { ...number, id: 'backups', header: 'Backups', width: '6rem', from: 'xl', value: row => row.backups },
+    {
+      ...number,
+      id: 'size',
+      header: 'Disk size',
+      width: '7rem',
+      from: 'xl',
+      value: row => row.sizeBytes,
+      cell: row => formatBytes(row.backups === 0 ? null : row.sizeBytes),
+    },
+  ]
+}
+
+/** All VMs by days; those that need attention come first. */
+export function CalendarTab() {
+  const [timeZone] = useState(ownZone)
+  const query = useQuery(backupQueries.coverage({ timeZone }))
+  const [opened, setOpened] = useState<BackupCoverage>()
+  const today = datesIn(timeZone)(new Date(query.dataUpdatedAt).toISOString())
+  const columns = useMemo(() => columnsOf(today, setOpened), [today])
+  if (query.isError && query.data === undefined) return <QueryError query={query} what="the backups" />
+  const { rows, problems = [] } = query.data ?? {}
+  const withoutJob = rows?.filter(({ status }) => status === 'no-job').length ?? 0
+  return (
+    <div className="flex flex-col gap-3">
+      {problems.map(problem => (
+        <Notice key={problem} tone="warn" title="Some backups are not listed">
+          {problem}
+        </Notice>
+      ))}
+      {withoutJob > 0 && (
+        <Notice tone="warn" title={`${plural(withoutJob, 'VM is', 'VMs are')} not in any backup job`}>
+          A job for all VMs also covers those that are created later.
+        </Notice>
+      )}
+      <DataTable<BackupCoverage>
+        label="Virtual machines"
+        columns={columns}
+        rows={rows}
+        getRowId={row => row.id}
+        rowLabel={row => row.name}
+        onOpen={setOpened}
+        initialSort={{ id: 'status', desc: false }}
+        empty={<EmptyState title="No virtual machines or backups" />}
+      />
+      {opened && (
+        <Modal open size="lg" title={`Backups of ${opened.name}`} onClose={() => setOpened(undefined)}>
+          <VmBackups vmId={opened.id} />
+        </Modal>
+      )}
+    </div>
+  )
+}

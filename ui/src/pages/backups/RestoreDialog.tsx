@@ -1,0 +1,205 @@
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { backupQueries, paramsOf } from '../../api/backup-queries.ts'
+import { api } from '../../api/client.ts'
+import { queries } from '../../api/queries.ts'
+import type { BackedUpVm, Backup, Vm } from '../../api/types.ts'
+import { useComputeHosts } from '../../api/useComputeHosts.ts'
+import { QueryError } from '../../components/QueryState.tsx'
+import { useAction } from '../../components/useAction.ts'
+import { confirm } from '../../stores/confirm.ts'
+import { Checkbox } from '../../ui/Checkbox.tsx'
+import { Field } from '../../ui/Field.tsx'
+import { Input } from '../../ui/Input.tsx'
+import { Modal } from '../../ui/Modal.tsx'
+import { RadioCards } from '../../ui/RadioCards.tsx'
+import { Select } from '../../ui/Select.tsx'
+import { formatDateTime } from '../../util/time.ts'
+import { formatBytes, formatMiB, plural } from '../../util/units.ts'
+import { nameProblem, takenNames } from '../names.ts'
+import { poolsOfHosts } from '../vms/vm-pools.ts'
+import { poolOption } from '../volumes/PoolField.tsx'
+import { optionOf } from './backup-labels.ts'
+import { FormDialog, Section } from './FormDialog.tsx'
+
+type Props = {
+  backup: Backup
+  /** The only host that reaches the target. */
+  onlyHostId: string | undefined
+  onClose: () => void
+}
+
+const NO_ADAPTER = 'none'
+const STARTS = [
+  { value: 'off', label: 'Leave it off' },
+  { value: 'after', label: 'Start when the restore has finished' },
+  { value: 'instant', label: 'Start at once, and copy the disks in the background' },
+] as const
+
+export function RestoreDialog(props: Props) {
+  const details = useQuery(backupQueries.details(props.backup))
+  const vms = useQuery(queries.vms()).data
+  if (details.data && vms) return <RestoreForm {...props} saved={details.data.vm} vms={vms} />
+  return (
+    <Modal open title={`Restore ${props.backup.vmName}`} onClose={props.onClose}>
+      {details.isError ? <QueryError query={details} what="the backup" /> : <p role="status">Reading the backup…</p>}
+    </Modal>
+  )
+}
+
+function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { saved: BackedUpVm; vms: readonly Vm[] }) {
+  const source = vms.find(({ id }) => id === saved.id)
+  const hosts = (useComputeHosts() ?? []).filter(
+    ({ id, state }) => state.status === 'online' && id === (onlyHostId ?? id),
+  )
+  const pools = useQuery(queries.pools()).data ?? []
+  const networks = useQuery(queries.networks()).data ?? []
+  const [draft, setDraft] = useState({
+    mode: 'new' as 'new' | 'replace',
+    name: vms.some(({ name }) => name === saved.name) ? `${saved.name.slice(0, 54)}-restored` : saved.name,
+    hostId: source?.state.hostId,
+    poolId: '',
+    diskIds: saved.disks.map(({ id }) => id),
+    networks: Object.fromEntries(saved.nics.map(nic => [nic.id, nic.networkId ?? ''])),
+    // Two guests with one static address would disturb each other.
+    disconnected: source !== undefined,
+    start: 'off' as (typeof STARTS)[number]['value'],
+  })
+  const change = (part: Partial<typeof draft>) => setDraft(before => ({ ...before, ...part }))
+  const { name, poolId, diskIds } = draft
+  const replaced = draft.mode === 'replace' ? source : undefined
+  const hostId = (hosts.find(({ id }) => id === draft.hostId) ?? hosts[0])?.id
+  const isPartial = diskIds.length < saved.disks.length
+  const nics = replaced && isPartial ? [] : saved.nics
+  const title = `Restore ${saved.name}`
+
+  const restore = useAction({
+    title,
+    quiet: true,
+    run: () =>
+      api('POST', '/backup-targets/{id}/backups/{backupId}/actions/restore', {
+        params: paramsOf(backup),
+        body: {
+          ...(replaced ? { replaceVmId: replaced.id } : { name, hostId, ...(poolId && { poolId }) }),
+          ...(isPartial && { diskIds }),
+          nics: nics.map(({ id }) => ({
+            id,
+            networkId: networks.find(each => each.id === draft.networks[id])?.id ?? null,
+          })),
+          disconnected: draft.disconnected && nics.length > 0,
+          start: draft.start !== 'off',
+          ...(draft.start === 'instant' && { instant: true }),
+        },
+      }),
+    done: `Restoring ${replaced?.name ?? name}`,
+    refresh: [['tasks'], ['vms']],
+    onSuccess: onClose,
+  })
+  const submit = async () => {
+    const message = `Everything written to the selected disks since ${formatDateTime(backup.time)} will be lost.`
+    const question = { title: `Overwrite ${replaced?.name}?`, message, action: 'Overwrite', typeName: replaced?.name }
+    if (replaced === undefined || (await confirm(question))) restore.mutate()
+  }
+  const nameIssue = replaced ? null : nameProblem(name, takenNames(vms), 'virtual machine')
+  const isChosen = (id: string | undefined) => id === NO_ADAPTER || networks.some(each => each.id === id)
+  const noNetwork = nics.every(({ id }) => isChosen(draft.networks[id])) ? null : 'Choose a network for each adapter'
+  const noDisk = isPartial && diskIds.length === 0 ? 'Select a disk first' : null
+
+  return (
+    <FormDialog
+      title={title}
+      description={`Backup of ${formatDateTime(backup.time)}: ${plural(saved.cpus, 'CPU')}, ${formatMiB(saved.memoryMiB)} of memory`}
+      action="Restore"
+      danger={replaced !== undefined}
+      reason={nameIssue ?? noDisk ?? noNetwork}
+      busy={restore.isPending}
+      error={restore.error}
+      onSubmit={() => void submit()}
+      onClose={onClose}
+    >
+      {source && (
+        <RadioCards
+          label="Restore"
+          value={draft.mode}
+          onChange={mode => change({ mode, disconnected: mode === 'new', start: 'off' })}
+          cards={[
+            { value: 'new', label: 'As a new VM', description: 'With new MAC addresses.' },
+            {
+              value: 'replace',
+              label: 'In place',
+              description: `Overwrites ${source.name}.`,
+              disabledReason: ['running', 'paused'].includes(source.state.power)
+                ? `Shut down ${source.name} first.`
+                : undefined,
+            },
+          ]}
+        />
+      )}
+      {!replaced && (
+        <>
+          <Field label="Name" error={nameIssue}>
+            <Input value={name} onChange={event => change({ name: event.target.value.trim() })} />
+          </Field>
+          {hosts.length > 1 && (
+            <Field label="Host">
+              <Select
+                options={hosts.map(optionOf)}
+                value={hostId ?? ''}
+                onChange={id => change({ hostId: id, poolId: '' })}
+              />
+            </Field>
+          )}
+          <Field label="Pool">
+            <Select
+              options={[
+                { value: '', label: 'As before, or else local storage' },
+                ...poolsOfHosts(pools, hostId ? [hostId] : []).map(poolOption),
+              ]}
+              value={poolId}
+              onChange={id => change({ poolId: id })}
+            />
+          </Field>
+        </>
+      )}
+      {saved.disks.length > 1 && (
+        <Section title="Disks">
+          {saved.disks.map(disk => (
+            <Checkbox
+              key={disk.id}
+              label={`${disk.name} (${formatBytes(disk.sizeBytes)})`}
+              checked={diskIds.includes(disk.id)}
+              onChange={isOn =>
+                change({ diskIds: isOn ? [...diskIds, disk.id] : diskIds.filter(id => id !== disk.id) })
+              }
+            />
+          ))}
+        </Section>
+      )}
+      {nics.map((nic, index) => (
+        <Field key={nic.id} label={`Network adapter ${index + 1}`} hint={`Was connected to ${nic.networkName}.`}>
+          <Select
+            placeholder="Choose a network"
+            options={[...networks.map(optionOf), { value: NO_ADAPTER, label: 'Omit this adapter' }]}
+            value={draft.networks[nic.id] ?? ''}
+            onChange={id => change({ networks: { ...draft.networks, [nic.id]: id } })}
+          />
+        </Field>
+      ))}
+      {nics.length > 0 && (
+        <Checkbox
+          label="Disconnect the network adapters"
+          hint="Avoids address conflicts with the source VM."
+          checked={draft.disconnected}
+          onChange={disconnected => change({ disconnected })}
+        />
+      )}
+      <Field label="Power">
+        <Select
+          options={STARTS.filter(({ value }) => !replaced || value !== 'instant')}
+          value={draft.start}
+          onChange={start => change({ start })}
+        />
+      </Field>
+    </FormDialog>
+  )
+}

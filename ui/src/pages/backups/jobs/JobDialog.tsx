@@ -1,0 +1,185 @@
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { expiredOn } from '../../../../../mgmt/src/backups/jobs/retention.rules.ts'
+import { selectsNothing } from '../../../../../mgmt/src/backups/jobs/selection.rules.ts'
+import { BACKUP_KEYS, backupQueries } from '../../../api/backup-queries.ts'
+import { api } from '../../../api/client.ts'
+import { fieldErrors } from '../../../api/errors.ts'
+import { queries } from '../../../api/queries.ts'
+import type { BackupJob, BackupTarget } from '../../../api/types.ts'
+import { ScheduleField } from '../../../components/ScheduleField.tsx'
+import { ownZone } from '../../../components/schedule.ts'
+import { useAction } from '../../../components/useAction.ts'
+import { Checkbox } from '../../../ui/Checkbox.tsx'
+import { Field } from '../../../ui/Field.tsx'
+import { Input } from '../../../ui/Input.tsx'
+import { Notice } from '../../../ui/Notice.tsx'
+import { Select } from '../../../ui/Select.tsx'
+import { optionOf, retentionText } from '../backup-labels.ts'
+import { FormDialog, NumberField, Section } from '../FormDialog.tsx'
+import { RetentionFields } from './RetentionFields.tsx'
+import { SelectionFields } from './SelectionFields.tsx'
+
+type Config = BackupJob['config']
+type Props = { job?: BackupJob; targets: readonly BackupTarget[]; onClose: () => void; onSaved?: () => void }
+
+const newConfig = (backupTargetId = ''): Config => ({
+  enabled: true,
+  backupTargetId,
+  allVms: true,
+  vmIds: [],
+  tags: [],
+  folderIds: [],
+  excludedVmIds: [],
+  schedule: { every: 'day', time: '02:00', weekdays: ['sunday'], timeZone: ownZone() },
+  retention: { last: 0, daily: 7, weekly: 4, monthly: 6, yearly: 0 },
+  quiesce: true,
+  includeSettings: true,
+  bandwidthMiBps: null,
+  bootTestDays: null,
+  copyBackupTargetId: null,
+  copyRetention: null,
+})
+
+function missing(name: string, config: Config): string | null {
+  const { schedule, retention, copyRetention } = config
+  if (name.trim() === '') return 'Enter a name first'
+  if (selectsNothing(config)) return 'Choose virtual machines, tags or folders first'
+  if (schedule.time === '') return 'Enter a time first'
+  if (schedule.weekdays.length === 0) return 'Choose a weekday first'
+  return retentionText(retention) && retentionText(copyRetention ?? retention) ? null : 'Keep at least one backup'
+}
+
+/** What the changed rules mean for the backups that exist. */
+function Expiring({ id, config }: { id: string; config: Config }) {
+  const backups = useQuery(backupQueries.backups({ backupJobId: id })).data ?? []
+  const vmIds = new Set(useQuery(queries.vms()).data?.map(vm => vm.id))
+  const expired = [config.backupTargetId, config.copyBackupTargetId ?? ''].flatMap(targetId =>
+    expiredOn(targetId, backups, [{ id, config }], vmIds, Date.now()),
+  )
+  if (expired.length === 0) return null
+  return (
+    <Notice
+      tone="warn"
+      title={`The next maintenance deletes ${expired.length} of this job’s ${backups.length} backups`}
+    />
+  )
+}
+
+export function JobDialog({ job, targets, onClose, onSaved }: Props) {
+  const writable = targets.filter(({ config }) => !config.readOnly)
+  const [name, setName] = useState(job?.name ?? '')
+  const [config, setConfig] = useState(() => job?.config ?? newConfig(writable[0]?.id))
+  const change = (part: Partial<Config>) => setConfig(before => ({ ...before, ...part }))
+  const { schedule, backupTargetId, copyBackupTargetId } = config
+  const save = useAction({
+    title: 'Save the job',
+    quiet: true,
+    run: () => {
+      const body = { name, ...config }
+      return job
+        ? api('PATCH', '/backup-jobs/{id}', { params: { id: job.id }, body, ifMatch: '*' })
+        : api('POST', '/backup-jobs', { body })
+    },
+    refresh: BACKUP_KEYS,
+    onSuccess() {
+      onClose()
+      onSaved?.()
+    },
+  })
+  const used = targets.filter(({ id }) => id === backupTargetId || id === copyBackupTargetId)
+  const others = writable.filter(({ id }) => id !== backupTargetId)
+  return (
+    <FormDialog
+      size="lg"
+      title={job ? `Edit ${job.name}` : 'Create backup job'}
+      action={job ? 'Save' : 'Create'}
+      reason={missing(name, config)}
+      busy={save.isPending}
+      error={save.error}
+      onSubmit={save.mutate}
+      onClose={onClose}
+    >
+      <div className="grid gap-3 sm:grid-cols-2">
+        <Field label="Name" error={fieldErrors(save.error).name}>
+          <Input value={name} maxLength={80} onChange={event => setName(event.target.value)} />
+        </Field>
+        <Field label="Target">
+          <Select
+            options={writable.map(optionOf)}
+            value={backupTargetId}
+            onChange={id =>
+              change({ backupTargetId: id, ...(id === copyBackupTargetId && { copyBackupTargetId: null }) })
+            }
+          />
+        </Field>
+      </div>
+      <SelectionFields value={config} onlyHostIds={used.flatMap(({ state }) => state.hostId ?? [])} onChange={change} />
+      <Section title="Schedule">
+        <div className="grid gap-3 sm:grid-cols-3 sm:[&>fieldset]:order-last sm:[&>fieldset]:col-span-3">
+          <ScheduleField
+            withOnce={job?.config.schedule.every === 'once'}
+            value={schedule}
+            onChange={next => change({ schedule: next })}
+          />
+        </div>
+      </Section>
+      <Section title="Backups to keep">
+        <RetentionFields value={config.retention} schedule={schedule} onChange={retention => change({ retention })} />
+        {job && <Expiring id={job.id} config={config} />}
+      </Section>
+      {others.length > 0 && (
+        <Section title="Second copy">
+          <Field label="Copy to" hint="After each run, with its own retention.">
+            <Select
+              options={[{ value: '', label: 'No copy' }, ...others.map(optionOf)]}
+              value={copyBackupTargetId ?? ''}
+              onChange={id =>
+                change(id ? { copyBackupTargetId: id } : { copyBackupTargetId: null, copyRetention: null })
+              }
+            />
+          </Field>
+          {copyBackupTargetId && (
+            <RetentionFields
+              value={config.copyRetention ?? config.retention}
+              schedule={schedule}
+              onChange={copyRetention => change({ copyRetention })}
+            />
+          )}
+        </Section>
+      )}
+      <Section title="Options">
+        <div className="grid gap-3 sm:grid-cols-2">
+          <NumberField
+            label="Bandwidth limit"
+            hint="Optional. Applies to each host."
+            suffix="MiB/s"
+            max={100_000}
+            value={config.bandwidthMiBps}
+            onChange={bandwidthMiBps => change({ bandwidthMiBps })}
+          />
+          <NumberField
+            label="Boot test every"
+            hint="Optional. Starts a new backup of each running VM, without network."
+            suffix="days"
+            max={365}
+            value={config.bootTestDays}
+            onChange={bootTestDays => change({ bootTestDays })}
+          />
+        </div>
+        <Checkbox
+          label="Quiesce the file systems"
+          hint="In guests whose agent responds."
+          checked={config.quiesce}
+          onChange={quiesce => change({ quiesce })}
+        />
+        <Checkbox
+          label="Include a settings report"
+          hint="Hosts, networks, pools and jobs, without secrets, for rebuilding the site."
+          checked={config.includeSettings}
+          onChange={includeSettings => change({ includeSettings })}
+        />
+      </Section>
+    </FormDialog>
+  )
+}

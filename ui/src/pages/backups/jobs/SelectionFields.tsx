@@ -1,0 +1,83 @@
+import { useQuery } from '@tanstack/react-query'
+import { type Selection, selectVms } from '../../../../../mgmt/src/backups/jobs/selection.rules.ts'
+import { folderPath } from '../../../../../mgmt/src/vms/folders/folder.rules.ts'
+import { queries } from '../../../api/queries.ts'
+import { Checkbox } from '../../../ui/Checkbox.tsx'
+import { Field } from '../../../ui/Field.tsx'
+import { Notice } from '../../../ui/Notice.tsx'
+import { RadioCards } from '../../../ui/RadioCards.tsx'
+import { plural } from '../../../util/units.ts'
+import { VmPicker } from '../../cluster/placement/VmPicker.tsx'
+import { useFolders } from '../../vms/folders/useFolders.ts'
+import { TagInput } from '../../vms/TagInput.tsx'
+
+type Props = {
+  value: Selection
+  /** Hosts that alone reach one of the job's targets. */
+  onlyHostIds: readonly string[]
+  onChange: (part: Partial<Selection>) => void
+}
+
+const MAX_NAMED = 8
+const SCOPES = [
+  { value: 'all', label: 'All VMs', description: 'Including those created later.' },
+  { value: 'some', label: 'Selected VMs', description: 'By name, tag or folder.' },
+] as const
+
+export function SelectionFields({ value, onlyHostIds, onChange }: Props) {
+  const folders = useFolders()
+  const selected = selectVms(value, useQuery(queries.vms()).data ?? [], folders)
+  const cutOff = selected.filter(({ state }) => onlyHostIds.some(id => id !== state.hostId))
+  const names = selected
+    .slice(0, MAX_NAMED)
+    .map(({ name }) => name)
+    .join(', ')
+  const toggle = (id: string, isOn: boolean) =>
+    onChange({ folderIds: isOn ? [...value.folderIds, id] : value.folderIds.filter(each => each !== id) })
+  return (
+    <>
+      <RadioCards
+        label="Back up"
+        cards={SCOPES}
+        value={value.allVms ? 'all' : 'some'}
+        onChange={scope => onChange({ allVms: scope === 'all' })}
+      />
+      {!value.allVms && (
+        <div className="grid gap-3 sm:grid-cols-2">
+          <VmPicker withTemplates value={value.vmIds} onChange={ids => onChange({ vmIds: [...ids] })} />
+          <Field label="Tags" hint="VMs with any of these tags, including those tagged later.">
+            <TagInput value={value.tags} onChange={tags => onChange({ tags: [...tags] })} />
+          </Field>
+          {folders.length > 0 && (
+            <fieldset className="flex max-h-40 flex-wrap gap-x-4 gap-y-1.5 overflow-y-auto sm:col-span-2">
+              <legend className="mb-1.5 text-sm font-medium">Folders</legend>
+              {folders.map(({ id }) => (
+                <Checkbox
+                  key={id}
+                  label={folderPath(folders, id)}
+                  checked={value.folderIds.includes(id)}
+                  onChange={isOn => toggle(id, isOn)}
+                />
+              ))}
+            </fieldset>
+          )}
+        </div>
+      )}
+      <VmPicker
+        withTemplates
+        label="Exclude"
+        value={value.excludedVmIds}
+        onChange={ids => onChange({ excludedVmIds: [...ids] })}
+      />
+      <p className="text-xs text-ink-2">
+        {selected.length === 0 ? 'No VM matches yet.' : `Currently ${plural(selected.length, 'VM')}: ${names}`}
+        {selected.length > MAX_NAMED && ', …'}
+      </p>
+      {cutOff.length > 0 && (
+        <Notice tone="warn" title={`${plural(cutOff.length, 'VM')} cannot reach the target`}>
+          It is in a local pool of another host. Use an S3 or NFS target.
+        </Notice>
+      )}
+    </>
+  )
+}

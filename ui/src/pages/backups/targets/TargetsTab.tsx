@@ -1,0 +1,116 @@
+import { Ellipsis } from 'lucide-react'
+import { useState } from 'react'
+import { BACKUP_KEYS } from '../../../api/backup-queries.ts'
+import { useDenied } from '../../../api/can.ts'
+import { api } from '../../../api/client.ts'
+import type { BackupTarget } from '../../../api/types.ts'
+import { Ago } from '../../../components/Ago.tsx'
+import { useAction } from '../../../components/useAction.ts'
+import { confirm } from '../../../stores/confirm.ts'
+import { Badge } from '../../../ui/Badge.tsx'
+import { Card } from '../../../ui/Card.tsx'
+import { IconButton } from '../../../ui/IconButton.tsx'
+import { Menu, MenuItem } from '../../../ui/Menu.tsx'
+import { SimpleTable } from '../../../ui/SimpleTable.tsx'
+import { StateBadge } from '../../../ui/StateBadge.tsx'
+import { saveFile } from '../../../util/save-file.ts'
+import { formatDateTime } from '../../../util/time.ts'
+import { formatBytes, plural } from '../../../util/units.ts'
+import { TARGET_STATUS } from '../backup-labels.ts'
+import { EditTarget } from './EditTarget.tsx'
+
+const ACTIONS = [
+  { verb: 'rescan', label: 'Rescan', writes: false },
+  { verb: 'verify', label: 'Verify all data', writes: false },
+  { verb: 'maintain', label: 'Run maintenance', writes: true },
+  { verb: 'repair', label: 'Repair', writes: true },
+] as const
+
+function Actions({ target }: { target: BackupTarget }) {
+  const { id, name, config, state } = target
+  const denied = useDenied('backups:write')
+  const [isEditing, setEditing] = useState(false)
+  const start = useAction<(typeof ACTIONS)[number]>({
+    title: ({ label }) => label,
+    run: ({ verb }) => api('POST', `/backup-targets/{id}/actions/${verb}`, { params: { id } }),
+    refresh: [['tasks']],
+  })
+  const download = useAction({
+    title: 'Download settings report',
+    run: () => api('GET', '/backup-targets/{id}/settings', { params: { id } }),
+    onSuccess: report => saveFile(new Blob([JSON.stringify(report, null, 2)]), `settings-${name}.json`),
+  })
+  const remove = useAction({
+    title: `Remove ${name}`,
+    run: () => api('DELETE', '/backup-targets/{id}', { params: { id }, ifMatch: '*' }),
+    refresh: BACKUP_KEYS,
+  })
+  const askToRemove = async () => {
+    const message =
+      'Its backups are kept, but the hosts discard its passphrase. You need the recovery sheet to read them again.'
+    if (await confirm({ title: `Remove ${name}?`, message, action: 'Remove', typeName: name })) remove.mutate()
+  }
+  return (
+    <span className="flex justify-end">
+      <Menu trigger={<IconButton size="sm" label={`Actions for ${name}`} icon={<Ellipsis />} />}>
+        <MenuItem disabledReason={denied} onSelect={() => setEditing(true)}>
+          Edit…
+        </MenuItem>
+        {ACTIONS.filter(({ verb }) => verb !== 'repair' || state.status === 'damaged').map(action => (
+          <MenuItem
+            key={action.verb}
+            disabledReason={denied ?? (action.writes && config.readOnly ? 'The target is read-only' : null)}
+            onSelect={() => start.mutate(action)}
+          >
+            {action.label}
+          </MenuItem>
+        ))}
+        <MenuItem disabledReason={denied} onSelect={download.mutate}>
+          Download settings report
+        </MenuItem>
+        <MenuItem danger disabledReason={denied} onSelect={() => void askToRemove()}>
+          Remove…
+        </MenuItem>
+      </Menu>
+      {isEditing && <EditTarget target={target} onClose={() => setEditing(false)} />}
+    </span>
+  )
+}
+
+function cellsOf(target: BackupTarget) {
+  const { name, config, state } = target
+  const s3 = config.location.type === 's3' ? config.location : undefined
+  return [
+    <span key="name" className="flex max-w-90 flex-col py-2">
+      <span className="flex items-center gap-2 font-medium">
+        {name}
+        {config.readOnly && <Badge>{s3?.asOf ? `As of ${formatDateTime(s3.asOf)}` : 'Read-only'}</Badge>}
+      </span>
+      <span className="truncate text-xs text-ink-3" title={state.address}>
+        {state.address}
+      </span>
+    </span>,
+    <span key="status" className="flex max-w-80 flex-col gap-1 py-2 whitespace-normal">
+      <StateBadge {...TARGET_STATUS[state.status]} />
+      {state.problem && <span className="text-xs break-words text-ink-2">{state.problem}</span>}
+    </span>,
+    formatBytes(state.usage?.usedBytes),
+    formatBytes(state.usage?.freeBytes),
+    s3?.lockDays ? plural(s3.lockDays, 'day') : 'No',
+    state.verifiedAt ? <Ago key="verified" at={state.verifiedAt} /> : 'Never',
+    <Actions key="actions" target={target} />,
+  ]
+}
+
+export function TargetsTab({ targets }: { targets: readonly BackupTarget[] }) {
+  return (
+    <Card padded={false}>
+      <SimpleTable
+        label="Backup targets"
+        head={['Name', 'Status', 'Used', 'Free', 'Immutable', 'Last verified', '']}
+        empty="No targets."
+        rows={targets.map(target => ({ key: target.id, cells: cellsOf(target) }))}
+      />
+    </Card>
+  )
+}

@@ -1,0 +1,59 @@
+import { originOf, POOL_DIRECTORY, trimSlashes } from '../../../../../mgmt/src/backups/targets/location.rules.ts'
+import type { LocationDraft } from './target-draft.ts'
+
+/** 32 characters, without those that are mistaken for each other on paper. */
+const ALPHABET = 'abcdefghijkmnpqrstuvwxyz23456789'
+
+/** 125 random bits in five groups. */
+export const newPassphrase = (): string =>
+  Array.from({ length: 5 }, () =>
+    [...crypto.getRandomValues(new Uint8Array(5))].map(byte => ALPHABET[byte % 32]).join(''),
+  ).join('-')
+
+function placeOf(draft: LocationDraft, poolName: string): { facts: string[]; repository: string } {
+  if (draft.type === 'pool')
+    return { facts: [`Storage pool: ${poolName}`], repository: `MOUNT_POINT/${POOL_DIRECTORY}` }
+  if (draft.type === 'nfs')
+    return {
+      facts: [`NFS export: ${draft.server}`, `Directory: ${draft.directory}`],
+      repository: `MOUNT_POINT/${draft.directory}`,
+    }
+  const endpoint = originOf(draft.endpoint.trim()) ?? draft.endpoint
+  const [bucket, prefix] = [draft.bucket.trim().replace(/^s3:/i, ''), draft.prefix.trim()].map(trimSlashes)
+  return {
+    facts: [
+      `S3 endpoint: ${endpoint}`,
+      `Region: ${draft.region || '(automatic)'}`,
+      `Bucket: ${bucket}`,
+      `Prefix: ${prefix || '(none)'}`,
+      `Access key ID: ${draft.accessKeyId}`,
+      'Secret access key: not on this sheet. Keep it separately, or create a new key on the S3 server.',
+    ],
+    repository: `s3:${endpoint}/${trimSlashes(`${bucket}/${prefix}`)}`,
+  }
+}
+
+/** All that is needed to reach the backups when the hosts are lost, as text to print. */
+export function recoverySheet(name: string, draft: LocationDraft, passphrase: string, poolName = ''): string {
+  const { facts, repository } = placeOf(draft, poolName)
+  return `LimiQuantix recovery sheet: backup target ${name}
+
+Print this sheet and keep it away from the hosts. Without the passphrase,
+the backups cannot be restored.
+
+Passphrase: ${passphrase}
+
+${facts.join('\n')}
+
+To restore on a new host
+  1. Choose Backups > Add target > Existing repository.
+  2. Enter the location and the passphrase above.
+  3. Select a virtual machine, and choose Restore.
+
+To read a disk with restic alone${draft.type === 's3' ? '\n  export AWS_ACCESS_KEY_ID=... AWS_SECRET_ACCESS_KEY=...' : ''}
+  export RESTIC_REPOSITORY=${repository}
+  restic snapshots
+  restic ls SNAPSHOT
+  restic dump SNAPSHOT /DISK.raw > disk.raw
+`
+}

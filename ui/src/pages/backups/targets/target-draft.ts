@@ -1,0 +1,50 @@
+import type { BackupLocation, BackupTargetCreate } from '../../../api/types.ts'
+
+export const EMPTY_LOCATION = {
+  type: 's3' as BackupLocation['type'],
+  endpoint: '',
+  region: '',
+  bucket: '',
+  prefix: '',
+  accessKeyId: '',
+  secretAccessKey: '',
+  caCertificate: '',
+  lockDays: null as number | null,
+  /** Local time, or ISO 8601. */
+  asOf: '',
+  server: '',
+  version: '4' as '4' | '3',
+  directory: 'limiquantix-backups',
+  poolId: '',
+}
+export type LocationDraft = typeof EMPTY_LOCATION
+
+export function draftOf(location: BackupLocation): LocationDraft {
+  const draft: LocationDraft = Object.assign({ ...EMPTY_LOCATION }, location)
+  return location.type === 'nfs' ? { ...draft, server: `${location.server}:${location.path}` } : draft
+}
+
+export function locationOf(draft: LocationDraft): BackupTargetCreate['location'] {
+  const { type, endpoint, region, bucket, prefix, accessKeyId, secretAccessKey, caCertificate, lockDays, asOf } = draft
+  if (type === 'pool') return { type, poolId: draft.poolId }
+  if (type === 'nfs') return { type, server: draft.server, version: draft.version, directory: draft.directory.trim() }
+  return {
+    type,
+    endpoint,
+    bucket,
+    prefix,
+    accessKeyId,
+    secretAccessKey,
+    ...(region.trim() && { region }),
+    ...(caCertificate.trim() && { caCertificate }),
+    ...(lockDays !== null && { lockDays }),
+    ...(asOf && { asOf: new Date(asOf).toISOString() }),
+  }
+}
+
+export function missingIn(draft: LocationDraft): string | null {
+  if (draft.type === 'pool') return draft.poolId ? null : 'Choose a pool first'
+  if (draft.type === 'nfs') return draft.server.trim() ? null : 'Enter the export first'
+  if (!draft.endpoint.trim() || !draft.bucket.trim()) return 'Enter the endpoint and the bucket first'
+  return draft.accessKeyId.trim() && draft.secretAccessKey.trim() ? null : 'Enter both access keys first'
+}
