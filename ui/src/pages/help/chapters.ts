@@ -18,9 +18,10 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'passthrough',
       'snapshots',
       'clones',
-      'backup',
+      'export',
     ],
   },
+  { title: 'Backups', pages: ['backup', 'backup-targets', 'restore'] },
   {
     title: 'Storage',
     pages: [
