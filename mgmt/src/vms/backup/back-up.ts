@@ -79,7 +79,11 @@ export async function backUp(
     for (const { name, bitmap } of sources)
       task.log(`Reading ${bitmap === undefined || audit ? 'all' : 'the changed'} blocks of ${name}`)
     const request = {
-      ...{ subject: vm.id, time, audit, bytesPerSecond, parentId: since?.backupId },
+      subject: vm.id,
+      time,
+      audit,
+      bytesPerSecond,
+      parentId: since?.backupId,
       labels: { ...labels, name: vm.name, consistency },
       disks: sources,
       files: await filesToBackUp(context, vm, sources),

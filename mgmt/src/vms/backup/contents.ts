@@ -60,7 +60,9 @@ export async function filesToBackUp(
 ): Promise<Record<string, Buffer>> {
   const manifest: Manifest = {
     format: 1,
-    ...{ id, name, hostId },
+    id,
+    name,
+    hostId,
     config: { ...config, disks: remainingDisks(config) },
     layout: observer.get(id)?.layout,
     hasAgent: hasAgent(id),
