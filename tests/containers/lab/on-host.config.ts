@@ -6,6 +6,7 @@ export default defineConfig({
   test: {
     include: ['mgmt/src/**/*.host.test.ts'],
     cache: false,
+    fsModuleCache: false,
     fileParallelism: false,
     testTimeout: 120_000,
     hookTimeout: 120_000,
