@@ -21,7 +21,11 @@ export async function startS3Server() {
   const program = await fetchS3Server()
   const directory = mkdtempSync(join(tmpdir(), 'lqx-s3-'))
   const [port, accessKeyId, secretAccessKey] = [await freePort(), 'backups', randomBytes(18).toString('base64')]
-  const credentials = [{ accessKey: accessKeyId, secretKey: secretAccessKey }]
+  const otherKeys = { accessKeyId: 'second-site', secretAccessKey: randomBytes(18).toString('base64') }
+  const credentials = [{ accessKeyId, secretAccessKey }, otherKeys].map(keys => ({
+    accessKey: keys.accessKeyId,
+    secretKey: keys.secretAccessKey,
+  }))
   const identities = [{ name: 'test', credentials, actions: ['Admin', 'Read', 'Write', 'List'] }]
   writeFileSync(join(directory, 's3.json'), JSON.stringify({ identities }))
   const args = [
@@ -57,7 +61,7 @@ export async function startS3Server() {
     await stop()
     throw new Error(`the S3 server did not start: ${log}`, { cause })
   }
-  return { port, accessKeyId, secretAccessKey, createBucket, stop }
+  return { port, accessKeyId, secretAccessKey, otherKeys, createBucket, stop }
 }
 
 export type S3Server = Awaited<ReturnType<typeof startS3Server>>

@@ -3,7 +3,7 @@ import { start } from './exec.ts'
 import { linesOf } from './lines.ts'
 
 export interface ResticRepository {
-  /** An absolute path, or `s3:URL`. */
+  /** An absolute path, `s3:URL`, or a REST server on a Unix socket. */
   address: string
   passphrase: string
 }
@@ -12,7 +12,7 @@ export interface ResticSettings {
   repository: ResticRepository
   /** The source of `copy`. */
   from?: ResticRepository | undefined
-  s3?: { accessKeyId: string; secretAccessKey: string; region: string | undefined } | undefined
+  s3?: { accessKeyId: string; secretAccessKey: string; region: string } | undefined
   caFile?: string | undefined
   bytesPerSecond?: number | undefined
   temporaryDirectory: string
@@ -30,7 +30,7 @@ const KEPT_LINES = 50
 
 /** Secrets are in the environment, which only root can read. */
 export function resticCommand({ repository, from, s3, caFile, bytesPerSecond, temporaryDirectory }: ResticSettings) {
-  const isRemote = [repository, from].some(each => each !== undefined && !each.address.startsWith('/'))
+  const isRemote = [repository, from].some(each => each !== undefined && !/^(\/|rest:http\+unix:)/.test(each.address))
   // Without keys, restic asks the metadata address of cloud providers for some.
   if (isRemote && !(s3?.accessKeyId && s3.secretAccessKey)) throw new Error('S3 needs an access key and a secret key')
   const kib = Math.ceil((bytesPerSecond ?? 0) / 1024)

@@ -18,7 +18,7 @@ export interface S3Location {
   caCertificate?: string | undefined
   /** Object Lock in compliance mode: nobody can delete what is written for this many days. */
   lockDays?: number | undefined
-  /** Reads a versioned bucket as it was at this time (ISO 8601). Only `probe`, `list`, `readFiles` and exports work. */
+  /** Reads a versioned bucket as it was at this time (ISO 8601). It is read-only, but can be copied from. */
   asOf?: string | undefined
 }
 
@@ -161,7 +161,7 @@ export interface BackupEngine {
   ): Promise<CheckResult>
   /** Drops damaged and missing chunks from the index, so that the next backups store them again. */
   repair(repository: Repository, damagedPacks: string[], operation: Operation): Promise<void>
-  /** Copies the backups that `to` lacks: all, or those named. Two S3 locations must have the same keys. */
+  /** Copies the backups that `to` lacks: all, or those named. */
   copy(
     repository: Repository,
     options: BandwidthLimit & { to: Repository; backupIds?: string[] | undefined },

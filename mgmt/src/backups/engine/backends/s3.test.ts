@@ -101,6 +101,12 @@ describe('a bucket', () => {
     expect(await namesIn(plain)).toEqual([])
   })
 
+  it('that fails during a copy is the reported reason', async () => {
+    await disk.backUp(engine, await cheapRepository(plain))
+    const source = await behindProxy(plain, ({ url }, to) => url?.includes('/data/') && to.writeHead(403).end())
+    expect(await failed(engine.copy(source, { to: await cheapRepository(locked) }, NEVER))).toBe('refused')
+  })
+
   it('is never passed to restic without keys', () => {
     const repository = { address: `s3:${plain.endpoint}/plain`, passphrase: PASSPHRASE }
     for (const s3 of [undefined, { ...plain, accessKeyId: '' }, { ...plain, secretAccessKey: '' }])
@@ -203,5 +209,9 @@ describe('Object Lock', () => {
     expect(await restoredDigest(blank, earlier, backup.id)).toBe(disk.digest)
     await expect(blank.prune(earlier, {}, NEVER)).rejects.toThrow('read-only')
     expect(await namesIn(earlier.location, 7)).toEqual(names)
+
+    const to = await cheapRepository({ ...plain, ...server.otherKeys })
+    await blank.copy(earlier, { to }, NEVER)
+    expect(await local.dumpedDigest(to, 'latest')).toBe(disk.digest)
   })
 })

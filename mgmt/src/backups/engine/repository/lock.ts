@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { readTextNow } from '../../../system/files/files.ts'
-import { failure } from '../failure.rules.ts'
+import { failure, failureOf } from '../failure.rules.ts'
 import type { OpenRepository } from './repository.ts'
 
 /** These three are restic's protocol. The last gives a lock that was written at the same time a chance to be listed. */
@@ -101,5 +101,15 @@ export async function lockShared(repository: OpenRepository, renewMs = RENEW_MS)
       if (isLost) throw failure('lock_lost')
     },
     [Symbol.asyncDispose]: release,
+  }
+}
+
+/** A target that is full or read-only can still be read, without a lock. */
+export async function lockForReading(repository: OpenRepository): Promise<SharedLock | undefined> {
+  try {
+    return await lockShared(repository)
+  } catch (error) {
+    if (failureOf(error) === 'full' || failureOf(error) === 'refused') return undefined
+    throw error
   }
 }

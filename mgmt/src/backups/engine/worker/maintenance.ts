@@ -5,7 +5,7 @@ import { s3Client } from '../backends/s3-client.ts'
 import type { CheckResult, Repository } from '../engine.driver.ts'
 import { failure } from '../failure.rules.ts'
 import { inLanes } from '../lanes.ts'
-import { requireAccess } from '../repository/lock.ts'
+import { lockForReading, requireAccess } from '../repository/lock.ts'
 import { isId, type OpenRepository, packName } from '../repository/repository.ts'
 import { PRODUCT_TAG } from '../repository/snapshot.rules.ts'
 import type { WorkerContext } from './context.ts'
@@ -92,8 +92,11 @@ export async function copy(
   { to, backupIds }: { to: Repository; backupIds?: string[] | undefined },
 ): Promise<void> {
   const other = context.for(to)
-  const [source, destination] = [await openFor(context, 'shared'), await openFor(other, 'shared')]
+  const [source, destination] = [await context.open(), await openFor(other, 'shared')]
+  await using _lock = await lockForReading(source)
+  const from = { backend: source.backend, passphrase: context.request.repository.passphrase }
+  // restic locks the destination in spite of `--no-lock`.
   for await (const selection of backupIds === undefined ? [[`--tag=${PRODUCT_TAG}`]] : existing(source, backupIds))
-    await runRestic(other, ['copy', ...selection], context.request.repository)
+    await runRestic(other, ['copy', '--no-lock', ...selection], from)
   await lockObjects(other, destination)
 }

@@ -3,7 +3,7 @@ import type { StoredBackup } from '../engine.driver.ts'
 import { failure, failureOf } from '../failure.rules.ts'
 import { inLanes } from '../lanes.ts'
 import { BlobReader } from '../repository/blob-reader.ts'
-import { lockShared } from '../repository/lock.ts'
+import { lockForReading } from '../repository/lock.ts'
 import type { OpenRepository } from '../repository/repository.ts'
 import { backupOf, isOurs, type Member, membersOf, type Snapshot } from '../repository/snapshot.rules.ts'
 import type { ChunkList } from '../repository/tree.ts'
@@ -74,12 +74,7 @@ export async function readFiles(context: WorkerContext, backupId: string): Promi
 export async function serveBackup(context: WorkerContext, backupId: string, socket: string): Promise<AsyncDisposable> {
   const repository = await context.open()
   await using resources = new AsyncDisposableStack()
-  try {
-    resources.use(await lockShared(repository))
-  } catch (error) {
-    // A target that is full or read-only can still be restored from.
-    if (failureOf(error) !== 'full' && failureOf(error) !== 'refused') throw error
-  }
+  resources.use(await lockForReading(repository))
   const backup = resources.use(await openBackup(context, repository, backupId, 'disk'))
   const diskOf = (name: string, list: ChunkList) =>
     exportedDisk(list, chunk =>

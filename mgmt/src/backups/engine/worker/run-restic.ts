@@ -2,9 +2,11 @@ import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import { makeDirectory, removeTree, replaceFile } from '../../../system/files/files.ts'
 import { RESTIC_LOCKED, type ResticOutcome, type ResticRepository, restic } from '../../../system/restic.ts'
+import type { Backend } from '../backends/backend.ts'
+import { serveToRestic } from '../backends/rest-source.ts'
 import { readOnlyFailure } from '../backends/s3.ts'
 import { pathOf } from '../backends/s3-client.ts'
-import type { Repository, S3Location } from '../engine.driver.ts'
+import type { Repository } from '../engine.driver.ts'
 import { failure } from '../failure.rules.ts'
 import type { WorkerContext } from './context.ts'
 
@@ -13,31 +15,30 @@ export const forRestic = ({ location, passphrase }: Repository): ResticRepositor
   passphrase,
 })
 
-/** restic has one set of S3 settings, also when it copies. */
-function s3Settings([one, other = one]: S3Location[]) {
-  if (one === undefined || other === undefined) return undefined
-  if (one.asOf !== undefined || other.asOf !== undefined) throw readOnlyFailure()
-  const { accessKeyId, secretAccessKey } = one
-  if (other.accessKeyId !== accessKeyId || other.secretAccessKey !== secretAccessKey)
-    throw failure('refused', 'a copy between two S3 targets needs the same access key for both')
-  return { accessKeyId, secretAccessKey, region: one.region === other.region ? one.region : undefined }
+/** What `copy` reads. */
+interface Source {
+  backend: Backend
+  passphrase: string
 }
 
-export async function tryRestic(context: WorkerContext, command: string[], from?: Repository): Promise<ResticOutcome> {
+export async function tryRestic(context: WorkerContext, command: string[], source?: Source): Promise<ResticOutcome> {
   const { repository, cacheDirectory, resticProgram, bytesPerSecond } = context.request
-  const buckets = [repository.location, from?.location].filter(location => location?.type === 's3')
-  const temporaryDirectory = join(cacheDirectory, `restic-${randomUUID()}`)
+  const s3 = repository.location.type === 's3' ? repository.location : undefined
+  if (s3?.asOf !== undefined) throw readOnlyFailure()
+  const temporaryDirectory = join(cacheDirectory, `restic-${randomUUID().slice(-12)}`)
   await makeDirectory(temporaryDirectory, 0o700)
   try {
     // `repair packs` saves the damaged packs into the working directory.
     process.chdir(temporaryDirectory)
-    const certificates = buckets.flatMap(({ caCertificate }) => caCertificate || [])
-    const caFile = certificates.length > 0 ? join(temporaryDirectory, 'ca.pem') : undefined
-    if (caFile !== undefined) await replaceFile(caFile, certificates.join('\n'))
-    const repositories = { repository: forRestic(repository), from: from && forRestic(from), s3: s3Settings(buckets) }
-    const settings = { ...repositories, caFile, bytesPerSecond, temporaryDirectory }
+    const caFile = s3?.caCertificate && join(temporaryDirectory, 'ca.pem')
+    if (caFile) await replaceFile(caFile, s3?.caCertificate ?? '')
+    using served = source && (await serveToRestic(source.backend, join(temporaryDirectory, 'source.sock')))
+    const from = source && served && { address: served.address, passphrase: source.passphrase }
+    const settings = { repository: forRestic(repository), from, s3, caFile, bytesPerSecond, temporaryDirectory }
     const onPacks = (done: number, total: number) => context.progress(done, total, 'steps')
-    return await restic(resticProgram, command, settings, { signal: context.signal, onPacks })
+    const outcome = await restic(resticProgram, command, settings, { signal: context.signal, onPacks })
+    if (served?.failures.length) throw served.failures[0]
+    return outcome
   } finally {
     process.chdir('/')
     await removeTree(temporaryDirectory)
@@ -56,7 +57,7 @@ export function resticFailure({ exitCode, errors }: ResticOutcome): Error {
   return failure(isDamage ? 'damaged' : 'failed', reason)
 }
 
-export async function runRestic(context: WorkerContext, command: string[], from?: Repository): Promise<void> {
-  const outcome = await tryRestic(context, command, from)
+export async function runRestic(context: WorkerContext, command: string[], source?: Source): Promise<void> {
+  const outcome = await tryRestic(context, command, source)
   if (outcome.exitCode !== 0) throw resticFailure(outcome)
 }
