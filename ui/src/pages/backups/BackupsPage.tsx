@@ -18,6 +18,8 @@ import { RunningTasks } from './RunningTasks.tsx'
 import { AddTarget } from './targets/AddTarget.tsx'
 import { TargetsTab } from './targets/TargetsTab.tsx'
 
+const SCROLLS = 'h-full overflow-y-auto p-5'
+
 export function BackupsPage() {
   usePage('Backups')
   const denied = useDenied('backups:write')
@@ -47,13 +49,28 @@ export function BackupsPage() {
   )
   const tabs = [
     { id: 'vms', label: 'Virtual machines', content: <CalendarTab /> },
-    { id: 'jobs', label: 'Jobs', content: <JobsTab targets={targets} /> },
-    { id: 'targets', label: 'Targets', content: <TargetsTab targets={targets} /> },
+    {
+      id: 'jobs',
+      label: 'Jobs',
+      content: (
+        <div className={SCROLLS}>
+          <JobsTab targets={targets} />
+        </div>
+      ),
+    },
+    {
+      id: 'targets',
+      label: 'Targets',
+      content: (
+        <div className={SCROLLS}>
+          <TargetsTab targets={targets} />
+        </div>
+      ),
+    },
   ]
   return (
     <>
       <PageHeader title="Backups" actions={targets.length > 0 && actions} />
-      <RunningTasks />
       <QueryState query={query} what="the backup targets">
         {() =>
           targets.length === 0 ? (
@@ -72,6 +89,7 @@ export function BackupsPage() {
           )
         }
       </QueryState>
+      <RunningTasks />
       {dialog === 'target' && <AddTarget onClose={close} />}
       {dialog === 'job' && <JobDialog targets={targets} onClose={close} onSaved={() => setTab('jobs')} />}
     </>

@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
+import { ArrowLeft } from 'lucide-react'
 import { useMemo, useState } from 'react'
 import { datesIn } from '../../../../mgmt/src/backups/jobs/retention.rules.ts'
 import { backupQueries } from '../../api/backup-queries.ts'
@@ -8,8 +9,8 @@ import { QueryError } from '../../components/QueryState.tsx'
 import { ownZone } from '../../components/schedule.ts'
 import type { Column } from '../../table/columns.ts'
 import { DataTable } from '../../table/DataTable.tsx'
+import { Button } from '../../ui/Button.tsx'
 import { EmptyState } from '../../ui/EmptyState.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { cx } from '../../util/cx.ts'
@@ -98,18 +99,32 @@ export function CalendarTab() {
   if (query.isError && query.data === undefined) return <QueryError query={query} what="the backups" />
   const { rows, problems = [] } = query.data ?? {}
   const withoutJob = rows?.filter(({ status }) => status === 'no-job').length ?? 0
+  if (opened)
+    return (
+      <div className="h-full overflow-y-auto">
+        <div className="flex items-center gap-3 px-5 pt-4">
+          <Button size="sm" icon={<ArrowLeft />} onClick={() => setOpened(undefined)}>
+            All VMs
+          </Button>
+          <h2 className="truncate text-lg font-semibold">{opened.name}</h2>
+        </div>
+        <VmBackups vmId={opened.id} />
+      </div>
+    )
   return (
-    <div className="flex flex-col gap-3">
-      {problems.map(problem => (
-        <Notice key={problem} tone="warn" title="Some backups are not listed">
-          {problem}
-        </Notice>
-      ))}
-      {withoutJob > 0 && (
-        <Notice tone="warn" title={`${plural(withoutJob, 'VM is', 'VMs are')} not in any backup job`}>
-          A job for all VMs also covers those that are created later.
-        </Notice>
-      )}
+    <div className="flex h-full flex-col gap-2 pt-3">
+      <div className="flex flex-col gap-2 px-5 empty:hidden">
+        {problems.map(problem => (
+          <Notice key={problem} tone="warn" title="Some backups are not listed">
+            {problem}
+          </Notice>
+        ))}
+        {withoutJob > 0 && (
+          <Notice tone="warn" title={`${plural(withoutJob, 'VM is', 'VMs are')} not in any backup job`}>
+            A job for all VMs also covers those that are created later.
+          </Notice>
+        )}
+      </div>
       <DataTable<BackupCoverage>
         label="Virtual machines"
         columns={columns}
@@ -120,11 +135,6 @@ export function CalendarTab() {
         initialSort={{ id: 'status', desc: false }}
         empty={<EmptyState title="No virtual machines or backups" />}
       />
-      {opened && (
-        <Modal open size="lg" title={`Backups of ${opened.name}`} onClose={() => setOpened(undefined)}>
-          <VmBackups vmId={opened.id} />
-        </Modal>
-      )}
     </div>
   )
 }

@@ -16,6 +16,15 @@ import { BackupTable } from './BackupTable.tsx'
 import { COVERAGE } from './backup-labels.ts'
 import { RunningTasks } from './RunningTasks.tsx'
 
+export function VmBackupsTab({ vmId }: { vmId: string }) {
+  return (
+    <div className="flex min-h-full flex-col">
+      <VmBackups vmId={vmId} />
+      <RunningTasks />
+    </div>
+  )
+}
+
 /** The backups of a VM, which need not exist any more. */
 export function VmBackups({ vmId }: { vmId: string }) {
   const denied = useDenied('backups:write')
@@ -37,7 +46,7 @@ export function VmBackups({ vmId }: { vmId: string }) {
   const writable = (targets ?? []).filter(({ config }) => !config.readOnly)
   const own = jobs.filter(({ id }) => vm?.backupJobIds.includes(id))
   return (
-    <div className="flex flex-col gap-3">
+    <div className="flex flex-col gap-3 p-5">
       {vm && (
         <div className="flex flex-wrap items-center gap-3">
           <StateBadge {...COVERAGE[vm.status]} />
@@ -63,7 +72,6 @@ export function VmBackups({ vmId }: { vmId: string }) {
           {problem}
         </Notice>
       ))}
-      <RunningTasks />
       <QueryState query={backups} what="the backups">
         {all => <BackupTable backups={all} targets={targets ?? []} />}
       </QueryState>

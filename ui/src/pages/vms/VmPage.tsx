@@ -15,7 +15,7 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { paths } from '../../util/paths.ts'
-import { VmBackups } from '../backups/VmBackups.tsx'
+import { VmBackupsTab } from '../backups/VmBackups.tsx'
 import { useFolderCrumbs } from './folders/useFolders.ts'
 import { HardwareTab } from './hardware/HardwareTab.tsx'
 import { SnapshotsTab } from './snapshots/SnapshotsTab.tsx'
@@ -90,7 +90,7 @@ function VmView({ vm }: { vm: Tagged<Vm> }) {
     { id: 'serial', label: 'Serial', content: <SerialTab vm={vm} /> },
     { id: 'hardware', label: 'Hardware', content: <HardwareTab vm={vm} /> },
     { id: 'snapshots', label: 'Snapshots', content: <SnapshotsTab vm={vm} /> },
-    { id: 'backups', label: 'Backups', content: <VmBackups vmId={vm.id} /> },
+    { id: 'backups', label: 'Backups', content: <VmBackupsTab vmId={vm.id} /> },
     { id: 'guest', label: 'Guest', content: <GuestTab vm={vm} /> },
     { id: 'tasks', label: 'Tasks', content: <TasksTab vm={vm} /> },
     { id: 'settings', label: 'Settings', content: <SettingsTab vm={vm} /> },

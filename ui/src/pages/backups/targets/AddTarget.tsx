@@ -40,6 +40,7 @@ export function AddTarget({ onClose }: { onClose: () => void }) {
   const [readOnly, setReadOnly] = useState(false)
   const [generated] = useState(newPassphrase)
   const [typed, setTyped] = useState('')
+  const [savedSheet, setSavedSheet] = useState<string>()
   const poolName = useQuery(queries.pools()).data?.find(({ id }) => id === location.poolId)?.name
   const taskId = useRef<string>(undefined)
 
@@ -75,18 +76,20 @@ export function AddTarget({ onClose }: { onClose: () => void }) {
   }
   const incomplete = name.trim() === '' ? 'Enter a name first' : missingIn(location)
   const isTyped = existing ? typed.trim() !== '' : typed.trim() === generated
-  const saveSheet = () =>
-    saveFile(
-      new Blob([recoverySheet(name, location, generated, poolName)], { type: 'text/plain' }),
-      `recovery-sheet-${name.trim()}.txt`,
-    )
+  const sheet = recoverySheet(name, location, generated, poolName)
+  const saveSheet = () => {
+    saveFile(new Blob([sheet], { type: 'text/plain' }), `recovery-sheet-${name.trim()}.txt`)
+    setSavedSheet(sheet)
+  }
+  const outdated =
+    existing || sheet === (savedSheet ?? sheet) ? null : 'The settings have changed. Download the recovery sheet again.'
 
   return (
     <FormDialog
       size="lg"
       title="Add backup target"
       action="Test and add"
-      reason={incomplete ?? (isTyped ? null : 'Enter the passphrase first')}
+      reason={incomplete ?? outdated ?? (isTyped ? null : 'Enter the passphrase first')}
       busy={add.isPending}
       error={add.error}
       onSubmit={add.mutate}
@@ -150,6 +153,7 @@ export function AddTarget({ onClose }: { onClose: () => void }) {
               Download recovery sheet
             </Button>
           </div>
+          {outdated && <p className="text-xs text-bad">{outdated}</p>}
           <Field
             label="Confirm the passphrase"
             hint="Enter it from your copy."
