@@ -2,6 +2,7 @@ import { afterAll, beforeAll, it } from 'vitest'
 import { BackupRequests } from '../system/backup-requests.ts'
 import { StageContext } from '../system/context.ts'
 import { setUp } from '../system/saved-host.ts'
+import { backupAgentStage } from '../system/stages/backup-agent.ts'
 import { backupInstantStage } from '../system/stages/backup-instant.ts'
 import { backupInterruptionsStage } from '../system/stages/backup-interruptions.ts'
 import { backupRestoreStage } from '../system/stages/backup-restore.ts'
@@ -34,6 +35,7 @@ onContainers('backups', { name: 'backups', tolerated: [KILLED_SERVICE] }, hosts 
   backupTrackingStage(backups, poolIds)
   backupInterruptionsStage(backups)
   backupInstantStage(backups)
+  if (process.env.FULL === '1') backupAgentStage(backups)
   backupRestoreStage(backups, poolIds, async () => {
     const blank = new BackupRequests(new StageContext())
     blank.context.machine = await hosts.boot(BRAVO)

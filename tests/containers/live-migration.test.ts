@@ -1,5 +1,6 @@
 import { it } from 'vitest'
 import { until } from '../lib/wait.ts'
+import { backupMigrationStage } from '../system/stages/backup-migration.ts'
 import { migratingSnapshotsStage } from '../system/stages/migrating-snapshots.ts'
 import { migrationLimitsStage } from '../system/stages/migration-limits.ts'
 import { movingRunningVmsStage } from '../system/stages/moving-running-vms.ts'
@@ -18,6 +19,7 @@ onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
 
   migrationLimitsStage(hosts)
   migratingSnapshotsStage(hosts)
+  if (process.env.FULL === '1') backupMigrationStage(hosts)
   movingRunningVmsStage(hosts)
 
   it('has no failed unit when serf stops before it has announced that, and starts it again', async () => {

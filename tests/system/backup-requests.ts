@@ -81,6 +81,15 @@ export class BackupRequests {
     return await this.vm((await this.done(this.startRestore(backup, wanted))).id)
   }
 
+  async bootTest(backup: Backup, timeoutSeconds: number) {
+    const { api, taskMs } = this.context
+    const accepted = await this.post(`${this.pathOf(backup)}/actions/boot-test`, { timeoutSeconds })
+    await taskDone(api, accepted, taskMs + 1000 * timeoutSeconds)
+    const stored = async () => (await this.list(backup.vmId)).find(({ id }) => id === backup.id)?.bootTest
+    const { status } = await until('its result is stored', stored)
+    return { status, screenshot: (await api.call('GET', `/api/v1${this.pathOf(backup)}/screenshot`)).bytes }
+  }
+
   vm(id: string): Promise<Vm> {
     return this.context.api.get<Vm>(`/api/v1/vms/${id}`)
   }

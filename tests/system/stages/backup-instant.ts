@@ -53,6 +53,14 @@ export function backupInstantStage(backups: BackupRequests): void {
       await backups.removeVm(original.id)
     })
 
+    it('leaves only a screenshot after a boot test', async () => {
+      const inventory = async () => [await context.poolFiles(), await context.virsh('list --all --name')]
+      const before = await inventory()
+      const { status, screenshot } = await backups.bootTest(backup, 3)
+      expect([status, screenshot.toString('latin1', 1, 4)]).toEqual(['unconfirmed', 'PNG'])
+      expect([await inventory(), await backups.leftovers()]).toEqual([before, ''])
+    })
+
     it('is completed when it stops during the copy', async () => {
       const accepted = await startInstantly('stopping')
       await context.virsh(`destroy ${vm.id}`)
