@@ -21,6 +21,8 @@ const DATA = [
   'keyboard',
   'extensions',
   'virtual-machines',
+  'backup-targets',
+  'backup-jobs',
   'host-networks',
   'networks',
   'volumes',
