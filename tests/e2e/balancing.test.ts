@@ -54,13 +54,7 @@ it('a recommended move is applied, and fulfils the rule', async () => {
   await apply.waitFor()
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('a recommended move')
-  // Which of the two VMs is recommended follows their load, and a recommendation that was replaced is refused.
-  const isAccepted = async () => {
-    const response = page.waitForResponse(each => each.request().method() === 'POST')
-    await apply.click()
-    return (await response).ok()
-  }
-  await until('a current recommendation is applied', isAccepted)
+  await apply.click()
   const isApart = async () => (await hostOf('web-1')) !== (await hostOf('web-2'))
   await until('they are apart', isApart)
   await page.getByRole('row', { name: /^Web servers .*Satisfied/ }).waitFor()

@@ -83,6 +83,17 @@ const short = (moves: readonly PlannedMove[]) => moves.map(({ vmId, toId }) => `
 describe('balancing', () => {
   const full = [vm('a', 'h1', 4), vm('b', 'h1', 4), vm('c', 'h1', 4)]
 
+  it('keeps a recommendation while it helps, although a similar VM has become the better choice', () => {
+    const recommended = new Set([moveKey('a', 'h2')])
+    const plan = (load: number, more = {}) =>
+      short(
+        planMoves(situation([host('h1'), host('h2')], [vm('a', 'h1', load), ...full.slice(1)], { most: 1, ...more })),
+      )
+    expect(plan(3.9)).toEqual(['b to h2'])
+    expect(plan(3.9, { recommended })).toEqual(['a to h2'])
+    expect(plan(0.1, { recommended })).toEqual(['b to h2'])
+  })
+
   it('moves one VM from a busy host, and says why', () => {
     expect(planMoves(situation([host('h1'), host('h2')], full))).toEqual([
       { vmId: 'a', fromId: 'h1', toId: 'h2', reason: 'h1 uses 76 % of its CPU, h2 1 %.' },

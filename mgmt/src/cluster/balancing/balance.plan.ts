@@ -45,6 +45,8 @@ export interface Situation {
   readonly threshold: BalancingThreshold
   /** Moves that are not possible, by `moveKey`. */
   readonly barred: ReadonlySet<string>
+  /** Moves that users are being shown, by `moveKey`. */
+  readonly recommended?: ReadonlySet<string>
   readonly most: number
 }
 
@@ -103,6 +105,8 @@ interface Candidate {
   rules: number
   /** The load of the busier of the two hosts afterwards. */
   after: number
+  /** It is recommended already, and does not overload its target. */
+  isKept: boolean
 }
 
 /** The state while moves are planned. */
@@ -113,14 +117,16 @@ class Draft {
   /** Rules whose VMs may already be migrating. */
   readonly unsettled: ReadonlySet<Rule>
   readonly #barred: ReadonlySet<string>
+  readonly #recommended: ReadonlySet<string>
 
-  constructor({ hosts, vms, rules, barred }: Situation) {
+  constructor({ hosts, vms, rules, barred, recommended = new Set() }: Situation) {
     const busy = vms.filter(({ isBusy }) => isBusy)
     this.unsettled = new Set(rules.filter(rule => busy.some(vm => concerns(rule, vm))))
     this.hosts = new Map(hosts.map(host => [host.id, host]))
     this.vms = new Map(vms.map(vm => [vm.id, vm]))
     this.violations = violationsOf(rules, vms)
     this.#barred = barred
+    this.#recommended = recommended
   }
 
   /** The moves that a VM can make now. */
@@ -132,7 +138,8 @@ class Draft {
       if (to.id === from.id || !to.accepts || isFull || vm.cpus > to.threads * CPUS_PER_THREAD) continue
       if (this.#barred.has(moveKey(vm.id, to.id))) continue
       const after = Math.max(pressureOf(withVm(from, vm, -1)), pressureOf(withVm(to, vm, 1)))
-      yield { vm, to, rules: this.violations.change(vm, to.id), after }
+      const isKept = this.#recommended.has(moveKey(vm.id, to.id)) && pressureOf(withVm(to, vm, 1)) <= FULL
+      yield { vm, to, rules: this.violations.change(vm, to.id), after, isKept }
     }
   }
 
@@ -145,11 +152,15 @@ class Draft {
   }
 }
 
-/** Fewer violated rules first, then the most even load, then the least memory to copy. */
+/**
+ * Fewer violated rules first, then the most even load, then the least memory to copy. A recommendation that still helps
+ * is kept: otherwise similar VMs would take turns with every measurement, while a user is about to apply one.
+ */
 const best = (moves: Iterable<Candidate>): Candidate | undefined =>
   [...moves].toSorted(
     (a, b) =>
       a.rules - b.rules ||
+      Number(b.isKept) - Number(a.isKept) ||
       a.after - b.after ||
       a.vm.memoryMiB - b.vm.memoryMiB ||
       (moveKey(a.vm.id, a.to.id) < moveKey(b.vm.id, b.to.id) ? -1 : 1),

@@ -92,7 +92,7 @@ export function createBalancingService(
       planner.forget()
       return true
     }
-    const moves = await planner.plan(threshold, before?.moved ?? {})
+    const moves = await planner.plan(threshold, before?.moved ?? {}, before?.moves ?? [])
     if (moves === undefined) return true
     const isSame = before?.plannerId === core.hostId && keysOf(before.moves) === keysOf(moves)
     const plannedAt = new Date().toISOString()
@@ -153,14 +153,19 @@ export function createBalancingService(
       return await get()
     },
     async apply(vmIds, by) {
-      const { value: plan, revision } = await store.plan()
-      const { recommendations } = (await get()).balancing.state
-      const moves = recommendations.filter(({ vmId }) => vmIds === undefined || vmIds.includes(vmId))
-      if (plan === undefined || moves.length === 0)
-        throw new ApiError('illegal_state', 'This recommendation no longer exists.')
-      if (!(await claim(plan, revision, moves)))
-        throw new ApiError('illegal_state', 'The recommendations have just changed. Review them, and try again.')
-      return await begin(moves, by)
+      let wanted: string | undefined
+      // The plan may be stored again meanwhile, with the same moves for these VMs.
+      for (;;) {
+        const { value: plan, revision } = await store.plan()
+        const { recommendations } = (await get()).balancing.state
+        const moves = recommendations.filter(({ vmId }) => vmIds === undefined || vmIds.includes(vmId))
+        if (plan === undefined || moves.length === 0)
+          throw new ApiError('illegal_state', 'This recommendation no longer exists.')
+        wanted ??= keysOf(moves)
+        if (wanted !== keysOf(moves))
+          throw new ApiError('illegal_state', 'The recommendations have just changed. Review them, and try again.')
+        if (await claim(plan, revision, moves)) return await begin(moves, by)
+      }
     },
     async start() {
       const note = () => {

@@ -51,7 +51,11 @@ export function createPlanner(
   return {
     forget: measuring.forget,
     /** Undefined while the load is not known well enough. */
-    async plan(threshold: BalancingThreshold, moved: BalancingPlan['moved']): Promise<Recommendation[] | undefined> {
+    async plan(
+      threshold: BalancingThreshold,
+      moved: BalancingPlan['moved'],
+      shown: readonly Recommendation[],
+    ): Promise<Recommendation[] | undefined> {
       const [allHosts, allVms] = await Promise.all([all().hosts(), all().vms()])
       const now = Date.now()
       const measured = measuring.add(allHosts, allVms, now)
@@ -63,6 +67,7 @@ export function createPlanner(
         rules: await rules(),
         threshold,
         most: MOST,
+        recommended: new Set(shown.map(({ vmId, toId }) => moveKey(vmId, toId))),
         vms: measured.vms.map(vm => (rests(vm.id) ? { ...vm, isResting: true } : vm)),
       }
       const hostIds = measured.hosts.map(({ id }) => id)
