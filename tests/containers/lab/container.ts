@@ -1,4 +1,4 @@
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
+import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { constants, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -236,8 +236,12 @@ export class Container implements Machine {
     if (up) rmSync(mark, { force: true })
     else writeFileSync(mark, '')
     if (this.nspawn === undefined) return
-    for (const cable of ['lan', 'mesh'])
-      execFileSync('ip', ['link', 'set', `${cable}-${this.number}`, up ? 'up' : 'down'])
+    for (const cable of ['lan', 'mesh']) {
+      const set = ['link', 'set', `${cable}-${this.number}`, up ? 'up' : 'down']
+      const { status, stderr } = spawnSync('ip', set, { encoding: 'utf8' })
+      // A boot replaces the cable, and then reads the mark.
+      if (status !== 0 && !/Cannot find device|No such device/.test(stderr)) throw new Error(stderr)
+    }
   }
 
   async pressPowerButton(): Promise<void> {
