@@ -10,7 +10,8 @@ import { until } from './wait.ts'
 const REFRESH_MS = 50
 
 /** Downloads the simulator unless it is cached, and returns its directory. */
-export const fetchIpmiSimulator = () => execFileSync(inRepo('scripts/ipmi-simulator.sh'), { encoding: 'utf8' }).trim()
+export const fetchIpmiSimulator = () =>
+  execFileSync(inRepo('scripts/unpack-package.sh'), ['openipmi'], { encoding: 'utf8' }).trim()
 
 /** OpenIPMI's `ipmi_sim` as the BMC of a server, on a UDP port of the loopback interface. The password has no spaces. */
 export async function startIpmiServer(options: {
