@@ -60,6 +60,8 @@ export interface MonitoringPort {
   bmcs(): Promise<Bmc[]>
   certificate(): Certificate
   cluster(): Promise<Cluster>
+  /** A sentence while the system disk of this host delays the commits of the cluster. */
+  slowCommits(): Promise<string | undefined>
   alerts(): Alert[]
   backupProblems(): Promise<Problem[]>
   /** Newest first. */

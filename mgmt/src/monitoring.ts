@@ -60,6 +60,7 @@ export const monitoringPort = (
   fencingProblem: () => features().failover.service.fencingProblem(),
   certificate: () => features().certificate.service.describe(),
   cluster: async () => await features().cluster.service.get(),
+  slowCommits: async () => await features().cluster.service.slowCommits(),
   alerts: () => features().alerts.service.list(),
   backupProblems: () => features().backups.service.problems(),
   failedTasks: () => tasks.list({ status: 'failed', limit: FAILED }).items.filter(task => task.requestor === 'system'),

@@ -31,7 +31,7 @@ const CUT_OFF =
 /** Timeout for transferring the vote of a leaving host. */
 const HAND_OVER_MS = 60_000
 
-export interface ClusterService extends Service, ClusterPort {
+export interface ClusterService extends Service, ClusterPort, Pick<LocalActions, 'slowCommits'> {
   rename(name: string): Promise<Cluster>
   /**
    * Removes this host from the cluster, with its VMs. Throws `not_found` for another one, and `illegal_state` while the
@@ -91,7 +91,9 @@ export function createClusterService(
     const found = await records.get(core.hostId)
     if (found === undefined) return
     const { id: _, ...record } = found.member
-    const next = { ...record, ...local.self() }
+    const self = local.self()
+    // They are unknown in the first seconds of the service. Other hosts would drop their routes to this one.
+    const next = { ...record, ...self, addresses: self.addresses.length > 0 ? self.addresses : record.addresses }
     if (!isDeepStrictEqual(next, record)) await records.put(core.hostId, next, found.revision)
   }
   /** Resolves with this host's record as it was before. The leader may be changing it at the same time. */
@@ -195,6 +197,7 @@ export function createClusterService(
 
   return {
     get,
+    slowCommits: local.slowCommits,
 
     async start() {
       members = gossip.located(await followMembers(core.store, { signal: closing.signal, log: core.log }))

@@ -9,6 +9,7 @@ import type { JoinAdmission, JoinInventory } from '../join/join.schema.ts'
 import { keepOwnRecords, watchForOwnStore } from '../records/own-store.ts'
 import { inventoryOf } from '../records/shared-records.ts'
 import { idleRounds } from '../voters/idle-rounds.ts'
+import { slowCommits } from '../voters/slow-commits.ts'
 import { voterSilence } from '../voters/voter.silence.ts'
 import { type ClusterConditions, settleVoters } from '../voters/voters.ts'
 import { readAuthority } from './authority.ts'
@@ -52,6 +53,8 @@ export interface LocalActions {
   writable(): true | string
   /** Whether this host's member of etcd votes, if it should. */
   votes(members: readonly Member[]): Promise<boolean>
+  /** Takes a sample. Resolves with a sentence while the disk of this host delays commits. */
+  slowCommits(): Promise<string | undefined>
   /** Resumes the membership after a start of the service. */
   resume(members: readonly Member[]): Promise<void>
   /** Whether other hosts have removed this one: `keepOwnRecords` then makes it leave. */
@@ -73,6 +76,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
   const client = etcdClient({ ca: files.ca, cert: files.cert, key: files.key })
   const closing = new AbortController()
   const findSuccessor = successorSearch(local, client)
+  const lookAtCommits = slowCommits(() => client.metrics(ownEndpoint({ ...self(), id: hostId })))
   const silence = voterSilence(client, hostId)
   const rounds = idleRounds()
   /** Whether a host may have been declared gone, and not everything of it removed. */
@@ -216,6 +220,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
         await changed()
         return true
       }),
+    slowCommits: async () => (local.current && local.votes ? await lookAtCommits() : undefined),
     close: async () => {
       closing.abort()
       await last

@@ -24,6 +24,7 @@ test('measures how long the members of etcd have not responded, whatever the sta
   /** The response of etcd on bravo. */
   let state: 'works' | 'ended' | 'cut off' = 'works'
   const client: EtcdClient = {
+    metrics: async () => '',
     async call(endpoint, _path, _body, response) {
       const isBravo = endpoint.hostId === bravo.id
       if (isBravo && state === 'ended') throw new Error('connection refused')

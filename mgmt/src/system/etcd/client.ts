@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { type IncomingMessage, Agent as PlainAgent, request as plainRequest } from 'node:http'
 import { Agent, request } from 'node:https'
+import { text as readAll } from 'node:stream/consumers'
 import { z } from 'zod'
 import { linesOf } from '../lines.ts'
 
@@ -53,6 +54,8 @@ export interface EtcdClient {
     message: z.ZodType<T>,
     signal: AbortSignal,
   ): AsyncGenerator<T>
+  /** In the text format of Prometheus. */
+  metrics(endpoint: Endpoint): Promise<string>
   close(): void
 }
 
@@ -79,11 +82,16 @@ export function etcdClient(tls?: TlsFiles): EtcdClient {
   const read = () => tls && { ca: readFileSync(tls.ca), cert: readFileSync(tls.cert), key: readFileSync(tls.key) }
   let files: ReturnType<typeof read>
 
-  const send = (endpoint: Endpoint, path: string, body: object, signal: AbortSignal): Promise<IncomingMessage> =>
+  const send = (
+    endpoint: Endpoint,
+    path: string,
+    body: object | undefined,
+    signal: AbortSignal,
+  ): Promise<IncomingMessage> =>
     new Promise((resolve, reject) => {
-      const url = new URL(`/v3/${path}`, endpoint.url)
-      const payload = Buffer.from(JSON.stringify(body))
-      const options = { method: 'POST', signal, headers: { 'content-length': payload.length } }
+      const url = new URL(path, endpoint.url)
+      const payload = Buffer.from(body ? JSON.stringify(body) : '')
+      const options = { method: body ? 'POST' : 'GET', signal, headers: { 'content-length': payload.length } }
       files ??= read()
       const sent =
         url.protocol === 'http:'
@@ -105,7 +113,12 @@ export function etcdClient(tls?: TlsFiles): EtcdClient {
     async call(endpoint, path, body, schema, { signal, timeoutMs = TIMEOUT_MS } = {}) {
       const timeout = AbortSignal.timeout(timeoutMs)
       try {
-        const response = await send(endpoint, path, body, signal ? AbortSignal.any([signal, timeout]) : timeout)
+        const response = await send(
+          endpoint,
+          `/v3/${path}`,
+          body,
+          signal ? AbortSignal.any([signal, timeout]) : timeout,
+        )
         const pieces: Buffer[] = []
         for await (const piece of response) pieces.push(piece)
         const content: unknown = JSON.parse(Buffer.concat(pieces).toString())
@@ -118,7 +131,7 @@ export function etcdClient(tls?: TlsFiles): EtcdClient {
 
     async *stream(endpoint, path, body, schema, signal) {
       try {
-        const response = await send(endpoint, path, body, signal)
+        const response = await send(endpoint, `/v3/${path}`, body, signal)
         for await (const line of linesOf(response, MAX_MESSAGE)) {
           const { result, error } = Message.parse(JSON.parse(line))
           if (error !== undefined) throw errorOf(error)
@@ -128,6 +141,11 @@ export function etcdClient(tls?: TlsFiles): EtcdClient {
         throw broken(endpoint, error)
       }
     },
+
+    metrics: endpoint =>
+      send(endpoint, '/metrics', undefined, AbortSignal.timeout(TIMEOUT_MS))
+        .then(readAll)
+        .catch(error => Promise.reject(broken(endpoint, error))),
 
     close() {
       agent.destroy()

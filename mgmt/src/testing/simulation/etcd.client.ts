@@ -85,4 +85,9 @@ async function* stream<T>(
   }
 }
 
-export const etcdClient = (): EtcdClient => ({ call, stream, close() {} })
+export const etcdClient = (): EtcdClient => ({
+  call,
+  stream,
+  metrics: () => Promise.reject(new Error('metrics are not simulated')),
+  close() {},
+})
