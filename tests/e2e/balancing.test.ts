@@ -130,6 +130,26 @@ it('before a maintenance, the dialog says how many VMs are shut down, and offers
   await expect.poll(() => Promise.all([hostOf('local-1'), hostOf('local-2'), running()])).toEqual(['bravo', 'bravo', 4])
 })
 
+it('a cluster network shows its paths, and names the hosts that it does not connect', async () => {
+  const { page } = at.visitor
+  const dialog = page.getByRole('dialog')
+  await page.goto('/host-networks')
+  await page.getByRole('button', { name: 'Create host network' }).click()
+  await dialog.getByLabel('Name').fill('ring')
+  await dialog.getByRole('checkbox', { name: /^Cluster/ }).check()
+  await dialog.getByLabel('Subnet', { exact: true }).fill('10.50.0.0/24')
+  // The simulated switch port of this address lacks the VLAN.
+  await dialog.getByLabel('First address').fill('10.50.0.98')
+  await dialog.getByLabel('Last address').fill('10.50.0.120')
+  await dialog.getByRole('button', { name: 'Assign from range' }).click()
+  await dialog.getByRole('button', { name: 'Apply' }).click()
+  await page.getByRole('button', { name: 'Confirm change' }).click()
+  await page.getByText('Check the cables, switch ports and VLANs between alpha and bravo.').waitFor()
+  await page.getByRole('row', { name: 'bravo Active: cluster Down' }).scrollIntoViewIfNeeded()
+  await at.visitor.screenshot('the paths of a cluster network')
+  expect(await at.visitor.accessibilityFindings()).toEqual([])
+})
+
 it('a page opens at its top', async () => {
   const { page } = at.visitor
   await page.setViewportSize({ width: 1360, height: 400 })

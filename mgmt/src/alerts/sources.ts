@@ -4,6 +4,7 @@ import type { HealthReport } from '../host/health/health.port.ts'
 import type { Host } from '../host/overview/host.schema.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import type { AlertKind } from './alert.schema.ts'
+import { commitProblems, pathProblems } from './cluster-health.rules.ts'
 import { EVENT_SECONDS } from './conditions.rules.ts'
 import { bmcProblems, capacityProblems, restartProblems, riskProblem } from './high-availability.rules.ts'
 import * as problems from './problems.rules.ts'
@@ -74,6 +75,11 @@ export function ownSources(
       every: 0,
       look: () => (cluster.readOnlyReason === null ? [] : [problems.cutOff(host, cluster.readOnlyReason)]),
     },
+    commits: {
+      kinds: ['service'],
+      every: MINUTE / 2,
+      look: async () => commitProblems(host, await port.slowCommits()),
+    },
     witness: {
       kinds: ['service'],
       every: MINUTE,
@@ -91,6 +97,7 @@ export function ownSources(
       every: 0,
       look: () => problems.hostNetworkProblems(host, port.hostNetworks(host.id)),
     },
+    paths: { kinds: ['service'], every: 0, look: () => pathProblems(host, port.hostNetworks(host.id)?.paths ?? []) },
     certificate: {
       kinds: ['certificate'],
       every: 5 * MINUTE,

@@ -69,7 +69,8 @@ export function clusterFeature(
   }
   const local: LocalActions = localActions(context.local, self, () => service.reconnect())
   const migrationPaths = (hostId: string) => ports.hostNetworks.pathsTo(hostId, 'migration')
-  const peers = createPeers({ core, files: context.local.files, address, migrationPaths })
+  const lacksManagement = (hostId: string) => ports.hostNetworks.lacksManagement(hostId)
+  const peers = createPeers({ core, files: context.local.files, address, migrationPaths, lacksManagement })
   const gossip = createGossip(core, {
     agent: agentOf(config),
     self,

@@ -8,15 +8,21 @@ import { type ProtectedVms, processOf } from '../../system/protected-vms.ts'
 import { HAS_CAUGHT_UP } from '../../system/stages/high-availability.ts'
 import { BRAVO, BUSY_MS, CHARLIE, soon } from '../../system/three-hosts.ts'
 import { BMC_LOGIN, type LabBmc, startBmc } from './bmc.ts'
+import { clusterNetworkStages } from './cluster-networks.ts'
 import type { ContainerHosts } from './container-hosts.ts'
+import { setSwitchPorts } from './switches.ts'
 
 const TEST_MS = 1_200_000
 
-/** Bravo is fenced through its BMC, once with each protocol. It has no BMC and no VM afterwards. */
+/**
+ * Bravo is fenced through its BMC, once with each protocol, but not while a cluster network connects it. Needs the storage
+ * switch. No BMC, running VM or host network is left afterwards.
+ */
 export function bmcFencingStage(hosts: ContainerHosts, vms: ProtectedVms): void {
   describe('fencing through a BMC', () => {
     let bmc: LabBmc
     let vm: Vm
+    const networks = clusterNetworkStages(hosts, vms)
     const bravo = () => hosts.machineOf(BRAVO)
     const pathOf = async (name: string) => `/api/v1/cluster/members/${await vms.hostId(name)}/bmc`
     const test = async (name: string, settings: object) =>
@@ -27,6 +33,8 @@ export function bmcFencingStage(hosts: ContainerHosts, vms: ProtectedVms): void 
       bmc = await startBmc(bravo())
     })
     afterAll(() => bmc?.[Symbol.dispose]())
+
+    networks.create()
 
     it('a test names a wrong password, certificate or server', { timeout: TEST_MS }, async () => {
       for (const settings of [bmc.redfish, bmc.ipmi]) {
@@ -50,6 +58,7 @@ export function bmcFencingStage(hosts: ContainerHosts, vms: ProtectedVms): void 
         const [{ boots }, { length: before }] = [bravo(), await fences()]
         bmc.commands.length = 0
 
+        setSwitchPorts(bravo(), ['eth1', 'eth2'], 'down')
         await bravo().setLink(false)
         try {
           const others = [hosts.first, hosts.machineOf(CHARLIE)]
@@ -71,12 +80,27 @@ export function bmcFencingStage(hosts: ContainerHosts, vms: ProtectedVms): void 
       },
     )
 
+    it('with a cluster network, a host outlasts the loss of the management network', { timeout: TEST_MS }, async () => {
+      await vms.moveTo(vm, BRAVO.name)
+      await until('its BMC is in use', async () => (await vms.reportOf(BRAVO.name))?.fencing === 'bmc', soon)
+      bmc.commands.length = 0
+      await networks.loseManagement(vm)
+      expect(bmc.commands).toEqual([])
+    })
+
+    it('its guard uses that network without the service', { timeout: TEST_MS }, async () => {
+      expect((await hosts.api.call('DELETE', await pathOf(BRAVO.name))).status).toBe(204)
+      await networks.loseManagementAndService()
+    })
+
     it('the guest has its data, and no log has the password', { timeout: TEST_MS }, async () => {
       await vms.expectData(vm)
       expect(hosts.all.filter(host => host.journal('--all').includes(BMC_LOGIN.password))).toEqual([])
-      expect((await hosts.api.call('DELETE', await pathOf(BRAVO.name))).status).toBe(204)
       await taskDone(hosts.api, await hosts.api.post(`/api/v1/vms/${vm.id}/actions/stop`), BUSY_MS)
       await until('bravo has caught up', async () => (await bravo().sh(HAS_CAUGHT_UP)).code === 0, soon)
     })
+
+    if (process.env.FULL === '1') networks.withStaticAddress()
+    networks.remove()
   })
 }

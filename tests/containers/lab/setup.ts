@@ -6,6 +6,7 @@ import { fetchS3Server } from '../../lib/s3-server.ts'
 import { buildGuest } from '../../system/guest-images.ts'
 import { setup as buildGuests } from '../../system/setup.ts'
 import { prepareRoot } from './root.ts'
+import { fetchStrace } from './strace.ts'
 
 /** A lab cannot remove the control group that it is in. */
 function removeEndedGroups(): void {
@@ -27,6 +28,7 @@ export async function setup(): Promise<() => void> {
   buildGuests()
   fetchIpmiSimulator()
   await fetchS3Server()
+  fetchStrace()
   await buildGuest('cloud')
   return removeEndedGroups
 }

@@ -1702,7 +1702,7 @@ export type HostNetworkProbes = {
   probes: HostNetworkProbe[]
 }
 
-export type HostNetworkPurpose = 'storage' | 'migration'
+export type HostNetworkPurpose = 'storage' | 'migration' | 'cluster' | 'overlay'
 
 export type HostNetworkState = {
   /** identifies the pending configuration that is in effect */
@@ -1711,6 +1711,8 @@ export type HostNetworkState = {
   management: ManagementUplink
   uplinks: HostLinkState[]
   networks: HostLinkState[]
+  /** to the hosts with which it shares a network for cluster or overlay traffic */
+  paths: HostPath[]
 }
 
 export type HostNetworkTest = {
@@ -1742,6 +1744,17 @@ export type HostNic = {
   speedMbps: number | null
   up: boolean
   addresses: string[]
+}
+
+export type HostPath = {
+  /** Resource identifier (UUID) */
+  hostId: string
+  hostName: string
+  /** null for the management network */
+  network: string | null
+  up: boolean
+  /** empty on standby */
+  carries: PathTraffic[]
 }
 
 export type HostRename = {
@@ -2812,6 +2825,8 @@ export type PassphraseChange = {
 export type PasswordReset = {
   newPassword: string
 }
+
+export type PathTraffic = 'cluster' | 'overlay'
 
 export type PciDevice = {
   address: string

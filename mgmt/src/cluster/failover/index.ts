@@ -2,6 +2,8 @@ import { keyOf } from '../../core/kinds/keys.ts'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
 import { isSystemStopping } from '../../system/systemd/systemctl.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
+import { withFurtherAddresses } from '../membership/member.addresses.ts'
+import type { PeerPaths } from '../peers/client.ts'
 import { createBmcDriver } from './bmc/bmc.driver.linux.ts'
 import { createSimBmcDriver } from './bmc/bmc.driver.sim.ts'
 import { bmcRoutes } from './bmc/bmc.routes.ts'
@@ -16,9 +18,12 @@ import { createSimGuard } from './guard/guard.driver.sim.ts'
 import type { GuardDriver } from './guard/guard.driver.ts'
 import { storeLink } from './guard/link.store.ts'
 
-const guardUnit = ({ core, config, local }: FeatureContext): GuardDriver =>
+const guardUnit = ({ core, config, local }: FeatureContext, clusterPaths: (hostId: string) => PeerPaths): GuardDriver =>
   createGuardUnit(config.runDir, async () => {
-    const endpoints = local.current?.membership.endpoints
+    const voters = local.current?.membership.endpoints
+    // Only the service changes routes, and the guard must not depend on it.
+    const endpoints =
+      voters && withFurtherAddresses(voters, hostId => (hostId === core.hostId ? [] : clusterPaths(hostId)))
     const keys = { leaseKey: keyOf(leaseRecord, core.hostId), vmKeyPrefix: keyOf(vmKind) }
     return endpoints && { access: { ...keys, endpoints }, tls: local.files }
   })
@@ -40,10 +45,12 @@ export function failoverFeature(
   const [peers, cluster] = [() => ports.peers, () => ports.cluster.get()]
   const driver = sim ? createSimBmcDriver(core.hostId, peers) : createBmcDriver(process.env.SYS_CLASS_DMI)
   const bmcs = createBmcService(core, { driver, peers, cluster })
+  // Simulated hosts do not have their addresses in host networks.
+  const clusterPaths = (hostId: string) => (sim ? [] : ports.hostNetworks.pathsTo(hostId, 'cluster'))
   const service = createFailoverService(core, {
-    guard: sim ? simGuard(context, ports) : guardUnit(context),
+    guard: sim ? simGuard(context, ports) : guardUnit(context, clusterPaths),
     bmc: driver,
-    responds: (hostId, signal) => respondsBefore(ports.peers, hostId, signal),
+    responds: (hostId, signal) => respondsBefore(ports.peers, hostId, clusterPaths(hostId), signal),
     times: sim ? SIM_TIMES : TIMES,
     vms: () => ports.failover,
     generation: () => local.current?.membership.generation,

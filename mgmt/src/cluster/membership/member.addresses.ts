@@ -41,6 +41,18 @@ export function endpointsOf(members: readonly (Reachable & Pick<Member, 'voter'>
   ]
 }
 
+/** Adds an endpoint for each further address of their hosts. */
+export function withFurtherAddresses(
+  endpoints: readonly Endpoint[],
+  furtherOf: (hostId: string) => readonly { address: string }[],
+): Endpoint[] {
+  const ports = new Map(endpoints.map(({ hostId, url }) => [hostId, Number(new URL(url).port)]))
+  const further = [...ports].flatMap(([hostId, port]) =>
+    furtherOf(hostId).map(({ address }) => ({ hostId, url: urlOf(address, port) })),
+  )
+  return [...endpoints, ...further]
+}
+
 /** Endpoints by which the member of etcd on `hostId` reaches the others, and itself. */
 export const addressesFor = (members: readonly Reachable[], hostId: string): Addresses =>
   Object.fromEntries(

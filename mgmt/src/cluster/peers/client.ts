@@ -233,7 +233,9 @@ export function createPeerClient(options: {
     },
     async request(hostId, wanted) {
       const { responds, since } = contacts.of(hostId)
-      if (!responds) throw silentHost(nameOf(hostId), since)
+      // Silence at its management address says nothing about another network.
+      const probesPath = wanted.freshConnection && wanted.paths?.length
+      if (!responds && !probesPath) throw silentHost(nameOf(hostId), since)
       return await attempt(hostId, wanted)
     },
   }

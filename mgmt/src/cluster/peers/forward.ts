@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify'
-import { notFound } from '../../core/api/errors.ts'
+import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { refusedOnWitness } from '../../core/api/roles.ts'
 import { type ServedBy, servedBy } from '../../core/api/serving.rules.ts'
@@ -24,6 +24,8 @@ export interface Forwarding {
   own: OwnLists
   /** On a witness: the host that serves the requests for which a host needs pools or VM networks. */
   standIn(): string | undefined
+  /** Whether a member responds only in a host network. */
+  lacksManagement(hostId: string): boolean
 }
 
 /** Only a new connection proves that a host can be reached after its network was changed. */
@@ -34,7 +36,7 @@ const needsProof = (url: string) => /^\/api\/v1\/changes\/[^/]+\/actions\/confir
  * body is not read, and the owner stores the records for `Idempotency-Key` and the audit log.
  */
 export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): void {
-  const { core, owners, peers, others, own, standIn } = forwarding
+  const { core, owners, peers, others, own, standIn, lacksManagement } = forwarding
   const routes = new Map<string, ServedBy>()
   const nameOf = (method: string, url: string) => `${method} ${url}`
   app.addHook('onRoute', ({ method, url, config }: RouteOptions) => {
@@ -100,6 +102,10 @@ export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): v
     const hostId = await otherHost(request)
     // A host that is not a member is unknown to the route too, which returns the error.
     if (client === undefined || hostId === undefined || !client.knows(hostId)) return true
+    if (needsProof(request.url) && lacksManagement(hostId)) {
+      const problem = `The host ${client.nameOf(hostId)} is not responding on the management network.`
+      throw new ApiError('unavailable', `${problem} Try again, or confirm the change at its own address.`)
+    }
     if (request.ws) await tunnel(client, hostId, { request, reply }, tunnels)
     else {
       try {

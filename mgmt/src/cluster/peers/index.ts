@@ -23,7 +23,7 @@ import { CLUSTER_PORTS } from '../tcp-ports.ts'
 import { describeCertificate, type MemberCertificate } from './certificates.ts'
 import { createPeerClient, type PeerClient, type PeerPaths } from './client.ts'
 import type { Contact } from './contacts.ts'
-import { forwardRequests } from './forward.ts'
+import { type Forwarding, forwardRequests } from './forward.ts'
 import { type Heartbeat, watchMembers } from './heartbeat.ts'
 import { type Application, listenForMembers } from './listener.ts'
 import { chooseOtherHost, judgeOtherHosts, whyOnlyOnItsHost } from './other-host.ts'
@@ -80,8 +80,9 @@ export function createPeers(options: {
   address: string
   /** The addresses of a member in the migration networks. */
   migrationPaths?(hostId: string): PeerPaths
+  lacksManagement?: Forwarding['lacksManagement']
 }): Peers {
-  const { core, files, address, migrationPaths = () => [] } = options
+  const { core, files, address, migrationPaths = () => [], lacksManagement = () => false } = options
   let application: Application | undefined
   const streams = streamServer()
   let withoutHost: WithoutHost = {}
@@ -132,6 +133,7 @@ export function createPeers(options: {
         others: () => running?.others,
         own: features.own,
         standIn,
+        lacksManagement,
       })
     },
     serve(served) {

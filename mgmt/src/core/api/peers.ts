@@ -9,6 +9,8 @@ export interface RequestToPeer {
   signal?: AbortSignal
   /** On a new connection, which proves that the member can be reached now. */
   freshConnection?: boolean
+  /** Addresses of the member in host networks, to use in place of its management address. */
+  paths?: readonly { network: string; address: string }[]
 }
 
 /** The hosts of the cluster, for features that work on several. */

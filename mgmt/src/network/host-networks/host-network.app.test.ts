@@ -125,6 +125,29 @@ describe('the host networks of a cluster', () => {
     await expect(sendOver('127.0.0.1')).rejects.toMatchObject({ code: 'not_found' })
   })
 
+  it('report the paths between hosts, if they are for cluster or overlay traffic', async () => {
+    const paths = async () => ((await api.get(PATH)) as HostNetworkOverview).hosts[0]?.state?.paths
+    expect(await paths()).toEqual([])
+    const config = configWith('10.30.0.98', ['cluster', 'overlay'])
+    const small = { ...config, networks: config.networks.map(network => ({ ...network, mtu: 1400 })) }
+    expect(await refusal(api.send('PUT', PATH, { config: small }))).toContain('an MTU of at least 1500')
+    await confirm(await propose(config))
+    await expect.poll(paths, SOON).toMatchObject([
+      { hostName: 'bravo', network: null, up: true, carries: ['cluster', 'overlay'] },
+      { hostName: 'bravo', network: 'storage', up: false, carries: [] },
+    ])
+    await confirm(await propose(configWith('10.30.0.12')))
+  })
+
+  it('do not carry the confirmation of a change, which has to prove the management network', async () => {
+    const id = await propose(configWith('10.30.0.12'))
+    await becomes(id, 'waiting')
+    using _ = vi.spyOn(bravo.deps.features.hostNetworks.service, 'lacksManagement').mockReturnValue(true)
+    const response = ofBravo.send('POST', `/changes/${id}/actions/confirm`)
+    expect(await refusal(response)).toContain('alpha is not responding on the management network')
+    await confirm(id)
+  })
+
   it('keep an uplink that a bridged network uses', async () => {
     const create = (uplink: string) =>
       api.send('POST', '/networks', { name: 'vms', config: { type: 'bridged', uplink } })

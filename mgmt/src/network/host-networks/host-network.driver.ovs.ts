@@ -4,6 +4,7 @@ import * as nft from '../../system/network/nft.ts'
 import * as ovs from '../../system/network/ovs.ts'
 import { readPorts } from '../../system/network/ovs-ports.ts'
 import { ping } from '../../system/network/ping.ts'
+import { responds } from '../../system/network/reach.ts'
 import { UPLINK_FLOWS } from '../guard/guard.render.ts'
 import { isHostPort } from './devices.rules.ts'
 import { renderHostFilter } from './filter.render.ts'
@@ -11,6 +12,8 @@ import type { HostNetworkDriver } from './host-network.driver.ts'
 import { STANDARD_MTU } from './host-network.rules.ts'
 import { UplinkBondMode } from './host-network.schema.ts'
 import type { PortLayout } from './layout.plan.ts'
+import { PROBE_MS } from './paths/paths.rules.ts'
+import { PROBE_PORT, planRoutes, ROUTE_PROTOCOL } from './paths/routes.plan.ts'
 import { isMarked, MANAGEMENT_MARK, OVS_BOND_MODES, planSwitch } from './switch.plan.ts'
 
 export interface OvsHostNetworkOptions {
@@ -18,6 +21,9 @@ export interface OvsHostNetworkOptions {
   /** In place of /sys/class/net, for the list of physical interfaces. */
   interfacesDir: string | undefined
 }
+
+/** The kernel deletes a route when its interface or source address is gone, if only for a moment. */
+const REFRESH_ROUTES_MS = 30_000
 
 const cidrsOf = (device: string) => ip.addresses().flatMap(({ name, cidr }) => (name === device ? [cidr] : []))
 
@@ -36,6 +42,9 @@ async function setAddress({ name, cidr }: PortLayout): Promise<void> {
 export function createOvsHostNetworks({ managementBridge, interfacesDir }: OvsHostNetworkOptions): HostNetworkDriver {
   /** Undefined until it is known: an earlier process may have left rules. */
   let filter: string | undefined
+  /** An earlier process can only have left routes if it has left ports. */
+  let mayHaveRoutes = false
+  let routed: { settings: string; at: number } | undefined
 
   return {
     async observe() {
@@ -69,6 +78,7 @@ export function createOvsHostNetworks({ managementBridge, interfacesDir }: OvsHo
       const rules = renderHostFilter(layout.ports)
       const isUnused = filter === undefined && layout.ports.length === 0 && !ports.some(({ name }) => isHostPort(name))
       if (rules !== filter && !isUnused) {
+        mayHaveRoutes = true
         await nft.run(rules)
         filter = rules
       }
@@ -80,7 +90,26 @@ export function createOvsHostNetworks({ managementBridge, interfacesDir }: OvsHo
         if (!ports.some(({ bridge }) => bridge === name)) await ovs.addFlows(name, UPLINK_FLOWS)
         for (const each of interfaces) if (!(await ip.isEnabled(each))) await ip.enableAsPort(each)
       }
-      for (const port of layout.ports) if (cidrsOf(port.name).join() !== port.cidr) await setAddress(port)
+      for (const port of layout.ports.filter(({ name, cidr }) => cidrsOf(name).join() !== cidr)) {
+        await setAddress(port)
+        routed = undefined
+      }
+    },
+
+    reaches: (_hostId, address) => responds(address, PROBE_MS, PROBE_PORT),
+
+    async route(routes) {
+      if (routes.length === 0 && !mayHaveRoutes) return
+      const addresses = ip.addresses()
+      const usable = routes.filter(({ port }) => addresses.some(({ name }) => name === port))
+      const source = addresses.find(({ name }) => name === managementBridge)?.cidr.split('/', 1)[0]
+      const [settings, at] = [JSON.stringify([usable, source]), performance.now()]
+      if (routed?.settings === settings && at - routed.at < REFRESH_ROUTES_MS) return
+      routed = undefined
+      mayHaveRoutes = true
+      await ip.batch(planRoutes(usable, source, await ip.routingOf(ROUTE_PROTOCOL)))
+      routed = { settings, at }
+      mayHaveRoutes = usable.length > 0
     },
 
     ping: (_hostId, port, address, bytes) => ping(port, address, bytes),

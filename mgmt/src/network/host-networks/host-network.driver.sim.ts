@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { contains, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
 import type { HostNetworkDriver } from './host-network.driver.ts'
 import { STANDARD_MTU } from './host-network.rules.ts'
 import type { Layout } from './layout.plan.ts'
@@ -43,6 +44,12 @@ export function createSimHostNetworks(managementAddresses: (hostId: string) => s
         throw new ApiError('unavailable', 'Open vSwitch is not responding.')
       layouts.set(hostId, layout)
     },
+
+    async reaches(hostId, address) {
+      const port = layoutOf(hostId).ports.find(({ subnet }) => contains(parseSubnet(subnet), parseAddress(address)))
+      return !address.endsWith('.98') && !port?.cidr.includes('.98/')
+    },
+    route: async () => {},
 
     async ping(hostId, name, address, bytes) {
       const port = layoutOf(hostId).ports.find(each => each.name === name)

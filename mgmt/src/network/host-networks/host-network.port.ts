@@ -4,6 +4,8 @@ import type { HostLinkState, HostNetworkPurpose } from './host-network.schema.ts
 export interface HostNetworkPort {
   /** The addresses of another host in the networks with this purpose that both hosts are connected to. */
   pathsTo(hostId: string, purpose: HostNetworkPurpose): { network: string; address: string }[]
+  /** Whether another host responds in a host network, but not in the management network. */
+  lacksManagement(hostId: string): boolean
   /** The addresses of all hosts in all host networks. */
   addresses(): string[]
 }

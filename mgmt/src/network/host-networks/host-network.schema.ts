@@ -29,7 +29,7 @@ export const Uplink = z.strictObject({
 })
 export type Uplink = z.infer<typeof Uplink>
 
-export const HostNetworkPurpose = z.enum(['storage', 'migration'])
+export const HostNetworkPurpose = z.enum(['storage', 'migration', 'cluster', 'overlay'])
 export type HostNetworkPurpose = z.infer<typeof HostNetworkPurpose>
 
 /** A subnet in which the hosts themselves have addresses. */
@@ -92,12 +92,28 @@ export const ManagementUplink = z.strictObject({
 })
 export type ManagementUplink = z.infer<typeof ManagementUplink>
 
+export const PathTraffic = HostNetworkPurpose.extract(['cluster', 'overlay'])
+export type PathTraffic = z.infer<typeof PathTraffic>
+
+/** The connection to another host in one network. */
+export const HostPath = z.strictObject({
+  hostId: Id,
+  hostName: z.string(),
+  network: Name.nullable().meta({ description: 'null for the management network' }),
+  up: z.boolean(),
+  carries: z.array(PathTraffic).meta({ description: 'empty on standby' }),
+})
+export type HostPath = z.infer<typeof HostPath>
+
 export const HostNetworkState = z.strictObject({
   trial: z.string().nullable().meta({ description: 'identifies the pending configuration that is in effect' }),
   interfaces: z.array(PhysicalInterface),
   management: ManagementUplink,
   uplinks: z.array(HostLinkState),
   networks: z.array(HostLinkState),
+  paths: z
+    .array(HostPath)
+    .meta({ description: 'to the hosts with which it shares a network for cluster or overlay traffic' }),
 })
 export type HostNetworkState = z.infer<typeof HostNetworkState>
 

@@ -13,6 +13,7 @@ import { changeTitle, named, ofHosts, pathsBetween } from './host-network.rules.
 import type { HostNetworkConfig, HostNetworkOverview, HostNetworkTest } from './host-network.schema.ts'
 import { hostNetworkStore } from './host-network.store.ts'
 import { type LocalHosts, localHosts } from './local-hosts.ts'
+import { brokenPaths, lastPathInUse, managementFailures } from './paths/paths.rules.ts'
 import { isIn, probeFrom } from './probe.steps.ts'
 import { failuresOf } from './state.rules.ts'
 import { APPLY_SECONDS, trialExecutor, type WantedTrial } from './trial.steps.ts'
@@ -101,7 +102,8 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
       ports.changes.requireNone(core.hostId)
       const states = await hosts.states()
       const guests = await store.guestNetworks()
-      const inUse = uplinkInUse(value.config, config, guests)
+      const inUse =
+        uplinkInUse(value.config, config, guests) ?? lastPathInUse(ofHosts(value.config, hosts.ids()), config, states)
       if (inUse !== undefined) throw new ApiError('in_use', inUse)
       const guestSubnets = guests.flatMap(({ name, config: guest }) =>
         guest.type === 'bridged' ? [] : [{ name, subnet: guest.subnet }],
@@ -114,7 +116,9 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
         trial: { id: newId(), config, hostIds, seconds: APPLY_SECONDS + confirmWithinSeconds },
         revision,
         participants: states.flatMap(({ hostId, state }) => (state === null ? [] : [hostId])),
-        knownFailures: states.flatMap(({ hostName, state }) => (state === null ? [] : failuresOf(state, hostName))),
+        knownFailures: states.flatMap(({ hostName, state }) =>
+          state === null ? [] : [...failuresOf(state, hostName), ...managementFailures(state.paths, hostName)],
+        ),
       }
       const title = changeTitle(ofHosts(value.config, hostIds), config)
       return await ports.changes.propose(
@@ -139,6 +143,7 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
     },
 
     pathsTo: (hostId, purpose) => pathsBetween(local.inEffect(), core.hostId, hostId, purpose),
+    lacksManagement: hostId => brokenPaths(local.paths()).some(path => path.hostId === hostId && path.network === null),
     addresses: () => inEffect().networks.flatMap(network => network.hosts.map(({ address }) => address)),
 
     async requireUplink(name) {

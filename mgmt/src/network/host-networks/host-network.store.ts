@@ -1,9 +1,12 @@
+import { isIPv4 } from 'node:net'
+import { memberRecord } from '../../cluster/membership/member.kind.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
-import { openSingleton } from '../../core/kinds/record-store.ts'
+import { openRecords, openSingleton } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
 import { networkKind, overlayNetworkKind } from '../network.kind.ts'
 import { hostNetworkRecord, type StoredHostNetworks } from './host-network.kind.ts'
 import { NO_HOST_NETWORKS } from './host-network.rules.ts'
+import type { Peer } from './paths/paths.rules.ts'
 
 const NOTHING: StoredHostNetworks = { format: 1, config: NO_HOST_NETWORKS, hostIds: [] }
 
@@ -21,6 +24,14 @@ export function hostNetworkStore(store: Store) {
         const next = change(value, revision)
         if (next === undefined || (await record.put(next, revision)) !== undefined) return
       }
+    },
+    async peersOf(ownId: string): Promise<Peer[]> {
+      const others = (await openRecords(store, memberRecord).listReadable()).filter(({ id }) => id !== ownId)
+      return others.map(({ id, value }) => ({
+        hostId: id,
+        hostName: value.name,
+        addresses: value.addresses.filter(isIPv4),
+      }))
     },
     /** The networks of VMs on all hosts. */
     async guestNetworks() {

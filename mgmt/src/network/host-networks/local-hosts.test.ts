@@ -26,7 +26,7 @@ async function hostWithTrial() {
   const driver = createSimHostNetworks(() => [])
   const start = async () => {
     const local = localHosts(
-      { log: pino({ level: 'silent' }), roles: NO_WITNESSES },
+      { hostId, log: pino({ level: 'silent' }), roles: NO_WITNESSES },
       { driver, store, hostIds: () => [hostId] },
     )
     await local.start()

@@ -7,9 +7,10 @@ import type { HostNetworkConfig, HostNetworkState } from './host-network.schema.
 import type { HostNetworkStore } from './host-network.store.ts'
 import { withJoinedHost } from './joining.rules.ts'
 import { layoutOf } from './layout.plan.ts'
+import { type PathMonitor, pathMonitor } from './paths/path-monitor.ts'
 import { type Applied, stateOf } from './state.rules.ts'
 
-export interface LocalHosts extends Service {
+export interface LocalHosts extends Service, Pick<PathMonitor, 'paths'> {
   /** The configuration that is in effect here, confirmed or not. */
   inEffect(): HostNetworkConfig
   /** The pending configuration, unless it has ended on this host. */
@@ -32,10 +33,11 @@ const reasonOf = (error: unknown) => (error instanceof Error ? error.message : S
  * off from the cluster, and with a restart of the service or the host.
  */
 export function localHosts(
-  { log, roles }: Pick<Core, 'log' | 'roles'>,
+  { hostId: ownId, log, roles }: Pick<Core, 'hostId' | 'log' | 'roles'>,
   { driver, store, hostIds }: { driver: HostNetworkDriver; store: HostNetworkStore; hostIds(): string[] },
 ): LocalHosts {
   const inTurn = inTurns()
+  const monitor = pathMonitor({ hostId: ownId, log }, driver)
   const closing = new AbortController()
   const applied = new Map<string, Applied>()
   const states = new Map<string, HostNetworkState>()
@@ -87,7 +89,9 @@ export function localHosts(
 
   const look = async (hostId: string) => {
     const tried = applied.get(hostId) ?? { config, trial: null, failure: undefined }
-    const state = stateOf(tried, hostId, await driver.observe(hostId))
+    const failure = tried.failure ?? monitor.failure()
+    const paths = hostId === ownId ? monitor.paths() : []
+    const state = stateOf({ ...tried, failure }, hostId, await driver.observe(hostId), paths)
     states.set(hostId, state)
     return state
   }
@@ -99,6 +103,7 @@ export function localHosts(
     const trial = current?.trial
     config = (trial ?? value).config
     for (const hostId of hostIds()) await converge(hostId, trial ?? value, trial?.id ?? null)
+    monitor.update(config, isEmpty(config) ? [] : await store.peersOf(ownId))
   }
   /** Calls that arrive during a round share the next one. */
   let next: Promise<void> | undefined
@@ -125,7 +130,9 @@ export function localHosts(
       closing.abort()
       clearInterval(checks)
       await inTurn(async () => clearTimeout(current?.timer))
+      await monitor.close()
     },
+    paths: monitor.paths,
     inEffect: () => config,
     trial: () => current?.trial,
     endTrial,

@@ -1,6 +1,13 @@
 import { portOf, uplinkBridgeOf } from './devices.rules.ts'
 import { addressOf, interfacesOf, named } from './host-network.rules.ts'
-import type { HostLinkState, HostNetwork, HostNetworkConfig, HostNetworkState, Uplink } from './host-network.schema.ts'
+import type {
+  HostLinkState,
+  HostNetwork,
+  HostNetworkConfig,
+  HostNetworkState,
+  HostPath,
+  Uplink,
+} from './host-network.schema.ts'
 import { layoutOf, managementAddressIn, type Observed } from './layout.plan.ts'
 
 /** Compares what a host has with its configuration. Pure. */
@@ -33,7 +40,12 @@ export interface Applied {
   failure: string | undefined
 }
 
-export function stateOf({ config, trial, failure }: Applied, hostId: string, observed: Observed): HostNetworkState {
+export function stateOf(
+  { config, trial, failure }: Applied,
+  hostId: string,
+  observed: Observed,
+  paths: HostPath[] = [],
+): HostNetworkState {
   const layout = layoutOf(config, hostId, observed)
   const notApplied = failed(`The settings are not applied${failure === undefined ? '.' : `: ${failure}`}`)
 
@@ -65,6 +77,7 @@ export function stateOf({ config, trial, failure }: Applied, hostId: string, obs
   const judged = (health: Health) => (failure !== undefined && health.status === 'active' ? notApplied : health)
   return {
     trial,
+    paths,
     interfaces: observed.interfaces.map(({ name, mac, up, speedMbps, mtu }) => ({ name, mac, up, speedMbps, mtu })),
     management: observed.management,
     uplinks: config.uplinks.map(uplink => ({

@@ -7,6 +7,7 @@ import type { AllHosts } from './all-hosts.ts'
 import { Trial } from './host-network.kind.ts'
 import type { HostNetworkStore } from './host-network.store.ts'
 import type { LocalHosts } from './local-hosts.ts'
+import { managementFailures } from './paths/paths.rules.ts'
 import { failuresOf } from './state.rules.ts'
 import { uplinkInUse } from './validation.rules.ts'
 
@@ -49,10 +50,13 @@ export function trialExecutor(
     throw refused(`the host ${hosts.nameOf(hostId)} has not reported back`)
   }
 
-  const requireInEffect = async (hostId: string, { id }: Trial) => {
+  const requireInEffect = async (hostId: string, { id }: Trial, knownFailures: readonly string[]) => {
     const state = await hosts.lookAfresh(hostId).catch(() => undefined)
     if (state === undefined) throw refused(`the host ${hosts.nameOf(hostId)} is not responding`)
     if (state.trial !== id) throw refused(`the host ${hosts.nameOf(hostId)} has reverted it already`)
+    // The response may have come through a cluster network.
+    const failure = managementFailures(state.paths, hosts.nameOf(hostId)).find(each => !knownFailures.includes(each))
+    if (failure !== undefined) throw refused(failure)
   }
 
   return {
@@ -74,10 +78,10 @@ export function trialExecutor(
     },
 
     async makePermanent(change) {
-      const { trial, participants } = WantedTrial.parse(change.wanted)
+      const { trial, participants, knownFailures } = WantedTrial.parse(change.wanted)
       const { id, config, hostIds } = trial
       if ((await store.get()).value.confirmed === id) return
-      await Promise.all(participants.map(hostId => requireInEffect(hostId, trial)))
+      await Promise.all(participants.map(hostId => requireInEffect(hostId, trial, knownFailures)))
       const inUse = uplinkInUse((await store.get()).value.config, config, await store.guestNetworks())
       if (inUse !== undefined) throw refused(inUse)
       await store.change(stored => {

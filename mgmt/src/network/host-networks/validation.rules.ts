@@ -1,7 +1,7 @@
 import { contains, overlap, parseAddress, parseSubnet, type Subnet } from '../../core/lib/ipv4.ts'
 import type { NetworkConfig } from '../network.schema.ts'
 import { portOf, uplinkBridgeOf } from './devices.rules.ts'
-import { interfacesOf, isSameName, named } from './host-network.rules.ts'
+import { interfacesOf, isSameName, named, STANDARD_MTU } from './host-network.rules.ts'
 import type { HostNetwork, HostNetworkConfig, HostNetworkOverview, Uplink } from './host-network.schema.ts'
 
 /** What is wrong with a configuration that matches its schema. Pure. */
@@ -111,6 +111,11 @@ function networkIssues(
     (isOutside(range.first) || isOutside(range.last) || parseAddress(range.first) > parseAddress(range.last))
   const general = [
     ...nameIssues(network.name, earlier, portOf),
+    ...issueIf(
+      network.mtu < STANDARD_MTU && network.purposes.some(purpose => purpose === 'cluster' || purpose === 'overlay'),
+      'mtu',
+      `Cluster and overlay traffic need an MTU of at least ${STANDARD_MTU}.`,
+    ),
     ...issueIf(
       network.uplink !== null && uplink === undefined,
       'uplink',

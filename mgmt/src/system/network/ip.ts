@@ -1,5 +1,6 @@
 import { access, readdir, readFile, writeFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
+import { z } from 'zod'
 import { exec } from '../exec.ts'
 
 /** ip(8), and interface settings in the kernel. */
@@ -72,4 +73,24 @@ export async function setKernelOption(family: 'ipv4' | 'ipv6', name: string, opt
   await writeFile(`/proc/sys/net/${family}/conf/${name}/${option}`, String(value)).catch(error => {
     if (family === 'ipv4' || error.code !== 'ENOENT') throw error
   })
+}
+
+const Rules = z.array(z.object({ priority: z.number(), protocol: z.string().optional() }))
+const Routes = z.array(z.object({ dst: z.string(), table: z.coerce.number() }))
+
+/** The IPv4 routes of all tables, and the priorities of the rules, that are marked with a routing protocol. */
+export async function routingOf(protocol: number) {
+  const list = async (...args: string[]): Promise<unknown> =>
+    JSON.parse((await exec('ip', ['-4', '-json', '-details', '-Numeric', ...args])).stdout)
+  const mark = String(protocol)
+  const [rules, routes] = await Promise.all([list('rule'), list('route', 'show', 'table', 'all', 'protocol', mark)])
+  return {
+    priorities: Rules.parse(rules).flatMap(rule => (rule.protocol === mark ? rule.priority : [])),
+    routes: Routes.parse(routes).map(({ dst, table }) => ({ destination: dst, table })),
+  }
+}
+
+/** Runs IPv4 commands in one process. Rejects if one has failed, after trying the others. */
+export async function batch(commands: readonly string[]): Promise<void> {
+  if (commands.length > 0) await exec('ip', ['-4', '-force', '-batch', '-'], { input: `${commands.join('\n')}\n` })
 }

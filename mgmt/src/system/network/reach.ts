@@ -7,14 +7,15 @@ import { connect } from 'node:net'
 const CLOSED_PORT = 9
 
 /** True when packets reach a machine and come back. Its kernel's refusal proves that, and needs no process on either side. */
-export function responds(address: string, timeoutMs: number): Promise<boolean> {
+export function responds(address: string, timeoutMs: number, port = CLOSED_PORT): Promise<boolean> {
   return new Promise(resolve => {
-    const socket = connect({ host: address, port: CLOSED_PORT, timeout: timeoutMs })
+    const socket = connect({ host: address, port, timeout: timeoutMs })
     const end = (result: boolean) => {
       socket.destroy()
       resolve(result)
     }
-    socket.on('connect', () => end(true)).on('timeout', () => end(false))
+    // After a stall of this process, timers fire before the responses that arrived meanwhile are read.
+    socket.on('connect', () => end(true)).on('timeout', () => setImmediate(end, false))
     socket.on('error', (error: NodeJS.ErrnoException) => end(error.code === 'ECONNREFUSED'))
   })
 }

@@ -38,7 +38,15 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
   },
   {
     title: 'Networking',
-    pages: ['networks', 'overlay-networks', 'host-network', 'host-networks', 'certificates', 'reverse-proxy'],
+    pages: [
+      'networks',
+      'overlay-networks',
+      'host-network',
+      'host-networks',
+      'cluster-networks',
+      'certificates',
+      'reverse-proxy',
+    ],
   },
   {
     title: 'Clusters',

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { Plus } from 'lucide-react'
 import { useState } from 'react'
+import { brokenPaths } from '../../../../mgmt/src/network/host-networks/paths/paths.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
 import { hostNetworks } from '../../api/host-network-queries.ts'
@@ -21,6 +22,7 @@ import { proposeChange } from './ChangePanel.tsx'
 import { HostNetworkPanel } from './HostNetworkPanel.tsx'
 import type { HostEntry } from './host-network-view.ts'
 import { HostNetworkTable, type Place, UplinkTable } from './LinkTables.tsx'
+import { PathTable } from './PathTable.tsx'
 import { TestCard } from './TestCard.tsx'
 import { Topology } from './Topology.tsx'
 import { UplinkPanel } from './UplinkPanel.tsx'
@@ -45,6 +47,18 @@ function Problems({ hosts }: { hosts: readonly HostEntry[] }) {
       </Notice>
     ))
   })
+}
+
+/** One notice for each network in which hosts miss each other. */
+function BrokenPaths({ hosts }: { hosts: readonly HostEntry[] }) {
+  const broken = hosts.flatMap(({ hostName, state }) =>
+    brokenPaths(state?.paths ?? []).map(path => ({ ...path, pair: [hostName, path.hostName].sort().join(' and ') })),
+  )
+  return [...Map.groupBy(broken, ({ network }) => network ?? 'the management network')].map(([network, paths]) => (
+    <Notice key={network} tone="warn" title={`Hosts cannot reach each other over ${network}`}>
+      Check the cables, switch ports and VLANs between {[...new Set(paths.map(({ pair }) => pair))].join('; ')}.
+    </Notice>
+  ))
 }
 
 function HostNetworks({ overview }: { overview: Tagged<HostNetworkOverview> }) {
@@ -101,6 +115,7 @@ function HostNetworks({ overview }: { overview: Tagged<HostNetworkOverview> }) {
           </Notice>
         )}
         <Problems hosts={hosts} />
+        <BrokenPaths hosts={hosts} />
         <Card title="Networks" padded={false}>
           <HostNetworkTable {...table} />
         </Card>
@@ -126,6 +141,11 @@ function HostNetworks({ overview }: { overview: Tagged<HostNetworkOverview> }) {
             <p className="text-ink-2">{host?.problem}</p>
           )}
         </Card>
+        {host?.state && host.state.paths.length > 0 && (
+          <Card title={`Paths from ${host.hostName}`} padded={false}>
+            <PathTable paths={host.state.paths} />
+          </Card>
+        )}
         {config.networks.length > 0 && <TestCard key={JSON.stringify(config)} networks={config.networks} />}
       </div>
       {open?.list === 'networks' && <HostNetworkPanel overview={open.overview} index={open.index} onClose={close} />}

@@ -36,7 +36,7 @@ export function HostNetworkTable(props: Props) {
     <SimpleTable
       label="Host networks"
       head={['Name', 'Status', 'Purposes', 'Uplink', 'VLAN', 'MTU', 'Subnet', '']}
-      empty="Storage and migration traffic use the management network. Create a host network to separate them."
+      empty="Storage, migration, cluster and overlay traffic use the management network. Create a host network to separate them."
       rows={props.config.networks.map(({ name, purposes, uplink, vlan, mtu, subnet }, index) => ({
         key: name,
         cells: [

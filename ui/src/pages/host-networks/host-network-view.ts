@@ -1,5 +1,5 @@
 import { named } from '../../../../mgmt/src/network/host-networks/host-network.rules.ts'
-import type { HostLinkState, HostNetworkOverview, HostNetworkPurpose } from '../../api/types.ts'
+import type { HostLinkState, HostNetworkOverview, HostNetworkPurpose, HostPath } from '../../api/types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 export type HostEntry = HostNetworkOverview['hosts'][number]
@@ -9,6 +9,11 @@ export const MANAGEMENT_UPLINK = 'Management uplink'
 export const PURPOSES: Record<HostNetworkPurpose, { label: string; hint: string }> = {
   storage: { label: 'Storage', hint: 'iSCSI, NFS and other storage systems in this subnet.' },
   migration: { label: 'Migration', hint: 'Memory and disks of VMs that migrate between hosts.' },
+  cluster: {
+    label: 'Cluster',
+    hint: 'Keeps quorum and HA heartbeats working when the management network fails. Use a separate uplink.',
+  },
+  overlay: { label: 'Overlay', hint: 'Encrypted tunnels of overlay networks between hosts.' },
 }
 
 export const LINK_VIEWS: Record<HostLinkState['status'], { tone: Tone; label: string }> = {
@@ -17,6 +22,13 @@ export const LINK_VIEWS: Record<HostLinkState['status'], { tone: Tone; label: st
   down: { tone: 'bad', label: 'Down' },
   failed: { tone: 'bad', label: 'Not applied' },
   unconfigured: { tone: 'neutral', label: 'Not configured' },
+}
+
+export function pathView(path: HostPath | undefined): { tone: Tone; label: string } {
+  if (path === undefined) return LINK_VIEWS.unconfigured
+  if (!path.up) return LINK_VIEWS.down
+  if (path.carries.length === 0) return { tone: 'neutral', label: 'Standby' }
+  return { tone: 'ok', label: `Active: ${path.carries.join(', ')}` }
 }
 
 const WORST_FIRST = ['failed', 'down', 'degraded', 'unconfigured'] as const
