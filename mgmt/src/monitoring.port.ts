@@ -1,4 +1,5 @@
 import type { Alert } from './alerts/alert.schema.ts'
+import type { Problem } from './alerts/problems.rules.ts'
 import type { Certificate } from './auth/auth.schema.ts'
 import type { Cluster } from './cluster/cluster.schema.ts'
 import type { Bmc } from './cluster/failover/bmc/bmc.schema.ts'
@@ -59,7 +60,10 @@ export interface MonitoringPort {
   bmcs(): Promise<Bmc[]>
   certificate(): Certificate
   cluster(): Promise<Cluster>
+  /** A sentence while the system disk of this host delays the commits of the cluster. */
+  slowCommits(): Promise<string | undefined>
   alerts(): Alert[]
+  backupProblems(): Promise<Problem[]>
   /** Newest first. */
   failedTasks(): Task[]
   /** Times at which high availability has started VMs of another host. */

@@ -13,6 +13,7 @@ export const monitoringPort = (
   features: () => Pick<
     Features,
     | 'alerts'
+    | 'backups'
     | 'failover'
     | 'hosts'
     | 'vms'
@@ -59,7 +60,9 @@ export const monitoringPort = (
   fencingProblem: () => features().failover.service.fencingProblem(),
   certificate: () => features().certificate.service.describe(),
   cluster: async () => await features().cluster.service.get(),
+  slowCommits: async () => await features().cluster.service.slowCommits(),
   alerts: () => features().alerts.service.list(),
+  backupProblems: () => features().backups.service.problems(),
   failedTasks: () => tasks.list({ status: 'failed', limit: FAILED }).items.filter(task => task.requestor === 'system'),
   takeOvers: () => tasks.list({ limit: RECENT }).items.filter(task => task.kind === 'cluster.failover'),
   restarts: () => tasks.list({ status: 'succeeded', limit: RECENT }).items.filter(task => task.kind === 'vm.restart'),

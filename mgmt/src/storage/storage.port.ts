@@ -43,9 +43,13 @@ export interface VolumePort {
    */
   createVolume(
     input: {
+      /** Generated when absent. */
+      id?: string
       name: string
       sizeBytes: number
       imageId: string | null
+      /** Instead of an image: an export of this size to copy, as `nbd+unix:///NAME?socket=PATH`. */
+      nbdUri?: string | undefined
       poolId?: string | undefined
       provisioning?: Provisioning | undefined
       owner: ResourceRef
@@ -92,6 +96,12 @@ export interface PoolPort {
   requirePool(poolId: string, provisioning?: Provisioning): void
   /** The pools of all hosts that are on disks, with the ids of the disks. */
   poolsOnDisks(): Promise<{ ref: ResourceRef; disks: readonly string[]; isOwn: boolean }[]>
+}
+
+/** Pools as a place for other files. */
+export interface PoolDirectoryPort {
+  /** The top directory of a pool. Throws `unavailable` while it is offline, `invalid_request` if it stores no files. */
+  directoryOf(poolId: string): Promise<string>
 }
 
 /** The storage interface that VMs use. */

@@ -2,9 +2,11 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fetchIpmiSimulator } from '../../lib/ipmi-server.ts'
+import { fetchS3Server } from '../../lib/s3-server.ts'
 import { buildGuest } from '../../system/guest-images.ts'
 import { setup as buildGuests } from '../../system/setup.ts'
 import { prepareRoot } from './root.ts'
+import { fetchStrace } from './strace.ts'
 
 /** A lab cannot remove the control group that it is in. */
 function removeEndedGroups(): void {
@@ -25,6 +27,8 @@ export async function setup(): Promise<() => void> {
   await prepareRoot()
   buildGuests()
   fetchIpmiSimulator()
+  await fetchS3Server()
+  fetchStrace()
   await buildGuest('cloud')
   return removeEndedGroups
 }

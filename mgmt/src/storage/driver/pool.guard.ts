@@ -1,7 +1,14 @@
 import { ApiError } from '../../core/api/errors.ts'
 
 /** These do not access the pool. */
-const WITHOUT_POOL: ReadonlySet<PropertyKey> = new Set(['volumePath', 'currentFile', 'imagePath', 'statePath', 'admit'])
+const WITHOUT_POOL: ReadonlySet<PropertyKey> = new Set([
+  'volumePath',
+  'currentFile',
+  'rootPath',
+  'imagePath',
+  'statePath',
+  'admit',
+])
 /** Returns a stream instead of a promise. */
 const SYNCHRONOUS: ReadonlySet<PropertyKey> = new Set(['streamUpload'])
 /** Read-only calls: the caller gets the reason as soon as the pool is offline, although the call itself may hang. */

@@ -39,9 +39,9 @@ export function createLayerService(context: StorageContext): LayerPort {
       await records.volumes.update(volumeId, ({ config }) => ({ config: { ...config, file } }))
       return true
     },
-    async connect(volumeId, signal) {
+    async connect(volumeId, incoming) {
       const { record, driver } = await open(volumeId)
-      driver.admit?.(volumeId, signal)
+      if (incoming) driver.admit?.(volumeId, incoming)
       await driver.connect?.(driver.currentFile(record))
     },
     nextFile: async volumeId => await (await open(volumeId)).layers.nextFile(volumeId),

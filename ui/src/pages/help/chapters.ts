@@ -18,9 +18,10 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'passthrough',
       'snapshots',
       'clones',
-      'backup',
+      'export',
     ],
   },
+  { title: 'Backups', pages: ['backup', 'backup-targets', 'restore'] },
   {
     title: 'Storage',
     pages: [
@@ -38,7 +39,15 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
   },
   {
     title: 'Networking',
-    pages: ['networks', 'overlay-networks', 'host-network', 'host-networks', 'certificates', 'reverse-proxy'],
+    pages: [
+      'networks',
+      'overlay-networks',
+      'host-network',
+      'host-networks',
+      'cluster-networks',
+      'certificates',
+      'reverse-proxy',
+    ],
   },
   {
     title: 'Clusters',
