@@ -144,7 +144,7 @@ export interface Target {
 /** Offers a file as the disk of a target, to clients that know the password. */
 export class IscsiServer extends Server {
   /** Enlarges the disk. It is missing for a moment: tgtd reads the size only when it opens the file. */
-  grow: (sizeBytes: number) => void = () => {}
+  grow: (sizeBytes: number) => Promise<void> = async () => {}
 
   static async start(directory: string, port: number, disk: string, target: Target): Promise<IscsiServer> {
     const root = programs()
@@ -165,9 +165,9 @@ export class IscsiServer extends Server {
       tell('logicalunit', 'update', ...unit, '--params', `scsi_sn=${target.serial},thin_provisioning=1`)
     }
     addUnit()
-    server.grow = sizeBytes => {
+    server.grow = async sizeBytes => {
       truncateSync(disk, sizeBytes)
-      tell('logicalunit', 'delete', ...unit)
+      await until('no request is outstanding', () => tell('logicalunit', 'delete', ...unit))
       addUnit()
     }
     if (target.mutual) {

@@ -1,9 +1,10 @@
-/** Has a guest write a block each second to its memory and to its disk, past the system on it. */
-export const WRITE = [
-  'sh touch /tmp/all',
-  '(n=160000; while [ ! -e /tmp/end ]; do dd if=/dev/urandom of=/tmp/block bs=4k count=1; cat /tmp/block >>/tmp/all',
-  'dd if=/tmp/block of=/dev/vda bs=4k seek=$n conv=fsync; n=$((n+1)); sleep 1; done; touch /tmp/ended) >/dev/null 2>&1 &',
-].join('; ')
+/** Has a guest write a block every few seconds to its memory and to its disk, past the system on it. */
+export const writeEvery = (seconds: number): string =>
+  [
+    'sh touch /tmp/all',
+    '(n=160000; while [ ! -e /tmp/end ]; do dd if=/dev/urandom of=/tmp/block bs=4k count=1; cat /tmp/block >>/tmp/all',
+    `dd if=/tmp/block of=/dev/vda bs=4k seek=$n conv=fsync; n=$((n+1)); sleep ${seconds}; done; touch /tmp/ended) >/dev/null 2>&1 &`,
+  ].join('; ')
 /** Ends that, and compares both. */
 export const COMPARE = [
   'sh touch /tmp/end; until [ -e /tmp/ended ]; do sleep 1; done; echo 3 >/proc/sys/vm/drop_caches',

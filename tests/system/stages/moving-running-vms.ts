@@ -10,7 +10,7 @@ import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
 import { HOST_NAME, StageContext } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
-import { COMPARE, WRITE } from '../guest-writes.ts'
+import { COMPARE, writeEvery } from '../guest-writes.ts'
 import type { Machine } from '../machine.ts'
 import { untilSettled } from '../migration.ts'
 import { BRAVO, BUSY_MS, type NfsExport, soon, type ThreeHosts } from '../three-hosts.ts'
@@ -160,7 +160,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       let before: number
       {
         using serial = await guestConsole(context, vm)
-        await serial.command(`${WRITE} echo writes=$((1))`, /writes=1/, BUSY_MS)
+        await serial.command(`${writeEvery(1)} echo writes=$((1))`, /writes=1/, BUSY_MS)
         const [, blocks] = await serial.command(countBlocks, BLOCKS, BUSY_MS)
         before = Number(blocks)
       }

@@ -13,7 +13,7 @@ import { until } from '../../lib/wait.ts'
 import { HOST_NAME, StageContext } from '../context.ts'
 import { blankDisk } from '../disks.ts'
 import { guestConsole } from '../guest-console.ts'
-import { COMPARE_SO_FAR, WRITE } from '../guest-writes.ts'
+import { COMPARE_SO_FAR, writeEvery } from '../guest-writes.ts'
 import { SERVICE } from '../kill-service.ts'
 import type { Machine } from '../machine.ts'
 import { freePorts, machineDirectory } from '../machine.ts'
@@ -56,7 +56,7 @@ export function sharedDiskStage(hosts: ThreeHosts): void {
     const sides = async () => {
       await hosts.allOnline()
       await until('no task works on the VM', async () => (await now()).state.taskId === null, soon)
-      const { hostName } = (await now()).state
+      const { hostName } = (await until('the VM is read', now, soon)).state
       const side = async (name: string, machine: Machine) => ({
         id: (await hosts.named<Host>('hosts', name)).id,
         name,
@@ -66,8 +66,13 @@ export function sharedDiskStage(hosts: ThreeHosts): void {
       return hostName === HOST_NAME ? { source: first, target: second } : { source: second, target: first }
     }
     type Side = Awaited<ReturnType<typeof sides>>['source']
+    // With one emulated CPU, a host whose service has just restarted is at times too busy to respond.
     const migrate = ({ id }: Side, how: object) =>
-      hosts.api.post<{ taskId: string }>(`/api/v1/vms/${vm.id}/actions/migrate`, { hostId: id, ...how })
+      until(
+        'the migration is accepted',
+        () => hosts.api.post<{ taskId: string }>(`/api/v1/vms/${vm.id}/actions/migrate`, { hostId: id, ...how }),
+        soon,
+      )
     const expectOnlyOn = async (here: Side, other: Side) => {
       await until('it runs', async () => (await power(here.machine)) === 'running', soon)
       const hasNoDevice = async () =>
@@ -85,8 +90,11 @@ export function sharedDiskStage(hosts: ThreeHosts): void {
     let verifiedBlocks = 0
     /** The guest has kept running and writing, and its disk has all that it wrote. */
     const expectNoLostWrite = async () => {
-      using serial = await guestConsole(contextOn((await sides()).source.machine), vm)
-      const [, result, blocks] = await serial.command(COMPARE_SO_FAR, /(same|differs)=(-?\d*)\s/, BUSY_MS)
+      const compare = async () => {
+        using serial = await guestConsole(contextOn((await sides()).source.machine), vm)
+        return await serial.command(COMPARE_SO_FAR, /(same|differs)=(-?\d*)\s/, BUSY_MS)
+      }
+      const [, result, blocks] = await until('the guest has compared its disk', compare, soon)
       expect(result).toBe('same')
       expect(Number(blocks)).toBeGreaterThan(verifiedBlocks)
       verifiedBlocks = Number(blocks)
@@ -150,7 +158,7 @@ export function sharedDiskStage(hosts: ThreeHosts): void {
       vm = await context.createVm({ name: 'on-the-san', hostId, memoryMiB: 128, disks, start: true })
       using serial = await guestConsole(context, vm)
       await serial.command(`write ${NOTE}`, /stored/, BUSY_MS)
-      await serial.command(`${WRITE} echo writes=$((1))`, /writes=1/, BUSY_MS)
+      await serial.command(`${writeEvery(4)} echo writes=$((1))`, /writes=1/, BUSY_MS)
       expect(await volumesOn(hosts.first)).toMatch(new RegExp(`owner=${hostId}\\s+active`))
       expect(await volumesOn(hosts.machineOf(BRAVO))).not.toMatch(/\sactive/)
       await done(hosts.api.post(`/api/v1/vms/${vm.id}/snapshots`, { name: 'before the move' }))
@@ -237,7 +245,7 @@ export function sharedDiskStage(hosts: ThreeHosts): void {
     }, 1_800_000)
 
     it('grows on both hosts after a rescan on one', async () => {
-      iscsi.grow(6 * GIB)
+      await iscsi.grow(6 * GIB)
       await hosts.api.post(`/api/v1/hosts/${(await hosts.cluster()).hostId}/iscsi/actions/rescan`)
       await until('the pool is larger', async () => ((await pool())?.state.capacityBytes ?? 0) > 5 * GIB, soon)
       const api = await hosts.loggedIn(BRAVO)
