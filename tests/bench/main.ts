@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util'
 import { inRepo } from '../lib/paths.ts'
 import { benchApi } from './api.ts'
 import { benchAppliance } from './appliance.ts'
+import { benchBackups } from './backups.ts'
 import { benchCeph } from './ceph.ts'
 import { benchCluster } from './cluster.ts'
 import { benchFailover, benchFencing } from './failover.ts'
@@ -34,6 +35,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   operations: benchOperations,
   migrations: benchMigrations,
   writes: benchWrites,
+  backups: benchBackups,
   ceph: benchCeph,
   lifecycle: benchLifecycle,
   fencing: benchFencing,
