@@ -27,7 +27,8 @@ export async function setup(): Promise<() => void> {
   await prepareRoot()
   buildGuests()
   fetchIpmiSimulator()
-  await fetchS3Server()
+  // Without micromamba, only the tests that start this server fail.
+  await fetchS3Server().catch((error: Error) => process.stderr.write(`${error.message}\n`))
   fetchStrace()
   await buildGuest('cloud')
   return removeEndedGroups
