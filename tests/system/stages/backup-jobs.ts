@@ -10,6 +10,8 @@ import { until } from '../../lib/wait.ts'
 import type { BackupRequests } from '../backup-requests.ts'
 
 const passphrase = 'passphrase-of-the-backup-jobs'
+/** Waiting for a schedule and for a boot test takes a minute each. */
+const IS_FULL = process.env.FULL === '1'
 const REPOSITORY = '/srv/local/backups'
 
 /** A job that writes to local storage, and copies to a bucket with Object Lock. */
@@ -41,7 +43,7 @@ export function backupJobsStage(requests: BackupRequests): void {
     })
     afterAll(() => server.stop())
 
-    it('runs by its schedule, and stores the VM and the settings on both targets', async () => {
+    it('stores the VM and the settings on both targets', async () => {
       vmId = (await done('/vms', { name: 'scheduled', memoryMiB: 128, disks: [{ sizeGiB: 1 }], tags: ['nightly'] })).id
       await onDisk(vmId, 'write -P 0x41 0 1M')
       // Their daily maintenance must not fall into the test.
@@ -54,11 +56,15 @@ export function backupJobsStage(requests: BackupRequests): void {
         tags: ['nightly'],
         backupTargetId: 'near',
         copyBackupTargetId: 'far',
-        schedule: { every: 'day', time: new Date(Date.now() + 70_000).toISOString().slice(11, 16) },
+        schedule: {
+          every: 'day',
+          time: new Date(Date.now() + (IS_FULL ? 70_000 : -70_000)).toISOString().slice(11, 16),
+        },
         retention: { last: 1 },
         bandwidthMiBps: 50,
         includeSettings: true,
       })
+      if (!IS_FULL) await requests.post('/backup-jobs/nightly/actions/run')
       const started = async () => (await get<{ items: Task[] }>(`/tasks?target=${job.id}`)).items[0]
       const { id } = await until('the job starts', started, { deadlineMs: 240_000, everyMs: 1000 })
       await requests.done({ taskId: id, resourceId: job.id })
@@ -90,21 +96,23 @@ export function backupJobsStage(requests: BackupRequests): void {
       const { id } = await done(`/backup-targets/before/backups/${copy?.id}/actions/restore`, { name: 'from-copy' })
       expect(await onDisk(id, 'read -P 0x41 0 1M')).not.toContain('failed')
       await requests.removeVm(id)
+      await done('/backup-targets/before/actions/copy', { backupTargetId: 'near' })
+      expect((await backupsOn('near')).map(({ time }) => time)).toContain(copy?.time)
     })
 
-    if (process.env.FULL === '1') {
-      it('reports damage, which a repair and the next backup heal', async () => {
-        const blob = await context.run(`head -c 256K /dev/zero | tr '\\0' B | sha256sum | cut -c1-64`)
-        const pack = /pack (\w{64})/.exec(await restic(`find --show-pack-id --blob ${blob}`))?.[1]
-        await context.run(`dd if=/dev/zero of=$(ls ${REPOSITORY}/data/*/${pack}) bs=16 count=1 conv=notrunc`)
-        await taskEnd(context.api, (await requests.post('/backup-targets/near/actions/verify')).taskId)
-        expect((await stateOf('near')).status).toBe('damaged')
-        await done('/backup-targets/near/actions/repair')
-        await done('/backup-jobs/nightly/actions/run')
-        await done('/backup-targets/near/actions/verify')
-        expect((await stateOf('near')).status).toBe('healthy')
-      })
+    it('reports damage, which a repair and the next backup heal', async () => {
+      const blob = await context.run(`head -c 256K /dev/zero | tr '\\0' B | sha256sum | cut -c1-64`)
+      const pack = /pack (\w{64})/.exec(await restic(`find --show-pack-id --blob ${blob}`))?.[1]
+      await context.run(`dd if=/dev/zero of=$(ls ${REPOSITORY}/data/*/${pack}) bs=16 count=1 conv=notrunc`)
+      await taskEnd(context.api, (await requests.post('/backup-targets/near/actions/verify')).taskId)
+      expect((await stateOf('near')).status).toBe('damaged')
+      await done('/backup-targets/near/actions/repair')
+      await done('/backup-jobs/nightly/actions/run')
+      await done('/backup-targets/near/actions/verify')
+      expect((await stateOf('near')).status).toBe('healthy')
+    })
 
+    if (IS_FULL) {
       it('boot-tests the backup of a running VM', async () => {
         await context.act(vmId, 'start')
         await edit({ bootTestDays: 7 })

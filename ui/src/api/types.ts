@@ -563,6 +563,11 @@ export type BackupUsage = {
   capacityBytes: number | null
 }
 
+export type BackupsCopy = {
+  /** the destination */
+  backupTargetId: string
+}
+
 export type BackupsDelete = {
   backupIds: string[]
 }
@@ -5517,6 +5522,16 @@ export interface Operations {
     '/backup-targets': {
       request: {
         body: BackupTargetCreate
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/backup-targets/{id}/actions/copy': {
+      request: {
+        params: {
+          id: string
+        }
+        body: BackupsCopy
         idempotencyKey?: string
       }
       response: TaskAccepted

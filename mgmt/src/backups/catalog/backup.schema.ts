@@ -45,6 +45,7 @@ export const BackupQuery = ListQuery.extend({
 })
 export const BackupParams = z.strictObject({ id: Id, backupId: BackupId })
 export const BackupDetails = Backup.extend({ vm: BackedUpVm })
+export const BackupsCopy = z.strictObject({ backupTargetId: Id.meta({ description: 'the destination' }) })
 export const BackupsDelete = z.strictObject({ backupIds: z.array(BackupId).min(1).max(1000) })
 
 export const VmBackUp = z.strictObject({

@@ -41,7 +41,7 @@ export function createMaintenanceService(
       work(task).finally(() => targets.measure(target, task.signal)),
     )
   }
-  const alone = async <T>(
+  const onRepository = async <T>(
     { config }: StoredTarget,
     task: TaskContext,
     work: (repository: Repository) => Promise<T>,
@@ -56,7 +56,7 @@ export function createMaintenanceService(
         ? `Verifying the structure and part ${readData.part} of ${readData.of} of the data`
         : 'Verifying the structure',
     )
-    const found = await alone(target, task, repository => engine.check(repository, { readData }, task))
+    const found = await onRepository(target, task, repository => engine.check(repository, { readData }, task))
     for (const line of found.problems.slice(0, MAX_LOGGED)) task.log(line)
     const before = await store.statusOf(target.id)
     // One part says nothing about the damage that was found in another.
@@ -75,14 +75,16 @@ export function createMaintenanceService(
 
   const forget = async (target: StoredTarget, task: TaskContext, ids: string[]) => {
     await store.noteStatus(target.id, { prunedAt: null })
-    await alone(target, task, repository => engine.forget(repository, ids, task)).finally(() => catalog.changed(target))
+    await onRepository(target, task, repository => engine.forget(repository, ids, task)).finally(() =>
+      catalog.changed(target),
+    )
     task.log(`Deleted ${ids.length} ${ids.length === 1 ? 'backup' : 'backups'}`)
   }
 
   const maintain = async (target: StoredTarget, task: TaskContext) => {
     const { id, config } = target
     // First, because nothing that fails later may let the protection lapse.
-    await alone(target, task, repository => engine.extendObjectLock(repository, task))
+    await onRepository(target, task, repository => engine.extendObjectLock(repository, task))
     const { verifiedPart = 0 } = await store.statusOf(id)
     const part =
       config.verifyDays === 0 ? undefined : { part: (verifiedPart % config.verifyDays) + 1, of: config.verifyDays }
@@ -99,7 +101,7 @@ export function createMaintenanceService(
     const { prunedAt } = await store.statusOf(id)
     if (prunedAt && Date.now() - Date.parse(prunedAt) < PRUNE_EVERY_MS) return
     task.log('Freeing unused space')
-    await alone(target, task, repository => engine.prune(repository, {}, task))
+    await onRepository(target, task, repository => engine.prune(repository, {}, task))
     await store.noteStatus(id, { prunedAt: now() })
   }
 
@@ -134,7 +136,7 @@ export function createMaintenanceService(
       requireWritable(target)
       return start(target, { verb: 'repair', title: 'Repair backup target', by }, async task => {
         const { damagedPacks = [] } = await store.statusOf(target.id)
-        await alone(target, task, repository => engine.repair(repository, damagedPacks, task))
+        await onRepository(target, task, repository => engine.repair(repository, damagedPacks, task))
         await store.noteStatus(target.id, { damagedPacks: [], maintenanceError: null })
         task.log(
           'The next backups store the lost data again, if their VMs still have it. Verify the target afterwards.',
@@ -147,6 +149,18 @@ export function createMaintenanceService(
         await catalog.changed(target)
         task.log(`Backups found: ${(await catalog.of(target)).length}`)
       }),
+
+    copy(source: StoredTarget, destination: StoredTarget, by: Requestor) {
+      requireWritable(destination)
+      if (source.id === destination.id)
+        throw new ApiError('invalid_request', 'Choose a different target for the copies.')
+      return start(destination, { verb: 'copy', title: `Copy the backups of ${source.name} to`, by }, async task => {
+        const to = await repositories.open(destination.config)
+        await onRepository(source, task, from => engine.copy(from, { to }, task)).finally(() =>
+          catalog.changed(destination),
+        )
+      })
+    },
 
     async deleteBackups(target: StoredTarget, ids: string[], by: Requestor) {
       requireWritable(target)

@@ -5,7 +5,7 @@ import { IdParams, NamedListQuery, TaskAccepted } from '../../core/api/common.sc
 import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { paginate } from '../../core/api/page.ts'
-import { BackupsDelete } from '../catalog/backup.schema.ts'
+import { BackupsCopy, BackupsDelete } from '../catalog/backup.schema.ts'
 import type { MaintenanceService } from './maintenance.service.ts'
 import {
   BackupTarget,
@@ -44,6 +44,10 @@ export function targetRoutes(targets: TargetService, maintenance: MaintenanceSer
   const hostOf = async (_request: FastifyRequest, body: unknown) => {
     const location = InPool.safeParse(body).data?.location
     return location && (await targets.hostOfLocation(location))
+  }
+  const hostOfCopy = async (request: FastifyRequest, body: unknown) => {
+    const to = BackupsCopy.safeParse(body).data
+    return (await nearTarget(targets).hostOf(request)) ?? (to && (await targets.hostOf(to.backupTargetId)))
   }
 
   return api => {
@@ -158,6 +162,26 @@ export function targetRoutes(targets: TargetService, maintenance: MaintenanceSer
           accepted(reply, await maintenance[verb](await targets.require(request.params.id), requestorOf(request))),
       )
     }
+
+    api.post(
+      `${path}/:id/actions/copy`,
+      {
+        schema: {
+          operationId: 'copyBackups',
+          tags,
+          summary: 'Copy all backups that another target lacks',
+          params: IdParams,
+          body: BackupsCopy,
+          response: { 202: TaskAccepted },
+        },
+        config: { ...writes('copy'), servedBy: 'chosen', hostOf: hostOfCopy },
+      },
+      async (request, reply) => {
+        const source = await targets.require(request.params.id)
+        const destination = await targets.require(request.body.backupTargetId)
+        return accepted(reply, await maintenance.copy(source, destination, requestorOf(request)))
+      },
+    )
 
     api.post(
       `${path}/:id/actions/delete-backups`,

@@ -17,6 +17,7 @@ import { saveFile } from '../../../util/save-file.ts'
 import { formatDateTime } from '../../../util/time.ts'
 import { formatBytes, plural } from '../../../util/units.ts'
 import { TARGET_STATUS } from '../backup-labels.ts'
+import { CopyTarget } from './CopyTarget.tsx'
 import { EditTarget } from './EditTarget.tsx'
 
 const ACTIONS = [
@@ -30,6 +31,7 @@ function Actions({ target }: { target: BackupTarget }) {
   const { id, name, config, state } = target
   const denied = useDenied('backups:write')
   const [isEditing, setEditing] = useState(false)
+  const [isCopying, setCopying] = useState(false)
   const start = useAction<(typeof ACTIONS)[number]>({
     title: ({ label }) => label,
     run: ({ verb }) => api('POST', `/backup-targets/{id}/actions/${verb}`, { params: { id } }),
@@ -68,10 +70,14 @@ function Actions({ target }: { target: BackupTarget }) {
         <MenuItem disabledReason={denied} onSelect={download.mutate}>
           Download settings report
         </MenuItem>
+        <MenuItem disabledReason={denied} onSelect={() => setCopying(true)}>
+          Copy all backups…
+        </MenuItem>
         <MenuItem danger disabledReason={denied} onSelect={() => void askToRemove()}>
           Remove…
         </MenuItem>
       </Menu>
+      {isCopying && <CopyTarget target={target} onClose={() => setCopying(false)} />}
       {isEditing && <EditTarget target={target} onClose={() => setEditing(false)} />}
     </span>
   )
