@@ -5,6 +5,7 @@ import { setUp } from '../system/saved-host.ts'
 import { backupAgentStage } from '../system/stages/backup-agent.ts'
 import { backupInstantStage } from '../system/stages/backup-instant.ts'
 import { backupInterruptionsStage } from '../system/stages/backup-interruptions.ts'
+import { backupJobsStage } from '../system/stages/backup-jobs.ts'
 import { backupRestoreStage } from '../system/stages/backup-restore.ts'
 import { backupTrackingStage } from '../system/stages/backup-tracking.ts'
 import { BRAVO, type NfsExport } from '../system/three-hosts.ts'
@@ -49,4 +50,6 @@ onContainers('backups', { name: 'backups', tolerated: [KILLED_SERVICE] }, hosts 
     await backups.restic('check --read-data')
     await backups.removeTarget()
   })
+
+  backupJobsStage(backups)
 })
