@@ -15,6 +15,6 @@ export function createBackupEngine({ config, sim }: Pick<FeatureContext, 'config
     })
   }
   // The hosts of the demo have their directories side by side, and see the same backups.
-  const root = join(config.stateDir, config.sim.demo ? '..' : '.', 'simulated-backups')
+  const root = join(config.stateDir, config.sim.demo ? '../..' : '.', 'simulated-backups')
   return createSimBackupEngine({ root, stepMs: 100 })
 }
