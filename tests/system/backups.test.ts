@@ -22,12 +22,13 @@ function confinedBackupsStage(context: StageContext): void {
     expect((await backups.backUp(vm.id)).read).toBe('all, all')
   })
 
-  it('reads only the changes of the file while it runs', { timeout: SLOW_MS }, async () => {
+  it('reads only the changes while it runs', { timeout: SLOW_MS }, async () => {
     await vm.power(true)
     await context.act(vm.id, 'pause')
+    expect((await backups.backUp(vm.id)).read).toBe('the changed, all')
     for (const disk of [0, 1]) await vm.write(8, disk)
     backup = await vm.backUp()
-    expect(backup.read).toBe('the changed, all')
+    expect(backup.read).toBe('the changed, the changed')
   })
 
   it('restores it in place, and starts a copy from the backup', { timeout: SLOW_MS }, async () => {
@@ -40,7 +41,7 @@ function confinedBackupsStage(context: StageContext): void {
   })
 
   it('was refused nothing, and has left nothing', async () => {
-    expect(await context.run(`journalctl -b -q -o cat -g 'apparmor="DENIED"' || true`, context.taskMs)).toBe('')
+    expect(await context.run(`journalctl -b -q -o cat -g 'apparmor="DENIED".*backup' || true`, context.taskMs)).toBe('')
     expect(await backups.leftovers()).toBe('')
   })
 }

@@ -83,6 +83,16 @@ export class ModelledVm {
     this.disks[0] = grown
   }
 
+  /** As the volumes on block devices are, which containers lack. While it is off. */
+  async convertToRaw(disk: number): Promise<void> {
+    const [file = ''] = (await this.volume(disk)).state.files
+    const raw = file.replace(/qcow2$/, 'raw')
+    const edit = `s|type='qcow2'([^<]*<source file=')${file}|type='raw'\\1${raw}|`
+    await this.context.run(`qemu-img convert ${file} ${raw}`)
+    await this.context.virsh(`dumpxml ${this.id} | sed -Ez "${edit}" | virsh define /dev/stdin`)
+    await until('the volume is raw', async () => (await this.volume(disk)).state.format === 'raw')
+  }
+
   async move(poolId: string): Promise<void> {
     await this.backups.done(this.backups.post(`/vms/${this.id}/actions/move-disks`, { poolId }))
   }

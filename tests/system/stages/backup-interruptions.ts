@@ -13,9 +13,12 @@ const SCRATCH = '/srv/local/backup-scratch'
 
 /** A running VM continues to write, whatever becomes of its backup. */
 export function backupInterruptionsStage(backups: BackupRequests): void {
-  describe('the backup of a running VM', () => {
+  describe('the backup of a running VM with a qcow2 disk and a raw one', () => {
     const { context } = backups
     let vm: ModelledVm
+    const write = async (block: number) => {
+      for (const disk of [0, 1]) await vm.write(block, disk)
+    }
     const hasJob = async () => /Backup/.test(await context.virsh(`domjobinfo ${vm.id}`))
     const proceed = async () => void (await context.run(`rm -f ${HOLD}`))
     const isCaptured = () =>
@@ -32,8 +35,11 @@ export function backupInterruptionsStage(backups: BackupRequests): void {
 
     beforeAll(async () => {
       await context.run(`mkdir -p ${DROP_IN} && printf '${WAIT}' >${DROP_IN}/hold.conf && systemctl daemon-reload`)
-      vm = await ModelledVm.create(backups, [await backups.localPoolId()], { name: 'interrupted' })
+      const poolId = await backups.localPoolId()
+      vm = await ModelledVm.create(backups, [poolId, poolId], { name: 'interrupted' })
+      await vm.convertToRaw(1)
       await vm.power(true)
+      await backups.backUp(vm.id)
     })
     afterEach(async () => {
       await proceed()
@@ -45,11 +51,11 @@ export function backupInterruptionsStage(backups: BackupRequests): void {
     })
 
     it('has the content of its beginning, and locks the VM', async () => {
-      await vm.write(4)
+      await write(4)
       await context.run(`touch ${HOLD}`)
       await vm.backUp(async () => {
         await isCaptured()
-        await vm.write(4)
+        await write(4)
         await expect(vm.snapshot()).rejects.toThrow('423')
         await proceed()
       })
@@ -57,7 +63,7 @@ export function backupInterruptionsStage(backups: BackupRequests): void {
 
     it('can be cancelled', async () => {
       const taskId = await startHeld()
-      await vm.write(8)
+      await write(8)
       await backups.post(`/tasks/${taskId}/actions/cancel`)
       await proceed()
       expect((await taskEnd(context.api, taskId)).status).toBe('cancelled')
@@ -70,7 +76,7 @@ export function backupInterruptionsStage(backups: BackupRequests): void {
         await context.run(`fallocate -l 19m ${SCRATCH}/filler`)
         await until('the job has ended', async () => !(await hasJob()))
         await context.run(`cat /dev/zero >>${SCRATCH}/filler 2>/dev/null || true`)
-        await vm.write(4)
+        await write(4)
         await proceed()
         expect((await taskEnd(context.api, taskId)).error?.code).toBe('no_space')
       } finally {
@@ -80,15 +86,29 @@ export function backupInterruptionsStage(backups: BackupRequests): void {
 
     it('is ended by the next service after a kill', async () => {
       await startHeld()
-      await vm.write(12)
+      await write(12)
       const pid = await context.run(SERVICE)
       await context.run(`kill -9 ${pid}`)
       await waitForRestart(context, pid)
     })
 
     it('continues from the last good one', async () => {
-      expect((await vm.backUp()).read).toBe('the changed')
-      expect(await backups.list(vm.id)).toHaveLength(2)
+      expect((await vm.backUp()).read).toBe('the changed, the changed')
+      expect(await backups.list(vm.id)).toHaveLength(3)
+      const nodes = await context.virsh(`qemu-monitor-command ${vm.id} query-named-block-nodes`)
+      expect(new Set(nodes.match(/"name":"lqx-backup-[^"]*/g)).size).toBe(1)
     })
+
+    it.each(process.env.FULL === '1' ? ['a snapshot and its merge', 'a stop'] : [])(
+      'is right after %s',
+      async event => {
+        await write(16)
+        const snapshot = event === 'a stop' ? await vm.power(false) : await vm.snapshot()
+        await write(20)
+        if (snapshot) await vm.merge(snapshot)
+        expect((await vm.backUp()).read).toBe(snapshot ? 'the changed, the changed' : 'the changed, all')
+        await vm.power(true)
+      },
+    )
   })
 }

@@ -61,6 +61,16 @@ export function backupTrackingStage(backups: BackupRequests, poolIds: string[]):
       await expectRead('all')
     })
 
+    if (process.env.FULL === '1')
+      it('are tracked on each kind of controller, and across a snapshot with memory', async () => {
+        const disks = (['sata', 'scsi', 'nvme'] as const).map(bus => ({ sizeGiB: 1, bus }))
+        const { id } = await backups.context.createVm({ name: 'buses', memoryMiB: 128, disks, start: true })
+        await backups.backUp(id)
+        await backups.done(backups.post(`/vms/${id}/snapshots`, { name: 'memory', memory: true }))
+        expect((await backups.backUp(id)).read).toBe('the changed, the changed, the changed')
+        await backups.removeVm(id)
+      })
+
     it(`are right after ${SEQUENCES} random sequences of the seed ${SEED}`, {
       timeout: SEQUENCES * 180_000,
     }, async () => {

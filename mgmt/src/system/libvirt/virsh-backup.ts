@@ -44,6 +44,27 @@ export async function removeOpenBitmap(virsh: Virsh, domain: string, node: strin
   await monitor(virsh, domain, 'block-dirty-bitmap-remove', { node, name })
 }
 
+/** A bitmap that is not stored in a file, and ends with QEMU. */
+export async function addTransientBitmap(virsh: Virsh, domain: string, node: string, name: string): Promise<void> {
+  await monitor(virsh, domain, 'block-dirty-bitmap-add', { node, name })
+}
+
+type BitmapRef = { node: string; name: string }
+
+/**
+ * Serves the scratch node of a backup job under another name, with a copy of bitmaps that libvirt does not accept. They
+ * continue to record. The export ends with the job; the copy stays.
+ */
+export async function exportWithBitmaps(
+  virsh: Virsh,
+  domain: string,
+  { node, name, bitmaps, copy }: { node: string; name: string; bitmaps: BitmapRef[]; copy: BitmapRef },
+): Promise<void> {
+  await monitor(virsh, domain, 'block-dirty-bitmap-add', { ...copy, disabled: true })
+  await monitor(virsh, domain, 'block-dirty-bitmap-merge', { node: copy.node, target: copy.name, bitmaps })
+  await monitor(virsh, domain, 'block-export-add', { type: 'nbd', id: name, name, 'node-name': node, bitmaps: [copy] })
+}
+
 /** Tells libvirt about bitmaps that exist. */
 export async function redefineCheckpoint(virsh: Virsh, domain: string, xml: string): Promise<void> {
   await virsh.withFile(xml, file =>
@@ -77,6 +98,9 @@ export async function isBackingUp(virsh: Virsh, domain: string): Promise<boolean
     throw error
   }
 }
+
+export const describeBackup = (virsh: Virsh, domain: string): Promise<string> =>
+  virsh.inSession({ name: 'backup-dumpxml', args: [domain] })
 
 /** Also the normal end of a backup in pull mode. The job ends a moment later. */
 export async function abortBackup(virsh: Virsh, domain: string): Promise<void> {

@@ -47,6 +47,12 @@ export function backupXml(socket: string, disks: readonly ExportedDisk[]): strin
   return writeXml(el('domainbackup', { mode: 'pull' }, server, el('disks', {}, ...entries)))
 }
 
+/** The block node that has the content of a disk at the beginning of the backup that `jobXml` describes. */
+export function scratchNode(jobXml: string, target: string): string {
+  const disk = elements(find(parseXml(jobXml), 'disks'), 'disk').find(each => attribute(each, 'name') === target)
+  return `libvirt-${attribute(disk, 'index')}-format`
+}
+
 /** libvirt ignores the time of a new checkpoint, and requires any for one that is redefined. */
 export function checkpointXml(name: string, targets: readonly string[]): string {
   const disks = targets.map(target => el('disk', { name: target, checkpoint: 'bitmap', bitmap: name }))

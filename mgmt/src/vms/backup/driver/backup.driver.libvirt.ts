@@ -1,3 +1,4 @@
+import { freemem } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { DiskSource } from '../../../backups/repository.port.ts'
@@ -11,7 +12,7 @@ import type { Virsh } from '../../../system/libvirt/virsh.ts'
 import * as jobs from '../../../system/libvirt/virsh-backup.ts'
 import { asApiError } from '../../libvirt/messages.ts'
 import type { BackupDisk, BackupDriver, CaptureRequest } from './backup.driver.ts'
-import { attachedDisk, backupXml, CHANGES, checkpointXml } from './backup-xml.ts'
+import { attachedDisk, backupXml, CHANGES, checkpointXml, scratchNode } from './backup-xml.ts'
 import { linkedDisks } from './linked-disks.ts'
 import { watchScratch } from './scratch.ts'
 import { CHECKPOINT_PREFIX, layersWithChanges } from './tracking.rules.ts'
@@ -34,8 +35,23 @@ interface Inspected extends BackupDisk {
 }
 const isOpen = (disk: Inspected): disk is Inspected & { target: string } => disk.target !== undefined
 
-/** Only qcow2 stores bitmaps, and a logical volume has no space to spare for them. */
-const isTrackable = ({ file }: BackupDisk) => file.format === 'qcow2' && !isBlockDevice(file.path)
+/** Only qcow2 stores bitmaps, and a logical volume has no space to spare for them. Others are tracked in memory. */
+const storesBitmaps = ({ file }: BackupDisk) => file.format === 'qcow2' && !isBlockDevice(file.path)
+
+/** The names under which the changes of a disk that is tracked in memory are exported. */
+const transientExport = ({ name }: BackupDisk, { checkpoint }: CaptureRequest) => ({
+  exportName: `${name}-${CHANGES}`,
+  bitmap: `${checkpoint}-${CHANGES}`,
+})
+
+function sourceOf(vmId: string, disk: Inspected, request: CaptureRequest): DiskSource {
+  const { name, top, changed } = disk
+  const socket = join(directoryOf(SOCKETS, vmId), isOpen(disk) ? 'nbd' : name)
+  const whole = { name, exportName: name, socket, sizeBytes: top.sizeBytes }
+  if (changed.length === 0) return whole
+  if (!storesBitmaps(disk)) return { ...whole, ...transientExport(disk, request) }
+  return { ...whole, bitmap: isOpen(disk) ? CHANGES : request.since?.name }
+}
 
 /** What `release` has to stop in this process. */
 interface Session {
@@ -67,34 +83,29 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
       const chain = attached[at]?.indexes.map(nodeOf) ?? (await bitmaps.storedLayers(disk.file))
       const [top] = chain
       if (top === undefined) throw new Error(`${disk.file.path} cannot be read`)
-      const size = isTrackable(disk) ? since?.sizes[disk.name] : undefined
+      const size = attached[at] || storesBitmaps(disk) ? since?.sizes[disk.name] : undefined
       const changed = since && size !== undefined ? layersWithChanges(chain, since.name, size) : []
       all.push({ ...disk, target: attached[at]?.target, top, changed })
     }
     return all
   }
 
-  const sourceOf = (vmId: string, disk: Inspected, { since }: CaptureRequest): DiskSource => ({
-    name: disk.name,
-    exportName: disk.name,
-    socket: join(directoryOf(SOCKETS, vmId), isOpen(disk) ? 'nbd' : disk.name),
-    sizeBytes: disk.top.sizeBytes,
-    ...(disk.changed.length > 0 && { bitmap: isOpen(disk) ? CHANGES : since?.name }),
-  })
-
   const serveClosed = async (vmId: string, disk: Inspected, request: CaptureRequest) => {
     const { file, changed } = disk
     const { since, checkpoint } = request
     // qemu-nbd exports only the topmost bitmap of a name.
     if (since) for (const lower of changed.slice(1)) await bitmaps.mergeBitmap(file.path, since.name, lower.name)
-    if (isTrackable(disk)) await bitmaps.addBitmap(file.path, checkpoint)
+    if (storesBitmaps(disk)) await bitmaps.addBitmap(file.path, checkpoint)
     return await serveDisk(file, sourceOf(vmId, disk, request))
   }
 
   const beginJob = async (vmId: string, disks: (Inspected & { target: string })[], request: CaptureRequest) => {
     const { since, checkpoint, around } = request
     const targetsOf = (which: (disk: Inspected) => boolean) => disks.filter(which).map(({ target }) => target)
-    const [incremental, tracked] = [targetsOf(({ changed }) => changed.length > 0), targetsOf(isTrackable)]
+    const [incremental, tracked] = [
+      targetsOf(disk => storesBitmaps(disk) && disk.changed.length > 0),
+      targetsOf(storesBitmaps),
+    ]
     if (since && incremental.length > 0)
       await jobs.redefineCheckpoint(virsh, vmId, checkpointXml(since.name, incremental))
     const exported = disks.map(({ target, name }) => ({
@@ -105,7 +116,20 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
     }))
     const xml = backupXml(join(directoryOf(SOCKETS, vmId), 'nbd'), exported)
     const next = tracked.length > 0 ? checkpointXml(checkpoint, tracked) : undefined
+    // Not atomic: the new bitmap begins before the capture and the old one is copied after it, so neither misses a write.
+    const transient = disks.filter(disk => !storesBitmaps(disk))
+    for (const { top } of transient) await jobs.addTransientBitmap(virsh, vmId, top.name, checkpoint)
     await around(() => jobs.beginBackup(virsh, vmId, xml, next))
+    for (const disk of transient) {
+      if (since === undefined || disk.changed.length === 0) continue
+      const { exportName, bitmap } = transientExport(disk, request)
+      await jobs.exportWithBitmaps(virsh, vmId, {
+        node: scratchNode(await jobs.describeBackup(virsh, vmId), disk.target),
+        name: exportName,
+        bitmaps: disk.changed.map(layer => ({ node: layer.name, name: since.name })),
+        copy: { node: disk.top.name, name: bitmap },
+      })
+    }
   }
 
   const endJob = async (vmId: string) => {
@@ -171,6 +195,7 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
 
   return {
     ...linkedDisks(virsh),
+    availableMemoryBytes: freemem,
     capture: (...what) => capture(...what).catch(explained),
     release: vmId => release(vmId).catch(explained),
     captured: async () => [...new Set([...(await idsIn(SOCKETS)), ...(await idsIn(SCRATCH))])],
@@ -179,7 +204,7 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
         for (const { name } of disk.top.bitmaps) {
           if (!name.startsWith(CHECKPOINT_PREFIX) || names.includes(name)) continue
           if (isOpen(disk)) await jobs.removeOpenBitmap(virsh, vmId, disk.top.name, name)
-          else if (isTrackable(disk)) await bitmaps.removeBitmap(disk.file.path, name)
+          else if (storesBitmaps(disk)) await bitmaps.removeBitmap(disk.file.path, name)
         }
       }
     },

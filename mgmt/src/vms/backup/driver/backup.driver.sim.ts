@@ -42,6 +42,7 @@ export function simBackups({ wait, isOn, start }: SimHost): BackupDriver {
       const isKept = (name: string) => names.includes(name)
       for (const { file } of disks) checkpoints.set(file.path, checkpointsIn(file.path).filter(isKept))
     },
+    availableMemoryBytes: () => 64 * 1024 ** 3,
     link: async () => {},
     async startLinked(vmId) {
       await wait()

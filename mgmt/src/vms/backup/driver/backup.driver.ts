@@ -39,6 +39,8 @@ export interface BackupDriver {
   captured(): Promise<string[]>
   /** Stops tracking changes for all checkpoints but these. */
   keepCheckpoints(vmId: string, disks: readonly BackupDisk[], names: readonly string[]): Promise<void>
+  /** What the host could give another VM now. */
+  availableMemoryBytes(): number
   /** Makes empty qcow2 files overlays of the NBD exports at `socket`. */
   link(disks: readonly BackupDisk[], socket: string): Promise<void>
   /** Starts a VM of whose disks some may be such overlays. */
