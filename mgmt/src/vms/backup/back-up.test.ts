@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { expect, it, vi } from 'vitest'
 import { testVmBackups } from '../../testing/vm-backups.ts'
 import { BY } from '../../testing/vms.ts'
@@ -28,6 +29,32 @@ it.each([
   const checkpoints = checkpointStore(t.core)
   for (const checkpoint of await checkpoints.of(id)) await checkpoints.add(id, { ...checkpoint, ...change })
   expect([(await t.backUp(id)).incremental, (await t.backUp(id)).incremental]).toEqual([false, true])
+})
+
+it.each(['an automatic start', 'an evacuation'])('is cancelled by %s', async cause => {
+  await using t = await testVmBackups()
+  const id = await t.make()
+  const reading = Promise.withResolvers<void>()
+  t.engine.backup = async (_repository, _request, { signal }) => {
+    reading.resolve()
+    await once(signal, 'abort')
+    throw signal.reason
+  }
+  const outcome = t.backUp(id).catch(String)
+  await reading.promise
+  const task = { signal: new AbortController().signal, log: () => {}, progress: () => {} }
+  if (cause === 'an evacuation') await t.service.moveAway(t.core.hostId, { start: [], requestor: BY }, task)
+  else await t.service.startAgain([id], task.signal)
+  expect(await outcome).toContain('cancelled')
+  expect(t.service.get(id).vm.state.power).toBe(cause === 'an evacuation' ? 'off' : 'running')
+})
+
+it('waits for a VM that is about to start with its host', async () => {
+  await using t = await testVmBackups({ wrapDriver: driver => ({ ...driver, isAutostartDue: async () => true }) })
+  const id = await t.make()
+  await t.backUp(id)
+  await t.service.update(id, { autostart: true }, t.service.get(id).revision)
+  await expect(t.backUp(id)).rejects.toMatchObject({ code: 'locked' })
 })
 
 it('stores nothing when the VM stops while it is read', async () => {

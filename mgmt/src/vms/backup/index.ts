@@ -1,8 +1,10 @@
+import { failure } from '../../backups/engine/failure.rules.ts'
 import type { RepositoryPort } from '../../backups/repository.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { CANCELLED } from '../../core/tasks/task-engine.ts'
+import { migrationStore } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
 import { backUp, releaseCapture } from './back-up.ts'
 import { type BackupContext, diskName } from './backup.context.ts'
@@ -49,7 +51,10 @@ export function createVmBackups(
   }
   const read = async (backup: BackupRef) => {
     await whenRecovered()
-    return await readContents(context, backup, AbortSignal.timeout(READ_MS))
+    const timeout = AbortSignal.timeout(READ_MS)
+    return await readContents(context, backup, timeout).catch(error => {
+      throw timeout.aborted ? failure('unreachable') : error
+    })
   }
   /** Starts a task, and hands out the outcome of the work in it once its locks are released. */
   const withResult = async <T>(start: (keep: (work: Promise<T>) => Promise<void>) => Promise<Task>) => {
@@ -80,7 +85,12 @@ export function createVmBackups(
   return {
     async backUp(vmId, request, by) {
       await whenRecovered()
+      // A missed job runs right after a boot or a failover, when its VMs have yet to start.
+      const isBooting = await context.driver.isAutostartDue()
+      const isArriving = (await migrationStore(core).get(vmId)) !== undefined
       const vm = context.require(vmId)
+      if ((isArriving || (isBooting && vm.config.autostart)) && isOff(context.observer.get(vmId)))
+        throw new ApiError('locked', `"${vm.name}" is being started or migrated. Try again in a moment.`)
       context.assertCan('snapshot', vm)
       const volumeIds = vm.config.disks.map(({ volumeId }) => volumeId)
       const title = `Back up ${vm.name}`

@@ -42,7 +42,7 @@ export function createSpaceWatch(context: VmContext, now = () => performance.now
       try {
         // Storage and cluster often fail together, and another host may be running the VM by now.
         if ((await context.whyNotHere(vm.id)) !== undefined || !(await canWrite(vm, pausedFor))) continue
-        await context.exclusively(vm.id, async () => {
+        const resume = async () => {
           if ((await observer.refresh(vm.id))?.pausedFor !== pausedFor) return
           // Again: the checks may have taken long.
           if ((await context.whyNotHere(vm.id)) !== undefined) return
@@ -50,7 +50,9 @@ export function createSpaceWatch(context: VmContext, now = () => performance.now
           await driver.act(vm.id, 'resume')
           await observer.refresh(vm.id)
           core.log.info({ vm: vm.name, pausedFor }, 'the VM was resumed: it can write to its disks again')
-        })
+        }
+        // A backup locks it for long, and does not mind.
+        await (core.tasks.holder(vm.id)?.kind === 'vm.backup' ? resume() : context.exclusively(vm.id, resume))
       } catch (error) {
         // A task uses it, or its pool is offline: the next check tries again.
         core.log.debug({ err: error, vm: vm.name }, 'a VM that an I/O error has paused still waits')

@@ -1,5 +1,7 @@
 import { z } from 'zod'
+import { ApiError } from '../../../core/api/errors.ts'
 import { newId } from '../../../core/lib/id.ts'
+import { formatSize } from '../../../core/lib/size.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { ObservedVm } from '../../vm.driver.ts'
 import { type BackupContext, disksOf } from '../backup.context.ts'
@@ -13,9 +15,15 @@ import { type NewVm, planNewVm } from './new-vm.ts'
 /** How long a guest gets until its agent has to respond, and how long one without an agent runs. */
 const SECONDS = { withAgent: 600, withoutAgent: 60 }
 const ASK_MS = 1_000
+/** For QEMU, the export and the host. */
+const SPARE_MIB = 512
 
 /** A copy without network adapters or CDs. It never becomes `ready`, so it is deleted even after a crash. */
 export async function planBootTest(context: BackupContext, contents: Contents): Promise<NewVm> {
+  // An unattended test must not make the kernel kill another VM.
+  const neededBytes = (contents.config.memoryMiB + SPARE_MIB) * 1024 ** 2
+  if (neededBytes > context.driver.backups.availableMemoryBytes())
+    throw new ApiError('illegal_state', `The host needs ${formatSize(neededBytes)} of free memory for this boot test.`)
   const { template: _, customisation: _identity, driversImageId: _drivers, ...settings } = contents.config
   const config = { ...settings, nics: [], tags: [], cdromImageId: null }
   const wanted = VmRestore.parse({

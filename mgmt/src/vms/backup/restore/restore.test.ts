@@ -126,3 +126,9 @@ it.each([
   expect(await result).toMatchObject({ status, screenshot: expect.any(Buffer) })
   expect([t.service.list().length, (await t.pool.listVolumeIds()).length, await t.engine.exports()]).toEqual([1, 1, []])
 })
+
+it('refuses a boot test that the host has no memory for', async () => {
+  await using t = await testVmBackups()
+  const backup = await t.backUp(await t.make({ memoryMiB: 64 * 1024 }))
+  await expect(t.service.backups.bootTest(backup, {}, BY)).rejects.toThrow('of free memory')
+})
