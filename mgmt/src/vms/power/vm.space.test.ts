@@ -5,13 +5,13 @@ import type { ObservedVm } from '../vm.driver.ts'
 import { createSpaceWatch } from './vm.space.ts'
 
 /** One paused VM with two disks. The pool of the second is full, and does not respond. */
-function paused(pausedFor: ObservedVm['pausedFor']) {
+function paused(pausedFor: ObservedVm['pausedFor'], holder?: { kind: string }) {
   const around = { hasSpace: false, responds: false, whyNotHere: undefined as string | undefined, now: 0 }
   const done: string[] = []
   const vm = { id: 'vm', name: 'vm', config: { disks: [{ volumeId: 'a' }, { volumeId: 'b' }] } }
   const observed = { power: 'paused', problem: 'paused', pausedFor }
   const context = {
-    core: { owns: () => true, log: pino({ enabled: false }) },
+    core: { owns: () => true, log: pino({ enabled: false }), tasks: { holder: () => holder } },
     records: { all: () => [vm] },
     observer: { get: () => observed, refresh: async () => observed },
     driver: {
@@ -29,7 +29,7 @@ function paused(pausedFor: ObservedVm['pausedFor']) {
       },
     },
     whyNotHere: async () => around.whyNotHere,
-    exclusively: (_id: string, run: () => Promise<void>) => run(),
+    exclusively: (_id: string, run: () => Promise<void>) => (holder ? Promise.reject(new Error('locked')) : run()),
   }
   const watch = createSpaceWatch(context as unknown as VmContext, () => around.now)
   const resumesAfter = async (change: Partial<typeof around>) => {
@@ -39,6 +39,11 @@ function paused(pausedFor: ObservedVm['pausedFor']) {
   }
   return { resumesAfter, observed }
 }
+
+test('a backup does not keep a VM paused, but other tasks do', async () => {
+  expect(await paused('space', { kind: 'vm.backup' }).resumesAfter({ hasSpace: true })).toBe(true)
+  expect(await paused('space', { kind: 'vm.migrate' }).resumesAfter({ hasSpace: true })).toBe(false)
+})
 
 test('a VM that ran out of space resumes once all of its pools have space', async () => {
   const { resumesAfter } = paused('space')
