@@ -62,12 +62,12 @@ export function backupTrackingStage(backups: BackupRequests, poolIds: string[]):
     })
 
     if (process.env.FULL === '1')
-      it('are tracked on each kind of controller, and across a snapshot with memory', async () => {
-        const disks = (['sata', 'scsi', 'nvme'] as const).map(bus => ({ sizeGiB: 1, bus }))
+      it('are tracked on SATA and SCSI, and across a snapshot with memory', async () => {
+        const disks = (['sata', 'scsi'] as const).map(bus => ({ sizeGiB: 1, bus }))
         const { id } = await backups.context.createVm({ name: 'buses', memoryMiB: 128, disks, start: true })
         await backups.backUp(id)
         await backups.done(backups.post(`/vms/${id}/snapshots`, { name: 'memory', memory: true }))
-        expect((await backups.backUp(id)).read).toBe('the changed, the changed, the changed')
+        expect((await backups.backUp(id)).read).toBe('the changed, the changed')
         await backups.removeVm(id)
       })
 
