@@ -574,6 +574,11 @@ export type BackupUsage = {
   capacityBytes: number | null
 }
 
+export type BackupsCopy = {
+  /** the destination */
+  backupTargetId: string
+}
+
 export type BackupsDelete = {
   backupIds: string[]
 }
@@ -5561,6 +5566,16 @@ export interface Operations {
     '/backup-targets': {
       request: {
         body: BackupTargetCreate
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/backup-targets/{id}/actions/copy': {
+      request: {
+        params: {
+          id: string
+        }
+        body: BackupsCopy
         idempotencyKey?: string
       }
       response: TaskAccepted
