@@ -209,7 +209,7 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
             />
             <Checkbox
               label="Mutual CHAP"
-              hint="The storage system must authenticate to the hosts too."
+              hint="The target must authenticate to the hosts too."
               checked={mutual !== undefined}
               onChange={checked => setMutual(checked ? NO_LOGIN : undefined)}
             />
