@@ -31,6 +31,7 @@ import { updatesFeature } from './host/updates/index.ts'
 import { monitoringPort } from './monitoring.ts'
 import { hostNetworksFeature } from './network/host-networks/index.ts'
 import { networksFeature } from './network/index.ts'
+import { notificationsFeature } from './notifications/index.ts'
 import { prometheusFeature } from './prometheus/index.ts'
 import { proxyFeature } from './proxy/index.ts'
 import { storageFeature } from './storage/index.ts'
@@ -178,6 +179,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     security: securityFeature(context, ports),
     time: timeFeature(context, ports),
     proxy,
+    notifications: notificationsFeature(context, ports),
     // It looks at all the others.
     alerts: alertsFeature(context, ports),
     prometheus: prometheusFeature(context, ports),

@@ -1,4 +1,5 @@
 import type { Alert } from './alerts/alert.schema.ts'
+import type { AlertRule } from './alerts/custom/alert-rule.schema.ts'
 import type { Problem } from './alerts/problems.rules.ts'
 import type { Certificate } from './auth/auth.schema.ts'
 import type { Cluster } from './cluster/cluster.schema.ts'
@@ -13,6 +14,7 @@ import type { TimeState } from './host/time/time.schema.ts'
 import type { HostUpdate } from './host/updates/update.schema.ts'
 import type { HostNetworkState } from './network/host-networks/host-network.schema.ts'
 import type { Network } from './network/network.schema.ts'
+import type { NotificationChannel } from './notifications/channel.schema.ts'
 import type { Pool } from './storage/storage.schema.ts'
 import type { CephCluster } from './storage/types/ceph/cluster.schema.ts'
 import type { VmAtRisk } from './vms/failover/failover.port.ts'
@@ -38,6 +40,7 @@ export interface MonitoringPort {
   hostCounters(hostId: string): HostCounters | undefined
   /** The series of the last `seconds`. */
   load(hostId: string, seconds: number): Metrics
+  vmLoad(vmId: string, seconds: number): Metrics
   vms(): Vm[]
   vmCounters(vmId: string): VmCounters
   vmsIn(...states: PowerState[]): Vm[]
@@ -64,6 +67,8 @@ export interface MonitoringPort {
   slowCommits(): Promise<string | undefined>
   alerts(): Alert[]
   backupProblems(): Promise<Problem[]>
+  alertRules(): Promise<AlertRule[]>
+  channels(): Promise<NotificationChannel[]>
   /** Newest first. */
   failedTasks(): Task[]
   /** Times at which high availability has started VMs of another host. */

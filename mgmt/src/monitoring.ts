@@ -1,3 +1,4 @@
+import { alertRuleKind } from './alerts/custom/alert-rule.kind.ts'
 import { readKind } from './core/kinds/kind-reader.ts'
 import type { Store } from './core/store/store.ts'
 import type { TaskRunner } from './core/tasks/index.ts'
@@ -22,6 +23,7 @@ export const monitoringPort = (
     | 'hostNetworks'
     | 'hardware'
     | 'mirror'
+    | 'notifications'
     | 'time'
     | 'updates'
     | 'certificate'
@@ -33,6 +35,7 @@ export const monitoringPort = (
   hosts: () => features().hosts.service.list(),
   hostCounters: hostId => features().hosts.service.counters(hostId),
   load: (hostId, seconds) => features().hosts.service.metrics(hostId, seconds),
+  vmLoad: (vmId, seconds) => features().vms.service.metrics(vmId, seconds),
   vms: () => features().vms.service.list(),
   vmCounters: vmId => features().vms.service.counters(vmId),
   vmsIn(...states) {
@@ -63,6 +66,8 @@ export const monitoringPort = (
   slowCommits: async () => await features().cluster.service.slowCommits(),
   alerts: () => features().alerts.service.list(),
   backupProblems: () => features().backups.service.problems(),
+  alertRules: async () => await readKind(store, alertRuleKind).list(),
+  channels: async () => await features().notifications.service.list(),
   failedTasks: () => tasks.list({ status: 'failed', limit: FAILED }).items.filter(task => task.requestor === 'system'),
   takeOvers: () => tasks.list({ limit: RECENT }).items.filter(task => task.kind === 'cluster.failover'),
   restarts: () => tasks.list({ status: 'succeeded', limit: RECENT }).items.filter(task => task.kind === 'vm.restart'),

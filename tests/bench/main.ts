@@ -13,6 +13,7 @@ import { type Figure, HEADER, row } from './goals.ts'
 import { benchLifecycle } from './lifecycle.ts'
 import { benchManyVms } from './many-vms.ts'
 import { benchMigrations } from './migrations.ts'
+import { benchNotifications } from './notifications.ts'
 import { benchOperations } from './operations.ts'
 import { benchPairs } from './pairs.ts'
 import { writeRows } from './readme.ts'
@@ -29,6 +30,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   cluster: benchCluster,
   ui: benchUi,
   vms: benchManyVms,
+  notifications: benchNotifications,
   store: benchStore,
   appliance: benchAppliance,
   starts: benchPairs,

@@ -8,6 +8,8 @@ import { acrossHostsStage } from '../system/stages/across-hosts.ts'
 import { newAddressStage } from '../system/stages/changing-members.ts'
 import { joiningWithVmsStage } from '../system/stages/joining-with-vms.ts'
 import { continueAtConsole } from '../system/stages/lost-majority.ts'
+import { notificationsStage } from '../system/stages/notifications.ts'
+import { prometheusStage } from '../system/stages/prometheus.ts'
 import { BRAVO, BUSY_MS, CHARLIE, soon } from '../system/three-hosts.ts'
 import { killed, tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
@@ -34,7 +36,9 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
   })
 
   acrossHostsStage(hosts)
+  prometheusStage(hosts)
   newAddressStage(hosts)
+  const notifications = notificationsStage(hosts)
 
   it('without the majority changes are refused, until the first continues without the others', async () => {
     // Without a quorum, etcd does not end when it is asked to.
@@ -45,6 +49,7 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
     await until('it notices', isReadOnly, soon)
     const token = { name: 'refused', role: 'viewer' }
     expect((await api.call('POST', '/api/v1/tokens', { body: token })).status).toBe(503)
+    await notifications.expectLossesReported()
     await continueAtConsole(hosts.first.terminal(), (await hosts.cluster()).name)
     await api.post('/api/v1/tokens', { ...token, name: 'taken' })
   })
@@ -65,4 +70,6 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
     const tokens = async () => await hosts.list<{ name: string }>('tokens', await hosts.loggedIn(CHARLIE))
     await until('it follows', async () => (await tokens()).some(({ name }) => name === 'taken'), soon)
   })
+
+  it('the end of the outage is reported, and nothing twice', notifications.expectResolutionReported)
 })

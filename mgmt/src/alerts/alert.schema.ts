@@ -18,6 +18,7 @@ export const AlertKind = z.enum([
   'pool-copies',
   'processor',
   'memory',
+  'rule',
   'certificate',
   'time',
   'update',
@@ -40,6 +41,7 @@ export const Alert = z.strictObject({
   page: z.string().meta({ description: 'page of the web UI that shows more' }),
   raisedAt: Timestamp,
   endedAt: Timestamp.nullable().meta({ description: 'null while the alert is active' }),
+  changedAt: Timestamp,
   acknowledged: Acknowledgement.nullable(),
   earlier: z
     .array(z.strictObject({ raisedAt: Timestamp, endedAt: Timestamp }))

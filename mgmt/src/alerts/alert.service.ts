@@ -23,7 +23,7 @@ export interface AlertService extends Service {
 
 const LAST_MS = 3_000
 
-const view = ({ format: _, hostId: __, changedAt: ___, ...alert }: StoredAlert): Alert => alert
+const view = ({ format: _, hostId: __, ...alert }: StoredAlert): Alert => alert
 
 /** Maintains the list of active and resolved alerts. */
 export function createAlertService(

@@ -27,6 +27,8 @@ export const TIMING: Readonly<Record<AlertKind, Timing>> = {
   // Both are averages of ten minutes.
   processor: { raiseAfter: 0, quiet: 15 * MINUTE },
   memory: { raiseAfter: 0, quiet: 15 * MINUTE },
+  // Each rule has its own duration.
+  rule: { raiseAfter: 0, quiet: MINUTE },
   certificate: { raiseAfter: 0, quiet: 60 * MINUTE },
   time: { raiseAfter: 15 * MINUTE, quiet: 15 * MINUTE },
   update: { raiseAfter: 0, quiet: 0 },

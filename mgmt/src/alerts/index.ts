@@ -2,6 +2,7 @@ import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { alertRoutes } from './alert.routes.ts'
 import { type AlertService, createAlertService } from './alert.service.ts'
 import { alertStore } from './alert.store.ts'
+import { alertRulesFeature } from './custom/index.ts'
 import { createObserver } from './observer.ts'
 import { stoppedHosts } from './stopped-hosts.ts'
 
@@ -18,7 +19,7 @@ export function alertsFeature({ core, sim, health }: FeatureContext, ports: Port
   const service = createAlertService(core, { store, observer, stopped, isInCluster }, times)
   return {
     service,
-    routes: [alertRoutes(service)],
+    routes: [alertRoutes(service), ...alertRulesFeature(core).routes],
     background: { alerts: service },
     supportData: { alerts: () => service.list() },
   }

@@ -6,7 +6,9 @@ import type { MonitoringPort } from '../monitoring.port.ts'
 import type { AlertKind } from './alert.schema.ts'
 import { commitProblems, pathProblems } from './cluster-health.rules.ts'
 import { EVENT_SECONDS } from './conditions.rules.ts'
+import { hostRules, poolRules, vmRules } from './custom/rule-sources.ts'
 import { bmcProblems, capacityProblems, restartProblems, riskProblem } from './high-availability.rules.ts'
+import { channelProblems } from './notification.rules.ts'
 import * as problems from './problems.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 
@@ -34,6 +36,7 @@ export function sourcesOfHost(host: Host, port: MonitoringPort): Record<string, 
       every: MINUTE,
       look: () => problems.loadProblems(host, port.load(id, LOAD_SECONDS)),
     },
+    'host rules': hostRules(host, port),
     mirror: {
       kinds: ['mirror'],
       every: MINUTE / 2,
@@ -80,6 +83,8 @@ export function ownSources(
       every: MINUTE / 2,
       look: async () => commitProblems(host, await port.slowCommits()),
     },
+    'vm rules': vmRules(port),
+    'pool rules': poolRules(port, { shared: false }),
     witness: {
       kinds: ['service'],
       every: MINUTE,
@@ -147,6 +152,8 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
     }
   }
   return {
+    'pool rules': poolRules(port, { shared: true }),
+    notifications: { kinds: ['service'], every: 0, look: async () => (await port.channels()).flatMap(channelProblems) },
     members: {
       kinds: ['host-unreachable', 'host-off'],
       every: 0,

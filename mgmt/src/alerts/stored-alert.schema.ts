@@ -1,11 +1,10 @@
 import { z } from 'zod'
-import { Id, Timestamp } from '../core/api/common.schema.ts'
+import { Id } from '../core/api/common.schema.ts'
 import { Alert } from './alert.schema.ts'
 
 export const StoredAlert = Alert.extend({
   format: z.literal(1),
   /** The host that raises and resolves it; null for a cluster-wide alert, which one host handles. */
   hostId: Id.nullable(),
-  changedAt: Timestamp,
 })
 export type StoredAlert = z.infer<typeof StoredAlert>

@@ -2,7 +2,7 @@ import type { Alert } from '../alerts/alert.schema.ts'
 import type { Host } from '../host/overview/host.schema.ts'
 import type { HostCounters, VmCounters } from '../monitoring.port.ts'
 import type { Pool } from '../storage/storage.schema.ts'
-import type { Vm } from '../vms/vm.schema.ts'
+import { PowerState, type Vm } from '../vms/vm.schema.ts'
 import type { Family, Sample } from './exposition.rules.ts'
 
 /** The metric families, from values that the service already has. Pure. */
@@ -16,7 +16,7 @@ interface Measured<T> {
 }
 type Measure<T> = readonly [name: string, help: string, value: (of: T) => number | undefined]
 
-const families = <T>(subject: string, all: readonly Measured<T>[], measures: readonly Measure<T>[]): Family[] =>
+export const families = <T>(subject: string, all: readonly Measured<T>[], measures: readonly Measure<T>[]): Family[] =>
   measures.map(([name, help, value]) => ({
     name: `${PREFIX}_${subject}_${name}`,
     type: name.endsWith('_total') ? 'counter' : 'gauge',
@@ -56,14 +56,33 @@ export const hostFamilies = (hosts: readonly (Host & Counted)[]): Family[] =>
 
 const inMib = (value: number | null) => (value === null ? undefined : value * MIB)
 
-export function vmFamilies(vms: readonly (Vm & Counted)[]): Family[] {
+export function vmFamilies(vms: readonly (Vm & Counted & { diskBytes: number })[]): Family[] {
   const all = vms.map(vm => ({ labels: { vm: vm.name, id: vm.id }, of: vm }))
   const states = all.map(({ labels, of }) => ({ labels: { ...labels, state: of.state.power }, value: 1 }))
+  const everyState = all.flatMap(({ labels, of }) =>
+    PowerState.options.map(state => ({ labels: { ...labels, state }, of: Number(of.state.power === state) })),
+  )
+  // The outer commas let a query match a whole tag: tags=~".*,db,.*".
+  const described = all.map(({ labels, of }) => ({
+    labels: { ...labels, host: of.state.hostName, tags: ['', ...of.config.tags, ''].join(',') },
+    of,
+  }))
   return [
+    ...families('vm', described, [['info', 'Host and tags, as labels.', () => 1]]),
+    ...families('vm', everyState, [['power_state', '1 for the current state, 0 for each other.', value => value]]),
     { name: `${PREFIX}_vm_state`, type: 'gauge', help: 'Current state, as a label.', samples: states },
     ...families('vm', all, [
       ['up', 'Whether the virtual machine is running.', ({ state }) => Number(state.power === 'running')],
       ['start_time_seconds', 'Start time, in Unix time.', ({ state }) => seconds(state.startedAt)],
+      ['autostart', 'Whether it starts with its host.', ({ config }) => Number(config.autostart)],
+      ['template', 'Whether it is a template.', ({ config }) => Number(config.template === true)],
+      ['locked', 'Whether a task holds it locked.', ({ state }) => Number(state.taskId !== null)],
+      [
+        'protected',
+        'Whether high availability protects it.',
+        ({ state }) => Number(state.highAvailability?.protected === true),
+      ],
+      ['disk_size_bytes', 'Total size of its disks.', ({ diskBytes }) => diskBytes],
       ['cpus', 'Number of virtual CPUs.', ({ config }) => config.cpus],
       ['memory_size_bytes', 'Configured memory.', ({ config }) => config.memoryMiB * MIB],
       ['memory_used_bytes', 'Memory in use.', ({ state }) => inMib(state.memoryUsedMiB)],
@@ -78,6 +97,7 @@ export const poolFamilies = (pools: readonly Pool[]): Family[] =>
     pools.map(pool => ({ labels: { pool: pool.name, id: pool.id, type: pool.config.type }, of: pool })),
     [
       ['up', 'Whether this host can reach the storage pool.', ({ state }) => Number(state.status === 'online')],
+      ['shared', 'Whether all hosts use the pool.', ({ config }) => Number(config.shared === true)],
       // An unreachable one has no size.
       [
         'size_bytes',
@@ -104,6 +124,17 @@ export const alertFamilies = (alerts: readonly Alert[]): Family[] => [
       value: alerts.filter(each => each.severity === severity && each.endedAt === null && each.acknowledged === null)
         .length,
     })),
+  },
+  {
+    name: `${PREFIX}_alert_info`,
+    type: 'gauge',
+    help: 'Each active alert of the cluster: 1, or 0 once it is acknowledged.',
+    samples: alerts
+      .filter(({ endedAt }) => endedAt === null)
+      .map(({ id, kind, severity, title, resource, acknowledged }) => ({
+        labels: { id, kind, severity, title, resource_kind: resource.kind, resource: resource.name },
+        value: Number(acknowledged === null),
+      })),
   },
 ]
 

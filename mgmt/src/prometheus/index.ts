@@ -1,23 +1,25 @@
+import { memberRecord } from '../cluster/membership/member.kind.ts'
+import { openRecords } from '../core/kinds/record-store.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
-import { exposition } from './exposition.rules.ts'
-import { alertFamilies, buildFamily, hostFamilies, poolFamilies, vmFamilies } from './families.rules.ts'
+import { integrationRoutes } from './integration.routes.ts'
+import { linuxMachine } from './machine.driver.linux.ts'
+import { simulatedMachine } from './machine.driver.sim.ts'
 import { prometheusRoutes } from './prometheus.routes.ts'
+import { createScrape } from './scrape.ts'
+import { targetsOf } from './targets.rules.ts'
 
 export { prometheusRoutes } from './prometheus.routes.ts'
 
-/** Metrics of this host, in the format of Prometheus. Nothing is measured for a request. */
-export function prometheusFeature({ version }: FeatureContext, ports: Ports): Feature<{ text(): Promise<string> }> {
-  const text = async () => {
-    const { monitoring } = ports
-    const hosts = monitoring.hosts().map(host => ({ ...host, counters: monitoring.hostCounters(host.id) }))
-    const vms = monitoring.vms().map(vm => ({ ...vm, counters: monitoring.vmCounters(vm.id) }))
-    return exposition([
-      buildFamily(version),
-      ...hostFamilies(hosts),
-      ...vmFamilies(vms),
-      ...poolFamilies(await monitoring.pools()),
-      ...alertFamilies(monitoring.alerts()),
-    ])
+/** Metrics of this host, in the format of Prometheus. A host that is not scraped measures nothing for them. */
+export function prometheusFeature(
+  { core, config, sim, version }: FeatureContext,
+  { monitoring }: Ports,
+): Feature<{ text(): Promise<string> }> {
+  const text = createScrape(core, monitoring, sim ? simulatedMachine : linuxMachine, version)
+  const targets = async (domain: string | undefined) => {
+    const members = await openRecords(core.store, memberRecord).listReadable()
+    const portOf = (hostId: string) => members.find(({ id }) => id === hostId)?.value.port ?? config.listen.port
+    return targetsOf(await monitoring.cluster(), portOf, domain)
   }
-  return { service: { text }, routes: [prometheusRoutes(text)] }
+  return { service: { text }, routes: [prometheusRoutes(text), integrationRoutes(targets)] }
 }

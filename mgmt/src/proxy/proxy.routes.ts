@@ -32,7 +32,7 @@ export function proxyRoutes(proxy: ProxyService): Routes {
           operationId: 'setProxySettings',
           tags,
           summary: 'Change the HTTP proxy for downloads',
-          description: 'All hosts of a cluster use it for images, OVAs, checksum lists and updates.',
+          description: 'All hosts of a cluster use it for images, OVAs, checksum lists, updates and notifications.',
           body: ProxyUpdate,
           response: { 200: ProxySettings },
         },

@@ -1,5 +1,6 @@
 import { queryOptions } from '@tanstack/react-query'
 import { listAll } from './client.ts'
+import { readAll } from './query.ts'
 import type { Alert } from './types.ts'
 
 /** The service reports a change of any alert as one of this setting. */
@@ -26,3 +27,11 @@ export const endedAlerts = () =>
         (b.endedAt ?? '').localeCompare(a.endedAt ?? ''),
       ),
   })
+
+/** The status of silences, and the sender of a channel, change without an event. */
+const refetchInterval = 15_000
+
+export const alertRules = () => readAll(['alert-rules', 'list'], '/alert-rules')
+export const silences = () => queryOptions({ ...readAll(['silences', 'list'], '/silences'), refetchInterval })
+export const notificationChannels = () =>
+  queryOptions({ ...readAll(['notification-channels', 'list'], '/notification-channels'), refetchInterval })

@@ -94,6 +94,7 @@ export type Alert = {
   raisedAt: string
   /** null while the alert is active */
   endedAt: string | null
+  changedAt: string
   acknowledged: Acknowledgement | null
   /** when the same problem occurred in the last 30 days, oldest first */
   earlier: Array<{
@@ -106,12 +107,83 @@ export type AlertAcknowledge = {
   comment?: string | undefined
 }
 
-export type AlertKind = 'host-unreachable' | 'host-off' | 'cut-off' | 'service' | 'disk' | 'mirror' | 'pool-unreachable' | 'pool-space' | 'pool-overcommitted' | 'pool-copies' | 'processor' | 'memory' | 'certificate' | 'time' | 'update' | 'vm' | 'vms-restarted' | 'task' | 'backup'
+export type AlertKind = 'host-unreachable' | 'host-off' | 'cut-off' | 'service' | 'disk' | 'mirror' | 'pool-unreachable' | 'pool-space' | 'pool-overcommitted' | 'pool-copies' | 'processor' | 'memory' | 'rule' | 'certificate' | 'time' | 'update' | 'vm' | 'vms-restarted' | 'task' | 'backup'
 
 export type AlertList = {
   items: Alert[]
   total: number
   nextPage?: string | undefined
+}
+
+export type AlertRule = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: AlertRuleConfig
+  createdAt: string
+  updatedAt: string
+}
+
+export type AlertRuleConfig = {
+  enabled: boolean
+  severity: Severity
+  target: 'hosts' | 'vms' | 'pools'
+  metric: 'cpuPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'usedPercent' | 'freeBytes' | 'provisionedPercent'
+  comparison: 'above' | 'below'
+  /** in the unit that the name of the metric ends in */
+  threshold: number
+  /** how long the condition must hold */
+  minutes: number
+  hostIds: string[]
+  vmIds: string[]
+  poolIds: string[]
+  tags: string[]
+  /** appended to the message of the alert */
+  description: string
+}
+
+export type AlertRuleCreate = {
+  enabled?: boolean | undefined
+  severity?: Severity | undefined
+  target: 'hosts' | 'vms' | 'pools'
+  metric: 'cpuPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'usedPercent' | 'freeBytes' | 'provisionedPercent'
+  comparison?: 'above' | 'below' | undefined
+  /** in the unit that the name of the metric ends in */
+  threshold: number
+  /** how long the condition must hold */
+  minutes?: number | undefined
+  hostIds?: string[] | undefined
+  vmIds?: string[] | undefined
+  poolIds?: string[] | undefined
+  tags?: string[] | undefined
+  /** appended to the message of the alert */
+  description?: string | undefined
+  name: string
+}
+
+export type AlertRuleList = {
+  items: AlertRule[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type AlertRuleUpdate = {
+  enabled?: boolean | undefined
+  severity?: Severity | undefined
+  target?: 'hosts' | 'vms' | 'pools' | undefined
+  metric?: 'cpuPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'usedPercent' | 'freeBytes' | 'provisionedPercent' | undefined
+  comparison?: 'above' | 'below' | undefined
+  /** in the unit that the name of the metric ends in */
+  threshold?: number | undefined
+  /** how long the condition must hold */
+  minutes?: number | undefined
+  hostIds?: string[] | undefined
+  vmIds?: string[] | undefined
+  poolIds?: string[] | undefined
+  tags?: string[] | undefined
+  /** appended to the message of the alert */
+  description?: string | undefined
+  name?: string | undefined
 }
 
 export type AnswerFileAssignment = {
@@ -841,6 +913,13 @@ export type ChangePasswordRequest = {
 
 export type ChangeStatus = 'applying' | 'waiting' | 'confirming' | 'confirmed' | 'reverting' | 'reverted'
 
+export type ChannelTestResult = {
+  /** null when the server has accepted the message */
+  error: string | null
+}
+
+export type ChannelType = 'email' | 'webhook' | 'slack' | 'teams' | 'pagerduty' | 'ntfy' | 'heartbeat'
+
 export type CloudImage = {
   /** suggested for the image */
   name: string
@@ -1000,6 +1079,13 @@ export type Customisation = {
   user?: string | undefined
 }
 
+export type DeliveryFailure = {
+  message: string
+  since: string
+  attempts: number
+  retryAt: string
+}
+
 export type DeploymentOption = {
   id: string
   label: string
@@ -1067,6 +1153,15 @@ export type DiskSource = {
 export type DownloadSettings = {
   /** allows downloads from private networks, from this host, and from metadata services */
   allowPrivateAddresses: boolean
+}
+
+export type EmailSettings = {
+  /** the default port is 587 for `starttls`, 465 for `tls` and 25 for `none` */
+  server: string
+  security: 'starttls' | 'tls' | 'none'
+  user?: string | undefined
+  from: string
+  to: string[]
 }
 
 export type EncryptedPool = {
@@ -2767,6 +2862,93 @@ export type NfsSourceInput = {
 
 export type NicModel = 'virtio' | 'e1000e' | 'e1000' | 'vmxnet3'
 
+export type NotificationChannel = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: {
+    type: ChannelType
+    enabled: boolean
+    minSeverity: Severity
+    /** only alerts of VMs with any of these tags; empty for all alerts */
+    tags: string[]
+    sendResolved: boolean
+    email: EmailSettings | null
+    /** of a heartbeat */
+    intervalSeconds: number
+    /** connect through the HTTP proxy, if one is configured */
+    useProxy: boolean
+    /** CA certificates (PEM); null for the public CAs */
+    ca: string | null
+    /** base of links in messages; null for the sending host */
+    uiUrl: string | null
+  }
+  state: {
+    status: 'disabled' | 'unused' | 'healthy' | 'failing'
+    /** host and port that messages go to */
+    server: string
+    hasSecret: boolean
+    /** the host that sends the next message */
+    senderHostId: string
+    /** tests and heartbeats are not recorded */
+    lastSentAt: string | null
+    failure: DeliveryFailure | null
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type NotificationChannelCreate = {
+  name: string
+  type: ChannelType
+  enabled?: boolean | undefined
+  minSeverity?: Severity | undefined
+  /** only alerts of VMs with any of these tags; empty for all alerts */
+  tags?: string[] | undefined
+  sendResolved?: boolean | undefined
+  email?: EmailSettings | null | undefined
+  /** of a heartbeat */
+  intervalSeconds?: number | undefined
+  /** connect through the HTTP proxy, if one is configured */
+  useProxy?: boolean | undefined
+  /** CA certificates (PEM); null for the public CAs */
+  ca?: string | null | undefined
+  /** base of links in messages; null for the sending host */
+  uiUrl?: string | null | undefined
+  /** required for all types except `email` */
+  url?: string | null | undefined
+  /** SMTP password, signing secret of a webhook, PagerDuty integration key or ntfy access token */
+  secret?: string | undefined
+}
+
+export type NotificationChannelList = {
+  items: NotificationChannel[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type NotificationChannelUpdate = {
+  name?: string | undefined
+  enabled?: boolean | undefined
+  minSeverity?: Severity | undefined
+  /** only alerts of VMs with any of these tags; empty for all alerts */
+  tags?: string[] | undefined
+  sendResolved?: boolean | undefined
+  email?: EmailSettings | null | undefined
+  /** of a heartbeat */
+  intervalSeconds?: number | undefined
+  /** connect through the HTTP proxy, if one is configured */
+  useProxy?: boolean | undefined
+  /** CA certificates (PEM); null for the public CAs */
+  ca?: string | null | undefined
+  /** base of links in messages; null for the sending host */
+  uiUrl?: string | null | undefined
+  /** required for all types except `email` */
+  url?: string | null | undefined
+  /** SMTP password, signing secret of a webhook, PagerDuty integration key or ntfy access token */
+  secret?: string | undefined
+}
+
 export type OtherVersion = {
   version: string
   /** ready: known good; on-trial: has to pass its health check when it boots; failed: did not become healthy, and boots again only when it is selected */
@@ -3366,6 +3548,57 @@ export type SignedSystem = {
   enrolled: boolean
   /** Whether the kernel image was measured into the TPM at boot */
   measured: boolean
+}
+
+export type Silence = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: SilenceConfig
+  state: {
+    status: 'scheduled' | 'active' | 'expired'
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type SilenceConfig = {
+  alertIds: string[]
+  hostIds: string[]
+  vmIds: string[]
+  tags: string[]
+  /** null for immediately */
+  startsAt: string | null
+  endsAt: string
+}
+
+export type SilenceCreate = {
+  /** the reason */
+  name: string
+  alertIds?: string[] | undefined
+  hostIds?: string[] | undefined
+  vmIds?: string[] | undefined
+  tags?: string[] | undefined
+  /** null for immediately */
+  startsAt?: string | null | undefined
+  endsAt: string
+}
+
+export type SilenceList = {
+  items: Silence[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type SilenceUpdate = {
+  alertIds?: string[] | undefined
+  hostIds?: string[] | undefined
+  vmIds?: string[] | undefined
+  tags?: string[] | undefined
+  /** null for immediately */
+  startsAt?: string | null | undefined
+  endsAt?: string | undefined
+  name?: string | undefined
 }
 
 export type Snapshot = {
@@ -4549,6 +4782,25 @@ export interface Operations {
       request: unknown
       response: AccountSshKeys
     }
+    '/alert-rules': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: AlertRuleList
+    }
+    '/alert-rules/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: AlertRule
+      etag: true
+    }
     '/alerts': {
       request: {
         query?: {
@@ -5166,6 +5418,29 @@ export interface Operations {
       request: unknown
       response: Blob
     }
+    '/metrics/dashboards/{dashboard}': {
+      request: {
+        params: {
+          dashboard: 'cluster' | 'hosts' | 'vms'
+        }
+      }
+      response: Record<string, unknown>
+    }
+    '/metrics/rules': {
+      request: unknown
+      response: Blob
+    }
+    '/metrics/targets': {
+      request: {
+        query?: {
+          domain?: string | undefined
+        }
+      }
+      response: Array<{
+        targets: string[]
+        labels: Record<string, string>
+      }>
+    }
     '/networks': {
       request: {
         query?: {
@@ -5196,6 +5471,25 @@ export interface Operations {
         }
       }
       response: LeaseList
+    }
+    '/notification-channels': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: NotificationChannelList
+    }
+    '/notification-channels/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: NotificationChannel
+      etag: true
     }
     '/openapi.json': {
       request: unknown
@@ -5262,6 +5556,25 @@ export interface Operations {
     '/setup': {
       request: unknown
       response: SetupStatus
+    }
+    '/silences': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: SilenceList
+    }
+    '/silences/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Silence
+      etag: true
     }
     '/snapshots': {
       request: {
@@ -5488,6 +5801,14 @@ export interface Operations {
         body: ChangePasswordRequest
       }
       response: Session
+    }
+    '/alert-rules': {
+      request: {
+        body: AlertRuleCreate
+        idempotencyKey?: string
+      }
+      response: AlertRule
+      etag: true
     }
     '/alerts/{id}/actions/acknowledge': {
       request: {
@@ -6126,6 +6447,23 @@ export interface Operations {
       response: Network
       etag: true
     }
+    '/notification-channels': {
+      request: {
+        body: NotificationChannelCreate
+        idempotencyKey?: string
+      }
+      response: NotificationChannel
+      etag: true
+    }
+    '/notification-channels/{id}/actions/test': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: ChannelTestResult
+    }
     '/pools': {
       request: {
         body: PoolCreate
@@ -6242,6 +6580,14 @@ export interface Operations {
         body: SetupByJoining
       }
       response: JoinedHost
+    }
+    '/silences': {
+      request: {
+        body: SilenceCreate
+        idempotencyKey?: string
+      }
+      response: Silence
+      etag: true
     }
     '/tasks/{id}/actions/cancel': {
       request: {
@@ -6820,6 +7166,17 @@ export interface Operations {
     }
   }
   PATCH: {
+    '/alert-rules/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: AlertRuleUpdate
+        ifMatch: string
+      }
+      response: AlertRule
+      etag: true
+    }
     '/backup-jobs/{id}': {
       request: {
         params: {
@@ -6941,6 +7298,17 @@ export interface Operations {
       response: Network
       etag: true
     }
+    '/notification-channels/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: NotificationChannelUpdate
+        ifMatch: string
+      }
+      response: NotificationChannel
+      etag: true
+    }
     '/pools/{id}': {
       request: {
         params: {
@@ -6950,6 +7318,17 @@ export interface Operations {
         ifMatch: string
       }
       response: Pool
+      etag: true
+    }
+    '/silences/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: SilenceUpdate
+        ifMatch: string
+      }
+      response: Silence
       etag: true
     }
     '/uploads/{id}': {
@@ -7030,6 +7409,15 @@ export interface Operations {
     }
   }
   DELETE: {
+    '/alert-rules/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
     '/backup-jobs/{id}': {
       request: {
         params: {
@@ -7155,6 +7543,15 @@ export interface Operations {
       }
       response: undefined
     }
+    '/notification-channels/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
     '/pools/{id}': {
       request: {
         params: {
@@ -7169,6 +7566,15 @@ export interface Operations {
     }
     '/session': {
       request: unknown
+      response: undefined
+    }
+    '/silences/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
       response: undefined
     }
     '/tokens/{id}': {

@@ -52,6 +52,17 @@ export function parseDiskstats(text: string) {
   return total
 }
 
+/** The same for each disk, in bytes and seconds. */
+export const parseDiskCounters = (text: string) =>
+  text.split('\n').flatMap(line => {
+    const [, , device = '', ...fields] = line.trim().split(/ +/)
+    if (!WHOLE_DISK.test(device)) return []
+    const at = (index: number) => Number(fields[index])
+    const read = { reads: at(0), readBytes: at(2) * SECTOR, readSeconds: at(3) / 1000 }
+    const written = { writes: at(4), writtenBytes: at(6) * SECTOR, writeSeconds: at(7) / 1000 }
+    return [{ device, ...read, ...written, busySeconds: at(9) / 1000 }]
+  })
+
 /** `/proc/net/dev`: bytes received and sent since boot by the interfaces in `names`. */
 export function parseNetDev(text: string, names: ReadonlySet<string>): { rxBytes: number; txBytes: number } {
   let rxBytes = 0

@@ -33,6 +33,13 @@ interface Get {
   lookup?: LookupFunction | undefined
 }
 
+interface Request extends Get {
+  /** Makes it a POST request. */
+  body?: string | undefined
+  /** The CAs (PEM) to trust for the server, instead of the public ones or those of the proxy. */
+  ca?: string[] | undefined
+}
+
 /** Without the brackets of an IPv6 address. */
 export const hostOf = (url: URL): string => url.hostname.replace(/^\[|\]$/g, '')
 export const portOf = (url: URL): number => Number(url.port || (url.protocol === 'https:' ? 443 : 80))
@@ -41,8 +48,8 @@ const requestFor = ({ protocol }: URL) => (protocol === 'https:' ? requestHttps 
 /** TLS sends no address as the name of a server. */
 const serverNameOf = (url: URL): string => (isIP(hostOf(url)) === 0 ? hostOf(url) : '')
 
-const responseTo = (request: ClientRequest) =>
-  new Promise<IncomingMessage>((resolve, reject) => request.once('response', resolve).on('error', reject).end())
+const responseTo = (request: ClientRequest, body: string | undefined) =>
+  new Promise<IncomingMessage>((resolve, reject) => request.once('response', resolve).on('error', reject).end(body))
 
 function toProxy({ url, authorization, ca }: HttpProxy, options: RequestOptions): ClientRequest {
   const headers = { ...options.headers, ...(authorization && { 'proxy-authorization': authorization }) }
@@ -64,11 +71,13 @@ function refusal({ url, authorization }: HttpProxy, target: URL, status = 0): Pr
 }
 
 /** A connection to the server of `url`, through which TLS passes from end to end. */
-async function tunnel(url: URL, proxy: HttpProxy, signal: AbortSignal): Promise<Socket> {
+export async function tunnel(url: URL, proxy: HttpProxy, signal: AbortSignal): Promise<Socket> {
   const path = `${url.hostname}:${portOf(url)}`
   return await new Promise<Socket>((resolve, reject) => {
     toProxy(proxy, { method: 'CONNECT', path, headers: { host: path }, signal })
-      .once('connect', ({ statusCode = 0 }: IncomingMessage, socket: Socket) => {
+      .once('connect', ({ statusCode = 0 }: IncomingMessage, socket: Socket, head: Buffer) => {
+        // The greeting of a mail server can arrive together with the response.
+        if (head.length > 0) socket.unshift(head)
         if (statusCode >= 200 && statusCode < 300) return resolve(socket)
         socket.destroy()
         reject(refusal(proxy, url, statusCode))
@@ -78,22 +87,29 @@ async function tunnel(url: URL, proxy: HttpProxy, signal: AbortSignal): Promise<
   })
 }
 
-/** One GET request on a connection of its own, directly or through a proxy. Throws `ProxyError`, and errors of Node. */
-export async function httpGet(url: URL, { headers, signal, proxy, lookup }: Get): Promise<IncomingMessage> {
-  if (proxy === undefined) return await responseTo(requestFor(url)(url, { headers, signal, lookup, agent: false }))
+/** One request on a connection of its own, directly or through a proxy. Throws `ProxyError`, and errors of Node. */
+export async function httpRequest(url: URL, request: Request): Promise<IncomingMessage> {
+  const { headers, signal, proxy, lookup, body, ca = proxy?.ca } = request
+  const method = body === undefined ? 'GET' : 'POST'
+  const trust = ca && { ca, allowPartialTrustChain: true }
+  if (proxy === undefined)
+    return await responseTo(requestFor(url)(url, { method, headers, signal, lookup, agent: false, ...trust }), body)
   const named = { ...headers, host: url.host }
   if (url.protocol === 'https:') {
     const socket = await tunnel(url, proxy, signal)
-    const trust = proxy.ca && { ca: proxy.ca, allowPartialTrustChain: true }
     const secure = connect({ socket, host: hostOf(url), servername: serverNameOf(url), ...trust })
-    return await responseTo(requestHttps(url, { headers: named, signal, createConnection: () => secure }))
+    return await responseTo(requestHttps(url, { method, headers: named, signal, createConnection: () => secure }), body)
   }
   const path = `${url.origin}${url.pathname}${url.search}`
   const { auth } = urlToHttpOptions(url)
-  const response = await responseTo(toProxy(proxy, { path, auth, headers: named, signal })).catch(error => {
-    throw unreachable(proxy, error)
-  })
+  const response = await responseTo(toProxy(proxy, { method, path, auth, headers: named, signal }), body).catch(
+    error => {
+      throw unreachable(proxy, error)
+    },
+  )
   if (response.statusCode !== 407) return response
   response.destroy()
   throw refusal(proxy, url, response.statusCode)
 }
+
+export const httpGet: (url: URL, request: Get) => Promise<IncomingMessage> = httpRequest

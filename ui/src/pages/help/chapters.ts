@@ -66,5 +66,8 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
     title: 'Administration',
     pages: ['accounts', 'single-sign-on', 'maintenance', 'updates', 'upgrade-notes', 'time', 'console', 'api'],
   },
-  { title: 'Monitoring', pages: ['alerts', 'monitoring', 'logs', 'hardware-health', 'troubleshooting'] },
+  {
+    title: 'Monitoring',
+    pages: ['alerts', 'notifications', 'monitoring', 'prometheus', 'logs', 'hardware-health', 'troubleshooting'],
+  },
 ]

@@ -57,7 +57,7 @@ function ProxyForm({ current }: { current: Tagged<ProxySettings> }) {
       <Field
         label="Proxy URL"
         error={errors.url}
-        hint="All hosts download images, OVAs and updates through it. Leave empty to connect directly."
+        hint="All hosts use it for images, OVAs, updates and notifications. Leave empty to connect directly."
       >
         <Input placeholder="http://proxy.example.org:3128" spellCheck={false} {...bind('url')} />
       </Field>

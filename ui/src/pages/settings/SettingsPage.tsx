@@ -6,6 +6,7 @@ import { Tabs } from '../../ui/Tabs.tsx'
 import { AccountTab } from './AccountTab.tsx'
 import { CertificateTab } from './CertificateTab.tsx'
 import { DownloadsTab } from './DownloadsTab.tsx'
+import { PrometheusTab } from './PrometheusTab.tsx'
 import { SsoTab } from './SsoTab.tsx'
 import { TokensTab } from './TokensTab.tsx'
 import { UsersTab } from './UsersTab.tsx'
@@ -23,6 +24,7 @@ export function SettingsPage() {
           { id: 'tokens', label: 'API tokens', content: <TokensTab /> },
           { id: 'certificate', label: 'Certificate', content: <CertificateTab /> },
           { id: 'downloads', label: 'Downloads', content: <DownloadsTab /> },
+          { id: 'prometheus', label: 'Prometheus', content: <PrometheusTab /> },
         ]
       : []),
   ]

@@ -1,0 +1,17 @@
+import { RuleName } from '../../cluster/affinity/affinity.schema.ts'
+import { defineKind } from '../../core/kinds/declarations.ts'
+import { AlertRuleConfig } from './alert-rule.schema.ts'
+
+export const alertRuleKind = defineKind({
+  name: 'alert-rules',
+  noun: 'alert rule',
+  scope: 'installation',
+  since: 2,
+  nameSchema: RuleName,
+  config: AlertRuleConfig,
+  permissions: { read: 'hosts:read', write: 'settings:write' },
+  references: {
+    vmIds: { to: 'vms', ids: config => config.vmIds, weak: true },
+    poolIds: { to: 'pools', ids: config => config.poolIds, weak: true },
+  },
+})

@@ -1,0 +1,108 @@
+import { z } from 'zod'
+import { Severity } from '../alerts/alert.schema.ts'
+import { RuleName } from '../cluster/affinity/affinity.schema.ts'
+import { Id, Timestamp } from '../core/api/common.schema.ts'
+import { parseEndpoint } from '../core/lib/endpoint.ts'
+import { TagsInput } from '../vms/vm.schema.ts'
+
+export const ChannelType = z.enum(['email', 'webhook', 'slack', 'teams', 'pagerduty', 'ntfy', 'heartbeat'])
+export type ChannelType = z.infer<typeof ChannelType>
+
+const webUrl = () =>
+  z
+    .string()
+    .trim()
+    .max(2000)
+    .refine(text => /^https?:\/\/\S+$/i.test(text) && URL.canParse(text), 'enter an https:// or http:// URL')
+
+/** Also `root@localhost`, which a local relay accepts. */
+const mailAddress = () =>
+  z
+    .string()
+    .trim()
+    .max(254)
+    .overwrite(text => /^[^<>\r\n]*<([^<>]+)>$/.exec(text)?.[1] ?? text)
+    .regex(/^[\w.!#$%&'*+/=?^`{|}~-]+@[A-Za-z0-9.-]+$/, 'enter an email address such as ops@example.org')
+
+export const EmailSettings = z.strictObject({
+  server: z
+    .string()
+    .trim()
+    .max(300)
+    .refine(text => !('problem' in parseEndpoint(text)), 'enter a host name or an IP address, optionally with a port')
+    .meta({ description: 'the default port is 587 for `starttls`, 465 for `tls` and 25 for `none`' }),
+  security: z.enum(['starttls', 'tls', 'none']),
+  user: z.string().trim().max(254).optional(),
+  from: mailAddress(),
+  to: z.array(mailAddress()).min(1, 'enter at least one recipient').max(20),
+})
+export type EmailSettings = z.infer<typeof EmailSettings>
+
+const fields = {
+  enabled: z.boolean(),
+  minSeverity: Severity,
+  tags: TagsInput.meta({ description: 'only alerts of VMs with any of these tags; empty for all alerts' }),
+  sendResolved: z.boolean(),
+  email: EmailSettings.nullable(),
+  intervalSeconds: z.number().int().min(10).max(86_400).meta({ description: 'of a heartbeat' }),
+  useProxy: z.boolean().meta({ description: 'connect through the HTTP proxy, if one is configured' }),
+  ca: z.string().max(65_536).nullable().meta({ description: 'CA certificates (PEM); null for the public CAs' }),
+  uiUrl: webUrl().nullable().meta({ description: 'base of links in messages; null for the sending host' }),
+}
+/** Most providers put their credential into the URL. */
+const secrets = {
+  url: webUrl().nullable().meta({ writeOnly: true, description: 'required for all types except `email`' }),
+  secret: z.string().max(1000).meta({
+    description: 'SMTP password, signing secret of a webhook, PagerDuty integration key or ntfy access token',
+  }),
+}
+
+export const ChannelConfig = z.strictObject({ type: ChannelType, ...fields, ...secrets })
+export type ChannelConfig = z.infer<typeof ChannelConfig>
+
+export const NotificationChannelCreate = z.strictObject({
+  name: RuleName,
+  type: ChannelType,
+  enabled: fields.enabled.default(true),
+  minSeverity: fields.minSeverity.default('warning'),
+  tags: fields.tags.default([]),
+  sendResolved: fields.sendResolved.default(true),
+  email: fields.email.default(null),
+  intervalSeconds: fields.intervalSeconds.default(60),
+  useProxy: fields.useProxy.default(true),
+  ca: fields.ca.default(null),
+  uiUrl: fields.uiUrl.default(null),
+  url: secrets.url.default(null),
+  secret: secrets.secret.default(''),
+})
+export const NotificationChannelUpdate = z.strictObject({ name: RuleName, ...fields, ...secrets }).partial()
+
+export const DeliveryFailure = z.strictObject({
+  message: z.string(),
+  since: Timestamp,
+  attempts: z.number().int(),
+  retryAt: Timestamp,
+})
+export type DeliveryFailure = z.infer<typeof DeliveryFailure>
+
+export const NotificationChannel = z.strictObject({
+  id: Id,
+  name: z.string(),
+  config: z.strictObject({ type: ChannelType, ...fields }),
+  state: z.strictObject({
+    status: z.enum(['disabled', 'unused', 'healthy', 'failing']),
+    server: z.string().meta({ description: 'host and port that messages go to' }),
+    hasSecret: z.boolean(),
+    senderHostId: Id.meta({ description: 'the host that sends the next message' }),
+    lastSentAt: Timestamp.nullable().meta({ description: 'tests and heartbeats are not recorded' }),
+    failure: DeliveryFailure.nullable(),
+  }),
+  createdAt: Timestamp,
+  updatedAt: Timestamp,
+})
+export type NotificationChannel = z.infer<typeof NotificationChannel>
+
+export const ChannelTestResult = z.strictObject({
+  error: z.string().nullable().meta({ description: 'null when the server has accepted the message' }),
+})
+export type ChannelTestResult = z.infer<typeof ChannelTestResult>

@@ -1,0 +1,45 @@
+import { resourceRoutes } from '../core/kinds/resource.routes.ts'
+import type { Feature, FeatureContext, Ports } from '../feature.ts'
+import { channelTestRoutes } from './channel.routes.ts'
+import { NotificationChannel, NotificationChannelCreate, NotificationChannelUpdate } from './channel.schema.ts'
+import { createChannelService } from './channel.service.ts'
+import { knownAlerts } from './known-alerts.ts'
+import { ledgerStore } from './ledger.store.ts'
+import { createSender } from './sender.ts'
+import { Silence, SilenceCreate, SilenceUpdate } from './silence.schema.ts'
+import { createSilenceService } from './silence.service.ts'
+import { createTransport } from './transport.ts'
+
+const tag = 'alerts'
+
+export function notificationsFeature(
+  { core, sim, config }: FeatureContext,
+  ports: Ports,
+): Feature<{ list(): Promise<NotificationChannel[]> }> {
+  const { cluster, alerts } = ports.monitoring
+  const ledgers = ledgerStore(core)
+  const channels = createChannelService(core, ledgers, cluster)
+  const sender = createSender(core, {
+    ledgers,
+    cluster,
+    transport: createTransport(ports.proxy),
+    alerts: knownAlerts(core.store, alerts, () => ports.peers),
+    uiPort: config.listen.port,
+    scale: sim ? 0.05 : 1,
+  })
+  const list = async () => await channels.view(await channels.list())
+  return {
+    service: { list },
+    routes: [
+      resourceRoutes(channels, {
+        tag,
+        item: NotificationChannel,
+        create: NotificationChannelCreate,
+        update: NotificationChannelUpdate,
+      }),
+      channelTestRoutes(async id => await sender.test(await channels.store.require(id))),
+      resourceRoutes(createSilenceService(core), { tag, item: Silence, create: SilenceCreate, update: SilenceUpdate }),
+    ],
+    background: { notifications: sender },
+  }
+}

@@ -1,0 +1,32 @@
+import { z } from 'zod'
+import { Severity } from '../alerts/alert.schema.ts'
+import { Id, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
+import { DeliveryFailure } from './channel.schema.ts'
+
+/** `severity` is the one that was delivered; null while every attempt has failed. */
+const LedgerEntry = z.strictObject({
+  raisedAt: Timestamp,
+  severity: Severity.nullable(),
+  // To resolve an alert whose record is gone. A newer version has more kinds.
+  kind: z.string(),
+  title: z.string(),
+  resource: ResourceRef,
+})
+export type LedgerEntry = z.infer<typeof LedgerEntry>
+
+/** What a channel has been told, so that any host can continue where another has stopped. */
+export const Ledger = z.strictObject({
+  format: z.literal(1),
+  senderId: Id.nullable(),
+  lastSentAt: Timestamp.nullable(),
+  /** `configuredAt` is the `updatedAt` of the channel that failed: a corrected one is retried immediately. */
+  failure: DeliveryFailure.extend({ configuredAt: Timestamp }).nullable(),
+  /** By alert id, until the resolution has been delivered. */
+  alerts: z.record(z.string(), LedgerEntry),
+})
+export type Ledger = z.infer<typeof Ledger>
+
+/** A null entry is removed. */
+export type LedgerChange = Partial<Pick<Ledger, 'senderId' | 'lastSentAt' | 'failure'>> & {
+  alerts?: Record<string, LedgerEntry | null>
+}

@@ -1,0 +1,28 @@
+import { RuleName } from '../cluster/affinity/affinity.schema.ts'
+import { defineKind, type Resource } from '../core/kinds/declarations.ts'
+import { ChannelConfig } from './channel.schema.ts'
+import { SilenceConfig } from './silence.schema.ts'
+
+export const channelKind = defineKind({
+  name: 'notification-channels',
+  noun: 'notification channel',
+  scope: 'installation',
+  since: 2,
+  nameSchema: RuleName,
+  config: ChannelConfig,
+  permissions: { read: 'settings:read', write: 'settings:write' },
+})
+export type Channel = Resource<ChannelConfig>
+
+export const silenceKind = defineKind({
+  name: 'silences',
+  noun: 'silence',
+  scope: 'installation',
+  since: 2,
+  nameSchema: RuleName,
+  uniqueNames: false,
+  config: SilenceConfig,
+  // Like acknowledging an alert, this is part of an operator's work.
+  permissions: { read: 'hosts:read', write: 'tasks:write' },
+  references: { vmIds: { to: 'vms', ids: config => config.vmIds, weak: true } },
+})

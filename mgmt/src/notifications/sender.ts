@@ -1,0 +1,163 @@
+import type { Cluster } from '../cluster/cluster.schema.ts'
+import type { Core, Service } from '../core/api/ports.ts'
+import { readKind } from '../core/kinds/kind-reader.ts'
+import { withDeadline } from '../core/lib/deadline.ts'
+import { compose, testAlert } from './compose.ts'
+import {
+  deliveredEntries,
+  missedEntries,
+  owedTo,
+  retryDelayMs,
+  senderAfterFailure,
+  senderOf,
+  type TaggedAlert,
+} from './delivery.rules.ts'
+import type { Ledger } from './ledger.schema.ts'
+import type { LedgerStore } from './ledger.store.ts'
+import { alertsPerMessage } from './message.rules.ts'
+import { type Channel, channelKind, silenceKind } from './notification.kind.ts'
+import type { Transport } from './transport.ts'
+
+/** An alert waits for the round after the one that found it, so that those with the same cause share a message. */
+const ROUND_MS = 2_000
+/** A host that has just started may have an outdated ledger, so it waits this long for quorum before it sends. */
+const CATCH_UP_MS = 120_000
+const CLOSE_MS = 2_000
+
+export interface SenderParts {
+  ledgers: LedgerStore
+  transport: Transport
+  cluster(): Promise<Cluster>
+  alerts(cluster: Cluster, told: Ledger['alerts']): Promise<TaggedAlert[]>
+  uiPort: number
+  /** Tests shorten all times except that of a round. */
+  scale: number
+}
+
+export interface Sender extends Service {
+  /** Sends a test message from this host. Resolves with the error, or null. */
+  test(channel: Channel): Promise<string | null>
+}
+
+/** Sends each channel the difference between the alerts and its ledger (docs/adr/0067). Idle without channels. */
+export function createSender({ store, log }: Pick<Core, 'store' | 'log'>, parts: SenderParts): Sender {
+  const { ledgers, transport, uiPort, scale } = parts
+  const [channels, silences] = [readKind(store, channelKind), readKind(store, silenceKind)]
+  const closing = new AbortController()
+  const { signal } = closing
+  /** By channel id. A server that hangs delays only its own channel. */
+  const running = new Map<string, Promise<void>>()
+  const gathering = new Set<string>()
+  const beatAt = new Map<string, number>()
+  let timer: NodeJS.Timeout | undefined
+  let quietUntil = performance.now() + CATCH_UP_MS * scale
+  let lastError = ''
+
+  const report = (error: unknown) => {
+    if (!signal.aborted && String(error) !== lastError) log.warn({ err: error }, 'notifications are delayed')
+    lastError = String(error)
+  }
+
+  const noteFailure = async (channel: Channel, cluster: Cluster, message: string, unsent: TaggedAlert[]) => {
+    if (signal.aborted) return
+    const { failure, alerts } = await ledgers.get(channel.id)
+    if (failure?.message !== message) log.warn({ channel: channel.name, reason: message }, 'a notification failed')
+    const attempts = (failure?.attempts ?? 0) + 1
+    const since = failure?.since ?? new Date().toISOString()
+    const retryAt = new Date(Date.now() + retryDelayMs(attempts) * scale).toISOString()
+    await ledgers.change(channel.id, {
+      senderId: senderAfterFailure(cluster, attempts),
+      failure: { message, since, attempts, retryAt, configuredAt: channel.updatedAt },
+      alerts: missedEntries(unsent, alerts),
+    })
+  }
+  const isBackingOff = ({ updatedAt }: Channel, { failure }: Ledger) =>
+    failure?.configuredAt === updatedAt && Date.now() < Date.parse(failure.retryAt)
+
+  const beat = async (channel: Channel, cluster: Cluster, ledger: Ledger) => {
+    const { id, config } = channel
+    const elapsed = performance.now() - (beatAt.get(id) ?? Number.NEGATIVE_INFINITY)
+    const isRetry = ledger.failure !== null && !isBackingOff(channel, ledger)
+    if (!isRetry && elapsed < config.intervalSeconds * 1000 * scale - ROUND_MS) return
+    beatAt.set(id, performance.now())
+    const error = await transport(config, compose(channel, [], cluster, uiPort), signal)
+    if (error !== null) await noteFailure(channel, cluster, error, [])
+    else if (ledger.failure !== null || ledger.senderId !== cluster.hostId)
+      await ledgers.change(id, { senderId: cluster.hostId, failure: null })
+  }
+
+  const deliver = async (channel: Channel, cluster: Cluster, due: TaggedAlert[]) => {
+    const size = alertsPerMessage(channel.config.type)
+    for (let from = 0; from < due.length; from += size) {
+      const alerts = due.slice(from, from + size)
+      const error = await transport(channel.config, compose(channel, alerts, cluster, uiPort), signal)
+      if (error !== null) return await noteFailure(channel, cluster, error, due.slice(from))
+      log.info({ channel: channel.name, alerts: alerts.length }, 'sent a notification')
+      const sent = { lastSentAt: new Date().toISOString(), alerts: deliveredEntries(alerts) }
+      await ledgers.change(channel.id, { ...sent, senderId: cluster.hostId, failure: null })
+    }
+  }
+
+  const serve = async (channel: Channel, cluster: Cluster) => {
+    const { id, config } = channel
+    const hasGathered = gathering.delete(id)
+    if (cluster.readOnlyReason === null) await ledgers.flush(id).catch(report)
+    const ledger = await ledgers.get(id)
+    if (!config.enabled || senderOf(cluster, ledger) !== cluster.hostId) return
+    if (config.type === 'heartbeat') return await beat(channel, cluster, ledger)
+    if (cluster.readOnlyReason !== null && performance.now() < quietUntil) return
+    const told = ledger.alerts
+    const alerts = await parts.alerts(cluster, told)
+    const silenced = (await silences.list()).map(each => each.config)
+    const { due, obsolete } = owedTo({ channel, told, alerts, silences: silenced, now: Date.now(), scale })
+    if (obsolete.length > 0)
+      await ledgers.change(id, { alerts: Object.fromEntries(obsolete.map(each => [each, null])) })
+    if (due.length === 0) {
+      // No retry would ever end this failure.
+      if (ledger.failure !== null) await ledgers.change(id, { failure: null })
+    } else if (isBackingOff(channel, ledger)) {
+      if (due.some(alert => !(alert.id in told))) await ledgers.change(id, { alerts: missedEntries(due, told) })
+    } else if (hasGathered || ledger.failure !== null) await deliver(channel, cluster, due)
+    else gathering.add(id)
+  }
+
+  const launch = (id: string, work: () => Promise<void>) => {
+    if (running.has(id) || signal.aborted) return
+    const ended = work().catch(report)
+    running.set(
+      id,
+      ended.finally(() => running.delete(id)),
+    )
+  }
+  /** Resolves with whether another round is needed. */
+  const round = async (): Promise<boolean> => {
+    const [withLedger, ids, cluster] = [await ledgers.ids(), await channels.ids(), await parts.cluster()]
+    if (cluster.readOnlyReason === null) quietUntil = 0
+    for (const channel of await channels.list()) launch(channel.id, () => serve(channel, cluster))
+    for (const id of withLedger) if (!ids.includes(id)) launch(id, () => ledgers.delete(id))
+    return ids.length + withLedger.length + running.size > 0
+  }
+  const schedule = () => {
+    if (signal.aborted) return
+    timer ??= setTimeout(async () => {
+      timer = undefined
+      if ((await round().catch(report)) !== false) schedule()
+    }, ROUND_MS)
+  }
+
+  return {
+    async test(channel) {
+      const message = compose(channel, [testAlert(channel)], await parts.cluster(), uiPort)
+      return await transport(channel.config, { ...message, isTest: true }, signal)
+    },
+    async start() {
+      await channels.follow(schedule, { signal, log })
+      if ((await ledgers.ids()).length > 0) schedule()
+    },
+    async close() {
+      closing.abort()
+      clearTimeout(timer)
+      await withDeadline(Promise.all(running.values()), CLOSE_MS, 'the store is not responding').catch(report)
+    },
+  }
+}

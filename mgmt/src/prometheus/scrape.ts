@@ -1,0 +1,64 @@
+import type { Core } from '../core/api/ports.ts'
+import { readKind } from '../core/kinds/kind-reader.ts'
+import type { Host } from '../host/overview/host.schema.ts'
+import type { MonitoringPort } from '../monitoring.port.ts'
+import { volumeKind } from '../storage/storage.kind.ts'
+import type { Vm } from '../vms/vm.schema.ts'
+import { cephFamilies, clusterFamilies } from './cluster-families.rules.ts'
+import { exposition } from './exposition.rules.ts'
+import { alertFamilies, buildFamily, hostFamilies, poolFamilies, vmFamilies } from './families.rules.ts'
+import type { MachineDriver } from './machine.driver.ts'
+import { healthFamilies, machineFamilies } from './machine-families.rules.ts'
+import { slowReadings } from './slow-readings.ts'
+
+/** The text of `/metrics`. */
+export function createScrape(
+  core: Pick<Core, 'store' | 'hostId'>,
+  port: MonitoringPort,
+  machine: MachineDriver,
+  version: string,
+): () => Promise<string> {
+  const volumes = readKind(core.store, volumeKind)
+  const slow = {
+    disks: slowReadings(600, port.diskHealth),
+    mirror: slowReadings(60, port.mirror),
+    time: slowReadings(60, port.time),
+    sensors: slowReadings(60, machine.temperatures),
+    ceph: slowReadings(60, port.disksOfPool),
+  }
+  const hardware = async (host: Host) => {
+    const { id, state } = host
+    const [disks, mirror, time, sensors] = await Promise.all([
+      slow.disks(id),
+      slow.mirror(id),
+      slow.time(id),
+      slow.sensors(id),
+    ])
+    const health = { disks, mirror, time, sensors, certificate: port.certificate(), networks: port.hostNetworks(id) }
+    return [
+      ...machineFamilies(host, await machine.read(state.nics.map(nic => nic.name))),
+      ...healthFamilies(host, health),
+    ]
+  }
+  const measured = async (vm: Vm) => {
+    const counters = port.vmCounters(vm.id)
+    const disks = await Promise.all(vm.config.disks.map(({ volumeId }) => volumes.get(volumeId)))
+    return { ...vm, counters, diskBytes: disks.reduce((sum, volume) => sum + (volume?.config.sizeBytes ?? 0), 0) }
+  }
+  return async () => {
+    const hosts = port.hosts().map(host => ({ ...host, counters: port.hostCounters(host.id) }))
+    const own = hosts.find(({ id }) => id === core.hostId)
+    const pools = await port.pools()
+    const onCeph = pools.filter(({ config }) => config.type === 'ceph')
+    return exposition([
+      buildFamily(version),
+      ...hostFamilies(hosts),
+      ...(own ? await hardware(own) : []),
+      ...vmFamilies(await Promise.all(port.vms().map(measured))),
+      ...poolFamilies(pools),
+      ...cephFamilies(await Promise.all(onCeph.map(async pool => ({ pool, ceph: await slow.ceph(pool.id) })))),
+      ...clusterFamilies(await port.cluster()),
+      ...alertFamilies(port.alerts()),
+    ])
+  }
+}
