@@ -75,7 +75,7 @@ test('the new host connects the disks of the VM that arrives', async () => {
   await a.service.migration.migrate(id, { live: true }, BY)
   await expect.poll(() => hosts.store.list(keyOf(migrationRecord)).then(({ entries }) => entries.length)).toBe(0)
   await expect.poll(() => b.driver.get(id)).toMatchObject({ power: 'running' })
-  expect(connect.mock.calls).toEqual([[a.service.get(id).vm.config.disks[0]?.volumeId]])
+  expect(connect.mock.calls).toEqual([[a.service.get(id).vm.config.disks[0]?.volumeId, expect.any(AbortSignal)]])
 })
 
 test('a running VM that was renamed moves to a host where others have its names', async () => {
