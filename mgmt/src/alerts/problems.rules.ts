@@ -268,7 +268,7 @@ export function spaceProblems({ id, name, state }: Pool): Problem[] {
 
 /** Whether this host can reach the pool, which only it can tell. */
 export function reachProblems(host: Named, { id, name, config, state }: Pool): Problem[] {
-  const isIdle = state.phase === 'creating' || state.phase === 'deleting'
+  const isIdle = state.phase === 'creating' || state.phase === 'deleting' || state.connecting === true
   if (state.status !== 'offline' || isIdle) return []
   const title = config.shared ? `${host.name} cannot reach the pool ${name}` : `Pool ${name} is not available`
   return [

@@ -28,6 +28,10 @@ export const Pool = z.strictObject({
   state: z.strictObject({
     phase: z.enum(['creating', 'ready', 'deleting']).optional(),
     status: PoolStatus,
+    connecting: z
+      .boolean()
+      .optional()
+      .meta({ description: 'it is new, and offline only because it is not connected yet' }),
     capacityBytes: z.number(),
     usedBytes: z.number(),
     availableBytes: z.number(),
@@ -48,7 +52,14 @@ export const Pool = z.strictObject({
       .optional()
       .meta({ description: 'its host stores a key that unlocks it automatically' }),
     hosts: z
-      .array(z.strictObject({ hostId: Id, status: PoolStatus, problem: z.string().nullable() }))
+      .array(
+        z.strictObject({
+          hostId: Id,
+          status: PoolStatus,
+          problem: z.string().nullable(),
+          connecting: z.boolean().optional(),
+        }),
+      )
       .optional()
       .meta({ description: 'for a shared pool: its state on each host. Only complete in the list of pools' }),
   }),

@@ -17,12 +17,16 @@ const READS: ReadonlySet<PropertyKey> = new Set([
   ...['diskImage', 'list', 'behind', 'stateBytes'],
 ])
 
+/** The first attempt to connect a pool has not ended, so nothing has failed yet. */
+export class ConnectingError extends ApiError {
+  constructor() {
+    super('unavailable', 'The pool is being connected. Try again in a few seconds.')
+  }
+}
+
 /** Tracks whether a pool is online, and the calls that are waiting on it. */
 export class Availability {
-  #problem: ApiError | undefined = new ApiError(
-    'unavailable',
-    'The pool is being connected. Try again in a few seconds.',
-  )
+  #problem: ApiError | undefined = new ConnectingError()
   readonly #waiting = new Set<(reason: ApiError) => void>()
 
   /** Why the pool is offline; undefined while it is online. */

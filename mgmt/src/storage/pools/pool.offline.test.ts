@@ -351,3 +351,27 @@ it('a volume names its current file while its slow pool has not responded yet', 
     problem: null,
   })
 })
+
+it('a new pool is connecting, not failing, but only for two minutes', async () => {
+  const [asked, responds] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  await using s = await withPool(type => ({
+    async space(...of) {
+      asked.resolve()
+      await responds.promise
+      return await type.space(...of)
+    },
+  }))
+  const making = s.make()
+  await asked.promise
+  const state = async () => (await s.t.storage.pools.list()).find(({ state }) => !state.default)?.state
+  expect(await state()).toMatchObject({ status: 'offline', connecting: true, alert: 'none' })
+  vi.setSystemTime(Date.now() + 120_000)
+  try {
+    expect(await state()).toMatchObject({ status: 'offline', alert: 'critical' })
+  } finally {
+    vi.useRealTimers()
+    responds.resolve()
+  }
+  await making
+  expect(await state()).not.toHaveProperty('connecting')
+})

@@ -3,6 +3,7 @@ import type { Core } from '../../core/api/ports.ts'
 import { refusedOnWitness } from '../../core/api/roles.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
 import { withFreeName } from '../../core/store/own.ts'
+import { ConnectingError } from '../driver/pool.guard.ts'
 import { saysLocked } from '../encryption/encryption.rules.ts'
 import { keysOf } from '../encryption/pool-keys.ts'
 import { refOf } from '../storage.context.ts'
@@ -51,6 +52,8 @@ type Seen = Omit<Pool['state'], 'content' | 'hosts' | 'default' | 'phase' | 'tas
 
 /** The host waits this long for its other pools when it starts: VMs on them start after that. */
 const FIRST_LOOK_MS = 20_000
+/** A pool that is still not connected this long after it was created counts as offline. */
+const NEW_MS = 120_000
 
 /**
  * `recover` synchronises the records with the files of a pool, once, before the pool is changed. `isOpen` tells whether
@@ -77,7 +80,7 @@ export function createPoolService(
   }
 
   const offline = { status: 'offline', capacityBytes: 0, usedBytes: 0, availableBytes: 0 } as const
-  const seen = async ({ id, phase }: StoredPool): Promise<Seen> => {
+  const seen = async ({ id, phase, updatedAt }: StoredPool): Promise<Seen> => {
     if (phase !== 'ready') return { ...offline, problem: null, alert: 'none' }
     try {
       const space = await need(id).driver.space()
@@ -85,6 +88,8 @@ export function createPoolService(
       const usedBytes = capacityBytes - availableBytes
       return { status: 'online', capacityBytes, availableBytes, usedBytes, ...poolProblem(space) }
     } catch (error) {
+      if (error instanceof ConnectingError && Date.now() - Date.parse(updatedAt) < NEW_MS)
+        return { ...offline, connecting: true, problem: error.message, alert: 'none' }
       if (!(error instanceof ApiError)) core.log.error({ err: error }, 'pool is not responding')
       const problem = error instanceof ApiError ? error.message : 'The pool is not responding. Check the host log.'
       return { ...offline, problem, alert: 'critical' }
@@ -122,10 +127,13 @@ export function createPoolService(
     const { id, name, phase, createdAt, updatedAt } = record
     const now = await seen(record)
     const { status, problem } = now
+    const isNew = now.connecting === true || phase === 'creating'
     const state = {
       ...now,
       ...(await encryptionOf(record, now)),
-      ...(record.config.shared && { hosts: [{ hostId: core.hostId, status, problem }] }),
+      ...(record.config.shared && {
+        hosts: [{ hostId: core.hostId, status, problem, ...(isNew && { connecting: true }) }],
+      }),
       provisionedBytes: sizes.get(id) ?? 0,
       phase,
       content: opened.contentOf(id),

@@ -18,8 +18,10 @@ export function poolView({ config, state }: Pool): { tone: Tone; label: string; 
   const busy = (state.taskId ?? null) !== null
   if (state.phase === 'creating') return { tone: 'info', label: 'Creating', busy: true }
   if (state.phase === 'deleting') return { tone: 'info', label: 'Removing', busy: true }
-  const hosts = new Set(state.hosts?.map(({ status }) => status))
+  const hosts = new Set(state.hosts?.flatMap(({ status, connecting }) => (connecting ? [] : status)))
   if (hosts.size > 1) return { tone: 'warn', label: 'Partly offline', busy }
+  if (state.connecting || (!hosts.has('offline') && state.hosts?.some(({ connecting }) => connecting)))
+    return { tone: 'info', label: 'Connecting', busy: true }
   if (state.locked) return { tone: 'warn', label: 'Locked', busy }
   if (state.status === 'offline') return { tone: 'bad', label: 'Offline', busy }
   if (config.maintenance) return { tone: 'warn', label: 'Maintenance', busy }
@@ -29,7 +31,7 @@ export function poolView({ config, state }: Pool): { tone: Tone; label: string; 
 
 /** On which hosts a shared pool is offline while others use it, each with the reason. */
 export function offlineHosts({ state: { hosts = [] } }: Pool, names: ReadonlyMap<string, string>): string[] {
-  const away = hosts.filter(({ status }) => status === 'offline')
+  const away = hosts.filter(({ status, connecting }) => status === 'offline' && !connecting)
   if (away.length === hosts.length) return []
   return away.map(({ hostId, problem }) => `Offline on ${names.get(hostId) ?? 'a host'}. ${problem ?? ''}`.trim())
 }

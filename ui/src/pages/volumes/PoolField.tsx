@@ -20,7 +20,7 @@ type Props = {
 
 const labelOf = ({ name, config, state }: Pool) =>
   state.status === 'offline'
-    ? `${name} (${state.locked ? 'locked' : 'offline'})`
+    ? `${name} (${state.locked ? 'locked' : state.connecting ? 'connecting' : 'offline'})`
     : config.maintenance
       ? `${name} (maintenance)`
       : `${name} (${state.encrypted ? 'encrypted, ' : ''}${formatBytes(state.availableBytes)} free)`
