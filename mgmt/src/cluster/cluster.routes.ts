@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { accepted } from '../core/api/accepted.ts'
 import { IdParams, TaskAccepted } from '../core/api/common.schema.ts'
 import type { Routes } from '../core/api/http.ts'
+import { Obstacle } from '../core/api/obstacle.schema.ts'
 import { Cluster, ClusterUpdate, ConfirmName, FoundHost } from './cluster.schema.ts'
 import type { ClusterService } from './cluster.service.ts'
 import type { FoundService } from './discovery/found.service.ts'
@@ -70,6 +71,21 @@ export const clusterRoutes =
         await confirmUpdate()
         return await service.get()
       },
+    )
+
+    api.get(
+      '/cluster/members/:id/removal-preview',
+      {
+        config: { permission: 'hosts:read', servedBy: 'host' },
+        schema: {
+          operationId: 'previewClusterMemberRemoval',
+          summary: 'Check whether a host can be removed from the cluster',
+          tags,
+          params: IdParams,
+          response: { 200: z.strictObject({ obstacles: z.array(Obstacle) }) },
+        },
+      },
+      async request => await service.previewLeave(request.params.id),
     )
 
     api.delete(

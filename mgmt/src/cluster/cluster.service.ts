@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { ApiError, notFound } from '../core/api/errors.ts'
+import { blocker, type Obstacle } from '../core/api/obstacle.schema.ts'
 import type { Core, Requestor, Service } from '../core/api/ports.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { NeededPort } from '../storage/storage.port.ts'
@@ -38,6 +39,8 @@ export interface ClusterService extends Service, ClusterPort, Pick<LocalActions,
    * others need it.
    */
   leave(hostId: string, requestor: Requestor): Promise<Task>
+  /** Why `leave` would be refused. Throws `not_found`. */
+  previewLeave(hostId: string): Promise<{ obstacles: Obstacle[] }>
   /** Removes a permanently lost host with its records. Throws `not_found`, `invalid_request`, `illegal_state`. */
   declareGone(hostId: string, confirmName: string, requestor: Requestor): Promise<Task>
   /** Recovers from a permanent loss of quorum. Throws `invalid_request`, `illegal_state`. */
@@ -80,10 +83,13 @@ export function createClusterService(
     throw new ApiError('invalid_request', `Type the name of the ${what}, ${name}, to confirm.`)
   }
 
-  const refuseLastComputeHost = ({ id, name }: Member) => {
-    if (!isLastComputeHost(id, all())) return
+  const whyLastComputeHost = ({ id, name }: Member) => {
     const advice = 'First add another host, remove the witness, or change its role.'
-    throw new ApiError('illegal_state', `${name} is the only host of the cluster that runs VMs. ${advice}`)
+    return isLastComputeHost(id, all()) ? `${name} is the only host of the cluster that runs VMs. ${advice}` : undefined
+  }
+  const refuseLastComputeHost = (member: Member) => {
+    const reason = whyLastComputeHost(member)
+    if (reason !== undefined) throw new ApiError('illegal_state', reason)
   }
 
   /** Publishes changes of this host to the others. */
@@ -226,6 +232,13 @@ export function createClusterService(
       if (!local.isMember()) throw new ApiError('illegal_state', 'This host is not in a cluster yet.')
       await names.rename(name)
       return await get()
+    },
+
+    async previewLeave(hostId) {
+      if (hostId !== core.hostId || !local.isMember()) throw notFound('member', hostId)
+      const last = whyLastComputeHost(require(hostId))
+      const storage = (all().length > 1 ? await whyNeeded() : []).map(reason => blocker('storage', reason))
+      return { obstacles: [...(last === undefined ? [] : [blocker('last_compute_host', last)]), ...storage] }
     },
 
     async leave(hostId, requestor) {

@@ -23,6 +23,8 @@ import { type LocalActions, localActions } from './membership/local-actions.ts'
 import { createRoleService } from './membership/role.service.ts'
 import { createPeers, type Peers } from './peers/index.ts'
 import { failoverCapacityRoutes } from './placement/failover-capacity.routes.ts'
+import { placementRoutes } from './placement/placement.routes.ts'
+import { previewPlacement } from './placement/placement.ts'
 import { reservedVms } from './placement/reservations.ts'
 import { noPortLimit, portLimit } from './port-limit.ts'
 import { roleRoutes } from './roles/role.routes.ts'
@@ -152,6 +154,7 @@ export function clusterFeature(
       affinityRoutes(affinity),
       balanced.routes,
       failoverCapacityRoutes(peers.failoverCapacity),
+      placementRoutes(query => previewPlacement(query, core.store, peers.all())),
     ],
     background: { cluster: service, 'hosts on the network': found, 'load balancing': balanced.service },
   }

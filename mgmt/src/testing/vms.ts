@@ -49,6 +49,7 @@ const placement: VmPorts['placement'] = {
   hostStatuses: async () => [],
   whyNotAdmitted: async () => undefined,
   whyOnlyOnItsHost: async () => undefined,
+  localResources: async () => [],
   localImageName: async () => undefined,
   awaitingFailover: async () => [],
   whoReaches: async () => undefined,

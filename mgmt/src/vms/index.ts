@@ -8,6 +8,7 @@ import { metricsMoveRoutes } from './metrics/moves.routes.ts'
 import { diskMoveRoutes } from './migration/disks/disk-moves.routes.ts'
 import { migrationSettingsRoutes } from './migration/queue/settings.routes.ts'
 import { migrationSettings } from './migration/queue/settings.ts'
+import { obstacleRoutes } from './obstacles/obstacle.routes.ts'
 import { vmRoutes } from './vm.routes.ts'
 import { createVmService, type VmService } from './vm.service.ts'
 
@@ -33,6 +34,7 @@ export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature
       metricsMoveRoutes(service),
       vmRecoveryRoutes(service.failover.recovery),
       diskMoveRoutes(service.diskMoves),
+      obstacleRoutes(service.migration.obstacles),
       migrationSettingsRoutes(migrationSettings(core)),
     ],
     background: { vms: service, viewers: { start: async () => {}, close: async () => viewers.close() } },

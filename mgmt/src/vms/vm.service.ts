@@ -37,7 +37,7 @@ import { createSampler } from './metrics/sampler.ts'
 import { createDiskMoves, type DiskMoves } from './migration/disks/disk-moves.ts'
 import { moveDisks } from './migration/disks/vm-disks.ts'
 import { volumeUsers } from './migration/disks/volume-users.ts'
-import { createMigrationService, type MigrationService } from './migration/index.ts'
+import { createMigrationService, type MigrationPlacement, type MigrationService } from './migration/index.ts'
 import { exportVm } from './ovf/vm.export.ts'
 import { autostart, startAgain } from './power/vm.autostart.ts'
 import { actOnVm, startForUser } from './power/vm.power.ts'
@@ -63,7 +63,7 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   readonly snapshots: SnapshotService
   readonly schedules: ScheduleService
   readonly folders: FolderService
-  readonly migration: Pick<MigrationService, 'migrate' | 'options' | 'returns'>
+  readonly migration: Pick<MigrationService, 'migrate' | 'options' | 'returns' | 'obstacles'>
   readonly diskMoves: Pick<DiskMoves, 'move' | 'recover'>
   readonly failover: VmFailover
   readonly backups: VmBackups
@@ -182,10 +182,11 @@ export function createVmService(
   const closeOpenPorts = openPortCloser(context, networks, closing.signal)
   const snapshots = createSnapshotService(context, snapshotStore, storage)
   const schedules = createScheduleService(context, snapshots)
-  const placement: Pick<VmPorts['placement'], 'otherHost' | 'otherHosts' | 'hostToStartOn' | 'hostStatuses'> = {
+  const placement: MigrationPlacement = {
     otherHost: async (...wanted) => await ports.placement.otherHost(...wanted),
     otherHosts: async (...of) => await ports.placement.otherHosts(...of),
     hostToStartOn: async vm => await ports.placement.hostToStartOn(vm),
+    localResources: async vm => await ports.placement.localResources(vm),
     hostStatuses: async () => await ports.placement.hostStatuses(),
   }
   const cluster = { placement: () => ports.placement, protection: () => ports.protection }

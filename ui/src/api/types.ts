@@ -1613,6 +1613,17 @@ export type HostExtensions = {
   items: HostExtension[]
 }
 
+export type HostFailoverPreview = {
+  /** the VMs that are on */
+  vms: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    /** empty when other hosts can restart it */
+    obstacles: Obstacle[]
+  }>
+}
+
 export type HostIscsi = {
   /** Initiator name of this host, which storage systems must allow */
   initiatorName: string
@@ -1676,6 +1687,8 @@ export type HostMaintenancePreview = {
     localDiskBytes: number | null
     /** the pool that it is copied to */
     poolName: string | null
+    /** what ties it to the host, with the remedies */
+    obstacles?: Obstacle[] | undefined
   }>
   /** in maintenance mode, the VMs that it has migrated to other hosts, if any */
   evacuated?: Array<{
@@ -2972,6 +2985,21 @@ export type NotificationChannelUpdate = {
   secret?: string | undefined
 }
 
+export type Obstacle = {
+  /** the reason, for example local_disk. Later versions add codes */
+  code: string
+  /** blocks: the action is refused; copy: a migration has to copy the resources, and a failover is not possible; shutdown: the VM has to be shut down to migrate */
+  effect: 'blocks' | 'copy' | 'shutdown'
+  /** a sentence that does not name the VM, so that VMs can be grouped by it */
+  message: string
+  /** the VM that the remedy changes */
+  vmId?: string | undefined
+  /** what causes it, and what the remedy applies to */
+  resources: ResourceRef[]
+  /** move-disks, change-network: to a shared pool or network; inspect: see the resources */
+  remedy: 'eject-iso' | 'move-disks' | 'delete-snapshots' | 'change-network' | 'resume' | 'edit-hardware' | 'inspect' | null
+}
+
 export type OtherVersion = {
   version: string
   /** ready: known good; on-trial: has to pass its health check when it boots; failed: did not become healthy, and boots again only when it is selected */
@@ -3076,6 +3104,21 @@ export type PhysicalInterface = {
   mtu: number
 }
 
+export type PlacementPreview = {
+  /** the host that would be chosen now; null when none is suitable */
+  hostId: string | null
+  because: string | null
+  hosts: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    /** why it is not suitable, as text that follows its name */
+    problem: string | null
+    /** it would copy images from another host first */
+    copiesImages: boolean
+  }>
+}
+
 export type PlacementRule = {
   /** Resource identifier (UUID) */
   id: string
@@ -3167,6 +3210,8 @@ export type Pool = {
   state: {
     phase?: 'creating' | 'ready' | 'deleting' | undefined
     status: 'online' | 'offline'
+    /** it is new, and offline only because it is not connected yet */
+    connecting?: boolean | undefined
     capacityBytes: number
     usedBytes: number
     availableBytes: number
@@ -3192,6 +3237,7 @@ export type Pool = {
       hostId: string
       status: 'online' | 'offline'
       problem: string | null
+      connecting?: boolean | undefined
     }> | undefined
   }
   createdAt: string
@@ -3253,6 +3299,10 @@ export type PoolUpdate = {
 }
 
 export type PowerState = 'off' | 'running' | 'paused' | 'shutting-down' | 'crashed' | 'unknown'
+
+export type PreviewClusterMemberRemovalResponse = {
+  obstacles: Obstacle[]
+}
 
 export type Processor = {
   /** Empty when not reported */
@@ -3416,6 +3466,8 @@ export type RollingCheck = {
   }>
   /** Empty when it can begin */
   obstacles: string[]
+  /** The same, with the hosts that they concern */
+  obstacleDetails?: Obstacle[] | undefined
   warnings: string[]
 }
 
@@ -4360,6 +4412,8 @@ export type VmMoveOptions = {
   problem: string | null
   /** why the VM cannot be live migrated; null when it can, or is not running */
   liveProblem: string | null
+  /** all that ties the VM to its host, with the remedies; absent when nothing does */
+  obstacles?: Obstacle[] | undefined
   /** the other hosts of the cluster */
   hosts: Array<{
     /** Resource identifier (UUID) */
@@ -4371,6 +4425,8 @@ export type VmMoveOptions = {
     liveProblem: string | null
     /** pools that its disks can be copied to, when they have to be */
     poolIds: string[]
+    /** ISOs in its drives that this host would copy */
+    copiedImageIds?: string[] | undefined
   }>
   /** the default target host */
   bestHostId: string | null
@@ -4796,6 +4852,13 @@ export type VolumeMove = {
   provisioning?: Provisioning | undefined
 }
 
+export type VolumeMovePreview = {
+  /** space that the volume takes in its current pool */
+  usedBytes: number
+  /** empty when it can be moved */
+  obstacles: Obstacle[]
+}
+
 export type VolumeUpdate = {
   name?: string | undefined
   description?: string | undefined
@@ -5021,6 +5084,14 @@ export interface Operations {
       request: unknown
       response: ClusterIscsi
     }
+    '/cluster/members/{id}/removal-preview': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: PreviewClusterMemberRemovalResponse
+    }
     '/cluster/members/{id}/vm-recovery': {
       request: {
         params: {
@@ -5037,6 +5108,23 @@ export interface Operations {
       request: unknown
       response: MigrationSettings
       etag: true
+    }
+    '/cluster/placement-preview': {
+      request: {
+        query?: {
+          cpus?: number | undefined
+          memoryMiB?: number | undefined
+          cpuModel?: CpuModel | undefined
+          hardwareVirtualisation?: boolean | undefined
+          diskGiB?: number | undefined
+          poolId?: string | undefined
+          images?: string | undefined
+          networks?: string | undefined
+          tags?: string | undefined
+          placement?: 'spread' | 'pack' | undefined
+        }
+      }
+      response: PlacementPreview
     }
     '/cluster/placement-rules': {
       request: {
@@ -5159,6 +5247,14 @@ export interface Operations {
         }
       }
       response: Blob
+    }
+    '/hosts/{id}/failover-preview': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostFailoverPreview
     }
     '/hosts/{id}/firewall': {
       request: {
@@ -5837,6 +5933,17 @@ export interface Operations {
       }
       response: Volume
       etag: true
+    }
+    '/volumes/{id}/move-preview': {
+      request: {
+        params: {
+          id: string
+        }
+        query: {
+          poolId: string
+        }
+      }
+      response: VolumeMovePreview
     }
   }
   POST: {

@@ -26,7 +26,7 @@ import type { Contact } from './contacts.ts'
 import { type Forwarding, forwardRequests } from './forward.ts'
 import { type Heartbeat, watchMembers } from './heartbeat.ts'
 import { type Application, listenForMembers } from './listener.ts'
-import { chooseOtherHost, judgeOtherHosts, whyOnlyOnItsHost } from './other-host.ts'
+import { chooseOtherHost, judgeOtherHosts, localResources, whyOnlyOnItsHost } from './other-host.ts'
 import { followOthers, type Others } from './others.ts'
 import { createOwners, type Holdings } from './owners.ts'
 import { whoReaches } from './reached.ts'
@@ -209,6 +209,7 @@ export function createPeers(options: {
     failoverCapacity,
     whyNotAdmitted: failoverCapacity.whyNotAdmitted,
     whyOnlyOnItsHost: vm => whyOnlyOnItsHost(core.store, vm),
+    localResources: vm => localResources(core.store, vm),
     localImageName: async id => (await neededImages(core.store, [id])).find(({ isShared }) => !isShared)?.name,
     async whoReaches(hostId) {
       const found = others()

@@ -1,3 +1,4 @@
+import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
 import type { Store } from '../../core/store/store.ts'
@@ -87,6 +88,11 @@ async function boundBy(store: Store, vm: MovingVm, copied: readonly Reference[])
 }
 
 export const whyOnlyOnItsHost = (store: Store, vm: MovingVm): Promise<string | undefined> => boundBy(store, vm, [])
+
+export async function localResources(store: Store, vm: MovingVm): Promise<ResourceRef[]> {
+  const all = new Map([...volumesOf(vm), ...othersOf(vm), ...snapshotsOf(vm)].map(each => [each[2], each]))
+  return (await onOneHost(store, [...all.values()])).map(({ resource }) => resource)
+}
 
 /** Volumes of its disks and snapshots in pools that only the host of the VM has. */
 async function localVolumes(store: Store, vm: MovingVm): Promise<Reference[]> {
@@ -262,13 +268,16 @@ export async function judgeOtherHosts(
   const placement = best.hostId === undefined ? placeVm(needsOf(vm), candidates, 'spread') : best
   const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
   const sources = await Promise.all(idsOf(copied).map(async id => (await placed(store, 'volumes', id))?.config.poolId))
+  const images = await Promise.all(imagesOf(vm.config).map(async id => ({ id, at: await neededImages(store, [id]) })))
   return {
     bound: bound === undefined ? null : sentence(bound),
     hosts: candidates.map(candidate => {
       const { id, name, poolIds, whileRunning } = candidate
       const reason = whyNotOn(candidate, needsOf(vm))
       const [problem, liveProblem] = [reason, reason ?? whileRunning].map(text => (text ? `${name} ${text}.` : null))
-      return { id, name, problem: problem ?? null, liveProblem: liveProblem ?? null, poolIds }
+      const missing = images.filter(({ at }) => imagesMissingOn(hostOf(id), at, lists.hosts).copies > 0)
+      const copiedImages = missing.length > 0 && { copiedImageIds: missing.map(image => image.id) }
+      return { id, name, problem: problem ?? null, liveProblem: liveProblem ?? null, poolIds, ...copiedImages }
     }),
     bestId: placement.hostId ?? null,
     copied: idsOf(copied),

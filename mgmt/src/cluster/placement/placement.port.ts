@@ -1,3 +1,4 @@
+import type { ResourceRef } from '../../core/api/common.schema.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import type { CpuLayout } from '../../vms/hardware/cpu-layout.rules.ts'
 import type { VmConfig } from '../../vms/vm.schema.ts'
@@ -39,6 +40,8 @@ export interface OtherHost {
   liveProblem: string | null
   /** Ids of the pools that can take the VM's disks. */
   poolIds: string[]
+  /** ISOs in the VM's drives that it would copy. */
+  copiedImageIds?: string[]
 }
 
 export interface MoveChoices {
@@ -107,6 +110,8 @@ export interface PlacementPort {
   whyNotAdmitted(vm: StartingVm, others: readonly StartingVm[]): Promise<string | undefined>
   /** A volume or network of a VM that no other host has, as text that follows "because". */
   whyOnlyOnItsHost(vm: MovingVm): Promise<string | undefined>
+  /** The volumes, images and networks of a VM and its snapshots that only its host has. */
+  localResources(vm: MovingVm): Promise<ResourceRef[]>
   /** The name of an image, unless it is in a shared pool. */
   localImageName(imageId: string): Promise<string | undefined>
   /** The name of a member that reaches this host; its own if the local host does. Undefined when none does. */

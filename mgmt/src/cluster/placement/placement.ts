@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { idsByName, readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
@@ -15,7 +16,8 @@ import type { Others } from '../peers/others.ts'
 import { runsVms } from '../roles/role.rules.ts'
 import { withRules } from './placement.affinity.ts'
 import { imagesMissingOn, neededImages } from './placement.images.ts'
-import { HOST_PROBLEMS, type HostCapacity, type Needs, placeVm } from './placement.rules.ts'
+import { HOST_PROBLEMS, type HostCapacity, type Needs, placeVm, whyNotOn } from './placement.rules.ts'
+import type { PlacementPreview, PlacementQuery } from './placement.schema.ts'
 import { withIncoming } from './reservation.rules.ts'
 import { reservedVms } from './reservations.ts'
 
@@ -49,6 +51,7 @@ const Wanted = z.object({
   placement: z.enum(['spread', 'pack']).default('spread'),
   tags: z.array(z.string()).default([]),
 })
+type Wanted = z.infer<typeof Wanted>
 
 /** The data of all hosts, including this one. */
 export interface AllHosts {
@@ -97,16 +100,21 @@ export const placed = (store: Store, kind: keyof typeof PLACED, id: string): Pro
 export type Reference = [kind: keyof typeof PLACED, noun: string, id: string | null | undefined]
 
 /** The references that are available on only one host. */
-export async function onOneHost(store: Store, references: readonly Reference[]): Promise<Needs['only']> {
+export async function onOneHost(
+  store: Store,
+  references: readonly Reference[],
+): Promise<(Needs['only'][number] & { resource: ResourceRef })[]> {
   const found = references.map(async ([kind, noun, id]) => {
-    const record = typeof id === 'string' ? await placed(store, kind, id) : undefined
+    if (typeof id !== 'string') return []
+    const record = await placed(store, kind, id)
     if (record === undefined) return []
     const { name, hostId, config } = record
     // A copy has a name of its own, which users do not see.
-    const [image] = kind === 'images' ? await neededImages(store, [id ?? '']) : []
+    const [image] = kind === 'images' ? await neededImages(store, [id]) : []
     const pool = config.poolId === undefined ? undefined : await placed(store, 'pools', config.poolId)
     const isEverywhere = image?.isShared || config.shared || pool?.config.shared || config.network?.type === 'bridged'
-    return isEverywhere ? [] : [{ hostId, what: `the ${noun} "${image?.name ?? name}"` }]
+    const resource = { kind, id, name: image?.name ?? name }
+    return isEverywhere ? [] : [{ hostId, what: `the ${noun} "${resource.name}"`, resource }]
   })
   return (await Promise.all(found)).flat()
 }
@@ -186,25 +194,16 @@ export function capacitiesOf(hosts: readonly Host[], vms: readonly Vm[], pools: 
   })
 }
 
-/**
- * Selects a host for a new VM whose request names none. Undefined for an invalid body, which this host then refuses.
- * Throws `illegal_state` when no host is suitable.
- */
-export async function chooseForVm(body: unknown, store: Store, all: AllHosts): Promise<Choice | undefined> {
-  const wanted = Wanted.safeParse(body).data
-  if (wanted === undefined) return undefined
+const newDisksOf = ({ disks }: Wanted) => disks.filter(({ volumeId }) => volumeId === undefined)
 
-  // Its host detects whether this is a repeated request, or the name is in use.
-  const [duplicate] = await idsByName(store, vmKind.name, wanted.name)
-  const hostId = duplicate && (await readKind(store, vmKind).header(duplicate))?.hostId
-  if (hostId) return { hostId }
-
-  const newDisks = wanted.disks.filter(({ volumeId }) => volumeId === undefined)
-  const imageIds = [
-    ...newDisks.map(disk => disk.sourceImageId ?? disk.imageId),
-    wanted.cdromImageId,
-    wanted.driversImageId,
-  ]
+/** What a new VM with these images needs, and what each host has left for it. */
+async function judgeHosts(
+  wanted: Wanted,
+  imageIds: readonly (string | null | undefined)[],
+  store: Store,
+  all: AllHosts,
+) {
+  const newDisks = newDisksOf(wanted)
   const images = await neededImages(
     store,
     imageIds.flatMap(id => id ?? []),
@@ -240,7 +239,54 @@ export async function chooseForVm(body: unknown, store: Store, all: AllHosts): P
       problem: capacity.problem ?? reason ?? whyNoSpace(capacity.id, { sizes, diskGiB }, pools) ?? null,
     }
   })
-  const judged = await withRules(store, { tags: wanted.tags }, { capacities, vms, incoming })
+  return { needs, judged: await withRules(store, { tags: wanted.tags }, { capacities, vms, incoming }) }
+}
+
+/** What `chooseForVm` would decide now. */
+export async function previewPlacement(query: PlacementQuery, store: Store, all: AllHosts): Promise<PlacementPreview> {
+  const { diskGiB, poolId, hardwareVirtualisation } = query
+  const items = (list = '') => list.split(',').filter(item => item !== '')
+  const wanted = Wanted.parse({
+    ...query,
+    name: '',
+    hardwareVirtualisation: hardwareVirtualisation && hardwareVirtualisation === 'true',
+    disks: diskGiB === undefined ? [] : [{ sizeGiB: diskGiB, poolId }],
+    nics: items(query.networks).map(networkId => ({ networkId })),
+    tags: items(query.tags),
+  })
+  const { needs, judged } = await judgeHosts(wanted, items(query.images), store, all)
+  const placement = placeVm(needs, judged, wanted.placement)
+  return {
+    hostId: placement.hostId ?? null,
+    because: placement.hostId === undefined ? null : placement.because,
+    hosts: judged.map(host => ({
+      id: host.id,
+      name: host.name,
+      problem: whyNotOn(host, needs) ?? null,
+      copiesImages: (host.copies ?? 0) > 0,
+    })),
+  }
+}
+
+/**
+ * Selects a host for a new VM whose request names none. Undefined for an invalid body, which this host then refuses.
+ * Throws `illegal_state` when no host is suitable.
+ */
+export async function chooseForVm(body: unknown, store: Store, all: AllHosts): Promise<Choice | undefined> {
+  const wanted = Wanted.safeParse(body).data
+  if (wanted === undefined) return undefined
+
+  // Its host detects whether this is a repeated request, or the name is in use.
+  const [duplicate] = await idsByName(store, vmKind.name, wanted.name)
+  const hostId = duplicate && (await readKind(store, vmKind).header(duplicate))?.hostId
+  if (hostId) return { hostId }
+
+  const imageIds = [
+    ...newDisksOf(wanted).map(disk => disk.sourceImageId ?? disk.imageId),
+    wanted.cdromImageId,
+    wanted.driversImageId,
+  ]
+  const { needs, judged } = await judgeHosts(wanted, imageIds, store, all)
   const placement = placeVm(needs, judged, wanted.placement)
   if (placement.hostId !== undefined) return placement
   throw new ApiError(

@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { blocker } from '../../core/api/obstacle.schema.ts'
 import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
@@ -80,17 +81,25 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
       const target = staged && (await ports.updates.get(id)).staged
       const asMember = (host: (typeof hosts)[number]) =>
         withLevel({ ...members.find(({ id }) => id === host.id), ...host })
+      const refOf = ({ id, name }: { id: string; name: string }) => ({ kind: 'hosts', id, name })
+      const ofUpdate = [
+        ...(target?.obstacle === undefined ? [] : [target.obstacle]),
+        ...(target && answers.length > 0 ? whyNotUpdate(hosts.map(asMember), withLevel(target)) : []),
+      ]
+      const obstacleDetails = [
+        ...missing.map(text => blocker('cluster_not_ready', text)),
+        ...(update && staged === undefined ? [blocker('no_update', 'Upload the update first.')] : []),
+        ...order.flatMap((host, index) =>
+          (answers[index]?.obstacles ?? []).map(text => blocker('host_not_ready', text, [refOf(host)])),
+        ),
+        ...ofUpdate.map(text => blocker('unsuitable_update', text)),
+        ...obstacles.map(text => blocker('storage', text)),
+      ]
       return {
         version: staged?.version ?? null,
         hosts,
-        obstacles: [
-          ...missing,
-          ...(update && staged === undefined ? ['Upload the update first.'] : []),
-          ...answers.flatMap(({ obstacles }) => obstacles),
-          ...(target?.obstacle === undefined ? [] : [target.obstacle]),
-          ...(target && answers.length > 0 ? whyNotUpdate(hosts.map(asMember), withLevel(target)) : []),
-          ...obstacles,
-        ],
+        obstacles: obstacleDetails.map(({ message }) => message),
+        ...(obstacleDetails.length > 0 && { obstacleDetails }),
         warnings: [...effectsOn(cluster, (await failoverStore(core.store).settings()).enabled), ...warnings],
       }
     },

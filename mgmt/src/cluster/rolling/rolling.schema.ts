@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { Obstacle } from '../../core/api/obstacle.schema.ts'
 
 export const RollingStep = z.enum(['waiting', 'preparing', 'emptying', 'restarting', 'returning', 'done'])
 export type RollingStep = z.infer<typeof RollingStep>
@@ -74,6 +75,7 @@ export const RollingCheck = z.strictObject({
     description: 'In the order in which they restart',
   }),
   obstacles: z.array(z.string()).meta({ description: 'Empty when it can begin' }),
+  obstacleDetails: z.array(Obstacle).optional().meta({ description: 'The same, with the hosts that they concern' }),
   warnings: z.array(z.string()),
 })
 export type RollingCheck = z.infer<typeof RollingCheck>

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
+import { Obstacle } from '../../core/api/obstacle.schema.ts'
 import { Maintenance } from '../overview/host.schema.ts'
 
 /** Preview of what maintenance mode does to the VMs of a host. */
@@ -19,6 +20,7 @@ export const HostMaintenancePreview = z.strictObject({
         reason: z.string().nullable().meta({ description: 'why it cannot be live-migrated' }),
         localDiskBytes: z.number().nullable().meta({ description: 'data that `copyDisks` has to copy to migrate it' }),
         poolName: z.string().nullable().meta({ description: 'the pool that it is copied to' }),
+        obstacles: z.array(Obstacle).optional().meta({ description: 'what ties it to the host, with the remedies' }),
       }),
     )
     .meta({ description: 'the running VMs; in maintenance mode, those that were shut down for it' }),

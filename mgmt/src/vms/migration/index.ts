@@ -3,6 +3,7 @@ import type { IncomingVm, PlacementPort } from '../../cluster/placement/placemen
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import { createObstacles, type Obstacles } from '../obstacles/obstacles.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { SnapshotRecords } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
@@ -21,7 +22,13 @@ import { createSource } from './source.ts'
 import { createLiveTarget } from './target.live.ts'
 import { createTarget } from './target.ts'
 
+export type MigrationPlacement = Pick<
+  PlacementPort,
+  'otherHost' | 'otherHosts' | 'hostToStartOn' | 'hostStatuses' | 'localResources'
+>
+
 export interface MigrationService extends VmMovePort, Recovery, Evacuation {
+  readonly obstacles: Obstacles
   /** Starts a VM on another host, if an affinity rule keeps it from running here. Throws `illegal_state`. */
   startElsewhere(vm: StoredVm, by: Requestor): Promise<Task | undefined>
   /** Migrates a VM that is off to any other host, ahead of the queue. */
@@ -32,7 +39,7 @@ export interface MigrationService extends VmMovePort, Recovery, Evacuation {
 export function createMigrationService(
   context: VmContext,
   parts: {
-    placement: Pick<PlacementPort, 'otherHost' | 'otherHosts' | 'hostToStartOn' | 'hostStatuses'>
+    placement: MigrationPlacement
     disks: DiskMoves
     schedules: ScheduleService
     snapshots: Pick<SnapshotRecords, 'all' | 'ofVm'>
@@ -58,10 +65,17 @@ export function createMigrationService(
     queue,
     live: liveSource,
   })
+  const obstacles = createObstacles(context, parts)
   const optionsOf = async (vm: StoredVm, planned: readonly IncomingVm[] = []) =>
-    await moveOptions(context, vm, { placement, snapshots: snapshotsOf(vm.id), inFlight: [...inFlight(), ...planned] })
+    await moveOptions(context, vm, {
+      placement,
+      snapshots: snapshotsOf(vm.id),
+      inFlight: [...inFlight(), ...planned],
+      obstacles: await obstacles.ofMigration(vm),
+    })
   return {
     ...createEvacuation(context, { migrate, optionsOf }),
+    obstacles,
     settle: recovery.settle,
     returns: createReturns(context, parts.members),
     async start(signal) {

@@ -1,3 +1,4 @@
+import type { Obstacle } from '../../core/api/obstacle.schema.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
@@ -20,6 +21,8 @@ export interface EvacuationPreview {
   localDiskBytes: number | null
   /** The pool that these are copied to. */
   poolName: string | null
+  /** What ties it to its host. An ISO is only listed when the target host has to copy it. */
+  obstacles?: Obstacle[]
 }
 
 /** The VMs that maintenance mode has migrated away from a host. */

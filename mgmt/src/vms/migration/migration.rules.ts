@@ -9,7 +9,7 @@ import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 type Devices = Pick<VmConfig, 'pciDevices' | 'usbDevices'>
-const devicesOf = ({ pciDevices = [], usbDevices = [] }: Devices) => pciDevices.length + usbDevices.length
+export const devicesOf = ({ pciDevices = [], usbDevices = [] }: Devices) => pciDevices.length + usbDevices.length
 
 interface SnapshotToMove {
   readonly phase: string
@@ -24,14 +24,23 @@ interface SnapshotToMove {
   }
 }
 
-/** Why a snapshot cannot leave its host, nor its VM. */
-function whySnapshotStays({ phase, config }: SnapshotToMove): string | undefined {
-  const name = `the snapshot "${config.title}"`
+/** What keeps a snapshot, and its VM, on their host. */
+export function faultOf({ phase, config }: SnapshotToMove): 'incomplete' | 'memory' | 'devices' | undefined {
   const isInProgress = config.take !== undefined || config.revert !== undefined || config.merge !== undefined
-  if (phase !== 'ready' || isInProgress) return `${name} is not complete. Delete it first.`
-  if (config.memory) return `${name} contains the memory of the VM, which only fits its host. Delete it first.`
-  if (devicesOf(config.vm) > 0) return `${name} uses devices of its host. Delete it first.`
-  return undefined
+  if (phase !== 'ready' || isInProgress) return 'incomplete'
+  if (config.memory) return 'memory'
+  return devicesOf(config.vm) > 0 ? 'devices' : undefined
+}
+
+const FAULTS = {
+  incomplete: 'is not complete',
+  memory: 'contains the memory of the VM, which only fits its host',
+  devices: 'uses devices of its host',
+}
+
+function whySnapshotStays(snapshot: SnapshotToMove): string | undefined {
+  const fault = faultOf(snapshot)
+  return fault && `the snapshot "${snapshot.config.title}" ${FAULTS[fault]}. Delete it first.`
 }
 
 /**
@@ -46,28 +55,26 @@ function whyBoundToHost(
   return snapshots.map(whySnapshotStays).find(reason => reason !== undefined)
 }
 
-/** The same for a disk that the VM had at the time of a snapshot, and another VM has now. */
-function whyShared(
-  vm: { readonly id: string },
-  snapshots: readonly {
-    readonly config: { readonly title: string; readonly disks: readonly { volumeId: string }[] }
-  }[],
-  vms: Iterable<{ readonly id: string; readonly name: string; readonly config: Pick<VmConfig, 'disks'> }>,
-): string | undefined {
+/** The VM that now has a disk which `vm` had at the time of one of these snapshots. */
+export function otherUserOf(
+  vm: Pick<StoredVm, 'id'>,
+  snapshots: readonly StoredSnapshot[],
+  vms: Iterable<StoredVm>,
+): StoredVm | undefined {
   const volumeIds = new Set(snapshots.flatMap(({ config }) => config.disks.map(disk => disk.volumeId)))
   if (volumeIds.size === 0) return undefined
-  const user = [...vms].find(
-    other => other.id !== vm.id && other.config.disks.some(disk => volumeIds.has(disk.volumeId)),
-  )
-  return user && `a disk in its snapshots belongs to ${user.name} now. Delete these snapshots first.`
+  return [...vms].find(other => other.id !== vm.id && other.config.disks.some(disk => volumeIds.has(disk.volumeId)))
 }
+
+const whyShared = (user: StoredVm | undefined): string | undefined =>
+  user && `a disk in its snapshots belongs to ${user.name} now. Delete these snapshots first.`
 
 /** Why a VM cannot leave its host, whatever the other hosts offer. `vms` are all VMs. */
 export const whyNotMigratable = (
   vm: StoredVm,
   snapshots: readonly StoredSnapshot[],
   vms: Iterable<StoredVm>,
-): string | undefined => whyBoundToHost(vm.config, snapshots) ?? whyShared(vm, snapshots, vms)
+): string | undefined => whyBoundToHost(vm.config, snapshots) ?? whyShared(otherUserOf(vm, snapshots, vms))
 
 /** The volumes of its disks, and of those in its snapshots. */
 export const volumesOf = ({ config }: Pick<StoredVm, 'config'>, snapshots: readonly StoredSnapshot[]): string[] => [

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
+import { Obstacle } from '../../core/api/obstacle.schema.ts'
 import { bandwidthLimit } from './queue/settings.schema.ts'
 
 /** Migrates a VM to another host of the cluster. */
@@ -29,6 +30,9 @@ export const VmMoveOptions = z.strictObject({
   liveProblem: z.string().nullable().meta({
     description: 'why the VM cannot be live migrated; null when it can, or is not running',
   }),
+  obstacles: z.array(Obstacle).optional().meta({
+    description: 'all that ties the VM to its host, with the remedies; absent when nothing does',
+  }),
   hosts: z
     .array(
       z.strictObject({
@@ -37,6 +41,7 @@ export const VmMoveOptions = z.strictObject({
         problem: z.string().nullable().meta({ description: 'why the VM cannot be migrated to this host now' }),
         liveProblem: z.string().nullable().meta({ description: 'the same for a live migration' }),
         poolIds: z.array(Id).meta({ description: 'pools that its disks can be copied to, when they have to be' }),
+        copiedImageIds: z.array(Id).optional().meta({ description: 'ISOs in its drives that this host would copy' }),
       }),
     )
     .meta({ description: 'the other hosts of the cluster' }),

@@ -1,4 +1,5 @@
 import type { IncomingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
+import type { Obstacle } from '../../core/api/obstacle.schema.ts'
 import { chainIn } from '../snapshots/snapshot.context.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
@@ -17,9 +18,10 @@ export async function moveOptions(
     placement: Pick<PlacementPort, 'otherHosts'>
     snapshots: readonly StoredSnapshot[]
     inFlight: readonly IncomingVm[]
+    obstacles: Obstacle[]
   },
 ): Promise<VmMoveOptions> {
-  const { snapshots } = parts
+  const { snapshots, obstacles } = parts
   const hardware = powerOf(vm) === 'running' ? observer.get(vm.id)?.live : undefined
   const running = hardware ? runningCpuOf(hardware) : undefined
   const { bound, bestId, copied, ...choices } = await parts.placement.otherHosts(
@@ -42,6 +44,7 @@ export async function moveOptions(
     ...choices,
     problem: own === undefined ? bound : sentence(own),
     liveProblem: !whyOnlyOff ? null : `${sentence(whyOnlyOff)}.`,
+    ...(obstacles.length > 0 && { obstacles }),
     bestHostId: bestId,
     copies: await Promise.all(copies),
   }

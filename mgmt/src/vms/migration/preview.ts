@@ -1,4 +1,5 @@
 import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
+import { obstaclesTo } from '../obstacles/target.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { EvacuationPreview } from './migration.port.ts'
 import type { VmMoveOptions } from './migration.schema.ts'
@@ -77,12 +78,14 @@ export async function previewOfAll(
   const filled = new Map<string, number>()
   const all: EvacuationPreview[] = []
   for (const vm of vms) {
-    const { preview, target } = previewOf(vm, await optionsOf(vm, planned), copyDisks ? filled : undefined)
+    const options = await optionsOf(vm, planned)
+    const { preview, target } = previewOf(vm, options, copyDisks ? filled : undefined)
+    const obstacles = obstaclesTo(target?.host, options)
     const { cpus, memoryMiB } = vm.config
     if (target !== undefined) planned.push({ vmId: vm.id, hostId: target.host.id, cpus, memoryMiB })
     if (target?.pool !== undefined)
       filled.set(target.pool.id, (filled.get(target.pool.id) ?? 0) + (preview.localDiskBytes ?? 0))
-    all.push(preview)
+    all.push({ ...preview, ...(obstacles.length > 0 && { obstacles }) })
   }
   return all
 }

@@ -1,0 +1,89 @@
+import type { PlacementPort } from '../../cluster/placement/placement.port.ts'
+import { ApiError, notFound } from '../../core/api/errors.ts'
+import { blocker, type Obstacle } from '../../core/api/obstacle.schema.ts'
+import type { DiskMoves } from '../migration/disks/disk-moves.ts'
+import { whySnapshotsStay } from '../migration/disks/local-disks.ts'
+import { toMove, whyNotWhileRunning } from '../migration/migration.rules.ts'
+import type { SnapshotRecords } from '../snapshots/snapshot.store.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { obstacleOf, obstaclesOf, snapshotsWith } from './obstacle.rules.ts'
+import type { HostFailoverPreview, VolumeMovePreview } from './obstacle.schema.ts'
+
+/** What stands in the way of migrating a VM, of its failover, and of moving its disks. */
+export interface Obstacles {
+  ofMigration(vm: StoredVm): Promise<Obstacle[]>
+  /** Throws `not_found`. */
+  ofFailover(hostId: string): Promise<HostFailoverPreview>
+  /** Throws `not_found`. */
+  ofVolumeMove(volumeId: string, poolId: string): Promise<VolumeMovePreview>
+}
+
+export function createObstacles(
+  { records, observer, powerOf, tools: { storage } }: VmContext,
+  parts: {
+    placement: Pick<PlacementPort, 'localResources'>
+    snapshots: Pick<SnapshotRecords, 'ofVm'>
+    disks: Pick<DiskMoves, 'toMove'>
+    /** Empty for an unknown host. */
+    hostName(hostId: string): string
+  },
+): Obstacles {
+  const ofMigration = async (vm: StoredVm) => {
+    const [power, snapshots] = [powerOf(vm), parts.snapshots.ofVm(vm.id)]
+    const local = await parts.placement.localResources(toMove(vm, snapshots))
+    const volumeIds = local.flatMap(({ kind, id }) => (kind === 'volumes' ? id : []))
+    const hardware = power === 'running' ? observer.get(vm.id)?.live : undefined
+    const why = hardware ? whyNotWhileRunning(hardware) : undefined
+    return obstaclesOf({
+      vm,
+      power,
+      snapshots,
+      vms: snapshots.length > 0 ? [...records.all()] : [],
+      local,
+      hasLinkedClones: (await whySnapshotsStay(storage, snapshots, volumeIds)) !== undefined,
+      whyNotLive: why && `${why.charAt(0).toUpperCase()}${why.slice(1)}.`,
+    })
+  }
+
+  const refusalOf = async (volumeId: string, poolId: string): Promise<Obstacle[]> => {
+    try {
+      await parts.disks.toMove([volumeId], poolId)
+      return []
+    } catch (error) {
+      if (error instanceof ApiError) return [blocker(error.code, error.message)]
+      throw error
+    }
+  }
+
+  return {
+    ofMigration,
+
+    async ofFailover(hostId) {
+      if (parts.hostName(hostId) === '') throw notFound('host', hostId)
+      const vms: HostFailoverPreview['vms'] = []
+      for (const vm of [...records.complete()]) {
+        if (vm.hostId !== hostId || ['off', 'crashed'].includes(powerOf(vm))) continue
+        const { id, name } = vm
+        const obstacles =
+          vm.config.restartElsewhere === false
+            ? [obstacleOf('failover_disabled', id, [{ kind: 'vms', id, name }])]
+            : (await ofMigration(vm)).filter(({ effect }) => effect !== 'shutdown')
+        vms.push({ id, name, obstacles })
+      }
+      return { vms }
+    },
+
+    async ofVolumeMove(volumeId, poolId) {
+      const layers = await storage.layers.list(volumeId)
+      const holding = [...records.all()].flatMap(({ id }) => {
+        const snapshots = snapshotsWith(parts.snapshots.ofVm(id), [volumeId])
+        return snapshots.length > 0 ? [obstacleOf('disk_snapshots', id, snapshots)] : []
+      })
+      return {
+        usedBytes: layers.reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0),
+        obstacles: holding.length > 0 ? holding : await refusalOf(volumeId, poolId),
+      }
+    },
+  }
+}
