@@ -3,6 +3,7 @@ import { until } from '../lib/wait.ts'
 import { backupMigrationStage } from '../system/stages/backup-migration.ts'
 import { migratingSnapshotsStage } from '../system/stages/migrating-snapshots.ts'
 import { migrationLimitsStage } from '../system/stages/migration-limits.ts'
+import { migrationObstaclesStage } from '../system/stages/migration-obstacles.ts'
 import { movingRunningVmsStage } from '../system/stages/moving-running-vms.ts'
 import { RECOVERY_FAULTS, recoveryStage } from '../system/stages/recovery.ts'
 import { BRAVO, soon } from '../system/three-hosts.ts'
@@ -18,6 +19,7 @@ onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
   it('form a cluster', async () => await hosts.bootAndJoin(BRAVO))
 
   migrationLimitsStage(hosts)
+  migrationObstaclesStage(hosts)
   migratingSnapshotsStage(hosts)
   if (process.env.FULL === '1') backupMigrationStage(hosts)
   movingRunningVmsStage(hosts)

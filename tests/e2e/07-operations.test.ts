@@ -74,6 +74,7 @@ describe('monitoring a host', () => {
     await page.goto(`/hosts/${id}`)
     await page.getByRole('button', { name: 'Maintenance' }).click()
     await page.getByRole('button', { name: 'Enter maintenance mode' }).click()
+    await page.getByRole('button', { name: 'Done', exact: true }).click()
     await page.getByText('This host is in maintenance mode').waitFor()
     expect((await at.hostNamed('charlie')).state).toMatchObject({ maintenance: 'on', vms: { running: 0 } })
     expect(await at.visitor.accessibilityFindings()).toEqual([])

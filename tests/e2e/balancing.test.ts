@@ -78,7 +78,7 @@ it('a new VM gets the host and the pool that the form shows', async () => {
   expect(networks.map(text => text.split(' ')[0]).sort()).toEqual(['nat-bravo', 'uplink'])
   await at.visitor.screenshot('the host and the pool of a new VM')
 
-  await page.getByLabel('Host', { exact: true }).selectOption({ label: 'alpha' })
+  await page.getByLabel('Host', { exact: true }).selectOption((await at.hostNamed('alpha')).id)
   expect([await shown('Runs on'), await shown('Pool')]).toEqual(['alpha', 'local'])
   await page.getByLabel('Host', { exact: true }).selectOption({ label: 'Automatic: least loaded host' })
   await pool.selectOption(poolId)
@@ -104,13 +104,18 @@ it('before a maintenance, the dialog says how many VMs are shut down, and offers
   const enter = dialog.getByRole('button', { name: 'Enter maintenance mode', exact: true })
   expect(await enter.isDisabled()).toBe(true)
   checked.resolve()
-  await dialog.getByText('1 VM is live-migrated, 2 VMs are shut down.').waitFor()
+  await dialog.getByText('1 VM is live migrated').waitFor()
   expect(await dialog.getByRole('listitem').allInnerTexts()).toEqual([
-    expect.stringMatching(/^2 VMs stay off .* local storage of this host\.\s+local-1, local-2$/),
+    expect.stringMatching(/^1 VM is live migrated\s+web-. \(to bravo\)$/),
+    expect.stringMatching(/^2 VMs are shut down until the host exits maintenance mode\s+local-1, local-2$/),
+    expect.stringMatching(/^Disks are on local storage\.\s+local-1 .*, local-2 /),
   ])
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('what a maintenance means')
   await dialog.getByRole('button', { name: 'Shut down 2 VMs and enter maintenance mode' }).click()
+  await dialog.getByText('On bravo', { exact: true }).waitFor()
+  await at.visitor.screenshot('the progress of a maintenance')
+  await dialog.getByRole('button', { name: 'Done' }).click()
   await page.getByText(/Shut down for maintenance: local-., local-./).waitFor()
   await expect.poll(() => Promise.all(['web-1', 'web-2', 'local-1'].map(hostOf))).toEqual(['bravo', 'bravo', 'alpha'])
   await page.getByRole('button', { name: 'Exit maintenance mode' }).click()
@@ -121,11 +126,11 @@ it('before a maintenance, the dialog says how many VMs are shut down, and offers
 
   await open()
   await dialog.getByRole('checkbox', { name: /^Copy local disks/ }).check()
-  await dialog
-    .getByText('2 VMs are live-migrated, none is shut down. Disks are copied to local-bravo on bravo.')
-    .waitFor()
+  await dialog.getByText('2 VMs are live migrated').waitFor()
+  await dialog.getByText(/^local-. \(to local-bravo\), local-. \(to local-bravo\)$/).waitFor()
   await at.visitor.screenshot('a maintenance that copies disks')
   await enter.click()
+  await dialog.getByRole('button', { name: 'Done' }).click()
   await page.getByText('This host is in maintenance mode').waitFor()
   await expect.poll(() => Promise.all([hostOf('local-1'), hostOf('local-2'), running()])).toEqual(['bravo', 'bravo', 4])
 })

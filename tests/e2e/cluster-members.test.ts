@@ -36,7 +36,7 @@ const list = async <T>(kind: string, api: ApiClient = at.api) =>
   (await api.get<{ items: T[] }>(`/api/v1/${kind}`)).items
 const hostNames = async () => (await list<Host>('hosts')).map(({ name }) => name).sort()
 const hostOf = async (name: string) => (await list<Vm>('vms')).find(vm => vm.name === name)?.state.hostName
-const confirm = async (page: Page, typed: string, action: string) => {
+const confirm = async (page: Page, typed: string, action: string | RegExp) => {
   const dialog = page.getByRole('alertdialog').or(page.getByRole('dialog'))
   await dialog.getByRole('textbox').fill(typed)
   await dialog.getByRole('button', { name: action, exact: true }).click()
@@ -67,11 +67,11 @@ it('a VM is created on another host, or on the one that has most room, with the 
   const create = async (name: string, host: string) => {
     await nameInWizard(page, name)
     await page.getByRole('radio', { name: /^No media/ }).check()
-    await page.getByLabel('Host', { exact: true }).selectOption({ label: host })
+    await page.getByLabel('Host', { exact: true }).selectOption(host)
     await page.getByRole('button', { name: 'Create only' }).click()
     await until(`${name} is there`, async () => (await hostOf(name)) !== undefined)
   }
-  await create('named', 'charlie')
+  await create('named', (await at.hostNamed('charlie')).id)
   expect(await hostOf('named')).toBe('charlie')
   await create('placed', 'Automatic: least loaded host')
   const reasons = async () => (await list<Task>('tasks')).flatMap(({ log }) => log.map(({ message }) => message))
@@ -167,7 +167,7 @@ it('a host that responds leaves with its VMs, and one that is lost is declared g
   const { page } = at.visitor
   await page.goto('/cluster')
   await page.getByRole('button', { name: 'Remove delta' }).click()
-  await confirm(page, 'delta', 'Remove')
+  await confirm(page, 'delta', /^Remove with \d VMs?$/)
   await until('it has left', async () => (await hostNames()).join() === 'alpha')
   expect(await hostOf('named')).toBeUndefined()
   const onDelta = await ApiClient.connect(charlie.url)
@@ -184,7 +184,7 @@ it('a host that responds leaves with its VMs, and one that is lost is declared g
   await page.getByText('Not responding').first().waitFor()
   await page.getByRole('button', { name: 'Remove delta' }).click()
   await page.getByText('Remove it only if it is permanently lost', { exact: false }).waitFor()
-  await confirm(page, 'delta', 'Remove')
+  await confirm(page, 'delta', /^Remove with \d VMs?$/)
   await until('it is gone', async () => (await hostNames()).join() === 'alpha')
   expect(await hostOf('named')).toBeUndefined()
 })

@@ -36,6 +36,7 @@ it('high availability is switched on, and each VM says whether it is protected',
   await page.goto('/cluster')
   const card = page.getByRole('region', { name: 'High availability' })
   await card.getByRole('switch', { name: /^Restart virtual machines on other hosts/ }).click()
+  await page.getByRole('button', { name: 'Enable for 1 of 2 VMs' }).click()
   await card.getByText('If alpha fails, there is no failover', { exact: false }).waitFor()
   await card.getByRole('row', { name: 'bravo 1 Hardware 20 s –' }).waitFor()
   expect(await at.visitor.findingsInBothThemes()).toEqual([])

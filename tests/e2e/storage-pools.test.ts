@@ -58,6 +58,7 @@ describe('storage pools', () => {
       await dialog.getByLabel('Pool').selectOption(items.find(pool => pool.name === name)?.id ?? '')
       await at.visitor.screenshot('e2e move a volume')
       await dialog.getByRole('button', { name: 'Move' }).click()
+      await dialog.getByRole('button', { name: 'Done' }).click()
       await row('busy-disk-1').getByText(name, { exact: true }).waitFor()
     }
     const vms = await at.api.get<{ items: Vm[] }>('/api/v1/vms?limit=1000')
@@ -97,7 +98,7 @@ describe('storage pools', () => {
       await dialog.getByLabel('Pool').selectOption(items.find(pool => pool.name === name)?.id ?? '')
       await at.visitor.screenshot('e2e move a VM to another pool')
       await dialog.getByRole('button', { name: 'Move' }).click()
-      await dialog.waitFor({ state: 'detached' })
+      await dialog.getByRole('button', { name: 'Done' }).click()
       await page.goto('/pools')
       await page.getByRole('link', { name, exact: true }).click()
       await row('busy').waitFor()

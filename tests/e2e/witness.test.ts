@@ -58,7 +58,7 @@ it('a witness joins from its setup page, and is not offered for VMs', async () =
   await at.visitor.screenshot('two hosts and a witness')
   await nameInWizard(page, 'web')
   const options = () => page.getByLabel('Host', { exact: true }).locator('option').allTextContents()
-  await expect.poll(async () => (await options()).slice(2)).toEqual(['alpha', 'bravo'])
+  await expect.poll(async () => (await options()).slice(2).map(text => text.split(' ')[0])).toEqual(['alpha', 'bravo'])
 })
 
 it('high availability lists the hosts that run VMs', async () => {

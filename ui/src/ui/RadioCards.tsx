@@ -6,6 +6,8 @@ export type RadioCard<V extends string> = {
   label: ReactNode
   description?: ReactNode
   icon?: ReactNode
+  /** At the right, for comparing the cards. It describes the radio button, and is not part of its name. */
+  aside?: ReactNode
   /** Why it is not available. */
   disabledReason?: string | undefined
 }
@@ -46,6 +48,7 @@ export function RadioCards<V extends string>({ label, cards, value, onChange, co
               name={name}
               value={card.value}
               checked={card.value === value}
+              aria-describedby={card.aside ? `${name}-${card.value}` : undefined}
               disabled={card.disabledReason !== undefined}
               onChange={() => onChange(card.value)}
               className="mt-0.5 size-3.5 shrink-0 accent-accent outline-none"
@@ -59,6 +62,11 @@ export function RadioCards<V extends string>({ label, cards, value, onChange, co
                 <span className="block text-xs text-pretty text-ink-2">{card.disabledReason ?? card.description}</span>
               )}
             </span>
+            {card.aside && (
+              <span id={`${name}-${card.value}`} aria-hidden>
+                {card.aside}
+              </span>
+            )}
           </label>
         ))}
       </div>

@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { highAvailability } from '../../api/failover-queries.ts'
@@ -8,6 +9,7 @@ import { Card } from '../../ui/Card.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { Switch } from '../../ui/Switch.tsx'
+import { EnableFailoverDialog } from './EnableFailoverDialog.tsx'
 
 /** The only voting host: without it, there is no quorum. */
 const onlyVoter = ({ members }: Cluster): string | undefined => {
@@ -45,14 +47,18 @@ function Hosts({ hosts }: Pick<FailoverState, 'hosts'>) {
 export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
   const denied = useDenied('settings:write')
   const state = useQuery(highAvailability()).data
-  const set = useAction<boolean>({
-    title: 'High availability',
-    run: enabled => api('PATCH', '/cluster/high-availability', { body: { enabled } }),
+  const [isAsking, setAsking] = useState(false)
+  const disable = useAction({
+    title: 'Disable high availability',
+    run: () => api('PATCH', '/cluster/high-availability', { body: { enabled: false } }),
     refresh: [['members'], ['vms']],
   })
   if (state === undefined) return null
-  const enabled = set.isPending ? set.variables : state.enabled
+  const enabled = state.enabled && !disable.isPending
   const voter = onlyVoter(cluster)
+  const warning =
+    voter &&
+    `If ${voter} fails, there is no failover, because it is the only voting host. Add a witness or a third host.`
   const hosts = state.hosts.filter(({ id }) => cluster.members.find(member => member.id === id)?.role !== 'witness')
   const withSoftdog = hosts.filter(({ watchdog }) => watchdog === 'software').map(({ name }) => name)
   return (
@@ -62,14 +68,10 @@ export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
           label="Restart virtual machines on other hosts when their host fails"
           hint="Failover takes about 45 seconds and requires disks in shared pools. A host without quorum pauses these VMs after 20 seconds, so that no VM runs twice."
           checked={enabled}
-          disabled={denied !== null || cluster.readOnlyReason !== null || set.isPending}
-          onChange={set.mutate}
+          disabled={denied !== null || cluster.readOnlyReason !== null || disable.isPending}
+          onChange={on => (on ? setAsking(true) : disable.mutate())}
         />
-        {state.enabled && voter !== undefined && (
-          <Notice tone="warn">
-            If {voter} fails, there is no failover, because it is the only voting host. Add a witness or a third host.
-          </Notice>
-        )}
+        {state.enabled && warning && <Notice tone="warn">{warning}</Notice>}
         {withSoftdog.length > 0 && (
           <Notice tone="info">
             No hardware watchdog was found on {withSoftdog.join(', ')}. The software watchdog cannot reset a host whose
@@ -82,6 +84,7 @@ export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
           <Hosts hosts={hosts} />
         </div>
       )}
+      {isAsking && <EnableFailoverDialog cluster={cluster} warning={warning} onClose={() => setAsking(false)} />}
     </Card>
   )
 }

@@ -4,14 +4,11 @@ import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { explainCpuBaselines } from '../../../../mgmt/src/vms/hardware/cluster-cpu.rules.ts'
 import { explainCpuLevel } from '../../../../mgmt/src/vms/hardware/cpu-level.rules.ts'
 import { useDenied } from '../../api/can.ts'
-import { api } from '../../api/client.ts'
 import { highAvailability } from '../../api/failover-queries.ts'
 import { queries } from '../../api/queries.ts'
 import type { Cluster, ClusterMember } from '../../api/types.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { Link } from '../../components/Link.tsx'
-import { useAction } from '../../components/useAction.ts'
-import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { Notice } from '../../ui/Notice.tsx'
@@ -21,6 +18,7 @@ import { cx } from '../../util/cx.ts'
 import { paths } from '../../util/paths.ts'
 import { failureOf, failureText, MEMBER_TONES, ROLE_LABELS } from './cluster-labels.ts'
 import { RecoverVmsDialog } from './RecoverVmsDialog.tsx'
+import { RemoveHostDialog } from './RemoveHostDialog.tsx'
 import { RoleDialog } from './RoleDialog.tsx'
 
 function Status({ member, isInMaintenance }: { member: ClusterMember; isInMaintenance: boolean }) {
@@ -33,42 +31,11 @@ function Status({ member, isInMaintenance }: { member: ClusterMember; isInMainte
   )
 }
 
-/** Removes a host: one that responds leaves with its VMs; one that does not is declared lost. */
-function useRemoval() {
-  const remove = useAction<ClusterMember>({
-    title: ({ name }) => `Remove ${name}`,
-    run: ({ id }) => api('DELETE', '/cluster/members/{id}', { params: { id } }),
-    refresh: [['members'], ['tasks']],
-  })
-  const declareGone = useAction<ClusterMember>({
-    title: ({ name }) => `Remove ${name}`,
-    run: ({ id, name }) =>
-      api('POST', '/cluster/members/{id}/actions/declare-gone', { params: { id }, body: { confirmName: name } }),
-    refresh: [['members'], ['hosts'], ['vms'], ['volumes'], ['images'], ['tasks']],
-  })
-  return async (member: ClusterMember) => {
-    const { name } = member
-    if (member.status !== 'unreachable') {
-      const effect = runsVms(member)
-        ? 'It keeps its virtual machines, which keep running.'
-        : 'The cluster loses its witness.'
-      const message = `The host leaves the cluster and becomes a standalone host. ${effect}`
-      if (await confirm({ title: `Remove ${name} from the cluster?`, message, action: 'Remove', typeName: name }))
-        remove.mutate(member)
-      return
-    }
-    const message =
-      'The host is not responding. Remove it only if it is permanently lost: its virtual machines disappear from ' +
-      'this cluster, so recover those on shared storage first. If it comes back, you must add it again.'
-    if (await confirm({ title: `Force removal of ${name}?`, message, action: 'Remove', typeName: name }))
-      declareGone.mutate(member)
-  }
-}
-
 /** The hosts of the cluster, as this host sees them. */
 export function MembersCard({ cluster }: { cluster: Cluster }) {
   const denied = useDenied('settings:write')
-  const remove = useRemoval()
+  const [removingId, setRemovingId] = useState<string>()
+  const removing = cluster.members.find(({ id }) => id === removingId)
   const [recovering, setRecovering] = useState<ClusterMember>()
   const hosts = useQuery(queries.hosts()).data ?? []
   const runningOn = (hostId: string) => hosts.find(({ id }) => id === hostId)?.state.vms.running ?? 0
@@ -129,7 +96,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
                 variant="ghost"
                 aria-label={`Remove ${member.name}`}
                 disabledReason={denied}
-                onClick={() => void remove(member)}
+                onClick={() => setRemovingId(member.id)}
               >
                 Remove
               </Button>
@@ -147,6 +114,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
       {recovering && (
         <RecoverVmsDialog cluster={cluster} member={recovering} onClose={() => setRecovering(undefined)} />
       )}
+      {removing && <RemoveHostDialog cluster={cluster} member={removing} onClose={() => setRemovingId(undefined)} />}
       {changing && <RoleDialog member={changing} onClose={() => setChanging(undefined)} />}
     </Card>
   )

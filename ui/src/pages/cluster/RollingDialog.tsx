@@ -5,44 +5,36 @@ import { api } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import { rollingCheck } from '../../api/rolling-queries.ts'
 import type { Cluster, RollingCheck } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
+import { askEach, FRESH } from '../../plan/check.ts'
+import { PlanDialog } from '../../plan/PlanDialog.tsx'
 import { Button } from '../../ui/Button.tsx'
-import { Modal } from '../../ui/Modal.tsx'
-import { Notice } from '../../ui/Notice.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
+import { plural } from '../../util/units.ts'
+import { shutdownsOf } from '../hosts/maintenance-plan.ts'
 import { SendFile } from '../hosts/updates/SendFile.tsx'
+import { rollingPlan } from './rolling-plan.ts'
 
 type Props = { cluster: Cluster; update: boolean; onClose: () => void }
 
-const Sentences = ({ lines }: { lines: readonly string[] }) => (
-  <ul className="flex flex-col gap-1">
-    {lines.map(line => (
-      <li key={line}>{line}</li>
-    ))}
-  </ul>
-)
-
-function Checked({ check }: { check: RollingCheck }) {
-  const { hosts, version, obstacles, warnings } = check
-  return (
-    <>
-      {obstacles.length > 0 && (
-        <Notice tone="bad" title="Not possible at the moment">
-          <Sentences lines={obstacles} />
-        </Notice>
-      )}
-      {warnings.length > 0 && (
-        <Notice tone="warn">
-          <Sentences lines={warnings} />
-        </Notice>
-      )}
-      <p className="text-pretty text-ink-2">
-        {version === null ? 'Restart in this order: ' : `Update to version ${version} in this order: `}
-        {hosts.map(host => (host.version === version ? `${host.name} (already up to date)` : host.name)).join(', ')}.
-      </p>
-    </>
-  )
+/** What an evacuation would do to the running VMs of the hosts that restart. */
+function useVms(cluster: Cluster, check: RollingCheck | undefined) {
+  const hostIds = (check?.hosts ?? [])
+    .filter(
+      ({ id, version }) =>
+        version !== check?.version && cluster.members.some(each => each.id === id && each.status === 'online'),
+    )
+    .map(({ id }) => id)
+  return useQuery({
+    ...FRESH,
+    enabled: check !== undefined,
+    queryKey: ['plan', 'rolling', hostIds],
+    queryFn: async ({ signal }) => {
+      const previews = await askEach(hostIds, id => api('GET', '/hosts/{id}/maintenance', { params: { id }, signal }))
+      // The VMs of a host in maintenance mode are off already.
+      return previews.flatMap(({ phase, vms }) => (phase === 'on' ? [] : vms))
+    },
+  })
 }
 
 /** Updates or restarts all hosts, after a check and the choice of what happens to their VMs. */
@@ -64,66 +56,58 @@ export function RollingDialog({ cluster, update, onClose }: Props) {
     run: () => api('DELETE', '/hosts/{id}/update/bundle', { params: { id: cluster.hostId } }),
     refresh: [['hosts'], ['members']],
   })
-  const isReady = check.data?.obstacles.length === 0
+  const running = useVms(cluster, check.data)
+  const plan = hasFile && check.data && running.data ? rollingPlan(check.data, running.data, vms === 'move') : undefined
+  const shutdowns =
+    plan === undefined ? 0 : vms === 'move' ? shutdownsOf(running.data ?? []) : (running.data?.length ?? 0)
+  const blocked = !hasFile ? 'Choose a file first' : check.data?.obstacles.length ? 'Remove the obstacles first' : null
   return (
-    <Modal
-      open
+    <PlanDialog
       onClose={onClose}
       title={update ? 'Update all hosts' : 'Restart all hosts'}
       description="One host at a time: each enters maintenance mode, restarts, and must be healthy before the next one begins."
-      footer={
-        <>
-          {update && hasFile && (
-            <Button disabledReason={denied} busy={discard.isPending} onClick={() => discard.mutate()}>
-              Use another file
-            </Button>
-          )}
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            variant="danger"
-            busy={start.isPending}
-            disabledReason={
-              denied ?? (isReady ? null : hasFile ? 'The check must succeed first' : 'Choose a file first')
-            }
-            onClick={() => start.mutate()}
-          >
-            {update ? 'Update' : 'Restart'}
+      check={!hasFile ? null : check.error ? check : running}
+      plan={plan}
+      action={`${update ? 'Update' : 'Restart'}${shutdowns > 0 ? `, shutting down ${plural(shutdowns, 'VM')}` : ''}`}
+      danger
+      reason={denied ?? blocked}
+      secondary={
+        update &&
+        hasFile && (
+          <Button disabledReason={denied} busy={discard.isPending} onClick={() => discard.mutate()}>
+            Use another file
           </Button>
-        </>
+        )
       }
+      submit={start}
     >
-      <div className="flex flex-col gap-4">
-        {update && own?.staged === null && (
-          <SendFile
-            path="/hosts/{id}/update/bundle"
-            hostId={cluster.hostId}
-            what="update"
-            accept=".lqxupdate"
-            denied={denied}
-            label="Choose the update"
-          />
-        )}
-        {hasFile && check.isPending && <p role="status">Checking all hosts…</p>}
-        {hasFile && check.data && <Checked check={check.data} />}
-        <FormError error={check.error ?? start.error} />
-        <RadioCards
-          label="Virtual machines"
-          value={vms}
-          onChange={setVms}
-          cards={[
-            {
-              value: 'move',
-              label: 'Migrate to other hosts',
-              description: 'VMs that cannot be migrated are shut down, and start again after the restart.',
-            },
-            {
-              value: 'shut-down',
-              label: 'Shut down',
-              description: 'They start again on the same host after its restart.',
-            },
-          ]}
+      {update && own?.staged === null && (
+        <SendFile
+          path="/hosts/{id}/update/bundle"
+          hostId={cluster.hostId}
+          what="update"
+          accept=".lqxupdate"
+          denied={denied}
+          label="Choose the update"
         />
-      </div>
-    </Modal>
+      )}
+      <RadioCards
+        label="Virtual machines"
+        value={vms}
+        onChange={setVms}
+        cards={[
+          {
+            value: 'move',
+            label: 'Migrate to other hosts',
+            description: 'VMs that cannot be migrated are shut down, and start again after the restart.',
+          },
+          {
+            value: 'shut-down',
+            label: 'Shut down',
+            description: 'They start again on the same host after its restart.',
+          },
+        ]}
+      />
+    </PlanDialog>
   )
 }

@@ -1,11 +1,11 @@
 import { useState } from 'react'
 import type { Host, HostMaintenancePreview } from '../../api/types.ts'
+import { Names } from '../../plan/PlanView.tsx'
 import { Button } from '../../ui/Button.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Modal } from '../../ui/Modal.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { plural } from '../../util/units.ts'
-import { Names } from './MaintenancePreview.tsx'
 
 export type Evacuated = NonNullable<HostMaintenancePreview['evacuated']>
 
@@ -41,9 +41,9 @@ export function ExitMaintenanceDialog({ host, evacuated, onClose, onExit }: Prop
           checked={wantsReturn}
           onChange={setReturn}
           label="Migrate evacuated VMs back"
-          hint={`${plural(returning.length, 'VM')}. Running VMs are live-migrated; none is shut down.`}
+          hint={`${plural(returning.length, 'VM')}. Running VMs are live migrated; none is shut down.`}
         />
-        {wantsReturn && <Names names={returning.map(({ name }) => name)} />}
+        {wantsReturn && <Names items={returning} />}
         {wantsReturn && staying.length > 0 && (
           <Notice tone="info">
             <ul aria-label="VMs that do not return" className="flex flex-col gap-1">

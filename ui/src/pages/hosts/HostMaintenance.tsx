@@ -1,18 +1,15 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { Wrench } from 'lucide-react'
 import { useState } from 'react'
-import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { hostMaintenance } from '../../api/placement-queries.ts'
-import { queries } from '../../api/queries.ts'
 import type { Host } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { type Evacuated, ExitMaintenanceDialog } from './ExitMaintenanceDialog.tsx'
-import { type EnterOptions, MaintenanceDialog } from './MaintenanceDialog.tsx'
-import { ShutDownVms } from './MaintenancePreview.tsx'
+import { MaintenanceDialog } from './MaintenanceDialog.tsx'
 
 /** Enters and exits maintenance mode. */
 export function HostMaintenance({ host }: { host: Host }) {
@@ -20,11 +17,6 @@ export function HostMaintenance({ host }: { host: Host }) {
   const denied = useDenied('hosts:power')
   const isOn = maintenance === 'on'
   const params = { id: host.id }
-  const enter = useAction({
-    title: `Enter maintenance mode on ${host.name}`,
-    run: (query: EnterOptions) => api('POST', '/hosts/{id}/actions/enter-maintenance', { params, query }),
-    refresh: [['hosts'], ['tasks']],
-  })
   const exit = useAction({
     title: `Exit maintenance mode on ${host.name}`,
     run: (returnVms: boolean) =>
@@ -40,7 +32,6 @@ export function HostMaintenance({ host }: { host: Host }) {
     onSuccess: vms => (vms?.some(({ reason }) => reason === null) ? setEvacuated(vms) : exit.mutate(false)),
   })
   const [isAsking, setAsking] = useState(false)
-  const members = useQuery(queries.cluster()).data?.members ?? []
   const reason = status === 'online' ? null : 'The host is not online.'
   const busy =
     maintenance === 'entering'
@@ -51,22 +42,12 @@ export function HostMaintenance({ host }: { host: Host }) {
       <Button
         icon={<Wrench />}
         disabledReason={denied ?? reason ?? busy}
-        busy={enter.isPending || beginExit.isPending || exit.isPending}
+        busy={beginExit.isPending || exit.isPending}
         onClick={() => (isOn ? beginExit.mutate() : setAsking(true))}
       >
         {isOn ? 'Exit maintenance mode' : 'Maintenance'}
       </Button>
-      {isAsking && (
-        <MaintenanceDialog
-          host={host}
-          hasOthers={runsVms(host.state) && members.filter(runsVms).length > 1}
-          onClose={() => setAsking(false)}
-          onEnter={options => {
-            setAsking(false)
-            enter.mutate(options)
-          }}
-        />
-      )}
+      {isAsking && <MaintenanceDialog host={host} onClose={() => setAsking(false)} />}
       {isOn && evacuated !== undefined && (
         <ExitMaintenanceDialog
           host={host}
@@ -80,6 +61,12 @@ export function HostMaintenance({ host }: { host: Host }) {
       )}
     </>
   )
+}
+
+/** The VMs that were shut down for maintenance. */
+function ShutDownVms({ hostId }: { hostId: string }) {
+  const names = useQuery(hostMaintenance(hostId)).data?.vms.map(({ name }) => name) ?? []
+  return names.length === 0 ? null : <> Shut down for maintenance: {names.join(', ')}.</>
 }
 
 export function MaintenanceNotice({ host }: { host: Host }) {

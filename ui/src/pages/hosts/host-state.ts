@@ -20,15 +20,13 @@ export function hostBadge({ status, maintenance }: Pick<Host['state'], 'status' 
 }
 
 /** Confirmations for power actions. */
-export const HOST_QUESTIONS: Record<HostAction, { title: string; action: string; after: string }> = {
+export const HOST_QUESTIONS: Record<HostAction, { title: string; after: string }> = {
   reboot: {
     title: 'Reboot',
-    action: 'Reboot',
     after: 'It will be back in a few minutes; this page reconnects automatically.',
   },
   'power-off': {
     title: 'Power off',
-    action: 'Power off',
     after: 'Power it on again at the machine or through its BMC.',
   },
 }

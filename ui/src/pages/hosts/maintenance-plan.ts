@@ -1,43 +1,69 @@
-import type { HostMaintenancePreview } from '../../api/types.ts'
-import { plural } from '../../util/units.ts'
+import type { HostMaintenancePreview, Vm } from '../../api/types.ts'
+import { type Finding, type Plan, type PlanItem, plainObstacle, vmStep } from '../../plan/plan.ts'
+import { formatBytes, plural } from '../../util/units.ts'
 
-type Vm = HostMaintenancePreview['vms'][number]
+export type PreviewedVm = HostMaintenancePreview['vms'][number]
 
-/** VMs that are shut down for the same reason. */
-export type Group = { restarts: boolean; reason: string; names: string[] }
-
-/** What entering maintenance mode does to the running VMs. */
-export type MaintenancePlan = {
-  migrated: number
-  /** Includes those that then restart on another host. */
-  shutDown: number
-  /** The largest first. */
-  groups: Group[]
-  /** VMs whose disks must be copied to migrate them. */
-  local: { vms: number; bytes: number }
-  /** The pools that disks are copied to. */
-  targets: string[]
+/** What makes a VM shut down, and the ISO that delays its migration. Local disks that are copied are no obstacle. */
+function findingsOf({ name, outcome, reason, poolName, obstacles = [] }: PreviewedVm, copyDisks: boolean): Finding[] {
+  const isos = obstacles.filter(({ code }) => code === 'local_iso')
+  const causes = obstacles.filter(
+    ({ code, effect }) => code !== 'local_iso' && (effect !== 'copy' || (!copyDisks && poolName === null)),
+  )
+  const isExplained = causes.some(({ effect }) => outcome === 'restarts' || effect !== 'shutdown')
+  const all = outcome === 'moves' ? isos : [...causes, ...(isExplained ? [] : [plainObstacle(reason ?? '')]), ...isos]
+  // Without its migration, the VM is shut down, whatever else the obstacle allows.
+  return all.map(each => ({ name, obstacle: causes.includes(each) ? { ...each, effect: 'shutdown' } : each }))
 }
 
-export function planOf(vms: readonly Vm[]): MaintenancePlan {
-  const shutDown = vms.filter(({ outcome }) => outcome !== 'moves')
-  const groups = [...Map.groupBy(shutDown, ({ outcome, reason }) => `${outcome} ${reason}`).values()].map(alike => ({
-    restarts: alike[0]?.outcome === 'restarts',
-    reason: alike[0]?.reason ?? '',
-    names: alike.map(({ name }) => name).sort((a, b) => a.localeCompare(b, 'en', { numeric: true })),
-  }))
-  const sizes = vms.flatMap(({ localDiskBytes }) => localDiskBytes ?? [])
+/** What an evacuation does to running VMs. `until` completes "They stay off until". */
+export function evacuationPlan(vms: readonly PreviewedVm[], until: string, copyDisks = false): Plan {
+  const those = (wanted: PreviewedVm['outcome']) =>
+    vms
+      .filter(({ outcome }) => outcome === wanted)
+      .map(({ id, name, hostName }) => ({ id, name, detail: hostName === null ? undefined : `to ${hostName}` }))
+  const copied = vms.filter(({ poolName }) => poolName !== null)
   return {
-    migrated: vms.length - shutDown.length,
-    shutDown: shutDown.length,
-    groups: groups.sort((a, b) => b.names.length - a.names.length),
-    local: { vms: sizes.length, bytes: sizes.reduce((sum, bytes) => sum + bytes, 0) },
-    targets: [
-      ...new Set(vms.flatMap(({ poolName, hostName }) => (poolName ? `${poolName} on ${hostName}` : []))),
-    ].sort(),
+    steps: [
+      vmStep('migrate', 'is live migrated', 'are live migrated', those('moves')),
+      vmStep('restart', 'is shut down, migrated and started', 'are shut down, migrated and started', those('restarts')),
+      vmStep('stop', `is shut down until ${until}`, `are shut down until ${until}`, those('stays')),
+      {
+        kind: 'copy',
+        title: `Local disks with ${formatBytes(localBytesOf(copied))} in use are copied`,
+        items: copied.map(({ id, name, poolName }) => ({ id: `disks of ${id}`, name, detail: `to ${poolName}` })),
+      },
+    ],
+    findings: vms.flatMap(vm => findingsOf(vm, copyDisks)),
+    empty: 'No virtual machines are running.',
   }
 }
 
-/** The label of the button names the number of VMs that will be shut down. */
-export const enterLabel = (shutDown: number): string =>
-  shutDown === 0 ? 'Enter maintenance mode' : `Shut down ${plural(shutDown, 'VM')} and enter maintenance mode`
+export const localBytesOf = (vms: readonly PreviewedVm[]): number =>
+  vms.reduce((sum, { localDiskBytes }) => sum + (localDiskBytes ?? 0), 0)
+
+export const shutdownsOf = (vms: readonly PreviewedVm[]): number =>
+  vms.filter(({ outcome }) => outcome !== 'moves').length
+
+export const isUp = ({ state }: Pick<Vm, 'state'>): boolean => !['off', 'crashed'].includes(state.power)
+
+/** The same as a preview, for VMs that are shut down without an attempt to migrate them. */
+export const shutDownAll = (vms: readonly Pick<Vm, 'id' | 'name'>[], until: string): Plan => ({
+  steps: [vmStep('stop', `is shut down until ${until}`, `are shut down until ${until}`, vms)],
+  findings: [],
+  empty: 'No virtual machines are running.',
+})
+
+/** How far a VM has come while the host `hostId` is cleared. */
+export function progressOf(vm: Pick<Vm, 'state'> | undefined, hostId: string): Pick<PlanItem, 'taskId' | 'status'> {
+  if (vm === undefined) return { status: { tone: 'neutral', label: 'Unknown' } }
+  const { taskId, hostName, power } = vm.state
+  if (vm.state.hostId !== hostId) return { status: { tone: 'ok', label: `On ${hostName}` } }
+  if (taskId !== null) return { taskId }
+  if (!isUp(vm)) return { status: { tone: 'neutral', label: 'Off' } }
+  return { status: { tone: 'info', label: power === 'shutting-down' ? 'Shutting down' : 'Still on' } }
+}
+
+/** The label of a button names the number of VMs that it shuts down: "Shut down 2 VMs and reboot". */
+export const withShutdowns = (count: number, action: string): string =>
+  count === 0 ? action : `Shut down ${plural(count, 'VM')} and ${action.toLowerCase()}`

@@ -1,6 +1,8 @@
 import { useSession } from '../../../api/can.ts'
+import { loadText } from '../../../components/HostLoad.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Select } from '../../../ui/Select.tsx'
+import { byName } from '../../../util/sort.ts'
 import type { VmCreateForm } from './useVmCreate.ts'
 
 /** Where the VM runs: a host, or the cluster's placement. */
@@ -16,12 +18,16 @@ export function HostField({ form }: { form: VmCreateForm }) {
   const thisHost = { value: 'spread', label: here ? `${here} (this host)` : 'This host' }
   const named = hosts
     .filter(({ name }) => isCluster || name !== here)
-    .toSorted((a, b) => a.name.localeCompare(b.name))
-    .map(({ id, name, state }) => ({
-      value: id,
-      label: state.maintenance === 'off' ? name : `${name} (maintenance)`,
-      disabled: state.status !== 'online' || state.maintenance !== 'off',
-    }))
+    .toSorted(byName)
+    .map(each => {
+      const { status, maintenance } = each.state
+      const unavailable = status !== 'online' ? 'offline' : maintenance === 'off' ? undefined : 'maintenance'
+      return {
+        value: each.id,
+        label: `${each.name} (${unavailable ?? loadText(each)})`,
+        disabled: unavailable !== undefined,
+      }
+    })
   const choose = (value: string) => {
     const isHost = value !== 'spread' && value !== 'pack'
     // The disk moves to a pool of the new host.

@@ -5,6 +5,7 @@ import { Card } from '../../../ui/Card.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { formatMiB, plural } from '../../../util/units.ts'
 import { type BootSource, memoryMiB, wholeNumber } from './draft.ts'
+import { PlacementPlan } from './PlacementPlan.tsx'
 import type { VmCreateForm } from './useVmCreate.ts'
 
 function startOf(source: BootSource, image: string | undefined): string {
@@ -56,6 +57,7 @@ export function Summary({ form, onCreateOnly }: { form: VmCreateForm; onCreateOn
           ))}
         </dl>
       </Card>
+      {form.isCluster && (form.hosts?.length ?? 0) > 1 && <PlacementPlan form={form} />}
       {platformNotes.map(note => (
         <Notice key={note} tone="info">
           {note}

@@ -1,22 +1,21 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { migrationSettings } from '../../../api/placement-queries.ts'
+import { queries } from '../../../api/queries.ts'
 import type { Vm } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
-import { Button } from '../../../ui/Button.tsx'
+import { HostLoad } from '../../../components/HostLoad.tsx'
+import { PlanDialog } from '../../../plan/PlanDialog.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { Select } from '../../../ui/Select.tsx'
-import { Spinner } from '../../../ui/Spinner.tsx'
+import { byName } from '../../../util/sort.ts'
 import { formatBytes, plural } from '../../../util/units.ts'
 import { UnencryptedNotice, volumeIdsOf } from '../../pools/UnencryptedNotice.tsx'
-import { BlockedVms } from './BlockedVms.tsx'
 import { BANDWIDTH_ERROR, parseBandwidth } from './bandwidth.ts'
+import { migrateLabel, migrationPlan } from './migration-plan.ts'
 import { type Candidate, type Choice, hostsFor, type MovePlan, planMove } from './move-plan.ts'
-import { RunningVms } from './RunningVms.tsx'
 import { useCandidates, useMove } from './useMove.ts'
 
 const AUTOMATIC = 'automatic'
@@ -30,6 +29,11 @@ function HostChoice({
   choice: Choice
   onChange: (hostId: string | null) => void
 }) {
+  const hosts = useQuery(queries.hosts()).data ?? []
+  const loadOf = (hostId: string) => {
+    const host = hosts.find(({ id, state }) => id === hostId && state.status === 'online')
+    return host && <HostLoad host={host} />
+  }
   const automatic = planMove(candidates, { hostId: null, poolId: null })
   const [only] = candidates
   const best = only?.options.hosts.find(({ id }) => id === only.options.bestHostId)?.name
@@ -51,6 +55,7 @@ function HostChoice({
         ...hostsFor(candidates).map(({ id, name, problem }) => ({
           value: id,
           label: name,
+          aside: loadOf(id),
           ...(problem !== null && { disabledReason: problem }),
         })),
       ]}
@@ -60,18 +65,11 @@ function HostChoice({
   )
 }
 
-/** What happens to the disks. */
-function Disks({ plan, onChange }: { plan: MovePlan; onChange: (poolId: string) => void }) {
-  if (plan.able.length === 0) return null
-  if (plan.copiedDisks === 0)
-    return <p className="text-ink-2">Nothing is copied: the disks stay in their shared pools.</p>
+function Pool({ plan, onChange }: { plan: MovePlan; onChange: (poolId: string) => void }) {
   return (
-    <Field
-      label="Pool for the disks"
-      hint={`${plural(plan.copiedDisks, 'disk')} with ${formatBytes(plan.copiedBytes)} in use will be copied to it, then deleted from the source host.`}
-    >
+    <Field label="Pool for the disks" hint="They are then deleted from the source host.">
       <Select
-        options={plan.pools.map(({ id, name, availableBytes }) => ({
+        options={plan.pools.toSorted(byName).map(({ id, name, availableBytes }) => ({
           value: id,
           label: `${name} (${formatBytes(availableBytes)} free)`,
         }))}
@@ -87,7 +85,7 @@ function Bandwidth({ text, onChange }: { text: string; onChange: (text: string) 
   return (
     <Field
       label="Bandwidth limit"
-      hint="For each VM. Leave it empty to use the cluster's setting, or enter 0 for no limit."
+      hint="For each VM. Enter 0 for no limit."
       error={parseBandwidth(text) === null ? BANDWIDTH_ERROR : undefined}
     >
       <Input
@@ -101,27 +99,28 @@ function Bandwidth({ text, onChange }: { text: string; onChange: (text: string) 
   )
 }
 
-/** Migrates VMs to another host of the cluster. */
-export function MoveToHost({
-  vms,
-  onClose,
-  onMoved,
-}: {
+type Props = {
   vms: readonly Vm[]
+  /** The target that is selected at first. */
+  hostId?: string | undefined
   onClose: () => void
-  onMoved?: () => void
-}) {
-  const { data: candidates, error } = useCandidates(vms)
-  const [choice, setChoice] = useState<Choice>({ hostId: null, poolId: null })
+  /** Called when the dialog closes after it has started migrations. */
+  onMoved?: (() => void) | undefined
+}
+
+/** Migrates VMs to another host of the cluster. */
+export function MoveToHost({ hostId, onClose, onMoved, ...props }: Props) {
+  // Callers pass the VMs that can be migrated, which they no longer are once this has started.
+  const [vms] = useState(props.vms)
+  const [choice, setChoice] = useState<Choice>({ hostId: hostId ?? null, poolId: null })
   const [start, setStart] = useState(false)
   const [bandwidthText, setBandwidth] = useState('')
-  const formId = useId()
-  const move = useMove(() => {
-    onClose()
-    onMoved?.()
-  })
-  const plan = planMove(candidates ?? [], choice)
-  const what = vms.length === 1 ? (vms[0]?.name ?? '') : plural(vms.length, 'VM')
+  const move = useMove()
+  const check = useCandidates(vms, !move.isPending && !move.isSuccess)
+  const images = useQuery(queries.images()).data ?? []
+  const candidates = check.data ?? []
+  const plan = planMove(candidates, choice)
+  const shown = migrationPlan(plan, choice.hostId, images)
   const noPool =
     plan.copiedDisks > 0 && plan.poolId === null
       ? 'They have no target pool in common: migrate them one at a time'
@@ -129,52 +128,37 @@ export function MoveToHost({
   const hasTraffic = plan.live.length > 0 || plan.copiedDisks > 0
   const bandwidth = hasTraffic ? parseBandwidth(bandwidthText) : undefined
   const invalid = noPool ?? (bandwidth === null ? 'Correct the bandwidth limit' : null)
-  const reason = candidates === undefined ? 'Loading' : plan.able.length === 0 ? 'Not possible now' : invalid
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) move.mutate({ plan, hostId: choice.hostId, start, bandwidth: bandwidth ?? undefined })
-  }
   return (
-    <Modal
-      open
-      onClose={onClose}
-      title={`Migrate ${what}`}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={move.isPending} disabledReason={reason}>
-            {plan.shutDown.length > 0 ? 'Shut down and migrate' : 'Migrate'}
-          </Button>
-        </>
+    <PlanDialog
+      title={`Migrate ${vms.length === 1 ? vms[0]?.name : plural(vms.length, 'VM')}`}
+      check={check}
+      plan={check.data && shown}
+      action={migrateLabel(plan)}
+      danger={plan.shutDown.length > 0}
+      reason={plan.able.length === 0 ? 'Remove the obstacles first' : invalid}
+      submit={move}
+      onSubmit={() =>
+        move.mutate({ plan, steps: shown.steps, hostId: choice.hostId, start, bandwidth: bandwidth ?? undefined })
       }
+      started={move.data}
+      onClose={() => {
+        onClose()
+        if (move.isSuccess) onMoved?.()
+      }}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        {candidates === undefined && !error && (
-          <p className="flex items-center gap-2 text-ink-2">
-            <Spinner /> Checking which hosts can run {vms.length === 1 ? 'it' : 'them'}
-          </p>
-        )}
-        {candidates !== undefined && (
-          <>
-            <BlockedVms candidates={candidates} stays={plan.stays} />
-            {candidates.some(({ options }) => options.problem === null) && (
-              <HostChoice
-                candidates={candidates}
-                choice={choice}
-                onChange={hostId => setChoice({ ...choice, hostId })}
-              />
-            )}
-            <Disks plan={plan} onChange={poolId => setChoice({ ...choice, poolId })} />
-            <UnencryptedNotice volumeIds={volumeIdsOf(vms)} poolId={plan.poolId} />
-            {hasTraffic && <Bandwidth text={bandwidthText} onChange={setBandwidth} />}
-            <RunningVms plan={plan} />
-            {plan.able.length > plan.live.length + plan.shutDown.length && (
-              <Checkbox label="Start after migration" checked={start} onChange={setStart} />
-            )}
-          </>
-        )}
-        <FormError error={error ?? move.error} />
-      </form>
-    </Modal>
+      {candidates.some(({ options }) => options.problem === null) && (
+        <div className="-m-1 max-h-64 overflow-y-auto p-1">
+          <HostChoice candidates={candidates} choice={choice} onChange={hostId => setChoice({ ...choice, hostId })} />
+        </div>
+      )}
+      <div className="grid gap-4 empty:hidden sm:auto-cols-fr sm:grid-flow-col">
+        {plan.copiedDisks > 0 && <Pool plan={plan} onChange={poolId => setChoice({ ...choice, poolId })} />}
+        {hasTraffic && <Bandwidth text={bandwidthText} onChange={setBandwidth} />}
+      </div>
+      <UnencryptedNotice volumeIds={volumeIdsOf(vms)} poolId={plan.poolId} />
+      {plan.able.length > plan.live.length + plan.shutDown.length && (
+        <Checkbox label="Start after migration" checked={start} onChange={setStart} />
+      )}
+    </PlanDialog>
   )
 }

@@ -1,5 +1,6 @@
 import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
 import type { Vm, VmMoveOptions } from '../../../api/types.ts'
+import { byName } from '../../../util/sort.ts'
 
 /** A VM to migrate, with the options that its host reports. */
 export type Candidate = { vm: Pick<Vm, 'id' | 'name' | 'state'>; options: VmMoveOptions }
@@ -12,8 +13,8 @@ export type MovePlan = {
   /** Running VMs that are live-migrated. */
   live: Candidate[]
   /** Running VMs that must be shut down to migrate, with the reason. */
-  shutDown: { name: string; reason: string }[]
-  stays: { name: string; reason: string }[]
+  shutDown: { candidate: Candidate; reason: string }[]
+  stays: { candidate: Candidate; reason: string }[]
   /** Pools that can take all disks that must be copied. */
   pools: VmMoveOptions['pools']
   poolId: string | null
@@ -25,6 +26,9 @@ export type MovePlan = {
 export const whyNotMove = (vm: Pick<Vm, 'state'>): string | undefined =>
   vm.state.power === 'running' ? whyNot('shutdown', vm) : whyNot('migrate', vm)
 
+export const targetOf = ({ options }: Pick<Candidate, 'options'>, hostId: string | null) =>
+  options.hosts.find(({ id }) => id === (hostId ?? options.bestHostId))
+
 /** Why a VM cannot be migrated to the target. */
 function whyItStays({ vm, options }: Candidate, hostId: string | null): string | null {
   if (options.problem !== null) return options.problem
@@ -33,14 +37,14 @@ function whyItStays({ vm, options }: Candidate, hostId: string | null): string |
   if (vm.state.hostId === hostId) return 'It is already on this host.'
   if (hostId === null && options.bestHostId === null)
     return options.hosts.flatMap(({ problem }) => problem ?? []).join(' ') || 'There is no other host.'
-  const host = options.hosts.find(({ id }) => id === (hostId ?? options.bestHostId))
+  const host = targetOf({ options }, hostId)
   return host === undefined ? 'The host no longer exists.' : host.problem
 }
 
 /** Why a running VM must be shut down to migrate; null when it can be live-migrated, or is off. */
 function whyShutDown({ vm, options }: Candidate, hostId: string | null): string | null {
   if (vm.state.power !== 'running') return null
-  const host = options.hosts.find(({ id }) => id === (hostId ?? options.bestHostId))
+  const host = targetOf({ options }, hostId)
   const reasons = [options.liveProblem, host?.liveProblem]
   // Hosts with an earlier version do not know these fields.
   return reasons.includes(undefined) ? 'Its host runs an older version.' : (reasons.find(reason => reason) ?? null)
@@ -51,8 +55,7 @@ export function planMove(candidates: readonly Candidate[], { hostId, poolId }: C
   const able = judged.filter(({ reason }) => reason === null).map(({ each }) => each)
   const running = able.filter(({ vm }) => vm.state.power === 'running')
   const copying = able.filter(({ options }) => options.copies.length > 0)
-  const reaches = ({ options }: Candidate, id: string) =>
-    options.hosts.find(host => host.id === (hostId ?? options.bestHostId))?.poolIds.includes(id) === true
+  const reaches = (each: Candidate, id: string) => targetOf(each, hostId)?.poolIds.includes(id) === true
   const known = new Map(copying.flatMap(({ options }) => options.pools.map(pool => [pool.id, pool])))
   const pools = [...known.values()]
     .filter(({ id }) => copying.every(each => reaches(each, id)))
@@ -64,9 +67,9 @@ export function planMove(candidates: readonly Candidate[], { hostId, poolId }: C
     live: running.filter(each => whyShutDown(each, hostId) === null),
     shutDown: running.flatMap(each => {
       const reason = whyShutDown(each, hostId)
-      return reason === null ? [] : [{ name: each.vm.name, reason }]
+      return reason === null ? [] : [{ candidate: each, reason }]
     }),
-    stays: judged.flatMap(({ each, reason }) => (reason === null ? [] : [{ name: each.vm.name, reason }])),
+    stays: judged.flatMap(({ each, reason }) => (reason === null ? [] : [{ candidate: each, reason }])),
     pools,
     poolId: chosenId,
     copiedBytes: copies.reduce((sum, { usedBytes }) => sum + usedBytes, 0),
@@ -82,5 +85,5 @@ export function hostsFor(candidates: readonly Candidate[]): { id: string; name: 
       const { able, stays } = planMove(candidates, { hostId: id, poolId: null })
       return { id, name, problem: able.length > 0 ? null : (stays[0]?.reason ?? null) }
     })
-    .sort((a, b) => a.name.localeCompare(b.name))
+    .sort(byName)
 }

@@ -4,7 +4,9 @@ import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Vm } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
-import { inBulk, reportBulk } from '../bulk.ts'
+import { askEach, FRESH } from '../../../plan/check.ts'
+import type { PlanStep } from '../../../plan/plan.ts'
+import { startEach, withOutcomes } from '../../../plan/start-each.ts'
 import { vmApi } from '../vm-api.ts'
 import type { Candidate, MovePlan } from './move-plan.ts'
 
@@ -14,59 +16,49 @@ export function useHasOtherHosts(): boolean {
   return (cluster.data?.members.filter(runsVms).length ?? 0) > 1
 }
 
-/** The migration options of these VMs, read from their hosts a few at a time. */
-export function useCandidates(vms: readonly Vm[]) {
+/** These VMs as they are now, with their migration options. */
+export function useCandidates(vms: readonly Pick<Vm, 'id'>[], enabled: boolean) {
   return useQuery({
-    queryKey: ['vms', 'move-options', vms.map(vm => vm.id)],
-    queryFn: async ({ signal }) => {
-      const found = new Map<string, Candidate>()
-      const { failed } = await inBulk(vms, async vm => {
-        const options = await api('GET', '/vms/{id}/move-options', { params: { id: vm.id }, signal })
-        found.set(vm.id, { vm, options })
-      })
-      const [first] = failed
-      if (first !== undefined && found.size === 0) throw new Error(first.message)
-      return vms.flatMap(vm => found.get(vm.id) ?? [])
-    },
-    staleTime: 0,
-    gcTime: 0,
+    ...FRESH,
+    enabled,
+    queryKey: ['plan', 'migration', vms.map(vm => vm.id)],
+    queryFn: ({ signal }) =>
+      askEach(vms, async ({ id }): Promise<Candidate> => {
+        const request = { params: { id }, signal }
+        const vm = await api('GET', '/vms/{id}', request)
+        return { vm, options: await api('GET', '/vms/{id}/move-options', request) }
+      }),
+    // A VM can be migrated as soon as its task has ended.
+    refetchInterval: ({ state }) => (state.data?.some(({ vm }) => vm.state.taskId !== null) ? 2000 : false),
   })
 }
 
+type Wanted = {
+  plan: MovePlan
+  steps: readonly PlanStep[]
+  hostId: string | null
+  start: boolean
+  /** In MiB/s; the cluster's limit applies without it. */
+  bandwidth: number | undefined
+}
+
 /** Queues the migrations in order: the placement of each considers those before it. */
-export function useMove(onDone: () => void) {
+export function useMove() {
   return useAction({
     title: 'Migrate',
-    run: async ({
-      plan: { able, live, poolId },
-      hostId,
-      start,
-      bandwidth,
-    }: {
-      plan: MovePlan
-      hostId: string | null
-      start: boolean
-      /** In MiB/s; the cluster's limit applies without it. */
-      bandwidth: number | undefined
-    }) => {
-      const move = async (candidate: Candidate) => {
-        const { vm, options } = candidate
-        const isLive = live.includes(candidate)
-        return await vmApi.migrate(vm.id, {
+    run: async ({ plan: { able, live, poolId }, steps, hostId, start, bandwidth }: Wanted) => {
+      const moves = able.map(candidate => ({ ...candidate, id: candidate.vm.id, isLive: live.includes(candidate) }))
+      const outcomes = await startEach(moves, ({ vm, options, isLive }) =>
+        vmApi.migrate(vm.id, {
           ...(hostId !== null && { hostId }),
           ...(options.copies.length > 0 && poolId !== null && { poolId }),
           ...(bandwidth !== undefined && { bandwidthMiBPerSecond: bandwidth }),
           ...(isLive ? { live: true } : { start, shutDown: vm.state.power === 'running' }),
-        })
-      }
-      const [only] = able
-      // With a single VM, the dialog stays open and shows why it was refused.
-      if (only !== undefined && able.length === 1) return await move(only)
-      const moves = able.map(candidate => ({ candidate, name: candidate.vm.name }))
-      reportBulk(await inBulk(moves, ({ candidate }) => move(candidate), 1), 'Moving')
+        }),
+      )
+      return { steps: withOutcomes(steps, id => outcomes.get(id)) }
     },
     refresh: [['vms'], ['tasks']],
-    onSuccess: onDone,
     quiet: true,
   })
 }

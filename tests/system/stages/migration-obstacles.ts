@@ -1,0 +1,50 @@
+import { expect, it } from 'vitest'
+import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
+import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import { openBrowser, Visitor } from '../../lib/browser.ts'
+import { GUESTS } from '../../lib/paths.ts'
+import { taskDone } from '../../lib/tasks.ts'
+import { uploadImage } from '../../lib/upload.ts'
+import { HOST_NAME, PASSWORD, StageContext } from '../context.ts'
+import { BRAVO, BUSY_MS, type ThreeHosts } from '../three-hosts.ts'
+
+/** A user removes the obstacles of a migration in its dialog. Leaves only an image. */
+export function migrationObstaclesStage(hosts: ThreeHosts): void {
+  it('migrates a VM after the remedies of its preview have deleted a snapshot and ejected an ISO', async () => {
+    const context = new StageContext()
+    context.machine = hosts.first
+    context.api = hosts.api
+    context.taskMs = BUSY_MS
+    const { id: hostId } = await hosts.named<Host>('hosts', HOST_NAME)
+    const { id: cdromImageId } = await uploadImage(hosts.api, { name: 'rescue', kind: 'iso', path: GUESTS.iso })
+    const disks = [{ sizeGiB: 1, imageId: null, bus: 'virtio' as const }]
+    const vm = await context.createVm({ name: 'tied', hostId, memoryMiB: 128, cdromImageId, disks, start: true })
+    const path = `/api/v1/vms/${vm.id}`
+    await taskDone(hosts.api, await hosts.api.post(`${path}/snapshots`, { name: 'warm', memory: true }), BUSY_MS)
+    await expect(hosts.api.post(`${path}/actions/migrate`, { live: true })).rejects.toThrow('contains the memory')
+    const { startedAt } = (await hosts.api.get<Vm>(path)).state
+
+    await using browser = await openBrowser()
+    const visitor = await Visitor.open(browser, hosts.first.url)
+    const { page } = visitor
+    const click = (name: string) => page.getByRole('button', { name, exact: true }).click({ timeout: BUSY_MS })
+    await visitor.login(PASSWORD)
+    await page.goto('/vms')
+    await click('Actions for tied')
+    await page.getByRole('menuitem', { name: /^Migrate/ }).click()
+    await page.getByText('tied (warm)').waitFor()
+    await click('Delete snapshot…')
+    await page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click()
+    await click('Eject ISO')
+    await page.getByRole('list', { name: 'Obstacles' }).waitFor({ state: 'detached' })
+    await page.getByRole('dialog').getByRole('button', { name: 'Migrate', exact: true }).click()
+    await click('Done')
+
+    const bravo = hosts.machineOf(BRAVO)
+    expect((await bravo.sh(`virsh -q domstate ${vm.id}`)).output.trim()).toBe('running')
+    expect((await bravo.sh(`virsh -q domblklist ${vm.id} --details`)).output).toMatch(/cdrom\s+\w+\s+-/)
+    expect((await hosts.api.get<Vm>(path)).state).toMatchObject({ hostName: BRAVO.name, startedAt })
+    await context.act(vm.id, 'stop')
+    await taskDone(hosts.api, await hosts.api.change('DELETE', `${path}?deleteVolumes=true`), BUSY_MS)
+  })
+}

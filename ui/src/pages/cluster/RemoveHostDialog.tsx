@@ -1,0 +1,94 @@
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
+import { api } from '../../api/client.ts'
+import { queries } from '../../api/queries.ts'
+import type { Cluster, ClusterMember } from '../../api/types.ts'
+import { useAction } from '../../components/useAction.ts'
+import { FRESH, ifSupported } from '../../plan/check.ts'
+import { PlanDialog } from '../../plan/PlanDialog.tsx'
+import { type Plan, vmStep } from '../../plan/plan.ts'
+import { Button } from '../../ui/Button.tsx'
+import { plural } from '../../util/units.ts'
+import { useCurrentVms } from '../hosts/useClearing.ts'
+import { MoveToHost } from '../vms/move/MoveToHost.tsx'
+import { RecoverVmsDialog } from './RecoverVmsDialog.tsx'
+
+const LOST =
+  'The host is not responding. Remove it only if it is permanently lost, and recover its virtual machines on shared storage first. If it comes back, you must add it again.'
+
+type Props = { cluster: Cluster; member: ClusterMember; onClose: () => void }
+
+/** Removes a host: one that responds leaves with its VMs; one that does not is declared lost. */
+export function RemoveHostDialog({ cluster, member, onClose }: Props) {
+  const { id, name } = member
+  const isLost = member.status === 'unreachable'
+  const [rescues, setRescues] = useState(false)
+  const all = useCurrentVms()
+  const vms = all.data?.filter(({ state }) => state.hostId === id) ?? []
+  const preview = useQuery({
+    ...FRESH,
+    queryKey: ['plan', 'removal', id, isLost],
+    queryFn: async ({ signal }) => {
+      if (isLost) return []
+      const request = api('GET', '/cluster/members/{id}/removal-preview', { params: { id }, signal })
+      return (await ifSupported(request))?.obstacles ?? []
+    },
+  })
+  const isProtecting = useQuery(queries.vms()).data?.some(vm => vm.state.highAvailability?.protected) === true
+  const others = cluster.members.filter(each => each.id !== id)
+  const plan: Plan = {
+    steps: [
+      isLost
+        ? vmStep('remove', 'disappears from the cluster', 'disappear from the cluster', vms)
+        : vmStep(
+            'remove',
+            'leaves with the host, without interruption',
+            'leave with the host, without interruption',
+            vms,
+          ),
+    ],
+    findings: preview.data?.map(obstacle => ({ obstacle })) ?? [],
+    warnings:
+      others.length === 2
+        ? [
+            `Two hosts remain, of which only one votes. If that one fails, the cluster becomes read-only${isProtecting ? ', and there is no failover' : ''}.`,
+          ]
+        : [],
+    empty: runsVms(member) ? 'It has no virtual machines.' : 'The cluster loses its witness.',
+  }
+  const remove = useAction({
+    title: `Remove ${name}`,
+    run: () =>
+      isLost
+        ? api('POST', '/cluster/members/{id}/actions/declare-gone', { params: { id }, body: { confirmName: name } })
+        : api('DELETE', '/cluster/members/{id}', { params: { id } }),
+    refresh: [['members'], ['hosts'], ['vms'], ['volumes'], ['images'], ['tasks']],
+    onSuccess: onClose,
+    quiet: true,
+  })
+  const back = () => setRescues(false)
+  if (rescues && isLost) return <RecoverVmsDialog cluster={cluster} member={member} onClose={back} />
+  if (rescues) return <MoveToHost vms={vms} onClose={back} />
+  return (
+    <PlanDialog
+      role="alertdialog"
+      onClose={onClose}
+      title={isLost ? `Force removal of ${name}?` : `Remove ${name} from the cluster?`}
+      description={isLost ? LOST : 'The host leaves the cluster and becomes a standalone host.'}
+      check={all.error ? all : preview}
+      plan={all.data && preview.data && plan}
+      typeName={name}
+      action={vms.length === 0 ? 'Remove' : `Remove with ${plural(vms.length, 'VM')}`}
+      danger
+      reason={plan.findings.length > 0 ? 'Remove the obstacles first' : null}
+      secondary={
+        vms.length > 0 &&
+        others.some(runsVms) && (
+          <Button onClick={() => setRescues(true)}>{isLost ? 'Recover' : 'Migrate'} VMs first…</Button>
+        )
+      }
+      submit={remove}
+    />
+  )
+}
