@@ -15,6 +15,12 @@ type Options<In, Out> = {
   quiet?: boolean
 }
 
+/** Shows that a change failed; `title` says which. */
+export function reportFailure(title: string, error: unknown): void {
+  const { message, requestId } = toFailure(error)
+  showToast({ tone: 'bad', title: `${title}: failed`, message, requestId })
+}
+
 /** Runs a change, shows its result, and refreshes affected queries. */
 export function useAction<In = void, Out = unknown>(options: Options<In, Out>) {
   const client = useQueryClient()
@@ -27,14 +33,7 @@ export function useAction<In = void, Out = unknown>(options: Options<In, Out>) {
       onSuccess?.(result, input)
     },
     onError: (error, input) => {
-      if (quiet) return
-      const failure = toFailure(error)
-      showToast({
-        tone: 'bad',
-        title: `${typeof title === 'function' ? title(input) : title}: failed`,
-        message: failure.message,
-        requestId: failure.requestId,
-      })
+      if (!quiet) reportFailure(typeof title === 'function' ? title(input) : title, error)
     },
   })
 }

@@ -2,6 +2,7 @@ import { Dialog } from '@base-ui/react/dialog'
 import { useQueryClient } from '@tanstack/react-query'
 import { Outlet, useLocation } from '@tanstack/react-router'
 import { useEffect, useLayoutEffect, useRef } from 'react'
+import { ActionProvider } from '../actions/ActionProvider.tsx'
 import { followEvents } from '../api/events.ts'
 import type { Task } from '../api/types.ts'
 import { useStore } from '../stores/create-store.ts'
@@ -61,29 +62,36 @@ export function AppShell() {
   const main = useFocusOnNavigation()
   useEffect(() => followEvents(client, reportFailure), [client])
   return (
-    <div className="grid h-full md:grid-cols-[13.5rem_minmax(0,1fr)]">
-      <a
-        href="#main"
-        className="fixed top-2 left-2 z-80 -translate-y-16 rounded-sm bg-solid px-3 py-1.5 text-on-solid focus:translate-y-0"
-      >
-        Skip to content
-      </a>
-      <aside className="hidden min-h-0 md:block">
-        <Nav />
-      </aside>
-      <div className="flex min-h-0 min-w-0 flex-col overflow-hidden bg-panel md:my-2 md:mr-2 md:rounded-lg md:border">
-        <TopBar />
-        <ConnectionBanner />
-        <LiveBanner />
-        <ClusterBanner />
-        <ChangeBanner />
-        <main id="main" ref={main} tabIndex={-1} className="flex min-h-0 flex-1 flex-col overflow-y-auto outline-none">
-          <Outlet />
-        </main>
-        <TaskDrawer />
+    <ActionProvider>
+      <div className="grid h-full md:grid-cols-[13.5rem_minmax(0,1fr)]">
+        <a
+          href="#main"
+          className="fixed top-2 left-2 z-80 -translate-y-16 rounded-sm bg-solid px-3 py-1.5 text-on-solid focus:translate-y-0"
+        >
+          Skip to content
+        </a>
+        <aside className="hidden min-h-0 md:block">
+          <Nav />
+        </aside>
+        <div className="flex min-h-0 min-w-0 flex-col overflow-hidden bg-panel md:my-2 md:mr-2 md:rounded-lg md:border">
+          <TopBar />
+          <ConnectionBanner />
+          <LiveBanner />
+          <ClusterBanner />
+          <ChangeBanner />
+          <main
+            id="main"
+            ref={main}
+            tabIndex={-1}
+            className="flex min-h-0 flex-1 flex-col overflow-y-auto outline-none"
+          >
+            <Outlet />
+          </main>
+          <TaskDrawer />
+        </div>
+        <PhoneNav />
+        <CommandPalette />
       </div>
-      <PhoneNav />
-      <CommandPalette />
-    </div>
+    </ActionProvider>
   )
 }

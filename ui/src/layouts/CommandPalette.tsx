@@ -2,10 +2,11 @@ import { Dialog } from '@base-ui/react/dialog'
 import { useQuery } from '@tanstack/react-query'
 import { Command } from 'cmdk'
 import { type Ref, useEffect, useMemo, useRef, useState } from 'react'
+import { useActions } from '../actions/useActions.ts'
+import { pageCommandStore } from '../actions/usePageActions.ts'
 import { queries } from '../api/queries.ts'
 import { searchQueries } from '../api/search-queries.ts'
 import { useNavigateTo } from '../components/Link.tsx'
-import { commandStore } from '../stores/commands.ts'
 import { useStore } from '../stores/create-store.ts'
 import { paletteStore } from '../stores/panels.ts'
 import { setTheme } from '../stores/theme.ts'
@@ -21,8 +22,10 @@ import {
   tagItems,
   taskItem,
   vmItem,
+  withCommands,
 } from './palette-items.ts'
 import { useLogout } from './UserMenu.tsx'
+import { useCommands } from './useCommands.ts'
 
 const PER_GROUP = 6
 
@@ -47,7 +50,8 @@ function useItems(query: string): PaletteItem[] {
   const pools = useQuery(queries.pools()).data
   const networks = useQuery(queries.networks()).data
   const hosts = useQuery(queries.hosts()).data
-  const commands = useStore(commandStore)
+  const onPage = useStore(pageCommandStore)
+  const commands = useCommands(query, PER_GROUP)
   // Computed once, not for every typed letter.
   const resources = useMemo(
     () => [
@@ -64,12 +68,16 @@ function useItems(query: string): PaletteItem[] {
   )
   const further = useFurtherItems(query)
   return useMemo(() => {
-    const page = commands.map(commandItem)
+    const page = onPage.map(command => commandItem(command, 'This page'))
     if (query.trim() === '') {
-      return [...page, ...FIXED.filter(item => item.group !== 'Appearance' && item.group !== 'Account')]
+      return [
+        ...page.slice(0, PER_GROUP),
+        ...FIXED.filter(item => item.group !== 'Appearance' && item.group !== 'Account'),
+      ]
     }
-    return [...searchItems([...page, ...resources, ...FIXED], query, PER_GROUP), ...further]
-  }, [query, resources, commands, further])
+    const found = searchItems([...resources, ...FIXED], query, PER_GROUP)
+    return [...withCommands(query, found, searchItems(page, query, PER_GROUP), commands), ...further]
+  }, [query, resources, onPage, commands, further])
 }
 
 /** Unique key of an entry. */
@@ -88,11 +96,14 @@ function PaletteBody({ input }: { input: Ref<HTMLInputElement> }) {
   const groups = [...new Set(items.map(item => item.group))]
   const go = useNavigateTo()
   const logout = useLogout()
+  const { perform } = useActions()
   const run = (item: PaletteItem) => {
+    // It stays selectable, so that Enter does not run another command in its place.
+    if (item.disabled) return
     paletteStore.set(false)
     if ('href' in item.run) go(item.run.href)
     else if ('theme' in item.run) setTheme(item.run.theme)
-    else if ('command' in item.run) item.run.command()
+    else if ('command' in item.run) item.run.command.run(perform)
     else logout.mutate()
   }
   return (
@@ -108,7 +119,7 @@ function PaletteBody({ input }: { input: Ref<HTMLInputElement> }) {
         ref={input}
         value={query}
         onValueChange={setQuery}
-        placeholder="Search or jump to…"
+        placeholder="Search, or type a command: migrate web-1 to bravo"
         className="h-12 shrink-0 border-b bg-transparent px-4 text-base outline-none pointer-coarse:text-lg"
       />
       <Command.List className="max-h-[min(24rem,60dvh)] overflow-y-auto p-1.5">
@@ -129,7 +140,7 @@ function PaletteBody({ input }: { input: Ref<HTMLInputElement> }) {
                   className="flex h-8.5 items-center gap-2.5 rounded-sm px-2.5 select-none data-[selected=true]:bg-active pointer-coarse:h-11"
                 >
                   <item.icon aria-hidden strokeWidth={1.75} className="size-4 text-ink-3" />
-                  <span className="truncate">{item.label}</span>
+                  <span className={item.disabled ? 'truncate text-ink-3' : 'truncate'}>{item.label}</span>
                   {item.detail && (
                     <span className="ml-auto max-w-1/2 shrink-0 truncate text-xs text-ink-3">{item.detail}</span>
                   )}

@@ -19,7 +19,14 @@ import {
 import type { Permission } from '../../../mgmt/src/core/api/permissions.ts'
 import { paths } from '../util/paths.ts'
 
-export type NavItem = { label: string; href: string; icon: LucideIcon; permission?: Permission }
+export type NavItem = {
+  label: string
+  href: string
+  icon: LucideIcon
+  permission?: Permission
+  /** Other words that the palette finds it by. */
+  words?: string
+}
 export type NavGroup = { label: string | null; items: readonly NavItem[] }
 
 /** Main navigation, also used by the command palette. */
@@ -34,20 +41,20 @@ export const NAV: readonly NavGroup[] = [
   {
     label: 'Workloads',
     items: [
-      { label: 'Virtual machines', href: paths.vms(), icon: Boxes },
+      { label: 'Virtual machines', href: paths.vms(), icon: Boxes, words: 'vms guests inventory' },
       { label: 'Snapshots', href: paths.snapshots(), icon: Camera },
       { label: 'Backups', href: paths.backups(), icon: Archive },
-      { label: 'Images', href: paths.images(), icon: Disc3 },
-      { label: 'Volumes', href: paths.volumes(), icon: HardDrive },
-      { label: 'Networks', href: paths.networks(), icon: Network },
+      { label: 'Images', href: paths.images(), icon: Disc3, words: 'iso content library' },
+      { label: 'Volumes', href: paths.volumes(), icon: HardDrive, words: 'disks vmdk' },
+      { label: 'Networks', href: paths.networks(), icon: Network, words: 'port groups vlan sdn' },
     ],
   },
   {
     label: 'System',
     items: [
-      { label: 'Hosts', href: paths.hosts(), icon: Server },
-      { label: 'Host networks', href: paths.hostNetworks(), icon: Cable },
-      { label: 'Storage pools', href: paths.pools(), icon: Database },
+      { label: 'Hosts', href: paths.hosts(), icon: Server, words: 'esxi nodes servers' },
+      { label: 'Host networks', href: paths.hostNetworks(), icon: Cable, words: 'vmkernel vswitch uplinks bonds' },
+      { label: 'Storage pools', href: paths.pools(), icon: Database, words: 'datastores vmfs vsan nfs ceph' },
       { label: 'Tasks', href: paths.tasks(), icon: ListChecks },
       { label: 'Audit', href: paths.audit(), icon: ScrollText, permission: 'audit:read' },
       { label: 'Settings', href: paths.settings(), icon: Settings },

@@ -17,12 +17,11 @@ import {
   Sun,
   Tag,
   Upload,
-  Zap,
 } from 'lucide-react'
+import { type Command, UNNAMED } from '../actions/commands.ts'
 import { TASK_TONES } from '../api/task-state.ts'
 import type { SnapshotOfVm, Task, Vm } from '../api/types.ts'
 import type { HelpPage } from '../pages/help/help-pages.ts'
-import type { PageCommand } from '../stores/commands.ts'
 import { paths } from '../util/paths.ts'
 import { NAV } from './nav-items.ts'
 
@@ -33,9 +32,10 @@ export type PaletteItem = {
   icon: LucideIcon
   /** Shown beside the label. */
   detail?: string
+  disabled?: boolean
   /** Additional search terms. */
   words?: string
-  run: { href: string } | { theme: 'system' | 'light' | 'dark' } | { logout: true } | { command: () => void }
+  run: { href: string } | { theme: 'system' | 'light' | 'dark' } | { logout: true } | { command: Command }
 }
 
 /** Pages and actions that are always available. */
@@ -61,7 +61,7 @@ export const FIXED: readonly PaletteItem[] = [
     group: 'Go to',
     label: item.label,
     icon: item.icon,
-    words: item.href,
+    words: `${item.href} ${item.words ?? ''}`,
     run: { href: item.href },
   })),
   { id: 'light', group: 'Appearance', label: 'Light theme', icon: Sun, run: { theme: 'light' } },
@@ -70,9 +70,10 @@ export const FIXED: readonly PaletteItem[] = [
   { id: 'logout', group: 'Account', label: 'Log out', icon: LogOut, words: 'sign out exit', run: { logout: true } },
 ]
 
-/** An action of the current page. */
-export function commandItem(command: PageCommand): PaletteItem {
-  return { id: command.id, group: 'This page', label: command.label, icon: Zap, run: { command: command.run } }
+/** An action for an object. */
+export function commandItem(command: Command, group: string): PaletteItem {
+  const { id, label, icon, reason } = command
+  return { id, group, label, icon, ...(reason !== null && { detail: reason, disabled: true }), run: { command } }
 }
 
 type Named = { id: string; name: string }
@@ -171,4 +172,28 @@ export function searchItems(items: readonly PaletteItem[], query: string, limit:
       counts.set(item.group, count)
       return count <= limit
     })
+}
+
+/**
+ * Search results, the matching actions of the open page, and commands, in the order in which they are likely meant. A
+ * verb without a name comes late: "backup" may also be a page or a VM.
+ */
+export function withCommands(
+  query: string,
+  found: readonly PaletteItem[],
+  onPage: readonly PaletteItem[],
+  commands: readonly Command[],
+): PaletteItem[] {
+  const ranked = (isWanted: (rank: number) => boolean) =>
+    commands.filter(({ rank }) => isWanted(rank)).map(command => commandItem(command, 'Commands'))
+  const begun = onPage.filter(({ label }) => label.toLowerCase().startsWith(query.trim().toLowerCase()))
+  const all = [
+    ...ranked(rank => rank === 0),
+    ...begun,
+    ...ranked(rank => rank < UNNAMED),
+    ...found,
+    ...onPage,
+    ...ranked(() => true),
+  ]
+  return all.filter((item, index) => !('command' in item.run) || all.findIndex(({ id }) => id === item.id) === index)
 }

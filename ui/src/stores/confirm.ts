@@ -1,13 +1,16 @@
+import type { ReactNode } from 'react'
 import { createStore } from './create-store.ts'
 
 export type ConfirmRequest = {
   title: string
   /** Consequences in one or two sentences. */
-  message: string
+  message?: string
   /** Label of the button: "Delete", "Reboot". */
   action: string
   /** Name that has to be typed when data would be lost. */
   typeName?: string | undefined
+  /** Shown below the message, such as the names of selected objects. */
+  details?: ReactNode
   /** False for changes that are easy to undo. */
   danger?: boolean | undefined
 }

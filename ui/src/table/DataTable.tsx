@@ -30,6 +30,8 @@ type Props<T extends object> = {
   /** Label of a row for screen readers. */
   rowLabel: (row: T) => string
   onOpen?: (row: T) => void
+  /** Opens the context menu of a row, or of the selected ones if it is among them; `clear` ends the selection. */
+  onMenu?: (rows: readonly T[], at: { clientX: number; clientY: number }, clear?: () => void) => void
   /** Lets rows be dragged by their links; a selected one includes the other selected ones. */
   onDrag?: (rows: readonly T[], data: DataTransfer) => void
   /** Makes rows selectable; renders actions for the selected ones. */
@@ -95,6 +97,14 @@ export function DataTable<T extends object>(props: Props<T>) {
     const index = rowOf(event)
     if (index !== undefined) keys.setActive(index)
   }
+  const menu = (event: MouseEvent) => {
+    const row = shown[rowOf(event) ?? -1]
+    // Marked text keeps the browser's menu, to copy it.
+    if (!row || !props.onMenu || (window.getSelection()?.toString() && !isIn(event, 'a'))) return
+    event.preventDefault()
+    if (selection.has(row)) props.onMenu(selected, event, selection.clear)
+    else props.onMenu([row], event)
+  }
   const drag = (event: DragEvent) => {
     const row = isIn(event, 'a') ? shown[rowOf(event) ?? -1] : undefined
     if (row) props.onDrag?.(selection.has(row) ? selected : [row], event.dataTransfer)
@@ -145,7 +155,14 @@ export function DataTable<T extends object>(props: Props<T>) {
             selected={selectable ? (isAll ? 'all' : selected.length > 0 ? 'some' : 'none') : undefined}
             onSelectAll={isSelected => (isSelected ? selection.selectAll() : selection.clear())}
           />
-          <tbody className="block" onKeyDown={keys.onKeyDown} onClick={click} onFocus={focus} onDragStart={drag}>
+          <tbody
+            className="block"
+            onKeyDown={keys.onKeyDown}
+            onClick={click}
+            onFocus={focus}
+            onDragStart={drag}
+            onContextMenu={menu}
+          >
             {before > 0 && <Gap height={before} />}
             {items.map(({ index }) => {
               const row = shown[index]

@@ -9,7 +9,7 @@ function Question({ request }: { request: PendingConfirm }) {
   const [typed, setTyped] = useState('')
   const formId = useId()
   const input = useRef<HTMLInputElement>(null)
-  const { typeName } = request
+  const { typeName, details } = request
   const mismatch = typeName !== undefined && typed !== typeName
   const submit = (event: FormEvent) => {
     event.preventDefault()
@@ -38,6 +38,7 @@ function Question({ request }: { request: PendingConfirm }) {
         </>
       }
     >
+      {details && <div className="flex flex-col gap-3">{details}</div>}
       <form id={formId} onSubmit={submit} className={typeName === undefined ? 'hidden' : undefined}>
         {typeName !== undefined && <TypedPhrase ref={input} phrase={typeName} typed={typed} onChange={setTyped} />}
       </form>

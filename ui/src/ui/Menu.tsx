@@ -1,7 +1,9 @@
 import { Menu as Base } from '@base-ui/react/menu'
 import { Check } from 'lucide-react'
-import type { ReactElement, ReactNode } from 'react'
+import { type ReactElement, type ReactNode, useMemo, useState } from 'react'
 import { cx } from '../util/cx.ts'
+
+const POPUP = 'pop max-h-(--available-height) min-w-44 overflow-y-auto rounded-md bg-raised p-1 shadow-pop outline-none'
 
 /** A menu that opens from `trigger`, which has to be a button. */
 export function Menu({
@@ -20,7 +22,36 @@ export function Menu({
       <Base.Trigger render={trigger} />
       <Base.Portal>
         <Base.Positioner align={align} sideOffset={4} className="z-55 outline-none">
-          <Base.Popup className="pop max-h-(--available-height) min-w-44 overflow-y-auto rounded-md bg-raised p-1 shadow-pop outline-none">
+          <Base.Popup className={POPUP}>{children}</Base.Popup>
+        </Base.Positioner>
+      </Base.Portal>
+    </Base.Root>
+  )
+}
+
+type PointProps = { label: string; x: number; y: number; onClose: () => void; children: ReactNode }
+
+/** A context menu, open at a point of the window. The focus returns to where it was. */
+export function PointMenu({ label, x, y, onClose, children }: PointProps) {
+  const anchor = useMemo(() => ({ getBoundingClientRect: () => new DOMRect(x, y) }), [x, y])
+  const [before] = useState(document.activeElement)
+  return (
+    <Base.Root defaultOpen onOpenChangeComplete={isOpen => !isOpen && onClose()}>
+      <Base.Portal>
+        <Base.Positioner
+          anchor={anchor}
+          side="right"
+          align="start"
+          sideOffset={2}
+          collisionAvoidance={{ side: 'flip', align: 'shift' }}
+          className="z-55 outline-none"
+        >
+          <Base.Popup
+            aria-label={label}
+            finalFocus={() => (before instanceof HTMLElement ? before : true)}
+            onContextMenu={event => event.preventDefault()}
+            className={POPUP}
+          >
             {children}
           </Base.Popup>
         </Base.Positioner>
@@ -36,13 +67,16 @@ type ItemProps = {
   danger?: boolean
   /** Why the item is not available; it stays focusable and shows the reason. */
   disabledReason?: string | null | undefined
+  /** The menu states the reason once for several items; this one only tells it to screen readers. */
+  hidesReason?: boolean
   /** Shown on the right: a shortcut or the current value. */
   trailing?: ReactNode
   /** Element to render instead, for example a link. */
   render?: ReactElement
 }
 
-export function MenuItem({ children, icon, onSelect, danger, disabledReason, trailing, render }: ItemProps) {
+export function MenuItem(props: ItemProps) {
+  const { children, icon, onSelect, danger, disabledReason, hidesReason, trailing, render } = props
   const blocked = Boolean(disabledReason)
   return (
     <Base.Item
@@ -59,7 +93,9 @@ export function MenuItem({ children, icon, onSelect, danger, disabledReason, tra
       {icon}
       <span className="min-w-0 flex-1">
         <span className={cx(blocked && 'text-ink-3')}>{children}</span>
-        {blocked && <span className="block max-w-56 text-xs text-ink-3">{disabledReason}</span>}
+        {blocked && (
+          <span className={hidesReason ? 'sr-only' : 'block max-w-56 text-xs text-ink-3'}>{disabledReason}</span>
+        )}
       </span>
       {trailing && <span className="text-xs text-ink-3">{trailing}</span>}
     </Base.Item>

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useParams } from '@tanstack/react-router'
 import { useEffect } from 'react'
+import { ActionProvider } from '../../actions/ActionProvider.tsx'
 import { followEvents } from '../../api/events.ts'
 import { queries } from '../../api/queries.ts'
 import { queryClient } from '../../api/query-client.ts'
@@ -18,7 +19,11 @@ export function ConsoleWindow() {
   return (
     <main className="flex h-full min-h-0 flex-col bg-panel">
       <QueryState query={query} what="the virtual machine" page>
-        {vm => <ConsoleTab vm={vm} inOwnWindow />}
+        {vm => (
+          <ActionProvider>
+            <ConsoleTab vm={vm} inOwnWindow />
+          </ActionProvider>
+        )}
       </QueryState>
     </main>
   )

@@ -27,7 +27,7 @@ export function EditTags({ vms, onClose, onSave }: Props) {
       open
       size="sm"
       onClose={onClose}
-      title={`Edit the tags of ${plural(vms.length, 'VM')}`}
+      title={`Edit the tags of ${vms.length === 1 ? vms[0]?.name : plural(vms.length, 'VM')}`}
       footer={
         <>
           <Button onClick={onClose}>Cancel</Button>

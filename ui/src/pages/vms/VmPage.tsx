@@ -1,16 +1,14 @@
 import { useQuery } from '@tanstack/react-query'
 import { useParams } from '@tanstack/react-router'
-import { ChevronDown, Monitor } from 'lucide-react'
-import { whyNot } from '../../../../mgmt/src/vms/vm.rules.ts'
-import { useDenied } from '../../api/can.ts'
+import { ActionButton, ActionMenu } from '../../actions/ActionMenu.tsx'
+import { usePageActions } from '../../actions/usePageActions.ts'
+import { mainVmAction, VM, VM_ACTIONS } from '../../actions/vm-actions.ts'
 import type { Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import type { Vm } from '../../api/types.ts'
-import { useNavigateTo } from '../../components/Link.tsx'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { Badge } from '../../ui/Badge.tsx'
-import { Button } from '../../ui/Button.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
@@ -24,10 +22,6 @@ import { GuestTab } from './tabs/GuestTab.tsx'
 import { SettingsTab } from './tabs/SettingsTab.tsx'
 import { SummaryTab } from './tabs/SummaryTab.tsx'
 import { TasksTab } from './tabs/TasksTab.tsx'
-import { useVmCommands } from './useVmCommands.ts'
-import { useVmPower } from './useVmPower.ts'
-import { VmPowerMenu } from './VmPowerMenu.tsx'
-import { primaryAction } from './vm-actions.tsx'
 import { stateView } from './vm-state.ts'
 
 /** A VM with all of its tabs, which are part of the URL. */
@@ -49,40 +43,23 @@ export function VmPage() {
 }
 
 function HeaderActions({ vm, onConsole }: { vm: Vm; onConsole: () => void }) {
-  const power = useVmPower(vm)
-  const go = useNavigateTo()
-  const primary = primaryAction(vm)
-  const consoleDenied = useDenied('vms:console')
+  const main = mainVmAction(vm)
+  const isPrimary = main !== VM.shutdown && main !== VM.stop
   return (
     <>
-      <Button icon={<Monitor />} disabledReason={consoleDenied ?? whyNot('console', vm)} onClick={onConsole}>
-        Console
-      </Button>
-      <Button
-        variant={primary.action === 'start' || primary.action === 'resume' ? 'primary' : 'default'}
-        icon={primary.icon}
-        busy={power.busy === primary.action}
-        disabledReason={power.reason(primary.action)}
-        onClick={() => power.run(primary.action)}
-      >
-        {primary.label}
-      </Button>
-      <VmPowerMenu
-        vm={vm}
-        onDeleted={() => go(paths.vms())}
-        trigger={
-          <Button>
-            Actions
-            <ChevronDown aria-hidden />
-          </Button>
-        }
-      />
+      {!vm.config.template && (
+        <ActionButton catalog={VM_ACTIONS} action={VM.console} item={vm} onClick={onConsole}>
+          Console
+        </ActionButton>
+      )}
+      <ActionButton catalog={VM_ACTIONS} action={main} item={vm} variant={isPrimary ? 'primary' : 'default'} />
+      <ActionMenu catalog={VM_ACTIONS} item={vm} />
     </>
   )
 }
 
 function VmView({ vm }: { vm: Tagged<Vm> }) {
-  useVmCommands(vm)
+  usePageActions<Vm>(VM_ACTIONS, vm)
   const [tab, setTab] = useSearchParam('tab', 'summary')
   const tabs = [
     { id: 'summary', label: 'Summary', content: <SummaryTab vm={vm} onConsole={() => setTab('console')} /> },

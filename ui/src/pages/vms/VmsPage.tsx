@@ -1,6 +1,9 @@
 import { useQuery } from '@tanstack/react-query'
 import { Boxes, Folder as FolderIcon, Plus } from 'lucide-react'
 import { useMemo } from 'react'
+import { SelectionActions } from '../../actions/SelectionActions.tsx'
+import { useActions } from '../../actions/useActions.ts'
+import { VM_ACTIONS } from '../../actions/vm-actions.ts'
 import { useDenied } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import type { Vm } from '../../api/types.ts'
@@ -19,10 +22,7 @@ import { NO_FOLDER } from './folders/folder-tree.ts'
 import { useFolders } from './folders/useFolders.ts'
 import { ImportVmButton } from './import/ImportVmButton.tsx'
 import { ScreensView } from './screens/ScreensView.tsx'
-import { usePower } from './useVmPower.ts'
-import { VmBulkActions } from './VmBulkActions.tsx'
 import { ClearFilters, useVmFilter, VmFilters } from './VmFilters.tsx'
-import { PowerContext } from './VmRowActions.tsx'
 import { VM_COLUMNS } from './vm-columns.tsx'
 import { filterVms } from './vm-filter.ts'
 
@@ -56,7 +56,7 @@ function useVms() {
 export function VmsPage() {
   usePage('Virtual machines')
   const go = useNavigateTo()
-  const rowPower = usePower()
+  const { openMenu } = useActions()
   const { query, vms } = useVms()
   const narrowing = useVmFilter()
   const { power, host, pool, tags, folder } = narrowing.filter
@@ -106,29 +106,24 @@ export function VmsPage() {
               <ScreensView vms={rows} />
             </>
           ) : (
-            <PowerContext value={rowPower}>
-              <DataTable<Vm>
-                label="Virtual machines"
-                columns={VM_COLUMNS}
-                rows={rows}
-                getRowId={vm => vm.id}
-                rowLabel={vm => vm.name}
-                onOpen={vm => go(paths.vm(vm.id))}
-                onDrag={(dragged, data) => putDragged(data, { vms: dragged.map(({ id }) => id) })}
-                bulkActions={(selected, clear) => <VmBulkActions selected={selected} clear={clear} />}
-                toolbar={vms && vms.length > 0 ? filters : undefined}
-                initialSort={{ id: 'name', desc: false }}
-                empty={
-                  narrowing.isNarrowed ? (
-                    <NoneMatch folder={folder} />
-                  ) : folder ? (
-                    <EmptyFolder id={folder} />
-                  ) : (
-                    <NoVms />
-                  )
-                }
-              />
-            </PowerContext>
+            <DataTable<Vm>
+              label="Virtual machines"
+              columns={VM_COLUMNS}
+              rows={rows}
+              getRowId={vm => vm.id}
+              rowLabel={vm => vm.name}
+              onOpen={vm => go(paths.vm(vm.id))}
+              onMenu={(chosen, at, clear) => openMenu(VM_ACTIONS, chosen, at, clear)}
+              onDrag={(dragged, data) => putDragged(data, { vms: dragged.map(({ id }) => id) })}
+              bulkActions={(selected, clear) => (
+                <SelectionActions catalog={VM_ACTIONS} selected={selected} clear={clear} />
+              )}
+              toolbar={vms && vms.length > 0 ? filters : undefined}
+              initialSort={{ id: 'name', desc: false }}
+              empty={
+                narrowing.isNarrowed ? <NoneMatch folder={folder} /> : folder ? <EmptyFolder id={folder} /> : <NoVms />
+              }
+            />
           )}
         </div>
       </div>

@@ -1,4 +1,6 @@
 import { ShieldCheck, ShieldOff, TriangleAlert } from 'lucide-react'
+import { RowActions } from '../../actions/ActionMenu.tsx'
+import { mainVmAction, VM_ACTIONS } from '../../actions/vm-actions.ts'
 import type { Vm } from '../../api/types.ts'
 import { useNow } from '../../components/Ago.tsx'
 import { Link } from '../../components/Link.tsx'
@@ -9,7 +11,6 @@ import { paths } from '../../util/paths.ts'
 import { formatDuration } from '../../util/time.ts'
 import { formatMiB, formatPercent } from '../../util/units.ts'
 import { UsageBar } from './UsageBar.tsx'
-import { VmRowActions } from './VmRowActions.tsx'
 import { isOn, stateView, uptimeSeconds } from './vm-state.ts'
 
 /** Whether high availability protects the VM; nothing while it is off. */
@@ -137,5 +138,11 @@ export const VM_COLUMNS: readonly Column<Vm>[] = [
     value: vm => vm.config.tags.join(' '),
     cell: vm => <Tags vm={vm} />,
   },
-  { id: 'actions', header: '', width: '5.25rem', align: 'right', cell: vm => <VmRowActions vm={vm} /> },
+  {
+    id: 'actions',
+    header: '',
+    width: '5.25rem',
+    align: 'right',
+    cell: vm => <RowActions catalog={VM_ACTIONS} item={vm} main={mainVmAction(vm)} />,
+  },
 ]

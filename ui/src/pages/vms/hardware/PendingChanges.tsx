@@ -1,27 +1,16 @@
-import { RotateCw } from 'lucide-react'
+import { ActionButton } from '../../../actions/ActionMenu.tsx'
+import { VM, VM_ACTIONS } from '../../../actions/vm-actions.ts'
 import type { Vm } from '../../../api/types.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
-import { useVmPower } from '../useVmPower.ts'
 
 /** Pending changes of a running VM, and the restart that applies them. */
 export function PendingChanges({ vm }: { vm: Vm }) {
-  const power = useVmPower(vm)
   if (!vm.state.restartRequired) return null
   return (
     <Notice
       tone="info"
       title="Restart to apply changes"
-      actions={
-        <Button
-          icon={<RotateCw />}
-          busy={power.busy === 'reboot'}
-          disabledReason={power.reason('reboot')}
-          onClick={() => power.run('reboot')}
-        >
-          Reboot
-        </Button>
-      }
+      actions={<ActionButton catalog={VM_ACTIONS} action={VM.reboot} item={vm} />}
     >
       <ul className="my-1">
         {vm.state.pending.map(({ name, now, next }) => (

@@ -1,18 +1,16 @@
 import { MonitorOff } from 'lucide-react'
 import type { ReactNode } from 'react'
+import { ActionButton } from '../../../actions/ActionMenu.tsx'
+import { VM, VM_ACTIONS } from '../../../actions/vm-actions.ts'
 import { useDenied } from '../../../api/can.ts'
 import type { Vm } from '../../../api/types.ts'
 import { SerialConsole } from '../../../components/console/SerialConsole.tsx'
 import { VncConsole } from '../../../components/console/VncConsole.tsx'
-import { Button } from '../../../ui/Button.tsx'
 import { EmptyState } from '../../../ui/EmptyState.tsx'
-import { useVmPower } from '../useVmPower.ts'
-import { POWER_ACTIONS } from '../vm-actions.tsx'
 import { clipboardOf, isOn } from '../vm-state.ts'
 
 /** Shows a console while the VM is on, and a way to start it otherwise. */
 function WhenOn({ vm, children }: { vm: Vm; children: ReactNode }) {
-  const power = useVmPower(vm)
   const denied = useDenied('vms:console')
   if (denied)
     return (
@@ -20,22 +18,18 @@ function WhenOn({ vm, children }: { vm: Vm; children: ReactNode }) {
         {denied}
       </EmptyState>
     )
+  if (vm.state.power === 'unknown')
+    return (
+      <EmptyState icon={<MonitorOff />} title={`The status of ${vm.name} is unknown`}>
+        Its console is available again when {vm.state.hostName} responds.
+      </EmptyState>
+    )
   if (isOn(vm)) return <div className="flex h-full min-h-100 flex-col">{children}</div>
   return (
     <EmptyState
       icon={<MonitorOff />}
       title={`${vm.name} is off`}
-      actions={
-        <Button
-          variant="primary"
-          icon={POWER_ACTIONS.start.icon}
-          busy={power.busy === 'start'}
-          disabledReason={power.reason('start')}
-          onClick={() => power.run('start')}
-        >
-          Start
-        </Button>
-      }
+      actions={<ActionButton catalog={VM_ACTIONS} action={VM.start} item={vm} variant="primary" />}
     >
       Its console appears here as soon as it is running.
     </EmptyState>

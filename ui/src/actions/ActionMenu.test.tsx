@@ -1,30 +1,25 @@
-import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
 import { renderToStaticMarkup } from 'react-dom/server'
 import { expect, it, vi } from 'vitest'
-import type { Vm } from '../../api/types.ts'
+import type { Vm } from '../api/types.ts'
 
 vi.stubGlobal('matchMedia', () => ({ matches: false }))
-const { PowerContext, VmRowActions } = await import('./VmRowActions.tsx')
-const { usePower } = await import('./useVmPower.ts')
+const { RowActions } = await import('./ActionMenu.tsx')
+const { ActionContext } = await import('./useActions.ts')
+const { mainVmAction, VM_ACTIONS } = await import('./vm-actions.ts')
 vi.unstubAllGlobals()
 
 const vm = (power: string, taskId: string | null = null) =>
   ({ id: '1', name: 'web-1', config: {}, state: { power, phase: 'ready', taskId } }) as unknown as Vm
 
-function Row({ of }: { of: Vm }) {
-  return (
-    <PowerContext value={usePower()}>
-      <VmRowActions vm={of} />
-    </PowerContext>
-  )
-}
+const inventory = { hasOtherHosts: true, hasOtherPools: true, vm: () => undefined, denied: () => null }
+const actions = { inventory, busy: new Map(), perform: () => {}, openMenu: () => {} }
 
 /** The buttons as their attributes. */
 const buttonsOf = (of: Vm) => {
   const html = renderToStaticMarkup(
-    <QueryClientProvider client={new QueryClient()}>
-      <Row of={of} />
-    </QueryClientProvider>,
+    <ActionContext value={actions}>
+      <RowActions catalog={VM_ACTIONS} item={of} main={mainVmAction(of)} />
+    </ActionContext>,
   )
   return [...html.matchAll(/<button ([^>]*)>/g)].map(([, attributes = '']) =>
     Object.fromEntries([...attributes.matchAll(/([\w-]+)="([^"]*)"/g)].map(([, name, value]) => [name, value])),

@@ -1,0 +1,88 @@
+import { useLocation } from '@tanstack/react-router'
+import type { Vm } from '../api/types.ts'
+import { useNavigateTo } from '../components/Link.tsx'
+import { useAction } from '../components/useAction.ts'
+import { ExportDialog } from '../pages/exports/ExportDialog.tsx'
+import { CloneVm } from '../pages/vms/CloneVm.tsx'
+import { DeleteVmsDialog } from '../pages/vms/DeleteVmsDialog.tsx'
+import { EditTags } from '../pages/vms/EditTags.tsx'
+import { MoveVms } from '../pages/vms/folders/MoveVms.tsx'
+import { MoveToPool } from '../pages/vms/MoveToPool.tsx'
+import { MoveToHost } from '../pages/vms/move/MoveToHost.tsx'
+import { snapshotApi } from '../pages/vms/snapshots/snapshot-api.ts'
+import { requestOf } from '../pages/vms/snapshots/snapshot-draft.ts'
+import { TakeSnapshot } from '../pages/vms/snapshots/TakeSnapshot.tsx'
+import { TakeSnapshots } from '../pages/vms/snapshots/TakeSnapshots.tsx'
+import { changeTagsOf } from '../pages/vms/tags.ts'
+import { useBulkAction } from '../pages/vms/useBulkAction.ts'
+import { vmApi } from '../pages/vms/vm-api.ts'
+import { paths } from '../util/paths.ts'
+import type { DialogProps } from './action.ts'
+
+/* The dialogs of `vm-actions.ts`, loaded when the first one is opened. */
+
+type Props = DialogProps<Vm>
+
+/** Closes the dialog, and sends a request for each of its VMs. */
+function useForEach({ items, onClose, onDone }: Props, what: string) {
+  const work = useBulkAction(onDone)
+  return (run: (vm: Vm) => Promise<unknown>) => {
+    work.mutate({ what, vms: items, run })
+    onClose()
+  }
+}
+
+export const Clone = ({ item, onClose }: Props) => <CloneVm vm={item} onClose={onClose} />
+
+export const Export = ({ item, onClose }: Props) => <ExportDialog of={item} kind="vms" onClose={onClose} />
+
+export const File = ({ items, onClose }: Props) => <MoveVms vms={items} onClose={onClose} />
+
+export const Migrate = ({ items, targetId, onClose, onDone }: Props) => (
+  <MoveToHost vms={items} hostId={targetId} onClose={onClose} onMoved={onDone} />
+)
+
+export const MoveDisks = ({ items, targetId, onClose, onDone }: Props) => (
+  <MoveToPool vms={items} poolId={targetId} onClose={onClose} onMoved={onDone} />
+)
+
+export function Snapshot(props: Props) {
+  const { items, item, skipped, onClose } = props
+  const forEach = useForEach(props, 'Take snapshot')
+  if (items.length + skipped === 1) return <TakeSnapshot vm={item} onClose={onClose} />
+  return (
+    <TakeSnapshots
+      vms={items}
+      skipped={skipped}
+      onClose={onClose}
+      onTake={draft => forEach(vm => snapshotApi.take(vm.id, requestOf(draft)))}
+    />
+  )
+}
+
+export function Tag(props: Props) {
+  const forEach = useForEach(props, 'Edit tags')
+  return (
+    <EditTags vms={props.items} onClose={props.onClose} onSave={change => forEach(vm => changeTagsOf(vm.id, change))} />
+  )
+}
+
+export function Delete(props: Props) {
+  const { items, item, skipped, onClose, onDone } = props
+  const forEach = useForEach(props, 'Delete')
+  const go = useNavigateTo()
+  const isOnItsPage = useLocation().pathname === paths.vm(item.id)
+  const remove = useAction({
+    title: `Delete ${item.name}`,
+    run: (withDisks: boolean) => vmApi.delete(item.id, withDisks),
+    done: `Deleting ${item.name}`,
+    refresh: [['vms'], ['tasks']],
+    onSuccess: () => (isOnItsPage ? go(paths.vms()) : onDone()),
+  })
+  const confirmed = (withDisks: boolean) => {
+    if (items.length > 1) return forEach(vm => vmApi.delete(vm.id, withDisks))
+    remove.mutate(withDisks)
+    onClose()
+  }
+  return <DeleteVmsDialog vms={items} skipped={skipped} onClose={onClose} onDelete={confirmed} />
+}
