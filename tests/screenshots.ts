@@ -47,7 +47,7 @@ const PICTURES: Record<string, (page: Page, vm: string) => Promise<Locator | und
     return page.getByRole('dialog')
   },
   async cluster(page) {
-    await page.goto('/cluster')
+    await page.goto('/cluster?tab=availability')
     await page.getByRole('region', { name: 'High availability' }).getByRole('table').waitFor()
     return page.getByRole('main')
   },

@@ -172,7 +172,7 @@ describe('a list of many virtual machines', () => {
     await at.visitor.page
       .getByRole('table', { name: 'Virtual machines' })
       .getByRole('row')
-      .getByRole('link')
+      .locator('a[href^="/vms/"]')
       .allTextContents()
   /** By name, as in the table: the first ones are on the screen. */
   const list = async () => {
@@ -297,7 +297,7 @@ describe('a list of many virtual machines', () => {
     const { page } = at.visitor
     await page.goto('/vms')
     const tree = page.getByRole('navigation', { name: 'Folders' })
-    await page.getByRole('button', { name: 'Show folders' }).click()
+    await page.getByRole('button', { name: 'Show tree' }).click()
     await tree.getByRole('button', { name: 'New folder' }).click()
     await page.getByLabel('Name', { exact: true }).fill('Customers & sites')
     await page.getByRole('button', { name: 'Create', exact: true }).click()

@@ -1,23 +1,13 @@
-import { afterAll, describe, expect, it } from 'vitest'
+import type { Page } from 'playwright-core'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { PASSWORD } from '../lib/service.ts'
 import { fixture } from './fixture.ts'
 
+/** Pages that the navigation does not link to. */
 const PAGES = [
-  ['/', 'Dashboard'],
-  ['/alerts', 'Alerts'],
-  ['/vms', 'Virtual machines'],
   ['/vms/new', /.+/],
-  ['/images', 'Images'],
-  ['/volumes', 'Volumes'],
-  ['/pools', 'Storage pools'],
-  ['/networks', 'Networks'],
-  ['/hosts', 'Hosts'],
-  ['/tasks', 'Tasks'],
-  ['/audit', 'Audit'],
-  ['/settings', 'Settings'],
   ['/settings?tab=tokens', 'Settings'],
   ['/settings?tab=certificate', 'Settings'],
-  ['/help', 'Getting started'],
   ['/help/answers', 'The answer file'],
   ['/help/host-network', 'Management network and firewall'],
   ['/help/monitoring', 'Performance and metrics'],
@@ -30,6 +20,7 @@ const PAGES = [
 
 const HOST_TABS = [
   'overview',
+  'vms',
   'load',
   'network',
   'hardware',
@@ -44,13 +35,49 @@ const HOST_TABS = [
 /** One service and one login for all of them, because they are read-only. */
 const at = fixture({ setUp: true })
 
+/** Waits until the page has its data, which has to be no error. */
+async function whenLoaded(page: Page) {
+  await page
+    .getByRole('status', { name: /^Loading/ })
+    .first()
+    .waitFor({ state: 'detached' })
+  expect(await page.getByRole('heading', { level: 1 }).textContent()).not.toMatch(/^Could not|not found/i)
+}
+
+/** The links of the navigation, so that a new page is checked without being listed here. */
+let navigation: string[] = []
+beforeAll(async () => {
+  const links = at.visitor.page.getByRole('navigation', { name: 'Main' }).getByRole('link')
+  await links.filter({ hasText: 'Audit' }).waitFor()
+  navigation = await Promise.all((await links.all()).map(async link => (await link.getAttribute('href')) ?? ''))
+})
+
+/** Opens each page of the navigation, and collects what `check` finds there. */
+async function onEachPage(page: Page, check: () => Promise<string[]>): Promise<string[]> {
+  expect(navigation).toContain('/cluster')
+  const findings: string[] = []
+  for (const path of navigation) {
+    await page.goto(path)
+    await page.getByRole('heading', { level: 1 }).waitFor()
+    await whenLoaded(page)
+    findings.push(...(await check()).map(finding => `${path}: ${finding}`))
+  }
+  return findings
+}
+
+const FOR_ALL_PAGES = { timeout: 600_000 }
+
 describe('every page', () => {
   describe('in light and dark', () => {
+    it('each page of the navigation is accessible', FOR_ALL_PAGES, async () => {
+      expect(await onEachPage(at.visitor.page, () => at.visitor.findingsInBothThemes())).toEqual([])
+    })
+
     it.each(PAGES)('%s is accessible', async (path, heading) => {
       const { visitor } = at
       await visitor.page.goto(path)
       await visitor.page.getByRole('heading', { level: 1, name: heading }).waitFor()
-      await visitor.page.waitForLoadState('load')
+      await whenLoaded(visitor.page)
       expect(await visitor.findingsInBothThemes()).toEqual([])
     })
 
@@ -180,13 +207,21 @@ describe('on a phone', () => {
   let opened: ReturnType<typeof phone> | undefined
   afterAll(async () => await (await opened)?.close())
 
+  it('each page of the navigation fits the width', FOR_ALL_PAGES, async () => {
+    opened ??= phone()
+    const visitor = await opened
+    const overflow = async () =>
+      [await visitor.sidewaysOverflow()].filter(Boolean).map(pixels => `${pixels} px too wide`)
+    expect(await onEachPage(visitor.page, overflow)).toEqual([])
+  })
+
   it.each(PAGES)('%s fits the width', async (path, heading) => {
     opened ??= phone()
     const { page } = await opened
     await page.goto(path)
     await page.getByRole('heading', { level: 1, name: heading }).waitFor()
-    const [wide, visible] = await page.evaluate<[number, number]>('[document.documentElement.scrollWidth, innerWidth]')
-    expect(wide).toBeLessThanOrEqual(visible)
+    await whenLoaded(page)
+    expect(await at.visitor.sidewaysOverflow()).toBe(0)
   })
 
   it.each(HOST_TABS)('the tab %s of a host fits the width', async tab => {
@@ -199,8 +234,7 @@ describe('on a phone', () => {
       .getByRole('status', { name: /^Loading/ })
       .first()
       .waitFor({ state: 'detached' })
-    const [wide, visible] = await page.evaluate<[number, number]>('[document.documentElement.scrollWidth, innerWidth]')
-    expect(wide).toBeLessThanOrEqual(visible)
+    expect(await at.visitor.sidewaysOverflow()).toBe(0)
   })
 
   it('every page is reachable through the navigation', async () => {

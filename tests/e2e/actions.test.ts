@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { Network } from '../../mgmt/src/network/network.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
-import { searchInBrowser } from '../lib/flows.ts'
+import { actOnRow, searchInBrowser } from '../lib/flows.ts'
 import { SimService } from '../lib/service.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
@@ -30,8 +31,19 @@ beforeAll(async () => {
   bravo = await SimService.start({ seed: 0, host: 'bravo' })
   await at.addHost(bravo)
   const hostId = (await at.hostNamed('alpha')).id
+  const networks = await at.api.get<{ items: Network[] }>('/api/v1/networks')
+  const networkId = networks.items.find(({ config }) => config.type === 'bridged')?.id
   for (const name of ['web-1', 'build-01'])
-    await taskDone(at.api, await at.api.post('/api/v1/vms', { name, hostId, memoryMiB: 256, disks: [{ sizeGiB: 1 }] }))
+    await taskDone(
+      at.api,
+      await at.api.post('/api/v1/vms', {
+        name,
+        hostId,
+        memoryMiB: 256,
+        disks: [{ sizeGiB: 1 }],
+        nics: [{ networkId }],
+      }),
+    )
 })
 afterAll(() => bravo?.stop())
 
@@ -70,15 +82,128 @@ it('the palette runs commands, and asks first when it has completed the name', a
   await has('build-01', 'running')
   await page.getByRole('button', { name: 'Shut down build-01' }).and(page.locator(':not([aria-disabled])')).waitFor()
   await command('shutdown bui', 'Shut down build-01')
-  await page.getByRole('alertdialog', { name: 'Shut down build-01?' }).getByRole('button', { name: 'Shut down' }).click()
+  await page
+    .getByRole('alertdialog', { name: 'Shut down build-01?' })
+    .getByRole('button', { name: 'Shut down' })
+    .click()
   await has('build-01', 'off')
 })
 
-it('the palette migrates a VM to the host that is named', async () => {
+it('the palette migrates a VM to the host that is named, and its status says so', async () => {
   const { page } = at.visitor
   await command('vmotion web-1 to bravo', 'Migrate web-1 to bravo')
   const dialog = page.getByRole('dialog', { name: 'Migrate web-1' })
   await dialog.getByRole('radio', { name: /^bravo/, checked: true }).waitFor()
-  await dialog.getByRole('button', { name: 'Migrate', exact: true }).click()
+  await at.service.holding('migration', async () => {
+    await dialog.getByRole('button', { name: 'Migrate', exact: true }).click()
+    await page.locator('main tr', { hasText: 'web-1' }).getByText('Migrating to bravo').waitFor()
+  })
   await until('it runs on bravo', async () => (await find('web-1'))?.state.hostName === 'bravo')
+})
+
+it('links lead from a VM to its pool, to the host of that, and back to the VM', async () => {
+  const { visitor } = at
+  const { page } = visitor
+  await page.goto(`/vms/${(await find('build-01'))?.id}`)
+  await page
+    .getByRole('list', { name: 'Path of network adapter 1' })
+    .getByRole('link', { name: /Bridged/ })
+    .waitFor()
+  const pool = page.getByRole('list', { name: 'Path of disk 1' }).getByRole('link', { name: /^local/ })
+  await pool.waitFor()
+  await visitor.screenshot('paths of a VM')
+  await pool.click()
+  await page.getByRole('heading', { level: 1, name: /^local/ }).waitFor()
+  await link('alpha').waitFor()
+  expect(await visitor.findingsInBothThemes()).toEqual([])
+  await visitor.screenshot('page of a pool')
+  await page.getByRole('tab', { name: /^Volumes/ }).click()
+  await page.getByRole('row', { name: /build-01-disk-1/ }).waitFor()
+  await page.getByRole('tab', { name: 'Summary' }).click()
+  await link('alpha').click()
+  await page.getByRole('link', { name: /^\d running of \d/ }).click()
+  await link('build-01').waitFor()
+  await visitor.screenshot('VMs of a host')
+  await link('build-01').click()
+  await page.getByRole('heading', { level: 1, name: 'build-01' }).waitFor()
+})
+
+it('the tree shows the VMs of each host, and a VM that is dropped on another is migrated there', async () => {
+  const { page } = at.visitor
+  await page.goto('/vms')
+  await page.getByRole('button', { name: 'Show tree' }).click()
+  await page.getByLabel('Tree', { exact: true }).selectOption('host')
+  const tree = page.getByRole('navigation', { name: 'Inventory' })
+  await tree.getByRole('link', { name: 'alpha', exact: true }).click()
+  await page.getByRole('row', { name: /web-1/ }).waitFor({ state: 'detached' })
+  await tree.getByRole('button', { name: 'Virtual machines of alpha' }).click()
+  const [vm, host] = [
+    tree.getByRole('link', { name: 'build-01' }),
+    tree.getByRole('link', { name: 'bravo', exact: true }),
+  ]
+  await vm.waitFor()
+  expect(await at.visitor.findingsInBothThemes()).toEqual([])
+  await at.visitor.screenshot('tree by host')
+  await vm.dragTo(host)
+  const dialog = page.getByRole('dialog', { name: 'Migrate build-01' })
+  await dialog.getByRole('radio', { name: /^bravo/, checked: true }).waitFor()
+  await dialog.getByRole('button', { name: 'Cancel' }).click()
+  await host.click({ button: 'right' })
+  await entry('Enter maintenance mode…').waitFor()
+  await page.keyboard.press('Escape')
+})
+
+it('a template is listed by its status, and offered for new VMs', async () => {
+  const { page } = at.visitor
+  await page.goto('/vms')
+  await actOnRow(page, 'build-01', 'Convert to template')
+  await page.getByRole('button', { name: 'Create VMs build-01' }).waitFor()
+  await page.getByLabel('Status', { exact: true }).selectOption('template')
+  await link('web-1').waitFor({ state: 'detached' })
+  await link('build-01').waitFor()
+  await page.goto('/vms/new')
+  await page.getByRole('button', { name: 'From template' }).click()
+  await page.getByRole('menuitem', { name: /^build-01/ }).click()
+  const dialog = page.getByRole('dialog')
+  await dialog.getByLabel('Name', { exact: true }).fill('made')
+  await dialog.getByRole('button', { name: 'Clone', exact: true }).click()
+  await link('made').waitFor()
+  await has('made', 'off')
+})
+
+it('a snapshot is taken with its preset name, and deleted in the list of all', async () => {
+  const { page } = at.visitor
+  await actOnRow(page, 'made', 'Take snapshot…')
+  await page.getByRole('dialog').getByRole('button', { name: 'Take snapshot' }).click()
+  await page.getByRole('dialog').waitFor({ state: 'detached' })
+  await has('made', 'off')
+  await page.getByRole('link', { name: 'Snapshots', exact: true }).click()
+  const row = page.getByRole('row', { name: /^Snapshot \d{4}-.* made [\d.]+ \w*B/ })
+  await row.getByRole('button', { name: /^Delete/ }).click()
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click()
+  await page.getByRole('link', { name: /^Snapshot \d{4}-/ }).waitFor({ state: 'detached' })
+})
+
+it('the tabs of the cluster and the pages of objects fit a phone', async () => {
+  const { visitor } = at
+  const { page } = visitor
+  const fits = async (name: string) => {
+    await page.getByRole('tabpanel').getByRole('heading').first().waitFor()
+    await visitor.screenshot(`phone ${name}`)
+    expect(await visitor.sidewaysOverflow(), name).toBe(0)
+  }
+  await page.setViewportSize({ width: 390, height: 800 })
+  await page.goto('/cluster')
+  for (const name of ['Summary', 'High availability', 'Load balancing', 'Updates', 'Certificates']) {
+    await page.getByRole('tab', { name }).click()
+    await page.getByRole('tabpanel', { name }).waitFor()
+    await fits(name)
+  }
+  await page.goto(`/vms/${(await find('made'))?.id}`)
+  const pool = page.getByRole('list', { name: 'Path of disk 1' }).getByRole('link', { name: /^local/ })
+  await pool.scrollIntoViewIfNeeded()
+  await fits('VM')
+  await pool.click()
+  await page.getByRole('heading', { name: 'Capacity' }).waitFor()
+  await fits('pool')
 })

@@ -25,7 +25,7 @@ afterAll(() => bravo?.stop())
 
 it('an affinity rule says how it is violated', async () => {
   const { page } = at.visitor
-  await page.goto('/cluster')
+  await page.goto('/cluster?tab=balancing')
   const card = page.getByRole('region', { name: 'Affinity rules', exact: true })
   await card.getByRole('button', { name: 'Create rule' }).click()
   const dialog = page.getByRole('dialog')
@@ -52,6 +52,7 @@ it('a recommended move is applied, and fulfils the rule', async () => {
   await card.getByRole('radio', { name: /^Recommendations/ }).click()
   const apply = card.getByRole('button', { name: /^Apply: migrate web-\d to bravo/ })
   await apply.waitFor()
+  await page.getByRole('link', { name: /^Cluster 1 recommended/ }).waitFor()
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('a recommended move')
   await apply.click()
@@ -158,7 +159,7 @@ it('a cluster network shows its paths, and names the hosts that it does not conn
 it('a page opens at its top', async () => {
   const { page } = at.visitor
   await page.setViewportSize({ width: 1360, height: 400 })
-  await page.goto('/cluster')
+  await page.goto('/cluster?tab=balancing')
   const openDashboard = async () => {
     await page.getByRole('link', { name: 'Dashboard', exact: true }).click()
     await page.getByRole('heading', { name: 'Dashboard' }).waitFor()
@@ -166,7 +167,7 @@ it('a page opens at its top', async () => {
   // The first time, it is too short to be scrolled while it loads.
   await openDashboard()
   await page.goBack()
-  await page.getByRole('region', { name: 'Load balancing' }).scrollIntoViewIfNeeded()
+  await page.getByRole('region', { name: 'Migration limits' }).scrollIntoViewIfNeeded()
   const scrolled = () => page.evaluate<number>(`document.querySelector('main').scrollTop`)
   expect(await scrolled()).toBeGreaterThan(0)
   await openDashboard()

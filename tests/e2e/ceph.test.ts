@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
+import { actOnRow } from '../lib/flows.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { fixture } from './fixture.ts'
 
@@ -27,7 +28,7 @@ it('Ceph is created on several disks, and one is removed again', async () => {
   await dialog.getByRole('button', { name: 'Create pool' }).click()
   await row('safe').getByText('Online').waitFor()
 
-  await row('safe').getByRole('button', { name: 'Health and disks of safe' }).click()
+  await actOnRow(page, 'safe', 'Health and disks…')
   const panel = page.getByRole('dialog', { name: 'Ceph: safe' })
   await panel.getByText('2 copies of all data').waitFor()
   const working = panel.getByRole('region', { name: 'Disks of the pool' }).getByText('Online')
@@ -60,7 +61,7 @@ it('a host that is lost is removed from the pool, and another one with all of it
   await taskDone(at.api, await at.api.post(`/api/v1/hosts/${hosts[2]?.id}/actions/power-off`, { confirmName }))
 
   await page.goto('/pools')
-  await page.getByRole('button', { name: 'Health and disks of wide' }).click()
+  await actOnRow(page, 'wide', 'Health and disks…')
   const panel = page.getByRole('dialog', { name: 'Ceph: wide' })
   await panel.getByText('If it is permanently lost, remove it').waitFor()
   await at.visitor.screenshot('e2e a lost host of a Ceph pool')

@@ -112,9 +112,11 @@ it('a host that stops responding is shown as such, with its VMs', async () => {
   await page.goto('/cluster')
   await page.getByText('If alpha fails, the cluster loses quorum', { exact: false }).waitFor()
   await page.getByRole('cell', { name: '1 VM stops. The cluster loses quorum and becomes read-only' }).waitFor()
+  await page.getByRole('tab', { name: 'Certificates' }).click()
   await page.getByRole('button', { name: 'Copy fingerprint of bravo' }).waitFor()
   expect(await at.visitor.accessibilityFindings()).toEqual([])
   await at.visitor.screenshot('the hosts of a cluster and their certificates')
+  await page.getByRole('tab', { name: 'Summary' }).click()
   process.kill(bravo.pid, 'SIGSTOP')
   try {
     await page.getByText('Not responding').first().waitFor()

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
+import { actOnRow } from '../lib/flows.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { fixture } from './fixture.ts'
@@ -57,8 +58,8 @@ describe('encrypted pools', () => {
     await taskDone(at.api, await at.api.post('/api/v1/volumes', volume))
     await at.visitor.page.goto('/volumes')
     await row('secret').getByTitle('Encrypted').waitFor()
-    for (const name of ['to another pool', 'Clone secret']) {
-      await row('secret').getByRole('button', { name }).click()
+    for (const name of ['Move to another pool…', 'Clone…']) {
+      await actOnRow(at.visitor.page, 'secret', name)
       await dialog()
         .getByLabel('Pool')
         .selectOption((await pool('local'))?.id ?? '')
@@ -71,14 +72,14 @@ describe('encrypted pools', () => {
   it('are unlocked automatically, and get another disk and another passphrase', async () => {
     await reboot()
     await row('vault').getByText('Online').waitFor()
-    await button('Add disks to vault').click()
+    await actOnRow(at.visitor.page, 'vault', 'Add disks…')
     await dialog().getByRole('checkbox', { name: /DATA2/ }).check()
     await dialog()
       .getByLabel(/^Passphrase/)
       .fill(FIRST)
     await submit('Add')
     await idle('vault')
-    await button('Encryption of vault').click()
+    await actOnRow(at.visitor.page, 'vault', 'Encryption…')
     await dialog().getByLabel('Current passphrase').fill(FIRST)
     await dialog().getByLabel('New passphrase').fill(SECOND)
     await dialog().getByLabel('Repeat the passphrase').fill(SECOND)
@@ -89,7 +90,7 @@ describe('encrypted pools', () => {
   })
 
   it('are locked after a reboot without that, until their passphrase is entered', async () => {
-    await button('Encryption of vault').click()
+    await actOnRow(at.visitor.page, 'vault', 'Encryption…')
     await dialog()
       .getByRole('radio', { name: /Stop unlocking automatically/ })
       .check()

@@ -33,7 +33,7 @@ afterAll(() => bravo?.stop())
 
 it('high availability is switched on, and each VM says whether it is protected', async () => {
   const { page } = at.visitor
-  await page.goto('/cluster')
+  await page.goto('/cluster?tab=availability')
   const card = page.getByRole('region', { name: 'High availability' })
   await card.getByRole('switch', { name: /^Restart virtual machines on other hosts/ }).click()
   await page.getByRole('button', { name: 'Enable for 1 of 2 VMs' }).click()
@@ -52,7 +52,7 @@ it('high availability is switched on, and each VM says whether it is protected',
 
 it('shows the reserved memory, and enables admission control', async () => {
   const { page } = at.visitor
-  await page.goto('/cluster')
+  await page.goto('/cluster?tab=availability')
   const card = page.getByRole('region', { name: 'Failover capacity' })
   await card.getByText('Reserved for failover').waitFor()
   await card.getByRole('switch', { name: /^Admission control/ }).click()
@@ -64,7 +64,7 @@ it('shows the reserved memory, and enables admission control', async () => {
 
 it('a BMC is added once its certificate is trusted, tested, and removed', async () => {
   const { page } = at.visitor
-  await page.goto('/cluster')
+  await page.goto('/cluster?tab=availability')
   const card = page.getByRole('region', { name: 'BMC fencing' })
   await card.getByRole('button', { name: 'Add the BMC of bravo' }).click()
   const dialog = page.getByRole('dialog', { name: 'BMC of bravo' })
@@ -122,6 +122,7 @@ it('the protected VM of a failed host starts on the other one', async () => {
   expect((await find('archive')).state.hostName).toBe('bravo')
   await page.goto('/cluster')
   await page.getByText('bravo is not responding. The cluster loses quorum if one more host fails.').waitFor()
+  await page.getByRole('tab', { name: 'High availability' }).click()
   const card = page.getByRole('region', { name: 'High availability' })
   await card
     .getByRole('row', { name: 'bravo 0 Hardware 20 s Not responding. Other hosts have taken over its protected VMs.' })
@@ -130,6 +131,20 @@ it('the protected VM of a failed host starts on the other one', async () => {
   await at.visitor.screenshot('the cluster after a failover')
   await page.goto('/tasks')
   await page.getByText('Restart the VMs of bravo on other hosts').first().waitFor()
+})
+
+it('a VM that stayed on the failed host says why, and cannot be stopped', async () => {
+  const { page } = at.visitor
+  await page.goto(`/vms/${(await find('archive')).id}`)
+  await page.getByText('Its host bravo is not responding').waitFor()
+  await page.getByText(/^It cannot be restarted on another host\. .*archive-disk-1/).waitFor()
+  await page.getByRole('link', { name: 'Show backups' }).waitFor()
+  expect(await page.getByRole('button', { name: 'Stop', exact: true }).getAttribute('aria-disabled')).toBe('true')
+  await page
+    .getByRole('list', { name: 'Path of disk 1' })
+    .getByRole('link', { name: /^bravo/ })
+    .waitFor()
+  await at.visitor.screenshot('a VM of a failed host')
 })
 
 it('a VM of the failed host that was off is recovered', async () => {

@@ -28,7 +28,7 @@ it('the evacuated VMs return within the migration limits', async () => {
   const { hostId } = await at.api.get<Cluster>('/api/v1/cluster')
   const card = page.getByRole('region', { name: 'Migration limits' })
   const save = async (outgoing: string, bandwidth: string) => {
-    await page.goto('/cluster')
+    await page.goto('/cluster?tab=balancing')
     await card.getByLabel('Outgoing migrations per host').fill(outgoing)
     await card.getByLabel('Bandwidth limit').fill(bandwidth)
     await card.getByRole('button', { name: 'Save limits' }).click()

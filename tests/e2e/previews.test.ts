@@ -86,7 +86,7 @@ it('remedies remove the obstacles of a migration, and its plan then shows the pr
 
 it('high availability says which VMs it would not protect, and moves their disks', async () => {
   const { page } = at.visitor
-  await page.goto('/cluster')
+  await page.goto('/cluster?tab=availability')
   await page.getByRole('switch', { name: /^Restart virtual machines on other hosts/ }).click()
   await button('Enable for 1 of 4 VMs').waitFor()
   await expect

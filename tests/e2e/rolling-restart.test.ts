@@ -26,7 +26,7 @@ const versions = async () => {
 
 it('all hosts are updated with one file', async () => {
   const { page } = at.visitor
-  await page.goto('/cluster')
+  await page.goto('/cluster?tab=updates')
   await page.getByRole('button', { name: 'Update all hosts' }).click()
   const dialog = page.getByRole('dialog')
   const file = join(at.service.stateDir, 'new.lqxupdate')

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Pool, Volume } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
-import { nameInWizard } from '../lib/flows.ts'
+import { actOnRow, nameInWizard } from '../lib/flows.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { fixture } from './fixture.ts'
 
@@ -52,7 +52,7 @@ describe('storage pools', () => {
     const { items } = await at.api.get<{ items: Pool[] }>('/api/v1/pools')
     await page.goto('/volumes')
     for (const name of ['fast', 'local']) {
-      await row('busy-disk-1').getByRole('button', { name: 'to another pool' }).click()
+      await actOnRow(page, 'busy-disk-1', 'Move to another pool…')
       const dialog = page.getByRole('dialog', { name: 'Move busy-disk-1' })
       await dialog.getByText('busy keeps running').waitFor()
       await dialog.getByLabel('Pool').selectOption(items.find(pool => pool.name === name)?.id ?? '')
@@ -68,7 +68,7 @@ describe('storage pools', () => {
   it('receive a larger copy of that disk while its VM runs', async () => {
     const { page } = at.visitor
     const { items } = await at.api.get<{ items: Pool[] }>('/api/v1/pools')
-    await row('busy-disk-1').getByRole('button', { name: 'Clone busy-disk-1' }).click()
+    await actOnRow(page, 'busy-disk-1', 'Clone…')
     const dialog = page.getByRole('dialog', { name: 'Clone busy-disk-1' })
     await dialog.getByText('busy keeps running').waitFor()
     await dialog.getByLabel('Size').fill('0')
@@ -80,7 +80,7 @@ describe('storage pools', () => {
     await dialog.getByRole('button', { name: 'Clone' }).click()
     await row('busy-disk-1-clone').getByText('Free').waitFor()
     await row('busy-disk-1-clone').getByText('3 GiB').waitFor()
-    await row('busy-disk-1-clone').getByRole('button', { name: 'Delete' }).click()
+    await actOnRow(page, 'busy-disk-1-clone', 'Delete')
     const question = page.getByRole('alertdialog')
     await question.getByRole('textbox').fill('busy-disk-1-clone')
     await question.getByRole('button', { name: 'Delete' }).click()
@@ -101,6 +101,7 @@ describe('storage pools', () => {
       await dialog.getByRole('button', { name: 'Done' }).click()
       await page.goto('/pools')
       await page.getByRole('link', { name, exact: true }).click()
+      await page.getByRole('tab', { name: /^Virtual machines/ }).click()
       await row('busy').waitFor()
     }
     expect(await at.visitor.findingsInBothThemes()).toEqual([])
@@ -122,9 +123,9 @@ describe('storage pools', () => {
   it('can be put into maintenance, and removed by their name', async () => {
     const { page } = at.visitor
     await page.goto('/pools')
-    await row('fast').getByRole('button', { name: 'Enter maintenance mode on fast' }).click()
+    await actOnRow(page, 'fast', 'Enter maintenance mode')
     await row('fast').getByText('Maintenance').waitFor()
-    await row('fast').getByRole('button', { name: 'Remove fast' }).click()
+    await actOnRow(page, 'fast', 'Remove')
     const question = page.getByRole('alertdialog')
     await question.getByRole('textbox').fill('fast')
     await question.getByRole('button', { name: 'Remove' }).click()
@@ -157,7 +158,7 @@ describe('storage pools', () => {
     const source = { type: 'lvm-thin', group: 'vmdata', thinPool: 'data' }
     await taskDone(at.api, await at.api.post('/api/v1/pools', { name: 'former', source }))
     await page.goto('/pools')
-    await row('former').getByRole('button', { name: 'Import volumes into former' }).click()
+    await actOnRow(page, 'former', 'Import volumes…')
     const dialog = page.getByRole('dialog', { name: 'Import volumes into former' })
     await dialog.getByText('A running VM or another program on this host is using it.').waitFor()
     expect(await dialog.getByRole('checkbox', { name: 'vm-101-disk-0' }).isDisabled()).toBe(true)
@@ -176,7 +177,7 @@ describe('storage pools', () => {
     const source = { type: 'nfs', server: 'nas.example', path: '/srv/former' }
     await taskDone(at.api, await at.api.post('/api/v1/pools', { name: 'nas', source }))
     await page.goto('/pools')
-    await row('nas').getByRole('button', { name: 'Recover volumes in nas' }).click()
+    await actOnRow(page, 'nas', 'Recover volumes')
     await page.getByRole('alertdialog').getByRole('button', { name: 'Recover' }).click()
     await page.getByText('Recovering volumes in nas').waitFor()
     await page.goto('/volumes')

@@ -64,7 +64,7 @@ it('a witness joins from its setup page, and is not offered for VMs', async () =
 it('high availability lists the hosts that run VMs', async () => {
   const { page } = at.visitor
   await at.api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: true })
-  await page.goto('/cluster')
+  await page.goto('/cluster?tab=availability')
   const names = page.getByRole('region', { name: 'Protected hosts, table' }).locator('tbody td:first-child')
   await expect.poll(() => names.allTextContents()).toEqual(['alpha', 'bravo'])
   await at.api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: false })

@@ -113,6 +113,13 @@ export class Visitor {
     return [...dark.map(each => `in the dark: ${each}`), ...light]
   }
 
+  /** Pixels by which the window, or the page inside the frame, can be scrolled sideways. */
+  async sidewaysOverflow(): Promise<number> {
+    return await this.page.evaluate<number>(
+      `Math.max(...[...document.querySelectorAll('html, main')].map(each => each.scrollWidth - each.clientWidth))`,
+    )
+  }
+
   /** Sets the operating system's theme, which pages follow by default. */
   async theme(colorScheme: 'light' | 'dark'): Promise<void> {
     await this.page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })

@@ -108,6 +108,12 @@ export async function actInBrowser(page: Page, action: string): Promise<void> {
   await page.getByRole('menuitem', { name: action, exact: true }).click()
 }
 
+/** Selects an action in the menu of a row. */
+export async function actOnRow(page: Page, name: string, action: string): Promise<void> {
+  await page.getByRole('button', { name: `Actions for ${name}`, exact: true }).click()
+  await page.getByRole('menuitem', { name: action, exact: true }).click()
+}
+
 /** Deletes the VM of the open page by typing its name; the list of VMs is open then. */
 export async function deleteInBrowser(page: Page, name: string): Promise<void> {
   await actInBrowser(page, 'Delete…')

@@ -115,6 +115,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/pools/PoolsPage.tsx'), 'PoolsPage'),
   ),
   page(
+    '/pools/$id',
+    lazyRouteComponent(() => import('./pages/pools/PoolPage.tsx'), 'PoolPage'),
+  ),
+  page(
     '/networks',
     lazyRouteComponent(() => import('./pages/networks/NetworksPage.tsx'), 'NetworksPage'),
   ),

@@ -11,7 +11,13 @@ vi.unstubAllGlobals()
 const vm = (power: string, taskId: string | null = null) =>
   ({ id: '1', name: 'web-1', config: {}, state: { power, phase: 'ready', taskId } }) as unknown as Vm
 
-const inventory = { hasOtherHosts: true, hasOtherPools: true, vm: () => undefined, denied: () => null }
+const inventory = {
+  hasOtherHosts: true,
+  hasOtherPools: true,
+  vm: () => undefined,
+  isLost: () => false,
+  denied: () => null,
+}
 const actions = { inventory, busy: new Map(), perform: () => {}, openMenu: () => {} }
 
 /** The buttons as their attributes. */

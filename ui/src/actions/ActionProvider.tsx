@@ -17,10 +17,13 @@ import { ActionContext, type Actions } from './useActions.ts'
 function useInventory(): Inventory {
   const client = useQueryClient()
   const role = useSession()?.role
-  const hostCount = useQuery({
+  const cluster = useQuery({
     ...queries.cluster(),
     refetchInterval: false,
-    select: ({ members }) => members.filter(runsVms).length,
+    select: ({ members }) => ({
+      hostCount: members.filter(runsVms).length,
+      lost: members.filter(({ status }) => status === 'unreachable').map(({ id }) => id),
+    }),
   }).data
   const poolCount = useQuery({
     ...queries.pools(),
@@ -28,12 +31,13 @@ function useInventory(): Inventory {
   }).data
   return useMemo(
     () => ({
-      hasOtherHosts: (hostCount ?? 0) > 1,
+      hasOtherHosts: (cluster?.hostCount ?? 0) > 1,
       hasOtherPools: (poolCount ?? 0) > 1,
       vm: id => (id === undefined ? undefined : client.getQueryData(queries.vms().queryKey)?.find(vm => vm.id === id)),
+      isLost: hostId => cluster?.lost.includes(hostId) ?? false,
       denied: permission => whyDenied(role, permission),
     }),
-    [client, role, hostCount, poolCount],
+    [client, role, cluster, poolCount],
   )
 }
 

@@ -12,6 +12,8 @@ export type Inventory = {
   hasOtherHosts: boolean
   hasOtherPools: boolean
   vm: (id: string | undefined) => Vm | undefined
+  /** Whether a member of the cluster is not responding. */
+  isLost: (hostId: string) => boolean
   /** Why the user's role lacks a permission; null when it has it. */
   denied: (permission: Permission) => string | null
 }
@@ -43,6 +45,8 @@ export type Request<T> = {
 export type Action<T> = {
   label: string
   icon: LucideIcon
+  /** The word between the label and a name in the palette: "Take snapshot of web-1". */
+  joint?: string
   /** Other verbs for it in the palette, in lower case. */
   synonyms?: readonly string[]
   /** What may follow "to" in the palette. */

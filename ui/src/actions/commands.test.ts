@@ -13,7 +13,13 @@ const vms = [
   vm('Build-01', 'off'),
   vm('base', 'off', { template: true }),
 ]
-const inventory: Inventory = { hasOtherHosts: true, hasOtherPools: true, vm: () => undefined, denied: () => null }
+const inventory: Inventory = {
+  hasOtherHosts: true,
+  hasOtherPools: true,
+  vm: () => undefined,
+  isLost: () => false,
+  denied: () => null,
+}
 const named = (...names: string[]) => names.map(name => ({ id: `id-${name}`, name }))
 const targets = { hosts: named('alpha', 'bravo'), pools: named('nas') }
 const commands = (text: string, known = inventory) =>

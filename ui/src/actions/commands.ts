@@ -47,12 +47,13 @@ function withoutVerb(text: string, verbs: readonly string[]): string | undefined
 }
 
 /** "Migrate web-1 to bravo", "Convert web-1 to template", "Take snapshot of web-1". */
-function sentence(label: string, name: string, target: Named | undefined): string {
-  const [verb = '', end] = label.split(/ (?=to |against )/)
-  const tail = target ? `to ${target.name}` : end
-  const takesOf = /^(Take|Open|Edit|Allow) |^(Settings|Backups|Encryption|Health)/.test(label)
-  const joint = label === 'Create VMs' ? 'from' : label.endsWith(' mode') ? 'on' : takesOf ? 'of' : undefined
-  return [verb, joint, name, tail].filter(Boolean).join(' ')
+function sentence(
+  { label, joint }: { label: string; joint?: string },
+  name: string,
+  target: Named | undefined,
+): string {
+  const [verb, end] = label.split(/ (?=to |against )/)
+  return [verb, joint, name, target ? `to ${target.name}` : end].filter(Boolean).join(' ')
 }
 
 /** The entry for an action. Unless the name was typed in full, its request is confirmed first. */
@@ -64,7 +65,7 @@ export function commandFor<T extends Named>(
 ): Command {
   return {
     id: [catalog.kind, action.label, item.id, target?.id].join(' '),
-    label: sentence(action.label, item.name, target),
+    label: sentence(action, item.name, target),
     icon: action.icon,
     reason: reasonAgainst(action, item, inventory),
     rank,
@@ -83,7 +84,7 @@ export function commandsFor<T extends Named>(
   return catalog.sections.flat().flatMap(action => {
     const rest = withoutVerb(text, [action.label.toLowerCase(), ...(action.synonyms ?? [])])
     if (rest === undefined) return []
-    const [name = '', ...others] = rest.replace(/^(of|on|from|vm|host|pool) /, '').split(' ')
+    const [name = '', ...others] = rest.replace(/^(of|on|in|into|to|from|vm|host|pool) /, '').split(' ')
     const place = others.join(' ').replace(/^(to?( |$))/, '')
     const isEndOfLabel = action.label.toLowerCase().includes(` to ${place}`)
     const places = action.target && place !== '' ? byName(targets[action.target], place).map(({ item }) => item) : []

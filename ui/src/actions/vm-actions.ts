@@ -29,13 +29,16 @@ import { whyNotMove } from '../pages/vms/move/move-plan.ts'
 import { whyNoSnapshot } from '../pages/vms/snapshots/snapshot-draft.ts'
 import { vmApi } from '../pages/vms/vm-api.ts'
 import { paths } from '../util/paths.ts'
-import type { Action, Catalog } from './action.ts'
+import type { Action, Catalog, Inventory } from './action.ts'
 
 type Dialogs = typeof import('./vm-dialogs.tsx')
 const dialog = (name: keyof Dialogs) => async () => (await import('./vm-dialogs.tsx'))[name]
 
 const isTemplate = ({ config }: Vm) => config.template === true
-const rule = (verb: VmVerb) => (vm: Vm) => whyNot(verb, vm)
+/** Every change goes through the VM's host. */
+const whyLost = ({ state }: Vm, { isLost }: Inventory) =>
+  isLost(state.hostId) ? `Not possible: ${state.hostName} is not responding` : null
+const rule = (verb: VmVerb) => (vm: Vm, inventory: Inventory) => whyLost(vm, inventory) ?? whyNot(verb, vm)
 // Other changes in the meantime are kept.
 const update = (change: VmUpdate) => (vm: Vm) => vmApi.update(vm.id, change, '*')
 
@@ -112,6 +115,7 @@ const POWER = {
 const OPEN = {
   deploy: {
     label: 'Create VMs',
+    joint: 'from',
     icon: Plus,
     synonyms: ['deploy', 'clone', 'create vm from', 'create vms from'],
     permission: 'vms:write',
@@ -121,6 +125,7 @@ const OPEN = {
   },
   console: {
     label: 'Open console',
+    joint: 'of',
     icon: Monitor,
     synonyms: ['console', 'vnc'],
     permission: 'vms:console',
@@ -130,6 +135,7 @@ const OPEN = {
   },
   settings: {
     label: 'Settings',
+    joint: 'of',
     icon: Settings,
     synonyms: ['edit', 'rename'],
     href: vm => paths.vm(vm.id, 'settings'),
@@ -139,15 +145,17 @@ const OPEN = {
 const COPY = {
   snapshot: {
     label: 'Take snapshot',
+    joint: 'of',
     icon: Camera,
     synonyms: ['snapshot', 'checkpoint'],
     permission: 'vms:write',
     selection: 'menu',
-    whyNot: whyNoSnapshot,
+    whyNot: (vm, inventory) => whyLost(vm, inventory) ?? whyNoSnapshot(vm),
     dialog: dialog('Snapshot'),
   },
   backups: {
     label: 'Backups',
+    joint: 'of',
     icon: Archive,
     synonyms: ['back up', 'backup', 'restore'],
     href: vm => paths.vm(vm.id, 'backups'),
@@ -179,7 +187,7 @@ const PLACE = {
     permission: 'vms:write',
     selection: 'button',
     applies: (_vm, { hasOtherHosts }) => hasOtherHosts,
-    whyNot: whyNotMove,
+    whyNot: (vm, inventory) => whyLost(vm, inventory) ?? whyNotMove(vm),
     dialog: dialog('Migrate'),
   },
   moveDisks: {
@@ -199,14 +207,17 @@ const PLACE = {
     synonyms: ['move'],
     permission: 'vms:write',
     selection: 'button',
+    whyNot: whyLost,
     dialog: dialog('File'),
   },
   tags: {
     label: 'Edit tags',
+    joint: 'of',
     icon: Tags,
     synonyms: ['tag'],
     permission: 'vms:write',
     selection: 'menu',
+    whyNot: whyLost,
     dialog: dialog('Tag'),
   },
 } satisfies Record<string, Action<Vm>>
@@ -240,16 +251,19 @@ const KEEP = {
     selection: 'menu',
     harmless: true,
     applies: vm => vm.config.protected !== true,
+    whyNot: whyLost,
     run: update({ protected: true }),
     done: 'Protected against deletion:',
   },
   release: {
     label: 'Allow deletion',
+    joint: 'of',
     icon: LockOpen,
     permission: 'vms:write',
     selection: 'menu',
     harmless: true,
     applies: vm => vm.config.protected === true,
+    whyNot: whyLost,
     run: update({ protected: false }),
     done: 'No longer protected against deletion:',
   },

@@ -32,7 +32,7 @@ function useForEach({ items, onClose, onDone }: Props, what: string) {
   }
 }
 
-export const Clone = ({ item, onClose }: Props) => <CloneVm vm={item} onClose={onClose} />
+export const Clone = ({ item, onClose, onDone }: Props) => <CloneVm vm={item} onClose={onClose} onCloned={onDone} />
 
 export const Export = ({ item, onClose }: Props) => <ExportDialog of={item} kind="vms" onClose={onClose} />
 

@@ -75,6 +75,8 @@ export function createInvalidator(client: QueryClient) {
     for (const task of tasks.values()) {
       client.setQueryData<Task>(['tasks', 'one', task.id], known => known && task)
       if (!shown.has(task.id) || !isOpen(task)) mark(['tasks', 'list'])
+      // Snapshots have no events of their own.
+      if (task.kind.endsWith('snapshot') && !isOpen(task)) mark(['snapshots'])
       // A new certificate may have to be confirmed, which the banner shows on every page.
       if (task.kind === 'certificate.order' && !isOpen(task)) mark(['hosts', 'changes'])
     }

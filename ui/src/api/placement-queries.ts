@@ -1,5 +1,7 @@
-import { keepPreviousData, queryOptions } from '@tanstack/react-query'
+import { keepPreviousData, queryOptions, useQuery } from '@tanstack/react-query'
+import { queries } from './queries.ts'
 import { read, readAll } from './query.ts'
+import type { Cluster } from './types.ts'
 
 /** Where VMs run changes without an event about the rules. */
 const INTERVAL_MS = 5000
@@ -16,6 +18,14 @@ export const balancing = () =>
     ...read(['members', 'list', 'balancing'], '/cluster/balancing'),
     refetchInterval: INTERVAL_MS,
   })
+
+/** How many migrations load balancing recommends and waits for a user to apply. */
+export function useRecommendationCount(): number {
+  const select = ({ members, readOnlyReason }: Cluster) => members.length > 1 && readOnlyReason === null
+  const enabled = useQuery({ ...queries.cluster(), refetchInterval: false, select }).data ?? false
+  const { data } = useQuery({ ...balancing(), enabled, refetchInterval: 30_000 })
+  return enabled && data?.config.mode === 'recommend' ? data.state.recommendations.length : 0
+}
 
 export const migrationSettings = () => queryOptions(read(['members', 'list', 'migration'], '/cluster/migration'))
 

@@ -76,6 +76,9 @@ export const queries = {
     }),
 
   vms: () => list('vms'),
+  /** Without the list, which may be megabytes long. Events about single VMs of a long list do not refresh it. */
+  vmCount: () =>
+    queryOptions({ ...read(['vms', 'list', 'count'], '/vms', { query: { limit: 1 } }), refetchInterval: 60_000 }),
   firstVms: () => firstPage('vms'),
   vm: (id: string) => readTagged(['vms', 'one', id], '/vms/{id}', { params: { id } }),
   folders: () => list('folders'),

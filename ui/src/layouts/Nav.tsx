@@ -3,6 +3,7 @@ import { useLocation } from '@tanstack/react-router'
 import { may } from '../../../mgmt/src/core/api/permissions.ts'
 import { activeAlerts } from '../api/alert-queries.ts'
 import { useSession } from '../api/can.ts'
+import { useRecommendationCount } from '../api/placement-queries.ts'
 import { queries } from '../api/queries.ts'
 import { isOpen } from '../api/task-state.ts'
 import { SEVERITIES } from '../components/alerts/severities.ts'
@@ -12,14 +13,22 @@ import { Badge, type Tone } from '../ui/Badge.tsx'
 import { cx } from '../util/cx.ts'
 import { paths } from '../util/paths.ts'
 import { Brand } from './Brand.tsx'
+import { HELP_TOPICS } from './help-topics.ts'
 import { isCurrent, NAV, type NavItem } from './nav-items.ts'
 
 /** A tone highlights the entry as needing attention. */
-type Count = { value: number | undefined; tone?: Tone | undefined }
+type Count = { value: number | undefined; tone?: Tone | undefined; unit?: string }
 
-function Counter({ value, tone }: Count) {
+function Counter({ value, tone, unit }: Count) {
   if (!value) return null
-  return tone ? <Badge tone={tone}>{value}</Badge> : <span className="num text-xs text-ink-3">{value}</span>
+  return tone ? (
+    <Badge tone={tone}>
+      {value}
+      {unit && <span className="sr-only"> {unit}</span>}
+    </Badge>
+  ) : (
+    <span className="num text-xs text-ink-3">{value}</span>
+  )
 }
 
 function Item({ item, count }: { item: NavItem; count: Count | undefined }) {
@@ -29,7 +38,7 @@ function Item({ item, count }: { item: NavItem; count: Count | undefined }) {
   return (
     <li>
       <Link
-        href={item.href}
+        href={item.href === paths.help() ? paths.help(HELP_TOPICS[pathname.split('/')[1] ?? '']) : item.href}
         aria-current={current ? 'page' : undefined}
         onClick={() => navStore.set(false)}
         className={cx(
@@ -45,16 +54,24 @@ function Item({ item, count }: { item: NavItem; count: Count | undefined }) {
   )
 }
 
+/** From the list while a page reads that. */
+function useVmCount(): number | undefined {
+  const list = useQuery({ ...queries.vms(), enabled: false })
+  const count = useQuery(queries.vmCount())
+  return list.dataUpdatedAt > count.dataUpdatedAt ? list.data?.length : count.data?.total
+}
+
 /** Main navigation: a sidebar, or an overlay on phones. */
 export function Nav() {
   const session = useSession()
-  const vms = useQuery(queries.vms()).data?.length
-  const firstOf = useQuery(queries.firstVms()).data?.total
+  const vms = useVmCount()
+  const recommendations = useRecommendationCount()
   const openTasks = useQuery(queries.tasks()).data?.filter(isOpen).length
   const alerts = useQuery(activeAlerts()).data?.filter(alert => alert.acknowledged === null)
   const counts: Record<string, Count> = {
     [paths.alerts()]: { value: alerts?.length, tone: alerts?.[0] && SEVERITIES[alerts[0].severity].tone },
-    [paths.vms()]: { value: vms ?? firstOf },
+    [paths.vms()]: { value: vms },
+    [paths.cluster()]: { value: recommendations, tone: 'info', unit: 'recommended migrations' },
     [paths.tasks()]: { value: openTasks },
   }
   return (

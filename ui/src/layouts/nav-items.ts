@@ -15,6 +15,7 @@ import {
   ScrollText,
   Server,
   Settings,
+  Waypoints,
 } from 'lucide-react'
 import type { Permission } from '../../../mgmt/src/core/api/permissions.ts'
 import { paths } from '../util/paths.ts'
@@ -52,6 +53,7 @@ export const NAV: readonly NavGroup[] = [
   {
     label: 'System',
     items: [
+      { label: 'Cluster', href: paths.cluster(), icon: Waypoints, words: 'quorum members vcenter' },
       { label: 'Hosts', href: paths.hosts(), icon: Server, words: 'esxi nodes servers' },
       { label: 'Host networks', href: paths.hostNetworks(), icon: Cable, words: 'vmkernel vswitch uplinks bonds' },
       { label: 'Storage pools', href: paths.pools(), icon: Database, words: 'datastores vmfs vsan nfs ceph' },

@@ -45,12 +45,19 @@ it('finds pools, tasks, snapshots and sections of the manual, and links to them'
   ]
   const targets = (query: string) => searchItems(all, query, 5).map(item => [item.detail, item.run])
   expect(targets('daily')).toEqual([
-    [undefined, { href: '/pools' }],
     ['web-1', { href: '/vms/v?tab=snapshots' }],
+    [undefined, { href: '/pools/p' }],
     ['Failed', { href: '/tasks?task=t' }],
   ])
   expect(targets('virtual schedule')).toEqual([['Virtual machines', { href: '/help/virtual-machines#schedule' }]])
 })
+
+it.each([
+  ['cluster', 'Cluster'],
+  ['DRS', 'Load balancing'],
+  ['ha', 'High availability'],
+  ['datastore', 'Storage pools'],
+])('finds the page for "%s"', (query, page) => expect(found(query)[0]).toBe(page))
 
 it('shows a few of each group', () => {
   expect(found('web', 2)).toEqual(['web-1', 'web-2'])

@@ -6,6 +6,7 @@ import {
   Disc3,
   Folder,
   HardDrive,
+  LayoutTemplate,
   ListChecks,
   LogOut,
   type LucideIcon,
@@ -13,7 +14,10 @@ import {
   Moon,
   Network,
   Plus,
+  RefreshCw,
+  Scale,
   Server,
+  ShieldCheck,
   Sun,
   Tag,
   Upload,
@@ -64,6 +68,27 @@ export const FIXED: readonly PaletteItem[] = [
     words: `${item.href} ${item.words ?? ''}`,
     run: { href: item.href },
   })),
+  ...[
+    {
+      label: 'High availability',
+      icon: ShieldCheck,
+      href: paths.cluster('availability'),
+      words: 'ha failover fencing bmc ipmi admission control',
+    },
+    {
+      label: 'Load balancing',
+      icon: Scale,
+      href: paths.cluster('balancing'),
+      words: 'drs recommendations affinity rules vmotion migration limits',
+    },
+    {
+      label: 'Rolling updates',
+      icon: RefreshCw,
+      href: paths.cluster('updates'),
+      words: 'upgrade patch lifecycle restart all hosts',
+    },
+    { label: 'Templates', icon: LayoutTemplate, href: paths.templates(), words: 'deploy golden' },
+  ].map(({ href, ...page }) => ({ ...page, id: href, group: 'Go to', run: { href } })),
   { id: 'light', group: 'Appearance', label: 'Light theme', icon: Sun, run: { theme: 'light' } },
   { id: 'dark', group: 'Appearance', label: 'Dark theme', icon: Moon, run: { theme: 'dark' } },
   { id: 'system', group: 'Appearance', label: 'System theme', icon: Monitor, run: { theme: 'system' } },
@@ -87,8 +112,8 @@ export function resourceItem(
   const known = {
     vms: { group: 'Virtual machines', icon: Boxes, href: paths.vm(one.id) },
     images: { group: 'Images', icon: Disc3, href: paths.images() },
-    volumes: { group: 'Volumes', icon: HardDrive, href: paths.volumes() },
-    pools: { group: 'Storage pools', icon: Database, href: paths.pools() },
+    volumes: { group: 'Volumes', icon: HardDrive, href: paths.volumes(one.name) },
+    pools: { group: 'Storage pools', icon: Database, href: paths.pool(one.id) },
     networks: { group: 'Networks', icon: Network, href: paths.network(one.id) },
     hosts: { group: 'Hosts', icon: Server, href: paths.host(one.id) },
   }[kind]
@@ -159,6 +184,14 @@ export const helpItems = (pages: readonly Pick<HelpPage, 'name' | 'title' | 'sec
     ]
   })
 
+/** A name that begins with the text is the best match, then a page that is known by it, such as "DRS". */
+function closeness({ label, group, words = '' }: PaletteItem, text: string): number {
+  const name = label.toLowerCase()
+  if (name === text) return 3
+  if (name.startsWith(text)) return 2
+  return group === 'Go to' && words.split(' ').includes(text) ? 1 : 0
+}
+
 /** Entries that match all words, best matches first, at most `limit` per group. */
 export function searchItems(items: readonly PaletteItem[], query: string, limit: number): PaletteItem[] {
   const text = query.trim().toLowerCase()
@@ -166,7 +199,7 @@ export function searchItems(items: readonly PaletteItem[], query: string, limit:
   const counts = new Map<string, number>()
   return items
     .filter(item => words.every(word => `${item.label} ${item.words ?? ''}`.toLowerCase().includes(word)))
-    .toSorted((a, b) => Number(b.label.toLowerCase().startsWith(text)) - Number(a.label.toLowerCase().startsWith(text)))
+    .toSorted((a, b) => closeness(b, text) - closeness(a, text))
     .filter(item => {
       const count = (counts.get(item.group) ?? 0) + 1
       counts.set(item.group, count)

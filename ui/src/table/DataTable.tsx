@@ -30,8 +30,8 @@ type Props<T extends object> = {
   /** Label of a row for screen readers. */
   rowLabel: (row: T) => string
   onOpen?: (row: T) => void
-  /** Opens the context menu of a row, or of the selected ones if it is among them; `clear` ends the selection. */
-  onMenu?: (rows: readonly T[], at: { clientX: number; clientY: number }, clear?: () => void) => void
+  /** Opens the context menu of `row`. If it is selected, `rows` are all selected ones, and `clear` deselects them. */
+  onMenu?: (chosen: { row: T; rows: readonly T[]; clear?: () => void }, at: MouseEvent) => void
   /** Lets rows be dragged by their links; a selected one includes the other selected ones. */
   onDrag?: (rows: readonly T[], data: DataTransfer) => void
   /** Makes rows selectable; renders actions for the selected ones. */
@@ -102,8 +102,7 @@ export function DataTable<T extends object>(props: Props<T>) {
     // Marked text keeps the browser's menu, to copy it.
     if (!row || !props.onMenu || (window.getSelection()?.toString() && !isIn(event, 'a'))) return
     event.preventDefault()
-    if (selection.has(row)) props.onMenu(selected, event, selection.clear)
-    else props.onMenu([row], event)
+    props.onMenu(selection.has(row) ? { row, rows: selected, clear: selection.clear } : { row, rows: [row] }, event)
   }
   const drag = (event: DragEvent) => {
     const row = isIn(event, 'a') ? shown[rowOf(event) ?? -1] : undefined

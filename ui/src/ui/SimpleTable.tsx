@@ -12,7 +12,7 @@ export function SimpleTable({ label, head, rows, empty }: Props) {
   if (rows.length === 0) return <p className="px-4 py-6 text-center text-ink-3">{empty}</p>
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls sideways on a phone must be reachable by keyboard
-    <section className="overflow-x-auto rounded-b-md" tabIndex={0} aria-label={`${label}, table`}>
+    <section className="relative overflow-x-auto rounded-b-md" tabIndex={0} aria-label={`${label}, table`}>
       <table className="w-max min-w-full">
         <thead>
           <tr>

@@ -25,9 +25,9 @@ const texts: Record<Tone, string> = {
 }
 
 /** A state as a coloured dot with a label, readable without colours. */
-export function StateBadge({ tone, label, busy = false }: Props) {
+export function StateBadge({ tone, label, busy = false, wrap = false }: Props & { wrap?: boolean }) {
   return (
-    <span className={cx('inline-flex items-center gap-1.5 whitespace-nowrap', texts[tone])}>
+    <span className={cx('inline-flex items-center gap-1.5', !wrap && 'whitespace-nowrap', texts[tone])}>
       {busy ? (
         <Spinner className="size-3 text-info" />
       ) : (
@@ -36,4 +36,9 @@ export function StateBadge({ tone, label, busy = false }: Props) {
       {label}
     </span>
   )
+}
+
+/** Only the dot, where there is no space for its label. */
+export function StateDot({ tone, label }: Props) {
+  return <span role="img" aria-label={label} title={label} className={cx('size-2 rounded-full', dots[tone])} />
 }

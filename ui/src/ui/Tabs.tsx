@@ -33,3 +33,8 @@ export function Tabs({ label, tabs, value, onChange }: Props) {
     </Base.Root>
   )
 }
+
+/** The content of a tab that is one long table: it fills the page, and scrolls by itself. */
+export const TablePanel = ({ children }: { children: ReactNode }) => (
+  <div className="flex h-full min-h-80 flex-col pt-2">{children}</div>
+)

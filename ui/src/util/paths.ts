@@ -6,20 +6,24 @@ export const paths = {
   login: (next?: string) => (next && next !== '/' ? `/login?next=${encodeURIComponent(next)}` : '/login'),
   vms: () => '/vms',
   vmsIn: (folderId: string) => `/vms?folder=${encodeURIComponent(folderId)}`,
+  /** The list beside a tree of hosts, pools or networks, optionally with only the VMs of one. */
+  vmsBy: (tree: string, id?: string) => `/vms?tree=${tree}${id ? `&${tree}=${encodeURIComponent(id)}` : ''}`,
   vmsOn: (poolId: string) => `/vms?pool=${encodeURIComponent(poolId)}`,
+  templates: () => '/vms?power=template',
   vmCreate: (folderId?: string) => `/vms/new${folderId ? `?folder=${encodeURIComponent(folderId)}` : ''}`,
   vm: (id: string, tab?: string) => `/vms/${encodeURIComponent(id)}${tab ? `?tab=${tab}` : ''}`,
   vmConsole: (id: string) => `/vms/${encodeURIComponent(id)}/console`,
   snapshots: () => '/snapshots',
   backups: (tab?: string) => (tab ? `/backups?tab=${tab}` : '/backups'),
   images: () => '/images',
-  volumes: () => '/volumes',
+  volumes: (name?: string) => `/volumes${name ? `?name=${encodeURIComponent(name)}` : ''}`,
   pools: () => '/pools',
+  pool: (id: string) => `/pools/${encodeURIComponent(id)}`,
   networks: () => '/networks',
   network: (id: string) => `/networks/${encodeURIComponent(id)}`,
   hosts: () => '/hosts',
   hostNetworks: (hostId?: string) => `/host-networks${hostId ? `?host=${encodeURIComponent(hostId)}` : ''}`,
-  cluster: () => '/cluster',
+  cluster: (tab?: string) => (tab ? `/cluster?tab=${tab}` : '/cluster'),
   host: (id: string, tab?: string) => `/hosts/${encodeURIComponent(id)}${tab ? `?tab=${tab}` : ''}`,
   tasks: () => '/tasks',
   task: (id: string) => `/tasks?task=${encodeURIComponent(id)}`,
@@ -49,7 +53,7 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
     case 'volumes':
       return paths.volumes()
     case 'pools':
-      return paths.pools()
+      return paths.pool(ref.id)
     case 'backup-jobs':
       return paths.backups('jobs')
     case 'backup-targets':

@@ -125,7 +125,7 @@ export async function cloneVm(
     }
     await together(names.map(create))
     const targets = [original, ...clones].map(({ id, name }) => ({ kind: 'vms', id, name }) as const)
-    const title = count === 1 ? `Clone ${original.name} to ${name}` : `Clone ${original.name} ${count} times`
+    const title = count === 1 ? `Clone ${original.name} to ${name}` : `Create ${count} clones of ${original.name}`
     const spec = { kind: 'vm.clone', title, targets, requestor: by.name, cancellable: true }
     const task = await core.tasks.start(spec, run)
     return { task, vmId: clones[0]?.id ?? '' }

@@ -93,7 +93,7 @@ export function AddHostDialog({ found, initialRole = 'compute', onClose }: Props
         )}
         <Field
           label="Code"
-          hint="Shown on the console of a new host. On a host that is already set up: Hosts → Cluster → Show code."
+          hint="Shown on the console of a new host. On a host that is already set up: Cluster → Show code."
           error={errors.code}
         >
           <Input

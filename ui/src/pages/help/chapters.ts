@@ -2,7 +2,7 @@
 export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = [
   {
     title: 'First steps',
-    pages: ['getting-started', 'three-host-cluster', 'coming-from-vmware', 'hardware', 'tested'],
+    pages: ['getting-started', 'navigation', 'three-host-cluster', 'coming-from-vmware', 'hardware', 'tested'],
   },
   { title: 'Installation', pages: ['installation', 'answers', 'network-boot', 'mirror', 'encryption', 'secure-boot'] },
   {

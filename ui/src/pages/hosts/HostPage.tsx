@@ -1,7 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
 import { useParams } from '@tanstack/react-router'
+import { useMemo } from 'react'
 import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { may } from '../../../../mgmt/src/core/api/permissions.ts'
+import { HOST_ACTIONS } from '../../actions/host-actions.ts'
+import { usePageActions } from '../../actions/usePageActions.ts'
 import { useSession } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import type { Host } from '../../api/types.ts'
@@ -14,6 +17,7 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { paths } from '../../util/paths.ts'
+import { VmsTab } from '../vms/VmTable.tsx'
 import { DisksTab } from './disks/DisksTab.tsx'
 import { GuestShutdownCard } from './GuestShutdownCard.tsx'
 import { HostHardware } from './HostHardware.tsx'
@@ -68,6 +72,22 @@ function Overview({ host }: { host: Host }) {
   )
 }
 
+function HostVms({ host }: { host: Host }) {
+  const all = useQuery(queries.vms()).data
+  const vms = useMemo(() => all?.filter(({ state }) => state.hostId === host.id), [all, host.id])
+  return <VmsTab vms={vms} empty={`${host.name} has no virtual machines`} />
+}
+
+function HeaderActions({ host }: { host: Host }) {
+  usePageActions(HOST_ACTIONS, host)
+  return (
+    <>
+      <HostMaintenance host={host} />
+      <HostPower host={host} />
+    </>
+  )
+}
+
 function HostTasks({ host }: { host: Host }) {
   const tasks = useQuery(queries.tasks({ target: host.id }))
   return (
@@ -101,12 +121,7 @@ export function HostPage() {
           <PageHeader
             title={host.name}
             meta={<StateBadge {...hostBadge(host.state)} />}
-            actions={
-              <>
-                <HostMaintenance host={host} />
-                <HostPower host={host} />
-              </>
-            }
+            actions={<HeaderActions host={host} />}
           />
           <Tabs
             label="Host"
@@ -114,6 +129,9 @@ export function HostPage() {
             onChange={setTab}
             tabs={[
               { id: 'overview', label: 'Summary', content: <Overview host={host} /> },
+              ...(runsVms(host.state)
+                ? [{ id: 'vms', label: 'VMs', count: host.state.vms.total, content: <HostVms host={host} /> }]
+                : []),
               { id: 'load', label: 'Load', content: <Load host={host} /> },
               { id: 'network', label: 'Network', content: <NetworkTab host={host} /> },
               { id: 'hardware', label: 'Hardware', content: <HardwareTab host={host} /> },

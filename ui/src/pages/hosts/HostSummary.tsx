@@ -1,9 +1,12 @@
+import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import type { Host } from '../../api/types.ts'
 import { Ago } from '../../components/Ago.tsx'
+import { TextLink } from '../../components/Link.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { CopyText } from '../../ui/CopyText.tsx'
 import { Meter } from '../../ui/Meter.tsx'
 import { PropertiesTable } from '../../ui/PropertiesTable.tsx'
+import { paths } from '../../util/paths.ts'
 import { formatBytes, plural } from '../../util/units.ts'
 
 const VIRTUALISATION: Record<Host['state']['virtualisation'], string> = {
@@ -32,9 +35,9 @@ export function HostSummary({ host }: { host: Host }) {
           />
           <p className="flex flex-wrap items-baseline justify-between gap-x-3 self-start">
             <span className="text-ink-2">Virtual machines</span>
-            <span className="num font-medium">
+            <TextLink href={runsVms(state) ? paths.host(host.id, 'vms') : paths.cluster()} className="num font-medium">
               {state.vms.running} running of {state.vms.total}
-            </span>
+            </TextLink>
           </p>
         </div>
       </Card>

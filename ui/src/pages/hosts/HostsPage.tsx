@@ -1,7 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
-import { Network, Plus } from 'lucide-react'
+import { Plus } from 'lucide-react'
 import { useState } from 'react'
 import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
+import { RowActions } from '../../actions/ActionMenu.tsx'
+import { HOST_ACTIONS } from '../../actions/host-actions.ts'
+import { useActions } from '../../actions/useActions.ts'
 import { useDenied } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import type { Host } from '../../api/types.ts'
@@ -71,6 +74,7 @@ const columns: readonly Column<Host>[] = [
     header: 'VMs',
     width: '5.5rem',
     align: 'right',
+    from: 'sm',
     search: false,
     value: host => host.state.vms.running,
     cell: ({ state }) => (runsVms(state) ? `${state.vms.running} / ${state.vms.total}` : 'Witness'),
@@ -85,12 +89,20 @@ const columns: readonly Column<Host>[] = [
     value: host => host.state.bootedAt,
     cell: host => (host.state.bootedAt ? <Ago at={host.state.bootedAt} /> : '–'),
   },
+  {
+    id: 'actions',
+    header: '',
+    width: '3.25rem',
+    align: 'right',
+    cell: host => <RowActions catalog={HOST_ACTIONS} item={host} />,
+  },
 ]
 
 export function HostsPage() {
   usePage('Hosts')
   const hosts = useQuery(queries.hosts())
   const go = useNavigateTo()
+  const { openMenu } = useActions()
   const denied = useDenied('settings:write')
   const [adding, setAdding] = useState(false)
   if (hosts.isError && !hosts.data) return <QueryError query={hosts} what="the hosts" page />
@@ -99,14 +111,9 @@ export function HostsPage() {
       <PageHeader
         title="Hosts"
         actions={
-          <>
-            <Button icon={<Network />} onClick={() => go(paths.cluster())}>
-              Cluster
-            </Button>
-            <Button variant="primary" icon={<Plus />} disabledReason={denied} onClick={() => setAdding(true)}>
-              Add host
-            </Button>
-          </>
+          <Button variant="primary" icon={<Plus />} disabledReason={denied} onClick={() => setAdding(true)}>
+            Add host
+          </Button>
         }
       />
       <FoundHosts />
@@ -117,6 +124,7 @@ export function HostsPage() {
         getRowId={host => host.id}
         rowLabel={host => host.name}
         onOpen={host => go(paths.host(host.id))}
+        onMenu={({ row }, at) => openMenu(HOST_ACTIONS, [row], at)}
         initialSort={{ id: 'name', desc: false }}
       />
       {adding && <AddHostDialog onClose={() => setAdding(false)} />}

@@ -58,7 +58,7 @@ export function JoinForm() {
       </Field>
       <Field
         label="Join code of the cluster"
-        hint="On that host: Hosts → Cluster → Show code."
+        hint="On that host: Cluster → Show code."
         error={missing(body.code, 'the join code of the cluster') ?? errors.code}
       >
         <Input

@@ -30,7 +30,21 @@ function Provisioned({ pool: { state } }: { pool: Pool }) {
 export function poolColumns(hosts: readonly Host[], actions: (pool: Pool) => ReactNode): Column<Pool>[] {
   const names = new Map(hosts.map(host => [host.id, host.name]))
   const hostOf = ({ config }: Pool) => (config.shared ? 'All' : (names.get(config.hostId) ?? '–'))
-  const host: Column<Pool> = { id: 'host', header: 'Host', width: '9rem', from: 'md', value: hostOf, cell: hostOf }
+  const host: Column<Pool> = {
+    id: 'host',
+    header: 'Host',
+    width: '9rem',
+    from: 'md',
+    value: hostOf,
+    cell: pool =>
+      pool.config.shared ? (
+        'All'
+      ) : (
+        <Link href={paths.host(pool.config.hostId)} className="hover:underline">
+          {hostOf(pool)}
+        </Link>
+      ),
+  }
   return [
     {
       id: 'name',
@@ -39,9 +53,9 @@ export function poolColumns(hosts: readonly Host[], actions: (pool: Pool) => Rea
       cell: pool => (
         <span className="flex min-w-0 items-center gap-1.5">
           <Link
-            href={paths.vmsOn(pool.id)}
+            href={paths.pool(pool.id)}
             className="truncate font-medium hover:underline"
-            title={pool.config.description || `VMs with disks in ${pool.name}`}
+            title={pool.config.description || pool.name}
           >
             {pool.name}
           </Link>
@@ -52,7 +66,7 @@ export function poolColumns(hosts: readonly Host[], actions: (pool: Pool) => Rea
     {
       id: 'state',
       header: 'Status',
-      width: '8rem',
+      width: '7.5rem',
       value: pool => poolView(pool).label,
       cell: pool => (
         <span title={pool.state.problem ?? undefined}>
@@ -103,6 +117,6 @@ export function poolColumns(hosts: readonly Host[], actions: (pool: Pool) => Rea
       value: pool => pool.state.provisionedBytes,
       cell: pool => <Provisioned pool={pool} />,
     },
-    { id: 'actions', header: '', width: '12rem', align: 'right', cell: actions },
+    { id: 'actions', header: '', width: '5.25rem', align: 'right', cell: actions },
   ]
 }

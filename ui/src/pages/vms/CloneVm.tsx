@@ -31,10 +31,11 @@ type Props = {
   /** The state to copy; the current one when absent. */
   snapshot?: Snapshot
   onClose: () => void
+  onCloned?: () => void
 }
 
 /** Copies a VM, once or several times. */
-export function CloneVm({ vm, snapshot, onClose }: Props) {
+export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
   const [name, setName] = useState(`${vm.name.slice(0, 57)}-clone`)
   const [count, setCount] = useState('1')
   const [kind, setKind] = useState<'full' | 'linked'>(vm.config.template ? 'linked' : 'full')
@@ -76,7 +77,10 @@ export function CloneVm({ vm, snapshot, onClose }: Props) {
       }),
     done: `Cloning ${vm.name}`,
     refresh: [['vms'], ['tasks']],
-    onSuccess: onClose,
+    onSuccess: () => {
+      onClose()
+      onCloned?.()
+    },
     quiet: true,
   })
   const submit = (event: FormEvent) => {

@@ -13,22 +13,23 @@ import { folderChoices } from './folders/FolderDialogs.tsx'
 import { NO_FOLDER } from './folders/folder-tree.ts'
 import { useFolders } from './folders/useFolders.ts'
 import { TagFilter } from './TagFilter.tsx'
-import { filterChoices, type VmFilter } from './vm-filter.ts'
+import { filterChoices, TEMPLATE, type VmFilter } from './vm-filter.ts'
 import { POWER_LABELS } from './vm-state.ts'
 
-const POWERS = Object.entries(POWER_LABELS).map(([value, label]) => ({ value, label }))
+const POWERS = Object.entries({ ...POWER_LABELS, [TEMPLATE]: 'Template' }).map(([value, label]) => ({ value, label }))
 
 /** The filter of the list, in the URL. */
 export function useVmFilter() {
   const [power, setPower] = useSearchParam('power', '')
   const [host, setHost] = useSearchParam('host', '')
   const [pool, setPool] = useSearchParam('pool', '')
+  const [network] = useSearchParam('network', '')
   const [tags, setTags] = useSearchList('tag')
   const [wanted, setFolder] = useSearchParam('folder', '')
   const folders = useQuery(queries.folders()).data
   const isGone = folders !== undefined && wanted !== NO_FOLDER && !folders.some(({ id }) => id === wanted)
-  const filter: VmFilter = { power, host, pool, tags, folder: isGone ? '' : wanted }
-  const isNarrowed = Boolean(power || host || pool || tags.length)
+  const filter: VmFilter = { power, host, pool, network, tags, folder: isGone ? '' : wanted }
+  const isNarrowed = Boolean(power || host || pool || network || tags.length)
   return { filter, isNarrowed, setPower, setHost, setPool, setTags, setFolder }
 }
 
@@ -72,7 +73,7 @@ export function VmFilters({ vms, with: { filter, ...set }, canClear, tree, scree
         className="w-32 max-sm:w-full"
         value={filter.power}
         onChange={set.setPower}
-        options={[any('Any state'), ...POWERS]}
+        options={[any('Any status'), ...POWERS]}
       />
       {choices.hosts.length > 1 && (
         <Select
@@ -95,7 +96,7 @@ export function VmFilters({ vms, with: { filter, ...set }, canClear, tree, scree
       <TagFilter tags={choices.tags} chosen={filter.tags} onChange={set.setTags} />
       {canClear && <ClearFilters folder={filter.folder} />}
       <IconButton
-        label={tree.isShown ? 'Hide folders' : 'Show folders'}
+        label={tree.isShown ? 'Hide tree' : 'Show tree'}
         icon={<FolderIcon />}
         aria-pressed={tree.isShown}
         className="max-lg:hidden"

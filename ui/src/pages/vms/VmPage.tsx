@@ -10,7 +10,6 @@ import { usePage, useSearchParam } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { Badge } from '../../ui/Badge.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
-import { StateBadge } from '../../ui/StateBadge.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { paths } from '../../util/paths.ts'
 import { VmBackupsTab } from '../backups/VmBackups.tsx'
@@ -22,7 +21,7 @@ import { GuestTab } from './tabs/GuestTab.tsx'
 import { SettingsTab } from './tabs/SettingsTab.tsx'
 import { SummaryTab } from './tabs/SummaryTab.tsx'
 import { TasksTab } from './tabs/TasksTab.tsx'
-import { stateView } from './vm-state.ts'
+import { VmStatus } from './VmStatus.tsx'
 
 /** A VM with all of its tabs, which are part of the URL. */
 export function VmPage() {
@@ -78,7 +77,7 @@ function VmView({ vm }: { vm: Tagged<Vm> }) {
         title={vm.name}
         meta={
           <>
-            <StateBadge {...stateView(vm)} />
+            <VmStatus vm={vm} />
             {vm.state.restartRequired && <Badge tone="warn">Restart to apply changes</Badge>}
           </>
         }

@@ -1,37 +1,33 @@
 import { useQuery } from '@tanstack/react-query'
 import { Boxes, Folder as FolderIcon, Plus } from 'lucide-react'
 import { useMemo } from 'react'
-import { SelectionActions } from '../../actions/SelectionActions.tsx'
-import { useActions } from '../../actions/useActions.ts'
-import { VM_ACTIONS } from '../../actions/vm-actions.ts'
 import { useDenied } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
-import type { Vm } from '../../api/types.ts'
-import { ButtonLink, useNavigateTo } from '../../components/Link.tsx'
+import { ButtonLink } from '../../components/Link.tsx'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { QueryError } from '../../components/QueryState.tsx'
 import { createStore, useStore } from '../../stores/create-store.ts'
-import { DataTable } from '../../table/DataTable.tsx'
 import { EmptyState } from '../../ui/EmptyState.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { paths } from '../../util/paths.ts'
 import { VmUploads } from '../images/uploads/UploadList.tsx'
-import { putDragged } from './folders/drag.ts'
 import { FolderTree } from './folders/FolderTree.tsx'
 import { NO_FOLDER } from './folders/folder-tree.ts'
+import { GROUPINGS } from './folders/groups.ts'
+import { InventoryTree } from './folders/InventoryTree.tsx'
 import { useFolders } from './folders/useFolders.ts'
 import { ImportVmButton } from './import/ImportVmButton.tsx'
 import { ScreensView } from './screens/ScreensView.tsx'
 import { ClearFilters, useVmFilter, VmFilters } from './VmFilters.tsx'
-import { VM_COLUMNS } from './vm-columns.tsx'
+import { VmTable } from './VmTable.tsx'
 import { filterVms } from './vm-filter.ts'
 
 /** CPU and memory change without events; a long list is refreshed less often. */
 const refreshMs = (count: number) => (count <= 500 ? 5000 : 30_000)
 
 /**
- * Whether the folders are shown next to the list; undefined until the user decides: then they are shown if there are
- * any.
+ * Whether the tree is shown next to the list; undefined until the user decides: then it is shown if there are folders,
+ * or the URL asks for it.
  */
 const treeStore = createStore<boolean | undefined>(undefined)
 
@@ -55,22 +51,22 @@ function useVms() {
 /** The list of VMs. */
 export function VmsPage() {
   usePage('Virtual machines')
-  const go = useNavigateTo()
-  const { openMenu } = useActions()
   const { query, vms } = useVms()
   const narrowing = useVmFilter()
-  const { power, host, pool, tags, folder } = narrowing.filter
+  const { power, host, pool, network = '', tags, folder } = narrowing.filter
   const volumes = useQuery({ ...queries.volumes(), enabled: pool !== '' }).data
   const folders = useFolders()
   const [layout, setLayout] = useSearchParam('layout', 'list')
-  const showsTree = useStore(treeStore) ?? folders.length > 0
+  const [tree] = useSearchParam('tree', '')
+  const by = GROUPINGS.find(({ value }) => value === tree)?.value ?? 'folder'
+  const showsTree = useStore(treeStore) ?? (tree !== '' || folders.length > 0)
   const complete = query.data !== undefined
   const rows = useMemo(() => {
     if (pool !== '' && volumes === undefined) return undefined
-    const passing = vms && filterVms(vms, { power, host, pool, tags, folder }, folders, volumes)
+    const passing = vms && filterVms(vms, { power, host, pool, network, tags, folder }, folders, volumes)
     // No match among the first rows does not mean that there is none.
     return passing?.length === 0 && !complete ? undefined : passing
-  }, [vms, complete, power, host, pool, volumes, tags, folder, folders])
+  }, [vms, complete, power, host, pool, network, volumes, tags, folder, folders])
   if (query.isError && vms === undefined) return <QueryError query={query} what="the virtual machines" page />
 
   const showsScreens = layout === 'screens' && rows !== undefined && rows.length > 0
@@ -98,7 +94,13 @@ export function VmsPage() {
         <VmUploads />
       </div>
       <div className="flex min-h-0 flex-1">
-        {showsTree && vms && <FolderTree vms={query.data} chosen={folder} />}
+        {showsTree &&
+          vms &&
+          (by === 'folder' ? (
+            <FolderTree vms={query.data} chosen={folder} />
+          ) : (
+            <InventoryTree by={by} vms={query.data} chosen={{ host, pool, network }[by]} />
+          ))}
         <div className="flex min-h-0 min-w-0 flex-1 flex-col">
           {showsScreens ? (
             <>
@@ -106,20 +108,9 @@ export function VmsPage() {
               <ScreensView vms={rows} />
             </>
           ) : (
-            <DataTable<Vm>
-              label="Virtual machines"
-              columns={VM_COLUMNS}
-              rows={rows}
-              getRowId={vm => vm.id}
-              rowLabel={vm => vm.name}
-              onOpen={vm => go(paths.vm(vm.id))}
-              onMenu={(chosen, at, clear) => openMenu(VM_ACTIONS, chosen, at, clear)}
-              onDrag={(dragged, data) => putDragged(data, { vms: dragged.map(({ id }) => id) })}
-              bulkActions={(selected, clear) => (
-                <SelectionActions catalog={VM_ACTIONS} selected={selected} clear={clear} />
-              )}
+            <VmTable
+              vms={rows}
               toolbar={vms && vms.length > 0 ? filters : undefined}
-              initialSort={{ id: 'name', desc: false }}
               empty={
                 narrowing.isNarrowed ? <NoneMatch folder={folder} /> : folder ? <EmptyFolder id={folder} /> : <NoVms />
               }

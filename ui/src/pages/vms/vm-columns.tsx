@@ -6,11 +6,11 @@ import { useNow } from '../../components/Ago.tsx'
 import { Link } from '../../components/Link.tsx'
 import type { Column } from '../../table/columns.ts'
 import { Badge } from '../../ui/Badge.tsx'
-import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
 import { formatDuration } from '../../util/time.ts'
 import { formatMiB, formatPercent } from '../../util/units.ts'
 import { UsageBar } from './UsageBar.tsx'
+import { VmStatus } from './VmStatus.tsx'
 import { isOn, stateView, uptimeSeconds } from './vm-state.ts'
 
 /** Whether high availability protects the VM; nothing while it is off. */
@@ -81,12 +81,23 @@ export const VM_COLUMNS: readonly Column<Vm>[] = [
   {
     id: 'state',
     header: 'Status',
-    width: '8.5rem',
+    width: 'clamp(6.5rem, 19%, 12.5rem)',
     fits: true,
     value: vm => stateView(vm).label,
-    cell: vm => <StateBadge {...stateView(vm)} />,
+    cell: vm => <VmStatus vm={vm} />,
   },
-  { id: 'host', header: 'Host', width: '8rem', from: 'xl', value: vm => vm.state.hostName },
+  {
+    id: 'host',
+    header: 'Host',
+    width: '8rem',
+    from: 'xl',
+    value: vm => vm.state.hostName,
+    cell: ({ state }) => (
+      <Link href={paths.host(state.hostId)} className="hover:underline">
+        {state.hostName}
+      </Link>
+    ),
+  },
   {
     id: 'cpu',
     header: 'CPU',

@@ -2,8 +2,18 @@ import { withDescendants } from '../../../../mgmt/src/vms/folders/folder.rules.t
 import type { Folder, Vm, Volume } from '../../api/types.ts'
 import { NO_FOLDER, outside } from './folders/folder-tree.ts'
 
+/** In the filter by status, templates are not among the VMs that are off. */
+export const TEMPLATE = 'template'
+
 /** The filters of the list besides the text; empty means any. A VM has to have all of the tags. */
-export type VmFilter = { power: string; host: string; pool: string; tags: readonly string[]; folder: string }
+export type VmFilter = {
+  power: string
+  host: string
+  pool: string
+  network?: string
+  tags: readonly string[]
+  folder: string
+}
 
 function inFolder(vms: readonly Vm[], folder: string, folders: readonly Folder[]): readonly Vm[] {
   if (!folder) return vms
@@ -20,11 +30,12 @@ export function filterVms(
   volumes: readonly Pick<Volume, 'id' | 'config'>[] = [],
 ): readonly Vm[] {
   const filed = inFolder(vms, filter.folder, folders)
-  if (!filter.power && !filter.host && !filter.pool && filter.tags.length === 0) return filed
+  if (!filter.power && !filter.host && !filter.pool && !filter.network && filter.tags.length === 0) return filed
   const inPool = new Set(volumes.filter(({ config }) => config.poolId === filter.pool).map(({ id }) => id))
   return filed.filter(
     vm =>
-      (!filter.power || vm.state.power === filter.power) &&
+      (!filter.power || (vm.config.template ? TEMPLATE : vm.state.power) === filter.power) &&
+      (!filter.network || vm.config.nics.some(nic => nic.networkId === filter.network)) &&
       (!filter.host || vm.state.hostId === filter.host) &&
       (!filter.pool || vm.config.disks.some(disk => inPool.has(disk.volumeId))) &&
       filter.tags.every(tag => vm.config.tags.includes(tag)),

@@ -1,10 +1,12 @@
 import { TriangleAlert } from 'lucide-react'
-import type { ReactNode } from 'react'
+import { Fragment, type ReactNode } from 'react'
 import type { Pool, Volume } from '../../api/types.ts'
 import { Ago } from '../../components/Ago.tsx'
+import { Link } from '../../components/Link.tsx'
 import type { Column } from '../../table/columns.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
+import { paths } from '../../util/paths.ts'
 import { formatBytes } from '../../util/units.ts'
 import { EncryptedMark } from '../pools/EncryptedMark.tsx'
 import { UsedBy } from '../UsedBy.tsx'
@@ -47,7 +49,16 @@ export function poolColumn<T>(pools: readonly Pool[], poolIdsOf: (row: T) => rea
     poolIdsOf(row)
       .map(id => names.get(id) ?? '–')
       .join(', ')
-  return [{ id: 'pool', header: 'Pool', width: '7rem', from: 'lg', value: nameOf, cell: nameOf }]
+  const cell = (row: T) =>
+    poolIdsOf(row).map((id, index) => (
+      <Fragment key={id}>
+        {index > 0 && ', '}
+        <Link href={paths.pool(id)} className="hover:underline">
+          {names.get(id) ?? '–'}
+        </Link>
+      </Fragment>
+    ))
+  return [{ id: 'pool', header: 'Pool', width: '8rem', from: 'lg', value: nameOf, cell }]
 }
 
 /** The columns of the list of volumes. */
@@ -110,6 +121,6 @@ export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) 
       value: volume => Date.parse(volume.createdAt),
       cell: volume => <Ago at={volume.createdAt} />,
     },
-    { id: 'actions', header: '', width: pools.length > 1 ? '14.5rem' : '12.5rem', align: 'right', cell: actions },
+    { id: 'actions', header: '', width: '5.25rem', align: 'right', cell: actions },
   ]
 }

@@ -61,7 +61,7 @@ export function Machine({ host, security }: { host: Host; security: HostSecurity
             { label: 'TPM', value: tpm === null ? 'None found' : `Version ${tpm.version}` },
             { label: 'Measured boot', value: system.measured ? 'The kernel image was measured' : 'No' },
             ...(tpm && tpm.registers.length > 0 ? [{ label: 'Measured', value: <Registers tpm={tpm} /> }] : []),
-            { label: 'Encryption', value: <StateBadge {...BINDING[tpmBinding]} /> },
+            { label: 'Encryption', value: <StateBadge {...BINDING[tpmBinding]} wrap /> },
           ]}
         />
         <EnrolKeys host={host} security={security} />

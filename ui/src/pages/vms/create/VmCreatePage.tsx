@@ -9,6 +9,7 @@ import { BootSection } from './BootSection.tsx'
 import { CloudInitSection } from './CloudInitSection.tsx'
 import { CreateProgress } from './CreateProgress.tsx'
 import { DiskSection } from './DiskSection.tsx'
+import { FromTemplate } from './FromTemplate.tsx'
 import { GeneralSection } from './GeneralSection.tsx'
 import { NetworkSection } from './NetworkSection.tsx'
 import { SizeSection } from './SizeSection.tsx'
@@ -28,7 +29,7 @@ export function VmCreatePage() {
 
   return (
     <>
-      <PageHeader title="Create a virtual machine" />
+      <PageHeader title="Create a virtual machine" actions={<FromTemplate />} />
       <form
         noValidate
         onSubmit={event => {

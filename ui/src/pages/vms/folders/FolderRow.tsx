@@ -1,5 +1,5 @@
 import { ChevronRight, Ellipsis, FolderInput, FolderPlus, Pencil, Trash2 } from 'lucide-react'
-import { type DragEvent, type ReactNode, useState } from 'react'
+import { type DragEvent, type MouseEvent, type ReactNode, useState } from 'react'
 import { Link } from '../../../components/Link.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
 import { Menu, MenuItem } from '../../../ui/Menu.tsx'
@@ -10,19 +10,20 @@ import type { TreeRow } from './folder-tree.ts'
 type EntryProps = {
   label: string
   href: string
-  count: number | undefined
-  isCurrent: boolean
+  count?: number | undefined
+  isCurrent?: boolean
   depth?: number
   /** Left of the name. */
   toggle?: ReactNode
   menu?: ReactNode
   onDrop?: ((what: Dragged) => void) | undefined
+  onMenu?: ((at: MouseEvent) => void) | undefined
   onDragStart?: (data: DataTransfer) => void
 }
 
 /** An entry of the tree. Items that are dropped on it are moved there. */
 export function TreeEntry(props: EntryProps) {
-  const { label, href, count, isCurrent, depth = 0, toggle, menu, onDrop, onDragStart } = props
+  const { label, href, count, isCurrent, depth = 0, toggle, menu, onDrop, onMenu, onDragStart } = props
   const [isOver, setOver] = useState(false)
   const over = (event: DragEvent) => {
     if (!onDrop || !isDragged(event.dataTransfer)) return
@@ -41,9 +42,16 @@ export function TreeEntry(props: EntryProps) {
       onDragOver={over}
       onDragLeave={() => setOver(false)}
       onDrop={drop}
+      onContextMenu={
+        onMenu &&
+        (event => {
+          event.preventDefault()
+          onMenu(event)
+        })
+      }
       style={{ paddingLeft: `${depth * 0.875}rem` }}
       className={cx(
-        'group flex h-7.5 items-center rounded-sm pr-1 outline-offset-[-2px] pointer-coarse:h-10',
+        'group flex h-7.5 shrink-0 items-center rounded-sm pr-1 outline-offset-[-2px] pointer-coarse:h-10',
         isCurrent ? 'bg-active font-medium text-ink' : 'text-ink-2 hover:bg-hover hover:text-ink',
         isOver && 'outline-2 outline-accent',
       )}

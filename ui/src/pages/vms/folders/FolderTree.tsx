@@ -9,6 +9,7 @@ import type { Dragged } from './drag.ts'
 import { ChooseFolder, NameFolder } from './FolderDialogs.tsx'
 import { FolderRow, TreeEntry } from './FolderRow.tsx'
 import { NO_FOLDER, outside, treeRows } from './folder-tree.ts'
+import { GroupingSelect } from './InventoryTree.tsx'
 import { useFolderActions } from './useFolders.ts'
 
 /** The expanded folders, kept while other pages are open. */
@@ -54,7 +55,7 @@ export function FolderTree({ vms: known, chosen }: { vms: readonly Vm[] | undefi
   return (
     <nav aria-label="Folders" className="flex min-h-0 w-56 shrink-0 flex-col border-t border-r max-lg:hidden">
       <div className="flex h-8 shrink-0 items-center justify-between border-b pr-2 pl-5">
-        <h2 className="text-xs font-medium text-ink-3">Folders</h2>
+        <GroupingSelect value="folder" />
         <IconButton
           size="sm"
           label="New folder"

@@ -6,10 +6,12 @@ import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Vm, Volume } from '../../../api/types.ts'
+import { TextLink } from '../../../components/Link.tsx'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
 import { SimpleTable } from '../../../ui/SimpleTable.tsx'
+import { paths } from '../../../util/paths.ts'
 import { formatBytes } from '../../../util/units.ts'
 import { GrowVolume } from '../../volumes/GrowVolume.tsx'
 import { whyNotGrow } from '../../volumes/volume-rules.ts'
@@ -32,11 +34,13 @@ export function DisksCard({ vm }: { vm: Vm }) {
   const [panel, setPanel] = useState<Panel | null>(null)
   const denied = useDenied('vms:write')
   const volumes = useQuery(queries.volumes()).data
+  const pools = useQuery(queries.pools()).data
   const volumeOf = (disk: VmDisk) => volumes?.find(volume => volume.id === disk.volumeId)
   const close = () => setPanel(null)
 
   const rows = vm.config.disks.map((disk, index) => {
     const volume = volumeOf(disk)
+    const pool = pools?.find(({ id }) => id === volume?.config.poolId)
     const name = volume?.name ?? 'Disk'
     return {
       key: disk.id,
@@ -56,6 +60,13 @@ export function DisksCard({ vm }: { vm: Vm }) {
             </span>
           )}
         </span>,
+        pool ? (
+          <TextLink key="pool" href={paths.pool(pool.id)}>
+            {pool.name}
+          </TextLink>
+        ) : (
+          '–'
+        ),
         formatBytes(volume?.config.sizeBytes),
         formatBytes(volume?.state.allocatedBytes),
         BUSES[disk.bus].label,
@@ -109,7 +120,7 @@ export function DisksCard({ vm }: { vm: Vm }) {
       >
         <SimpleTable
           label="Disks"
-          head={['Volume', 'Size', 'Used in pool', 'Bus', '']}
+          head={['Volume', 'Pool', 'Size', 'Used in pool', 'Bus', '']}
           rows={rows}
           empty="This VM has no disk. It can still boot from a CD/DVD image."
         />

@@ -1,5 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
-import { Camera } from 'lucide-react'
+import { Camera, Trash2 } from 'lucide-react'
+import { useDenied } from '../../../api/can.ts'
+import { queries } from '../../../api/queries.ts'
 import { searchQueries } from '../../../api/search-queries.ts'
 import type { SnapshotOfVm } from '../../../api/types.ts'
 import { Ago } from '../../../components/Ago.tsx'
@@ -10,7 +12,29 @@ import type { Column } from '../../../table/columns.ts'
 import { DataTable } from '../../../table/DataTable.tsx'
 import { EmptyState } from '../../../ui/EmptyState.tsx'
 import { PageHeader } from '../../../ui/PageHeader.tsx'
+import { RowButton } from '../../../ui/RowButton.tsx'
 import { paths } from '../../../util/paths.ts'
+import { formatBytes } from '../../../util/units.ts'
+import { useDeleteSnapshot } from './useDeleteSnapshot.ts'
+
+/** Sizes are read from the files of a VM, so only for the rows that are shown. */
+function Size({ snapshot: { id, vmId } }: { snapshot: SnapshotOfVm }) {
+  const { data } = useQuery({ ...queries.snapshots(vmId), retry: false })
+  return formatBytes(data?.items.find(each => each.id === id)?.state.sizeBytes)
+}
+
+function Delete({ snapshot }: { snapshot: SnapshotOfVm }) {
+  const denied = useDenied('vms:write')
+  const ask = useDeleteSnapshot(snapshot)
+  return (
+    <RowButton
+      label={`Delete ${snapshot.name} of ${snapshot.vmName}`}
+      icon={<Trash2 />}
+      disabledReason={denied}
+      onClick={ask}
+    />
+  )
+}
 
 const COLUMNS: readonly Column<SnapshotOfVm>[] = [
   {
@@ -23,16 +47,35 @@ const COLUMNS: readonly Column<SnapshotOfVm>[] = [
       </Link>
     ),
   },
-  { id: 'vm', header: 'Virtual machine', width: '14rem', value: snapshot => snapshot.vmName },
+  {
+    id: 'vm',
+    header: 'Virtual machine',
+    value: snapshot => snapshot.vmName,
+    cell: ({ vmId, vmName }) => (
+      <Link href={paths.vm(vmId)} className="hover:underline">
+        {vmName}
+      </Link>
+    ),
+  },
+  {
+    id: 'size',
+    header: 'Size',
+    width: '6rem',
+    align: 'right',
+    from: 'md',
+    cell: snapshot => <Size snapshot={snapshot} />,
+  },
   {
     id: 'taken',
     header: 'Taken',
     width: '9rem',
+    from: 'sm',
     align: 'right',
     search: false,
     value: snapshot => Date.parse(snapshot.createdAt),
     cell: snapshot => <Ago at={snapshot.createdAt} />,
   },
+  { id: 'actions', header: '', width: '3.25rem', align: 'right', cell: snapshot => <Delete snapshot={snapshot} /> },
 ]
 
 /** The snapshots of all VMs. Old ones come first, because they take the most space. */

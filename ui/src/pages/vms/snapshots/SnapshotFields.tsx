@@ -17,7 +17,12 @@ export function SnapshotFields({ draft, onChange, isOn, errors = {} }: Props) {
   return (
     <>
       <Field label="Name" error={errors.name}>
-        <Input value={draft.name} maxLength={100} onChange={event => set({ name: event.target.value })} />
+        <Input
+          value={draft.name}
+          maxLength={100}
+          onFocus={event => event.target.select()}
+          onChange={event => set({ name: event.target.value })}
+        />
       </Field>
       <Field label="Notes" error={errors.description}>
         <TextArea rows={3} value={draft.description} onChange={event => set({ description: event.target.value })} />

@@ -8,8 +8,6 @@ import { queries } from '../../../api/queries.ts'
 import type { Snapshot, SnapshotList, Vm } from '../../../api/types.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
-import { useAction } from '../../../components/useAction.ts'
-import { confirm } from '../../../stores/confirm.ts'
 import { Badge } from '../../../ui/Badge.tsx'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
@@ -18,13 +16,14 @@ import { IconButton } from '../../../ui/IconButton.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { formatBytes } from '../../../util/units.ts'
 import { CloneVm } from '../CloneVm.tsx'
+import { Branches } from './Branches.tsx'
 import { EditSnapshot } from './EditSnapshot.tsx'
 import { RevertSnapshot } from './RevertSnapshot.tsx'
 import { ScheduleCard } from './ScheduleCard.tsx'
-import { snapshotApi } from './snapshot-api.ts'
 import { whyNoSnapshot } from './snapshot-draft.ts'
 import { TakeSnapshot } from './TakeSnapshot.tsx'
-import { treeRows } from './tree.ts'
+import { treeLines, treeRows } from './tree.ts'
+import { useDeleteSnapshot } from './useDeleteSnapshot.ts'
 
 type Panel = { kind: 'take' } | { kind: 'edit' | 'revert' | 'clone'; snapshot: Snapshot }
 
@@ -36,15 +35,7 @@ const UNFINISHED = {
 function SnapshotRow({ vm, snapshot, onOpen }: { vm: Vm; snapshot: Snapshot; onOpen: (panel: Panel) => void }) {
   const denied = useDenied('vms:write')
   const { name, config, state } = snapshot
-  const remove = useAction({
-    title: `Delete ${name}`,
-    run: () => snapshotApi.delete(vm.id, snapshot.id),
-    refresh: [['vms'], ['tasks']],
-  })
-  const ask = async () => {
-    const message = 'The VM keeps its current state; you can no longer revert to this snapshot.'
-    if (await confirm({ title: `Delete ${name}?`, message, action: 'Delete' })) remove.mutate()
-  }
+  const ask = useDeleteSnapshot({ id: snapshot.id, name, vmId: vm.id })
   const isReady = state.phase === 'ready'
   return (
     <>
@@ -93,15 +84,18 @@ function SnapshotRow({ vm, snapshot, onOpen }: { vm: Vm; snapshot: Snapshot; onO
 }
 
 function Tree({ vm, list, onOpen }: { vm: Vm; list: SnapshotList; onOpen: (panel: Panel) => void }) {
+  const rows = treeRows(list.items, list.currentId)
+  const lines = treeLines(rows, list.currentId)
   return (
-    <ul aria-label="Snapshots" className="divide-y">
-      {treeRows(list.items, list.currentId).map(({ snapshot, depth }) => (
+    <ul aria-label="Snapshots" className="py-1">
+      {rows.map(({ snapshot, depth }, index) => (
         <li
           key={snapshot?.id ?? 'now'}
           aria-current={snapshot === null ? 'step' : undefined}
-          className="flex items-start gap-1 py-2.5 pr-3"
-          style={{ paddingLeft: `${1 + depth * 1.5}rem` }}
+          className="relative flex items-start gap-1 py-2.5 pr-3 hover:bg-hover"
+          style={{ paddingLeft: `${2.5 + depth * 1.5}rem` }}
         >
+          <Branches lines={lines[index]} isCurrent={snapshot === null} />
           {snapshot === null ? (
             <span className="font-medium text-accent">Current state</span>
           ) : (

@@ -8,11 +8,11 @@ import { Modal } from '../../../ui/Modal.tsx'
 import { isOn } from '../vm-state.ts'
 import { SnapshotFields } from './SnapshotFields.tsx'
 import { snapshotApi } from './snapshot-api.ts'
-import { NEW_SNAPSHOT, requestOf } from './snapshot-draft.ts'
+import { newSnapshot, requestOf } from './snapshot-draft.ts'
 
 /** Names a snapshot and takes it. */
 export function TakeSnapshot({ vm, onClose }: { vm: Vm; onClose: () => void }) {
-  const [draft, setDraft] = useState(NEW_SNAPSHOT)
+  const [draft, setDraft] = useState(() => newSnapshot())
   const formId = useId()
   const take = useAction({
     title: `Take a snapshot of ${vm.name}`,

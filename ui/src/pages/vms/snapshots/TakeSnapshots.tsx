@@ -6,7 +6,7 @@ import { plural } from '../../../util/units.ts'
 import { NameList, SkippedNotice } from '../NameList.tsx'
 import { isOn } from '../vm-state.ts'
 import { SnapshotFields } from './SnapshotFields.tsx'
-import { NEW_SNAPSHOT } from './snapshot-draft.ts'
+import { newSnapshot } from './snapshot-draft.ts'
 
 type Props = {
   vms: readonly Vm[]
@@ -17,7 +17,7 @@ type Props = {
 
 /** Names the snapshots that are taken of several VMs. */
 export function TakeSnapshots({ vms, skipped, onClose, onTake }: Props) {
-  const [draft, setDraft] = useState(NEW_SNAPSHOT)
+  const [draft, setDraft] = useState(() => newSnapshot())
   const formId = useId()
   const reason = draft.name.trim() === '' ? 'Enter a name first' : null
   const submit = (event: FormEvent) => {

@@ -1,7 +1,16 @@
 import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
 import type { SnapshotCreate, Vm } from '../../../api/types.ts'
 
-export const NEW_SNAPSHOT: Readonly<SnapshotCreate> = { name: '', description: '', memory: false, quiesce: false }
+/** A new snapshot, named after the local time: "Snapshot 2026-03-01 14:05". */
+export function newSnapshot(now = new Date()): SnapshotCreate {
+  const local = new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toISOString()
+  return {
+    name: `Snapshot ${local.slice(0, 10)} ${local.slice(11, 16)}`,
+    description: '',
+    memory: false,
+    quiesce: false,
+  }
+}
 
 /** Why no snapshot of the VM can be taken now, or null. */
 export const whyNoSnapshot = (vm: Vm): string | null =>

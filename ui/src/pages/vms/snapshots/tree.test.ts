@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Snapshot } from '../../../api/types.ts'
-import { treeRows } from './tree.ts'
+import { treeLines, treeRows } from './tree.ts'
 
 const snapshot = (id: string, parentId: string | null): Snapshot => ({
   id,
@@ -21,6 +21,16 @@ test('branches without the current state are indented below the snapshot that th
   const all = [snapshot('a', null), snapshot('b', 'a'), snapshot('c', 'b'), snapshot('d', 'a')]
   expect(lines(all, 'd')).toEqual(['a', '  b', '  c', 'd', 'now'])
   expect(lines(all, 'a')).toEqual(['a', '  b', '  c', '  d', 'now'])
+})
+
+test('the line to the current state passes a branch, and does not join it', () => {
+  const rows = treeRows([snapshot('a', null), snapshot('b', 'a'), snapshot('c', 'b')], 'a')
+  expect(treeLines(rows, 'a')).toEqual([
+    { lanes: [], from: null, continues: true },
+    { lanes: [true], from: 'left', continues: true },
+    { lanes: [true], from: 'above', continues: false },
+    { lanes: [], from: 'above', continues: false },
+  ])
 })
 
 test('a VM that is not based on a snapshot any more shows them all, and the current state', () => {

@@ -33,3 +33,21 @@ export function treeRows(snapshots: readonly Snapshot[], currentId: string | nul
   add(null, 0)
   return rows
 }
+
+/** The lines of a row: `lanes[n]` says whether a line passes down through it at depth n. */
+export type Lines = { lanes: boolean[]; from: 'above' | 'left' | null; continues: boolean }
+
+/** How each row is joined to its parent, which is above it in the same lane or in the one to its left. */
+export function treeLines(rows: readonly TreeRow[], currentId: string | null): Lines[] {
+  const lines = rows.map(({ depth }): Lines => ({ lanes: Array(depth).fill(false), from: null, continues: false }))
+  rows.forEach(({ snapshot, depth }, index) => {
+    const parentId = snapshot ? snapshot.config.parentId : currentId
+    const above = rows.findIndex(row => row.snapshot?.id === parentId)
+    const [parent, own, ofParent] = [rows[above], lines[index], lines[above]]
+    if (!parent || !own || !ofParent) return
+    own.from = parent.depth === depth ? 'above' : 'left'
+    ofParent.continues = true
+    for (const between of lines.slice(above + 1, index)) between.lanes[parent.depth] = true
+  })
+  return lines
+}

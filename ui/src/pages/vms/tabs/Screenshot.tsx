@@ -35,7 +35,7 @@ export function Screenshot({ vm, onOpen }: { vm: Vm; onOpen: () => void }) {
       {missing ? (
         <span className="flex flex-col items-center gap-2 text-xs text-white/70">
           <MonitorOff aria-hidden className="size-5" />
-          {denied ?? (on ? 'No screenshot' : 'Off')}
+          {denied ?? (on || vm.state.power === 'unknown' ? 'No screenshot' : 'Off')}
         </span>
       ) : (
         <img

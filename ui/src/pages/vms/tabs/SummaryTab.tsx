@@ -1,17 +1,22 @@
+import { useActions } from '../../../actions/useActions.ts'
 import type { Tagged } from '../../../api/client.ts'
 import type { Vm } from '../../../api/types.ts'
 import { Notice } from '../../../ui/Notice.tsx'
 import { PendingChanges } from '../hardware/PendingChanges.tsx'
 import { CustomisationNotice } from './CustomisationNotice.tsx'
+import { LostHostNotice } from './LostHostNotice.tsx'
 import { Screenshot } from './Screenshot.tsx'
 import { VmCharts } from './VmCharts.tsx'
+import { VmPaths } from './VmPaths.tsx'
 import { VmProperties } from './VmProperties.tsx'
 
 /** The VM at a glance: its problems, properties, screen and load. */
 export function SummaryTab({ vm, onConsole }: { vm: Tagged<Vm>; onConsole: () => void }) {
+  const isLost = useActions().inventory.isLost(vm.state.hostId)
   return (
     <div className="flex flex-col gap-4 p-5">
-      {vm.state.problem && (
+      {isLost && <LostHostNotice vm={vm} />}
+      {!isLost && vm.state.problem && (
         <Notice tone="warn" title="This virtual machine needs attention">
           {vm.state.problem}
         </Notice>
@@ -26,7 +31,8 @@ export function SummaryTab({ vm, onConsole }: { vm: Tagged<Vm>; onConsole: () =>
           </div>
         </div>
       </div>
-      <VmCharts vm={vm} />
+      <VmPaths vm={vm} isLost={isLost} />
+      {vm.state.power !== 'unknown' && !vm.config.template && <VmCharts vm={vm} />}
     </div>
   )
 }

@@ -1,3 +1,4 @@
+import { GUESTS } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
 import type { Vm } from '../../../api/types.ts'
 import { Ago, useNow } from '../../../components/Ago.tsx'
 import { TextLink } from '../../../components/Link.tsx'
@@ -43,6 +44,7 @@ export function VmProperties({ vm }: { vm: Vm }) {
           },
           { label: 'Uptime', value: state.startedAt === null ? null : <Uptime vm={vm} /> },
           { label: 'Host', value: <TextLink href={paths.host(state.hostId)}>{state.hostName}</TextLink> },
+          { label: 'Guest OS', value: GUESTS[config.guestType].label },
           { label: 'Firmware', value: config.firmware === 'uefi' ? 'UEFI' : 'BIOS' },
           { label: 'Virtualisation', value: config.hardwareVirtualisation ? 'Hardware' : 'Emulation (slow)' },
           { label: 'Starts with host', value: config.autostart ? 'Yes' : 'No' },

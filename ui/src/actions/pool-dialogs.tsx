@@ -1,0 +1,24 @@
+import { useQuery } from '@tanstack/react-query'
+import { queries } from '../api/queries.ts'
+import type { Pool } from '../api/types.ts'
+import { AddDisks } from '../pages/pools/AddDisks.tsx'
+import { CephPanel } from '../pages/pools/CephPanel.tsx'
+import { EditPool } from '../pages/pools/EditPool.tsx'
+import { ImportVolumes } from '../pages/pools/ImportVolumes.tsx'
+import { PoolKeys } from '../pages/pools/PoolKeys.tsx'
+import { UnlockPool } from '../pages/pools/UnlockPool.tsx'
+import type { DialogProps } from './action.ts'
+
+/* The dialogs of `pool-actions.ts`, loaded when the first one is opened. */
+
+type Props = DialogProps<Pool>
+
+export const Unlock = ({ item, onClose }: Props) => <UnlockPool pool={item} onClose={onClose} />
+export const Health = ({ item, onClose }: Props) => <CephPanel pool={item} onClose={onClose} />
+export const Keys = ({ item, onClose }: Props) => <PoolKeys pool={item} onClose={onClose} />
+export const Grow = ({ item, onClose }: Props) => <AddDisks pool={item} onClose={onClose} />
+export const Import = ({ item, onClose }: Props) => <ImportVolumes pool={item} onClose={onClose} />
+
+export function Edit({ item, onClose }: Props) {
+  return <EditPool pool={item} pools={useQuery(queries.pools()).data} onClose={onClose} />
+}

@@ -1,0 +1,34 @@
+import { useQuery } from '@tanstack/react-query'
+import { queries } from '../api/queries.ts'
+import type { Volume } from '../api/types.ts'
+import { EditDialog } from '../pages/EditDialog.tsx'
+import { ExportDialog } from '../pages/exports/ExportDialog.tsx'
+import { AttachVolume } from '../pages/volumes/AttachVolume.tsx'
+import { CloneVolume } from '../pages/volumes/CloneVolume.tsx'
+import { GrowVolume } from '../pages/volumes/GrowVolume.tsx'
+import { MoveVolume } from '../pages/volumes/MoveVolume.tsx'
+import { volumeApi } from '../pages/volumes/volume-api.ts'
+import type { DialogProps } from './action.ts'
+
+/* The dialogs of `volume-actions.ts`, loaded when the first one is opened. */
+
+type Props = DialogProps<Volume>
+
+export const Attach = ({ item, onClose }: Props) => <AttachVolume volume={item} onClose={onClose} />
+export const Grow = ({ item, onClose }: Props) => <GrowVolume volume={item} onClose={onClose} />
+export const Clone = ({ item, onClose }: Props) => <CloneVolume volume={item} onClose={onClose} />
+export const Move = ({ item, onClose }: Props) => <MoveVolume volume={item} onClose={onClose} />
+export const Export = ({ item, onClose }: Props) => <ExportDialog of={item} kind="volumes" onClose={onClose} />
+
+export function Edit({ item, onClose }: Props) {
+  const others = useQuery(queries.volumes()).data
+  return (
+    <EditDialog
+      item={item}
+      kind="volumes"
+      others={others}
+      save={change => volumeApi.update(item.id, change)}
+      onClose={onClose}
+    />
+  )
+}
