@@ -158,7 +158,7 @@ describe('a virtual machine from beginning to end', () => {
     await page.getByRole('button', { name: 'Create and start' }).click()
     await page.getByRole('heading', { name: `${name} was not created` }).waitFor()
     await page.getByRole('button', { name: 'Back to the form' }).click()
-    await page.getByRole('heading', { level: 1, name: 'Create a virtual machine' }).waitFor()
+    await page.getByRole('heading', { level: 1, name: 'Create virtual machine' }).waitFor()
   })
 })
 
@@ -298,7 +298,7 @@ describe('a list of many virtual machines', () => {
     await page.goto('/vms')
     const tree = page.getByRole('navigation', { name: 'Folders' })
     await page.getByRole('button', { name: 'Show tree' }).click()
-    await tree.getByRole('button', { name: 'New folder' }).click()
+    await tree.getByRole('button', { name: 'Create folder' }).click()
     await page.getByLabel('Name', { exact: true }).fill('Customers & sites')
     await page.getByRole('button', { name: 'Create', exact: true }).click()
     const folder = tree.getByRole('link', { name: 'Customers & sites' })

@@ -1,4 +1,5 @@
 import { queryOptions, skipToken } from '@tanstack/react-query'
+import { byName } from '../util/sort.ts'
 import { type Page, readPages } from './client.ts'
 import type { ItemOf, PagedPath } from './operations.ts'
 
@@ -12,10 +13,17 @@ type Item<K extends Kind> = ItemOf<`/${K}` & PagedPath>
 export const firstPage = <K extends Kind>(kind: K) =>
   queryOptions<Page<Item<K>>>({ queryKey: [kind, 'first'], queryFn: skipToken })
 
+/** Kinds that users choose from in many forms. The API lists them in the order of their creation. */
+const SORTED: ReadonlySet<Kind> = new Set(['hosts', 'pools', 'networks', 'images', 'volumes'] as const)
+
 /** A whole list. */
 export const list = <K extends Kind>(kind: K) =>
   queryOptions({
     queryKey: [kind, 'list'],
-    queryFn: ({ signal, client }) =>
-      readPages<Item<K>>(`/${kind}`, { signal }, page => client.setQueryData<Page<Item<K>>>([kind, 'first'], page)),
+    queryFn: async ({ signal, client }) => {
+      const items = await readPages<Item<K> & { name: string }>(`/${kind}`, { signal }, page =>
+        client.setQueryData<Page<Item<K>>>([kind, 'first'], page),
+      )
+      return (SORTED.has(kind) ? items.sort(byName) : items) as Item<K>[]
+    },
   })

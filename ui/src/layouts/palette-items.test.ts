@@ -20,7 +20,7 @@ const found = (query: string, limit = 10) => searchItems(items, query, limit).ma
 
 it('finds entries by words in any order, names that begin with them first', () => {
   expect(found('WEB')).toEqual(['web-1', 'web-2', 'web-3', 'backup-web'])
-  expect(found('machine create')).toEqual(['Create a virtual machine'])
+  expect(found('machine create')).toEqual(['Create virtual machine'])
   expect(found('id-2')).toEqual(['web-2'])
   expect(found('nothing like it')).toEqual([])
 })

@@ -47,7 +47,7 @@ export const FIXED: readonly PaletteItem[] = [
   {
     id: 'vm-create',
     group: 'Actions',
-    label: 'Create a virtual machine',
+    label: 'Create virtual machine',
     icon: Plus,
     words: 'new vm',
     run: { href: paths.vmCreate() },

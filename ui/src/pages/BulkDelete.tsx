@@ -1,6 +1,5 @@
-import { type FormEvent, useId, useRef, useState } from 'react'
-import { Button } from '../ui/Button.tsx'
-import { Modal } from '../ui/Modal.tsx'
+import { useRef, useState } from 'react'
+import { FormDialog } from '../components/FormDialog.tsx'
 import { TypedPhrase } from '../ui/TypedPhrase.tsx'
 import { plural } from '../util/units.ts'
 import { NameList, SkippedNotice } from './vms/NameList.tsx'
@@ -22,36 +21,24 @@ type Props = {
 export function BulkDelete({ noun, message, names, skipped, typed = false, onClose, onDelete }: Props) {
   const [text, setText] = useState('')
   const input = useRef<HTMLInputElement>(null)
-  const formId = useId()
   const phrase = `delete ${names.length}`
   const reason = typed && text !== phrase ? `Type ${phrase} to confirm` : null
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) onDelete()
-  }
   return (
-    <Modal
-      open
+    <FormDialog
       role="alertdialog"
       size="sm"
       onClose={onClose}
       title={`Delete ${plural(names.length, noun)}?`}
       description={message}
       {...(typed && { initialFocus: input })}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="danger" disabledReason={reason}>
-            Delete
-          </Button>
-        </>
-      }
+      action="Delete"
+      reason={reason}
+      danger
+      onSubmit={onDelete}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <NameList names={names} />
-        <SkippedNotice count={skipped} noun={noun} />
-        {typed && <TypedPhrase ref={input} phrase={phrase} typed={text} onChange={setText} />}
-      </form>
-    </Modal>
+      <NameList names={names} />
+      <SkippedNotice count={skipped} noun={noun} />
+      {typed && <TypedPhrase ref={input} phrase={phrase} typed={text} onChange={setText} />}
+    </FormDialog>
   )
 }

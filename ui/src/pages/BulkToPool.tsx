@@ -1,8 +1,7 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import type { Pool } from '../api/types.ts'
-import { Button } from '../ui/Button.tsx'
+import { FormDialog } from '../components/FormDialog.tsx'
 import { Field } from '../ui/Field.tsx'
-import { Modal } from '../ui/Modal.tsx'
 import { Select } from '../ui/Select.tsx'
 import { plural } from '../util/units.ts'
 import { UnencryptedNotice } from './pools/UnencryptedNotice.tsx'
@@ -26,36 +25,23 @@ type Props = {
 /** Asks for the pool to which the selected volumes or images are moved or copied. */
 export function BulkToPool({ action, noun, description, names, skipped, pools, volumeIds, onClose, onChoose }: Props) {
   const [poolId, setPoolId] = useState('')
-  const formId = useId()
   const reason = pools.length === 0 ? 'Their hosts share no other pool' : poolId === '' ? 'Choose a pool' : null
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) onChoose(poolId)
-  }
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
       title={`${action} ${plural(names.length, noun)} to another pool`}
       description={description}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" disabledReason={reason}>
-            {action}
-          </Button>
-        </>
-      }
+      action={action}
+      reason={reason}
+      onSubmit={() => onChoose(poolId)}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <NameList names={names} />
-        <SkippedNotice count={skipped} noun={noun} />
-        <Field label="Pool">
-          <Select options={pools.map(poolOption)} value={poolId} onChange={setPoolId} placeholder="Choose a pool" />
-        </Field>
-        {volumeIds && <UnencryptedNotice volumeIds={volumeIds} poolId={poolId} />}
-      </form>
-    </Modal>
+      <NameList names={names} />
+      <SkippedNotice count={skipped} noun={noun} />
+      <Field label="Pool">
+        <Select options={pools.map(poolOption)} value={poolId} onChange={setPoolId} placeholder="Choose a pool" />
+      </Field>
+      {volumeIds && <UnencryptedNotice volumeIds={volumeIds} poolId={poolId} />}
+    </FormDialog>
   )
 }

@@ -1,11 +1,9 @@
-import { type FormEvent, type ReactNode, useId, useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import { fieldErrors, toFailure } from '../api/errors.ts'
-import { FormError } from '../components/FormError.tsx'
+import { FormDialog } from '../components/FormDialog.tsx'
 import { useAction } from '../components/useAction.ts'
-import { Button } from '../ui/Button.tsx'
 import { Field } from '../ui/Field.tsx'
 import { Input, TextArea } from '../ui/Input.tsx'
-import { Modal } from '../ui/Modal.tsx'
 import { nameProblem, takenNames } from './names.ts'
 
 interface Named {
@@ -33,7 +31,6 @@ export function EditDialog({ item, kind, others, save: update, children, more, o
   const [name, setName] = useState(item.name)
   const [description, setDescription] = useState(item.config.description)
   const taken = takenNames(others, item.id)
-  const formId = useId()
   const save = useAction({
     title: `Change ${item.name}`,
     run: () => update({ name, description }),
@@ -48,35 +45,15 @@ export function EditDialog({ item, kind, others, save: update, children, more, o
   const nameIssue = nameProblem(name, taken, TEXTS[kind])
   const unchanged = name === item.name && description === item.config.description && more?.isChanged !== true
   const reason = nameIssue ?? more?.problem ?? (unchanged ? 'No changes to save' : null)
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) save.mutate()
-  }
   return (
-    <Modal
-      open
-      size="sm"
-      onClose={onClose}
-      title={`Edit ${item.name}`}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={save.isPending} disabledReason={reason}>
-            Save
-          </Button>
-        </>
-      }
-    >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field label="Name" error={nameIssue ?? refusedName ?? errors.name}>
-          <Input value={name} onChange={event => setName(event.target.value)} />
-        </Field>
-        <Field label="Description" error={errors.description}>
-          <TextArea rows={3} value={description} onChange={event => setDescription(event.target.value)} />
-        </Field>
-        {children}
-        <FormError error={save.error} />
-      </form>
-    </Modal>
+    <FormDialog size="sm" onClose={onClose} title={`Edit ${item.name}`} action="Save" reason={reason} submit={save}>
+      <Field label="Name" error={nameIssue ?? refusedName ?? errors.name}>
+        <Input value={name} onChange={event => setName(event.target.value)} />
+      </Field>
+      <Field label="Description" error={errors.description}>
+        <TextArea rows={3} value={description} onChange={event => setDescription(event.target.value)} />
+      </Field>
+      {children}
+    </FormDialog>
   )
 }

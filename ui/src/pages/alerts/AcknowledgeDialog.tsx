@@ -1,17 +1,14 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { ALERTS_KEY } from '../../api/alert-queries.ts'
 import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
 import type { Alert } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 
 export function AcknowledgeDialog({ alert, onClose }: { alert: Alert; onClose: () => void }) {
-  const formId = useId()
   const [comment, setComment] = useState('')
   const acknowledge = useAction({
     title: 'Acknowledge alert',
@@ -20,32 +17,18 @@ export function AcknowledgeDialog({ alert, onClose }: { alert: Alert; onClose: (
     refresh: [ALERTS_KEY],
     onSuccess: onClose,
   })
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    acknowledge.mutate()
-  }
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
       title="Acknowledge alert"
       description={`${alert.title}. Other users will see that you are handling it, and it no longer counts as a new alert.`}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={acknowledge.isPending}>
-            Acknowledge
-          </Button>
-        </>
-      }
+      action="Acknowledge"
+      submit={acknowledge}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field label="Comment" hint="Optional" error={fieldErrors(acknowledge.error).comment}>
-          <Input value={comment} onChange={event => setComment(event.target.value)} />
-        </Field>
-        <FormError error={acknowledge.error} />
-      </form>
-    </Modal>
+      <Field label="Comment" hint="Optional" error={fieldErrors(acknowledge.error).comment}>
+        <Input value={comment} onChange={event => setComment(event.target.value)} />
+      </Field>
+    </FormDialog>
   )
 }

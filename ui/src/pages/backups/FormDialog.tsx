@@ -1,9 +1,8 @@
-import { type FormEvent, type ReactNode, useId } from 'react'
-import { FormError } from '../../components/FormError.tsx'
-import { Button } from '../../ui/Button.tsx'
+import type { ReactNode } from 'react'
+import { FormDialog as Shell } from '../../components/FormDialog.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { Modal, type ModalProps } from '../../ui/Modal.tsx'
+import type { ModalProps } from '../../ui/Modal.tsx'
 
 type Props = Pick<ModalProps, 'title' | 'description' | 'size' | 'onClose' | 'children'> & {
   action: string
@@ -15,31 +14,9 @@ type Props = Pick<ModalProps, 'title' | 'description' | 'size' | 'onClose' | 'ch
   onSubmit: () => void
 }
 
-/** A dialog with one form. Its error stays beside the buttons, because the form may be scrolled. */
-export function FormDialog({ action, reason, busy, danger, error, onSubmit, children, ...modal }: Props) {
-  const formId = useId()
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null && !busy) onSubmit()
-  }
-  const footer = (
-    <>
-      <div className="w-full empty:hidden">
-        <FormError error={error} />
-      </div>
-      <Button onClick={modal.onClose}>Cancel</Button>
-      <Button type="submit" form={formId} variant={danger ? 'danger' : 'primary'} busy={busy} disabledReason={reason}>
-        {action}
-      </Button>
-    </>
-  )
-  return (
-    <Modal open {...modal} footer={footer}>
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        {children}
-      </form>
-    </Modal>
-  )
+/** The shared frame, for forms that combine the progress and errors of several requests. */
+export function FormDialog({ busy, error, ...form }: Props) {
+  return <Shell {...form} submit={{ isPending: busy, error }} />
 }
 
 export function Section({ title, children }: { title: string; children: ReactNode }) {

@@ -1,13 +1,12 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
 import type { FoundHost, HostRole, JoinPlan } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { addressOf } from './found-hosts.ts'
 import { PlanSummary } from './PlanSummary.tsx'
 import { RoleField } from './RoleField.tsx'
@@ -16,7 +15,6 @@ type Props = { found?: FoundHost | undefined; initialRole?: HostRole; onClose: (
 
 /** Adds a host: its address and the code on its screen, then the changes, then the task. */
 export function AddHostDialog({ found, initialRole = 'compute', onClose }: Props) {
-  const formId = useId()
   const [address, setAddress] = useState(found === undefined ? '' : addressOf(found))
   const [code, setCode] = useState('')
   const [role, setRole] = useState(initialRole)
@@ -39,36 +37,23 @@ export function AddHostDialog({ found, initialRole = 'compute', onClose }: Props
   const errors = fieldErrors(check.error)
   const missing =
     access.address === '' ? 'Enter the address of the host' : access.code === '' ? 'Enter the code of the host' : null
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (missing === null) check.mutate()
-  }
   if (plan !== undefined) {
     const blocked = plan.obstacles.length > 0 ? 'Resolve the problems first' : null
     return (
-      <Modal
-        open
-        onClose={onClose}
+      <FormDialog
         title={`Add ${plan.host.name}`}
-        footer={
-          <>
-            <Button onClick={() => setPlan(undefined)}>Back</Button>
-            <Button variant="primary" busy={add.isPending} disabledReason={blocked} onClick={() => add.mutate()}>
-              {role === 'witness' ? 'Add witness' : 'Add host'}
-            </Button>
-          </>
-        }
+        action={role === 'witness' ? 'Add witness' : 'Add host'}
+        reason={blocked}
+        secondary={<Button onClick={() => setPlan(undefined)}>Back</Button>}
+        submit={add}
+        onClose={onClose}
       >
-        <div className="flex flex-col gap-4">
-          <PlanSummary plan={plan} />
-          <FormError error={add.error} />
-        </div>
-      </Modal>
+        <PlanSummary plan={plan} />
+      </FormDialog>
     )
   }
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title={found === undefined ? 'Add host' : `Add ${found.name}`}
       description={
@@ -76,38 +61,30 @@ export function AddHostDialog({ found, initialRole = 'compute', onClose }: Props
           ? 'A witness must be empty, and must not be a VM of this cluster.'
           : 'The host joins this cluster with its virtual machines, which keep running.'
       }
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={check.isPending} disabledReason={missing}>
-            Continue
-          </Button>
-        </>
-      }
+      action="Continue"
+      reason={missing}
+      submit={check}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        {found === undefined && (
-          <Field label="Address" hint="IP address or DNS name of the host." error={errors.address}>
-            <Input name="address" mono value={address} onChange={event => setAddress(event.target.value)} />
-          </Field>
-        )}
-        <Field
-          label="Code"
-          hint="Shown on the console of a new host. On a host that is already set up: Cluster → Show code."
-          error={errors.code}
-        >
-          <Input
-            name="code"
-            mono
-            autoCapitalize="characters"
-            autoComplete="off"
-            value={code}
-            onChange={event => setCode(event.target.value)}
-          />
+      {found === undefined && (
+        <Field label="Address" hint="IP address or DNS name of the host." error={errors.address}>
+          <Input name="address" mono value={address} onChange={event => setAddress(event.target.value)} />
         </Field>
-        <RoleField value={role} onChange={setRole} />
-        <FormError error={check.error} />
-      </form>
-    </Modal>
+      )}
+      <Field
+        label="Code"
+        hint="Shown on the console of a new host. On a host that is already set up: Cluster → Show code."
+        error={errors.code}
+      >
+        <Input
+          name="code"
+          mono
+          autoCapitalize="characters"
+          autoComplete="off"
+          value={code}
+          onChange={event => setCode(event.target.value)}
+        />
+      </Field>
+      <RoleField value={role} onChange={setRole} />
+    </FormDialog>
   )
 }

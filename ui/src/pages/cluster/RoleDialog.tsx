@@ -1,10 +1,8 @@
 import { useState } from 'react'
 import { api } from '../../api/client.ts'
 import type { ClusterMember } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { RoleField } from './RoleField.tsx'
 
 /** Turns an empty host into a witness, or a witness into a host that runs VMs. */
@@ -19,8 +17,7 @@ export function RoleDialog({ member, onClose }: { member: ClusterMember; onClose
     onSuccess: onClose,
   })
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title={`Change the role of ${member.name}`}
       description={
@@ -28,24 +25,11 @@ export function RoleDialog({ member, onClose }: { member: ClusterMember; onClose
           ? 'A compute host needs access to the shared pools and VM networks of the cluster.'
           : 'Only a host without virtual machines, volumes and local images can become a witness.'
       }
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            variant="primary"
-            busy={change.isPending}
-            disabledReason={role === member.role ? 'Choose another role' : null}
-            onClick={() => change.mutate()}
-          >
-            Change role
-          </Button>
-        </>
-      }
+      action="Change role"
+      reason={role === member.role ? 'Choose another role' : null}
+      submit={change}
     >
-      <div className="flex flex-col gap-4">
-        <RoleField value={role} onChange={setRole} />
-        <FormError error={change.error} />
-      </div>
-    </Modal>
+      <RoleField value={role} onChange={setRole} />
+    </FormDialog>
   )
 }

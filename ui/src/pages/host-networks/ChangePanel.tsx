@@ -1,10 +1,8 @@
-import { type FormEvent, type ReactNode, useId, useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import { api } from '../../api/client.ts'
 import type { HostNetworkConfig } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
-import { SidePanel } from '../../ui/SidePanel.tsx'
 import { ConfirmWithin } from '../hosts/network/ConfirmWithin.tsx'
 import { type Issues, refusedFields } from './host-network-form.ts'
 
@@ -27,7 +25,6 @@ type Props = {
 
 /** The form of an uplink or host network, which is applied as a pending change. */
 export function ChangePanel({ title, config, etag, path, entries, issues, onClose, children }: Props) {
-  const formId = useId()
   const [seconds, setSeconds] = useState('120')
   const [submitted, setSubmitted] = useState<Props['entries']>()
   const apply = useAction({
@@ -37,32 +34,16 @@ export function ChangePanel({ title, config, etag, path, entries, issues, onClos
     onSuccess: onClose,
     quiet: true,
   })
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
+  const submit = () => {
     setSubmitted(entries)
     if (Object.keys(issues).length === 0) apply.mutate()
     else apply.reset()
   }
   return (
-    <SidePanel
-      open
-      onClose={onClose}
-      title={title}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={apply.isPending}>
-            Apply
-          </Button>
-        </>
-      }
-    >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        {children(submitted ? { ...refusedFields(apply.error, path, submitted), ...issues } : {})}
-        <ConfirmWithin value={seconds} onChange={setSeconds} />
-        <FormError error={apply.error} />
-      </form>
-    </SidePanel>
+    <FormDialog onClose={onClose} title={title} action="Apply" submit={apply} onSubmit={submit}>
+      {children(submitted ? { ...refusedFields(apply.error, path, submitted), ...issues } : {})}
+      <ConfirmWithin value={seconds} onChange={setSeconds} />
+    </FormDialog>
   )
 }
 

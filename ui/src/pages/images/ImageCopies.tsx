@@ -1,13 +1,11 @@
 import { useQuery } from '@tanstack/react-query'
 import { Trash2 } from 'lucide-react'
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { queries } from '../../api/queries.ts'
 import type { Image } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { RowButton } from '../../ui/RowButton.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { poolOption } from '../volumes/PoolField.tsx'
@@ -20,7 +18,6 @@ export function ImageCopies({ image, onClose }: { image: Image; onClose: () => v
   const { poolId: originalId, poolIds = [originalId] } = current.state
   const others = pools.filter(({ id, state }) => state.content.includes('images') && !poolIds.includes(id))
   const [chosen, setChosen] = useState('')
-  const formId = useId()
   const refresh = [['images'], ['pools'], ['tasks']]
   const copy = useAction({
     title: `Copy ${image.name}`,
@@ -38,47 +35,35 @@ export function ImageCopies({ image, onClose }: { image: Image; onClose: () => v
   })
   const reason =
     others.length === 0 ? 'Every pool that holds images already has a copy' : chosen === '' ? 'Choose a pool' : null
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) copy.mutate()
-  }
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
       title={`Copies of ${image.name}`}
       description="A host that needs the image copies it to its own pool automatically. A copy in a shared pool is used by all hosts."
-      footer={
-        <>
-          <Button onClick={onClose}>Close</Button>
-          <Button type="submit" form={formId} variant="primary" busy={copy.isPending} disabledReason={reason}>
-            Copy
-          </Button>
-        </>
-      }
+      action="Copy"
+      reason={reason}
+      cancel="Close"
+      submit={copy}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-3">
-        <ul className="flex flex-col">
-          {poolIds.map(id => {
-            const name = pools.find(pool => pool.id === id)?.name ?? 'unknown pool'
-            return (
-              <li key={id} className="flex min-h-8 items-center justify-between">
-                <span>
-                  {name} {id === originalId && <span className="text-ink-3">(original)</span>}
-                </span>
-                {id !== originalId && (
-                  <RowButton label={`Delete the copy in ${name}`} icon={<Trash2 />} onClick={() => remove.mutate(id)} />
-                )}
-              </li>
-            )
-          })}
-        </ul>
-        <Field label="Copy to">
-          <Select options={others.map(poolOption)} value={chosen} onChange={setChosen} placeholder="Choose a pool" />
-        </Field>
-        <FormError error={copy.error} />
-      </form>
-    </Modal>
+      <ul className="flex flex-col">
+        {poolIds.map(id => {
+          const name = pools.find(pool => pool.id === id)?.name ?? 'unknown pool'
+          return (
+            <li key={id} className="flex min-h-8 items-center justify-between">
+              <span>
+                {name} {id === originalId && <span className="text-ink-3">(original)</span>}
+              </span>
+              {id !== originalId && (
+                <RowButton label={`Delete the copy in ${name}`} icon={<Trash2 />} onClick={() => remove.mutate(id)} />
+              )}
+            </li>
+          )
+        })}
+      </ul>
+      <Field label="Copy to">
+        <Select options={others.map(poolOption)} value={chosen} onChange={setChosen} placeholder="Choose a pool" />
+      </Field>
+    </FormDialog>
   )
 }

@@ -124,7 +124,7 @@ export function ImagesPage() {
     return columns(pools ?? [], image => (
       <span className="flex justify-end gap-0.5">
         <RowButton
-          label={`Create a VM from ${image.name}`}
+          label={`Create VM from ${image.name}`}
           icon={<Plus />}
           disabledReason={createDenied}
           onClick={() => go(`${paths.vmCreate()}?image=${image.id}`)}

@@ -1,14 +1,12 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useRef, useState } from 'react'
+import { useRef, useState } from 'react'
 import type { Tagged } from '../../api/client.ts'
 import { fieldErrors, toFailure } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
 import type { Network } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
 import { Notice } from '../../ui/Notice.tsx'
-import { SidePanel } from '../../ui/SidePanel.tsx'
 import { NetworkForm } from './NetworkForm.tsx'
 import { networkApi } from './network-api.ts'
 import { type NetworkDraft, type NetworkIssues, networkDraft, networkIssues, networkRequest } from './network-form.ts'
@@ -50,7 +48,6 @@ function Panel({ existing, networks, onClose }: PanelProps) {
   const [draft, setDraft] = useState(() => networkDraft(existing, networks))
   const [shown, setShown] = useState(existing !== undefined)
   const key = useRef(crypto.randomUUID())
-  const formId = useId()
   const others = networks.filter(network => network.id !== existing?.id)
   const issues = networkIssues(draft, others)
   const save = useAction({
@@ -65,8 +62,7 @@ function Panel({ existing, networks, onClose }: PanelProps) {
     quiet: true,
   })
   const refused = refusedFields(save.error)
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
+  const submit = () => {
     setShown(true)
     if (Object.keys(issues).length > 0) return
     if (save.isError) key.current = crypto.randomUUID()
@@ -78,33 +74,24 @@ function Panel({ existing, networks, onClose }: PanelProps) {
     existing.state.usedBy > 0 &&
     existing.config.subnet !== draft.subnet.trim()
   return (
-    <SidePanel
-      open
+    <FormDialog
       onClose={onClose}
       title={existing ? `Edit ${existing.name}` : 'Create network'}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={save.isPending}>
-            {existing ? 'Save changes' : 'Create network'}
-          </Button>
-        </>
-      }
+      action={existing ? 'Save changes' : 'Create network'}
+      submit={save}
+      onSubmit={submit}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <NetworkForm
-          draft={draft}
-          onChange={values => setDraft(current => ({ ...current, ...values }))}
-          errors={shown ? { ...issues, ...refused } : refused}
-          fixedType={existing !== undefined}
-        />
-        {addressesChange && (
-          <Notice tone="warn" title="Running VMs keep their old addresses">
-            They lose their connection until they renew their DHCP lease or are restarted.
-          </Notice>
-        )}
-        <FormError error={save.error} />
-      </form>
-    </SidePanel>
+      <NetworkForm
+        draft={draft}
+        onChange={values => setDraft(current => ({ ...current, ...values }))}
+        errors={shown ? { ...issues, ...refused } : refused}
+        fixedType={existing !== undefined}
+      />
+      {addressesChange && (
+        <Notice tone="warn" title="Running VMs keep their old addresses">
+          They lose their connection until they renew their DHCP lease or are restarted.
+        </Notice>
+      )}
+    </FormDialog>
   )
 }

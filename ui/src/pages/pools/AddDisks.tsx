@@ -1,11 +1,9 @@
 import { useState } from 'react'
 import type { Pool } from '../../api/types.ts'
 import { useComputeHosts } from '../../api/useComputeHosts.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { BlankDisks } from './BlankDisks.tsx'
 import { hasPassphrase } from './encryption.ts'
@@ -28,8 +26,7 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
     quiet: true,
   })
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title={`Add disks to ${pool.name}`}
       description={
@@ -37,21 +34,9 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
           ? 'The pool grows while VMs are running, and rebalances its data across all disks.'
           : 'The pool grows by their size, even while VMs are running. Disks cannot be removed later, and the pool needs all of them.'
       }
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            variant="primary"
-            busy={add.isPending}
-            disabledReason={
-              chosen.length === 0 ? 'Choose a disk' : passphrase === '' ? 'Enter the passphrase' : undefined
-            }
-            onClick={() => add.mutate()}
-          >
-            Add
-          </Button>
-        </>
-      }
+      action="Add"
+      reason={chosen.length === 0 ? 'Choose a disk' : passphrase === '' ? 'Enter the passphrase' : undefined}
+      submit={add}
     >
       {isCluster(pool) && hosts.length > 1 && (
         <Field
@@ -70,15 +55,12 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
       )}
       <BlankDisks hostId={hostId} chosen={chosen} onChange={setChosen} />
       {passphrase !== undefined && (
-        <div className="mt-3">
-          <PassphraseField
-            hint="The pool’s passphrase. The new disks are encrypted with it too."
-            value={passphrase}
-            onChange={setPassphrase}
-          />
-        </div>
+        <PassphraseField
+          hint="The pool’s passphrase. The new disks are encrypted with it too."
+          value={passphrase}
+          onChange={setPassphrase}
+        />
       )}
-      <FormError error={add.error} />
-    </Modal>
+    </FormDialog>
   )
 }

@@ -1,19 +1,16 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useEffect, useId, useRef, useState } from 'react'
+import { useRef, useState } from 'react'
 import { useSession } from '../../api/can.ts'
 import { fieldErrors, toFailure } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
 import type { PoolSource } from '../../api/types.ts'
 import { useComputeHosts } from '../../api/useComputeHosts.ts'
-import { FormError } from '../../components/FormError.tsx'
-import { revealFirstError } from '../../components/focus.ts'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input, TextArea } from '../../ui/Input.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Select } from '../../ui/Select.tsx'
-import { SidePanel } from '../../ui/SidePanel.tsx'
 import { nameProblem, takenNames } from '../names.ts'
 import { poolApi } from './pool-api.ts'
 import { POOL_FORMS } from './pool-forms.ts'
@@ -37,7 +34,6 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
   const [description, setDescription] = useState('')
   const [shown, setShown] = useState(false)
   const key = useRef(crypto.randomUUID())
-  const formId = useId()
   const here = useSession()?.hostName
   const hostId = host || (hosts.find(each => each.name === here) ?? hosts[0])?.id
   const nameIssue = nameProblem(name, taken, 'pool')
@@ -64,81 +60,69 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
   })
   const refused = fieldErrors(create.error)
   const isTaken = create.error && toFailure(create.error).code === 'name_taken'
-  useEffect(() => {
-    if (create.error) revealFirstError(formId)
-  }, [create.error, formId])
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
+  const submit = () => {
     setShown(true)
-    if (nameIssue || source === null || !encryption.isComplete) return revealFirstError(formId)
+    if (nameIssue || source === null || !encryption.isComplete) return
     if (create.isError) key.current = crypto.randomUUID()
     create.mutate(source)
   }
   return (
-    <SidePanel
-      open
+    <FormDialog
       onClose={onClose}
+      size="lg"
       title="Create storage pool"
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={create.isPending}>
-            Create pool
-          </Button>
-        </>
-      }
+      action="Create pool"
+      submit={create}
+      onSubmit={submit}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <RadioCards
-          label="Type"
-          value={type}
-          onChange={chosen => {
-            setType(chosen)
-            setSource(null)
-          }}
-          cards={POOL_FORMS.map(({ type: value, label, description }) => ({ value, label, description }))}
-        />
-        {hosts.length > 1 && (
-          <Field label="Host">
-            <Select
-              options={hosts.map(each => ({ value: each.id, label: each.name }))}
-              value={hostId ?? ''}
-              onChange={chosen => {
-                setHost(chosen)
-                setSource(null)
-              }}
-            />
-          </Field>
-        )}
-        {form && hostId !== undefined && (
-          <form.Fields
-            key={`${type} ${hostId}`}
-            hostId={hostId}
-            onChange={(chosen, key) => {
-              setSource(chosen)
-              setSecret(key)
+      <RadioCards
+        label="Type"
+        value={type}
+        onChange={chosen => {
+          setType(chosen)
+          setSource(null)
+        }}
+        cards={POOL_FORMS.map(({ type: value, label, description }) => ({ value, label, description }))}
+      />
+      {hosts.length > 1 && type !== 'nfs' && (
+        <Field label="Host">
+          <Select
+            options={hosts.map(each => ({ value: each.id, label: each.name }))}
+            value={hostId ?? ''}
+            onChange={chosen => {
+              setHost(chosen)
+              setSource(null)
             }}
-            errors={ofSource(refused)}
           />
-        )}
-        {shown && source === null && (
-          <p role="alert" className="text-sm text-bad">
-            {form?.missing}
-          </p>
-        )}
-        {encryption.fields}
-        <Field
-          label="Name"
-          error={isTaken ? 'Another pool already has this name.' : (refused.name ?? (shown ? nameIssue : undefined))}
-          required
-        >
-          <Input value={name} onChange={event => setName(event.target.value)} />
         </Field>
-        <Field label="Description">
-          <TextArea rows={2} value={description} onChange={event => setDescription(event.target.value)} />
-        </Field>
-        <FormError error={create.error} />
-      </form>
-    </SidePanel>
+      )}
+      {form && hostId !== undefined && (
+        <form.Fields
+          key={`${type} ${hostId}`}
+          hostId={hostId}
+          onChange={(chosen, key) => {
+            setSource(chosen)
+            setSecret(key)
+          }}
+          errors={ofSource(refused)}
+        />
+      )}
+      {shown && source === null && (
+        <p role="alert" className="text-sm text-bad">
+          {form?.missing}
+        </p>
+      )}
+      {encryption.fields}
+      <Field
+        label="Name"
+        error={isTaken ? 'Another pool already has this name.' : (refused.name ?? (shown ? nameIssue : undefined))}
+        required
+      >
+        <Input value={name} onChange={event => setName(event.target.value)} />
+      </Field>
+      <Field label="Description">
+        <TextArea rows={2} value={description} onChange={event => setDescription(event.target.value)} />
+      </Field>
+    </FormDialog>
   )
 }

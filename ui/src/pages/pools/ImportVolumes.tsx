@@ -1,12 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Pool } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { Skeleton } from '../../ui/Skeleton.tsx'
 import { formatBytes } from '../../util/units.ts'
 import { otherVolumes } from './other-volumes.ts'
@@ -26,19 +24,13 @@ export function ImportVolumes({ pool, onClose }: { pool: Pool; onClose: () => vo
   })
   const reason = chosen.length === 0 ? 'Choose a volume' : null
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title={`Import volumes into ${pool.name}`}
       description="These logical volumes were created with other tools. Their contents are kept, but they are renamed, so tools that use the old names will no longer find them."
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button variant="primary" busy={add.isPending} disabledReason={reason} onClick={() => add.mutate()}>
-            Import
-          </Button>
-        </>
-      }
+      action="Import"
+      reason={reason}
+      submit={add}
     >
       <QueryState query={query} what="the volumes" loading={<Skeleton className="h-16" />}>
         {volumes =>
@@ -61,7 +53,6 @@ export function ImportVolumes({ pool, onClose }: { pool: Pool; onClose: () => vo
           )
         }
       </QueryState>
-      <FormError error={add.error} />
-    </Modal>
+    </FormDialog>
   )
 }

@@ -1,9 +1,7 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import type { Pool } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { useKeepsKeys } from './AutomaticUnlock.tsx'
 import { NO_PASSPHRASE, passphraseIssues } from './encryption.ts'
@@ -25,7 +23,6 @@ export function PoolKeys({ pool, onClose }: { pool: Pool; onClose: () => void })
   const [shown, setShown] = useState(false)
   const keepsKeys = useKeepsKeys(pool.config.hostId)
   const isAutomatic = pool.state.unlocksAutomatically === true
-  const formId = useId()
   const change = useAction({
     title: `Change the keys of ${pool.name}`,
     run: () =>
@@ -38,44 +35,35 @@ export function PoolKeys({ pool, onClose }: { pool: Pool; onClose: () => void })
     quiet: true,
   })
   const reason = current === '' ? 'Enter the current passphrase' : null
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
+  const submit = () => {
     setShown(true)
-    if (reason === null && (what === 'automatic' || passphraseIssues(draft) === undefined)) change.mutate()
+    if (what === 'automatic' || passphraseIssues(draft) === undefined) change.mutate()
   }
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title={`Encryption of ${pool.name}`}
       description={isAutomatic ? 'Its host unlocks it automatically.' : 'It is locked after each reboot of its host.'}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={change.isPending} disabledReason={reason}>
-            Change
-          </Button>
-        </>
-      }
+      action="Change"
+      reason={reason}
+      submit={change}
+      onSubmit={submit}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-3">
-        {(keepsKeys || isAutomatic) && (
-          <RadioCards
-            label="Change"
-            value={what}
-            onChange={setWhat}
-            cards={[
-              { value: 'passphrase', ...PASSPHRASE },
-              { value: 'automatic', ...(isAutomatic ? TURN_OFF : TURN_ON) },
-            ]}
-          />
-        )}
-        <PassphraseField label="Current passphrase" value={current} onChange={setCurrent} />
-        {what === 'passphrase' && (
-          <NewPassphraseFields label="New passphrase" draft={draft} onChange={setDraft} showsIssues={shown} />
-        )}
-        <FormError error={change.error} />
-      </form>
-    </Modal>
+      {(keepsKeys || isAutomatic) && (
+        <RadioCards
+          label="Change"
+          value={what}
+          onChange={setWhat}
+          cards={[
+            { value: 'passphrase', ...PASSPHRASE },
+            { value: 'automatic', ...(isAutomatic ? TURN_OFF : TURN_ON) },
+          ]}
+        />
+      )}
+      <PassphraseField label="Current passphrase" value={current} onChange={setCurrent} />
+      {what === 'passphrase' && (
+        <NewPassphraseFields label="New passphrase" draft={draft} onChange={setDraft} showsIssues={shown} />
+      )}
+    </FormDialog>
   )
 }

@@ -40,28 +40,26 @@ function Hosts({ pool: { config, state } }: { pool: Pool }) {
         label="Hosts of this pool"
         head={['Host', 'Status of the pool']}
         empty="No host uses this pool."
-        rows={hosts
-          .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))
-          .map(host => {
-            const { status, connecting } = state.hosts?.find(({ hostId }) => hostId === host.id) ?? state
-            const view =
-              host.state.status === 'offline'
-                ? ({ tone: 'warn', label: 'Host is not responding' } as const)
-                : status === 'online'
-                  ? ({ tone: 'ok', label: 'Online' } as const)
-                  : connecting
-                    ? ({ tone: 'info', label: 'Connecting' } as const)
-                    : ({ tone: 'bad', label: 'Offline' } as const)
-            return {
-              key: host.id,
-              cells: [
-                <TextLink key="host" href={paths.host(host.id)}>
-                  {host.name}
-                </TextLink>,
-                <StateBadge key="status" {...view} />,
-              ],
-            }
-          })}
+        rows={hosts.map(host => {
+          const { status, connecting } = state.hosts?.find(({ hostId }) => hostId === host.id) ?? state
+          const view =
+            host.state.status === 'offline'
+              ? ({ tone: 'warn', label: 'Host is not responding' } as const)
+              : status === 'online'
+                ? ({ tone: 'ok', label: 'Online' } as const)
+                : connecting
+                  ? ({ tone: 'info', label: 'Connecting' } as const)
+                  : ({ tone: 'bad', label: 'Offline' } as const)
+          return {
+            key: host.id,
+            cells: [
+              <TextLink key="host" href={paths.host(host.id)}>
+                {host.name}
+              </TextLink>,
+              <StateBadge key="status" {...view} />,
+            ],
+          }
+        })}
       />
     </Card>
   )

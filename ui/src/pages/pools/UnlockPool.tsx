@@ -1,11 +1,10 @@
 import { LockOpen } from 'lucide-react'
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { useDenied } from '../../api/can.ts'
 import type { Pool } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { PassphraseField } from './PassphraseFields.tsx'
 import { poolApi } from './pool-api.ts'
 
@@ -20,7 +19,6 @@ export function UnlockButton({ onClick }: { onClick: () => void }) {
 
 export function UnlockPool({ pool, onClose }: { pool: Pool; onClose: () => void }) {
   const [passphrase, setPassphrase] = useState('')
-  const formId = useId()
   const unlock = useAction({
     title: `Unlock ${pool.name}`,
     run: () => poolApi.unlock(pool.id, passphrase),
@@ -30,30 +28,17 @@ export function UnlockPool({ pool, onClose }: { pool: Pool; onClose: () => void 
     quiet: true,
   })
   const reason = passphrase === '' ? 'Enter the passphrase' : null
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) unlock.mutate()
-  }
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
       title={`Unlock ${pool.name}`}
       description="VMs that start with the host and are waiting for this pool will then start."
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={unlock.isPending} disabledReason={reason}>
-            Unlock
-          </Button>
-        </>
-      }
+      action="Unlock"
+      reason={reason}
+      submit={unlock}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-3">
-        <PassphraseField value={passphrase} onChange={setPassphrase} />
-        <FormError error={unlock.error} />
-      </form>
-    </Modal>
+      <PassphraseField value={passphrase} onChange={setPassphrase} />
+    </FormDialog>
   )
 }

@@ -1,7 +1,7 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { api } from '../../api/client.ts'
 import type { ApiToken, Role } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
 import { CopyText } from '../../ui/CopyText.tsx'
@@ -54,7 +54,6 @@ function Form({ onClose, onCreated }: { onClose: () => void; onCreated: (created
   const [name, setName] = useState('')
   const [role, setRole] = useState<Role>('operator')
   const [lifetime, setLifetime] = useState<Lifetime>('90')
-  const formId = useId()
   const create = useAction({
     title: 'Create API token',
     quiet: true,
@@ -65,42 +64,23 @@ function Form({ onClose, onCreated }: { onClose: () => void; onCreated: (created
     refresh: [['tokens']],
     onSuccess: onCreated,
   })
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (name.trim()) create.mutate()
-  }
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title="Create API token"
       description="For scripts and tools that use the API."
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            type="submit"
-            form={formId}
-            variant="primary"
-            busy={create.isPending}
-            disabledReason={name.trim() ? null : 'Enter a name first.'}
-          >
-            Create
-          </Button>
-        </>
-      }
+      action="Create"
+      reason={name.trim() ? null : 'Enter a name first.'}
+      submit={create}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field label="Name" hint="What uses it, for example “backup script”.">
-          <Input maxLength={63} value={name} onChange={event => setName(event.target.value)} />
-        </Field>
-        <RadioCards label="Role" cards={ROLES} value={role} onChange={setRole} columns={1} />
-        <Field label="Valid for">
-          <Select options={LIFETIMES} value={lifetime} onChange={setLifetime} />
-        </Field>
-        <FormError error={create.error} />
-      </form>
-    </Modal>
+      <Field label="Name" hint="What uses it, for example “backup script”.">
+        <Input maxLength={63} value={name} onChange={event => setName(event.target.value)} />
+      </Field>
+      <RadioCards label="Role" cards={ROLES} value={role} onChange={setRole} columns={1} />
+      <Field label="Valid for">
+        <Select options={LIFETIMES} value={lifetime} onChange={setLifetime} />
+      </Field>
+    </FormDialog>
   )
 }
 

@@ -1,14 +1,12 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { api } from '../../api/client.ts'
 import { fieldErrors, toFailure } from '../../api/errors.ts'
 import type { Role } from '../../api/types.ts'
 import { users } from '../../api/user-queries.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { NewPassword } from '../login/NewPassword.tsx'
 import { MIN_LENGTH } from '../login/password-rules.ts'
@@ -20,7 +18,6 @@ export function CreateUser({ onClose }: { onClose: () => void }) {
   const [role, setRole] = useState<Role>('operator')
   const [password, setPassword] = useState('')
   const [repeated, setRepeated] = useState('')
-  const formId = useId()
   const create = useAction({
     title: 'Create user',
     quiet: true,
@@ -33,53 +30,40 @@ export function CreateUser({ onClose }: { onClose: () => void }) {
   const isTaken = create.error !== null && toFailure(create.error).code === 'name_taken'
   const hasPassword = password.length >= MIN_LENGTH && password === repeated
   const reason = name.trim() === '' ? 'Enter a user name first.' : hasPassword ? null : 'Enter the password twice.'
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) create.mutate()
-  }
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title="Create user"
       description="Give the user this password; they can change it after logging in."
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={create.isPending} disabledReason={reason}>
-            Create
-          </Button>
-        </>
-      }
+      action="Create"
+      reason={reason}
+      submit={{ ...create, error: isTaken ? null : create.error }}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field label="User name" error={isTaken ? toFailure(create.error).message : errors.name}>
-          <Input
-            maxLength={64}
-            autoCapitalize="none"
-            autoComplete="off"
-            value={name}
-            onChange={event => setName(event.target.value)}
-          />
-        </Field>
-        <Field label="Full name" hint="Optional." error={errors.fullName}>
-          <Input
-            maxLength={128}
-            autoComplete="off"
-            value={fullName}
-            onChange={event => setFullName(event.target.value)}
-          />
-        </Field>
-        <RadioCards label="Role" cards={ROLES} value={role} onChange={setRole} columns={1} />
-        <NewPassword
-          label="Password"
-          password={password}
-          repeated={repeated}
-          onPassword={setPassword}
-          onRepeated={setRepeated}
+      <Field label="User name" error={isTaken ? toFailure(create.error).message : errors.name}>
+        <Input
+          maxLength={64}
+          autoCapitalize="none"
+          autoComplete="off"
+          value={name}
+          onChange={event => setName(event.target.value)}
         />
-        {!isTaken && <FormError error={create.error} />}
-      </form>
-    </Modal>
+      </Field>
+      <Field label="Full name" hint="Optional." error={errors.fullName}>
+        <Input
+          maxLength={128}
+          autoComplete="off"
+          value={fullName}
+          onChange={event => setFullName(event.target.value)}
+        />
+      </Field>
+      <RadioCards label="Role" cards={ROLES} value={role} onChange={setRole} columns={1} />
+      <NewPassword
+        label="Password"
+        password={password}
+        repeated={repeated}
+        onPassword={setPassword}
+        onRepeated={setRepeated}
+      />
+    </FormDialog>
   )
 }

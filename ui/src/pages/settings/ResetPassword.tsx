@@ -1,10 +1,8 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { api } from '../../api/client.ts'
 import type { User } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { NewPassword } from '../login/NewPassword.tsx'
 import { MIN_LENGTH } from '../login/password-rules.ts'
 
@@ -12,7 +10,6 @@ import { MIN_LENGTH } from '../login/password-rules.ts'
 export function ResetPassword({ user, onClose }: { user: User; onClose: () => void }) {
   const [newPassword, setPassword] = useState('')
   const [repeated, setRepeated] = useState('')
-  const formId = useId()
   const reset = useAction({
     title: `Reset the password of ${user.name}`,
     quiet: true,
@@ -22,36 +19,23 @@ export function ResetPassword({ user, onClose }: { user: User; onClose: () => vo
     onSuccess: onClose,
   })
   const reason = newPassword.length >= MIN_LENGTH && newPassword === repeated ? null : 'Enter the password twice.'
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) reset.mutate()
-  }
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
       title={`Reset the password of ${user.name}`}
       description="All sessions of this user end."
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={reset.isPending} disabledReason={reason}>
-            Reset the password
-          </Button>
-        </>
-      }
+      action="Reset the password"
+      reason={reason}
+      submit={reset}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <NewPassword
-          label="New password"
-          password={newPassword}
-          repeated={repeated}
-          onPassword={setPassword}
-          onRepeated={setRepeated}
-        />
-        <FormError error={reset.error} />
-      </form>
-    </Modal>
+      <NewPassword
+        label="New password"
+        password={newPassword}
+        repeated={repeated}
+        onPassword={setPassword}
+        onRepeated={setRepeated}
+      />
+    </FormDialog>
   )
 }

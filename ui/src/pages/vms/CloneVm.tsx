@@ -1,17 +1,15 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { cloneNames } from '../../../../mgmt/src/vms/customisation/clone-names.rules.ts'
 import { LIMITS } from '../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import { fieldErrors } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
 import type { Snapshot, Vm } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { UnencryptedNotice, volumeIdsOf } from '../pools/UnencryptedNotice.tsx'
@@ -55,7 +53,6 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
   const [customise, setCustomise] = useState(vm.state.guestAgent ?? vm.config.customisation !== undefined)
   const hasAccess = cloudInit !== undefined || (byAgent && customise)
   const accessErrors = hasAccess ? accessIssues(cloudInit, access) : {}
-  const formId = useId()
   const number = wholeNumber(count)
   const isCount = number !== undefined && number >= 1 && number <= LIMITS.clones
   const problem = addressProblem(cloudInit, addresses, number || 1) ?? Object.values(accessErrors)[0] ?? null
@@ -83,91 +80,78 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
     },
     quiet: true,
   })
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) clone.mutate()
-  }
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title={snapshot ? `Clone ${vm.name} from ${snapshot.name}` : `Clone ${vm.name}`}
       description={`Clones have their own MAC addresses${cloudInit ? ', host names and SSH host keys' : ''}.`}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={clone.isPending} disabledReason={reason}>
-            Clone
-          </Button>
-        </>
-      }
+      action="Clone"
+      reason={reason}
+      submit={clone}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field
-          label="Name"
-          error={fieldErrors(clone.error).name}
-          hint={isCount && number > 1 ? rangeOf(cloneNames(name, number)) : undefined}
-        >
-          <Input value={name} onChange={event => setName(event.target.value)} />
-        </Field>
-        <Field label="Number of clones">
-          <Input inputMode="numeric" value={count} onChange={event => setCount(event.target.value)} />
-        </Field>
-        <CloneAddresses cloudInit={cloudInit} typed={addresses} onChange={setAddresses} count={number || 1} />
-        <RadioCards
-          label="Disks"
-          value={kind}
-          onChange={setKind}
-          cards={[
-            { value: 'full', label: 'Full clone', description: 'Independent of the source VM. Takes time and space.' },
-            {
-              value: 'linked',
-              label: 'Linked clone',
-              description: 'Ready immediately; stores only changes. The source VM cannot be deleted before its clones.',
-            },
-          ]}
-        />
-        <CloneHost
-          original={vm}
-          hostId={hostId}
-          onChange={value => {
-            setHostId(value)
-            setPoolId('')
-          }}
-        />
-        {kind === 'full' && (isElsewhere || pools.length > 1) && (
-          <Field label="Pool">
-            <Select
-              options={[{ value: '', label: 'Same as source' }, ...pools.map(poolOption)]}
-              value={poolId}
-              onChange={setPoolId}
-            />
-          </Field>
-        )}
-        {kind === 'full' && <UnencryptedNotice volumeIds={volumeIdsOf([vm])} poolId={poolId} />}
-        {byAgent && (
-          <Checkbox
-            label="New host name, machine ID and SSH host keys"
-            hint={
-              vm.state.guestAgent
-                ? 'Set by the guest agent on first start, followed by a reboot. The network is disconnected until then.'
-                : 'Needs the guest agent, which has not responded in this VM yet: install qemu-guest-agent in it first.'
-            }
-            checked={customise}
-            onChange={setCustomise}
+      <Field
+        label="Name"
+        error={fieldErrors(clone.error).name}
+        hint={isCount && number > 1 ? rangeOf(cloneNames(name, number)) : undefined}
+      >
+        <Input value={name} onChange={event => setName(event.target.value)} />
+      </Field>
+      <Field label="Number of clones">
+        <Input inputMode="numeric" value={count} onChange={event => setCount(event.target.value)} />
+      </Field>
+      <CloneAddresses cloudInit={cloudInit} typed={addresses} onChange={setAddresses} count={number || 1} />
+      <RadioCards
+        label="Disks"
+        value={kind}
+        onChange={setKind}
+        cards={[
+          { value: 'full', label: 'Full clone', description: 'Independent of the source VM. Takes time and space.' },
+          {
+            value: 'linked',
+            label: 'Linked clone',
+            description: 'Ready immediately; stores only changes. The source VM cannot be deleted before its clones.',
+          },
+        ]}
+      />
+      <CloneHost
+        original={vm}
+        hostId={hostId}
+        onChange={value => {
+          setHostId(value)
+          setPoolId('')
+        }}
+      />
+      {kind === 'full' && (isElsewhere || pools.length > 1) && (
+        <Field label="Pool">
+          <Select
+            options={[{ value: '', label: 'Same as source' }, ...pools.map(poolOption)]}
+            value={poolId}
+            onChange={setPoolId}
           />
-        )}
-        {hasAccess && (
-          <CloneAccess
-            byAgent={byAgent}
-            draft={access}
-            onChange={values => setAccess(current => ({ ...current, ...values }))}
-            errors={accessErrors}
-          />
-        )}
-        <Checkbox label="Start after cloning" checked={start} onChange={setStart} />
-        <FormError error={clone.error} />
-      </form>
-    </Modal>
+        </Field>
+      )}
+      {kind === 'full' && <UnencryptedNotice volumeIds={volumeIdsOf([vm])} poolId={poolId} />}
+      {byAgent && (
+        <Checkbox
+          label="New host name, machine ID and SSH host keys"
+          hint={
+            vm.state.guestAgent
+              ? 'Set by the guest agent on first start, followed by a reboot. The network is disconnected until then.'
+              : 'Needs the guest agent, which has not responded in this VM yet: install qemu-guest-agent in it first.'
+          }
+          checked={customise}
+          onChange={setCustomise}
+        />
+      )}
+      {hasAccess && (
+        <CloneAccess
+          byAgent={byAgent}
+          draft={access}
+          onChange={values => setAccess(current => ({ ...current, ...values }))}
+          errors={accessErrors}
+        />
+      )}
+      <Checkbox label="Start after cloning" checked={start} onChange={setStart} />
+    </FormDialog>
   )
 }

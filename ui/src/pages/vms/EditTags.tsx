@@ -1,9 +1,8 @@
-import { type FormEvent, useId, useMemo, useState } from 'react'
+import { useMemo, useState } from 'react'
 import type { Vm } from '../../api/types.ts'
-import { Button } from '../../ui/Button.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { plural } from '../../util/units.ts'
 import { NameList } from './NameList.tsx'
 import { TagInput } from './TagInput.tsx'
@@ -16,47 +15,34 @@ export function EditTags({ vms, onClose, onSave }: Props) {
   const [add, setAdd] = useState<readonly string[]>([])
   const [remove, setRemove] = useState<readonly string[]>([])
   const current = useMemo(() => countTags(vms), [vms])
-  const formId = useId()
   const reason = add.length + remove.length === 0 ? 'Add a tag, or select one to remove' : null
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) onSave({ add, remove })
-  }
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
       title={`Edit the tags of ${vms.length === 1 ? vms[0]?.name : plural(vms.length, 'VM')}`}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" disabledReason={reason}>
-            Save
-          </Button>
-        </>
-      }
+      action="Save"
+      reason={reason}
+      onSubmit={() => onSave({ add, remove })}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <NameList names={vms.map(vm => vm.name)} />
-        <Field label="Add">
-          <TagInput value={add} onChange={setAdd} />
-        </Field>
-        {current.length > 0 && (
-          <fieldset className="flex flex-col gap-1.5">
-            <legend className="mb-1.5 font-medium">Remove</legend>
-            {current.map(({ tag, count }) => (
-              <Checkbox
-                key={tag}
-                label={tag}
-                hint={count < vms.length && `on ${count} of them`}
-                checked={remove.includes(tag)}
-                onChange={checked => setRemove(checked ? [...remove, tag] : remove.filter(each => each !== tag))}
-              />
-            ))}
-          </fieldset>
-        )}
-      </form>
-    </Modal>
+      <NameList names={vms.map(vm => vm.name)} />
+      <Field label="Add">
+        <TagInput value={add} onChange={setAdd} />
+      </Field>
+      {current.length > 0 && (
+        <fieldset className="flex flex-col gap-1.5">
+          <legend className="mb-1.5 font-medium">Remove</legend>
+          {current.map(({ tag, count }) => (
+            <Checkbox
+              key={tag}
+              label={tag}
+              hint={count < vms.length && `on ${count} of them`}
+              checked={remove.includes(tag)}
+              onChange={checked => setRemove(checked ? [...remove, tag] : remove.filter(each => each !== tag))}
+            />
+          ))}
+        </fieldset>
+      )}
+    </FormDialog>
   )
 }

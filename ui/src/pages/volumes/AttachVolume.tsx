@@ -1,15 +1,14 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { whyNot } from '../../../../mgmt/src/vms/vm.rules.ts'
 import { queries } from '../../api/queries.ts'
 import type { Volume } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
 import { Combobox } from '../../ui/Combobox.tsx'
 import { Field } from '../../ui/Field.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { Select } from '../../ui/Select.tsx'
+import { byName } from '../../util/sort.ts'
 import { BUS_OPTIONS } from '../vms/hardware/device-options.ts'
 import { type VmDisk, vmApi } from '../vms/vm-api.ts'
 
@@ -18,7 +17,6 @@ export function AttachVolume({ volume, onClose }: { volume: Volume; onClose: () 
   const vms = useQuery(queries.vms()).data ?? []
   const [vmId, setVmId] = useState<string | null>(null)
   const [bus, setBus] = useState<VmDisk['bus']>('virtio')
-  const formId = useId()
   const vm = vms.find(each => each.id === vmId)
   const attach = useAction({
     title: `Attach ${volume.name}`,
@@ -29,39 +27,29 @@ export function AttachVolume({ volume, onClose }: { volume: Volume; onClose: () 
     quiet: true,
   })
   const reason = vm ? (whyNot('attachDisk', vm) ?? null) : 'Choose a VM first'
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (vm && reason === null) attach.mutate(vm.id)
-  }
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
       title={`Attach ${volume.name}`}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={attach.isPending} disabledReason={reason}>
-            Attach
-          </Button>
-        </>
-      }
+      action="Attach"
+      reason={reason}
+      submit={attach}
+      onSubmit={() => vm && attach.mutate(vm.id)}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field label="Virtual machine" error={vm && reason}>
-          <Combobox
-            items={vms.map(each => ({ value: each.id, label: each.name, description: each.state.hostName }))}
-            value={vmId}
-            onChange={setVmId}
-            placeholder="Choose a VM"
-          />
-        </Field>
-        <Field label="Bus">
-          <Select options={BUS_OPTIONS} value={bus} onChange={setBus} />
-        </Field>
-        <FormError error={attach.error} />
-      </form>
-    </Modal>
+      <Field label="Virtual machine" error={vm && reason}>
+        <Combobox
+          items={vms
+            .toSorted(byName)
+            .map(each => ({ value: each.id, label: each.name, description: each.state.hostName }))}
+          value={vmId}
+          onChange={setVmId}
+          placeholder="Choose a VM"
+        />
+      </Field>
+      <Field label="Bus">
+        <Select options={BUS_OPTIONS} value={bus} onChange={setBus} />
+      </Field>
+    </FormDialog>
   )
 }

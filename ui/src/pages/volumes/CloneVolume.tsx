@@ -1,14 +1,12 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useRef, useState } from 'react'
+import { useRef, useState } from 'react'
 import { fieldErrors } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
 import type { Volume } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { freeName, nameProblem, takenNames } from '../names.ts'
 import { UnencryptedNotice } from '../pools/UnencryptedNotice.tsx'
@@ -32,7 +30,6 @@ export function CloneVolume({ volume, onClose }: { volume: Volume; onClose: () =
   const [poolId, setPoolId] = useState(volume.config.poolId)
   const [provisioning, setProvisioning] = useState<Provisioning | null>(null)
   const key = useRef(crypto.randomUUID())
-  const formId = useId()
   const current = pools.find(pool => pool.id === volume.config.poolId)
   const choices = pools.filter(({ config }) => config.shared || config.hostId === current?.config.hostId)
   const gib = wholeNumber(text)
@@ -58,15 +55,12 @@ export function CloneVolume({ volume, onClose }: { volume: Volume; onClose: () =
     quiet: true,
   })
   const refused = fieldErrors(clone.error)
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (problem ?? sizeProblem) return
+  const submit = () => {
     if (clone.isError) key.current = crypto.randomUUID()
     clone.mutate()
   }
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
       title={`Clone ${volume.name}`}
@@ -75,48 +69,35 @@ export function CloneVolume({ volume, onClose }: { volume: Volume; onClose: () =
           ? `The clone is a point-in-time copy. ${user.name} keeps running, but cannot be changed or stopped in the meantime.`
           : 'The volume cannot be changed in the meantime, and its VM cannot be started.'
       }
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            type="submit"
-            form={formId}
-            variant="primary"
-            busy={clone.isPending}
-            disabledReason={problem ?? sizeProblem ?? null}
-          >
-            Clone
-          </Button>
-        </>
-      }
+      action="Clone"
+      reason={problem ?? sizeProblem ?? null}
+      submit={clone}
+      onSubmit={submit}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-3">
-        <Field label="Name" error={refused.name ?? problem} required>
-          <Input value={name} onChange={event => setName(event.target.value)} />
+      <Field label="Name" error={refused.name ?? problem} required>
+        <Input value={name} onChange={event => setName(event.target.value)} />
+      </Field>
+      <Field label="Size" error={refused.sizeBytes ?? sizeProblem}>
+        <Input inputMode="numeric" suffix="GiB" value={text} onChange={event => setText(event.target.value)} />
+      </Field>
+      {choices.length > 1 && (
+        <Field label="Pool">
+          <Select
+            options={choices.map(poolOption)}
+            value={poolId}
+            onChange={id => {
+              setPoolId(id)
+              setProvisioning(null)
+            }}
+          />
         </Field>
-        <Field label="Size" error={refused.sizeBytes ?? sizeProblem}>
-          <Input inputMode="numeric" suffix="GiB" value={text} onChange={event => setText(event.target.value)} />
-        </Field>
-        {choices.length > 1 && (
-          <Field label="Pool">
-            <Select
-              options={choices.map(poolOption)}
-              value={poolId}
-              onChange={id => {
-                setPoolId(id)
-                setProvisioning(null)
-              }}
-            />
-          </Field>
-        )}
-        <ProvisioningField
-          poolId={poolId}
-          value={provisioning ?? volume.config.provisioning ?? 'thin'}
-          onChange={setProvisioning}
-        />
-        <UnencryptedNotice volumeIds={[volume.id]} poolId={poolId} />
-        <FormError error={clone.error} />
-      </form>
-    </Modal>
+      )}
+      <ProvisioningField
+        poolId={poolId}
+        value={provisioning ?? volume.config.provisioning ?? 'thin'}
+        onChange={setProvisioning}
+      />
+      <UnencryptedNotice volumeIds={[volume.id]} poolId={poolId} />
+    </FormDialog>
   )
 }

@@ -1,12 +1,10 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { fieldErrors } from '../../api/errors.ts'
 import type { Volume } from '../../api/types.ts'
-import { FormError } from '../../components/FormError.tsx'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { formatBytes } from '../../util/units.ts'
 import { wholeNumber } from '../vms/create/draft.ts'
 import { volumeApi } from './volume-api.ts'
@@ -18,7 +16,6 @@ export function GrowVolume({ volume, onClose }: { volume: Volume; onClose: () =>
   const current = volume.config.sizeBytes
   const least = Math.floor(current / GIB) + 1
   const [text, setText] = useState(String(Math.max(least, Math.ceil((current / GIB) * 1.5))))
-  const formId = useId()
   const gib = wholeNumber(text)
   const problem =
     gib === undefined || gib > 65_536
@@ -34,32 +31,23 @@ export function GrowVolume({ volume, onClose }: { volume: Volume; onClose: () =>
     onSuccess: onClose,
     quiet: true,
   })
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (problem === null && gib !== undefined) grow.mutate(gib * GIB)
+  const submit = () => {
+    if (gib !== undefined) grow.mutate(gib * GIB)
   }
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
       title={`Grow ${volume.name}`}
       description={`Current size: ${formatBytes(current)}. Extend the partition and file system in the guest afterwards.`}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={grow.isPending} disabledReason={problem}>
-            Grow
-          </Button>
-        </>
-      }
+      action="Grow"
+      reason={problem}
+      submit={grow}
+      onSubmit={submit}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-3">
-        <Field label="New size" error={fieldErrors(grow.error).sizeBytes ?? problem}>
-          <Input inputMode="numeric" suffix="GiB" value={text} onChange={event => setText(event.target.value)} />
-        </Field>
-        <FormError error={grow.error} />
-      </form>
-    </Modal>
+      <Field label="New size" error={fieldErrors(grow.error).sizeBytes ?? problem}>
+        <Input inputMode="numeric" suffix="GiB" value={text} onChange={event => setText(event.target.value)} />
+      </Field>
+    </FormDialog>
   )
 }

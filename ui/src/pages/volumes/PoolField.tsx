@@ -36,11 +36,9 @@ export const poolOption = (pool: Pool) => ({
 export function PoolField({ content, value, hostId, isPlaced = false, onChange }: Props) {
   const cluster = useQuery(queries.cluster()).data
   const isOn = ({ config }: Pool, id: string | undefined) => !cluster?.id || id === undefined || config.hostId === id
-  const pools = (useQuery(queries.pools()).data ?? [])
-    .filter(
-      pool => pool.state.content.includes(content) && (pool.config.shared || pool.id === value || isOn(pool, hostId)),
-    )
-    .sort((a, b) => a.name.localeCompare(b.name))
+  const pools = (useQuery(queries.pools()).data ?? []).filter(
+    pool => pool.state.content.includes(content) && (pool.config.shared || pool.id === value || isOn(pool, hostId)),
+  )
   if (pools.length < 2) return null
   // Each host has a default pool, and a request without a pool gets that of the host that carries it out.
   const preset = isPlaced

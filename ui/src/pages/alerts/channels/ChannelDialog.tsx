@@ -8,7 +8,7 @@ import { Input, TextArea } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
 import { TagInput } from '../../vms/TagInput.tsx'
-import { FormDialog } from '../FormDialog.tsx'
+import { ItemDialog } from '../ItemDialog.tsx'
 import { bodyOf, CHANNEL_TYPES, type Draft, draftOf, MIN_SEVERITIES } from './channel-form.ts'
 import { DestinationFields } from './DestinationFields.tsx'
 
@@ -38,7 +38,7 @@ export function ChannelDialog({ channel, onClose }: { channel?: NotificationChan
   const errors = fieldErrors(save.error)
   const missing = draft.name.trim() === '' ? 'Enter a name first' : null
   return (
-    <FormDialog noun="notification channel" editedName={channel?.name} missing={missing} save={save} onClose={onClose}>
+    <ItemDialog noun="notification channel" editedName={channel?.name} missing={missing} save={save} onClose={onClose}>
       <div className="grid gap-4 sm:grid-cols-2">
         <Field label="Name" error={errors.name}>
           <Input value={draft.name} maxLength={80} onChange={event => change({ name: event.target.value })} />
@@ -106,6 +106,6 @@ export function ChannelDialog({ channel, onClose }: { channel?: NotificationChan
           )}
         </div>
       </details>
-    </FormDialog>
+    </ItemDialog>
   )
 }

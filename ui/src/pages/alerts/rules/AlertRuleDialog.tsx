@@ -13,7 +13,7 @@ import { Select } from '../../../ui/Select.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
 import { VmPicker } from '../../cluster/placement/VmPicker.tsx'
 import { TagInput } from '../../vms/TagInput.tsx'
-import { FormDialog } from '../FormDialog.tsx'
+import { ItemDialog } from '../ItemDialog.tsx'
 import { ResourceChecks } from '../ResourceChecks.tsx'
 
 type Config = AlertRule['config']
@@ -70,7 +70,7 @@ export function AlertRuleDialog({ rule, onClose }: { rule?: AlertRule; onClose: 
   const errors = fieldErrors(save.error)
   const missing = name.trim() === '' || threshold === '' ? 'Enter a name and a threshold first' : null
   return (
-    <FormDialog noun="alert rule" editedName={rule?.name} missing={missing} save={save} onClose={onClose}>
+    <ItemDialog noun="alert rule" editedName={rule?.name} missing={missing} save={save} onClose={onClose}>
       <div className="grid gap-4 sm:grid-cols-2">
         <Field label="Name" error={errors.name}>
           <Input value={name} maxLength={80} onChange={event => setName(event.target.value)} />
@@ -148,6 +148,6 @@ export function AlertRuleDialog({ rule, onClose }: { rule?: AlertRule; onClose: 
         />
       </Field>
       {rule && <Switch label="Enable this rule" checked={config.enabled} onChange={enabled => change({ enabled })} />}
-    </FormDialog>
+    </ItemDialog>
   )
 }

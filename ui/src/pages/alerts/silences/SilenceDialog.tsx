@@ -9,7 +9,7 @@ import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { VmPicker } from '../../cluster/placement/VmPicker.tsx'
 import { TagInput } from '../../vms/TagInput.tsx'
-import { FormDialog } from '../FormDialog.tsx'
+import { ItemDialog } from '../ItemDialog.tsx'
 import { ResourceChecks } from '../ResourceChecks.tsx'
 import { useSelectionText } from '../useSelectionText.ts'
 
@@ -49,7 +49,7 @@ export function SilenceDialog({ silence, alert, onClose }: Props) {
   })
   const errors = fieldErrors(save.error)
   return (
-    <FormDialog
+    <ItemDialog
       noun="silence"
       editedName={silence?.name}
       save={save}
@@ -86,6 +86,6 @@ export function SilenceDialog({ silence, alert, onClose }: Props) {
           </Field>
         </>
       )}
-    </FormDialog>
+    </ItemDialog>
   )
 }

@@ -1,14 +1,12 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { runsVms } from '../../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { api } from '../../../api/client.ts'
 import type { Cluster, PlacementRule } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
 import { TagInput } from '../../vms/TagInput.tsx'
@@ -32,7 +30,6 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
   const [name, setName] = useState(rule?.name ?? '')
   const [config, setConfig] = useState<Config>(rule?.config ?? EMPTY)
   const change = (part: Partial<Config>) => setConfig(before => ({ ...before, ...part }))
-  const formId = useId()
   const save = useAction({
     title: 'Save the rule',
     quiet: true,
@@ -46,74 +43,61 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
     onSuccess: onClose,
   })
   const reason = missing(name, config)
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null && !save.isPending) save.mutate()
-  }
   const toggle = (id: string, isOn: boolean) =>
     change({ hostIds: isOn ? [...config.hostIds, id] : config.hostIds.filter(each => each !== id) })
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title={rule === undefined ? 'Create affinity rule' : `Edit ${rule.name}`}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={save.isPending} disabledReason={reason}>
-            {rule === undefined ? 'Create' : 'Save'}
-          </Button>
-        </>
-      }
+      action={rule === undefined ? 'Create' : 'Save'}
+      reason={reason}
+      submit={save}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field label="Name">
-          <Input value={name} maxLength={80} onChange={event => setName(event.target.value)} />
-        </Field>
-        <RadioCards
-          label="Rule"
-          columns={3}
-          value={config.type}
-          onChange={type => change({ type })}
-          cards={(['apart', 'together', 'hosts'] as const).map(value => ({ value, ...RULE_TYPES[value] }))}
-        />
-        <VmPicker value={config.vmIds} onChange={ids => change({ vmIds: [...ids] })} />
-        <Field label="Tags" hint="All virtual machines with any of these tags, including those tagged later.">
-          <TagInput value={config.tags} onChange={tags => change({ tags: [...tags] })} />
-        </Field>
-        {config.type === 'hosts' && (
-          <fieldset className="flex flex-col gap-1.5">
-            <legend className="mb-1.5 text-sm font-medium">Hosts</legend>
-            {cluster.members
-              .filter(member => runsVms(member) || config.hostIds.includes(member.id))
-              .map(({ id, name }) => (
-                <Checkbox
-                  key={id}
-                  label={name}
-                  checked={config.hostIds.includes(id)}
-                  onChange={isOn => toggle(id, isOn)}
-                />
-              ))}
-          </fieldset>
-        )}
-        <RadioCards
-          label="If no host satisfies the rule"
-          value={config.strength}
-          onChange={strength => change({ strength })}
-          cards={[
-            { value: 'should', label: 'Run the VM anyway', description: 'The rule is then shown as violated.' },
-            {
-              value: 'must',
-              label: 'Do not start or migrate the VM',
-              description: 'The error says which rule prevents it.',
-            },
-          ]}
-        />
-        {rule !== undefined && (
-          <Switch label="Enable this rule" checked={config.enabled} onChange={enabled => change({ enabled })} />
-        )}
-        <FormError error={save.error} />
-      </form>
-    </Modal>
+      <Field label="Name">
+        <Input value={name} maxLength={80} onChange={event => setName(event.target.value)} />
+      </Field>
+      <RadioCards
+        label="Rule"
+        columns={3}
+        value={config.type}
+        onChange={type => change({ type })}
+        cards={(['apart', 'together', 'hosts'] as const).map(value => ({ value, ...RULE_TYPES[value] }))}
+      />
+      <VmPicker value={config.vmIds} onChange={ids => change({ vmIds: [...ids] })} />
+      <Field label="Tags" hint="All virtual machines with any of these tags, including those tagged later.">
+        <TagInput value={config.tags} onChange={tags => change({ tags: [...tags] })} />
+      </Field>
+      {config.type === 'hosts' && (
+        <fieldset className="flex flex-col gap-1.5">
+          <legend className="mb-1.5 text-sm font-medium">Hosts</legend>
+          {cluster.members
+            .filter(member => runsVms(member) || config.hostIds.includes(member.id))
+            .map(({ id, name }) => (
+              <Checkbox
+                key={id}
+                label={name}
+                checked={config.hostIds.includes(id)}
+                onChange={isOn => toggle(id, isOn)}
+              />
+            ))}
+        </fieldset>
+      )}
+      <RadioCards
+        label="If no host satisfies the rule"
+        value={config.strength}
+        onChange={strength => change({ strength })}
+        cards={[
+          { value: 'should', label: 'Run the VM anyway', description: 'The rule is then shown as violated.' },
+          {
+            value: 'must',
+            label: 'Do not start or migrate the VM',
+            description: 'The error says which rule prevents it.',
+          },
+        ]}
+      />
+      {rule !== undefined && (
+        <Switch label="Enable this rule" checked={config.enabled} onChange={enabled => change({ enabled })} />
+      )}
+    </FormDialog>
   )
 }

@@ -1,15 +1,13 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { api } from '../../../api/client.ts'
 import type { FoundTargets, Host } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { CopyText } from '../../../ui/CopyText.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { ChapFields, chapIn, type Login, NO_LOGIN } from './ChapFields.tsx'
 import { clusterIscsi } from './cluster-iscsi.ts'
@@ -31,7 +29,6 @@ function whyNotMutual(login: Login, mutual: Login | undefined): string | null {
 
 /** Connects a target that a storage system lists, or whose name is entered. */
 export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => void }) {
-  const formId = useId()
   const hosts = useQuery(clusterIscsi).data?.hosts ?? []
   const [address, setAddress] = useState('')
   const [found, setFound] = useState<Found[]>([])
@@ -88,144 +85,115 @@ export function ConnectDialog({ host, onClose }: { host: Host; onClose: () => vo
     discover.reset()
     connect.reset()
   }
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (!isReady) discover.mutate()
-    else if (reason === null) connect.mutate()
-  }
+  const noAddress = address.trim() === '' ? 'Enter the address of the storage system' : null
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title="Connect an iSCSI target"
       description="Its disks are then listed with those of the host. Create a pool on them to store VMs there."
-      footer={
+      action={isReady ? 'Connect' : 'Find targets'}
+      reason={isReady ? reason : noAddress}
+      submit={{ isPending: (isReady ? connect : discover).isPending, error: connect.error ?? discover.error }}
+      onSubmit={() => (isReady ? connect.mutate() : discover.mutate())}
+    >
+      <Field
+        label="Storage system"
+        hint={`Host name or IP address, with an optional port (default 3260).${isTyped ? ' Separate several portals with spaces.' : ''}`}
+      >
+        <Input
+          value={address}
+          onChange={event => {
+            setAddress(event.target.value)
+            startOver()
+          }}
+        />
+      </Field>
+      <Field label="Discovery">
+        <Select
+          options={WAYS}
+          value={way}
+          onChange={next => {
+            setWay(next)
+            startOver()
+          }}
+        />
+      </Field>
+      {way === 'chap' && !chosen && (
+        <ChapFields label="Discovery" value={discoveryLogin} onChange={setDiscoveryLogin} />
+      )}
+      {hosts.length > 1 && (
+        <div className="text-sm">
+          <p>Initiator names that the storage system must allow:</p>
+          <ul aria-label="Initiator names" className="mt-1 flex flex-col gap-1 text-ink-2">
+            {hosts.map(({ id, name, initiatorName }) => (
+              <li key={id}>
+                {name}:{' '}
+                {initiatorName === null ? (
+                  'not responding'
+                ) : (
+                  <CopyText text={initiatorName} label={`initiator name of ${name}`} />
+                )}
+              </li>
+            ))}
+          </ul>
+        </div>
+      )}
+      {discover.isSuccess && found.length === 0 && (
+        <p className="text-pretty text-ink-2">
+          No targets are offered to this host. Allow the host’s initiator name on the storage system. If it hides its
+          targets, choose another method under "Discovery".
+        </p>
+      )}
+      {isTyped && (
+        <Field label="Target name" hint="For example iqn.2026-12.example:disks.">
+          <Input value={typed} onChange={event => setTyped(event.target.value)} />
+        </Field>
+      )}
+      {chosen && (
         <>
-          <Button onClick={onClose}>Cancel</Button>
-          {isReady ? (
-            <Button type="submit" form={formId} variant="primary" busy={connect.isPending} disabledReason={reason}>
-              Connect
-            </Button>
-          ) : (
-            <Button
-              type="submit"
-              form={formId}
-              variant="primary"
-              busy={discover.isPending}
-              disabledReason={address.trim() === '' ? 'Enter the address of the storage system' : null}
-            >
-              Find targets
-            </Button>
+          <Field label="Target">
+            <Select
+              options={found.map(each => ({ value: each.target, label: each.target }))}
+              value={target}
+              onChange={name => choose(name)}
+            />
+          </Field>
+          <fieldset className="flex flex-col gap-2">
+            <legend className="mb-1 text-sm font-medium">Portals</legend>
+            {chosen.portals.map(portal => (
+              <Checkbox
+                key={portal}
+                label={portal}
+                checked={portals.includes(portal)}
+                onChange={checked =>
+                  setPortals(checked ? [...portals, portal] : portals.filter(each => each !== portal))
+                }
+              />
+            ))}
+            <p className="text-xs text-ink-3">The disks stay available as long as one of them responds.</p>
+          </fieldset>
+        </>
+      )}
+      {isReady && (
+        <>
+          <ChapFields label="CHAP" hint="Leave empty if the target requires none." value={login} onChange={setLogin} />
+          <Checkbox
+            label="Mutual CHAP"
+            hint="The target must authenticate to the hosts too."
+            checked={mutual !== undefined}
+            onChange={checked => setMutual(checked ? NO_LOGIN : undefined)}
+          />
+          {mutual && <ChapFields label="Target" value={mutual} onChange={setMutual} />}
+          {hosts.length > 1 && (
+            <Checkbox
+              label={`Connect all ${hosts.length} hosts`}
+              hint="Including hosts that join the cluster later."
+              checked={everywhere}
+              onChange={setEverywhere}
+            />
           )}
         </>
-      }
-    >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field
-          label="Storage system"
-          hint={`Host name or IP address, with an optional port (default 3260).${isTyped ? ' Separate several portals with spaces.' : ''}`}
-        >
-          <Input
-            value={address}
-            onChange={event => {
-              setAddress(event.target.value)
-              startOver()
-            }}
-          />
-        </Field>
-        <Field label="Discovery">
-          <Select
-            options={WAYS}
-            value={way}
-            onChange={next => {
-              setWay(next)
-              startOver()
-            }}
-          />
-        </Field>
-        {way === 'chap' && !chosen && (
-          <ChapFields label="Discovery" value={discoveryLogin} onChange={setDiscoveryLogin} />
-        )}
-        {hosts.length > 1 && (
-          <div className="text-sm">
-            <p>Initiator names that the storage system must allow:</p>
-            <ul aria-label="Initiator names" className="mt-1 flex flex-col gap-1 text-ink-2">
-              {hosts.map(({ id, name, initiatorName }) => (
-                <li key={id}>
-                  {name}:{' '}
-                  {initiatorName === null ? (
-                    'not responding'
-                  ) : (
-                    <CopyText text={initiatorName} label={`initiator name of ${name}`} />
-                  )}
-                </li>
-              ))}
-            </ul>
-          </div>
-        )}
-        {discover.isSuccess && found.length === 0 && (
-          <p className="text-pretty text-ink-2">
-            No targets are offered to this host. Allow the host’s initiator name on the storage system. If it hides its
-            targets, choose another method under "Discovery".
-          </p>
-        )}
-        {isTyped && (
-          <Field label="Target name" hint="For example iqn.2026-12.example:disks.">
-            <Input value={typed} onChange={event => setTyped(event.target.value)} />
-          </Field>
-        )}
-        {chosen && (
-          <>
-            <Field label="Target">
-              <Select
-                options={found.map(each => ({ value: each.target, label: each.target }))}
-                value={target}
-                onChange={name => choose(name)}
-              />
-            </Field>
-            <fieldset className="flex flex-col gap-2">
-              <legend className="mb-1 text-sm font-medium">Portals</legend>
-              {chosen.portals.map(portal => (
-                <Checkbox
-                  key={portal}
-                  label={portal}
-                  checked={portals.includes(portal)}
-                  onChange={checked =>
-                    setPortals(checked ? [...portals, portal] : portals.filter(each => each !== portal))
-                  }
-                />
-              ))}
-              <p className="text-xs text-ink-3">The disks stay available as long as one of them responds.</p>
-            </fieldset>
-          </>
-        )}
-        {isReady && (
-          <>
-            <ChapFields
-              label="CHAP"
-              hint="Leave empty if the target requires none."
-              value={login}
-              onChange={setLogin}
-            />
-            <Checkbox
-              label="Mutual CHAP"
-              hint="The target must authenticate to the hosts too."
-              checked={mutual !== undefined}
-              onChange={checked => setMutual(checked ? NO_LOGIN : undefined)}
-            />
-            {mutual && <ChapFields label="Target" value={mutual} onChange={setMutual} />}
-            {hosts.length > 1 && (
-              <Checkbox
-                label={`Connect all ${hosts.length} hosts`}
-                hint="Including hosts that join the cluster later."
-                checked={everywhere}
-                onChange={setEverywhere}
-              />
-            )}
-          </>
-        )}
-        <FormError error={connect.error ?? discover.error} />
-      </form>
-    </Modal>
+      )}
+    </FormDialog>
   )
 }

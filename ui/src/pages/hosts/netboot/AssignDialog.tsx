@@ -1,14 +1,12 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { api } from '../../../api/client.ts'
 import { fieldErrors, toFailure } from '../../../api/errors.ts'
 import type { Host, Machine } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { Link } from '../../../components/Link.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { TextArea } from '../../../ui/Input.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { paths } from '../../../util/paths.ts'
 import { machinesOf } from './machine-labels.ts'
 
@@ -22,7 +20,6 @@ function problemsOf(error: unknown): Problem[] {
 
 /** Assigns an answer file to machines. */
 export function AssignDialog({ host, machine, onClose }: { host: Host; machine: Machine | null; onClose: () => void }) {
-  const formId = useId()
   const [machines, setMachines] = useState(machine ? `${machine.mac} ${machine.hostName ?? ''}`.trim() : '')
   const [answerFile, setAnswerFile] = useState('version: 1\n')
   const assign = useAction({
@@ -40,57 +37,43 @@ export function AssignDialog({ host, machine, onClose }: { host: Host; machine: 
   const problems = problemsOf(assign.error)
   const fields = Object.values(fieldErrors(assign.error))
   const reason = machinesOf(machines).length === 0 ? 'Enter the MAC address of a machine' : null
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) assign.mutate()
-  }
   return (
-    <Modal
-      open
+    <FormDialog
       size="lg"
       onClose={onClose}
       title="Assign answer file"
       description="Each machine is installed unattended with this file the next time it boots from the network."
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={assign.isPending} disabledReason={reason}>
-            Assign
-          </Button>
-        </>
-      }
+      action="Assign"
+      reason={reason}
+      submit={{ ...assign, error: problems.length === 0 ? assign.error : null }}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field
-          label="Machines"
-          error={fields[0]}
-          hint="One per line: MAC address and host name. Without a name, the one in the answer file is used."
-        >
-          <TextArea mono rows={3} value={machines} onChange={event => setMachines(event.target.value)} />
-        </Field>
-        <Field
-          label="Answer file"
-          hint="It is not shown again, since it may contain passwords, and is deleted when the machine is installed."
-        >
-          <TextArea mono rows={12} value={answerFile} onChange={event => setAnswerFile(event.target.value)} />
-        </Field>
-        {problems.length === 0 ? (
-          <FormError error={assign.error} />
-        ) : (
-          <div role="alert">
-            <ul className="list-inside list-disc text-bad">
-              {problems.map(({ line, column, message }) => (
-                <li key={`${line}:${column}:${message}`}>
-                  Line {line}, column {column}: {message}
-                </li>
-              ))}
-            </ul>
-          </div>
-        )}
-        <p className="text-xs text-ink-3">
-          All keys: <Link href={paths.help('answers')}>The answer file</Link>
-        </p>
-      </form>
-    </Modal>
+      <Field
+        label="Machines"
+        error={fields[0]}
+        hint="One per line: MAC address and host name. Without a name, the one in the answer file is used."
+      >
+        <TextArea mono rows={3} value={machines} onChange={event => setMachines(event.target.value)} />
+      </Field>
+      <Field
+        label="Answer file"
+        hint="It is not shown again, since it may contain passwords, and is deleted when the machine is installed."
+      >
+        <TextArea mono rows={12} value={answerFile} onChange={event => setAnswerFile(event.target.value)} />
+      </Field>
+      {problems.length > 0 && (
+        <div role="alert">
+          <ul className="list-inside list-disc text-bad">
+            {problems.map(({ line, column, message }) => (
+              <li key={`${line}:${column}:${message}`}>
+                Line {line}, column {column}: {message}
+              </li>
+            ))}
+          </ul>
+        </div>
+      )}
+      <p className="text-xs text-ink-3">
+        All keys: <Link href={paths.help('answers')}>The answer file</Link>
+      </p>
+    </FormDialog>
   )
 }

@@ -1,15 +1,13 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useRef, useState } from 'react'
+import { useRef, useState } from 'react'
 import { parseChecksum } from '../../../../../mgmt/src/storage/download/checksum.rules.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import { nameFromFile } from '../../../api/upload-plan.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { freeName, nameProblem, takenNames } from '../../names.ts'
 import { PoolField } from '../../volumes/PoolField.tsx'
 import { imageApi } from '../image-api.ts'
@@ -31,7 +29,6 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
   const [poolId, setPoolId] = useState<string | null>(null)
   const [shown, setShown] = useState(false)
   const key = useRef(crypto.randomUUID())
-  const formId = useId()
   const images = useQuery(queries.images()).data ?? []
   const uploads = useQuery(queries.uploads()).data ?? []
   const taken = takenNames([...images, ...uploads])
@@ -56,51 +53,41 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
   })
   const refused = fieldErrors(start.error)
   const errorOf = (field: keyof typeof issues) => refused[field] ?? (shown ? issues[field] : undefined)
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
+  const submit = () => {
     setShown(true)
     if (Object.values(issues).some(Boolean)) return
     if (start.isError) key.current = crypto.randomUUID()
     start.mutate()
   }
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title="Import from URL"
       description="The host downloads the file. You can close this window in the meantime."
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={start.isPending}>
-            Import
-          </Button>
-        </>
-      }
+      action="Import"
+      submit={start}
+      onSubmit={submit}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field label="URL" error={errorOf('url')} required>
-          <Input
-            inputMode="url"
-            placeholder="https://"
-            value={url}
-            onChange={event => setUrl(event.target.value)}
-            autoComplete="off"
-          />
-        </Field>
-        <Field label="Name" error={errorOf('name')} required>
-          <Input value={name} onChange={event => setOwnName(event.target.value)} />
-        </Field>
-        <Field
-          label="Checksum"
-          error={errorOf('checksum')}
-          hint="SHA-256 or SHA-512. If empty, the host looks for SHA256SUMS or SHA512SUMS next to the file."
-        >
-          <Input value={checksum} onChange={event => setChecksum(event.target.value)} autoComplete="off" />
-        </Field>
-        <PoolField content="images" value={poolId} onChange={setPoolId} />
-        <FormError error={start.error} />
-      </form>
-    </Modal>
+      <Field label="URL" error={errorOf('url')} required>
+        <Input
+          inputMode="url"
+          placeholder="https://"
+          value={url}
+          onChange={event => setUrl(event.target.value)}
+          autoComplete="off"
+        />
+      </Field>
+      <Field label="Name" error={errorOf('name')} required>
+        <Input value={name} onChange={event => setOwnName(event.target.value)} />
+      </Field>
+      <Field
+        label="Checksum"
+        error={errorOf('checksum')}
+        hint="SHA-256 or SHA-512. If empty, the host looks for SHA256SUMS or SHA512SUMS next to the file."
+      >
+        <Input value={checksum} onChange={event => setChecksum(event.target.value)} autoComplete="off" />
+      </Field>
+      <PoolField content="images" value={poolId} onChange={setPoolId} />
+    </FormDialog>
   )
 }

@@ -1,13 +1,11 @@
-import { useId, useState } from 'react'
+import { useState } from 'react'
 import { hostNameFrom } from '../../../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
 import type { Tagged } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import type { Vm } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
-import { SidePanel } from '../../../ui/SidePanel.tsx'
 import { vmApi } from '../vm-api.ts'
 import { CloudInitFields } from './CloudInitFields.tsx'
 import { cloudInitDraftOf, cloudInitIssues, cloudInitRefusals, cloudInitRequest, EMPTY_CLOUD_INIT } from './draft.ts'
@@ -18,7 +16,6 @@ type Props = { vm: Tagged<Vm>; userData: string; onClose: () => void }
 export function EditCloudInit({ vm, userData, onClose }: Props) {
   const existing = vm.config.cloudInit
   const [draft, setDraft] = useState(() => (existing ? cloudInitDraftOf(existing, userData) : EMPTY_CLOUD_INIT))
-  const formId = useId()
   // The VM as it was when the panel was opened, so that changes by others are not overwritten.
   const [etag] = useState(vm.etag)
   const hasPassword = existing?.hasPassword ?? false
@@ -33,44 +30,28 @@ export function EditCloudInit({ vm, userData, onClose }: Props) {
   })
   const reason = Object.values(issues)[0] ?? null
   return (
-    <SidePanel
-      open
+    <FormDialog
       size="lg"
       onClose={onClose}
       title="Cloud-init"
       description={vm.name}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={save.isPending} disabledReason={reason}>
-            Save
-          </Button>
-        </>
-      }
+      action="Save"
+      reason={reason}
+      noValidate
+      submit={save}
     >
-      <form
-        id={formId}
-        noValidate
-        onSubmit={event => {
-          event.preventDefault()
-          if (reason === null) save.mutate()
-        }}
-        className="flex flex-col gap-4"
-      >
-        <Notice tone="info">
-          The guest reapplies everything on its next start: users, keys and packages are added, and the password, host
-          name and network are set. Nothing is removed.
-        </Notice>
-        <CloudInitFields
-          draft={draft}
-          onChange={values => setDraft(current => ({ ...current, ...values }))}
-          errors={{ ...issues, ...cloudInitRefusals(fieldErrors(save.error)) }}
-          suggestedHostName={hostNameFrom(vm.name)}
-          adapters={vm.config.nics.length}
-          hasPassword={hasPassword}
-        />
-        <FormError error={save.error} />
-      </form>
-    </SidePanel>
+      <Notice tone="info">
+        The guest reapplies everything on its next start: users, keys and packages are added, and the password, host
+        name and network are set. Nothing is removed.
+      </Notice>
+      <CloudInitFields
+        draft={draft}
+        onChange={values => setDraft(current => ({ ...current, ...values }))}
+        errors={{ ...issues, ...cloudInitRefusals(fieldErrors(save.error)) }}
+        suggestedHostName={hostNameFrom(vm.name)}
+        adapters={vm.config.nics.length}
+        hasPassword={hasPassword}
+      />
+    </FormDialog>
   )
 }

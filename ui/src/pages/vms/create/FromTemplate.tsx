@@ -5,10 +5,10 @@ import { useActions } from '../../../actions/useActions.ts'
 import { VM, VM_ACTIONS } from '../../../actions/vm-actions.ts'
 import { queries } from '../../../api/queries.ts'
 import { useNavigateTo } from '../../../components/Link.tsx'
-import { compareValues } from '../../../table/columns.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Menu, MenuItem } from '../../../ui/Menu.tsx'
 import { paths } from '../../../util/paths.ts'
+import { byName } from '../../../util/sort.ts'
 import { formatMiB, plural } from '../../../util/units.ts'
 
 /** Creates VMs from a template instead of the form; nothing while there is no template. */
@@ -25,18 +25,16 @@ export function FromTemplate() {
   )
   return (
     <Menu trigger={trigger}>
-      {templates
-        .toSorted((a, b) => compareValues(a.name, b.name))
-        .map(template => (
-          <MenuItem
-            key={template.id}
-            trailing={`${plural(template.config.cpus, 'CPU')}, ${formatMiB(template.config.memoryMiB)}`}
-            disabledReason={reasonAgainst(VM.deploy, template, inventory)}
-            onSelect={() => perform(VM_ACTIONS, VM.deploy, [template], { onDone: () => go(paths.vms()) })}
-          >
-            {template.name}
-          </MenuItem>
-        ))}
+      {templates.toSorted(byName).map(template => (
+        <MenuItem
+          key={template.id}
+          trailing={`${plural(template.config.cpus, 'CPU')}, ${formatMiB(template.config.memoryMiB)}`}
+          disabledReason={reasonAgainst(VM.deploy, template, inventory)}
+          onSelect={() => perform(VM_ACTIONS, VM.deploy, [template], { onDone: () => go(paths.vms()) })}
+        >
+          {template.name}
+        </MenuItem>
+      ))}
     </Menu>
   )
 }

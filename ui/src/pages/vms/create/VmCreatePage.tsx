@@ -29,7 +29,7 @@ export function VmCreatePage() {
 
   return (
     <>
-      <PageHeader title="Create a virtual machine" actions={<FromTemplate />} />
+      <PageHeader title="Create virtual machine" actions={<FromTemplate />} />
       <form
         noValidate
         onSubmit={event => {

@@ -12,6 +12,7 @@ import { focusFirstError } from '../../../components/focus.ts'
 import { useSearchParam } from '../../../components/page.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { freeName, takenNames, vmNameFrom } from '../../names.ts'
+import { firstNetwork } from '../../networks/first-network.ts'
 import { vmApi } from '../vm-api.ts'
 import { cloudInitState } from './cloud-init.ts'
 import { type DraftField, draftReducer, EMPTY_DRAFT, type VmDraft } from './draft.ts'
@@ -33,7 +34,7 @@ function apiIssues(error: unknown, draft: VmDraft): Issues {
 
 /** The most likely network: the one created at first boot that is connected to the physical network, else any. */
 function suggestedNetwork(networks: readonly Network[]): Network | undefined {
-  return networks.find(network => network.name === 'uplink') ?? networks[0]
+  return networks.find(network => network.name === 'uplink') ?? firstNetwork(networks)
 }
 
 export type VmCreateForm = ReturnType<typeof useVmCreate>

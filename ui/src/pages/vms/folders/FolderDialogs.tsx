@@ -1,13 +1,11 @@
-import { type FormEvent, type ReactNode, useId, useState } from 'react'
+import { useState } from 'react'
 import { folderPath, withDescendants } from '../../../../../mgmt/src/vms/folders/folder.rules.ts'
 import type { Folder } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { compareValues } from '../../../table/columns.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Combobox } from '../../../ui/Combobox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import type { FolderActions } from './useFolders.ts'
 
 /** The folders to choose from, by their path; the first option is none. */
@@ -17,38 +15,6 @@ export const folderChoices = (folders: readonly Folder[], none = 'No folder') =>
     .map(({ id }) => ({ value: id, label: folderPath(folders, id) }))
     .toSorted((a, b) => compareValues(a.label, b.label)),
 ]
-
-type Props = { title: string; action: string; reason: string | null; busy: boolean; error?: unknown }
-
-function FolderForm(props: Props & { onClose: () => void; onSubmit: () => void; children: ReactNode }) {
-  const { title, action, reason, busy, error, onClose, onSubmit, children } = props
-  const formId = useId()
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null && !busy) onSubmit()
-  }
-  return (
-    <Modal
-      open
-      size="sm"
-      onClose={onClose}
-      title={title}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={busy} disabledReason={reason}>
-            {action}
-          </Button>
-        </>
-      }
-    >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        {children}
-        <FormError error={error} />
-      </form>
-    </Modal>
-  )
-}
 
 /** Names a new folder in `parentId`, or renames `folder`. */
 export function NameFolder(props: {
@@ -62,12 +28,12 @@ export function NameFolder(props: {
   const parent = folderPath(actions.folders, parentId)
   const isSame = name.trim() === folder?.name
   return (
-    <FolderForm
-      title={folder ? `Rename ${folder.name}` : 'New folder'}
+    <FormDialog
+      size="sm"
+      title={folder ? `Rename ${folder.name}` : 'Create folder'}
       action={folder ? 'Rename' : 'Create'}
       reason={name.trim() === '' ? 'Enter a name first' : isSame ? 'No changes to save' : null}
-      busy={actions.save.isPending}
-      error={actions.save.error}
+      submit={actions.save}
       onClose={onClose}
       onSubmit={() =>
         actions.save.mutate(folder ? { id: folder.id, name } : { name, parentId }, { onSuccess: onClose })
@@ -76,7 +42,7 @@ export function NameFolder(props: {
       <Field label="Name" hint={parent === '' ? undefined : `In ${parent}`}>
         <Input value={name} maxLength={80} onChange={event => setName(event.target.value)} />
       </Field>
-    </FolderForm>
+    </FormDialog>
   )
 }
 
@@ -97,11 +63,11 @@ export function ChooseFolder(props: {
     ({ value }) => !innerFolders?.has(value),
   )
   return (
-    <FolderForm
+    <FormDialog
+      size="sm"
       title={title}
       action="Move"
       reason={from !== undefined && chosen === (from ?? '') ? 'Choose another folder' : null}
-      busy={false}
       onClose={onClose}
       onSubmit={() => {
         onClose()
@@ -111,6 +77,6 @@ export function ChooseFolder(props: {
       <Field label="Folder">
         <Combobox items={items} value={chosen} onChange={value => setChosen(value ?? '')} />
       </Field>
-    </FolderForm>
+    </FormDialog>
   )
 }

@@ -58,7 +58,7 @@ export function FolderTree({ vms: known, chosen }: { vms: readonly Vm[] | undefi
         <GroupingSelect value="folder" />
         <IconButton
           size="sm"
-          label="New folder"
+          label="Create folder"
           icon={<FolderPlus />}
           disabledReason={denied}
           onClick={() => setAsked({ what: 'new', folder: null })}

@@ -11,10 +11,10 @@ import type { Vm } from '../../../api/types.ts'
 import { useComputeHosts } from '../../../api/useComputeHosts.ts'
 import { Link, useNavigateTo } from '../../../components/Link.tsx'
 import { createStore, useStore } from '../../../stores/create-store.ts'
-import { compareValues } from '../../../table/columns.ts'
 import { StateDot } from '../../../ui/StateBadge.tsx'
 import { cx } from '../../../util/cx.ts'
 import { paths } from '../../../util/paths.ts'
+import { byName } from '../../../util/sort.ts'
 import { stateView } from '../vm-state.ts'
 import { type Dragged, putDragged } from './drag.ts'
 import { TreeEntry } from './FolderRow.tsx'
@@ -28,8 +28,6 @@ const openStore = createStore<ReadonlySet<string>>(new Set())
 
 /** The others are in the list beside the tree. */
 const MAX_VMS = 100
-
-const byName = (a: Named, b: Named) => compareValues(a.name, b.name)
 
 /** Chooses what the tree groups by, in place of its heading. */
 export function GroupingSelect({ value }: { value: Grouping }) {

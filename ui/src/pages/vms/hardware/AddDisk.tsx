@@ -1,19 +1,17 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { whyNoHotPlug } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
 import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Vm } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Combobox } from '../../../ui/Combobox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { Select } from '../../../ui/Select.tsx'
-import { SidePanel } from '../../../ui/SidePanel.tsx'
 import { formatBytes } from '../../../util/units.ts'
 import { PoolField } from '../../volumes/PoolField.tsx'
 import { type Provisioning, ProvisioningField } from '../../volumes/ProvisioningField.tsx'
@@ -65,7 +63,6 @@ export function AddDisk({ vm, onClose }: { vm: Vm; onClose: () => void }) {
     bus: 'virtio',
   })
   const set = (values: Partial<Draft>) => setDraft(current => ({ ...current, ...values }))
-  const formId = useId()
   const images = useQuery(queries.images()).data?.filter(image => image.state.kind === 'disk') ?? []
   const volumes = useQuery(queries.volumes()).data ?? []
   const free = volumes.filter(volume => volume.state.attachedTo === null && volume.state.phase === 'ready')
@@ -81,114 +78,99 @@ export function AddDisk({ vm, onClose }: { vm: Vm; onClose: () => void }) {
     quiet: true,
   })
   const errors = fieldErrors(add.error)
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
+  const submit = () => {
     if ('request' in checked) add.mutate(checked.request)
   }
   return (
-    <SidePanel
-      open
+    <FormDialog
       onClose={onClose}
       title="Add disk"
       description={vm.name}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            type="submit"
-            form={formId}
-            variant="primary"
-            busy={add.isPending}
-            disabledReason={'problem' in checked ? checked.problem : null}
-          >
-            Add disk
-          </Button>
-        </>
-      }
+      action="Add disk"
+      reason={'problem' in checked ? checked.problem : null}
+      submit={add}
+      onSubmit={submit}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <RadioCards
-          label="Content"
-          columns={1}
-          value={draft.source}
-          onChange={source => set({ source })}
-          cards={[
-            { value: 'new', label: 'Empty', description: 'A new volume.' },
-            {
-              value: 'image',
-              label: 'Copy of an image',
-              description: 'A new volume with the content of a disk image.',
-              disabledReason: images.length === 0 ? 'There is no disk image yet.' : undefined,
-            },
-            {
-              value: 'volume',
-              label: 'Existing volume',
-              description: 'A volume that no other VM uses.',
-              disabledReason: free.length === 0 ? 'There is no unused volume.' : undefined,
-            },
-          ]}
-        />
-        {draft.source === 'image' && (
-          <Field label="Image" error={errors.imageId}>
-            <Combobox
-              items={images.map(each => ({
-                value: each.id,
-                label: each.name,
-                description: `${formatBytes(each.state.virtualSizeBytes)} disk`,
-              }))}
-              value={draft.imageId}
-              onChange={imageId => set({ imageId })}
-              placeholder="Choose an image"
-            />
-          </Field>
-        )}
-        {draft.source === 'volume' ? (
-          <Field label="Volume" error={errors.volumeId}>
-            <Combobox
-              items={free.map(each => ({
-                value: each.id,
-                label: each.name,
-                description: formatBytes(each.config.sizeBytes),
-              }))}
-              value={draft.volumeId}
-              onChange={volumeId => set({ volumeId })}
-              placeholder="Choose a volume"
-            />
-          </Field>
-        ) : (
-          <Field
-            label="Size"
-            error={errors.sizeGiB}
-            hint={image && `At least ${leastGiB(image.state.virtualSizeBytes)} GiB.`}
-          >
-            <Input
-              inputMode="numeric"
-              suffix="GiB"
-              value={draft.sizeGiB}
-              onChange={event => set({ sizeGiB: event.target.value })}
-            />
-          </Field>
-        )}
-        {draft.source !== 'volume' && (
-          <>
-            <PoolField
-              content="volumes"
-              hostId={vm.state.hostId}
-              value={draft.poolId}
-              onChange={poolId => set({ poolId, provisioning: 'thin' })}
-            />
-            <ProvisioningField
-              poolId={draft.poolId}
-              value={draft.provisioning}
-              onChange={provisioning => set({ provisioning })}
-            />
-          </>
-        )}
-        <Field label="Bus" error={busProblem ?? errors.bus} hint={busHint(draft.bus)}>
-          <Select options={BUS_OPTIONS} value={draft.bus} onChange={bus => set({ bus })} />
+      <RadioCards
+        label="Content"
+        columns={1}
+        value={draft.source}
+        onChange={source => set({ source })}
+        cards={[
+          { value: 'new', label: 'Empty', description: 'A new volume.' },
+          {
+            value: 'image',
+            label: 'Copy of an image',
+            description: 'A new volume with the content of a disk image.',
+            disabledReason: images.length === 0 ? 'There is no disk image yet.' : undefined,
+          },
+          {
+            value: 'volume',
+            label: 'Existing volume',
+            description: 'A volume that no other VM uses.',
+            disabledReason: free.length === 0 ? 'There is no unused volume.' : undefined,
+          },
+        ]}
+      />
+      {draft.source === 'image' && (
+        <Field label="Image" error={errors.imageId}>
+          <Combobox
+            items={images.map(each => ({
+              value: each.id,
+              label: each.name,
+              description: `${formatBytes(each.state.virtualSizeBytes)} disk`,
+            }))}
+            value={draft.imageId}
+            onChange={imageId => set({ imageId })}
+            placeholder="Choose an image"
+          />
         </Field>
-        <FormError error={add.error} />
-      </form>
-    </SidePanel>
+      )}
+      {draft.source === 'volume' ? (
+        <Field label="Volume" error={errors.volumeId}>
+          <Combobox
+            items={free.map(each => ({
+              value: each.id,
+              label: each.name,
+              description: formatBytes(each.config.sizeBytes),
+            }))}
+            value={draft.volumeId}
+            onChange={volumeId => set({ volumeId })}
+            placeholder="Choose a volume"
+          />
+        </Field>
+      ) : (
+        <Field
+          label="Size"
+          error={errors.sizeGiB}
+          hint={image && `At least ${leastGiB(image.state.virtualSizeBytes)} GiB.`}
+        >
+          <Input
+            inputMode="numeric"
+            suffix="GiB"
+            value={draft.sizeGiB}
+            onChange={event => set({ sizeGiB: event.target.value })}
+          />
+        </Field>
+      )}
+      {draft.source !== 'volume' && (
+        <>
+          <PoolField
+            content="volumes"
+            hostId={vm.state.hostId}
+            value={draft.poolId}
+            onChange={poolId => set({ poolId, provisioning: 'thin' })}
+          />
+          <ProvisioningField
+            poolId={draft.poolId}
+            value={draft.provisioning}
+            onChange={provisioning => set({ provisioning })}
+          />
+        </>
+      )}
+      <Field label="Bus" error={busProblem ?? errors.bus} hint={busHint(draft.bus)}>
+        <Select options={BUS_OPTIONS} value={draft.bus} onChange={bus => set({ bus })} />
+      </Field>
+    </FormDialog>
   )
 }

@@ -1,16 +1,15 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { isUnicast, parseMac } from '../../../../../mgmt/src/core/lib/mac.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Vm } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
-import { SidePanel } from '../../../ui/SidePanel.tsx'
+import { firstNetwork } from '../../networks/first-network.ts'
 import { type NicRequest, type VmNic, vmApi } from '../vm-api.ts'
 import { MODEL_OPTIONS } from './device-options.ts'
 
@@ -20,8 +19,7 @@ export function AddNic({ vm, onClose }: { vm: Vm; onClose: () => void }) {
   const [chosen, setNetworkId] = useState('')
   const [model, setModel] = useState<VmNic['model']>('virtio')
   const [mac, setMac] = useState('')
-  const formId = useId()
-  const networkId = chosen || networks[0]?.id || ''
+  const networkId = chosen || firstNetwork(networks)?.id || ''
   const typedMac = parseMac(mac)
   const isUsable = mac.trim() === '' || (typedMac !== undefined && isUnicast(typedMac))
   const macProblem = isUsable ? null : 'Use a unicast address such as 52:54:00:12:34:56.'
@@ -35,41 +33,32 @@ export function AddNic({ vm, onClose }: { vm: Vm; onClose: () => void }) {
   })
   const errors = fieldErrors(add.error)
   const reason = networkId === '' ? 'No networks yet' : macProblem
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) add.mutate({ networkId, model, ...(typedMac === undefined ? {} : { mac: typedMac }) })
+  const submit = () => {
+    add.mutate({ networkId, model, ...(typedMac === undefined ? {} : { mac: typedMac }) })
   }
   return (
-    <SidePanel
-      open
+    <FormDialog
       onClose={onClose}
       title="Add network adapter"
       description={vm.name}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={add.isPending} disabledReason={reason}>
-            Add adapter
-          </Button>
-        </>
-      }
+      action="Add adapter"
+      reason={reason}
+      submit={add}
+      onSubmit={submit}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <Field label="Network" error={errors.networkId}>
-          <Select
-            options={networks.map(network => ({ value: network.id, label: network.name }))}
-            value={networkId}
-            onChange={setNetworkId}
-          />
-        </Field>
-        <Field label="Model" error={errors.model}>
-          <Select options={MODEL_OPTIONS} value={model} onChange={setModel} />
-        </Field>
-        <Field label="MAC address" error={errors.mac ?? macProblem} hint="Leave empty to generate one.">
-          <Input mono placeholder="52:54:00:12:34:56" value={mac} onChange={event => setMac(event.target.value)} />
-        </Field>
-        <FormError error={add.error} />
-      </form>
-    </SidePanel>
+      <Field label="Network" error={errors.networkId}>
+        <Select
+          options={networks.map(network => ({ value: network.id, label: network.name }))}
+          value={networkId}
+          onChange={setNetworkId}
+        />
+      </Field>
+      <Field label="Model" error={errors.model}>
+        <Select options={MODEL_OPTIONS} value={model} onChange={setModel} />
+      </Field>
+      <Field label="MAC address" error={errors.mac ?? macProblem} hint="Leave empty to generate one.">
+        <Input mono placeholder="52:54:00:12:34:56" value={mac} onChange={event => setMac(event.target.value)} />
+      </Field>
+    </FormDialog>
   )
 }

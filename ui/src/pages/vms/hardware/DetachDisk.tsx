@@ -1,8 +1,7 @@
 import { useState } from 'react'
 import type { Vm, Volume } from '../../../api/types.ts'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { type VmDisk, vmApi } from '../vm-api.ts'
 
@@ -18,10 +17,10 @@ export function DetachDisk({ vm, disk, volume, onClose }: Props) {
     done: fate === 'delete' ? `Detaching and deleting ${name}` : `Detaching ${name}`,
     refresh: [['vms'], ['volumes'], ['tasks']],
     onSuccess: onClose,
+    quiet: true,
   })
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       role="alertdialog"
       onClose={onClose}
@@ -31,14 +30,9 @@ export function DetachDisk({ vm, disk, volume, onClose }: Props) {
           ? undefined
           : 'The VM is running: unmount the disk in the guest first, or you may lose data.'
       }
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button variant="danger" busy={detach.isPending} onClick={() => detach.mutate()}>
-            {fate === 'delete' ? 'Detach and delete' : 'Detach'}
-          </Button>
-        </>
-      }
+      action={fate === 'delete' ? 'Detach and delete' : 'Detach'}
+      danger
+      submit={detach}
     >
       <RadioCards
         label="What should happen to the volume?"
@@ -50,6 +44,6 @@ export function DetachDisk({ vm, disk, volume, onClose }: Props) {
           { value: 'delete', label: 'Delete it', description: 'All data on it will be lost.' },
         ]}
       />
-    </Modal>
+    </FormDialog>
   )
 }

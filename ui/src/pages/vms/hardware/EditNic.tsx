@@ -2,11 +2,9 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { queries } from '../../../api/queries.ts'
 import type { Vm } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Field } from '../../../ui/Field.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { type VmNic, vmApi } from '../vm-api.ts'
 import { MODEL_OPTIONS } from './device-options.ts'
@@ -26,39 +24,25 @@ export function EditNic({ vm, nic, onClose }: { vm: Vm; nic: VmNic; onClose: () 
   })
   const isSame = networkId === nic.networkId && model === nic.model
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
       title="Edit network adapter"
       description={nic.mac}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            variant="primary"
-            busy={save.isPending}
-            disabledReason={isSame ? 'No changes to save' : null}
-            onClick={() => save.mutate()}
-          >
-            Save
-          </Button>
-        </>
-      }
+      action="Save"
+      reason={isSame ? 'No changes to save' : null}
+      submit={save}
     >
-      <div className="flex flex-col gap-4">
-        <Field label="Network">
-          <Select
-            options={networks.map(network => ({ value: network.id, label: network.name }))}
-            value={networkId}
-            onChange={setNetworkId}
-          />
-        </Field>
-        <Field label="Model" hint="On a running VM, a new model takes effect at the next restart.">
-          <Select options={MODEL_OPTIONS} value={model} onChange={setModel} />
-        </Field>
-        <FormError error={save.error} />
-      </div>
-    </Modal>
+      <Field label="Network">
+        <Select
+          options={networks.map(network => ({ value: network.id, label: network.name }))}
+          value={networkId}
+          onChange={setNetworkId}
+        />
+      </Field>
+      <Field label="Model" hint="On a running VM, a new model takes effect at the next restart.">
+        <Select options={MODEL_OPTIONS} value={model} onChange={setModel} />
+      </Field>
+    </FormDialog>
   )
 }

@@ -2,12 +2,10 @@ import { useState } from 'react'
 import { burstProblem } from '../../../../../mgmt/src/vms/hardware/hardware.rules.ts'
 import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import type { Vm } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { wholeNumber } from '../create/draft.ts'
 import { type VmDisk, vmApi } from '../vm-api.ts'
 
@@ -46,20 +44,14 @@ export function LimitDisk({ vm, disk, name, onClose }: Props) {
     quiet: true,
   })
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
       title={`Limit ${name}`}
       description="Reads and writes combined. Leave a field empty for no limit. A burst lasts up to one second."
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button variant="primary" busy={save.isPending} disabledReason={problem} onClick={() => save.mutate()}>
-            Save
-          </Button>
-        </>
-      }
+      action="Save"
+      reason={problem}
+      submit={save}
     >
       <div className="grid gap-4 sm:grid-cols-2">
         {FIELDS.map(({ key, label, unit }) => (
@@ -73,8 +65,7 @@ export function LimitDisk({ vm, disk, name, onClose }: Props) {
           </Field>
         ))}
       </div>
-      {problem && <p className="mt-3 text-xs text-bad">{problem}</p>}
-      <FormError error={save.error} />
-    </Modal>
+      {problem && <p className="text-xs text-bad">{problem}</p>}
+    </FormDialog>
   )
 }

@@ -2,11 +2,9 @@ import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import { queries } from '../../../api/queries.ts'
 import type { TaskAccepted, Vm } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Field } from '../../../ui/Field.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { vmApi } from '../vm-api.ts'
 import { isOn } from '../vm-state.ts'
@@ -91,23 +89,8 @@ function Step({ title, action, done, run, onClose, children }: StepProps) {
     quiet: true,
   })
   return (
-    <Modal
-      open
-      onClose={onClose}
-      title={title}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button variant="primary" busy={step.isPending} onClick={() => step.mutate()}>
-            {action}
-          </Button>
-        </>
-      }
-    >
-      <div className="flex flex-col gap-4">
-        {children}
-        <FormError error={step.error} />
-      </div>
-    </Modal>
+    <FormDialog onClose={onClose} title={title} action={action} submit={step}>
+      {children}
+    </FormDialog>
   )
 }

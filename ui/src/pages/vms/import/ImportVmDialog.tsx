@@ -1,15 +1,13 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import type { VmImportRequest } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
 import { formatBytes } from '../../../util/units.ts'
@@ -35,7 +33,6 @@ export function ImportVmDialog({ exported, onClose }: Props) {
   const [poolId, setPoolId] = useState<string | null>(null)
   const [verifyManifest, setVerifyManifest] = useState(true)
   const [start, setStart] = useState(false)
-  const formId = useId()
   const { cpus = String(preview.cpus), memory = String(preview.memoryMiB) } = typed
   const size = { cpus: wholeNumber(cpus), memoryMiB: wholeNumber(memory) }
   const issues = {
@@ -62,10 +59,9 @@ export function ImportVmDialog({ exported, onClose }: Props) {
     onSuccess: onClose,
     quiet: true,
   })
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
+  const submit = () => {
     // Another deployment option may need other files.
-    if (problem !== null || (choices.deploymentOption ?? preview.deploymentOption) !== preview.deploymentOption) return
+    if ((choices.deploymentOption ?? preview.deploymentOption) !== preview.deploymentOption) return
     const vm = {
       ...choices,
       ...typedSize,
@@ -82,8 +78,7 @@ export function ImportVmDialog({ exported, onClose }: Props) {
   const hasManifest =
     exported.descriptor.files?.some(each => /\.mf$/i.test(each)) ?? exported.descriptor.ovf !== undefined
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       size="lg"
       title="Import VM"
@@ -92,23 +87,16 @@ export function ImportVmDialog({ exported, onClose }: Props) {
           ? `From ${new URL(file.url).host}`
           : `${file.name}, ${formatBytes(file.size)}. Keep this window open until it has been sent.`
       }
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            type="submit"
-            form={formId}
-            variant="primary"
-            busy={download.isPending || (option !== preview.deploymentOption && draft.error === null)}
-            disabledReason={problem}
-          >
-            Import
-          </Button>
-        </>
-      }
+      action="Import"
+      reason={problem}
+      submit={{
+        isPending: download.isPending || (option !== preview.deploymentOption && draft.error === null),
+        error: download.error ?? draft.error,
+      }}
+      onSubmit={submit}
     >
       <div className="grid gap-6 sm:grid-cols-2">
-        <form id={formId} onSubmit={submit} className="flex min-w-0 flex-col gap-4">
+        <div className="flex min-w-0 flex-col gap-4">
           <Field label="Name" error={issues.name}>
             <Input value={name} onChange={event => setName(event.target.value)} />
           </Field>
@@ -163,10 +151,9 @@ export function ImportVmDialog({ exported, onClose }: Props) {
           <ImportIdentityFields preview={preview} choices={choices} onChange={choose} />
           {hasManifest && <Switch label="Verify the manifest" checked={verifyManifest} onChange={setVerifyManifest} />}
           <Switch label="Start after import" checked={start} onChange={setStart} />
-          <FormError error={download.error ?? draft.error} />
-        </form>
+        </div>
         <ImportReportView report={preview.report} isStale={draft.isStale} />
       </div>
-    </Modal>
+    </FormDialog>
   )
 }

@@ -4,6 +4,7 @@ import type { Vm } from '../../../api/types.ts'
 import { Link } from '../../../components/Link.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'
 import { paths } from '../../../util/paths.ts'
+import { byName } from '../../../util/sort.ts'
 import { isOn, stateView } from '../vm-state.ts'
 import { picture } from './pictures.ts'
 
@@ -56,7 +57,7 @@ function Tile({ vm }: { vm: Vm }) {
 
 /** The screens of VMs side by side. */
 export function ScreensView({ vms }: { vms: readonly Vm[] }) {
-  const shown = vms.slice(0, MAX_SHOWN)
+  const shown = vms.toSorted(byName).slice(0, MAX_SHOWN)
   return (
     <div className="min-h-0 flex-1 overflow-y-auto px-5 pb-5">
       <ul aria-label="Screens" className="grid grid-cols-[repeat(auto-fill,minmax(14rem,1fr))] gap-4">
@@ -66,7 +67,7 @@ export function ScreensView({ vms }: { vms: readonly Vm[] }) {
       </ul>
       {vms.length > shown.length && (
         <p className="pt-4 text-center text-ink-3">
-          The first {MAX_SHOWN} of {vms.length}. Filter by state, host or tag to see others.
+          The first {MAX_SHOWN} of {vms.length}. Filter by status, host or tag to see others.
         </p>
       )}
     </div>

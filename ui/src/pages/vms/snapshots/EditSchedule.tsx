@@ -1,15 +1,14 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { api, type Tagged } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import type { SnapshotSchedule, SnapshotScheduleView, Vm } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { ScheduleField } from '../../../components/ScheduleField.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { newSchedule } from './schedule.ts'
 
 /** When snapshots of a VM are taken automatically, and how many are kept. */
@@ -25,7 +24,6 @@ export function EditSchedule({
   const [draft, setDraft] = useState<SnapshotSchedule>(current.config ?? newSchedule())
   const { every, time, weekday, timeZone } = draft
   const [keep, setKeep] = useState(String(draft.keep))
-  const formId = useId()
   const shared = { refresh: [['vms']], onSuccess: onClose, quiet: true }
   const save = useAction({
     ...shared,
@@ -44,58 +42,47 @@ export function EditSchedule({
     done: 'Schedule removed',
     run: () => api('DELETE', '/vms/{id}/snapshot-schedule', { params: { id: vm.id }, ifMatch: current.etag }),
   })
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    save.mutate()
-  }
   const errors = fieldErrors(save.error)
   const set = (change: Partial<SnapshotSchedule>) => setDraft(now => ({ ...now, ...change }))
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
       title={`Snapshot schedule of ${vm.name}`}
       description="Snapshots are taken on schedule, even while the VM is running. If any were missed while the host was off, one is taken as soon as it is back."
-      footer={
-        <>
-          {current.config !== null && (
-            <Button variant="danger" busy={remove.isPending} onClick={() => remove.mutate()}>
-              Remove schedule
-            </Button>
-          )}
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" form={formId} variant="primary" busy={save.isPending}>
-            Save
+      action="Save"
+      secondary={
+        current.config !== null && (
+          <Button variant="danger" busy={remove.isPending} onClick={() => remove.mutate()}>
+            Remove schedule
           </Button>
-        </>
+        )
       }
+      noValidate
+      submit={{ ...save, error: save.error ?? remove.error }}
     >
-      <form id={formId} noValidate onSubmit={submit} className="flex flex-col gap-4">
-        <ScheduleField
-          oneWeekday
-          value={{ every, time, timeZone, weekdays: [weekday] }}
-          onChange={next => {
-            if (next.every !== 'once')
-              set({ every: next.every, time: next.time, timeZone: next.timeZone, weekday: next.weekdays[0] ?? weekday })
-          }}
-          errors={errors}
-        />
-        <Field
-          label="Snapshots to keep"
-          hint="Older scheduled snapshots are deleted. Each one uses space for the data changed since it was taken."
-          error={errors.keep && 'Keep 1 to 50 snapshots.'}
-        >
-          <Input type="number" min={1} max={50} value={keep} onChange={event => setKeep(event.target.value)} />
-        </Field>
-        <Checkbox
-          label="Quiesce the file systems"
-          hint="The guest agent flushes all data to disk first. Requires qemu-guest-agent in the guest."
-          checked={draft.quiesce}
-          onChange={quiesce => set({ quiesce })}
-        />
-        <FormError error={save.error ?? remove.error} />
-      </form>
-    </Modal>
+      <ScheduleField
+        oneWeekday
+        value={{ every, time, timeZone, weekdays: [weekday] }}
+        onChange={next => {
+          if (next.every !== 'once')
+            set({ every: next.every, time: next.time, timeZone: next.timeZone, weekday: next.weekdays[0] ?? weekday })
+        }}
+        errors={errors}
+      />
+      <Field
+        label="Snapshots to keep"
+        hint="Older scheduled snapshots are deleted. Each one uses space for the data changed since it was taken."
+        error={errors.keep && 'Keep 1 to 50 snapshots.'}
+      >
+        <Input type="number" min={1} max={50} value={keep} onChange={event => setKeep(event.target.value)} />
+      </Field>
+      <Checkbox
+        label="Quiesce the file systems"
+        hint="The guest agent flushes all data to disk first. Requires qemu-guest-agent in the guest."
+        checked={draft.quiesce}
+        onChange={quiesce => set({ quiesce })}
+      />
+    </FormDialog>
   )
 }

@@ -1,12 +1,10 @@
 import { useState } from 'react'
 import type { Snapshot, Vm } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { isOn } from '../vm-state.ts'
 import { snapshotApi } from './snapshot-api.ts'
 
@@ -28,41 +26,28 @@ export function RevertSnapshot({ vm, snapshot, onClose }: { vm: Vm; snapshot: Sn
     quiet: true,
   })
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       role="alertdialog"
       onClose={onClose}
       title={`Revert to ${snapshot.name}?`}
       description={`Disks and hardware settings are reverted to that state. ${consequence(vm, snapshot)}`}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            variant="danger"
-            busy={revert.isPending}
-            disabledReason={saves && name.trim() === '' ? 'Enter a name for the new snapshot first' : null}
-            onClick={() => revert.mutate()}
-          >
-            Revert
-          </Button>
-        </>
-      }
+      action="Revert"
+      reason={saves && name.trim() === '' ? 'Enter a name for the new snapshot first' : null}
+      danger
+      submit={revert}
     >
-      <div className="flex flex-col gap-4">
-        <Checkbox
-          label="Take a snapshot of the current state first"
-          hint={saves ? undefined : 'Everything written since the last snapshot will be lost.'}
-          checked={saves}
-          onChange={setSaves}
-        />
-        {saves && (
-          <Field label="Name of the new snapshot">
-            <Input value={name} maxLength={100} onChange={event => setName(event.target.value)} />
-          </Field>
-        )}
-        <FormError error={revert.error} />
-      </div>
-    </Modal>
+      <Checkbox
+        label="Take a snapshot of the current state first"
+        hint={saves ? undefined : 'Everything written since the last snapshot will be lost.'}
+        checked={saves}
+        onChange={setSaves}
+      />
+      {saves && (
+        <Field label="Name of the new snapshot">
+          <Input value={name} maxLength={100} onChange={event => setName(event.target.value)} />
+        </Field>
+      )}
+    </FormDialog>
   )
 }
