@@ -101,7 +101,7 @@ describe('a new host', () => {
     })
     await context.clearCookies()
     await page.getByRole('link', { name: 'Images' }).first().click()
-    await page.getByRole('heading', { name: 'Log in' }).waitFor()
+    await page.getByText('Your session has ended').waitFor()
     await page.unrouteAll({ behavior: 'ignoreErrors' })
     await page.getByLabel('Password').fill(PASSWORD)
     await page.getByRole('button', { name: 'Log in' }).click()

@@ -128,6 +128,14 @@ it('links lead from a VM to its pool, to the host of that, and back to the VM', 
   await page.getByRole('heading', { level: 1, name: 'build-01' }).waitFor()
 })
 
+it('the list of networks names the host of each NAT network', async () => {
+  const { page } = at.visitor
+  await page.goto('/networks')
+  await page.getByRole('row', { name: /NAT bravo/ }).waitFor()
+  await page.getByRole('row', { name: /Bridged All/ }).waitFor()
+  await at.visitor.screenshot('networks of a cluster')
+})
+
 it('the tree shows the VMs of each host, and a VM that is dropped on another is migrated there', async () => {
   const { page } = at.visitor
   await page.goto('/vms')

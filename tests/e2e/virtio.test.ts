@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest'
 import type { Network } from '../../mgmt/src/network/network.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import { nameInWizard } from '../lib/flows.ts'
+import { GUESTS } from '../lib/paths.ts'
 import { taskDone } from '../lib/tasks.ts'
+import { uploadImage } from '../lib/upload.ts'
 import { fixture } from './fixture.ts'
 
 const at = fixture({ setUp: true, seed: 0 })
@@ -46,4 +49,24 @@ it('a Windows VM gets another bus, is switched to VirtIO in two steps, and is sw
   await back.click()
   await page.getByRole('cell', { name: 'VMware vmxnet3' }).waitFor()
   expect(await now()).toEqual(['nvme', 'vmxnet3'])
+})
+
+it('the driver CD is preselected for Windows, and dropped together with the ISO', async () => {
+  const { page } = at.visitor
+  const drivers = await uploadImage(at.api, { name: 'virtio-win-0.1.271', kind: 'iso', path: GUESTS.iso })
+  await uploadImage(at.api, { name: 'windows-server', kind: 'iso', path: GUESTS.iso })
+  const create = async (name: string, change?: () => Promise<void>) => {
+    await nameInWizard(page, name)
+    await page.getByRole('combobox', { name: 'ISO' }).fill('windows')
+    await page.getByRole('option', { name: /^windows-server/ }).click()
+    await expect.poll(() => page.getByRole('combobox', { name: 'Driver CD' }).inputValue()).toBe(drivers.name)
+    await change?.()
+    await page.getByRole('button', { name: 'Create only' }).click()
+    await page.getByRole('heading', { level: 1, name, exact: true }).waitFor()
+    const { items } = await at.api.get<{ items: Vm[] }>('/api/v1/vms')
+    const config = items.find(vm => vm.name === name)?.config
+    return [config?.driversImageId ?? null, config?.disks[0]?.bus]
+  }
+  expect(await create('fast')).toEqual([drivers.id, 'virtio'])
+  expect(await create('plain', () => page.getByRole('radio', { name: /^No media/ }).check())).toEqual([null, 'sata'])
 })

@@ -5,6 +5,7 @@ import { RouterProvider } from '@tanstack/react-router'
 import { StrictMode } from 'react'
 import { createRoot } from 'react-dom/client'
 import { setUnauthenticatedHandler } from './api/client.ts'
+import { queries } from './api/queries.ts'
 import { queryClient } from './api/query-client.ts'
 import { router } from './routes.tsx'
 // Reads the URL before the router changes it.
@@ -24,8 +25,9 @@ setUnauthenticatedHandler(() => {
     !router.state.matches.some(match => match.id.includes('shell'))
   )
     return
+  // A first visit has had no session that could have ended.
+  if (queryClient.getQueryData(queries.session().queryKey)) sessionEndedStore.set(true)
   queryClient.clear()
-  sessionEndedStore.set(true)
   router.history.push(paths.login(href))
 })
 

@@ -84,7 +84,7 @@ export function LoginPage() {
     )
   }
   return (
-    <AuthFrame title="Log in" text="Manage this host and its virtual machines." host={setup?.hostName}>
+    <AuthFrame title="Log in" text="Manage your hosts and virtual machines." host={setup?.hostName}>
       <form onSubmit={submit} className="flex flex-col gap-4">
         {ended && !login.error && !returned.error && (
           <Notice tone="info" title="Your session has ended">

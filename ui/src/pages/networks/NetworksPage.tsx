@@ -1,9 +1,9 @@
 import { useQuery } from '@tanstack/react-query'
 import { Network as NetworkIcon, Plus, TriangleAlert } from 'lucide-react'
-import { useState } from 'react'
+import { useMemo, useState } from 'react'
 import { useDenied } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
-import type { Network } from '../../api/types.ts'
+import type { Host, Network } from '../../api/types.ts'
 import { Link, useNavigateTo } from '../../components/Link.tsx'
 import { usePage } from '../../components/page.ts'
 import { QueryError } from '../../components/QueryState.tsx'
@@ -90,9 +90,19 @@ const COLUMNS: readonly Column<Network>[] = [
   },
 ]
 
+/** In a cluster, each host has NAT networks of its own, often with the same subnet. */
+function withHostColumn(hosts: readonly Host[]): readonly Column<Network>[] {
+  if (hosts.length < 2) return COLUMNS
+  const hostOf = ({ state }: Network) =>
+    state.hostId === undefined ? 'All' : (hosts.find(({ id }) => id === state.hostId)?.name ?? '–')
+  return COLUMNS.toSpliced(3, 0, { id: 'host', header: 'Host', width: '7rem', from: 'md', value: hostOf })
+}
+
 export function NetworksPage() {
   usePage('Networks')
   const query = useQuery(queries.networks())
+  const hosts = useQuery(queries.hosts()).data
+  const columns = useMemo(() => withHostColumn(hosts ?? []), [hosts])
   const [creating, setCreating] = useState(false)
   const denied = useDenied('networks:write')
   const go = useNavigateTo()
@@ -107,7 +117,7 @@ export function NetworksPage() {
       <PageHeader title="Networks" actions={create} />
       <DataTable<Network>
         label="Networks"
-        columns={COLUMNS}
+        columns={columns}
         rows={query.data}
         getRowId={network => network.id}
         rowLabel={network => network.name}

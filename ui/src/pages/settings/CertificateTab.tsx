@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { RotateCw } from 'lucide-react'
-import { useDenied } from '../../api/can.ts'
+import { useDenied, useSession } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import type { Certificate } from '../../api/types.ts'
@@ -64,6 +64,7 @@ function Details({ certificate }: { certificate: Certificate }) {
 /** The current TLS certificate, to compare and replace. */
 export function CertificateTab() {
   const denied = useDenied('settings:write')
+  const hostName = useSession()?.hostName
   const certificate = useQuery(queries.certificate())
   const renew = useAction({
     title: 'Renew the certificate',
@@ -78,7 +79,7 @@ export function CertificateTab() {
   return (
     <div className="flex max-w-180 flex-col gap-4 px-5 py-4">
       <Card
-        title="TLS certificate"
+        title={`TLS certificate of ${hostName}`}
         actions={
           <Button
             icon={<RotateCw />}

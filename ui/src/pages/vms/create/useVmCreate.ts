@@ -17,7 +17,7 @@ import { vmApi } from '../vm-api.ts'
 import { cloudInitState } from './cloud-init.ts'
 import { type DraftField, draftReducer, EMPTY_DRAFT, type VmDraft } from './draft.ts'
 import { placementOf } from './placement.ts'
-import { fieldOfPath, requestOf } from './request.ts'
+import { fieldOfPath, needsDrivers, requestOf } from './request.ts'
 import { type Capacity, draftIssues, draftWarnings, type Issues } from './validate.ts'
 
 /** Errors of the API, by field; those without a field are shown above the buttons. */
@@ -36,6 +36,8 @@ function apiIssues(error: unknown, draft: VmDraft): Issues {
 function suggestedNetwork(networks: readonly Network[]): Network | undefined {
   return networks.find(network => network.name === 'uplink') ?? firstNetwork(networks)
 }
+
+const isDriverCd = (name: string) => /^virtio-win/i.test(name)
 
 export type VmCreateForm = ReturnType<typeof useVmCreate>
 
@@ -69,6 +71,15 @@ export function useVmCreate(
   useEffect(() => {
     if (imageName !== undefined) dispatch({ type: 'guest', guestType: guestTypeOf(imageName), typed: false })
   }, [imageName])
+
+  const drivers = images?.find(({ id, name, state }) => state.kind === 'iso' && id !== imageId && isDriverCd(name))
+  const driversId = needsDrivers(draft) ? drivers?.id : undefined
+  useEffect(() => {
+    if (driversId === undefined) return
+    dispatch({ type: 'drivers', driversId })
+    // Without the CD, Windows needs the emulated devices again.
+    return () => dispatch({ type: 'drivers', driversId: null })
+  }, [driversId])
 
   const suggested = networks && suggestedNetwork(networks)
   const connected = useRef(false)
