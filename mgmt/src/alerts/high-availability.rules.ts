@@ -34,7 +34,7 @@ export function capacityProblems({ state: { problem, criticalHost } }: FailoverC
   return [
     {
       resource: { kind: 'hosts', ...criticalHost },
-      page: '/cluster',
+      page: '/cluster?tab=availability',
       kind: 'memory',
       severity: 'warning',
       subject: 'failover capacity',
@@ -50,7 +50,7 @@ export function bmcProblems({ hostId, hostName, problem }: Bmc): Problem[] {
   return [
     {
       resource: { kind: 'hosts', id: hostId, name: hostName },
-      page: '/cluster',
+      page: '/cluster?tab=availability',
       kind: 'service',
       severity: 'warning',
       subject: `${hostId} bmc`,
