@@ -2,6 +2,7 @@ import { ApiError } from '../core/api/errors.ts'
 import type { Core } from '../core/api/ports.ts'
 import { defineRecord } from '../core/kinds/declarations.ts'
 import { openRecords } from '../core/kinds/record-store.ts'
+import { transact } from '../core/kinds/transaction.ts'
 import { Ledger, type LedgerChange } from './ledger.schema.ts'
 import { channelKind } from './notification.kind.ts'
 
@@ -37,6 +38,11 @@ export function ledgerStore({ store, events }: Pick<Core, 'store' | 'events'>) {
   return {
     get: async (id: string) => applied((await records.get(id))?.value ?? EMPTY, waiting.get(id)),
     flush: (id: string) => flush(id),
+    /** Resolves when this host's copy of the store has what other hosts have recorded. Needs quorum. */
+    async catchUp(id: string): Promise<void> {
+      // Whether the condition holds does not matter: it makes etcd consult the quorum.
+      await transact(store, [records.unchanged(id, 0)])
+    },
     async change(id: string, { senderId, ...change }: LedgerChange): Promise<void> {
       const before = waiting.get(id)
       waiting.set(id, { ...before, ...change, alerts: { ...before?.alerts, ...change.alerts } })

@@ -20,7 +20,7 @@ import type { Transport } from './transport.ts'
 
 /** An alert waits for the round after the one that found it, so that those with the same cause share a message. */
 const ROUND_MS = 2_000
-/** A host that has just started may have an outdated ledger, so it waits this long for quorum before it sends. */
+/** A host that has just started may have an outdated ledger, so it waits this long to catch up before it sends. */
 const CATCH_UP_MS = 120_000
 const CLOSE_MS = 2_000
 
@@ -51,6 +51,7 @@ export function createSender({ store, log }: Pick<Core, 'store' | 'log'>, parts:
   const beatAt = new Map<string, number>()
   let timer: NodeJS.Timeout | undefined
   let quietUntil = performance.now() + CATCH_UP_MS * scale
+  let isCaughtUp = false
   let lastError = ''
 
   const report = (error: unknown) => {
@@ -105,7 +106,7 @@ export function createSender({ store, log }: Pick<Core, 'store' | 'log'>, parts:
     const ledger = await ledgers.get(id)
     if (!config.enabled || senderOf(cluster, ledger) !== cluster.hostId) return
     if (config.type === 'heartbeat') return await beat(channel, cluster, ledger)
-    if (cluster.readOnlyReason !== null && performance.now() < quietUntil) return
+    if (performance.now() < quietUntil) return
     const told = ledger.alerts
     const alerts = await parts.alerts(cluster, told)
     const silenced = (await silences.list()).map(each => each.config)
@@ -129,10 +130,19 @@ export function createSender({ store, log }: Pick<Core, 'store' | 'log'>, parts:
       ended.finally(() => running.delete(id)),
     )
   }
+  /** A host believes in its quorum for the first seconds, and its copy lags for a moment when the quorum returns. */
+  const catchUp = async ({ readOnlyReason }: Cluster, channelId: string | undefined) => {
+    if (readOnlyReason !== null) isCaughtUp = false
+    else if (!isCaughtUp && channelId !== undefined) {
+      await ledgers.catchUp(channelId)
+      isCaughtUp = true
+      quietUntil = 0
+    }
+  }
   /** Resolves with whether another round is needed. */
   const round = async (): Promise<boolean> => {
+    await catchUp(await parts.cluster(), (await channels.ids())[0]).catch(report)
     const [withLedger, ids, cluster] = [await ledgers.ids(), await channels.ids(), await parts.cluster()]
-    if (cluster.readOnlyReason === null) quietUntil = 0
     for (const channel of await channels.list()) launch(channel.id, () => serve(channel, cluster))
     for (const id of withLedger) if (!ids.includes(id)) launch(id, () => ledgers.delete(id))
     return ids.length + withLedger.length + running.size > 0
