@@ -76,6 +76,7 @@ it('the labels that the manual quotes in italics exist in the UI, the console me
   const quoted = pages.flatMap(path => [...new Set(labelsOf(textOf(path)))].map(label => ({ path, label })))
   expect(quoted.length).toBeGreaterThan(100)
   expect(hasLabel(source, 'Create a virtual')).toBe(false)
-  const missing = quoted.filter(({ label }) => label !== 'your host' && !hasLabel(source, label))
+  // Menus add the ellipsis to actions that open a dialog.
+  const missing = quoted.filter(({ label }) => label !== 'your host' && !hasLabel(source, label.replace(/…$/, '')))
   expect(missing.map(({ path, label }) => `${path}: ${label}`)).toEqual([])
 })

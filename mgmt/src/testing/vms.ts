@@ -233,7 +233,8 @@ export async function testVms(options: TestVmsOptions = {}) {
       await core.close()
       for (const database of databases) database.close()
       await driver.close()
-      await rm(root, { recursive: true, force: true })
+      // Background work, such as the clean-up after a failover, may still create a directory.
+      await rm(root, { recursive: true, force: true, maxRetries: 5 })
     },
   }
 }

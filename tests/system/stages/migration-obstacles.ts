@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { openBrowser, Visitor } from '../../lib/browser.ts'
@@ -22,7 +23,6 @@ export function migrationObstaclesStage(hosts: ThreeHosts): void {
     const path = `/api/v1/vms/${vm.id}`
     await taskDone(hosts.api, await hosts.api.post(`${path}/snapshots`, { name: 'warm', memory: true }), BUSY_MS)
     await expect(hosts.api.post(`${path}/actions/migrate`, { live: true })).rejects.toThrow('contains the memory')
-    const { startedAt } = (await hosts.api.get<Vm>(path)).state
 
     await using browser = await openBrowser()
     const visitor = await Visitor.open(browser, hosts.first.url)
@@ -43,7 +43,11 @@ export function migrationObstaclesStage(hosts: ThreeHosts): void {
     const bravo = hosts.machineOf(BRAVO)
     expect((await bravo.sh(`virsh -q domstate ${vm.id}`)).output.trim()).toBe('running')
     expect((await bravo.sh(`virsh -q domblklist ${vm.id} --details`)).output).toMatch(/cdrom\s+\w+\s+-/)
-    expect((await hosts.api.get<Vm>(path)).state).toMatchObject({ hostName: BRAVO.name, startedAt })
+    expect((await hosts.api.get<Vm>(path)).state).toMatchObject({ hostName: BRAVO.name })
+    const tasks = await hosts.list<Task>(`tasks?target=${vm.id}&status=succeeded`)
+    const migration = tasks.find(({ kind }) => kind === 'vm.migrate') ?? expect.fail('no migration has succeeded')
+    const { log } = await taskDone(hosts.api, { taskId: migration.id })
+    expect(log.map(({ message }) => message)).toContain('Live migrating its memory')
     await context.act(vm.id, 'stop')
     await taskDone(hosts.api, await hosts.api.change('DELETE', `${path}?deleteVolumes=true`), BUSY_MS)
   })

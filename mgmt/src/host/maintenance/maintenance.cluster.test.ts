@@ -22,6 +22,7 @@ test('running VMs move away before a maintenance, and it is said before which ca
     hostName: null,
     poolName: null,
     localDiskBytes: expect.any(Number),
+    obstacles: [expect.objectContaining({ code: 'local_disk', remedy: 'move-disks' })],
   }
   expect(await preview()).toEqual({
     phase: 'off',
