@@ -210,7 +210,8 @@ export async function measure(
   const ask = async (...args: string[]): Promise<unknown> =>
     JSON.parse((await exec('prlimit', [...LIMITS, 'qemu-img', ...args, name], options)).stdout)
   const { required } = z.object({ required: z.number() }).parse(await ask('measure', '--output=json', '-O', 'qcow2'))
-  const info = Info.parse(await ask('info', '--output=json'))
+  // An NBD export has no allocated size.
+  const info = Info.pick({ 'virtual-size': true }).parse(await ask('info', '--output=json'))
   return { virtualSizeBytes: info['virtual-size'], neededBytes: required }
 }
 
