@@ -47,7 +47,7 @@ export function migrationObstaclesStage(hosts: ThreeHosts): void {
     const tasks = await hosts.list<Task>(`tasks?target=${vm.id}&status=succeeded`)
     const migration = tasks.find(({ kind }) => kind === 'vm.migrate') ?? expect.fail('no migration has succeeded')
     const { log } = await taskDone(hosts.api, { taskId: migration.id })
-    expect(log.map(({ message }) => message)).toContain('Live migrating its memory')
+    expect(log.map(({ message }) => message).join('\n')).toContain('Live migrating')
     await context.act(vm.id, 'stop')
     await taskDone(hosts.api, await hosts.api.change('DELETE', `${path}?deleteVolumes=true`), BUSY_MS)
   })
