@@ -90,7 +90,7 @@ async function large(create: CreateVm, alpha: Side, bravo: Side): Promise<Measur
   const vm = await create('large', 1024)
   {
     using serial = await guestConsole(context, vm)
-    // Pages are compressed in small groups, so repeating 8 MiB gains nothing.
+    // Every page that is not empty is sent, so repeating 8 MiB gains nothing.
     const fill = [
       `mount -t tmpfs -o size=${DATA_MIB + 16}m tmpfs /tmp`,
       'dd if=/dev/urandom of=/tmp/block bs=1M count=8',

@@ -55,3 +55,7 @@ it('never lets the other host resume the domain by itself', () => {
     'qemu+unix:///system?socket=/run/control',
   ])
 })
+
+it('sends the memory on one connection, whose loss QEMU survives', () => {
+  expect(migrateArgs('vm', sockets)).not.toContain('--parallel')
+})

@@ -46,7 +46,7 @@ export const migrateArgs = (
   '--suspend',
   // Auto-converge: a guest that dirties its memory faster than it can be sent is throttled.
   '--auto-converge',
-  ...['--parallel', '--parallel-connections', '2', '--comp-methods', 'zstd', '--comp-zstd-level', '1'],
+  // No `--parallel`, and so no zstd: with it, QEMU before 11.0 can abort when the connection breaks (ADR 39).
   ...(differences?.targets.length
     ? [
         differences.isShallow ? '--copy-storage-inc' : '--copy-storage-all',
