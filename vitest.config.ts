@@ -3,6 +3,8 @@ import { defineConfig } from 'vitest/config'
 import { labPool } from './tests/containers/lab/pool.ts'
 import { BESIDE_SOURCES, integrationFiles, NOT_HERE } from './tests/lib/integration-files.ts'
 import { LongestFirst } from './tests/lib/longest-first.ts'
+import { inRepo } from './tests/lib/paths.ts'
+import { recordUnhandled } from './tests/lib/unhandled-errors.ts'
 
 /**
  * For files that drive something long-lived of their own: a browser with a service, or hosts. Two processors get more
@@ -31,6 +33,7 @@ const slowFiles = integrationFiles()
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
+    onUnhandledError: error => recordUnhandled(inRepo('build/test-results'), error),
     projects: [
       {
         test: {

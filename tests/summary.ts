@@ -11,6 +11,7 @@ import { parseArgs, stripVTControlCharacters } from 'node:util'
 import { countsOf, type Report, readReport } from './lib/report.ts'
 import { dueLines } from './lib/runner/schedule.ts'
 import { due } from './lib/runner/system-files.ts'
+import { readUnhandled } from './lib/unhandled-errors.ts'
 import { verdictOf } from './lib/verdict.ts'
 
 const SLOW_STAGES = ['containers', 'product']
@@ -98,6 +99,7 @@ for (const { name: stage, report } of stages) {
 
 const { passed, failed, failures, leftOut } = verdictOf(stages, { strict: process.env.CI === 'true' })
 print('left out, because a tool or a privilege is missing (in CI, these fail):', leftOut)
+print('errors outside of any test:', readUnhandled(directory).flatMap(brief))
 print('failed:', failures)
 if (values.due) print('emulated tests that are due (make test-due MINUTES=n):', dueLines(due()))
 console.log(`\n${passed} passed, ${failed} failed`)
