@@ -29,6 +29,7 @@ import { storageAdaptersFeature } from './host/storage-adapters/index.ts'
 import { supportFeature } from './host/support/index.ts'
 import { timeFeature } from './host/time/index.ts'
 import { updatesFeature } from './host/updates/index.ts'
+import { insightsFeature } from './insights/index.ts'
 import { monitoringPort } from './monitoring.ts'
 import { hostNetworksFeature } from './network/host-networks/index.ts'
 import { networksFeature } from './network/index.ts'
@@ -182,6 +183,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     time: timeFeature(context, ports),
     proxy,
     notifications: notificationsFeature(context, ports),
+    insights: insightsFeature(context, ports),
     // It looks at all the others.
     alerts: alertsFeature(context, ports),
     prometheus: prometheusFeature(context, ports),

@@ -6,12 +6,14 @@ import type { Cluster } from './cluster/cluster.schema.ts'
 import type { Bmc } from './cluster/failover/bmc/bmc.schema.ts'
 import type { FailoverCapacity } from './cluster/placement/failover-capacity.schema.ts'
 import type { Metrics } from './core/api/common.schema.ts'
+import type { VM_SERIES } from './core/metrics/series.rules.ts'
 import type { Task } from './core/tasks/task.schema.ts'
 import type { InventoryDisk } from './host/hardware/inventory.schema.ts'
 import type { HostMirror } from './host/mirror/mirror.schema.ts'
 import type { Host } from './host/overview/host.schema.ts'
 import type { TimeState } from './host/time/time.schema.ts'
 import type { HostUpdate } from './host/updates/update.schema.ts'
+import type { Trend } from './insights/forecast.rules.ts'
 import type { HostNetworkState } from './network/host-networks/host-network.schema.ts'
 import type { Network } from './network/network.schema.ts'
 import type { NotificationChannel } from './notifications/channel.schema.ts'
@@ -32,15 +34,32 @@ export interface HostCounters {
 }
 
 /** The same for a VM since it was started; what the hypervisor does not report is absent. */
-export type VmCounters = { readonly [K in keyof HostCounters]?: number }
+export type VmCounters = { readonly [K in keyof HostCounters | VmWaitCounter]?: number }
+type VmWaitCounter = 'cpuWaitSeconds' | 'memoryWaitSeconds' | 'diskWaitSeconds' | 'swapInBytes'
+
+/** Reads and writes of a VM's disk together; latency and waiting include flushes. */
+export interface DiskRates {
+  id: string
+  opsPerSecond: number
+  bytesPerSecond: number
+  latencyMs: number
+  waitPercent: number
+}
+
+/** Averages of a VM over the last minute. Null is not reported, and so is a disk that is missing. */
+export type RecentLoad = Record<(typeof VM_SERIES)[number], number | null> & { disks: DiskRates[] }
 
 /** What alerts and monitoring systems read of the other features of this host. */
 export interface MonitoringPort {
   hosts(): Host[]
   hostCounters(hostId: string): HostCounters | undefined
-  /** The series of the last `seconds`. */
-  load(hostId: string, seconds: number): Metrics
-  vmLoad(vmId: string, seconds: number): Metrics
+  /** The series of the `seconds` before `end`, in Unix seconds, by default now. */
+  load(hostId: string, seconds: number, end?: number): Metrics
+  vmLoad(vmId: string, seconds: number, end?: number): Metrics
+  /** Undefined for some seconds after a start or a change of limits. */
+  vmRecentLoad(vmId: string): RecentLoad | undefined
+  /** Throws `not_found`. */
+  vm(vmId: string): Vm
   vms(): Vm[]
   vmCounters(vmId: string): VmCounters
   vmsIn(...states: PowerState[]): Vm[]
@@ -51,6 +70,7 @@ export interface MonitoringPort {
   /** Undefined while there are none. */
   hostNetworks(hostId: string): HostNetworkState | undefined
   pools(): Promise<Pool[]>
+  poolTrend(poolId: string): Trend
   /** The cluster of disks behind a pool. */
   disksOfPool(poolId: string): Promise<CephCluster>
   diskHealth(hostId: string): Promise<InventoryDisk[]>

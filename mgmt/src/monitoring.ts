@@ -17,6 +17,7 @@ export const monitoringPort = (
     | 'backups'
     | 'failover'
     | 'hosts'
+    | 'insights'
     | 'vms'
     | 'storage'
     | 'networks'
@@ -34,10 +35,12 @@ export const monitoringPort = (
 ): MonitoringPort => ({
   hosts: () => features().hosts.service.list(),
   hostCounters: hostId => features().hosts.service.counters(hostId),
-  load: (hostId, seconds) => features().hosts.service.metrics(hostId, seconds),
-  vmLoad: (vmId, seconds) => features().vms.service.metrics(vmId, seconds),
+  load: (hostId, seconds, end) => features().hosts.service.metrics(hostId, seconds, end),
+  vmLoad: (vmId, seconds, end) => features().vms.service.sampled.read(vmId, seconds, end),
+  vmRecentLoad: vmId => features().vms.service.sampled.recent(vmId),
+  vm: vmId => features().vms.service.get(vmId).vm,
   vms: () => features().vms.service.list(),
-  vmCounters: vmId => features().vms.service.counters(vmId),
+  vmCounters: vmId => features().vms.service.sampled.counters(vmId),
   vmsIn(...states) {
     const { records, powerOf, view } = features().vms.service
     return records()
@@ -51,6 +54,7 @@ export const monitoringPort = (
   networks: async () => (await features().networks.service.list()).map(features().networks.service.view),
   hostNetworks: hostId => features().hostNetworks.service.lastState(hostId),
   pools: async () => await features().storage.service.pools.list(),
+  poolTrend: poolId => features().insights.service.trend(poolId),
   disksOfPool: async poolId => await features().storage.service.poolClusters.get(poolId),
   diskHealth: async hostId => (await features().hardware.service.get(hostId)).disks,
   mirror: async hostId => await features().mirror.service.get(hostId),

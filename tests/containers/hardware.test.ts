@@ -1,11 +1,12 @@
 import { automationStage } from '../system/stages/automation.ts'
 import { deviceChangesStage } from '../system/stages/device-changes.ts'
 import { largeVmStage } from '../system/stages/large-vms.ts'
+import { slowVmsStage } from '../system/stages/slow-vms.ts'
 import { machineStage } from '../system/stages/virtual-machine.ts'
 import { onContainer } from './lab/suite.ts'
 
 onContainer({
   title: 'virtual hardware',
   name: 'hardware',
-  stages: [largeVmStage, machineStage, deviceChangesStage, automationStage],
+  stages: [slowVmsStage, largeVmStage, machineStage, deviceChangesStage, automationStage],
 })

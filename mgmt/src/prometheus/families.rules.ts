@@ -56,7 +56,9 @@ export const hostFamilies = (hosts: readonly (Host & Counted)[]): Family[] =>
 
 const inMib = (value: number | null) => (value === null ? undefined : value * MIB)
 
-export function vmFamilies(vms: readonly (Vm & Counted & { diskBytes: number })[]): Family[] {
+export function vmFamilies(
+  vms: readonly (Vm & { counters: VmCounters; diskBytes: number; pressure: number | undefined })[],
+): Family[] {
   const all = vms.map(vm => ({ labels: { vm: vm.name, id: vm.id }, of: vm }))
   const states = all.map(({ labels, of }) => ({ labels: { ...labels, state: of.state.power }, value: 1 }))
   const everyState = all.flatMap(({ labels, of }) =>
@@ -87,11 +89,16 @@ export function vmFamilies(vms: readonly (Vm & Counted & { diskBytes: number })[
       ['memory_size_bytes', 'Configured memory.', ({ config }) => config.memoryMiB * MIB],
       ['memory_used_bytes', 'Memory in use.', ({ state }) => inMib(state.memoryUsedMiB)],
       ...COUNTERS,
+      ['cpu_wait_seconds_total', 'Time that its CPUs waited for a host CPU.', of => of.counters.cpuWaitSeconds],
+      ['memory_wait_seconds_total', "Time stalled on the host's memory.", of => of.counters.memoryWaitSeconds],
+      ['disk_wait_seconds_total', 'Total duration of reads, writes and flushes.', of => of.counters.diskWaitSeconds],
+      ['swap_in_bytes_total', 'Bytes that the guest read from swap.', of => of.counters.swapInBytes],
+      ['pressure_ratio', 'How much it is held back; it is slow from 0.1.', of => of.pressure && of.pressure / 100],
     ]),
   ]
 }
 
-export const poolFamilies = (pools: readonly Pool[]): Family[] =>
+export const poolFamilies = (pools: readonly (Pool & { growthBytesPerDay: number | null })[]): Family[] =>
   families(
     'pool',
     pools.map(pool => ({ labels: { pool: pool.name, id: pool.id, type: pool.config.type }, of: pool })),
@@ -110,6 +117,7 @@ export const poolFamilies = (pools: readonly Pool[]): Family[] =>
         'Total provisioned size of the volumes in the pool.',
         ({ state }) => state.provisionedBytes,
       ],
+      ['daily_growth_bytes', 'Trend of the last two weeks.', of => of.growthBytesPerDay ?? undefined],
     ],
   )
 

@@ -1,6 +1,7 @@
 import type { Core } from '../core/api/ports.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
 import type { Host } from '../host/overview/host.schema.ts'
+import { pressureOf } from '../insights/pressure.rules.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import { volumeKind } from '../storage/storage.kind.ts'
 import type { Vm } from '../vms/vm.schema.ts'
@@ -43,7 +44,13 @@ export function createScrape(
   const measured = async (vm: Vm) => {
     const counters = port.vmCounters(vm.id)
     const disks = await Promise.all(vm.config.disks.map(({ volumeId }) => volumes.get(volumeId)))
-    return { ...vm, counters, diskBytes: disks.reduce((sum, volume) => sum + (volume?.config.sizeBytes ?? 0), 0) }
+    const recent = port.vmRecentLoad(vm.id)
+    return {
+      ...vm,
+      counters,
+      pressure: recent && pressureOf(vm.config, recent),
+      diskBytes: disks.reduce((sum, volume) => sum + (volume?.config.sizeBytes ?? 0), 0),
+    }
   }
   return async () => {
     const hosts = port.hosts().map(host => ({ ...host, counters: port.hostCounters(host.id) }))
@@ -55,7 +62,7 @@ export function createScrape(
       ...hostFamilies(hosts),
       ...(own ? await hardware(own) : []),
       ...vmFamilies(await Promise.all(port.vms().map(measured))),
-      ...poolFamilies(pools),
+      ...poolFamilies(pools.map(pool => ({ ...pool, ...port.poolTrend(pool.id) }))),
       ...cephFamilies(await Promise.all(onCeph.map(async pool => ({ pool, ceph: await slow.ceph(pool.id) })))),
       ...clusterFamilies(await port.cluster()),
       ...alertFamilies(port.alerts()),

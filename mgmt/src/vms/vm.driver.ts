@@ -77,7 +77,13 @@ export interface VmSample {
   id: string
   /** Nanoseconds of CPU time. */
   cpuTimeNs: number | null
+  /** Time that its CPUs were ready to run but got no host CPU, added up. */
+  cpuWaitNs: number | null
   memoryUsedMiB: number | null
+  /** Time that it was stalled on the host's memory. */
+  memoryWaitMs: number | null
+  /** What the guest has read from its swap space. */
+  swapInBytes: number | null
   diskReadBytes: number | null
   diskWriteBytes: number | null
   /** Completed operations, and their total time. */
@@ -85,8 +91,20 @@ export interface VmSample {
   diskWriteOps: number | null
   diskReadWaitMs: number | null
   diskWriteWaitMs: number | null
+  diskFlushWaitMs: number | null
+  /** Those that are reported now. */
+  disks: DiskSample[]
   netRxBytes: number | null
   netTxBytes: number | null
+}
+
+/** Counters of one disk: reads and writes together, and the total time of these and of flushes. */
+export interface DiskSample {
+  id: string
+  ops: number
+  flushes: number
+  bytes: number
+  waitMs: number
 }
 
 /** A command of the QEMU guest agent. */

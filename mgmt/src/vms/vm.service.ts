@@ -5,7 +5,6 @@ import type { MemberPort } from '../core/api/peers.ts'
 import type { Core, Requestor, Service } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
-import type { VmCounters } from '../monitoring.port.ts'
 import { createVmBackups, type VmBackups } from './backup/index.ts'
 import { cloneTo } from './clones/vm.clone-elsewhere.ts'
 import { frozenCopier } from './clones/vm.copy-frozen.ts'
@@ -33,7 +32,7 @@ import { adjust, previewUpdate, updateVm } from './lifecycle/vm.edit.ts'
 import { requireLevelFor } from './lifecycle/vm.level.ts'
 import { repairInterrupted } from './lifecycle/vm.recovery.ts'
 import { createMetricsMoves, type MovedMetrics } from './metrics/moves.ts'
-import { createSampler } from './metrics/sampler.ts'
+import { createSampler, type Sampler } from './metrics/sampler.ts'
 import { createDiskMoves, type DiskMoves } from './migration/disks/disk-moves.ts'
 import { moveDisks } from './migration/disks/vm-disks.ts'
 import { volumeUsers } from './migration/disks/volume-users.ts'
@@ -102,8 +101,8 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   readonly guests: GuestService
   /** The load in the `seconds` before `end`, in Unix seconds, by default now. */
   metrics(id: string, seconds: number, end?: number): Metrics
-  /** Of a running VM, as last sampled. */
-  counters(id: string): VmCounters
+  /** For monitoring: a VM that is gone has no values, and causes no error. */
+  readonly sampled: Pick<Sampler, 'counters' | 'recent' | 'read'>
   /** Adds those of a VM that has moved here. */
   receiveMetrics(id: string, metrics: MovedMetrics): void
   screenshot(id: string): Promise<Buffer>
@@ -144,7 +143,7 @@ export function createVmService(
   const observer = createObserver(driver, core.log)
   const layouts = createLayouts(core, records, observer, closing.signal)
   const anyRuns = () => [...observer.all()].some(vm => vm.power === 'running')
-  const sampler = createSampler(driver, core, anyRuns, id => records.find(id)?.config.cpus)
+  const sampler = createSampler(driver, core, anyRuns, id => records.find(id)?.config)
   const metricsMoves = createMetricsMoves(core, records, sampler, () => options.peers?.())
   const { storage, networks, hosts, maintenance } = ports
   const folders = createFolderService(core)
@@ -363,7 +362,7 @@ export function createVmService(
     moveDisks: async (id, to, by) => await moveDisks(context, diskMoves, context.require(id), to, by),
     ...createDeviceService(context, snapshots, options.shutdownMs),
     guests,
-    counters: sampler.counters,
+    sampled: sampler,
     metrics: (id, seconds, end) => sampler.read(context.require(id).id, seconds, end),
     receiveMetrics: (id, metrics) => metricsMoves.receive(context.require(id).id, metrics),
     async screenshot(id) {

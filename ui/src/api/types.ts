@@ -139,7 +139,7 @@ export type AlertRuleConfig = {
   enabled: boolean
   severity: Severity
   target: 'hosts' | 'vms' | 'pools'
-  metric: 'cpuPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'usedPercent' | 'freeBytes' | 'provisionedPercent'
+  metric: 'cpuPercent' | 'cpuWaitPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'memoryWaitPercent' | 'swapInBytesPerSecond' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'diskWaitPercent' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'pressurePercent' | 'usedPercent' | 'usedBytes' | 'freeBytes' | 'provisionedPercent' | 'untilFullDays'
   comparison: 'above' | 'below'
   /** in the unit that the name of the metric ends in */
   threshold: number
@@ -157,7 +157,7 @@ export type AlertRuleCreate = {
   enabled?: boolean | undefined
   severity?: Severity | undefined
   target: 'hosts' | 'vms' | 'pools'
-  metric: 'cpuPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'usedPercent' | 'freeBytes' | 'provisionedPercent'
+  metric: 'cpuPercent' | 'cpuWaitPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'memoryWaitPercent' | 'swapInBytesPerSecond' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'diskWaitPercent' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'pressurePercent' | 'usedPercent' | 'usedBytes' | 'freeBytes' | 'provisionedPercent' | 'untilFullDays'
   comparison?: 'above' | 'below' | undefined
   /** in the unit that the name of the metric ends in */
   threshold: number
@@ -182,7 +182,7 @@ export type AlertRuleUpdate = {
   enabled?: boolean | undefined
   severity?: Severity | undefined
   target?: 'hosts' | 'vms' | 'pools' | undefined
-  metric?: 'cpuPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'usedPercent' | 'freeBytes' | 'provisionedPercent' | undefined
+  metric?: 'cpuPercent' | 'cpuWaitPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'memoryWaitPercent' | 'swapInBytesPerSecond' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'diskWaitPercent' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'pressurePercent' | 'usedPercent' | 'usedBytes' | 'freeBytes' | 'provisionedPercent' | 'untilFullDays' | undefined
   comparison?: 'above' | 'below' | undefined
   /** in the unit that the name of the metric ends in */
   threshold?: number | undefined
@@ -1493,6 +1493,25 @@ export type GuestType = 'linux' | 'windows' | 'other'
 export type Health = {
   status: 'ok' | 'degraded'
   version: string
+}
+
+export type HeatMap = {
+  /** of the first step, in Unix seconds */
+  start: number
+  stepSeconds: number
+  /** those with the highest averages, highest first */
+  items: HeatMapRow[]
+  /** how many have data */
+  total: number
+}
+
+export type HeatMapRow = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  average: number
+  /** the average of each step; null without data */
+  values: Array<number | null>
 }
 
 export type Host = {
@@ -3271,6 +3290,25 @@ export type PoolDisks = {
   passphrase?: string | undefined
 }
 
+export type PoolForecast = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  /** `stable` is not full within a year; `unknown` has less than a day of history */
+  status: 'filling' | 'stable' | 'full' | 'unknown' | 'offline'
+  usedBytes: number
+  availableBytes: number
+  /** how much history the forecast is based on, at most two weeks */
+  historySeconds: number
+  growthBytesPerDay: number | null
+  /** while it is `filling` */
+  fullAt: string | null
+}
+
+export type PoolForecastList = {
+  items: PoolForecast[]
+}
+
 export type PoolOwner = {
   /** null when it is not known */
   hostName: string | null
@@ -3674,6 +3712,17 @@ export type SilenceUpdate = {
   startsAt?: string | null | undefined
   endsAt?: string | undefined
   name?: string | undefined
+}
+
+export type SlowCause = 'guest-memory' | 'cpu-limit' | 'disk-limit' | 'cpu-contention' | 'host-memory' | 'disk-latency' | 'cpu-busy'
+
+export type SlowRemedy = {
+  action: 'migrate' | 'move-disks' | 'raise-cpu-priority' | 'remove-cpu-limit' | 'edit-cpus' | 'edit-memory' | 'edit-disk-limits' | 'limit-neighbour'
+  label: string
+  /** the VM to change, which may be a neighbour */
+  vmId: string
+  /** Resource identifier (UUID) */
+  diskId?: string | undefined
 }
 
 export type Snapshot = {
@@ -4312,6 +4361,36 @@ export type VmCreate = {
   start?: boolean | undefined
 }
 
+export type VmDiagnosis = {
+  /** `measuring` for some seconds after a start, a migration or a change of limits */
+  status: 'off' | 'measuring' | 'healthy' | 'slow'
+  sentence: string
+  cause: SlowCause | null
+  /** the best one first */
+  remedies: SlowRemedy[]
+  otherCauses: SlowCause[]
+  load: VmLoad | null
+  /** null without a balloon driver in the guest */
+  swapInBytesPerSecond: number | null
+  limits: Array<{
+    name: string
+    limit: string
+    usedPercent: number | null
+  }>
+  /** the other VMs that use most of the resource that it waits for, by default of the CPUs */
+  neighbours: {
+    /** what they share */
+    kind: 'hosts' | 'pools'
+    name: string
+    items: Array<{
+      /** Resource identifier (UUID) */
+      id: string
+      name: string
+      usage: string
+    }>
+  }
+}
+
 export type VmDiskEntry = {
   /** Resource identifier (UUID) */
   id?: string | undefined
@@ -4381,6 +4460,42 @@ export type VmList = {
   items: Vm[]
   total: number
   nextPage?: string | undefined
+}
+
+export type VmLoad = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  /** Resource identifier (UUID) */
+  hostId: string
+  /** how much it is held back, from 0 to 100; it is slow from 10 */
+  pressure: number
+  /** the main reason why it is slow */
+  cause: SlowCause | null
+  /** of all its CPUs */
+  cpuPercent: number | null
+  /** as the guest reports it, otherwise as allocated by the host */
+  memoryUsedMiB: number | null
+  /** of its configured memory */
+  memoryPercent: number | null
+  /** of the time, its CPUs were ready to run but got no host CPU */
+  cpuWaitPercent: number | null
+  /** of the time, it was stalled while the host reclaimed memory */
+  memoryWaitPercent: number | null
+  /** total duration of its disk requests, as a share of the time; at most 100 */
+  diskWaitPercent: number | null
+  /** of a read or write, including the delay by a limit */
+  diskLatencyMs: number | null
+  /** read and written */
+  diskBytesPerSecond: number | null
+  /** reads and writes */
+  diskOpsPerSecond: number | null
+  /** received and sent */
+  netBytesPerSecond: number | null
+}
+
+export type VmLoadList = {
+  items: VmLoad[]
 }
 
 export type VmMigrate = {
@@ -5581,6 +5696,40 @@ export interface Operations {
         labels: Record<string, string>
       }>
     }
+    '/monitoring/heat-maps/hosts': {
+      request: {
+        query?: {
+          metric?: 'cpuPercent' | 'cpuWaitPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'memoryWaitPercent' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'diskWaitPercent' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | undefined
+          seconds?: number | undefined
+          end?: number | undefined
+          limit?: number | undefined
+        }
+      }
+      response: HeatMap
+    }
+    '/monitoring/heat-maps/vms': {
+      request: {
+        query?: {
+          metric?: 'cpuPercent' | 'cpuWaitPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'memoryWaitPercent' | 'swapInBytesPerSecond' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'diskWaitPercent' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | undefined
+          seconds?: number | undefined
+          end?: number | undefined
+          limit?: number | undefined
+        }
+      }
+      response: HeatMap
+    }
+    '/monitoring/pools': {
+      request: unknown
+      response: PoolForecastList
+    }
+    '/monitoring/vms': {
+      request: {
+        query?: {
+          poolId?: string | undefined
+        }
+      }
+      response: VmLoadList
+    }
     '/networks': {
       request: {
         query?: {
@@ -5661,6 +5810,18 @@ export interface Operations {
         }
       }
       response: CephCluster
+    }
+    '/pools/{id}/metrics': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          seconds?: number | undefined
+          end?: number | undefined
+        }
+      }
+      response: Metrics
     }
     '/pools/{id}/other-volumes': {
       request: {
@@ -5843,6 +6004,14 @@ export interface Operations {
         }
       }
       response: undefined
+    }
+    '/vms/{id}/diagnosis': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: VmDiagnosis
     }
     '/vms/{id}/guest': {
       request: {

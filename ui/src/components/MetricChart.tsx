@@ -1,6 +1,6 @@
 import type { Metrics } from '../api/types.ts'
 import { Chart } from '../ui/Chart.tsx'
-import type { ChartSeries } from '../ui/chart-options.ts'
+import type { ChartMarker, ChartSeries } from '../ui/chart-options.ts'
 import {
   formatBytes,
   formatMiB,
@@ -25,6 +25,7 @@ export type MetricChartProps = {
   /** Called with the selected part. */
   onZoom?: (from: number, to: number) => void
   height?: number
+  markers?: readonly ChartMarker[] | undefined
 }
 
 const FORMATS = {
@@ -39,7 +40,8 @@ const BINARY: readonly MetricChartProps['unit'][] = ['bytes', 'mebibytes', 'rate
 const NO_VALUES: readonly (number | null)[] = []
 
 /** A chart with some series of a metrics response. */
-export function MetricChart({ metrics, label, unit, lines, max, span, end, onZoom, height }: MetricChartProps) {
+export function MetricChart(props: MetricChartProps) {
+  const { metrics, label, unit, lines, max, span, end, onZoom, height, markers } = props
   if (metrics.timestamps.length < 2) {
     const text = end === undefined ? 'Collecting data…' : 'No data for this period.'
     return <p className="py-12 text-center text-ink-3">{text}</p>
@@ -51,6 +53,7 @@ export function MetricChart({ metrics, label, unit, lines, max, span, end, onZoo
       series={lines.map(({ name: _, ...line }) => line)}
       values={lines.map(line => metrics.series[line.name] ?? NO_VALUES)}
       format={FORMATS[unit]}
+      markers={markers}
       binary={BINARY.includes(unit)}
       {...(max === undefined ? {} : { max })}
       {...(span === undefined ? {} : { span })}

@@ -3,7 +3,7 @@ import uPlot from 'uplot'
 import 'uplot/dist/uPlot.min.css'
 import { useStore } from '../stores/create-store.ts'
 import { themeStore } from '../stores/theme.ts'
-import { type ChartSeries, chartOptions, readColors } from './chart-options.ts'
+import { type ChartMarker, type ChartSeries, chartOptions, readColors } from './chart-options.ts'
 
 export type ChartProps = {
   label: string
@@ -24,6 +24,7 @@ export type ChartProps = {
   /** Fixed maximum of the scale; depends on the data by default. */
   max?: number
   height?: number
+  markers?: readonly ChartMarker[] | undefined
 }
 
 const swatches = { 1: 'bg-chart-1', 2: 'bg-chart-2', 3: 'bg-chart-3', 4: 'bg-chart-4' } as const
@@ -35,6 +36,9 @@ const calendar = new Intl.DateTimeFormat('en-GB', {
   minute: '2-digit',
 })
 const DAY = 86_400
+const NO_MARKERS: readonly ChartMarker[] = []
+/** Of those at the cursor. */
+const MOST_LABELS = 3
 
 /** Changes with the theme, whether set in the UI or by the operating system. */
 function useThemeKey(): string {
@@ -62,10 +66,12 @@ export default function ChartCanvas({
   end,
   onZoom,
   height = 130,
+  markers = NO_MARKERS,
 }: ChartProps) {
   const host = useRef<HTMLDivElement>(null)
   const chart = useRef<uPlot | null>(null)
   const [cursor, setCursor] = useState<number | null>(null)
+  const [pointedAt, setPointedAt] = useState(NO_MARKERS)
   const theme = useThemeKey()
   const seriesKey = JSON.stringify(series)
   const data = [timestamps as number[], ...(values as (number | null)[][])] as uPlot.AlignedData
@@ -73,6 +79,8 @@ export default function ChartCanvas({
   newest.current = data
   const zoom = useRef(onZoom)
   zoom.current = onZoom
+  const marked = useRef(markers)
+  marked.current = markers
 
   // biome-ignore lint/correctness/useExhaustiveDependencies: rebuilt for a new look or size only; data follows below
   useEffect(() => {
@@ -89,7 +97,11 @@ export default function ChartCanvas({
       span,
       end,
       binary,
-      onCursor: setCursor,
+      markers: () => marked.current,
+      onCursor(index, near) {
+        setCursor(index)
+        setPointedAt(near.length === 0 ? NO_MARKERS : near)
+      },
       onZoom: onZoom && ((from, to) => zoom.current?.(from, to)),
     })
     const plot = new uPlot(options, newest.current, element)
@@ -103,14 +115,17 @@ export default function ChartCanvas({
     }
   }, [theme, seriesKey, height, max, span, end])
 
-  // biome-ignore lint/correctness/useExhaustiveDependencies: new points are what this waits for
-  useEffect(() => chart.current?.setData(newest.current), [timestamps, values])
+  // biome-ignore lint/correctness/useExhaustiveDependencies: new points and markers are what this waits for
+  useEffect(() => chart.current?.setData(newest.current), [timestamps, values, markers])
 
   const at = cursor ?? timestamps.length - 1
   const time = timestamps[at]
   const shown = (index: number) => format(values[index]?.[at] ?? null)
   return (
-    <figure aria-label={`${label}: ${series.map((one, index) => `${one.label} ${shown(index)}`).join(', ')}`}>
+    <figure
+      className="relative"
+      aria-label={`${label}: ${series.map((one, index) => `${one.label} ${shown(index)}`).join(', ')}`}
+    >
       <figcaption className="mb-1 flex flex-wrap items-baseline gap-x-4 gap-y-0.5 text-xs text-ink-2">
         {series.map((one, index) => (
           <span key={one.label} className="inline-flex items-baseline gap-1.5">
@@ -124,6 +139,16 @@ export default function ChartCanvas({
         )}
       </figcaption>
       <div ref={host} className="w-full overflow-hidden" style={{ height }} />
+      {pointedAt.length > 0 && (
+        <ul className="pointer-events-none absolute top-full right-0 z-10 max-w-full rounded-sm bg-raised px-2 py-1 text-xs shadow-pop">
+          {pointedAt.slice(0, MOST_LABELS).map(marker => (
+            <li key={`${marker.at} ${marker.label}`} className="truncate">
+              <span className="num text-ink-3">{calendar.format(marker.at * 1000)}</span> {marker.label}
+            </li>
+          ))}
+          {pointedAt.length > MOST_LABELS && <li className="text-ink-3">and {pointedAt.length - MOST_LABELS} more</li>}
+        </ul>
+      )}
     </figure>
   )
 }

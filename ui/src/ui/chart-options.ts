@@ -2,7 +2,15 @@ import type uPlot from 'uplot'
 
 export type ChartSeries = { label: string; color: 1 | 2 | 3 | 4; fill?: boolean }
 
-type Colors = { line: string; text: string; series: (index: number) => string }
+/** An event at a time in Unix seconds, drawn as a vertical line. */
+export type ChartMarker = { at: number; label: string; tone?: 'neutral' | 'warn' | 'bad'; href?: string }
+
+type Colors = {
+  line: string
+  text: string
+  series: (index: number) => string
+  markers: Record<NonNullable<ChartMarker['tone']>, string>
+}
 
 /** The theme's colours at `element` as plain values, which the canvas needs. */
 export function readColors(element: HTMLElement): Colors {
@@ -16,8 +24,9 @@ export function readColors(element: HTMLElement): Colors {
   const line = read('line')
   const text = read('ink-3')
   const series = [1, 2, 3, 4].map(index => read(`chart-${index}`))
+  const markers = { neutral: text, warn: read('warn'), bad: read('bad') }
   probe.remove()
-  return { line, text, series: index => series[index - 1] ?? text }
+  return { line, text, markers, series: index => series[index - 1] ?? text }
 }
 
 /** Adds an opacity from 0 to 1 to a colour such as `rgb(1, 2, 3)`. */
@@ -57,12 +66,44 @@ type Input = {
   end: number | undefined
   /** Values are bytes. */
   binary: boolean
-  onCursor: (index: number | null) => void
+  markers: () => readonly ChartMarker[]
+  /** With the markers that are near the cursor. */
+  onCursor: (index: number | null, markers: readonly ChartMarker[]) => void
   onZoom: ((from: number, to: number) => void) | undefined
 }
 
 /** Pixels; a click is not a selection. */
 const MIN_MARKED = 5
+
+/** Pixels; a line is hard to hit. */
+const NEAR = 6
+
+function markersAtCursor(chart: uPlot, markers: readonly ChartMarker[]): ChartMarker[] {
+  const { left = -1 } = chart.cursor
+  return left < 0 ? [] : markers.filter(({ at }) => Math.abs(chart.valToPos(at, 'x') - left) <= NEAR)
+}
+
+function drawMarkers(chart: uPlot, markers: readonly ChartMarker[], colors: Colors): void {
+  const { ctx, bbox } = chart
+  const pixel = devicePixelRatio
+  ctx.save()
+  ctx.lineWidth = pixel
+  ctx.setLineDash([3 * pixel, 3 * pixel])
+  for (const { at, tone = 'neutral' } of markers) {
+    const x = Math.round(chart.valToPos(at, 'x', true))
+    if (!(x >= bbox.left && x <= bbox.left + bbox.width)) continue
+    ctx.strokeStyle = colors.markers[tone]
+    ctx.fillStyle = colors.markers[tone]
+    ctx.beginPath()
+    ctx.moveTo(x, bbox.top)
+    ctx.lineTo(x, bbox.top + bbox.height)
+    ctx.stroke()
+    ctx.beginPath()
+    ctx.arc(x, bbox.top, 3 * pixel, 0, 2 * Math.PI)
+    ctx.fill()
+  }
+  ctx.restore()
+}
 
 /** uPlot's options: thin lines, few ticks, no legend. */
 export function chartOptions(input: Input): uPlot.Options {
@@ -75,7 +116,8 @@ export function chartOptions(input: Input): uPlot.Options {
     legend: { show: false },
     cursor: { y: false, points: { size: 5 }, drag: { x: input.onZoom !== undefined, y: false, setScale: false } },
     hooks: {
-      setCursor: [chart => input.onCursor(chart.cursor.idx ?? null)],
+      draw: [chart => drawMarkers(chart, input.markers(), colors)],
+      setCursor: [chart => input.onCursor(chart.cursor.idx ?? null, markersAtCursor(chart, input.markers()))],
       setSelect: [
         chart => {
           const { left, width } = chart.select

@@ -2,6 +2,7 @@
 export const paths = {
   dashboard: () => '/',
   alerts: () => '/alerts',
+  monitoring: () => '/monitoring',
   setup: () => '/setup',
   login: (next?: string) => (next && next !== '/' ? `/login?next=${encodeURIComponent(next)}` : '/login'),
   vms: () => '/vms',

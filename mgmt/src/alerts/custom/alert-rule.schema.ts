@@ -1,9 +1,9 @@
 import { z } from 'zod'
 import { RuleName } from '../../cluster/affinity/affinity.schema.ts'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { METRIC_NAMES } from '../../insights/metrics.rules.ts'
 import { TagsInput } from '../../vms/vm.schema.ts'
 import { Severity } from '../alert.schema.ts'
-import { METRIC_NAMES } from './metrics.rules.ts'
 
 const ids = () => z.array(Id).max(200)
 

@@ -1,8 +1,17 @@
 import type { Metrics } from '../../core/api/common.schema.ts'
+import { daysUntilFull, type Trend } from '../../insights/forecast.rules.ts'
+import {
+  average,
+  formatMetric,
+  METRICS,
+  type MetricName,
+  metricsOf,
+  namedSeries,
+} from '../../insights/metrics.rules.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import type { Problem } from '../problems.rules.ts'
 import type { AlertRule, AlertRuleConfig } from './alert-rule.schema.ts'
-import { describeCondition, formatMetric, METRICS, type MetricName } from './metrics.rules.ts'
+import { describeCondition } from './condition.rules.ts'
 
 type Readings = { [M in MetricName]?: number | undefined }
 
@@ -20,41 +29,36 @@ const SELECTS = { hostIds: 'hosts', vmIds: 'vms', tags: 'vms', poolIds: 'pools' 
 /** Why a rule could never raise an alert. */
 export function ruleIssue(config: AlertRuleConfig): { path: string; message: string } | undefined {
   const { target, metric, threshold, comparison } = config
-  if (!METRICS[metric].targets.includes(target))
+  if (!metricsOf(target).includes(metric))
     return { path: 'metric', message: `The metric ${metric} is not available for ${target}.` }
   const path = (['hostIds', 'vmIds', 'tags', 'poolIds'] as const).find(
     list => config[list].length > 0 && SELECTS[list] !== target,
   )
   if (path !== undefined) return { path, message: `A rule for ${target} cannot have ${path}.` }
+  if (comparison === 'above' && metric === 'untilFullDays')
+    return { path: 'comparison', message: 'Choose below, to be alerted before a pool is full.' }
   if (comparison === 'below' && threshold === 0) return { path: 'threshold', message: 'Enter a threshold above 0.' }
   if (comparison === 'above' && METRICS[metric].unit === '%' && metric !== 'provisionedPercent' && threshold >= 100)
     return { path: 'threshold', message: 'Enter a threshold below 100 %.' }
   return undefined
 }
 
-function average(series: readonly (number | null)[]): number | undefined {
-  const values = series.filter(value => value !== null)
-  return values.length === 0 ? undefined : values.reduce((sum, value) => sum + value, 0) / values.length
-}
-
 /** The averages of the series of a host or VM. */
 export function loadReadings({ series }: Metrics, memoryBytes: number): Readings {
-  const all = Object.fromEntries(Object.entries(series).map(([name, values]) => [name, average(values)]))
-  const used = all.memoryUsedMiB === undefined ? all.memoryUsedBytes : all.memoryUsedMiB * 1024 ** 2
-  return { ...all, memoryUsedBytes: used, memoryPercent: used === undefined ? undefined : (100 * used) / memoryBytes }
+  const all = Object.entries(namedSeries(series, memoryBytes))
+  return Object.fromEntries(all.map(([name, values]) => [name, average(values)]))
 }
 
-export function poolReadings({
-  status,
-  capacityBytes,
-  usedBytes,
-  availableBytes,
-  provisionedBytes,
-}: Pool['state']): Readings {
+export function poolReadings(
+  { status, capacityBytes, usedBytes, availableBytes, provisionedBytes }: Pool['state'],
+  trend: Trend,
+): Readings {
   if (status !== 'online' || capacityBytes === 0) return {}
   return {
     usedPercent: (100 * usedBytes) / capacityBytes,
+    usedBytes,
     freeBytes: availableBytes,
+    untilFullDays: daysUntilFull(availableBytes, trend),
     provisionedPercent: provisionedBytes && (100 * provisionedBytes) / capacityBytes,
   }
 }

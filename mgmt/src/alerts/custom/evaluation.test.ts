@@ -50,9 +50,13 @@ it('an offline pool is not out of space', () => {
   const pool = (status: string): Watched => ({
     ...vm,
     kind: 'pools',
-    read: () => poolReadings({ ...state, status } as Pool['state']),
+    read: () =>
+      poolReadings({ ...state, status } as Pool['state'], { historySeconds: 1e5, growthBytesPerDay: GIB / 4 }),
   })
   const rule = { target: 'pools', metric: 'freeBytes', comparison: 'below', threshold: 2 * GIB, minutes: 0 }
   expect(problems(rule, pool('online'))).toMatchObject([{ message: 'Free space below 2 GiB (measured: 1 GiB).' }])
+  expect(problems({ ...rule, metric: 'untilFullDays', threshold: 7 }, pool('online'))).toMatchObject([
+    { message: 'Time until full below 7 days (measured: 4 days).' },
+  ])
   expect(problems(rule, pool('offline'))).toEqual([])
 })

@@ -1,4 +1,5 @@
 import type { Host } from '../../host/overview/host.schema.ts'
+import { pressureOf } from '../../insights/pressure.rules.ts'
 import type { MonitoringPort } from '../../monitoring.port.ts'
 import type { Source } from '../sources.ts'
 import { loadReadings, poolReadings, ruleProblems, type Watched } from './evaluation.rules.ts'
@@ -18,7 +19,7 @@ const source = (port: MonitoringPort, resources: () => Promise<Watched[]>): Sour
 const pools = async (port: MonitoringPort, shared: boolean): Promise<Watched[]> =>
   (await port.pools())
     .filter(({ config }) => Boolean(config.shared) === shared)
-    .map(({ id, name, state }) => ({ kind: 'pools', id, name, read: () => poolReadings(state) }))
+    .map(({ id, name, state }) => ({ kind: 'pools', id, name, read: () => poolReadings(state, port.poolTrend(id)) }))
 
 export const hostRules = ({ id, name, state }: Host, port: MonitoringPort): Source =>
   source(port, async () => [
@@ -32,7 +33,11 @@ export const vmRules = (port: MonitoringPort): Source =>
       id,
       name,
       tags: config.tags,
-      read: () => loadReadings(port.vmLoad(id, AVERAGE_SECONDS), config.memoryMiB * 1024 ** 2),
+      read() {
+        const recent = port.vmRecentLoad(id)
+        const readings = loadReadings(port.vmLoad(id, AVERAGE_SECONDS), config.memoryMiB * 1024 ** 2)
+        return { ...readings, pressurePercent: recent && pressureOf(config, recent) }
+      },
     })),
   )
 

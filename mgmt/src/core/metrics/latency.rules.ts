@@ -17,6 +17,13 @@ const LATENCIES = [
 
 const WAITED: ReadonlySet<string> = new Set(LATENCIES.map(([, waited]) => waited))
 
+type Latency = (typeof LATENCIES)[number]
+export type ShownSeries<Series extends string> = Series extends Latency[1] ? Latency[0] : Series
+
+/** The names that `withLatency` returns for these series. */
+export const shownSeries = <Series extends string>(series: readonly Series[]) =>
+  series.map(name => LATENCIES.find(([, waited]) => waited === name)?.[0] ?? name) as ShownSeries<Series>[]
+
 /** Replaces the waiting time by the average latency of an operation; 0 if there was none. */
 export function withLatency({ timestamps, series }: Metrics): Metrics {
   const latencies = LATENCIES.map(([latency, waited, operations]) => {

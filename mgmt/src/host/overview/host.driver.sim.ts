@@ -171,6 +171,7 @@ export function createSimHostDriver(options: SimHostOptions): HostDriver {
         diskWriteWaitMs: work * 610 * 1.1,
         netRxBytes: work * 48e6,
         netTxBytes: work * 31e6,
+        stalled: { cpu: work * 0.05, memory: 0, io: work * 0.02 },
         loadAverage: [load * 32, load * 31, load * 29].map(value => Math.round(value * 100) / 100),
       }
     },

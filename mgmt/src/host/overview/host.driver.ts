@@ -31,6 +31,8 @@ export interface HostSample {
   netRxBytes: number
   netTxBytes: number
   loadAverage: number[]
+  /** Seconds in which at least one task waited for a resource. Absent when the kernel does not count them. */
+  stalled?: Record<'cpu' | 'memory' | 'io', number> | undefined
 }
 
 /** One machine (the real one) or several (the simulator). */

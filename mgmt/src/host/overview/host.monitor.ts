@@ -1,8 +1,9 @@
 import type { MetricsArchive } from '../../core/metrics/archive.ts'
 import { History } from '../../core/metrics/history.ts'
+import { HOST_SERIES } from '../../core/metrics/series.rules.ts'
 import type { HostDriver, HostFacts, HostSample } from './host.driver.ts'
 import { type HostPoint, pointBetween } from './host.rules.ts'
-import { HOST_SERIES, type Host } from './host.schema.ts'
+import type { Host } from './host.schema.ts'
 
 type Status = Host['state']['status']
 

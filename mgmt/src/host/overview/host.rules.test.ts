@@ -21,7 +21,7 @@ const sample = (values: Partial<HostSample>): HostSample => ({
 
 describe('the difference between two samples', () => {
   it('is returned per second, CPU as a share of all processors', () => {
-    const before = sample({ cpuBusy: 1000, cpuTotal: 4000, netRxBytes: 500 })
+    const before = sample({ cpuBusy: 1000, cpuTotal: 4000, netRxBytes: 500, stalled: { cpu: 7, memory: 1, io: 2 } })
     const after = sample({
       cpuBusy: 1250,
       cpuTotal: 5000,
@@ -29,6 +29,7 @@ describe('the difference between two samples', () => {
       diskReadWaitMs: 200,
       netRxBytes: 10_500,
       memoryUsedBytes: 77,
+      stalled: { cpu: 8, memory: 1, io: 4.5 },
     })
     expect(pointBetween(before, after, 5)).toEqual({
       cpuPercent: 25,
@@ -41,12 +42,15 @@ describe('the difference between two samples', () => {
       diskWriteWaitMsPerSecond: 0,
       netRxBytesPerSecond: 2000,
       netTxBytesPerSecond: 0,
+      cpuWaitPercent: 20,
+      memoryWaitPercent: 0,
+      diskWaitPercent: 50,
     })
   })
 
   it('is unknown for a counter that decreased, and there is no load if no time has passed', () => {
     const point = pointBetween(sample({ diskReadBytes: 9, cpuBusy: 5, cpuTotal: 9 }), sample({}), 5)
-    expect(point).toMatchObject({ cpuPercent: 0, diskReadBytesPerSecond: Number.NaN })
+    expect(point).toMatchObject({ cpuPercent: 0, diskReadBytesPerSecond: Number.NaN, cpuWaitPercent: Number.NaN })
   })
 })
 

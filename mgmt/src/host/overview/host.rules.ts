@@ -1,7 +1,8 @@
 import type { Point } from '../../core/metrics/history.ts'
+import type { HOST_SERIES } from '../../core/metrics/series.rules.ts'
 import type { HostCounters } from '../../monitoring.port.ts'
 import type { HostSample } from './host.driver.ts'
-import type { HOST_SERIES, Host, HostAction, Virtualisation } from './host.schema.ts'
+import type { Host, HostAction, Virtualisation } from './host.schema.ts'
 
 /** One value per series; NaN for a gap. */
 export type HostPoint = Point<(typeof HOST_SERIES)[number]>
@@ -15,6 +16,11 @@ function rate(before: number, after: number, seconds: number): number {
 export function pointBetween(before: HostSample, after: HostSample, seconds: number): HostPoint {
   const ticks = after.cpuTotal - before.cpuTotal
   const busy = Math.max(0, after.cpuBusy - before.cpuBusy)
+  const waited = (resource: 'cpu' | 'memory' | 'io') =>
+    Math.min(
+      100,
+      100 * rate(before.stalled?.[resource] ?? Number.NaN, after.stalled?.[resource] ?? Number.NaN, seconds),
+    )
   return {
     cpuPercent: ticks > 0 ? Math.min(100, (100 * busy) / ticks) : 0,
     memoryUsedBytes: after.memoryUsedBytes,
@@ -26,6 +32,9 @@ export function pointBetween(before: HostSample, after: HostSample, seconds: num
     diskWriteWaitMsPerSecond: rate(before.diskWriteWaitMs, after.diskWriteWaitMs, seconds),
     netRxBytesPerSecond: rate(before.netRxBytes, after.netRxBytes, seconds),
     netTxBytesPerSecond: rate(before.netTxBytes, after.netTxBytes, seconds),
+    cpuWaitPercent: waited('cpu'),
+    memoryWaitPercent: waited('memory'),
+    diskWaitPercent: waited('io'),
   }
 }
 

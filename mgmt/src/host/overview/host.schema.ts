@@ -2,7 +2,6 @@ import { z } from 'zod'
 import { HostName } from '../../auth/auth.schema.ts'
 import { HostRole } from '../../cluster/roles/role.schema.ts'
 import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
-import { DISK_SERIES } from '../../core/metrics/latency.rules.ts'
 import { ConfirmWithin } from '../changes/change.schema.ts'
 
 export const HostDiskSummary = z.strictObject({
@@ -93,17 +92,3 @@ export const HostAction = z.enum(['power-off', 'reboot'])
 export type HostAction = z.infer<typeof HostAction>
 /** Both actions stop all VMs on the host, so they are confirmed with its name. */
 export const HostActionRequest = z.strictObject({ confirmName: z.string().max(253) })
-
-/**
- * Series of `GET /hosts/{id}/metrics`: `cpuPercent`, `memoryUsedBytes`, `diskReadBytesPerSecond`,
- * `diskWriteBytesPerSecond`, `netRxBytesPerSecond`, `netTxBytesPerSecond`, `diskReadOpsPerSecond`,
- * `diskWriteOpsPerSecond`, `diskReadLatencyMs`, `diskWriteLatencyMs`.
- * Series of `GET /vms/{id}/metrics`: the same with `memoryUsedMiB` in the place of `memoryUsedBytes`.
- */
-export const HOST_SERIES = [
-  'cpuPercent',
-  'memoryUsedBytes',
-  ...DISK_SERIES,
-  'netRxBytesPerSecond',
-  'netTxBytesPerSecond',
-] as const

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { cpuLevelOf } from './cpu-level.parse.ts'
+import { parsePressure } from './device-counters.parse.ts'
 import {
   type CpuInfo,
   isLive,
@@ -32,9 +33,20 @@ export interface Counters {
   netRxBytes: number
   netTxBytes: number
   loadAverage: number[]
+  stalled: Record<'cpu' | 'memory' | 'io', number> | undefined
 }
 
-/** Counters of the machine since boot, with the network traffic of `interfaces`. Five small reads, no process. */
+/** A kernel with pressure accounting disabled lacks these files, or refuses to read them. */
+function readStalled(): Counters['stalled'] {
+  const some = (name: string) => parsePressure(procNow(`pressure/${name}`))[0]?.seconds ?? Number.NaN
+  try {
+    return { cpu: some('cpu'), memory: some('memory'), io: some('io') }
+  } catch {
+    return undefined
+  }
+}
+
+/** Counters of the machine since boot, with the network traffic of `interfaces`. Eight small reads, no process. */
 export function readCounters(interfaces: ReadonlySet<string>): Counters {
   const cpu = parseStat(procNow('stat'))
   const disk = parseDiskstats(procNow('diskstats'))
@@ -52,6 +64,7 @@ export function readCounters(interfaces: ReadonlySet<string>): Counters {
     netRxBytes: net.rxBytes,
     netTxBytes: net.txBytes,
     loadAverage: parseLoadavg(procNow('loadavg')),
+    stalled: readStalled(),
   }
 }
 

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { VirshError } from '../../system/libvirt/virsh-error.ts'
-import { asApiError, powerOf, problemOf, sampleOf } from './messages.ts'
+import { asApiError, powerOf, problemOf } from './messages.ts'
+import { sampleOf } from './samples.ts'
 
 const stats = (values: Record<string, string>) => ({ name: 'a', values: new Map(Object.entries(values)) })
 const state = (number: number, reason = 0) => stats({ 'state.state': `${number}`, 'state.reason': `${reason}` })

@@ -1,7 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { VirshError } from '../../system/libvirt/virsh-error.ts'
-import { type DomainStats, numberOf, sumOf } from '../../system/libvirt/virsh-output.ts'
-import type { VmSample } from '../vm.driver.ts'
+import { type DomainStats, numberOf } from '../../system/libvirt/virsh-output.ts'
 import type { PowerState } from '../vm.schema.ts'
 
 /** virDomainState of libvirt's API. */
@@ -54,29 +53,6 @@ export function problemOf(
   if (powerOf(stats) === 'crashed')
     return 'It stopped unexpectedly. Check its serial console output, then start it again.'
   return null
-}
-
-const milliseconds = (nanoseconds: number | null) => (nanoseconds === null ? null : nanoseconds / 1e6)
-
-/** Counters in `domstats` with CPU, balloon, block and interface groups. */
-export function sampleOf(id: string, stats: DomainStats): VmSample {
-  const unused = numberOf(stats, 'balloon.usable') ?? numberOf(stats, 'balloon.unused')
-  const current = numberOf(stats, 'balloon.current')
-  // KiB. A guest with a balloon driver reports its usage; for others, the memory allocated by the host is known.
-  const used = unused !== undefined && current !== undefined ? current - unused : numberOf(stats, 'balloon.rss')
-  return {
-    id,
-    cpuTimeNs: numberOf(stats, 'cpu.time') ?? null,
-    memoryUsedMiB: used === undefined ? null : Math.round(Math.min(used, current ?? used) / 1024),
-    diskReadBytes: sumOf(stats, 'block', 'rd.bytes'),
-    diskWriteBytes: sumOf(stats, 'block', 'wr.bytes'),
-    diskReadOps: sumOf(stats, 'block', 'rd.reqs'),
-    diskWriteOps: sumOf(stats, 'block', 'wr.reqs'),
-    diskReadWaitMs: milliseconds(sumOf(stats, 'block', 'rd.times')),
-    diskWriteWaitMs: milliseconds(sumOf(stats, 'block', 'wr.times')),
-    netRxBytes: sumOf(stats, 'net', 'rx.bytes'),
-    netTxBytes: sumOf(stats, 'net', 'tx.bytes'),
-  }
 }
 
 const EXPLAINED: [RegExp, ConstructorParameters<typeof ApiError>[0], string][] = [

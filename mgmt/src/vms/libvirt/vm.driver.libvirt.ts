@@ -11,6 +11,7 @@ import {
   removeVariables,
   startedAt,
 } from '../../system/libvirt/libvirt-files.ts'
+import { qemuWaiting } from '../../system/libvirt/qemu-waiting.ts'
 import { Virsh } from '../../system/libvirt/virsh.ts'
 import { isLeaving, isNotRunning } from '../../system/libvirt/virsh-error.ts'
 import { virshEvents } from '../../system/libvirt/virsh-events.ts'
@@ -37,8 +38,9 @@ import { libvirtMoves } from './disk-migration.ts'
 import { adjustLive } from './live-changes.ts'
 import { runningMoves } from './live-migration.ts'
 import { changeMedia } from './media.ts'
-import { agentError, asApiError, hasIoError, ioErrorOf, powerOf, problemOf, sampleOf } from './messages.ts'
+import { agentError, asApiError, hasIoError, ioErrorOf, powerOf, problemOf } from './messages.ts'
 import { refuseNeededDevices } from './pci.ts'
+import { sampleOf } from './samples.ts'
 import { libvirtSnapshots, type SnapshotVerbs } from './snapshots.ts'
 
 /** How long a running guest may take to release a disk. */
@@ -76,6 +78,7 @@ class LibvirtDriver implements VmDriver {
   readonly endExpecting: VmDriver['endExpecting']
   /** Ids by name as last read: events and statistics of libvirt identify domains by name. */
   readonly #ids = new Map<string, string>()
+  readonly #waiting = qemuWaiting()
   readonly #inactive = domainParser()
   readonly #live = domainParser()
   readonly #eventWatchers = new Set<() => void>()
@@ -274,9 +277,10 @@ class LibvirtDriver implements VmDriver {
   async samples() {
     const stats = await this.#virsh.stats()
     if (stats.some(each => !this.#ids.has(each.name))) await this.#learnNames()
-    return stats.flatMap(each => {
+    const waiting = this.#waiting(stats.map(({ name }) => name))
+    return stats.flatMap((each, index) => {
       const id = this.#ids.get(each.name)
-      return id === undefined ? [] : [sampleOf(id, each)]
+      return id === undefined ? [] : [sampleOf(id, each, waiting[index])]
     })
   }
 

@@ -1,11 +1,11 @@
 import { PassThrough } from 'node:stream'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { MemberPort } from '../../core/api/peers.ts'
+import { VM_SERIES } from '../../core/metrics/series.rules.ts'
 import { type TestHost, testCluster } from '../../testing/cluster.ts'
 import { testCore } from '../../testing/core.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { createMetricsMoves } from './moves.ts'
-import { VM_SERIES } from './series.ts'
 
 const SOON = { timeout: 30_000 }
 const DAY = 86_400

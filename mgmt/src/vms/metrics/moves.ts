@@ -1,10 +1,10 @@
 import { z } from 'zod'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { VM_SERIES } from '../../core/metrics/series.rules.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { VmRecords } from '../vm.store.ts'
 import type { Sampler } from './sampler.ts'
-import { VM_SERIES } from './series.ts'
 
 /** A year of metrics has about 1500 rows and 1 MB. */
 const MAX_ROWS = 4_000

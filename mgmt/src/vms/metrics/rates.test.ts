@@ -5,7 +5,12 @@ import { filled, pointSince, readingsAfter } from './rates.ts'
 const sample = (change: Partial<VmSample> = {}): VmSample => ({
   id: 'a',
   cpuTimeNs: 0,
+  cpuWaitNs: 0,
   memoryUsedMiB: 100,
+  memoryWaitMs: null,
+  swapInBytes: null,
+  diskFlushWaitMs: 0,
+  disks: [],
   diskReadBytes: 0,
   diskWriteBytes: 0,
   diskReadOps: 0,
@@ -23,6 +28,12 @@ describe('rates', () => {
   test('one of two CPUs busy for five seconds is 50 percent', () => {
     const now = sample({ cpuTimeNs: 6e9, diskReadBytes: 1e11 + 1000 })
     expect(pointSince(first, 5000, now, 2)).toMatchObject({ cpuPercent: 50, diskReadBytesPerSecond: 200 })
+  })
+
+  test('waiting is a share of the time, and unknown where the kernel does not count it', () => {
+    const now = sample({ cpuTimeNs: 2e9, cpuWaitNs: 2e9, diskReadWaitMs: 1000, diskFlushWaitMs: 500 })
+    const waits = { cpuWaitPercent: 20, diskWaitPercent: 30, memoryWaitPercent: Number.NaN }
+    expect(pointSince(first, 5000, now, 2)).toMatchObject(waits)
   })
 
   test('a VM that was restarted has no rate at first', () => {

@@ -4,12 +4,16 @@ import type { VmPoint } from './series.ts'
 
 const COUNTERS = [
   'cpuTimeNs',
+  'cpuWaitNs',
+  'memoryWaitMs',
+  'swapInBytes',
   'diskReadBytes',
   'diskWriteBytes',
   'diskReadOps',
   'diskWriteOps',
   'diskReadWaitMs',
   'diskWriteWaitMs',
+  'diskFlushWaitMs',
   'netRxBytes',
   'netTxBytes',
 ] as const
@@ -54,6 +58,11 @@ export function pointSince(before: Readings, at: number, sample: VmSample, cpus:
     diskWriteWaitMsPerSecond: rate('diskWriteWaitMs'),
     netRxBytesPerSecond: rate('netRxBytes'),
     netTxBytesPerSecond: rate('netTxBytes'),
+    cpuWaitPercent: Math.min(100, rate('cpuWaitNs') / 1e7 / cpus),
+    memoryWaitPercent: Math.min(100, rate('memoryWaitMs') / 10),
+    // Requests overlap, so their total time is an upper bound of the time in which any was pending.
+    diskWaitPercent: Math.min(100, (rate('diskReadWaitMs') + rate('diskWriteWaitMs') + rate('diskFlushWaitMs')) / 10),
+    swapInBytesPerSecond: rate('swapInBytes'),
   }
 }
 
@@ -64,12 +73,16 @@ export function filled(point: VmPoint, earlier: VmPoint | undefined): VmPoint {
   return { ...earlier, ...Object.fromEntries(known) }
 }
 
-/** The known counters, with CPU time in seconds. */
-export function countersOf({ cpuTimeNs, ...readings }: Readings): VmCounters {
+/** The known counters, with times in seconds. */
+export function countersOf({ cpuTimeNs, cpuWaitNs, memoryWaitMs, swapInBytes, ...readings }: Readings): VmCounters {
   const { diskReadBytes, diskWriteBytes, diskReadOps, diskWriteOps, netRxBytes, netTxBytes } = readings
-  const others = { diskReadBytes, diskWriteBytes, diskReadOps, diskWriteOps, netRxBytes, netTxBytes }
+  const others = { diskReadBytes, diskWriteBytes, diskReadOps, diskWriteOps, netRxBytes, netTxBytes, swapInBytes }
+  const { diskReadWaitMs: reads, diskWriteWaitMs: writes, diskFlushWaitMs: flushes } = readings
   return {
     ...(cpuTimeNs && { cpuBusySeconds: cpuTimeNs.value / 1e9 }),
+    ...(cpuWaitNs && { cpuWaitSeconds: cpuWaitNs.value / 1e9 }),
+    ...(memoryWaitMs && { memoryWaitSeconds: memoryWaitMs.value / 1000 }),
+    ...(reads && writes && flushes && { diskWaitSeconds: (reads.value + writes.value + flushes.value) / 1000 }),
     ...Object.fromEntries(Object.entries(others).flatMap(([name, known]) => (known ? [[name, known.value]] : []))),
   }
 }

@@ -2,16 +2,21 @@ import type { Logger } from 'pino'
 import type { Metrics } from '../../core/api/common.schema.ts'
 import type { MetricsArchive } from '../../core/metrics/archive.ts'
 import { FINE_SECONDS, History } from '../../core/metrics/history.ts'
-import type { VmCounters } from '../../monitoring.port.ts'
+import { VM_SERIES } from '../../core/metrics/series.rules.ts'
+import type { RecentLoad, VmCounters } from '../../monitoring.port.ts'
 import type { VmDriver } from '../vm.driver.ts'
+import type { VmConfig } from '../vm.schema.ts'
 import { countersOf, filled, pointSince, type Readings, readingsAfter } from './rates.ts'
-import { VM_SERIES, type VmPoint } from './series.ts'
+import { recentLoad, type Trail, trailAfter } from './recent.ts'
+import type { VmPoint } from './series.ts'
 
 export interface Sampler {
   /** The latest known values of a running VM. */
   latest(id: string): VmPoint | undefined
   /** The last known counters of a running VM. */
   counters(id: string): VmCounters
+  /** The averages of the last minute, or since its limits were changed. */
+  recent(id: string): RecentLoad | undefined
   /** The `seconds` before `end`, in Unix seconds, by default now. */
   read(id: string, seconds: number, end?: number): Metrics
   forget(id: string): void
@@ -22,18 +27,19 @@ export interface Sampler {
 }
 
 /**
- * Samples all running VMs every five seconds with one call to the hypervisor, and pauses while none runs. `cpusOf`
- * returns the number of CPUs of a VM, undefined for VMs of other tools.
+ * Samples all running VMs every five seconds with one call to the hypervisor, and pauses while none runs. `configOf`
+ * returns undefined for VMs of other tools.
  */
 export function createSampler(
   driver: Pick<VmDriver, 'samples'>,
   { log, metrics }: { log: Logger; metrics: MetricsArchive },
   anyRuns: () => boolean,
-  cpusOf: (id: string) => number | undefined,
+  configOf: (id: string) => VmConfig | undefined,
 ): Sampler {
   const history = new History(VM_SERIES, metrics)
   let before = new Map<string, Readings>()
   let latest = new Map<string, VmPoint>()
+  let trails = new Map<string, Trail>()
   let busy = false
   let timer: NodeJS.Timeout | undefined
 
@@ -42,6 +48,7 @@ export function createSampler(
     if (!anyRuns()) {
       before.clear()
       latest.clear()
+      trails.clear()
       return
     }
     busy = true
@@ -50,13 +57,18 @@ export function createSampler(
       const at = Date.now()
       const points = new Map<string, VmPoint>()
       const readings = new Map<string, Readings>()
+      const longer = new Map<string, Trail>()
       for (const sample of samples) {
-        const [last, cpus] = [before.get(sample.id) ?? {}, cpusOf(sample.id)]
-        const point = cpus === undefined ? undefined : pointSince(last, at, sample, cpus)
-        if (point !== undefined) points.set(sample.id, point)
+        const [last, config] = [before.get(sample.id) ?? {}, configOf(sample.id)]
+        const point = config && pointSince(last, at, sample, config.cpus)
+        if (config !== undefined && point !== undefined) {
+          points.set(sample.id, point)
+          longer.set(sample.id, trailAfter(trails.get(sample.id), config, { at, point, disks: sample.disks }))
+        }
         readings.set(sample.id, readingsAfter(last, at, sample))
       }
       before = readings
+      trails = longer
       latest = new Map([...points].map(([id, point]) => [id, filled(point, latest.get(id))]))
       if (points.size > 0) history.add(Math.round(at / 1000), points)
     } catch (error) {
@@ -69,6 +81,7 @@ export function createSampler(
   return {
     latest: id => latest.get(id),
     counters: id => countersOf(before.get(id) ?? {}),
+    recent: id => recentLoad(trails.get(id), configOf(id)),
     read: (id, seconds, end) => history.read(id, seconds, end),
     forget: id => history.forget(id),
     release: id => history.release(id),

@@ -12,7 +12,7 @@ import type { PowerState, VmAction } from '../vm.schema.ts'
 import { createSimAgent, noAgent } from './agent.ts'
 import { simFailures } from './failures.ts'
 import { simAdjust } from './live.ts'
-import { simSample } from './load.ts'
+import { simSampler } from './load.ts'
 import { simMoves } from './moves.ts'
 import { simScreen } from './rfb.ts'
 import { simRunningMoves } from './running-moves.ts'
@@ -66,6 +66,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
   const bus = new EventEmitter({ captureRejections: false }).setMaxListeners(0)
   const closing = new AbortController()
   const agent = createSimAgent()
+  const sample = simSampler()
   let isAutostartDue = true
   const fail = simFailures(chaosPercent, random)
   const changed = (id: string) => bus.emit('event', { type: 'changed', id } satisfies VmDriverEvent)
@@ -263,11 +264,8 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
       copyFile: options.copyFile ?? (async () => {}),
     }),
     async samples() {
-      const now = Date.now()
       const running = [...vms.values()].filter(vm => vm.power === 'running')
-      return running.map(({ spec, startedAt }) =>
-        simSample(spec.id, spec.config.cpus, spec.config.memoryMiB, startedAt ?? now, now),
-      )
+      return running.map(vm => sample(vm, vm.spec.id, vm.live ?? hardwareOf(vm.spec), vm.startedAt ?? 0))
     },
     async openConsole(id, which, signal) {
       const vm = requireRunning(id)

@@ -1,6 +1,7 @@
 import { useQueries } from '@tanstack/react-query'
 import { queries } from '../../api/queries.ts'
 import { Card } from '../../ui/Card.tsx'
+import type { ChartMarker } from '../../ui/chart-options.ts'
 import { Skeleton } from '../../ui/Skeleton.tsx'
 import { MetricChart } from '../MetricChart.tsx'
 import { compared } from './compare.ts'
@@ -15,10 +16,11 @@ type Props = {
   /** Memory of the first one, in the unit of its series. */
   memory: number
   onZoom?: (from: number, to: number) => void
+  markers?: readonly ChartMarker[] | undefined
 }
 
 /** The load of a host or VM, or of several, over time. */
-export function LoadCharts({ subjects, range, which, memory, onZoom }: Props) {
+export function LoadCharts({ subjects, range, which, memory, onZoom, markers }: Props) {
   const all = useQueries({ queries: subjects.map(({ kind, id }) => queries.metrics(kind, id, range)) })
   const [first, ...others] = subjects
   const own = all[0]?.data
@@ -43,6 +45,7 @@ export function LoadCharts({ subjects, range, which, memory, onZoom }: Props) {
             unit={spec.unit}
             span={range.seconds}
             end={range.end}
+            markers={markers}
             {...(max === undefined ? {} : { max })}
             {...(onZoom === undefined ? {} : { onZoom })}
           />

@@ -3,8 +3,8 @@ import type { MetricChartProps } from '../MetricChart.tsx'
 /** The hosts or VMs whose load is shown. */
 export type LoadSubject = { kind: 'hosts' | 'vms'; id: string; name: string }
 
-export type LoadChart = 'cpu' | 'memory' | 'disk' | 'operations' | 'latency' | 'network'
-export const ALL_CHARTS: readonly LoadChart[] = ['cpu', 'memory', 'disk', 'operations', 'latency', 'network']
+export type LoadChart = (typeof ALL_CHARTS)[number]
+export const ALL_CHARTS = ['cpu', 'memory', 'waiting', 'latency', 'disk', 'operations', 'network'] as const
 
 export type ChartSpec = Pick<MetricChartProps, 'label' | 'unit' | 'lines'> & {
   /** How the lines are combined when several hosts or VMs are compared. */
@@ -23,6 +23,16 @@ const COMMON: Record<Exclude<LoadChart, 'memory'>, ChartSpec> = {
     unit: 'percent',
     lines: [{ name: 'cpuPercent', label: 'Load', color: 1 }],
     combine: 'sum',
+  },
+  waiting: {
+    label: 'Time spent waiting',
+    unit: 'percent',
+    lines: [
+      { name: 'cpuWaitPercent', label: 'CPU', color: 1, fill: false },
+      { name: 'memoryWaitPercent', label: 'Memory', color: 4, fill: false },
+      { name: 'diskWaitPercent', label: 'Disk', color: 3, fill: false },
+    ],
+    combine: 'max',
   },
   disk: {
     label: 'Disk throughput',

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { METRIC_NAMES, METRICS } from '../../../../../mgmt/src/alerts/custom/metrics.rules.ts'
+import { METRICS, metricsOf } from '../../../../../mgmt/src/insights/metrics.rules.ts'
 import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
@@ -40,7 +40,8 @@ const COMPARISONS = [
   { value: 'below', label: 'Below' },
 ] as const
 
-const metricsOf = (target: Config['target']) => METRIC_NAMES.filter(name => METRICS[name].targets.includes(target))
+/** Those of which too little is the problem. */
+const FALLING: readonly Config['metric'][] = ['freeBytes', 'untilFullDays']
 
 export function AlertRuleDialog({ rule, onClose }: { rule?: AlertRule; onClose: () => void }) {
   const [name, setName] = useState(rule?.name ?? '')
@@ -91,13 +92,13 @@ export function AlertRuleDialog({ rule, onClose }: { rule?: AlertRule; onClose: 
         <Field label="Metric">
           <Select
             value={metric}
-            onChange={next => change({ metric: next })}
+            onChange={next => change({ metric: next, comparison: FALLING.includes(next) ? 'below' : 'above' })}
             options={metricsOf(target).map(value => ({ value, label: METRICS[value].label }))}
           />
         </Field>
       </div>
       <div className="grid gap-4 sm:grid-cols-3">
-        <Field label="Condition">
+        <Field label="Condition" error={errors.comparison}>
           <Select value={config.comparison} options={COMPARISONS} onChange={comparison => change({ comparison })} />
         </Field>
         <Field label="Threshold" error={errors.threshold}>

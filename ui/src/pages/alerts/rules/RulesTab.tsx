@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { describeCondition } from '../../../../../mgmt/src/alerts/custom/metrics.rules.ts'
+import { describeCondition } from '../../../../../mgmt/src/alerts/custom/condition.rules.ts'
 import { alertRules } from '../../../api/alert-queries.ts'
 import { useDenied } from '../../../api/can.ts'
 import type { AlertRule } from '../../../api/types.ts'

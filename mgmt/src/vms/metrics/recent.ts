@@ -1,0 +1,66 @@
+import { VM_SERIES } from '../../core/metrics/series.rules.ts'
+import type { DiskRates, RecentLoad } from '../../monitoring.port.ts'
+import type { DiskSample } from '../vm.driver.ts'
+import type { VmConfig } from '../vm.schema.ts'
+import type { VmPoint } from './series.ts'
+
+/** A minute, at one sample every five seconds. */
+const MOST = 12
+/** A single sample says too little about a VM. */
+const LEAST = 2
+
+interface Entry {
+  /** Unix milliseconds. */
+  at: number
+  point: VmPoint
+  disks: readonly DiskSample[]
+}
+
+/** The last samples of a VM, all taken under the same limits. */
+export interface Trail {
+  readonly config: VmConfig
+  readonly entries: readonly Entry[]
+}
+
+const tuningOf = ({ cpus, memoryMiB, cpuLimitPercent, cpuPriority, disks }: VmConfig): string =>
+  JSON.stringify([cpus, memoryMiB, cpuLimitPercent, cpuPriority, disks.map(({ limits }) => limits)])
+
+/** The waiting that a lifted limit had caused would be blamed on the host or the pool. */
+const isCurrent = (trail: Trail, config: VmConfig) =>
+  trail.config === config || tuningOf(trail.config) === tuningOf(config)
+
+export function trailAfter(trail: Trail | undefined, config: VmConfig, entry: Entry): Trail {
+  // The limits changed during this sample.
+  if (trail !== undefined && !isCurrent(trail, config)) return { config, entries: [] }
+  return { config, entries: [...(trail?.entries.slice(1 - MOST) ?? []), entry] }
+}
+
+function ratesOf(entries: readonly Entry[], id: string): DiskRates[] {
+  const seen = entries.flatMap(({ at, disks }) => disks.filter(disk => disk.id === id).map(disk => ({ at, ...disk })))
+  const [first, last] = [seen[0], seen.at(-1)]
+  if (first === undefined || last === undefined || last.at <= first.at || last.ops < first.ops) return []
+  const seconds = (last.at - first.at) / 1000
+  const [ops, waitMs] = [last.ops - first.ops, last.waitMs - first.waitMs]
+  const requests = ops + last.flushes - first.flushes
+  return [
+    {
+      id,
+      opsPerSecond: ops / seconds,
+      bytesPerSecond: (last.bytes - first.bytes) / seconds,
+      latencyMs: requests === 0 ? 0 : waitMs / requests,
+      waitPercent: Math.min(100, waitMs / seconds / 10),
+    },
+  ]
+}
+
+/** Undefined until there are enough samples under the current limits. */
+export function recentLoad(trail: Trail | undefined, config: VmConfig | undefined): RecentLoad | undefined {
+  if (trail === undefined || config === undefined || !isCurrent(trail, config)) return undefined
+  const { entries } = trail
+  if (entries.length < LEAST) return undefined
+  const averages = VM_SERIES.map(name => {
+    const values = entries.map(({ point }) => point[name]).filter(value => !Number.isNaN(value))
+    return [name, values.length === 0 ? null : values.reduce((sum, value) => sum + value) / values.length]
+  })
+  return { ...Object.fromEntries(averages), disks: config.disks.flatMap(({ id }) => ratesOf(entries, id)) }
+}

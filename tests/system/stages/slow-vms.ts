@@ -1,0 +1,88 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { VmDiagnosis } from '../../../mgmt/src/insights/diagnosis.schema.ts'
+import type { PoolForecast } from '../../../mgmt/src/insights/forecast.schema.ts'
+import type { HeatMap } from '../../../mgmt/src/insights/heat-map.schema.ts'
+import type { VmLoad } from '../../../mgmt/src/insights/load.schema.ts'
+import type { DiskLimits } from '../../../mgmt/src/vms/hardware/hardware.schema.ts'
+import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import { GUESTS } from '../../lib/paths.ts'
+import { GUEST_MS, HOST_NAME, type StageContext } from '../context.ts'
+import { guestConsole } from '../guest-console.ts'
+import { guestImage } from '../guest-images.ts'
+
+/** Low enough for a guest on a busy computer to reach. */
+const IOPS = 5
+const READ = 'dd if=/dev/vda of=/dev/null bs=512 iflag=direct'
+const COMPUTE = 'md5sum /dev/zero'
+
+/** Real guests are held back, and the diagnosis names the reason. */
+export function slowVmsStage(context: StageContext): void {
+  describe('a slow guest', () => {
+    let slow: Vm
+    let noisy: Vm
+
+    /** Ends the guest's earlier load, and starts another one for a limited time. */
+    const load = async (vm: Vm, command: string) => {
+      using serial = await guestConsole(context, vm)
+      const start = `timeout ${GUEST_MS / 1000} ${command} >/dev/null 2>&1 & echo $! >/tmp/load`
+      await serial.command(`sh xargs kill </tmp/load; ${start}; echo loaded=$?`, /loaded=0/, GUEST_MS)
+    }
+    const limit = async (limits: DiskLimits) => {
+      const path = `/api/v1/vms/${slow.id}/disks/${slow.config.disks[0]?.id}`
+      expect((await context.api.call('PATCH', path, { body: { limits } })).status).toBe(200)
+    }
+    const diagnosis = () => context.api.get<VmDiagnosis>(`/api/v1/vms/${slow.id}/diagnosis`)
+    const expectSentence = (sentence: RegExp) =>
+      expect.poll(async () => (await diagnosis()).sentence, { timeout: GUEST_MS, interval: 1000 }).toMatch(sentence)
+
+    beforeAll(async () => {
+      const image = await guestImage(context, { name: 'any-hardware', kind: 'disk', path: GUESTS.anyHardware })
+      const disks = [{ sizeGiB: 1, imageId: image.id, bus: 'virtio' as const }]
+      slow = await context.createVm({ name: 'slow', disks, start: true })
+      noisy = await context.createVm({ name: 'noisy', disks, start: true })
+    }, 300_000)
+    afterAll(async () => {
+      for (const { id } of [slow, noisy]) {
+        await context.act(id, 'stop')
+        await context.deleteVm(id)
+      }
+    }, 300_000)
+
+    it('is at its disk limit', async () => {
+      await load(slow, READ)
+      await limit({ iops: IOPS })
+      await expectSentence(/^slow is at the limit of 5 IOPS on disk 1, so a request takes \d{2,3} ms\.$/)
+      expect(await diagnosis()).toMatchObject({
+        status: 'slow',
+        remedies: [{ action: 'edit-disk-limits', vmId: slow.id, diskId: slow.config.disks[0]?.id }],
+        limits: [{ name: 'Disk 1', limit: '5 IOPS' }],
+      })
+    })
+
+    it('is starved of CPU by a neighbour', async () => {
+      for (const vm of [slow, noisy]) await load(vm, COMPUTE)
+      // Only now, and behind libvirt's back: on a busy computer, they would take minutes to boot on one CPU.
+      const cpu = await context.run("sed -n 's/^Cpus_allowed_list:\\s*\\([0-9]*\\).*/\\1/p' /proc/1/status")
+      for (const { name } of [slow, noisy])
+        await context.run(`taskset --all-tasks --cpu-list --pid ${cpu} $(cat /run/libvirt/qemu/${name}.pid)`)
+      await limit({})
+      await expectSentence(
+        new RegExp(
+          `^slow waits for CPU [4-9]\\d % of the time: it competes with noisy for the CPUs of ${HOST_NAME}\\.$`,
+        ),
+      )
+      const { items } = await context.api.get<{ items: VmLoad[] }>('/api/v1/monitoring/vms')
+      expect(items.find(({ id }) => id === slow.id)).toMatchObject({ cause: 'cpu-contention' })
+      expect(await diagnosis()).toMatchObject({ limits: [], neighbours: { items: [{ id: noisy.id }] } })
+    })
+
+    it('shows in the heat maps, and its pool has no forecast yet', async () => {
+      const heat = (of: string) => context.api.get<HeatMap>(`/api/v1/monitoring/heat-maps/${of}&seconds=600`)
+      const [waiting] = (await heat('vms?metric=diskWaitPercent')).items
+      expect(waiting?.name).toBe('slow')
+      expect((await heat('hosts?metric=cpuWaitPercent')).items[0]?.average).toBeGreaterThan(0)
+      const { items } = await context.api.get<{ items: PoolForecast[] }>('/api/v1/monitoring/pools')
+      expect(items).toMatchObject([{ name: 'local', status: 'unknown', fullAt: null }])
+    })
+  })
+}
