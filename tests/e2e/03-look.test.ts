@@ -190,7 +190,7 @@ describe('in a window of 1024 by 768', () => {
     const { page } = at.visitor
     const { items } = await at.api.get<{ items: { id: string }[] }>('/api/v1/vms?limit=1')
     await page.goto(`/vms/${items[0]?.id}`)
-    const values = page.locator('dl dd')
+    const values = page.getByRole('region', { name: 'Properties' }).locator('dl dd')
     await values.first().waitFor()
     const narrowest = await values.evaluateAll(all => Math.min(...all.map(each => each.clientWidth)))
     expect(narrowest).toBeGreaterThan(150)

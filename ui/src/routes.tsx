@@ -82,6 +82,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/alerts/AlertsPage.tsx'), 'AlertsPage'),
   ),
   page(
+    '/monitoring',
+    lazyRouteComponent(() => import('./pages/monitoring/MonitoringPage.tsx'), 'MonitoringPage'),
+  ),
+  page(
     '/vms',
     lazyRouteComponent(() => import('./pages/vms/VmsPage.tsx'), 'VmsPage'),
     () => void queryClient.prefetchQuery(queries.vms()),

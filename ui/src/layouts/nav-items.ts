@@ -1,4 +1,5 @@
 import {
+  Activity,
   Archive,
   Bell,
   BookOpen,
@@ -37,6 +38,12 @@ export const NAV: readonly NavGroup[] = [
     items: [
       { label: 'Dashboard', href: paths.dashboard(), icon: LayoutDashboard },
       { label: 'Alerts', href: paths.alerts(), icon: Bell },
+      {
+        label: 'Monitoring',
+        href: paths.monitoring(),
+        icon: Activity,
+        words: 'performance slow top heat map forecast',
+      },
     ],
   },
   {

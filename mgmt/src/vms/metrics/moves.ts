@@ -6,7 +6,7 @@ import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { VmRecords } from '../vm.store.ts'
 import type { Sampler } from './sampler.ts'
 
-/** A year of metrics has about 1500 rows and 1 MB. */
+/** A year of metrics has about 1500 rows and 1.4 MB. */
 const MAX_ROWS = 4_000
 export const MAX_BYTES = 2 * 1024 ** 2
 

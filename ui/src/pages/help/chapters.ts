@@ -69,6 +69,15 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
   },
   {
     title: 'Monitoring',
-    pages: ['alerts', 'notifications', 'monitoring', 'prometheus', 'logs', 'hardware-health', 'troubleshooting'],
+    pages: [
+      'alerts',
+      'notifications',
+      'monitoring',
+      'slow-vms',
+      'prometheus',
+      'logs',
+      'hardware-health',
+      'troubleshooting',
+    ],
   },
 ]

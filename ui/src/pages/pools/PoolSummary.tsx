@@ -10,6 +10,7 @@ import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
 import { formatBytes } from '../../util/units.ts'
+import { PoolForecastCard } from '../monitoring/PoolForecastCard.tsx'
 import { PoolProblems } from './PoolProblems.tsx'
 
 function Capacity({ pool: { state } }: { pool: Pool }) {
@@ -97,6 +98,7 @@ export function PoolSummary({ pool }: { pool: Pool }) {
         </Card>
       </div>
       <Hosts pool={pool} />
+      <PoolForecastCard pool={pool} />
     </div>
   )
 }

@@ -2,6 +2,8 @@ import { useActions } from '../../../actions/useActions.ts'
 import type { Tagged } from '../../../api/client.ts'
 import type { Vm } from '../../../api/types.ts'
 import { Notice } from '../../../ui/Notice.tsx'
+import { BottlenecksCard } from '../diagnosis/BottlenecksCard.tsx'
+import { SlowNotice } from '../diagnosis/SlowNotice.tsx'
 import { PendingChanges } from '../hardware/PendingChanges.tsx'
 import { CustomisationNotice } from './CustomisationNotice.tsx'
 import { LostHostNotice } from './LostHostNotice.tsx'
@@ -23,6 +25,7 @@ export function SummaryTab({ vm, onConsole }: { vm: Tagged<Vm>; onConsole: () =>
       )}
       <CustomisationNotice vm={vm} />
       <PendingChanges vm={vm} />
+      <SlowNotice vm={vm} />
       <div className="@container">
         <div className="grid items-start gap-4 @[42rem]:grid-cols-[minmax(0,1fr)_18rem] @[60rem]:grid-cols-[minmax(0,1fr)_22rem]">
           <VmProperties vm={vm} />
@@ -32,6 +35,7 @@ export function SummaryTab({ vm, onConsole }: { vm: Tagged<Vm>; onConsole: () =>
         </div>
       </div>
       <VmPaths vm={vm} isLost={isLost} />
+      <BottlenecksCard vm={vm} />
       {vm.state.power !== 'unknown' && !vm.config.template && <VmCharts vm={vm} />}
     </div>
   )

@@ -1,0 +1,7 @@
+import { BAD_FROM, CAUSES } from '../../../../../mgmt/src/insights/pressure.rules.ts'
+import type { VmLoad } from '../../../api/types.ts'
+import { Badge } from '../../../ui/Badge.tsx'
+
+/** Why a VM is slow, in a few words; nothing for one that is not. */
+export const CauseBadge = ({ load: { cause, pressure } }: { load: VmLoad }) =>
+  cause && <Badge tone={pressure >= BAD_FROM ? 'bad' : 'warn'}>{CAUSES[cause]}</Badge>
