@@ -26,6 +26,7 @@ import type { Feature } from './feature.ts'
 import type { KeyPair } from './host/certificate/index.ts'
 import { nameLookups } from './name-lookups.ts'
 import { prometheusRoutes } from './prometheus/index.ts'
+import { observeRequests } from './timeline/index.ts'
 
 /** Largest WebSocket message from a console client: keystrokes and pasted text. */
 const MAX_CONSOLE_MESSAGE = 1024 * 1024
@@ -52,7 +53,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   const upgrades = webSocketUpgrades(app.server)
   await app.register(websocket, { options: { maxPayload: MAX_CONSOLE_MESSAGE, server: upgrades } })
   recordConnectionTimes(app)
-  auditRequests(app, deps.audit)
+  auditRequests(app, deps.audit, observeRequests(app, deps.features.timeline.service.nameOf))
   refuseForgedCallers(app)
   guardRoutes(app, {
     identify: ({ raw, headers }) => {

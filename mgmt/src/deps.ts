@@ -45,6 +45,7 @@ import type { CertificateStore, Challenges } from './host/certificate/index.ts'
 import { createHealth, type Health } from './host/health/index.ts'
 import { createLinuxHostDriver } from './host/overview/index.ts'
 import { createSimulation } from './sim.ts'
+import type { RequestDetails } from './timeline/index.ts'
 
 /** Milliseconds that running tasks get to end when the service stops. */
 const TASK_GRACE_MS = 10_000
@@ -62,7 +63,7 @@ export interface Deps {
   sso: SsoService
   sessions: SessionStore
   tokens: TokenStore
-  audit: AuditStore
+  audit: AuditStore<RequestDetails>
   certificate: CertificateStore
   /** What plain HTTP serves to an ACME server. */
   challenges: Challenges
@@ -126,6 +127,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   }
   const context: FeatureContext = {
     core,
+    hostDb,
     config,
     version,
     sim,
@@ -190,7 +192,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     sso,
     sessions,
     tokens,
-    audit: auditStore(hostDb),
+    audit: auditStore(hostDb, Date.now, {}, features.timeline.service.record),
     certificate: features.certificate.store,
     challenges: features.certificate.challenges,
     health,

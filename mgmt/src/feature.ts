@@ -12,6 +12,7 @@ import type { MemberPort } from './core/api/peers.ts'
 import type { Core, Service, SupportData } from './core/api/ports.ts'
 import type { WithoutHost } from './core/api/silent-host.ts'
 import type { NumberedEventHub } from './core/events/index.ts'
+import type { SqlDatabase } from './core/store/database.ts'
 import type { ExchangeableStore } from './core/store/exchangeable.ts'
 import type { TaskRunner } from './core/tasks/index.ts'
 import type { ProxyPort } from './core/web/proxy.port.ts'
@@ -37,6 +38,8 @@ import type { GuestPort, ImportPort, UsagePort } from './vms/vm.port.ts'
 /** The context of every feature. */
 export interface FeatureContext {
   readonly core: Core & { store: ExchangeableStore; tasks: TaskRunner; events: NumberedEventHub }
+  /** Data of this host that is not configuration. */
+  readonly hostDb: SqlDatabase
   readonly config: Config
   readonly version: string
   /** Only in simulation mode: features then use their simulated drivers. */

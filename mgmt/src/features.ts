@@ -37,6 +37,7 @@ import { notificationsFeature } from './notifications/index.ts'
 import { prometheusFeature } from './prometheus/index.ts'
 import { proxyFeature } from './proxy/index.ts'
 import { storageFeature } from './storage/index.ts'
+import { timelineFeature } from './timeline/index.ts'
 import { vmsFeature } from './vms/index.ts'
 
 export type Features = Awaited<ReturnType<typeof createFeatures>>
@@ -148,6 +149,8 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     // The others may write to its store when they start.
     cluster: clusterFeature(context, ports),
     hosts,
+    // Before any task starts.
+    timeline: timelineFeature(context, ports),
     // Before VMs start with their host.
     maintenance,
     rollingRestart: rollingRestartFeature(context, ports),

@@ -72,7 +72,10 @@ export const monitoringPort = (
   backupProblems: () => features().backups.service.problems(),
   alertRules: async () => await readKind(store, alertRuleKind).list(),
   channels: async () => await features().notifications.service.list(),
-  failedTasks: () => tasks.list({ status: 'failed', limit: FAILED }).items.filter(task => task.requestor === 'system'),
+  failedTasks: () =>
+    tasks
+      .list({ status: 'failed', limit: FAILED })
+      .items.filter(task => task.requestor === 'system' || task.kind === 'audit.verify'),
   takeOvers: () => tasks.list({ limit: RECENT }).items.filter(task => task.kind === 'cluster.failover'),
   restarts: () => tasks.list({ status: 'succeeded', limit: RECENT }).items.filter(task => task.kind === 'vm.restart'),
   vmsAtRisk: async () => await features().vms.service.failover.atRisk(),

@@ -13,6 +13,7 @@ import { prometheusStage } from '../system/stages/prometheus.ts'
 import { BRAVO, BUSY_MS, CHARLIE, soon } from '../system/three-hosts.ts'
 import { killed, tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
+import { timelineChecks } from './lab/timeline.ts'
 
 /** Nothing but the image, and what an operator types. The last tests lose hosts for good. */
 onContainers('three hosts', { name: 'three-hosts' }, hosts => {
@@ -35,6 +36,9 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
     await until('the first host shows it', async () => (await seen()).includes('anywhere on bravo'), soon)
   })
 
+  const timeline = timelineChecks(hosts)
+  it('a change on one host is copied to another, and the audit log is verified', timeline.expectChangeCopied)
+
   acrossHostsStage(hosts)
   prometheusStage(hosts)
   newAddressStage(hosts)
@@ -49,6 +53,7 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
     await until('it notices', isReadOnly, soon)
     const token = { name: 'refused', role: 'viewer' }
     expect((await api.call('POST', '/api/v1/tokens', { body: token })).status).toBe(503)
+    await timeline.expectEntriesOfLostHost()
     await notifications.expectLossesReported()
     await continueAtConsole(hosts.first.terminal(), (await hosts.cluster()).name)
     await api.post('/api/v1/tokens', { ...token, name: 'taken' })
@@ -72,4 +77,5 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
   })
 
   it('the end of the outage is reported, and nothing twice', notifications.expectResolutionReported)
+  it('a changed row of the audit log is found, and raises an alert', timeline.expectChangedRowFound)
 })

@@ -96,6 +96,7 @@ describe('in a cluster', () => {
       'PATCH /api/v1/users/:name',
       'POST /api/v1/account/actions/change-password',
       'POST /api/v1/alerts/:id/actions/acknowledge',
+      'POST /api/v1/audit/actions/verify',
       'POST /api/v1/session',
       'POST /api/v1/session/single-sign-on',
       'POST /api/v1/setup',
@@ -106,6 +107,7 @@ describe('in a cluster', () => {
       // It opens a port here.
       'POST /api/v1/vms/:id/console/viewer',
       'PUT /api/v1/account/ssh-keys',
+      'PUT /api/v1/settings/audit-retention',
       'PUT /api/v1/settings/downloads',
       'PUT /api/v1/settings/proxy',
       'PUT /api/v1/settings/single-sign-on',

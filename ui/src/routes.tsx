@@ -151,6 +151,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/tasks/TasksPage.tsx'), 'TasksPage'),
   ),
   page(
+    '/timeline',
+    lazyRouteComponent(() => import('./pages/timeline/TimelinePage.tsx'), 'TimelinePage'),
+  ),
+  page(
     '/audit',
     lazyRouteComponent(() => import('./pages/audit/AuditPage.tsx'), 'AuditPage'),
   ),

@@ -31,6 +31,7 @@ const TAGS = {
   settings: 'Certificates, single sign-on, the proxy and downloads',
   support: 'Support bundles',
   tasks: 'Long-running operations',
+  timeline: 'What happened on all hosts, and the audit log with its export, verification and retention',
   updates: 'Updates and system extensions of a host',
   uploads: 'Resumable uploads of images and VM archives',
   vms: 'Virtual machines, with their devices, consoles, snapshots and folders',

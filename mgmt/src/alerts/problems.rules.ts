@@ -343,6 +343,11 @@ export function failedTaskProblems(tasks: readonly Task[], host: Named): Problem
       title: `Failed on ${host.name}: ${task.title}`,
       subject: `${host.id} ${task.kind} ${task.targets[0]?.id} ${task.createdAt.slice(0, 10)}`,
       message: task.error?.message ?? 'See the log of the task.',
+      ...(task.kind === 'audit.verify' &&
+        task.error?.code === 'illegal_state' && {
+          severity: 'critical',
+          title: 'The audit log failed its verification',
+        }),
     }),
   )
   return all.filter(({ subject }, index) => all.findIndex(other => other.subject === subject) === index)

@@ -12,10 +12,12 @@ const PRUNE_EVERY = 1_000
 const ANONYMOUS_PER_MINUTE = 60
 
 /** The audit log of every requested change, in `host.db`. */
-export function auditStore(
+export function auditStore<Details = never>(
   db: SqlDatabase,
   now: () => number = Date.now,
   { keepRecords = KEEP_RECORDS, keepRefused = KEEP_REFUSED, keepOfOne: keepPerCaller = KEEP_PER_CALLER } = {},
+  /** Called within the commit of each record. */
+  chain: (record: AuditRecord, details: Details | undefined) => void = () => {},
 ) {
   const insert = db.prepare<Omit<AuditRecord, 'id'>>(
     `INSERT INTO audit (at, who, origin, action, target, outcome, status, request_id)
@@ -40,6 +42,9 @@ export function auditStore(
     `DELETE FROM audit WHERE who = @who AND id <=
        (SELECT id FROM audit WHERE who = @who ORDER BY id DESC LIMIT 1 OFFSET @keep)`,
   )
+  const write = db.transaction((record: Omit<AuditRecord, 'id'>, details: Details | undefined) =>
+    chain({ ...record, id: Number(insert.run(record).lastInsertRowid) }, details),
+  )
   let sincePrune = 0
   let minute = 0
   let anonymous = 0
@@ -54,10 +59,10 @@ export function auditStore(
 
   return {
     /** Returns false when the record was dropped because there were too many unauthenticated requests. */
-    record(entry: Omit<AuditRecord, 'id' | 'at'>): boolean {
+    record(entry: Omit<AuditRecord, 'id' | 'at'>, details?: Details): boolean {
       if (entry.who === '' && entry.outcome !== 'ok' && tooManyAnonymous()) return false
       const who = entry.who === '' ? 'anonymous' : entry.who
-      insert.run({ ...entry, who, at: new Date(now()).toISOString() })
+      write({ ...entry, who, at: new Date(now()).toISOString() }, details)
       sincePrune += 1
       if (sincePrune >= PRUNE_EVERY) {
         pruneRefused.run(keepRefused)
@@ -76,4 +81,4 @@ export function auditStore(
   }
 }
 
-export type AuditStore = ReturnType<typeof auditStore>
+export type AuditStore<Details = never> = ReturnType<typeof auditStore<Details>>

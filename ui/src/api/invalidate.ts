@@ -18,6 +18,8 @@ import type { ApiEvent, Task } from './types.ts'
 const BATCH_MS = 250
 /** Minimum time between two fetches of a long list: 0.2 ms per row, two seconds for 10,000 rows. */
 const PAUSE_MS_PER_ROW = 0.2
+/** Every host takes part in a request for the timeline. */
+const TIMELINE_PAUSE_MS = 2000
 
 type Listed = { id: string }
 
@@ -89,6 +91,7 @@ export function createInvalidator(client: QueryClient) {
       stale.delete(name)
       const data = client.getQueryData(queryKey)
       if (Array.isArray(data)) pauseUntil.set(name, now + data.length * PAUSE_MS_PER_ROW)
+      if (queryKey[0] === 'timeline') pauseUntil.set(name, now + TIMELINE_PAUSE_MS)
       void client.invalidateQueries({ queryKey })
     }
     if (stale.size > 0) arm()
@@ -99,6 +102,8 @@ export function createInvalidator(client: QueryClient) {
     const { tasks, resources } = changes
     changes = noChanges()
     applyTasks(tasks)
+    const isNews = resources.size > 0 || [...tasks.values()].some(task => !isOpen(task))
+    if (isNews && client.getQueriesData({ queryKey: ['timeline'], type: 'active' }).length > 0) mark(['timeline'])
     for (const [kind, changed] of resources) applyResources(kind, changed)
     fetchStale()
   }

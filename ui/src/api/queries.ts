@@ -272,7 +272,6 @@ export const queries = {
   },
   task: (id: string) => read(['tasks', 'one', id], '/tasks/{id}', { params: { id } }),
 
-  audit: (limit = 500) => readItems(['audit', limit], '/audit', { query: { limit } }),
   tokens: () => list('tokens'),
   certificate: () => read(['settings', 'one', 'certificate'], '/certificate'),
   acme: () => readTagged(['settings', 'one', 'certificate', 'acme'], '/certificate/acme'),

@@ -282,6 +282,11 @@ export type AuditRecord = {
   hostId?: string | undefined
 }
 
+export type AuditRetention = {
+  /** older audit records and tasks are deleted */
+  days: number
+}
+
 export type AutomaticUnlock = {
   /** passphrase of an encrypted pool; never stored */
   passphrase: string
@@ -892,6 +897,44 @@ export type CertificateUpload = {
   confirmWithinSeconds?: number | undefined
 }
 
+export type ChainCopy = {
+  /** Resource identifier (UUID) */
+  chainId: string
+  stream: string
+  links: ChainLink[]
+}
+
+export type ChainHead = {
+  seq: number
+  hash: string
+}
+
+export type ChainLink = {
+  seq: number
+  /** hash of the record before; for the first, the id of the chain */
+  previous: string
+  /** SHA-256 of `previous`, a line feed, and `body` */
+  hash: string
+  /** a timeline entry, as JSON */
+  body: string
+}
+
+export type ChainReport = {
+  chains: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    /** Resource identifier (UUID) */
+    hostId: string
+    records: number
+    head: ChainHead
+    problems: string[]
+  }>
+}
+
+export type ChainVerdict = {
+  verdict: 'same' | 'expired' | 'different' | 'missing'
+}
+
 export type Change = {
   /** Resource identifier (UUID) */
   id: string
@@ -1282,6 +1325,15 @@ export type FailoverState = {
 /** failure domain: `disk` keeps the copies on different disks, `host` on different hosts */
 export type FailureDomain = 'disk' | 'host'
 
+export type FieldChange = {
+  /** dotted path, for example memoryMiB */
+  field: string
+  from: string | null
+  to: string | null
+  /** the field was set, but its values are not recorded: it may be a secret */
+  hidden: boolean
+}
+
 export type Firewall = {
   config: FirewallConfig
   state: {
@@ -1512,6 +1564,32 @@ export type HeatMapRow = {
   average: number
   /** the average of each step; null without data */
   values: Array<number | null>
+}
+
+export type HeldLink = {
+  seq: number
+  /** hash of the record before; for the first, the id of the chain */
+  previous: string
+  /** SHA-256 of `previous`, a line feed, and `body` */
+  hash: string
+  /** a timeline entry, as JSON */
+  body: string
+  /** Resource identifier (UUID) */
+  chainId: string
+  /** Resource identifier (UUID) */
+  hostId: string
+}
+
+export type HeldRecords = {
+  links: HeldLink[]
+  copies: Array<{
+    /** Resource identifier (UUID) */
+    chainId: string
+    /** Resource identifier (UUID) */
+    hostId: string
+    since: string | null
+    until: string
+  }>
 }
 
 export type Host = {
@@ -4027,6 +4105,76 @@ export type TimeZones = {
   items: string[]
 }
 
+export type Timeline = {
+  items: TimelineEntry[]
+  nextPage?: string | undefined
+  /** hosts whose records may be missing */
+  gaps: TimelineGap[]
+}
+
+export type TimelineEntry = {
+  id: string
+  /** for a task, when it ended; while it runs, when it was created */
+  at: string
+  kind: TimelineKind
+  status: TimelineStatus
+  sentence: string
+  /** why it failed, or what an alert means */
+  message: string | null
+  user: string | null
+  /** the host that recorded it, or that an alert is about */
+  host: ResourceRef | null
+  /** with the names that they had at the time */
+  objects: ResourceRef[]
+  changes: FieldChange[]
+  /** for an alert: page of the web UI that shows more */
+  page?: string | undefined
+  task?: {
+    /** Resource identifier (UUID) */
+    id: string
+    kind: string
+    createdAt: string
+    /** its last lines */
+    log: Array<{
+      at: string
+      message: string
+    }>
+  } | undefined
+  request?: {
+    id: string
+    /** `id` in the list of audit records */
+    recordId: number
+    action: string
+    target: string
+    from: string
+    status: number
+    taskId?: string | undefined
+  } | undefined
+  /** an earlier version recorded it; it was chained at this time */
+  sealedAt?: string | undefined
+  /** the last record that retention removed from the chain of this entry */
+  removed?: {
+    seq: number
+    hash: string
+  } | undefined
+}
+
+export type TimelineGap = {
+  /** Resource identifier (UUID) */
+  hostId: string
+  hostName: string
+  reason: 'not-responding' | 'older-version'
+  /** its newest record on other hosts; null without copies */
+  copiedUntil: string | null
+  /** set when older records were not copied, or were removed */
+  copiedSince: string | null
+}
+
+export type TimelineKind = 'task' | 'failover' | 'alert' | 'audit'
+
+/** of a task or request; for an alert its severity when it was raised, or resolved */
+export type TimelineStatus = 'running' | 'succeeded' | 'failed' | 'cancelled' | 'refused' | 'critical' | 'warning' | 'info' | 'resolved'
+
 export type UnassignedMachineAction = 'wait' | 'install' | 'disk'
 
 export type UpdateFetchRequest = {
@@ -5034,6 +5182,21 @@ export interface Operations {
       }
       response: AuditList
     }
+    '/audit/export': {
+      request: {
+        query?: {
+          since?: string | string | undefined
+          until?: string | string | undefined
+          hostId?: string | undefined
+          status?: string | undefined
+          user?: string | undefined
+          object?: string | undefined
+          search?: string | undefined
+          format?: 'jsonl' | 'csv' | undefined
+        }
+      }
+      response: Blob
+    }
     '/backup-jobs': {
       request: {
         query?: {
@@ -5271,6 +5434,38 @@ export interface Operations {
         }
       }
       response: RollingCheck
+    }
+    '/cluster/timeline/records': {
+      request: {
+        query: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          since?: string | string | undefined
+          until?: string | string | undefined
+          hostId?: string | undefined
+          status?: string | undefined
+          user?: string | undefined
+          object?: string | undefined
+          search?: string | undefined
+          kind?: string | undefined
+          detail: number
+        }
+      }
+      response: HeldRecords
+    }
+    '/cluster/timeline/report': {
+      request: unknown
+      response: ChainReport
+    }
+    '/cluster/timeline/verdict': {
+      request: {
+        query: {
+          id: string
+          seq: number
+          hash: string
+        }
+      }
+      response: ChainVerdict
     }
     '/events': {
       request: unknown
@@ -5839,6 +6034,11 @@ export interface Operations {
       request: unknown
       response: SsoRedirect
     }
+    '/settings/audit-retention': {
+      request: unknown
+      response: AuditRetention
+      etag: true
+    }
     '/settings/downloads': {
       request: unknown
       response: DownloadSettings
@@ -5909,6 +6109,23 @@ export interface Operations {
         }
       }
       response: Task
+    }
+    '/timeline': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          since?: string | string | undefined
+          until?: string | string | undefined
+          hostId?: string | undefined
+          status?: string | undefined
+          user?: string | undefined
+          object?: string | undefined
+          search?: string | undefined
+          kind?: string | undefined
+        }
+      }
+      response: Timeline
     }
     '/tokens': {
       request: {
@@ -6139,6 +6356,12 @@ export interface Operations {
         idempotencyKey?: string
       }
       response: Alert
+    }
+    '/audit/actions/verify': {
+      request: {
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
     }
     '/backup-jobs': {
       request: {
@@ -6427,6 +6650,12 @@ export interface Operations {
         idempotencyKey?: string
       }
       response: RollingState
+    }
+    '/cluster/timeline/copies': {
+      request: {
+        body: ChainCopy
+      }
+      response: ChainHead
     }
     '/folders': {
       request: {
@@ -7438,6 +7667,13 @@ export interface Operations {
         body: Blob
       }
       response: ReceiveVolumeLayerResponse
+    }
+    '/settings/audit-retention': {
+      request: {
+        body: AuditRetention
+        ifMatch: string
+      }
+      response: AuditRetention
     }
     '/settings/downloads': {
       request: {

@@ -9,6 +9,7 @@ import {
   Database,
   Disc3,
   HardDrive,
+  History,
   LayoutDashboard,
   ListChecks,
   type LucideIcon,
@@ -44,6 +45,7 @@ export const NAV: readonly NavGroup[] = [
         icon: Activity,
         words: 'performance slow top heat map forecast',
       },
+      { label: 'Timeline', href: paths.timeline(), icon: History },
     ],
   },
   {

@@ -28,6 +28,12 @@ export const paths = {
   host: (id: string, tab?: string) => `/hosts/${encodeURIComponent(id)}${tab ? `?tab=${tab}` : ''}`,
   tasks: () => '/tasks',
   task: (id: string) => `/tasks?task=${encodeURIComponent(id)}`,
+  timeline: (filter: Record<string, string | undefined> = {}) => {
+    const given = Object.entries(filter).flatMap(([name, value]) =>
+      value ? `${name}=${encodeURIComponent(value)}` : [],
+    )
+    return given.length === 0 ? '/timeline' : `/timeline?${given.join('&')}`
+  },
   audit: () => '/audit',
   install: () => '/install',
   help: (page?: string, section?: string) =>

@@ -13,14 +13,21 @@ export interface AuditEntry {
   requestId: string
 }
 
-export interface AuditLog {
+export interface AuditLog<Details = never> {
   /** Returns false when the entry was dropped because there were too many unauthenticated requests. */
-  record(entry: AuditEntry): boolean
+  record(entry: AuditEntry, details?: Details): boolean
+}
+
+/** Finds out what a request acts on, and what it changes. */
+export interface RequestObserver<Details> {
+  /** Before the handler runs, or when the request is refused earlier. It never rejects. */
+  before(request: FastifyRequest, target: string, isValid: boolean): Promise<void>
+  after(request: FastifyRequest, target: string, status: number, payload: unknown): Details
 }
 
 const MAX_TARGET = 200
-/** Chunks of an upload are not recorded, only its start and its completion. */
-const PIECE = 'upload.append'
+/** Recorded only when a user's request fails: the chunks of an upload, and the copies of records, which would never end. */
+const PIECES = new Set(['upload.append', 'timeline.copy'])
 const SWITCHING_PROTOCOLS = 101
 /** Log at most one line in this time, so that a flood does not displace other entries. */
 const WARN_EVERY_MS = 60_000
@@ -42,7 +49,11 @@ declare module 'fastify' {
  * Records every requested change and console session with its outcome when the response is sent, because the client may
  * disconnect earlier while the change still takes place.
  */
-export function auditRequests(app: FastifyInstance, audit: AuditLog): void {
+export function auditRequests<Details>(
+  app: FastifyInstance,
+  audit: AuditLog<Details>,
+  observer?: RequestObserver<Details>,
+): void {
   let omitted = 0
   const leaveOut = (first: object) => {
     omitted += 1
@@ -52,13 +63,13 @@ export function auditRequests(app: FastifyInstance, audit: AuditLog): void {
       omitted = 0
     }, WARN_EVERY_MS).unref()
   }
-  const record = (request: FastifyRequest, action: string, status: number) => {
+  const record = (request: FastifyRequest, action: string, status: number, payload: unknown) => {
     const outcome = status < 400 ? 'ok' : status < 500 ? 'refused' : 'failed'
-    if (outcome === 'ok' && action === PIECE) return
+    if (PIECES.has(action) && (outcome === 'ok' || request.principal?.name === 'system')) return
     const who = request.principal?.name ?? ''
     const target = targetOf(request)
     const entry = { who, from: request.callerAddress, action, target, outcome, status, requestId: request.id } as const
-    if (!audit.record(entry)) leaveOut(entry)
+    if (!audit.record(entry, observer?.after(request, target, status, payload))) leaveOut(entry)
   }
 
   app.decorateRequest('callerAddress', '')
@@ -73,16 +84,16 @@ export function auditRequests(app: FastifyInstance, audit: AuditLog): void {
   app.addHook('onRoute', route => {
     const action = route.config?.audit
     if (action === undefined) return
-    const note = (request: FastifyRequest, status: number) => {
+    const note = (request: FastifyRequest, status: number, payload?: unknown) => {
       try {
-        record(request, route.config?.dryRun && isDryRun(request) ? `${action}.dry-run` : action, status)
+        record(request, route.config?.dryRun && isDryRun(request) ? `${action}.dry-run` : action, status, payload)
       } catch (error) {
         // The change cannot be undone, so the missing record is at least logged.
         request.log.error({ err: error, action, requestId: request.id }, 'audit record was not written')
       }
     }
-    const onResponse: onSendHookHandler = (request, reply, _payload, done) => {
-      note(request, reply.statusCode)
+    const onResponse: onSendHookHandler = (request, reply, payload, done) => {
+      note(request, reply.statusCode, payload)
       done()
     }
     route.onSend = [route.onSend ?? [], onResponse].flat()
@@ -92,5 +103,10 @@ export function auditRequests(app: FastifyInstance, audit: AuditLog): void {
       done()
     }
     if (route.websocket) route.preHandler = [before, route.preHandler ?? []].flat()
+    if (observer === undefined || PIECES.has(action)) return
+    const observe = (isValid: boolean) => async (request: FastifyRequest) =>
+      await observer.before(request, targetOf(request), isValid)
+    route.preHandler = [observe(true), route.preHandler ?? []].flat()
+    route.onError = [observe(false), route.onError ?? []].flat()
   })
 }

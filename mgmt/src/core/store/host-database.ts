@@ -1,8 +1,8 @@
 import { type Migration, openDatabase, type SqlDatabase } from './database.ts'
 
 /**
- * Migrations of `host.db`: data of this host that is not configuration (tasks, audit log, sessions, responses stored
- * for `Idempotency-Key`). Append only.
+ * Migrations of `host.db`: data of this host that is not configuration (tasks, audit log, timeline, sessions,
+ * responses stored for `Idempotency-Key`). Append only.
  */
 export const HOST_MIGRATIONS: readonly Migration[] = [
   `
@@ -30,6 +30,28 @@ export const HOST_MIGRATIONS: readonly Migration[] = [
       ) WITHOUT ROWID;
     `,
   'ALTER TABLE session ADD COLUMN password_set_at TEXT;',
+  // The timeline. Columns for filters are computed from the text that is hashed, so they cannot be changed apart from it.
+  `
+      CREATE TABLE chain (
+        id TEXT PRIMARY KEY, host_id TEXT NOT NULL, stream TEXT NOT NULL, closed INTEGER NOT NULL,
+        seq INTEGER NOT NULL, hash TEXT NOT NULL
+      ) WITHOUT ROWID;
+      CREATE TABLE link (
+        id INTEGER PRIMARY KEY, chain TEXT NOT NULL REFERENCES chain (id) ON DELETE CASCADE, seq INTEGER NOT NULL,
+        entry TEXT AS (body ->> 'id') STORED, at TEXT AS (body ->> 'at') STORED, kind TEXT AS (body ->> 'kind') STORED,
+        status TEXT AS (body ->> 'status') STORED, who TEXT AS (body ->> 'user') STORED,
+        detail INTEGER AS (body ->> 'detail') STORED,
+        previous TEXT NOT NULL, hash TEXT NOT NULL, body TEXT NOT NULL, UNIQUE (chain, seq)
+      );
+      CREATE INDEX link_time ON link (at, entry, kind, status, detail, who);
+      CREATE INDEX link_entry ON link (entry);
+      CREATE TABLE link_object (
+        object TEXT NOT NULL, link INTEGER NOT NULL REFERENCES link (id) ON DELETE CASCADE, PRIMARY KEY (object, link)
+      ) WITHOUT ROWID;
+      CREATE INDEX link_object_link ON link_object (link);
+      ALTER TABLE audit ADD COLUMN chained INTEGER NOT NULL DEFAULT 0;
+      CREATE INDEX audit_chained ON audit (chained, id);
+    `,
 ]
 
 export function openHostDatabase(path: string): SqlDatabase {

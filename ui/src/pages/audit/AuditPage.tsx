@@ -1,88 +1,73 @@
 import { useQuery } from '@tanstack/react-query'
-import { ScrollText } from 'lucide-react'
-import { queries } from '../../api/queries.ts'
-import type { AuditRecord } from '../../api/types.ts'
+import { Download, ShieldCheck } from 'lucide-react'
+import { useState } from 'react'
+import { useDenied } from '../../api/can.ts'
+import { api, apiUrl } from '../../api/client.ts'
+import { auditRetention } from '../../api/timeline-queries.ts'
 import { usePage } from '../../components/page.ts'
-import { QueryError } from '../../components/QueryState.tsx'
-import type { Column } from '../../table/columns.ts'
-import { DataTable } from '../../table/DataTable.tsx'
-import type { Tone } from '../../ui/Badge.tsx'
-import { CopyText } from '../../ui/CopyText.tsx'
+import { useAction } from '../../components/useAction.ts'
+import { Button } from '../../ui/Button.tsx'
 import { EmptyState } from '../../ui/EmptyState.tsx'
+import { Menu, MenuItem } from '../../ui/Menu.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
-import { StateBadge } from '../../ui/StateBadge.tsx'
-import { formatDateTime } from '../../util/time.ts'
+import { TimelineView } from '../timeline/TimelineView.tsx'
+import { useFilter } from '../timeline/useFilter.ts'
+import { RetentionDialog } from './RetentionDialog.tsx'
+import { Verification } from './Verification.tsx'
 
-const OUTCOMES: Record<AuditRecord['outcome'], { tone: Tone; label: string }> = {
-  ok: { tone: 'ok', label: 'Succeeded' },
-  refused: { tone: 'warn', label: 'Refused' },
-  failed: { tone: 'bad', label: 'Failed' },
+const FORMATS = [
+  ['csv', 'CSV, for spreadsheets'],
+  ['jsonl', 'JSON Lines, with hashes'],
+] as const
+
+/** Downloads the records that match the filters. */
+function ExportMenu() {
+  const { kind: _, ...filter } = useFilter()
+  return (
+    <Menu trigger={<Button icon={<Download />}>Export</Button>}>
+      {FORMATS.map(([format, label]) => (
+        <MenuItem key={format} render={<a download href={apiUrl('/audit/export', { query: { ...filter, format } })} />}>
+          {label}
+        </MenuItem>
+      ))}
+    </Menu>
+  )
 }
 
-const columns: readonly Column<AuditRecord>[] = [
-  {
-    id: 'at',
-    header: 'Time',
-    width: 'clamp(8.5rem, 30cqw, 11rem)',
-    search: false,
-    value: record => record.at,
-    cell: record => {
-      const time = formatDateTime(record.at)
-      return (
-        <time dateTime={record.at} title={time} className="font-mono text-xs">
-          <span className="@max-[32rem]:hidden">{time.slice(0, 5)}</span>
-          {time.slice(5)}
-        </time>
-      )
-    },
-  },
-  { id: 'who', header: 'User', width: '10rem', from: 'md', value: record => record.who },
-  {
-    id: 'action',
-    header: 'Action',
-    value: record => record.action,
-    cell: record => <span className="font-mono text-xs">{record.action}</span>,
-  },
-  { id: 'target', header: 'Target', from: 'lg', value: record => record.target || '–' },
-  {
-    id: 'outcome',
-    header: 'Outcome',
-    width: '7.5rem',
-    value: record => OUTCOMES[record.outcome].label,
-    cell: record => <StateBadge {...OUTCOMES[record.outcome]} />,
-  },
-  { id: 'from', header: 'Source', width: '9rem', from: 'xl', value: record => record.from },
-  {
-    id: 'request',
-    header: 'Request',
-    width: '11rem',
-    from: '2xl',
-    value: record => record.requestId,
-    cell: record => <CopyText text={record.requestId} label="request ID" />,
-  },
-]
-
-/** The audit log. */
-export function AuditPage() {
-  usePage('Audit')
-  const records = useQuery(queries.audit())
-  if (records.isError && !records.data) return <QueryError query={records} what="the audit log" page />
+function AuditLog() {
+  const retention = useQuery(auditRetention()).data
+  const [isEditing, setEditing] = useState(false)
+  const verify = useAction({ title: 'Verify the audit log', run: () => api('POST', '/audit/actions/verify') })
+  const kept = retention === undefined ? '' : ` They are kept for ${retention.days} days.`
   return (
     <>
-      <PageHeader title="Audit" description="All changes on this host, including refused ones." />
-      <DataTable
-        label="Audit records"
-        columns={columns}
-        rows={records.data}
-        getRowId={record => record.requestId}
-        rowLabel={record => `${record.action} by ${record.who}`}
-        initialSort={{ id: 'at', desc: true }}
-        empty={
-          <EmptyState icon={<ScrollText />} title="No changes yet">
-            Changes are listed here as soon as they are made.
-          </EmptyState>
+      <PageHeader
+        title="Audit"
+        description={`Logins and changes on all hosts, including refused ones.${kept}`}
+        actions={
+          <>
+            <Button onClick={() => setEditing(true)}>Retention</Button>
+            <ExportMenu />
+            <Button icon={<ShieldCheck />} busy={verify.isPending} onClick={() => verify.mutate()}>
+              Verify
+            </Button>
+          </>
         }
       />
+      {verify.data && <Verification taskId={verify.data.taskId} />}
+      <TimelineView label="Audit records" fixed={{ kind: 'audit' }} />
+      {isEditing && retention && <RetentionDialog retention={retention} onClose={() => setEditing(false)} />}
     </>
+  )
+}
+
+export function AuditPage() {
+  usePage('Audit')
+  const denied = useDenied('audit:read')
+  if (denied === null) return <AuditLog />
+  return (
+    <EmptyState heading="h1" title="Could not load the audit log">
+      {denied}
+    </EmptyState>
   )
 }

@@ -2,51 +2,20 @@ import { useQuery } from '@tanstack/react-query'
 import { Plus, Upload } from 'lucide-react'
 import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { queries } from '../../api/queries.ts'
-import { ButtonLink, TextLink } from '../../components/Link.tsx'
+import { ButtonLink } from '../../components/Link.tsx'
 import { LoadCharts } from '../../components/load/LoadCharts.tsx'
 import { usePage } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
-import { TaskRow } from '../../components/TaskRow.tsx'
-import { Card } from '../../ui/Card.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { paths } from '../../util/paths.ts'
+import { SinceLastVisit } from '../timeline/SinceLastVisit.tsx'
 import { AlertsCard } from './AlertsCard.tsx'
 import { CapacityCard } from './CapacityCard.tsx'
 import { FirstSteps } from './FirstSteps.tsx'
 import { HostPicker } from './HostPicker.tsx'
 import { VmsCard } from './VmsCard.tsx'
 
-const RECENT = 8
 const CHART_SECONDS = 600
-
-function RecentTasks() {
-  const tasks = useQuery(queries.tasks())
-  return (
-    <Card
-      title="Recent tasks"
-      padded={false}
-      actions={
-        <TextLink href={paths.tasks()} className="text-xs">
-          View all
-        </TextLink>
-      }
-    >
-      <QueryState query={tasks} what="the recent tasks">
-        {items =>
-          items.length === 0 ? (
-            <p className="px-4 py-6 text-center text-ink-3">No tasks yet.</p>
-          ) : (
-            <ul>
-              {items.slice(0, RECENT).map(task => (
-                <TaskRow key={task.id} task={task} />
-              ))}
-            </ul>
-          )
-        }
-      </QueryState>
-    </Card>
-  )
-}
 
 /** Overview of the installation, or the first steps while it is empty. */
 export function DashboardPage() {
@@ -96,7 +65,7 @@ export function DashboardPage() {
             </>
           )}
         </QueryState>
-        <RecentTasks />
+        <SinceLastVisit />
       </div>
     </>
   )

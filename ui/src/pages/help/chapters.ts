@@ -71,6 +71,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
     title: 'Monitoring',
     pages: [
       'alerts',
+      'timeline',
       'notifications',
       'monitoring',
       'slow-vms',

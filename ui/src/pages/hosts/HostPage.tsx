@@ -17,6 +17,7 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { paths } from '../../util/paths.ts'
+import { ObjectTimeline } from '../timeline/ObjectTimeline.tsx'
 import { VmsTab } from '../vms/VmTable.tsx'
 import { DisksTab } from './disks/DisksTab.tsx'
 import { GuestShutdownCard } from './GuestShutdownCard.tsx'
@@ -142,6 +143,7 @@ export function HostPage() {
               { id: 'network-boot', label: 'Network boot', content: <NetbootTab host={host} /> },
               ...(mayReadLogs ? [{ id: 'logs', label: 'Logs', content: <LogsTab host={host} /> }] : []),
               { id: 'tasks', label: 'Tasks', content: <HostTasks host={host} /> },
+              { id: 'timeline', label: 'Timeline', content: <ObjectTimeline host={host.id} /> },
             ]}
           />
         </>

@@ -4,16 +4,19 @@ import { queries } from '../../api/queries.ts'
 import { isOpen, TASK_TONES, taskSeconds, taskShare } from '../../api/task-state.ts'
 import type { Task } from '../../api/types.ts'
 import { Ago, useNow } from '../../components/Ago.tsx'
+import { ButtonLink } from '../../components/Link.tsx'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { QueryError } from '../../components/QueryState.tsx'
 import { CancelTask, TaskDetail } from '../../components/TaskRow.tsx'
 import type { Column } from '../../table/columns.ts'
 import { DataTable } from '../../table/DataTable.tsx'
 import { EmptyState } from '../../ui/EmptyState.tsx'
+import { Notice } from '../../ui/Notice.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { ProgressBar } from '../../ui/ProgressBar.tsx'
 import { SidePanel } from '../../ui/SidePanel.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
+import { paths } from '../../util/paths.ts'
 import { formatDuration } from '../../util/time.ts'
 
 const NEWEST = 1000
@@ -73,6 +76,24 @@ const columns: readonly Column<Task>[] = [
   },
 ]
 
+/** A host lists only its own tasks; the timeline has copies. */
+function SilentHosts() {
+  const silent = useQuery(queries.hosts()).data?.filter(({ state }) => state.status === 'offline') ?? []
+  if (silent.length === 0) return null
+  const href = paths.timeline({ host: silent.length === 1 ? silent[0]?.id : undefined })
+  return (
+    <div className="px-5 pb-3">
+      <Notice
+        tone="warn"
+        title={`The tasks of ${silent.map(({ name }) => name).join(', ')} are missing here`}
+        actions={<ButtonLink href={href}>Show copies</ButtonLink>}
+      >
+        Tasks of a host that is not responding are only listed in the timeline.
+      </Notice>
+    </div>
+  )
+}
+
 export function TasksPage() {
   usePage('Tasks')
   const tasks = useQuery(queries.tasks({ limit: NEWEST }))
@@ -81,7 +102,11 @@ export function TasksPage() {
   if (tasks.isError && !tasks.data) return <QueryError query={tasks} what="the tasks" page />
   return (
     <>
-      <PageHeader title="Tasks" />
+      <PageHeader
+        title="Tasks"
+        actions={<ButtonLink href={paths.timeline({ kind: 'task' })}>Filter by time, host or status</ButtonLink>}
+      />
+      <SilentHosts />
       <DataTable
         label="Tasks"
         columns={columns}

@@ -13,6 +13,7 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { paths } from '../../util/paths.ts'
 import { VmBackupsTab } from '../backups/VmBackups.tsx'
+import { ObjectTimeline } from '../timeline/ObjectTimeline.tsx'
 import { useFolderCrumbs } from './folders/useFolders.ts'
 import { HardwareTab } from './hardware/HardwareTab.tsx'
 import { SnapshotsTab } from './snapshots/SnapshotsTab.tsx'
@@ -69,6 +70,7 @@ function VmView({ vm }: { vm: Tagged<Vm> }) {
     { id: 'backups', label: 'Backups', content: <VmBackupsTab vmId={vm.id} /> },
     { id: 'guest', label: 'Guest', content: <GuestTab vm={vm} /> },
     { id: 'tasks', label: 'Tasks', content: <TasksTab vm={vm} /> },
+    { id: 'timeline', label: 'Timeline', content: <ObjectTimeline object={vm.id} /> },
     { id: 'settings', label: 'Settings', content: <SettingsTab vm={vm} /> },
   ]
   return (

@@ -1,0 +1,127 @@
+import { pino } from 'pino'
+import { describe, expect, it } from 'vitest'
+import { auditStore } from '../auth/audit.ts'
+import { createEventHub } from '../core/events/index.ts'
+import { newId } from '../core/lib/id.ts'
+import { openHostDatabase } from '../core/store/host-database.ts'
+import { createTaskRunner } from '../core/tasks/index.ts'
+import { backlogStore } from './backlog.store.ts'
+import { chainStore, type Recorded } from './chain.store.ts'
+import { checkChain } from './chain-check.ts'
+import { createRecorder } from './recorder.ts'
+import { retentionStore } from './retention.store.ts'
+
+const LIMITS = { streams: { changes: 100, refusals: 5, bulk: 5, tasks: 5 }, copied: { perChain: 4, total: 6 } }
+const REQUEST = {
+  who: 'admin',
+  from: '',
+  action: 'vm.start',
+  target: 'vms',
+  outcome: 'ok',
+  status: 200,
+  requestId: 'r',
+} as const
+const day = (number: number) => new Date(number * 86_400_000).toISOString()
+
+/** A host that has recorded one request on each of the days 1 to 10. */
+function host() {
+  const ref = { kind: 'hosts', id: newId(), name: 'alpha' }
+  const db = openHostDatabase(':memory:')
+  const [chains, backlog, events, log] = [
+    chainStore(db, ref.id),
+    backlogStore(db),
+    createEventHub(),
+    pino({ enabled: false }),
+  ]
+  const limits = retentionStore(db, chains, ref.id, LIMITS)
+  const tasks = createTaskRunner(db, events, log)
+  const parts = {
+    chains,
+    backlog,
+    host: () => ref,
+    nameOf: async () => 'web-1',
+    dominates: limits.dominates,
+    recorded() {},
+  }
+  const recorder = createRecorder({ tasks, events, log }, parts)
+  let today = 0
+  const audit = auditStore(db, () => today * 86_400_000, {}, recorder.request)
+  for (today = 1; today <= 10; today++) audit.record(REQUEST)
+  const note = { kind: 'audit', status: 'succeeded', sentence: '', message: null, user: 'system', host: ref } as const
+  const noteOf = (removed: Recorded['removed']): Recorded => ({
+    ...note,
+    id: newId(),
+    at: day(today),
+    objects: [],
+    changes: [],
+    removed,
+    detail: 1,
+  })
+  return {
+    ...{ id: ref.id, db, chains, audit, recorder, tasks },
+    prune: (before: number) => limits.prune(day(before), noteOf),
+    count: (where = 'true') => db.prepare(`SELECT count(*) FROM link WHERE ${where}`).pluck().get(),
+    async problems() {
+      const reports = await Promise.all(chains.all().map(chain => checkChain(chains, chain, backlog.record)))
+      return reports.flatMap(({ problems }) => problems).join(' ')
+    },
+  }
+}
+
+it.each([
+  ["UPDATE link SET body = replace(body, 'admin', 'eve') WHERE seq = 4", /record 4 \(.*\) was changed/],
+  ["UPDATE audit SET who = 'eve' WHERE id = 4", /record 4 \(.*\) was changed/],
+  ['DELETE FROM link WHERE seq IN (4, 5)', /records 4 to 5 are missing/],
+  ['DELETE FROM link WHERE seq <= 2', /records 1 to 2 are missing/],
+  ['DELETE FROM link WHERE seq = 10', /record 10 is missing/],
+  ['DELETE FROM link', /records 1 to 10 are missing/],
+])('the check finds: %s', async (sql, problem) => {
+  const { db, problems } = host()
+  expect(await problems()).toBe('')
+  db.exec(sql)
+  expect(await problems()).toMatch(problem)
+})
+
+describe('retention', () => {
+  it('keeps the chain verifiable, and writes nothing when nothing has expired', async () => {
+    const { db, audit, prune, count, problems } = host()
+    for (const before of [4, 4, 7]) prune(before)
+    expect([count("who = 'admin'"), audit.count(), count("who = 'system'"), await problems()]).toEqual([4, 4, 2, ''])
+    db.exec('DELETE FROM link WHERE seq = 7')
+    expect(await problems()).toMatch(/record 7 is missing/)
+  })
+
+  it('lets neither refused requests nor one caller displace other changes', async () => {
+    const { audit, prune, count, problems } = host()
+    for (let index = 0; index < 500; index++) audit.record({ ...REQUEST, who: 'eve', outcome: 'refused', status: 403 })
+    prune(0)
+    expect([count("who = 'admin'"), count("who = 'eve'"), await problems()]).toEqual([10, 5, ''])
+    for (let index = 0; index < 600; index++) audit.record({ ...REQUEST, who: 'token:ci' })
+    expect(count("chain IN (SELECT id FROM chain WHERE stream = 'bulk')")).toBeGreaterThan(100)
+  })
+
+  it('bounds the copies, which only grow at their end', () => {
+    const keeper = host()
+    for (const other of [host(), host()]) {
+      const chainId = other.chains.all()[0]?.id ?? ''
+      const copy = { chainId, stream: 'changes', links: other.chains.after(chainId, 0, 100) }
+      const head = keeper.chains.keep(other.id, copy)
+      expect(
+        keeper.chains.keep(other.id, { ...copy, links: copy.links.map(link => ({ ...link, hash: 'x' })) }),
+      ).toEqual(head)
+      expect(keeper.chains.keep(newId(), copy)).toBeUndefined()
+    }
+    keeper.prune(0)
+    expect(keeper.count()).toBe(10 + LIMITS.copied.total)
+  })
+})
+
+it('chains once what an earlier version has recorded', async () => {
+  const { db, tasks, recorder, count, problems } = host()
+  auditStore(db).record({ ...REQUEST, target: `vms/${newId()}` })
+  const spec = { kind: 'vm.stop', title: 'Stop web-1', targets: [], requestor: 'admin' }
+  await tasks.wait((await tasks.start(spec, async () => {})).id)
+  for (let time = 0; time < 2; time++) await recorder.catchUp(0, new AbortController().signal)
+  const said = (sentence: string) => count(`body ->> 'sentence' = '${sentence}'`)
+  expect([said('admin started web-1'), said('admin stopped web-1'), await problems()]).toEqual([1, 1, ''])
+})

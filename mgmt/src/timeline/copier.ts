@@ -1,0 +1,104 @@
+import type { MemberPort } from '../core/api/peers.ts'
+import type { Core } from '../core/api/ports.ts'
+import { askHost } from './ask-host.ts'
+import { ChainHead, type ChainLink } from './chain.schema.ts'
+import type { Chain, ChainStore } from './chain.store.ts'
+import { COPIED } from './retention.store.ts'
+
+const KEEPERS = 2
+const BATCH = 100
+const GATHER_MS = 250
+const PATIENCE_MS = 10_000
+/** While there are too few copies, a host that failed is asked again after this time, which doubles up to the limit. */
+const RETRY_MS = { first: 5_000, limit: 600_000 }
+
+/** The other hosts, beginning with the next in the order of ids, so that copies are spread evenly. */
+export function successors(hostId: string, hostIds: readonly string[]): string[] {
+  const sorted = hostIds.toSorted()
+  return [...sorted.filter(id => id > hostId), ...sorted.filter(id => id < hostId)]
+}
+
+/** Sends this host's chains to the next two hosts that respond. It does nothing while they have everything. */
+export function createCopier(
+  core: Pick<Core, 'hostId' | 'log'>,
+  parts: { chains: ChainStore; peers: MemberPort; contradicted(): void; signal: AbortSignal },
+) {
+  const { chains, peers, contradicted, signal } = parts
+  /** Where the copies end, by host and chain. */
+  const heads = new Map<string, Map<string, ChainHead>>()
+  let timer: NodeJS.Timeout | undefined
+  let retry: NodeJS.Timeout | undefined
+  let retryMs = RETRY_MS.first
+  let working: Promise<void> = Promise.resolve()
+  let isQueued = false
+
+  /** Resolves with whether the host has the chain now. */
+  const sendChain = async (hostId: string, { id: chainId, stream, seq }: Chain, known: Map<string, ChainHead>) => {
+    const send = (links: ChainLink[]) =>
+      askHost(peers, hostId, {
+        path: 'copies',
+        body: { chainId, stream, links },
+        schema: ChainHead,
+        signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)]),
+      })
+    let head = known.get(chainId) ?? (await send([]))
+    while (typeof head !== 'string' && !signal.aborted) {
+      known.set(chainId, head)
+      if (head.seq > 0 && ['different', 'missing'].includes(chains.compare(chainId, head))) {
+        chains.close(chainId)
+        contradicted()
+        return true
+      }
+      const links = head.seq < seq ? chains.after(chainId, Math.max(head.seq, seq - COPIED.perChain), BATCH) : []
+      if (links.length === 0) return true
+      head = await send(links)
+    }
+    return false
+  }
+  const sendAll = async (hostId: string): Promise<boolean> => {
+    const known = heads.get(hostId) ?? new Map()
+    heads.set(hostId, known)
+    for (const chain of chains.all().filter(each => each.hostId === core.hostId && !each.closed)) {
+      if (await sendChain(hostId, chain, known)) continue
+      heads.delete(hostId)
+      return false
+    }
+    return true
+  }
+
+  const round = async () => {
+    isQueued = false
+    clearTimeout(retry)
+    if (signal.aborted) return
+    const candidates = successors(core.hostId, peers.hostIds())
+    // Side by side, so that a host that hangs does not delay the other copy.
+    const keeper = async (): Promise<boolean> => {
+      const hostId = candidates.shift()
+      return hostId !== undefined && !signal.aborted && ((await sendAll(hostId)) || (await keeper()))
+    }
+    const kept = await Promise.all(Array.from({ length: Math.min(KEEPERS, candidates.length) }, keeper))
+    const isShort = kept.includes(false)
+    if (isShort && !signal.aborted) retry = setTimeout(now, retryMs).unref()
+    retryMs = isShort ? Math.min(retryMs * 2, RETRY_MS.limit) : RETRY_MS.first
+  }
+  const now = (): Promise<void> => {
+    clearTimeout(timer)
+    timer = undefined
+    if (!isQueued) working = working.then(round).catch(err => core.log.warn({ err }, 'the timeline was not copied'))
+    isQueued = true
+    return working
+  }
+  const soon = () => {
+    timer ??= setTimeout(now, GATHER_MS).unref()
+  }
+
+  return {
+    now,
+    soon,
+    /** The host has joined, left, failed or returned: what it has is no longer known. */
+    reconsider(hostId: string) {
+      heads.delete(hostId)
+      soon()
+    },
+  }
+}

@@ -1,0 +1,50 @@
+import type { Found } from './merge.rules.ts'
+import type { FieldChange } from './timeline.schema.ts'
+
+/** What a spreadsheet would run as a formula, or turn into a number, a date or a truth value. */
+const INTERPRETED =
+  /^\s*[=+\-@\d.$#'(＝＋－＠]|^[\t\r\n]|^(true|false)$|^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\s./-]*\d/i
+
+const quoted = (text: string) => `"${text.replaceAll('"', '""')}"`
+/** An apostrophe marks a cell as text. */
+const asText = (text: string | null | undefined) => quoted(text && INTERPRETED.test(text) ? `'${text}` : (text ?? ''))
+
+const describe = ({ field, from, to, hidden }: FieldChange) =>
+  hidden ? `${field}: changed` : `${field}: ${from ?? '(none)'} → ${to ?? '(none)'}`
+
+const COLUMNS: Readonly<Record<string, (found: Found) => string>> = {
+  time: ({ entry }) => entry.at,
+  host: ({ entry }) => asText(entry.host?.name),
+  user: ({ entry }) => asText(entry.user),
+  sentence: ({ entry }) => asText(entry.sentence),
+  status: ({ entry }) => entry.status,
+  objects: ({ entry }) => asText(entry.objects.map(({ id, name }) => name || id).join(', ')),
+  changes: ({ entry }) => asText(entry.changes.map(describe).join('\n')),
+  message: ({ entry }) => asText(entry.message),
+  action: ({ entry }) => asText(entry.request?.action),
+  target: ({ entry }) => asText(entry.request?.target),
+  source: ({ entry }) => asText(entry.request?.from),
+  request: ({ entry }) => asText(entry.request?.id),
+}
+
+export const FORMATS = {
+  csv: {
+    type: 'text/csv; charset=utf-8',
+    // Without the byte order mark, Excel does not read UTF-8.
+    head: `\uFEFF${Object.keys(COLUMNS).join(',')}\r\n`,
+    line: (found: Found) =>
+      `${Object.values(COLUMNS)
+        .map(cell => cell(found))
+        .join(',')}\r\n`,
+  },
+  jsonl: {
+    type: 'application/jsonl',
+    head: '',
+    /** `record` is the text that was hashed, so that the file can be verified without a host. */
+    line({ link }: Found): string {
+      if (link === undefined) return ''
+      const { chainId, seq, previous, hash, body } = link
+      return `${JSON.stringify({ chainId, seq, previous, hash }).slice(0, -1)},"record":${body}}\n`
+    },
+  },
+}

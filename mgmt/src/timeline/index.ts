@@ -1,0 +1,124 @@
+import type { MemberPort } from '../core/api/peers.ts'
+import { readKind } from '../core/kinds/kind-reader.ts'
+import { kindsNamed } from '../core/kinds/registry.ts'
+import { withDeadline } from '../core/lib/deadline.ts'
+import type { Feature, FeatureContext, Ports } from '../feature.ts'
+import { backlogStore } from './backlog.store.ts'
+import { type ChainPort, chainRoutes } from './chain.routes.ts'
+import { chainStore } from './chain.store.ts'
+import { createCopier } from './copier.ts'
+import { createRecorder } from './recorder.ts'
+import { retentionStore } from './retention.store.ts'
+import { createRetention, DAY_MS } from './retention.ts'
+import { searchStore } from './search.store.ts'
+import { timelineRoutes } from './timeline.routes.ts'
+import { createTimelineService } from './timeline.service.ts'
+import { createVerification } from './verification.ts'
+
+export type { RequestDetails } from './entries.rules.ts'
+export { observeRequests } from './request-details.ts'
+
+/** Limits are enforced once per this many records. */
+const PRUNE_EVERY = 1_000
+/** How long a host that stops waits for the copies of its last records. */
+const LAST_COPY_MS = 1_000
+
+export function timelineFeature({ core, hostDb, hostName: ownName }: FeatureContext, ports: Ports) {
+  const { monitoring } = ports
+  // The cluster is created together with this feature, so its port cannot be read yet.
+  const peers: MemberPort = {
+    hostIds: () => ports.peers.hostIds(),
+    hostName: id => ports.peers.hostName(id),
+    request: (id, request) => ports.peers.request(id, request),
+  }
+  const { hostId, log } = core
+  const closing = new AbortController()
+  const { signal } = closing
+  const host = () => ({ kind: 'hosts', id: hostId, name: ownName() })
+  const hostName = (id: string) => (id === hostId ? ownName() : peers.hostName(id))
+
+  const nameOf = async (kind: string, id: string): Promise<string | undefined> => {
+    if (kind === 'users') return id
+    if (kind === 'alerts') return monitoring.alerts().find(alert => alert.id === id)?.title
+    if (kind === 'hosts')
+      return peers.hostIds().includes(id) ? hostName(id) : monitoring.hosts().find(each => each.id === id)?.name
+    const headers = await Promise.all(kindsNamed(kind).map(each => readKind(core.store, each).header(id)))
+    return headers.find(Boolean)?.name
+  }
+
+  const chains = chainStore(hostDb, hostId)
+  const backlog = backlogStore(hostDb)
+  const limits = retentionStore(hostDb, chains, hostId)
+  const retention = createRetention(core, limits, host)
+  const verification = createVerification(core, { chains, backlog, retention, peers, hostName })
+
+  let chores: Promise<unknown> = Promise.resolve()
+  const later = (chore: () => Promise<unknown>) => {
+    chores = chores.then(() => signal.aborted || chore()).catch(err => log.error({ err }, 'the timeline failed'))
+  }
+  const contradicted = () => later(() => verification.verify({ name: 'system' }))
+  const copier = createCopier(core, { chains, peers, contradicted, signal })
+
+  let sincePrune = 0
+  let watchedAt = performance.now()
+  /** New records drive the upkeep, so that an idle host has none. */
+  const grown = (count: number) => {
+    sincePrune += count
+    const isDue = performance.now() - watchedAt > DAY_MS
+    if (!isDue && sincePrune < PRUNE_EVERY) return
+    sincePrune = 0
+    if (isDue) watchedAt = performance.now()
+    later(isDue ? verification.watch : retention.prune)
+  }
+  const recorded = (count: number) => {
+    grown(count)
+    copier.soon()
+  }
+  const recorder = createRecorder(core, { chains, backlog, host, nameOf, dominates: limits.dominates, recorded })
+
+  const search = searchStore(hostDb, hostId)
+  const timeline = createTimelineService({
+    hostId,
+    peers,
+    alerts: () => monitoring.alerts(),
+    search(filter) {
+      recorder.flush()
+      return search(filter)
+    },
+  })
+  const keep: ChainPort['keep'] = (owner, copy) => {
+    grown(copy.links.length)
+    return chains.keep(owner, copy)
+  }
+
+  let unsubscribe = () => {}
+  const background = {
+    async start() {
+      recorder.start()
+      unsubscribe = core.events.subscribe(
+        undefined,
+        event => event.type === 'resource' && event.kind === 'members' && copier.reconsider(event.id),
+        () => log.error('the timeline no longer follows the members'),
+      )
+      later(async () => await recorder.catchUp(Date.parse(await retention.cutoff()), signal))
+      later(retention.prune)
+      copier.soon()
+    },
+    async close() {
+      unsubscribe()
+      recorder.close()
+      await withDeadline(copier.now(), LAST_COPY_MS, 'the other hosts did not respond').catch(() => {})
+      closing.abort()
+      await chores
+    },
+  }
+
+  return {
+    service: { nameOf, record: recorder.request },
+    routes: [
+      timelineRoutes(timeline, verification, retention),
+      chainRoutes({ held: timeline.held, keep, check: verification.check, compare: chains.compare }),
+    ],
+    background: { timeline: background },
+  } satisfies Feature
+}

@@ -1,0 +1,188 @@
+import type { FieldChange } from './timeline.schema.ts'
+
+/**
+ * What the actions of the audit log do, in the imperative; `{}` is the name of the object. An action `noun.verb` that is
+ * not listed becomes "verb the noun {}".
+ */
+const PHRASES: Readonly<Record<string, string>> = {
+  'account.change-password': 'change their password',
+  'account.set-ssh-keys': 'change the SSH keys',
+  'audit.export': 'export the audit log',
+  'audit.verify': 'verify the audit log',
+  'backup.boot-test': 'test whether a backup boots',
+  'backup-target.delete-backups': 'delete backups from {}',
+  'certificate.acme': 'change the ACME settings',
+  'certificate.order': 'request a certificate',
+  'change.confirm': 'confirm a pending change',
+  'change.revert': 'revert a pending change',
+  'cluster.add': 'add a host to the cluster',
+  'cluster.admit': 'admit a host to the cluster',
+  'cluster.balancing': 'change the balancing settings',
+  'cluster.balancing.apply': 'apply balancing recommendations',
+  'cluster.bmc.remove': 'remove the BMC of {}',
+  'cluster.bmc.set': 'change the BMC of {}',
+  'cluster.bmc.test': 'test the BMC of {}',
+  'cluster.code': 'create a join code',
+  'cluster.compare': 'compare this host with a cluster',
+  'cluster.connect-iscsi': 'connect all hosts to an iSCSI target',
+  'cluster.continue-alone': 'force quorum',
+  'cluster.declare-gone': 'declare {} permanently lost',
+  'cluster.disconnect-iscsi': 'disconnect all hosts from an iSCSI target',
+  'cluster.failover-capacity': 'change the failover capacity',
+  'cluster.high-availability': 'change the high availability settings',
+  'cluster.join': 'join a cluster',
+  'cluster.leave': 'remove {} from the cluster',
+  'cluster.migration': 'change the migration settings',
+  'cluster.pair': 'pair with this host',
+  'cluster.plan': 'preview a join',
+  'cluster.recover-vms': 'recover the VMs of {}',
+  'cluster.rolling-restart': 'start a rolling restart',
+  'cluster.rolling-restart.continue': 'continue the rolling restart',
+  'cluster.rolling-restart.discard': 'discard the rolling restart',
+  'cluster.rolling-restart.stop': 'stop the rolling restart',
+  'cluster.set-role': 'change the role of {}',
+  'console.continue-alone': 'force quorum',
+  'console.reset-password': 'reset the password of admin',
+  'console.shell': 'open a shell on {}',
+  'console.support-bundle': 'create a support bundle of {}',
+  'console.support-bundle-to-usb': 'copy a support bundle of {} to a USB drive',
+  'console.update-from-usb': 'read an update for {} from a USB drive',
+  'export.fetch': 'download an export',
+  'host.connect-iscsi': 'connect {} to an iSCSI target',
+  'host.disconnect-iscsi': 'disconnect {} from an iSCSI target',
+  'host.discover-iscsi': 'discover iSCSI targets from {}',
+  'host.enter-maintenance': 'enter maintenance mode on {}',
+  'host.exit-maintenance': 'exit maintenance mode on {}',
+  'host.forward-logs': 'change the log forwarding of {}',
+  'host.poweroff': 'power off {}',
+  'host.rescan-iscsi': 'rescan the iSCSI targets of {}',
+  'host.shutdown': 'power off {}',
+  'host.virtual-functions': 'change the virtual functions of {}',
+  'image.fetch': 'download the image {}',
+  'installation.plan': 'preview an installation',
+  'pool.add-disks': 'add disks to {}',
+  'pool.remove-disk': 'remove a disk from {}',
+  'pool.remove-host': 'remove a host from {}',
+  'session.create': 'log in',
+  'session.delete': 'log out',
+  'settings.audit-retention': 'change the retention of the audit log',
+  'settings.downloads': 'change the download settings',
+  'settings.proxy': 'change the proxy settings',
+  'settings.single-sign-on': 'change the single sign-on settings',
+  setup: 'set up the host',
+  'setup.join': 'join a cluster',
+  'support-bundle.create': 'create a support bundle of {}',
+  'support-bundle.delete': 'delete a support bundle of {}',
+  'support-bundle.fetch': 'download a support bundle of {}',
+  'update.confirm': 'confirm the update of {}',
+  'update.discard': 'discard the update of {}',
+  'update.fetch': 'download an update for {}',
+  'update.install': 'install an update on {}',
+  'update.start-other': 'boot the other version on {}',
+  'update.upload': 'upload an update to {}',
+  'upload.create': 'start to upload {}',
+  'vm.add-disk': 'add a disk to {}',
+  'vm.add-nic': 'add a network adapter to {}',
+  'vm.back-up': 'back up {}',
+  'vm.console.serial': 'open the serial console of {}',
+  'vm.console.viewer': 'open {} in a desktop viewer',
+  'vm.console.vnc': 'open the console of {}',
+  'vm.delete-snapshot': 'delete a snapshot of {}',
+  'vm.guest.add-ssh-keys': 'add SSH keys in the guest OS of {}',
+  'vm.guest.freeze': 'freeze the file systems of {}',
+  'vm.guest.read-file': 'read a file in the guest OS of {}',
+  'vm.guest.run': 'run a command in the guest OS of {}',
+  'vm.guest.set-password': 'set a password in the guest OS of {}',
+  'vm.guest.set-time': 'set the clock of {}',
+  'vm.guest.thaw': 'thaw the file systems of {}',
+  'vm.guest.write-file': 'write a file in the guest OS of {}',
+  'vm.prepare-virtio': 'prepare {} for VirtIO',
+  'vm.preview-import': 'preview an import',
+  'vm.read-ovf': 'preview an import',
+  'vm.remove-disk': 'remove a disk from {}',
+  'vm.remove-nic': 'remove a network adapter from {}',
+  'vm.revert': 'revert {} to a snapshot',
+  'vm.shutdown': 'shut down {}',
+  'vm.snapshot': 'take a snapshot of {}',
+  'vm.switch-to-virtio': 'switch {} to VirtIO',
+  'vm.undo-virtio': 'switch {} back from VirtIO',
+  'vm.update-disk': 'change a disk of {}',
+  'vm.update-nic': 'change a network adapter of {}',
+  'vm.update-snapshot': 'change a snapshot of {}',
+}
+
+const IRREGULAR: Readonly<Record<string, string>> = {
+  admit: 'admitted',
+  bind: 'bound',
+  cancel: 'cancelled',
+  enrol: 'enrolled',
+  forget: 'forgot',
+  freeze: 'froze',
+  log: 'logged',
+  make: 'made',
+  read: 'read',
+  rescan: 'rescanned',
+  reset: 'reset',
+  run: 'ran',
+  send: 'sent',
+  set: 'set',
+  shut: 'shut',
+  stop: 'stopped',
+  take: 'took',
+  undo: 'undid',
+  write: 'wrote',
+}
+
+/** Titles of tasks that do not begin with a verb. */
+const TITLES: Readonly<Record<string, string>> = {
+  'Support bundle of': 'Create a support bundle of',
+  'Boot test of': 'Test-boot',
+}
+
+export function inThePast(phrase: string): string {
+  return phrase.replace(/^\S+/, verb => {
+    if (Object.hasOwn(IRREGULAR, verb)) return IRREGULAR[verb] ?? verb
+    return /[^aeiou]y$/.test(verb) ? `${verb.slice(0, -1)}ied` : `${verb.replace(/e$/, '')}ed`
+  })
+}
+
+export function phraseOfTitle(title: string): string {
+  const [start = '', verb = ''] = Object.entries(TITLES).find(([each]) => title.startsWith(each)) ?? []
+  return (verb + title.slice(start.length)).replace(/^./, letter => letter.toLowerCase())
+}
+
+const words = (name: string) =>
+  name.replaceAll(/[.-]/g, ' ').replace(/\b(vm|tpm|usb)(s?)\b/g, (_, short, plural) => short.toUpperCase() + plural)
+
+/** Updates that users think of as actions of their own. */
+function phraseOfUpdate([change, ...others]: readonly FieldChange[]): string | undefined {
+  if (change === undefined || others.length > 0) return undefined
+  const { field, from, to } = change
+  if (field === 'name' && from !== null) return `rename ${from} to ${to}`
+  if (field === 'template') return to === 'true' ? 'convert {} to a template' : 'convert the template {} to a VM'
+  return undefined
+}
+
+function derived(action: string, name: string | undefined): string {
+  const [noun = '', ...rest] = action.split('.')
+  const [first = '', ...part] = words(rest.join(' ')).split(' ')
+  const verb = first === 'update' || first === 'set' ? 'change' : first
+  const isOfHost = noun === 'console'
+  const thing = name === undefined ? `the ${isOfHost ? 'host' : words(noun)}` : '{}'
+  if (part.length > 0) return `${verb} the ${part.join(' ')} of ${thing}`
+  if (name === undefined)
+    return verb === 'create' ? `create ${/^[aeio]/.test(noun) ? 'an' : 'a'} ${words(noun)}` : `${verb} ${thing}`
+  // Their names speak for themselves.
+  const isPlain = isOfHost || noun === 'host' || (noun === 'vm' && verb !== 'create' && verb !== 'delete')
+  return isPlain ? `${verb} {}` : `${verb} the ${words(noun)} {}`
+}
+
+/** "convert shop-1 to a template". `name` is undefined when the object is not known. */
+export function phraseOfAction(action: string, name: string | undefined, changes: readonly FieldChange[]): string {
+  const plain = action.replace(/\.dry-run$/, '')
+  const special = plain.endsWith('.update') && name !== undefined ? phraseOfUpdate(changes) : undefined
+  const phrase = special ?? PHRASES[plain] ?? derived(plain, name)
+  const unnamed = /^vm\./.test(plain) ? 'a VM' : /^(host|cluster|update|support|console)/.test(plain) ? 'a host' : ''
+  const named = phrase.replace('{}', () => name ?? unnamed).trim()
+  return plain === action ? named : `preview a request to ${named}`
+}

@@ -1,0 +1,80 @@
+import type { ResourceRef } from '../core/api/common.schema.ts'
+import { ApiError } from '../core/api/errors.ts'
+import type { Core } from '../core/api/ports.ts'
+import { defineRecord } from '../core/kinds/declarations.ts'
+import { openSingleton } from '../core/kinds/record-store.ts'
+import { newId } from '../core/lib/id.ts'
+import type { ChainHead } from './chain.schema.ts'
+import type { Recorded } from './chain.store.ts'
+import { DETAIL } from './filter.rules.ts'
+import type { RetentionStore } from './retention.store.ts'
+import { AuditRetention } from './timeline.schema.ts'
+
+export const DAY_MS = 86_400_000
+const DEFAULT: AuditRetention = { days: 365 }
+
+const retentionRecord = defineRecord({ key: 'settings/audit-retention', schema: AuditRetention, scope: 'installation' })
+
+/** How long all hosts keep records. */
+export function createRetention(
+  core: Pick<Core, 'store' | 'level' | 'events'>,
+  store: RetentionStore,
+  host: () => ResourceRef,
+) {
+  const record = openSingleton(core.store, retentionRecord)
+  let readers = 0
+
+  const get = async () => {
+    const entry = await record.get()
+    return { settings: entry?.value ?? DEFAULT, revision: entry?.revision ?? 0 }
+  }
+  /** The start of a day, so that age shortens a chain at most once a day. */
+  const cutoff = async () => {
+    // Earlier versions keep records of any age, and a rollback has to find them all.
+    if (core.level.current() < 2) return new Date(0).toISOString()
+    const { days } = (await get()).settings
+    return new Date((Math.floor(Date.now() / DAY_MS) - days) * DAY_MS).toISOString()
+  }
+  const noteOf = (removed: ChainHead, count: number): Recorded => ({
+    id: newId(),
+    at: new Date().toISOString(),
+    kind: 'audit',
+    status: 'succeeded',
+    sentence: `Retention removed ${count === 1 ? 'the oldest record' : `the ${count} oldest records`} of ${host().name}`,
+    message: null,
+    user: 'system',
+    host: host(),
+    objects: [],
+    changes: [],
+    removed,
+    detail: DETAIL.requests,
+  })
+  const prune = async () => {
+    const before = await cutoff()
+    if (readers === 0) store.prune(before, noteOf)
+  }
+
+  return {
+    get,
+    cutoff,
+    prune,
+    /** Nothing is removed while `read` goes through the chains. */
+    async suspended<T>(read: () => Promise<T>): Promise<T> {
+      readers += 1
+      try {
+        return await read()
+      } finally {
+        readers -= 1
+      }
+    },
+    async change(settings: AuditRetention, revision: number): Promise<AuditRetention> {
+      core.level.require(2, 'Changing the retention of the audit log')
+      if ((await record.put(settings, revision)) === undefined)
+        throw new ApiError('etag_mismatch', 'The retention was changed by someone else. Reload it and try again.')
+      core.events.resource('settings', 'audit-retention', 'updated')
+      await prune()
+      return settings
+    },
+  }
+}
+export type Retention = ReturnType<typeof createRetention>
