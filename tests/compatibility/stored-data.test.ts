@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Cluster, JoinPlan } from '../../mgmt/src/cluster/cluster.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
+import type { Timeline } from '../../mgmt/src/timeline/timeline.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { ApiClient } from '../lib/api.ts'
 import type { OpenApi } from '../lib/openapi.ts'
@@ -54,6 +55,16 @@ async function expectVmsToStart(api: ApiClient, prefix: string): Promise<void> {
   await Promise.all(vms.map(cycle))
 }
 
+/** The timeline has taken over what a release recorded, and the hash chains are intact. */
+async function expectChained(api: ApiClient, action: string, count: number): Promise<void> {
+  const sealed = async () => {
+    const { items } = await api.get<Timeline>('/api/v1/timeline?kind=audit&limit=500')
+    return items.filter(({ request, sealedAt }) => request?.action === action && sealedAt !== undefined)
+  }
+  await expect.poll(sealed, SETTLED).toHaveLength(count)
+  await finished(api, api.post('/api/v1/audit/actions/verify'))
+}
+
 /** Writes with the current service: to the release's records, new ones, and new ones with values added since. */
 async function writeWithCurrent(api: ApiClient) {
   for (const list of ['/vms', '/volumes', '/networks'])
@@ -98,6 +109,7 @@ describe.each(RELEASES)('a lone host that ran %s', release => {
     expect(losses(stored, await inventoryOf(session, apiOf(release)))).toEqual([])
     await expectAccess(await logIn(service), secrets)
     await expectVmsToStart(session, 'old')
+    await expectChained(session, 'token.create', 1)
   })
 
   if (release !== PREVIOUS) return
@@ -108,8 +120,10 @@ describe.each(RELEASES)('a lone host that ran %s', release => {
     await service.restart(PREVIOUS)
     await expectPreviousToRead(session, written)
     await expectVmsToStart(await logIn(service), 'new')
+    await session.post('/api/v1/tokens', { name: 'during-rollback', role: 'viewer' })
     await service.restart()
     expect(losses(beforeRollback, await inventoryOf(await logIn(service), CURRENT))).toEqual([])
+    await expectChained(session, 'token.create', 2)
   })
 
   it('gets the features of level 2 when the update is confirmed', { timeout: LONG }, async () => {

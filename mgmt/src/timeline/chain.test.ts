@@ -58,7 +58,12 @@ function host() {
     detail: 1,
   })
   return {
-    ...{ id: ref.id, db, chains, audit, recorder, tasks },
+    id: ref.id,
+    db,
+    chains,
+    audit,
+    recorder,
+    tasks,
     prune: (before: number) => limits.prune(day(before), noteOf),
     count: (where = 'true') => db.prepare(`SELECT count(*) FROM link WHERE ${where}`).pluck().get(),
     async problems() {
