@@ -19,8 +19,10 @@ function database() {
 
 it('leads from the home page to a change with its old and new values, and on to its VM', async () => {
   const { page } = at.visitor
-  await taskDone(at.api, await at.api.post('/api/v1/vms', { name: 'shop-1', memoryMiB: 512, disks: [{ sizeGiB: 1 }] }))
+  const shop = { name: 'shop-1', memoryMiB: 512, disks: [{ sizeGiB: 1 }] }
+  await taskDone(at.api, await at.api.post('/api/v1/vms', shop))
   await at.api.change('PATCH', '/api/v1/vms/shop-1', { memoryMiB: 1024, description: '<b>Web shop</b>' })
+  await taskDone(at.api, await at.api.post('/api/v1/vms/shop-1/actions/start'))
   await page.goto('/')
   const card = page.getByRole('region', { name: 'In the last 24 hours' })
   await card.getByRole('link', { name: /^admin changed shop-1/ }).click()
@@ -31,6 +33,17 @@ it('leads from the home page to a change with its old and new values, and on to 
   await at.visitor.screenshot('timeline entry')
 
   await panel.getByRole('link', { name: 'shop-1' }).click()
+  const chart = page.getByRole('figure', { name: /^CPU/ }).first()
+  const isMarked = async () => {
+    const area = chart.locator('.u-over')
+    const { width = 0 } = (await area.boundingBox()) ?? {}
+    await area.hover({ position: { x: width - 2, y: 20 } })
+    return await chart.getByText('admin started shop-1').isVisible()
+  }
+  await page.getByLabel('Time range').selectOption('Last hour')
+  await until('the start is marked on the chart', isMarked)
+  await at.visitor.screenshot('markers')
+
   await page.getByRole('tab', { name: 'Timeline' }).click()
   await entry(/^admin created .*shop-1$/).waitFor()
   expect(await entry('An unauthenticated client set up the host').count()).toBe(0)
@@ -44,6 +57,7 @@ it('filters, and follows what happens', async () => {
   await page.getByRole('searchbox', { name: 'Object name' }).fill('shop-2')
   await page.getByText('No entry matches').waitFor()
   await at.api.change('PATCH', '/api/v1/vms/shop-1', { name: 'shop-2' })
+  await taskDone(at.api, await at.api.post('/api/v1/vms/shop-2/actions/stop'))
   await at.api.change('PATCH', '/api/v1/vms/shop-2', { template: true })
   await entry('admin converted shop-2 to a template').waitFor()
 })

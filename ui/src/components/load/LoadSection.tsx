@@ -11,6 +11,7 @@ import { MAX_COMPARED } from './compare.ts'
 import { LoadCharts } from './LoadCharts.tsx'
 import { ALL_CHARTS, type LoadSubject } from './load-charts.ts'
 import { moved, SPANS, type TimeRange, useTimeRange, zoomedTo } from './time-range.ts'
+import { useMarkers } from './useMarkers.ts'
 
 const now = () => Date.now() / 1000
 const calendar = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' })
@@ -56,6 +57,7 @@ function useOthers({ kind, id }: LoadSubject, isComparing: boolean): readonly Lo
 /** All charts of a host or VM, with their time range, and others to compare it with. */
 export function LoadSection({ subject, memory, title }: Props) {
   const [range, setRange] = useTimeRange()
+  const markers = useMarkers(subject, range)
   const [ids, setIds] = useSearchParam('compare', '')
   const [isComparing, setComparing] = useState(ids !== '')
   const others = useOthers(subject, isComparing)
@@ -106,10 +108,11 @@ export function LoadSection({ subject, memory, title }: Props) {
           range={range}
           which={ALL_CHARTS}
           memory={memory}
+          markers={markers}
           onZoom={(from, to) => setRange(zoomedTo(from, to, now()))}
         />
       </div>
-      <p className="text-xs text-ink-3">Drag across a chart to zoom in.</p>
+      <p className="text-xs text-ink-3">Drag across a chart to zoom in. Point at a marker to see what happened.</p>
     </section>
   )
 }
