@@ -71,6 +71,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
     changes: changes.get,
     uploads: storage.uploads.get,
     exports: storage.exports.get,
+    'file-restores': deps.features.backups.service.fileRestores.get,
   }
   const withoutHost = Object.assign({}, ...features.map(feature => feature.withoutHost))
   const own = { hosts: hosts.list, vms: vms.list, pools: storage.pools.list }

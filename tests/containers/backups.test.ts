@@ -3,6 +3,7 @@ import { BackupRequests } from '../system/backup-requests.ts'
 import { StageContext } from '../system/context.ts'
 import { setUp } from '../system/saved-host.ts'
 import { backupAgentStage } from '../system/stages/backup-agent.ts'
+import { backupFilesStage } from '../system/stages/backup-files.ts'
 import { backupInstantStage } from '../system/stages/backup-instant.ts'
 import { backupInterruptionsStage } from '../system/stages/backup-interruptions.ts'
 import { backupJobsStage } from '../system/stages/backup-jobs.ts'
@@ -36,6 +37,7 @@ onContainers('backups', { name: 'backups', tolerated: [KILLED_SERVICE] }, hosts 
   backupTrackingStage(backups, poolIds)
   backupInterruptionsStage(backups)
   backupInstantStage(backups)
+  backupFilesStage(backups)
   if (process.env.FULL === '1') backupAgentStage(backups)
   backupRestoreStage(backups, poolIds, async () => {
     const blank = new BackupRequests(new StageContext())

@@ -1,4 +1,6 @@
+import { execFileSync } from 'node:child_process'
 import { text } from 'node:stream/consumers'
+import type { Locator } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { taskDone } from '../lib/tasks.ts'
 import { fixture } from './fixture.ts'
@@ -70,4 +72,36 @@ it('a new user adds a target, runs a job, and restores a VM', async () => {
   await page.getByRole('alertdialog').getByRole('textbox').fill('web')
   await click('Overwrite')
   await page.getByText('Restoring web', { exact: true }).waitFor()
+})
+
+it('downloads a file and a folder from a backup', async () => {
+  const { page } = at.visitor
+  const dialog = page.getByRole('dialog', { name: 'Files of web' })
+  const click = (name: string) => dialog.getByRole('button', { name, exact: true }).click()
+  const downloadBy = async (link: Locator) => (await Promise.all([page.waitForEvent('download'), link.click()]))[0]
+  await page.goto(`${at.service.url}/vms/web?tab=backups`)
+  await page.getByRole('button', { name: 'Files…' }).first().click()
+  await click('home')
+  await click('anna')
+  const file = await downloadBy(dialog.getByRole('link', { name: 'Download Q3 report <final>.txt' }))
+  expect(await text(await file.createReadStream())).toBe('Revenue is up.\n')
+
+  for (const name of ['Top', 'var', 'log', 'Show more (200 of 250)']) await click(name)
+  await dialog.getByText('access-250.log').waitFor()
+  await dialog.getByLabel('Filter by name').fill('-25')
+  await expect.poll(() => dialog.getByRole('list', { name: 'Files' }).getByRole('listitem').count()).toBe(2)
+  await at.visitor.screenshot('backups files')
+  expect(await at.visitor.findingsInBothThemes()).toEqual([])
+  await click('Download folder')
+  const folder = await downloadBy(page.getByRole('menuitem', { name: 'As ZIP' }))
+  expect(folder.suggestedFilename()).toBe('log.zip')
+  expect(execFileSync('bsdtar', ['-xOf', await folder.path(), 'log/access-7.log']).toString()).toBe('GET / 200\n')
+
+  await dialog.getByLabel('File system').selectOption('vda2')
+  await dialog.getByText('It is encrypted.').waitFor()
+  const [closed] = await Promise.all([
+    page.waitForResponse(each => each.request().method() === 'DELETE'),
+    click('Close'),
+  ])
+  expect((await at.api.call('GET', new URL(closed.url()).pathname)).status).toBe(404)
 })

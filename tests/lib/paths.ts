@@ -15,5 +15,6 @@ export const GUESTS = {
   cloud: inRepo('build/guests/cloud.qcow2'),
   hardware: inRepo('build/guests/hardware.iso'),
   installer: inRepo('build/guests/installer.iso'),
+  fileSystems: inRepo('build/guests/file-systems.qcow2'),
   grubRescue: inRepo('build/guests/grub-rescue.iso'),
 }

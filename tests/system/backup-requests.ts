@@ -26,9 +26,12 @@ export class BackupRequests {
   }
 
   /** Waits for a task. */
-  async done(request: Accepted | Promise<Accepted>): Promise<{ id: string; log: string }> {
+  async done(
+    request: Accepted | Promise<Accepted>,
+    deadlineMs = this.context.taskMs,
+  ): Promise<{ id: string; log: string }> {
     const accepted = await request
-    const { log } = await taskDone(this.context.api, accepted, this.context.taskMs)
+    const { log } = await taskDone(this.context.api, accepted, deadlineMs)
     return { id: accepted.resourceId, log: log.map(({ message }) => message).join('\n') }
   }
 
@@ -118,7 +121,8 @@ export class BackupRequests {
 
   /** Sockets, scratch files and exports. */
   leftovers(): Promise<string> {
-    const places = '/run/limiquantix/backup /run/limiquantix/backup-exports /srv/local/backup-scratch'
+    const places =
+      '/run/limiquantix/backup /run/limiquantix/backup-exports /srv/local/backup-scratch /srv/local/file-restore'
     return this.context.run(`find ${places} -mindepth 1 2>/dev/null || true`)
   }
 }

@@ -3,6 +3,7 @@ import { BackupRequests } from './backup-requests.ts'
 import type { StageContext } from './context.ts'
 import { expectDisks, ModelledVm } from './modelled-vm.ts'
 import { plugDisk } from './plugged-disk.ts'
+import { backupFilesStage } from './stages/backup-files.ts'
 import { onSavedHost } from './suite.ts'
 
 const SLOW_MS = 900_000
@@ -40,8 +41,15 @@ function confinedBackupsStage(context: StageContext): void {
     await expectDisks(backups, copy, backup.content)
   })
 
+  backupFilesStage(backups)
+
   it('was refused nothing, and has left nothing', async () => {
-    expect(await context.run(`journalctl -b -q -o cat -g 'apparmor="DENIED".*backup' || true`, context.taskMs)).toBe('')
+    expect(
+      await context.run(
+        `journalctl -b -q -o cat -g 'apparmor="DENIED".*(backup|file-restore)' || true`,
+        context.taskMs,
+      ),
+    ).toBe('')
     expect(await backups.leftovers()).toBe('')
   })
 }

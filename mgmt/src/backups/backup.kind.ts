@@ -44,6 +44,8 @@ export const jobKind = defineKind({
 /** Backups are only stored in their repositories. Their events have the id of the target. */
 defineCollection({ name: 'backups', noun: 'backup', servedBy: 'compute', permissions })
 
+defineCollection({ name: 'file-restores', noun: 'file restore', servedBy: 'holder', permissions })
+
 const TargetStatus = z
   .strictObject({
     /** Changes whenever a host adds or deletes backups, so that the others read the list again. */

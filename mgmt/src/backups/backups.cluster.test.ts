@@ -67,6 +67,9 @@ it('a target in a local pool is served by the host of that pool', async () => {
   const [backup] = await backupsOn('disk')
   const { resourceId } = await t.done(`/backup-targets/disk/backups/${backup?.id}/actions/restore`, { name: 'db-2' })
   expect((await t.stateOf(resourceId)).hostName).toBe('bravo')
+  const opened = await t.done(`/backup-targets/disk/backups/${backup?.id}/actions/browse`)
+  const files = await t.send('GET', `/file-restores/${opened.resourceId}/files?fileSystem=vda1`)
+  expect([tasksByHost('backup.browse'), files.body.total]).toEqual([[0, 1], 3])
   const refused = await t.send('POST', '/vms/web/actions/back-up', { backupTargetId: 'disk' })
   const { error } = (await t.send('GET', `/tasks/${refused.body.taskId}?wait=30`)).body
   expect(error.message).toContain('in a local pool of bravo')

@@ -10,6 +10,11 @@ import { backupRoutes } from './catalog/backup.routes.ts'
 import { createBackupService } from './catalog/backup.service.ts'
 import { createCatalog } from './catalog/catalog.ts'
 import { createBackupEngine } from './engine/index.ts'
+import { fileRoutes } from './files/file.routes.ts'
+import { createFileService, type FileService } from './files/file.service.ts'
+import { createLibvirtReaders } from './files/reader.driver.libvirt.ts'
+import { createSimReaders } from './files/reader.driver.sim.ts'
+import { createSessions } from './files/sessions.ts'
 import { jobRoutes } from './jobs/job.routes.ts'
 import { createJobService } from './jobs/job.service.ts'
 import { jobProblems, targetProblems } from './problems.rules.ts'
@@ -29,6 +34,7 @@ export interface Backups extends RepositoryPort {
   problems(): Promise<Problem[]>
   /** Starts the tasks that are due. */
   tick(): Promise<void>
+  readonly fileRestores: Pick<FileService, 'get'>
 }
 
 async function problemsIn(store: BackupStore): Promise<Problem[]> {
@@ -55,6 +61,8 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
   const settings = createSettingsService(context)
   const maintenance = createMaintenanceService(context, targets, catalog, settings)
   const bootTests = createBootTestService(context, screenshotsIn(join(config.poolDir, 'boot-tests')))
+  const sessions = createSessions(context, sim ? createSimReaders() : createLibvirtReaders(config))
+  const files = createFileService(core.hostId, sessions)
   const jobs = createJobService(context, { targets, catalog, backups, bootTests, settings })
   const scheduler = createScheduler(context, { jobs, targets, maintenance, catalog, bootTests })
 
@@ -67,15 +75,19 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
     scheduler.stop()
   }
   return {
-    service: { engine, open, problems: () => problemsIn(store), tick: scheduler.tick },
+    service: { engine, open, problems: () => problemsIn(store), tick: scheduler.tick, fileRestores: files },
     routes: [
       targetRoutes(targets, maintenance),
       jobRoutes(jobs),
       settingsRoutes(settings, targets),
       backupRoutes(backups, targets),
       bootTestRoutes(bootTests, backups, targets),
+      fileRoutes(files, backups, targets),
     ],
-    background: { backups: { start: scheduler.start, close } },
+    background: {
+      backups: { start: scheduler.start, close },
+      'file restores': { start: sessions.recover, close: sessions.endAll },
+    },
     supportData: {
       'backup-targets': targets.list,
       'backup-jobs': async () => await jobs.resources.view(await jobs.resources.list()),

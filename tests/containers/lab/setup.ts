@@ -33,5 +33,6 @@ export async function setup(): Promise<() => void> {
   fetchStrace()
   await unpacked('prometheus.sh')
   await buildGuest('cloud')
+  await buildGuest('file-systems')
   return removeEndedGroups
 }

@@ -41,6 +41,9 @@ export const STAND_INS: readonly StandIn[] = [
     ],
     files: {
       'usr/lib/limiquantix/update': script(`
+        if [ "$1" = share ]; then
+          exec install -D /lab/repository/build/image/limiquantix.efi /var/lib/limiquantix/netboot/limiquantix.efi
+        fi
         [ "$1" = status ]
         . /usr/lib/os-release
         printf 'running %s\\nkernel limiquantix_%s.efi\\n' "$IMAGE_VERSION" "$IMAGE_VERSION"`),

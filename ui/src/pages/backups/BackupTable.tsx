@@ -16,6 +16,7 @@ import { StateBadge } from '../../ui/StateBadge.tsx'
 import { formatDateTime } from '../../util/time.ts'
 import { formatBytes, plural } from '../../util/units.ts'
 import { BOOT_TEST, CONSISTENCY } from './backup-labels.ts'
+import { BrowseDialog } from './files/BrowseDialog.tsx'
 import { RestoreDialog } from './RestoreDialog.tsx'
 
 const SHOWN = 30
@@ -43,6 +44,7 @@ export function BackupTable({ backups, targets }: { backups: readonly Backup[]; 
   const denied = useDenied('backups:write')
   const restoreDenied = useDenied('vms:write')
   const [restored, setRestored] = useState<Backup>()
+  const [browsed, setBrowsed] = useState<Backup>()
   const [tested, setTested] = useState<Backup>()
   const [showsAll, setShowsAll] = useState(false)
   const test = useAction<Backup>({
@@ -86,6 +88,9 @@ export function BackupTable({ backups, targets }: { backups: readonly Backup[]; 
         </button>
       ),
       <span key="actions" className="flex justify-end gap-1">
+        <Button size="sm" disabledReason={denied} onClick={() => setBrowsed(backup)}>
+          Files…
+        </Button>
         <Button size="sm" disabledReason={restoreDenied} onClick={() => setRestored(backup)}>
           Restore…
         </Button>
@@ -124,6 +129,7 @@ export function BackupTable({ backups, targets }: { backups: readonly Backup[]; 
           onClose={() => setRestored(undefined)}
         />
       )}
+      {browsed && <BrowseDialog backup={browsed} onClose={() => setBrowsed(undefined)} />}
       {tested && <BootTestDialog backup={tested} onClose={() => setTested(undefined)} />}
     </Card>
   )
