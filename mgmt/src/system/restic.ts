@@ -8,11 +8,17 @@ export interface ResticRepository {
   passphrase: string
 }
 
+interface ResticProxy {
+  url: string
+  /** The value of `Proxy-Authorization`, with the scheme Basic. */
+  authorization: string | undefined
+}
+
 export interface ResticSettings {
   repository: ResticRepository
   /** The source of `copy`. */
   from?: ResticRepository | undefined
-  s3?: { accessKeyId: string; secretAccessKey: string; region: string } | undefined
+  s3?: { accessKeyId: string; secretAccessKey: string; region: string; proxy?: ResticProxy | undefined } | undefined
   caFile?: string | undefined
   bytesPerSecond?: number | undefined
   temporaryDirectory: string
@@ -27,6 +33,13 @@ export interface ResticOutcome {
 
 export const RESTIC_LOCKED = 11
 const KEPT_LINES = 50
+
+function proxyVariables({ url, authorization }: ResticProxy): Record<string, string> {
+  const { protocol, host } = new URL(url)
+  const login = Buffer.from(authorization?.replace(/^Basic /, '') ?? '', 'base64').toString()
+  const address = `${protocol}//${login && `${login.split(':').map(encodeURIComponent).join(':')}@`}${host}`
+  return { HTTP_PROXY: address, HTTPS_PROXY: address }
+}
 
 /** Secrets are in the environment, which only root can read. */
 export function resticCommand({ repository, from, s3, caFile, bytesPerSecond, temporaryDirectory }: ResticSettings) {
@@ -48,6 +61,7 @@ export function resticCommand({ repository, from, s3, caFile, bytesPerSecond, te
     TMPDIR: temporaryDirectory,
     ...(from && { RESTIC_FROM_REPOSITORY: from.address, RESTIC_FROM_PASSWORD: from.passphrase }),
     ...(s3 && { AWS_ACCESS_KEY_ID: s3.accessKeyId, AWS_SECRET_ACCESS_KEY: s3.secretAccessKey }),
+    ...(s3?.proxy && proxyVariables(s3.proxy)),
     ...(s3?.region && { AWS_DEFAULT_REGION: s3.region }),
   }
   return { args, env }

@@ -8,6 +8,7 @@ import { type S3Server, startS3Server } from '../../lib/s3-server.ts'
 import { taskEnd } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import type { BackupRequests } from '../backup-requests.ts'
+import { backupProxyStage } from './backup-proxy.ts'
 
 const passphrase = 'passphrase-of-the-backup-jobs'
 /** Waiting for a schedule and for a boot test takes a minute each. */
@@ -42,6 +43,8 @@ export function backupJobsStage(requests: BackupRequests): void {
       bucket = { ...created, endpoint: `http://10.0.2.2:${server.port}`, lockDays: 2 }
     })
     afterAll(() => server.stop())
+
+    backupProxyStage(requests, () => server)
 
     it('stores the VM and the settings on both targets', async () => {
       vmId = (await done('/vms', { name: 'scheduled', memoryMiB: 128, disks: [{ sizeGiB: 1 }], tags: ['nightly'] })).id

@@ -16,6 +16,8 @@ export interface S3Location {
   secretAccessKey: string
   /** PEM; trusted instead of the public CAs. */
   caCertificate?: string | undefined
+  /** The HTTP proxy to connect through, with the value of `Proxy-Authorization` and the CAs (PEM) that it adds. */
+  proxy?: { url: string; authorization: string | undefined; ca: string[] | undefined } | undefined
   /** Object Lock in compliance mode: nobody can delete what is written for this many days. */
   lockDays?: number | undefined
   /** Reads a versioned bucket as it was at this time (ISO 8601). It is read-only, but can be copied from. */

@@ -14,7 +14,7 @@ export type Repositories = ReturnType<typeof createRepositories>
 export function createRepositories(
   core: Core,
   store: BackupStore,
-  ports: Pick<Ports, 'storage' | 'peers'>,
+  ports: Pick<Ports, 'storage' | 'peers' | 'proxy'>,
   mounts: MountDriver,
 ) {
   /** Locations that are being probed, and that no record names yet. */
@@ -31,7 +31,11 @@ export function createRepositories(
   }
 
   const reach = async (location: BackupAccess): Promise<RepositoryLocation> => {
-    if (location.type === 's3') return { ...location, region: location.region ?? regionOf(location.endpoint) }
+    if (location.type === 's3') {
+      const { useProxy, region = regionOf(location.endpoint), ...rest } = location
+      const proxy = useProxy ? await ports.proxy.proxyFor(new URL(location.endpoint)) : undefined
+      return { ...rest, region, proxy: proxy && { ...proxy, url: proxy.url.href } }
+    }
     if (location.type === 'nfs')
       return { type: 'directory', path: join(await mounts.mount(location), location.directory) }
     const hostId = await otherHostOf(location)

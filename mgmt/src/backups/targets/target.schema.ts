@@ -49,6 +49,7 @@ const s3Fields = {
     .default(''),
   accessKeyId: key(),
   caCertificate: z.string().max(16_384).optional().meta({ description: 'PEM; trusted instead of the public CAs' }),
+  useProxy: z.boolean().optional().meta({ description: 'connect through the HTTP proxy, if one is configured' }),
   lockDays: z.number().int().min(2).max(3650).optional().meta({
     description: 'Object Lock in compliance mode: what is written cannot be deleted for this many days',
   }),

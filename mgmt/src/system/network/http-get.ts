@@ -51,19 +51,19 @@ const serverNameOf = (url: URL): string => (isIP(hostOf(url)) === 0 ? hostOf(url
 const responseTo = (request: ClientRequest, body: string | undefined) =>
   new Promise<IncomingMessage>((resolve, reject) => request.once('response', resolve).on('error', reject).end(body))
 
-function toProxy({ url, authorization, ca }: HttpProxy, options: RequestOptions): ClientRequest {
+export function toProxy({ url, authorization, ca }: HttpProxy, options: RequestOptions): ClientRequest {
   const headers = { ...options.headers, ...(authorization && { 'proxy-authorization': authorization }) }
   // Node would check the proxy's certificate against the Host header, which names the server behind it.
   const tls = { servername: serverNameOf(url), ...(ca && { ca, allowPartialTrustChain: true }) }
   return requestFor(url)(url, { ...options, ...tls, headers, agent: false })
 }
 
-function unreachable({ url }: HttpProxy, error: unknown): ProxyError {
+export function unreachable({ url }: HttpProxy, error: unknown): ProxyError {
   const { message } = explainConnection(error, { server: hostOf(url), port: portOf(url) })
   return new ProxyError(`The proxy cannot be used. ${message}`, undefined, error)
 }
 
-function refusal({ url, authorization }: HttpProxy, target: URL, status = 0): ProxyError {
+export function refusal({ url, authorization }: HttpProxy, target: URL, status = 0): ProxyError {
   const login =
     authorization === undefined ? 'requires a user name and a password' : 'rejects the user name or password'
   const text = status === 407 || status === 401 ? login : `could not connect to ${target.host} (${status})`

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import aws4 from 'aws4'
 import { explainConnection, isCertificateError } from '../../../system/network/connection-error.ts'
-import { type HttpResponse, httpExchange } from '../../../system/network/http-exchange.ts'
-import { hostOf, portOf } from '../../../system/network/http-get.ts'
+import { type HttpResponse, httpExchanges } from '../../../system/network/http-exchange.ts'
+import { hostOf, ProxyError, portOf } from '../../../system/network/http-get.ts'
 import type { S3Location } from '../engine.driver.ts'
 import { failure, failureOf } from '../failure.rules.ts'
 import { atPace, type ByteRange, lengthOf, MAX_FILE_BYTES, type Traffic } from './backend.ts'
@@ -40,10 +40,11 @@ export const pathOf = (location: S3Location, name?: string): string =>
 
 /** Signs requests, and repeats them after temporary failures. */
 export function s3Client(location: S3Location, traffic: Traffic): S3Client {
-  const { accessKeyId, secretAccessKey, caCertificate: ca } = location
+  const { accessKeyId, secretAccessKey, caCertificate: ca, proxy } = location
   if (accessKeyId === '' || secretAccessKey === '') throw failure('refused', 'enter an access key and a secret key')
   const origin = new URL(location.endpoint)
   const scope = { service: 's3', region: location.region || 'us-east-1', host: origin.host }
+  const exchange = httpExchanges(origin, { ca, proxy: proxy && { ...proxy, url: new URL(proxy.url) } })
   let patience = PATIENCE.first
 
   const attempt: S3Client = async (method, request) => {
@@ -62,15 +63,9 @@ export function s3Client(location: S3Location, traffic: Traffic): S3Client {
     }
     const { headers = {} } = aws4.sign({ ...scope, method, path, headers: unsigned }, { accessKeyId, secretAccessKey })
     const limits = { signal, idleMs: patience.idleMs, maxResponseBytes: Math.max(MAX_FILE_BYTES, range?.length ?? 0) }
-    const response = await httpExchange(origin, {
-      method,
-      path,
-      headers,
-      ca,
-      body: atPace(body, traffic),
-      ...limits,
-    }).catch(error => {
+    const response = await exchange({ method, path, headers, body: atPace(body, traffic), ...limits }).catch(error => {
       signal.throwIfAborted()
+      if (error instanceof ProxyError) throw failure(error.status === 407 ? 'refused' : 'unreachable', error.message)
       const { message } = explainConnection(error, { server: hostOf(origin), port: portOf(origin) })
       throw failure(isCertificateError(error) ? 'refused' : 'unreachable', message)
     })

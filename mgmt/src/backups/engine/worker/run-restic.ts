@@ -1,12 +1,13 @@
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
+import { getCACertificates } from 'node:tls'
 import { makeDirectory, removeTree, replaceFile } from '../../../system/files/files.ts'
 import { RESTIC_LOCKED, type ResticOutcome, type ResticRepository, restic } from '../../../system/restic.ts'
 import type { Backend } from '../backends/backend.ts'
 import { serveToRestic } from '../backends/rest-source.ts'
 import { readOnlyFailure } from '../backends/s3.ts'
 import { pathOf } from '../backends/s3-client.ts'
-import type { Repository } from '../engine.driver.ts'
+import type { Repository, S3Location } from '../engine.driver.ts'
 import { failure } from '../failure.rules.ts'
 import type { WorkerContext } from './context.ts'
 
@@ -14,6 +15,13 @@ export const forRestic = ({ location, passphrase }: Repository): ResticRepositor
   address: location.type === 's3' ? `s3:${new URL(location.endpoint).origin}${pathOf(location, '')}` : location.path,
   passphrase,
 })
+
+/** restic has one set of CAs for the server and for a proxy that speaks TLS. */
+function trustedBy({ caCertificate, proxy }: S3Location): string | undefined {
+  if (caCertificate === undefined) return proxy?.ca?.join('\n')
+  const ofProxy = proxy?.url.startsWith('https:') ? (proxy.ca ?? getCACertificates()) : []
+  return [caCertificate, ...ofProxy].join('\n')
+}
 
 /** What `copy` reads. */
 interface Source {
@@ -30,8 +38,9 @@ export async function tryRestic(context: WorkerContext, command: string[], sourc
   try {
     // `repair packs` saves the damaged packs into the working directory.
     process.chdir(temporaryDirectory)
-    const caFile = s3?.caCertificate && join(temporaryDirectory, 'ca.pem')
-    if (caFile) await replaceFile(caFile, s3?.caCertificate ?? '')
+    const trusted = s3 && trustedBy(s3)
+    const caFile = trusted && join(temporaryDirectory, 'ca.pem')
+    if (caFile) await replaceFile(caFile, trusted)
     using served = source && (await serveToRestic(source.backend, join(temporaryDirectory, 'source.sock')))
     const from = source && served && { address: served.address, passphrase: source.passphrase }
     const settings = { repository: forRestic(repository), from, s3, caFile, bytesPerSecond, temporaryDirectory }

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
+import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input, TextArea } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
@@ -9,7 +10,7 @@ import { NumberField } from '../FormDialog.tsx'
 import type { LocationDraft } from './target-draft.ts'
 
 type Props = { value: LocationDraft; onChange: (value: LocationDraft) => void; error: unknown }
-type TextKey = Exclude<keyof LocationDraft, 'type' | 'lockDays' | 'version'>
+type TextKey = Exclude<keyof LocationDraft, 'type' | 'lockDays' | 'version' | 'useProxy'>
 
 const VERSIONS = [
   { value: '4', label: 'NFS 4' },
@@ -79,6 +80,12 @@ export function LocationFields({ value, onChange, error }: Props) {
           onChange={event => change({ caCertificate: event.target.value })}
         />
       </Field>
+      <Checkbox
+        label="Use the HTTP proxy"
+        hint="If one is configured in the settings."
+        checked={value.useProxy}
+        onChange={useProxy => change({ useProxy })}
+      />
     </div>
   )
 }

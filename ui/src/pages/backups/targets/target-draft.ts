@@ -9,6 +9,7 @@ export const EMPTY_LOCATION = {
   accessKeyId: '',
   secretAccessKey: '',
   caCertificate: '',
+  useProxy: false,
   lockDays: null as number | null,
   /** Local time, or ISO 8601. */
   asOf: '',
@@ -37,6 +38,7 @@ export function locationOf(draft: LocationDraft): BackupTargetCreate['location']
     secretAccessKey,
     ...(region.trim() && { region }),
     ...(caCertificate.trim() && { caCertificate }),
+    useProxy: draft.useProxy,
     ...(lockDays !== null && { lockDays }),
     ...(asOf && { asOf: new Date(asOf).toISOString() }),
   }

@@ -1,0 +1,32 @@
+import { Agent, type RequestOptions } from 'node:https'
+import type { Duplex } from 'node:stream'
+import { type ConnectionOptions, connect, createSecureContext, type SecureContext } from 'node:tls'
+import { type HttpProxy, tunnel } from './http-get.ts'
+
+const CONNECT_MS = 15_000
+
+/** Keeps TLS connections to one server open through a proxy. */
+export class ProxyAgent extends Agent {
+  readonly #origin: URL
+  readonly #proxy: HttpProxy
+  readonly #secureContext: SecureContext
+
+  /** `ca` (PEM) is trusted for the server, instead of the CAs of the proxy. */
+  constructor(origin: URL, proxy: HttpProxy, ca: string | undefined) {
+    super({ keepAlive: true, timeout: 5_000 })
+    this.#origin = origin
+    this.#proxy = proxy
+    const trusted = ca ?? proxy.ca
+    this.#secureContext = createSecureContext(trusted ? { ca: trusted, allowPartialTrustChain: true } : {})
+  }
+
+  override createConnection(options: RequestOptions, done?: (error: Error | null, socket: Duplex) => void): undefined {
+    const late = new AbortController()
+    const timer = setTimeout(() => late.abort(), CONNECT_MS)
+    const { host, servername } = options as ConnectionOptions
+    tunnel(this.#origin, this.#proxy, late.signal)
+      .then(socket => done?.(null, connect({ socket, host, servername, secureContext: this.#secureContext })))
+      .catch(error => done?.(error, undefined as never))
+      .finally(() => clearTimeout(timer))
+  }
+}
