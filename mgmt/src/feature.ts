@@ -1,5 +1,6 @@
 import type { SetupPort } from './auth/setup.port.ts'
 import type { RepositoryPort } from './backups/repository.port.ts'
+import type { Restorers } from './backups/settings/restorers.port.ts'
 import type { ClusterPort, NeighbourPort, PeerPort, StreamPort } from './cluster/cluster.port.ts'
 import type { ProtectionPort } from './cluster/failover/protection.port.ts'
 import type { Levels } from './cluster/level/levels.ts'
@@ -83,6 +84,7 @@ export interface Ports {
   readonly placement: PlacementPort
   readonly peers: PeerPort & MemberPort & StreamPort
   readonly repositories: RepositoryPort
+  readonly restorers: Restorers
   readonly proxy: ProxyPort
   readonly monitoring: MonitoringPort
   readonly supportData: SupportData

@@ -108,6 +108,14 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     get certificate() {
       return features.certificate.service
     },
+    get restorers() {
+      const { vms, cluster, networks } = features
+      return {
+        folders: vms.service.folders.store,
+        affinityRules: cluster.service.affinityRules,
+        networks: networks.service,
+      }
+    },
     get repositories() {
       return features.backups.service
     },

@@ -8,6 +8,8 @@ import { backupInstantStage } from '../system/stages/backup-instant.ts'
 import { backupInterruptionsStage } from '../system/stages/backup-interruptions.ts'
 import { backupJobsStage } from '../system/stages/backup-jobs.ts'
 import { backupRestoreStage } from '../system/stages/backup-restore.ts'
+import { backupSettingsStage } from '../system/stages/backup-settings.ts'
+import { backupStandbyStage } from '../system/stages/backup-standby.ts'
 import { backupTrackingStage } from '../system/stages/backup-tracking.ts'
 import { BRAVO, type NfsExport } from '../system/three-hosts.ts'
 import { KILLED_SERVICE } from './lab/health.ts'
@@ -19,6 +21,20 @@ onContainers('backups', { name: 'backups', tolerated: [KILLED_SERVICE] }, hosts 
   const poolIds: string[] = []
   let target: NfsExport
   let pool: NfsExport
+
+  const bootBlankHost = async () => {
+    const blank = new BackupRequests(new StageContext())
+    blank.context.machine = await hosts.boot(BRAVO)
+    await setUp(blank.context.machine)
+    blank.context.api = await hosts.loggedIn(BRAVO)
+    await blank.addTarget(target.source, { existing: true })
+    return blank
+  }
+  let booted: Promise<BackupRequests> | undefined
+  const secondSite = () => {
+    booted ??= bootBlankHost()
+    return booted
+  }
 
   beforeAll(async () => {
     context.machine = hosts.first
@@ -39,14 +55,9 @@ onContainers('backups', { name: 'backups', tolerated: [KILLED_SERVICE] }, hosts 
   backupInstantStage(backups)
   backupFilesStage(backups)
   if (process.env.FULL === '1') backupAgentStage(backups)
-  backupRestoreStage(backups, poolIds, async () => {
-    const blank = new BackupRequests(new StageContext())
-    blank.context.machine = await hosts.boot(BRAVO)
-    await setUp(blank.context.machine)
-    blank.context.api = await hosts.loggedIn(BRAVO)
-    await blank.addTarget(target.source, { existing: true })
-    return blank
-  })
+  backupRestoreStage(backups, poolIds, secondSite)
+  backupStandbyStage(backups, poolIds, secondSite)
+  backupSettingsStage(backups, secondSite)
 
   it('leave a repository in which restic finds no error', async () => {
     await backups.restic('check --read-data')

@@ -13,7 +13,7 @@ export type Accepted = { taskId: string; resourceId: string }
 /** Backups of VMs on one target, through the API; and what restic and libvirt say about them. */
 export class BackupRequests {
   readonly context: StageContext
-  private targetId = ''
+  targetId = ''
   /** A pattern of the shell. */
   private repository = ''
 

@@ -1,4 +1,4 @@
-import { hash } from 'node:crypto'
+import { createCipheriv, hash } from 'node:crypto'
 import { expect } from 'vitest'
 import type { Volume } from '../../mgmt/src/storage/storage.schema.ts'
 import type { SnapshotList } from '../../mgmt/src/vms/snapshots/snapshot.schema.ts'
@@ -37,6 +37,11 @@ export class ModelledVm {
     return new ModelledVm(backups, await backups.context.createVm({ memoryMiB: 128, disks, ...settings }))
   }
 
+  /** The same VM, running at another site with this content. */
+  on(backups: BackupRequests, disks: Buffer[]): ModelledVm {
+    return Object.assign(new ModelledVm(backups, this.vm), { disks: this.copy(disks), isOn: true })
+  }
+
   private get context() {
     return this.backups.context
   }
@@ -59,6 +64,17 @@ export class ModelledVm {
     const byte = 1 + (this.count++ % 255)
     await this.io(`write -q -P ${byte} ${block * BLOCK} ${BLOCK}`, disk)
     this.disks[disk]?.fill(byte, block * BLOCK, (block + 1) * BLOCK)
+  }
+
+  /** Fills the first disk with data that cannot be compressed. While it is off. */
+  async scramble(): Promise<void> {
+    const zeros = Buffer.alloc(this.disks[0]?.length ?? 0)
+    const key = Buffer.alloc(16, this.count++)
+    const cipher = `openssl enc -aes-128-ctr -K ${key.toString('hex')} -iv ${key.toString('hex')}`
+    await this.context.run(`head -c ${zeros.length} /dev/zero | ${cipher} >/run/noise`)
+    await this.io(`write -q -s /run/noise 0 ${zeros.length}`, 0)
+    await this.context.run('rm /run/noise')
+    this.disks[0] = createCipheriv('aes-128-ctr', key, key).update(zeros)
   }
 
   async discard(block: number, blocks = 1): Promise<void> {
@@ -134,7 +150,11 @@ export class ModelledVm {
 }
 
 /** Compares the disks of a VM, as qemu-img reads them, with their expected content. */
-export async function expectDisks({ context }: BackupRequests, { config }: Vm, content: readonly Buffer[]) {
+export async function expectDisks(
+  { context }: BackupRequests,
+  { config }: { config: { disks: { volumeId: string }[] } },
+  content: readonly Buffer[],
+) {
   const sums: string[] = []
   for (const { volumeId } of config.disks) {
     const { state } = await context.api.get<Volume>(`/api/v1/volumes/${volumeId}`)

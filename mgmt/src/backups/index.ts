@@ -20,8 +20,12 @@ import { createJobService } from './jobs/job.service.ts'
 import { jobProblems, targetProblems } from './problems.rules.ts'
 import type { RepositoryPort } from './repository.port.ts'
 import { createScheduler } from './scheduler.ts'
+import { createSettingsRestoreService } from './settings/restore.service.ts'
 import { settingsRoutes } from './settings/settings.routes.ts'
 import { createSettingsService } from './settings/settings.service.ts'
+import { standbyRoutes } from './standby/standby.routes.ts'
+import { createStandbyScheduler } from './standby/standby.scheduler.ts'
+import { createStandbyService } from './standby/standby.service.ts'
 import { createMaintenanceService } from './targets/maintenance.service.ts'
 import { createLinuxMounts } from './targets/mount.driver.linux.ts'
 import { createSimMounts } from './targets/mount.driver.sim.ts'
@@ -65,6 +69,10 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
   const files = createFileService(core.hostId, sessions)
   const jobs = createJobService(context, { targets, catalog, backups, bootTests, settings })
   const scheduler = createScheduler(context, { jobs, targets, maintenance, catalog, bootTests })
+  const standbys = createStandbyService(context, targets, catalog)
+  const standbyScheduler = createStandbyScheduler(context, { standbys, targets, catalog })
+  const problems = async () => [...(await problemsIn(store)), ...(await standbys.problems())]
+  const tick = () => scheduler.tick().then(standbyScheduler.tick)
 
   const open: RepositoryPort['open'] = async targetId => {
     const target = await targets.require(targetId)
@@ -75,11 +83,12 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
     scheduler.stop()
   }
   return {
-    service: { engine, open, problems: () => problemsIn(store), tick: scheduler.tick, fileRestores: files },
+    service: { engine, open, problems, tick, fileRestores: files },
     routes: [
       targetRoutes(targets, maintenance),
       jobRoutes(jobs),
-      settingsRoutes(settings, targets),
+      standbyRoutes(standbys),
+      settingsRoutes(settings, createSettingsRestoreService(context, settings, jobs), targets),
       backupRoutes(backups, targets),
       bootTestRoutes(bootTests, backups, targets),
       fileRoutes(files, backups, targets),
@@ -87,6 +96,7 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
     background: {
       backups: { start: scheduler.start, close },
       'file restores': { start: sessions.recover, close: sessions.endAll },
+      'standby-vms': { start: standbyScheduler.start, close: async () => standbyScheduler.stop() },
     },
     supportData: {
       'backup-targets': targets.list,

@@ -1,6 +1,6 @@
 import type { BackupEngine, Repository } from './engine/engine.driver.ts'
 
-export type { BackupResult, DiskSource } from './engine/engine.driver.ts'
+export type { BackupResult, DiskSource, ExportRequest } from './engine/engine.driver.ts'
 
 /** The repositories of the backup targets, for the feature whose data they hold. */
 export interface RepositoryPort {

@@ -2,7 +2,7 @@ import { SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { run as filter } from '../system/network/nft.ts'
 import { affinityRoutes } from './affinity/affinity.routes.ts'
-import { createAffinityService } from './affinity/affinity.service.ts'
+import { type AffinityService, createAffinityService } from './affinity/affinity.service.ts'
 import { balancing } from './balancing/index.ts'
 import type { NeighbourPort } from './cluster.port.ts'
 import { clusterRoutes } from './cluster.routes.ts'
@@ -37,7 +37,14 @@ export { voterOf } from './voters/voter.ts'
 export function clusterFeature(
   context: FeatureContext,
   ports: Ports,
-): Feature<ClusterService & NeighbourPort & { readonly joining: JoinService; readonly peers: Peers }> {
+): Feature<
+  ClusterService &
+    NeighbourPort & {
+      readonly joining: JoinService
+      readonly peers: Peers
+      readonly affinityRules: AffinityService['store']
+    }
+> {
   const { core, config, version, hostName, setup, levels } = context
   const { address, port } = config.listen
   const isSim = config.mode === 'sim'
@@ -145,7 +152,7 @@ export function clusterFeature(
   })
   const balanced = balancing(context, ports, peers)
   return {
-    service: { ...service, joining, peers, hostsAround },
+    service: { ...service, joining, peers, hostsAround, affinityRules: affinity.store },
     routes: [
       clusterRoutes(service, found, () => confirmOnAllHosts(core, levels, ports)),
       roleRoutes(roles, service),

@@ -90,6 +90,8 @@ export interface ImagePort {
 
 /** Storage pools. */
 export interface PoolPort {
+  /** The pool that volumes are created in by default. */
+  localPoolId(): string
   /**
    * Throws `not_found` when this host has no such pool, `invalid_request` when the pool does not support such volumes.
    */

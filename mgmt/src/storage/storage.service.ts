@@ -144,6 +144,7 @@ export function createStorageService(
     noteCurrentFile: (volumeId, file) => noteCurrentFile(context, volumeId, file),
     layers: createLayerService(context),
     collectGarbage,
+    localPoolId: () => pools.localId(),
     requirePool(poolId, provisioning) {
       pools.driverOf(poolId)
       if (provisioning === 'thick') pools.refuseThinOnly(poolId)

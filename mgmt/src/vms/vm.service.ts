@@ -6,6 +6,7 @@ import type { Core, Requestor, Service } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import { createVmBackups, type VmBackups } from './backup/index.ts'
+import { standbyStates } from './backup/standby/state.ts'
 import { cloneTo } from './clones/vm.clone-elsewhere.ts'
 import { frozenCopier } from './clones/vm.copy-frozen.ts'
 import { type ConsoleSessions, createConsoleSessions } from './console/console-sessions.ts'
@@ -147,7 +148,8 @@ export function createVmService(
   const metricsMoves = createMetricsMoves(core, records, sampler, () => options.peers?.())
   const { storage, networks, hosts, maintenance } = ports
   const folders = createFolderService(core)
-  const checks = createChecks(records, storage, networks, hosts, folders, maintenance)
+  const standbys = standbyStates(core)
+  const checks = createChecks(records, storage, networks, hosts, folders, maintenance, standbys)
   const seenAgents = createSeenAgents(core)
   const agentOf = createAgents(driver, seenAgents.note)
   const runningIds = () => [...records.all()].map(({ id }) => id).filter(id => observer.get(id)?.power === 'running')
@@ -194,7 +196,7 @@ export function createVmService(
     { migrate: vm => migration.relocate(vm, BY_THE_SERVICE), finishMerges: snapshots.finishMerges },
     options.failoverTimes,
   )
-  const usage = usageOf(records, snapshotStore, context.powerOf)
+  const usage = usageOf(records, snapshotStore, context.powerOf, standbys)
   const diskMoves = createDiskMoves(core, storage.moves, volumeUsers(context, usage))
   const migration = createMigrationService(context, {
     disks: diskMoves,
@@ -210,7 +212,7 @@ export function createVmService(
     snapshots: snapshotStore,
   })
   const guests = createGuestService(context, agentOf)
-  const backups: VmBackups = createVmBackups({ ...context, networks, guests, agentOf }, options.repositories)
+  const backups: VmBackups = createVmBackups({ ...context, networks, guests, agentOf, standbys }, options.repositories)
   const customiser = createCustomiser(context, agentOf, options)
   const space = createSpaceWatch(context)
   const consoles = createConsoleSessions(driver)
@@ -252,6 +254,7 @@ export function createVmService(
     backups,
     async start() {
       await options.prepare?.()
+      await standbys.load(closing.signal)
       await records.load(closing.signal)
       await snapshotStore.load(closing.signal)
       await seenAgents.load()

@@ -1,5 +1,6 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
+import { refuseHeld, type StandbyStates } from './backup/standby/state.ts'
 import type { SnapshotRecords } from './snapshots/snapshot.store.ts'
 import type { UsagePort } from './vm.port.ts'
 import { VM_RULES } from './vm.rules.ts'
@@ -14,11 +15,15 @@ export function usageOf(
   records: VmRecords,
   snapshots: Pick<SnapshotRecords, 'all'>,
   powerOf: (vm: StoredVm) => PowerState,
+  standbys: Pick<StandbyStates, 'holderOf'>,
 ): Omit<UsagePort, 'growOpenVolume' | 'copyFrozen'> {
   const users = (uses: (vm: StoredVm) => boolean) => [...records.complete()].filter(uses)
   const ofVolume = (volumeId: string) => users(vm => vm.config.disks.some(disk => disk.volumeId === volumeId))
   return {
-    usersOfVolume: id => ofVolume(id).map(ref),
+    usersOfVolume(id) {
+      const standby = standbys.holderOf(id)
+      return [...ofVolume(id).map(ref), ...(standby ? [standby] : [])]
+    },
     snapshotsOfVolume(volumeId) {
       const containing = [...snapshots.all()].filter(({ config }) =>
         config.disks.some(disk => disk.volumeId === volumeId),
@@ -28,6 +33,7 @@ export function usageOf(
     },
     volumeIsOpen: id => ofVolume(id).some(vm => !OFF.includes(powerOf(vm))),
     stablePowerOf(volumeId) {
+      refuseHeld(standbys.holderOf(volumeId))
       const [vm] = ofVolume(volumeId)
       if (vm === undefined) return 'off'
       if (vm.config.disks.some(disk => disk.volumeId === volumeId && disk.removal !== undefined))

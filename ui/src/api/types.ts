@@ -295,6 +295,8 @@ export type AutomaticUnlock = {
 
 export type BackedUpSettings = {
   hosts: Array<{
+    /** id of the restic snapshot */
+    id: string
     name: string
     time: string
     /** by topic; the format depends on the version */
@@ -3568,6 +3570,17 @@ export type ResourceRef = {
   name: string
 }
 
+export type RestorableSetting = {
+  /** Resource identifier (UUID) */
+  id: string
+  kind: 'folders' | 'networks' | 'placement-rules' | 'backup-jobs'
+  name: string
+  /** only missing settings are restored; one that is present is never changed */
+  status: 'missing' | 'present' | 'blocked'
+  /** what will differ from the report, or why it is blocked */
+  note: string | null
+}
+
 export type Role = 'administrator' | 'operator' | 'viewer'
 
 export type RollingCheck = {
@@ -3640,6 +3653,8 @@ export type S3BackupAccess = {
   accessKeyId: string
   /** PEM; trusted instead of the public CAs */
   caCertificate?: string | undefined
+  /** connect through the HTTP proxy, if one is configured */
+  useProxy?: boolean | undefined
   /** Object Lock in compliance mode: what is written cannot be deleted for this many days */
   lockDays?: number | undefined
   /** reads a versioned bucket as it was at this time; the target is read-only */
@@ -3657,6 +3672,8 @@ export type S3BackupLocation = {
   accessKeyId: string
   /** PEM; trusted instead of the public CAs */
   caCertificate?: string | undefined
+  /** connect through the HTTP proxy, if one is configured */
+  useProxy?: boolean | undefined
   /** Object Lock in compliance mode: what is written cannot be deleted for this many days */
   lockDays?: number | undefined
   /** reads a versioned bucket as it was at this time; the target is read-only */
@@ -3694,6 +3711,15 @@ export type Session = {
   expiresAt: string
   hostName: string
   version: string
+}
+
+export type SettingsRestore = {
+  /** ids from the preview; all that are missing when absent. The folders that they need are included */
+  items?: string[] | undefined
+}
+
+export type SettingsRestorePreview = {
+  items: RestorableSetting[]
 }
 
 export type SetupByJoining = {
@@ -3971,6 +3997,156 @@ export type StagedUpdate = {
   level?: number | undefined
   /** Why it cannot be installed: it is below the confirmed level */
   obstacle?: string | undefined
+}
+
+export type StandbyVm = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: StandbyVmConfig
+  state: {
+    /** Resource identifier (UUID) */
+    hostId: string
+    /** failed: its last update has; whenever it has a backupTime, it can be started */
+    status: 'empty' | 'ready' | 'lagging' | 'failed' | 'paused'
+    problem: string | null
+    /** of the backup that its disks equal */
+    backupTime: string | null
+    /** by its last update */
+    writtenBytes: number | null
+    disks: Array<{
+      /** Resource identifier (UUID) */
+      id: string
+      /** Resource identifier (UUID) */
+      volumeId: string
+      sizeBytes: number
+    }>
+    /** those of its adapters, and what they map to now */
+    networks: Array<{
+      from: string
+      networkId: string | null
+    }>
+    taskId: string | null
+    /** the temporary VM of the test that is running */
+    testVmId: string | null
+    lastTest: StandbyVmTestResult | null
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type StandbyVmConfig = {
+  /** Resource identifier (UUID) */
+  backupTargetId: string
+  /** the VM whose backups it follows; usually of another installation */
+  sourceVmId: string
+  /** a paused standby is only updated on request, and raises no alert */
+  enabled: boolean
+  /** a pool that stores files; null for local storage */
+  poolId: string | null
+  /** other pools for single disks */
+  diskMappings: Array<{
+    /** of a disk in the backup */
+    id: string
+    /** Resource identifier (UUID) */
+    poolId: string
+  }>
+  /** a network that is not listed maps to the one with its name */
+  networkMappings: Array<{
+    /** name of a network in the backup */
+    from: string
+    /** null omits its adapters */
+    networkId: string | null
+  }>
+  /** an older state raises an alert */
+  maxLagHours: number
+  /** limit for its updates */
+  bandwidthMiBps: number | null
+}
+
+export type StandbyVmCreate = {
+  /** also that of the VM after a failover */
+  name: string
+  /** id or name */
+  backupTargetId: string
+  /** the VM whose backups it follows; usually of another installation */
+  sourceVmId: string
+  /** a paused standby is only updated on request, and raises no alert */
+  enabled?: boolean | undefined
+  /** a pool that stores files; null for local storage */
+  poolId?: string | null | undefined
+  /** other pools for single disks */
+  diskMappings?: Array<{
+    /** of a disk in the backup */
+    id: string
+    /** id or name */
+    poolId: string
+  }> | undefined
+  /** a network that is not listed maps to the one with its name */
+  networkMappings?: Array<{
+    /** name of a network in the backup */
+    from: string
+    /** null omits its adapters */
+    networkId: string | null
+  }> | undefined
+  /** an older state raises an alert */
+  maxLagHours?: number | undefined
+  /** limit for its updates */
+  bandwidthMiBps?: number | null | undefined
+}
+
+export type StandbyVmFailover = {
+  /** applies the newest backup first, and fails if it cannot; false does not use the target at all */
+  update?: boolean | undefined
+  /** of the VM; that of the standby when absent */
+  name?: string | undefined
+  start?: boolean | undefined
+}
+
+export type StandbyVmList = {
+  items: StandbyVm[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type StandbyVmTestResult = {
+  /** as for the boot test of a backup */
+  status: 'passed' | 'unconfirmed' | 'failed'
+  message: string
+  at: string
+}
+
+export type StandbyVmTestStart = {
+  /** the test ends after this time */
+  minutes?: number | undefined
+}
+
+export type StandbyVmUpdate = {
+  /** id or name */
+  backupTargetId?: string | undefined
+  /** a paused standby is only updated on request, and raises no alert */
+  enabled?: boolean | undefined
+  /** a pool that stores files; null for local storage */
+  poolId?: string | null | undefined
+  /** other pools for single disks */
+  diskMappings?: Array<{
+    /** of a disk in the backup */
+    id: string
+    /** id or name */
+    poolId: string
+  }> | undefined
+  /** a network that is not listed maps to the one with its name */
+  networkMappings?: Array<{
+    /** name of a network in the backup */
+    from: string
+    /** null omits its adapters */
+    networkId: string | null
+  }> | undefined
+  /** an older state raises an alert */
+  maxLagHours?: number | undefined
+  /** limit for its updates */
+  bandwidthMiBps?: number | null | undefined
+  name?: string | undefined
 }
 
 export type StartOrder = {
@@ -5261,6 +5437,15 @@ export interface Operations {
       }
       response: BackedUpSettings
     }
+    '/backup-targets/{id}/settings/{reportId}/preview': {
+      request: {
+        params: {
+          id: string
+          reportId: string
+        }
+      }
+      response: SettingsRestorePreview
+    }
     '/backups': {
       request: {
         query?: {
@@ -6088,6 +6273,25 @@ export interface Operations {
       }
       response: SnapshotOfVmList
     }
+    '/standby-vms': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: StandbyVmList
+    }
+    '/standby-vms/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: StandbyVm
+      etag: true
+    }
     '/tasks': {
       request: {
         query?: {
@@ -6467,6 +6671,17 @@ export interface Operations {
           backupId: string
         }
         body: VmRestore
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/backup-targets/{id}/settings/{reportId}/actions/restore': {
+      request: {
+        params: {
+          id: string
+          reportId: string
+        }
+        body: SettingsRestore
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -7146,6 +7361,55 @@ export interface Operations {
       }
       response: Silence
       etag: true
+    }
+    '/standby-vms': {
+      request: {
+        query?: {
+          hostId?: string | undefined
+        }
+        body: StandbyVmCreate
+        idempotencyKey?: string
+      }
+      response: StandbyVm
+      etag: true
+    }
+    '/standby-vms/{id}/actions/end-test': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/standby-vms/{id}/actions/fail-over': {
+      request: {
+        params: {
+          id: string
+        }
+        body: StandbyVmFailover
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/standby-vms/{id}/actions/refresh': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/standby-vms/{id}/actions/test': {
+      request: {
+        params: {
+          id: string
+        }
+        body: StandbyVmTestStart
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
     }
     '/tasks/{id}/actions/cancel': {
       request: {
@@ -7896,6 +8160,17 @@ export interface Operations {
       response: Silence
       etag: true
     }
+    '/standby-vms/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: StandbyVmUpdate
+        ifMatch: string
+      }
+      response: StandbyVm
+      etag: true
+    }
     '/uploads/{id}': {
       request: {
         params: {
@@ -8134,6 +8409,15 @@ export interface Operations {
       response: undefined
     }
     '/silences/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/standby-vms/{id}': {
       request: {
         params: {
           id: string

@@ -63,6 +63,8 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
       return paths.pool(ref.id)
     case 'backup-jobs':
       return paths.backups('jobs')
+    case 'standby-vms':
+      return paths.backups('standby')
     case 'backup-targets':
       return paths.backups('targets')
     case 'tokens':

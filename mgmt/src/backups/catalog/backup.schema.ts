@@ -3,7 +3,7 @@ import { Id, ListQuery, listOf, Timestamp } from '../../core/api/common.schema.t
 import { clockFields } from '../../core/lib/schedule.schema.ts'
 import { BackedUpVm } from '../../vms/backup/restore.schema.ts'
 
-const BackupId = z
+export const BackupId = z
   .string()
   .regex(/^[0-9a-f]{64}$/, 'use the 64 digits of the id')
   .meta({ description: 'id of the restic snapshot' })

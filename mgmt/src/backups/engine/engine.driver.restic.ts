@@ -109,13 +109,13 @@ export function createResticEngine({
     },
     readFiles: async (repository, backupId, operation) =>
       mapValues(await call('readFiles', repository, operation, backupId), text => Buffer.from(text, 'base64')),
-    async startExport(repository, { id, backupId }, { signal }) {
+    async startExport(repository, { id, bytesPerSecond, ...backups }, { signal }) {
       const directory = directoryOf(id)
       const files = exportFiles(directory)
       if ((await readText(files.outcome)) !== undefined && (await launcher.exportRuns(id))) return files.socket
       if ((await readText(files.request)) !== undefined) await stopExport(id)
       try {
-        const { request, rights } = await prepare('export', repository, backupId, {})
+        const { request, rights } = await prepare('export', repository, backups, { bytesPerSecond })
         await makeDirectory(directory, 0o711)
         await replaceFile(files.request, JSON.stringify(request), 0o600)
         await launcher.startExport(

@@ -117,10 +117,12 @@ export interface CheckResult {
   damagedPacks: string[]
 }
 
-export interface ExportRequest {
+export interface ExportRequest extends BandwidthLimit {
   /** Chosen by the caller: letters, digits and `-`, at most 48. */
   id: string
   backupId: string
+  /** The export `changesName(disk)` omits what this backup has too; nothing, if it cannot be read. */
+  sinceId?: string | undefined
 }
 
 /**

@@ -1,11 +1,17 @@
-import { IdParams } from '../../core/api/common.schema.ts'
+import { accepted } from '../../core/api/accepted.ts'
+import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
-import { nearTarget, tags } from '../targets/target.routes.ts'
+import { nearTarget, requestorOf, tags } from '../targets/target.routes.ts'
 import type { TargetService } from '../targets/target.service.ts'
-import { BackedUpSettings } from './settings.schema.ts'
+import type { SettingsRestoreService } from './restore.service.ts'
+import { BackedUpSettings, SettingsReportParams, SettingsRestore, SettingsRestorePreview } from './settings.schema.ts'
 import type { SettingsService } from './settings.service.ts'
 
-export function settingsRoutes(settings: SettingsService, targets: TargetService): Routes {
+export function settingsRoutes(
+  settings: SettingsService,
+  restorer: SettingsRestoreService,
+  targets: TargetService,
+): Routes {
   return api => {
     api.get(
       '/backup-targets/:id/settings',
@@ -20,6 +26,45 @@ export function settingsRoutes(settings: SettingsService, targets: TargetService
         config: { permission: 'settings:read', ...nearTarget(targets) },
       },
       async ({ params }) => await settings.read(await targets.require(params.id)),
+    )
+
+    api.get(
+      '/backup-targets/:id/settings/:reportId/preview',
+      {
+        schema: {
+          operationId: 'previewSettingsRestore',
+          tags,
+          summary: 'List the settings in a report, and which of them can be restored',
+          params: SettingsReportParams,
+          response: { 200: SettingsRestorePreview },
+        },
+        config: { permission: 'settings:read', ...nearTarget(targets) },
+      },
+      async ({ params }) => ({ items: await restorer.preview(await targets.require(params.id), params.reportId) }),
+    )
+
+    api.post(
+      '/backup-targets/:id/settings/:reportId/actions/restore',
+      {
+        schema: {
+          operationId: 'restoreSettings',
+          tags,
+          summary: 'Create the missing folders, networks, affinity rules and backup jobs of a report',
+          params: SettingsReportParams,
+          body: SettingsRestore,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'settings:write', audit: 'backup-target.restore-settings', ...nearTarget(targets) },
+      },
+      async (request, reply) => {
+        const { params, body } = request
+        const target = await targets.require(params.id)
+        return accepted(
+          reply,
+          await restorer.restore(target, params.reportId, body.items, requestorOf(request)),
+          target.id,
+        )
+      },
     )
   }
 }

@@ -1,9 +1,11 @@
 import { z } from 'zod'
-import { Timestamp } from '../../core/api/common.schema.ts'
+import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { BackupId } from '../catalog/backup.schema.ts'
 
 export const BackedUpSettings = z.strictObject({
   hosts: z.array(
     z.strictObject({
+      id: BackupId,
       name: z.string(),
       time: Timestamp,
       settings: z.record(z.string(), z.unknown()).meta({ description: 'by topic; the format depends on the version' }),
@@ -11,3 +13,24 @@ export const BackedUpSettings = z.strictObject({
   ),
 })
 export type BackedUpSettings = z.infer<typeof BackedUpSettings>
+
+export const SettingsReportParams = z.strictObject({ id: Id, reportId: BackupId })
+
+/** A setting in a report, and what restoring it would do now. */
+export const RestorableSetting = z.strictObject({
+  id: Id,
+  kind: z.enum(['folders', 'networks', 'placement-rules', 'backup-jobs']),
+  name: z.string(),
+  status: z.enum(['missing', 'present', 'blocked']).meta({
+    description: 'only missing settings are restored; one that is present is never changed',
+  }),
+  note: z.string().nullable().meta({ description: 'what will differ from the report, or why it is blocked' }),
+})
+export type RestorableSetting = z.infer<typeof RestorableSetting>
+export const SettingsRestorePreview = z.strictObject({ items: z.array(RestorableSetting) })
+
+export const SettingsRestore = z.strictObject({
+  items: z.array(Id).min(1).max(5000).optional().meta({
+    description: 'ids from the preview; all that are missing when absent. The folders that they need are included',
+  }),
+})

@@ -31,9 +31,12 @@ export type SettingsService = ReturnType<typeof createSettingsService>
 
 /** Reports of the settings, from which an administrator rebuilds a site. Each is a snapshot with the id of its host. */
 export function createSettingsService({ core, store, ports, engine, repositories, closing, retryMs }: BackupContext) {
+  const hostNames = () => ports.peers.hostIds().map(id => ({ id, name: ports.peers.hostName(id) }))
+
   const collect = async () => {
     const report: Record<string, unknown> = {
       folders: (await store.inventory()).folders,
+      'host-names': hostNames(),
       'affinity-rules': await readKind(core.store, affinityRuleKind).list(),
     }
     for (const topic of TOPICS) {
@@ -52,7 +55,16 @@ export function createSettingsService({ core, store, ports, engine, repositories
     return Map.groupBy(newestFirst(all.filter(({ files }) => files.includes(FILE))), ({ subject }) => subject)
   }
 
+  const contentOf = async ({ config }: StoredTarget, id: string, operation: Operation) => {
+    const file = (await engine.readFiles(await repositories.open(config), id, operation))[FILE]
+    if (file === undefined) throw new ApiError('invalid_request', 'This backup is not a settings report.')
+    return JSON.parse(String(file)) as Record<string, unknown>
+  }
+
   return {
+    hostNames,
+    report: (target: StoredTarget, id: string) => within(READ_MS, closing, each => contentOf(target, id, each)),
+
     async save({ name, config }: StoredTarget, task: TaskContext): Promise<void> {
       const repository = await repositories.open(config)
       const labels = { name: ports.hosts.get(core.hostId).host.name }
@@ -88,10 +100,8 @@ export function createSettingsService({ core, store, ports, engine, repositories
             `"${target.name}" has no settings report. Enable it in a job, and run the job.`,
           )
         const hosts: BackedUpSettings['hosts'] = []
-        for (const { id, subject, labels, time } of newest) {
-          const files = await engine.readFiles(await repositories.open(target.config), id, operation)
-          hosts.push({ name: labels.name ?? subject, time, settings: JSON.parse(String(files[FILE])) })
-        }
+        for (const { id, subject, labels, time } of newest)
+          hosts.push({ id, name: labels.name ?? subject, time, settings: await contentOf(target, id, operation) })
         return { hosts }
       }),
   }

@@ -83,6 +83,21 @@ export async function copyOverlay(
   await exec('qemu-img', ['convert', '-p', '-f', 'qcow2', ...to, path, target], copying(percent, signal))
 }
 
+/**
+ * Writes an NBD export into the empty overlay `path`, without the holes that do not claim to be zeros: there, the
+ * overlay continues to show `base`.
+ */
+export async function fillOverlay(
+  nbdUri: string,
+  path: string,
+  base: LayerFile,
+  percent: Percent,
+  signal: AbortSignal,
+): Promise<void> {
+  const to = ['-n', '-O', 'qcow2', '-F', base.format, '-B', base.path]
+  await exec('qemu-img', ['convert', '-p', '-f', 'raw', ...to, nbdUri, path], copying(percent, signal))
+}
+
 const Checked = z.object({ 'image-end-offset': z.number() })
 /** All tables of the disk are read. */
 const CHECK_MS = 10 * 60_000

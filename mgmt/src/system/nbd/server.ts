@@ -28,8 +28,8 @@ const [EIO, EINVAL] = [5, 22]
 export interface ReadOnlyDisk {
   readonly sizeBytes: number
   read(offset: number, length: number): Promise<Buffer[]>
-  /** How many of these bytes, from the first, are alike in being zeros or data. */
-  extent(offset: number, length: number): { length: number; isZero: boolean }
+  /** How many of these bytes, from the first, are alike. What is omitted can be read, but copies may skip it. */
+  extent(offset: number, length: number): { length: number; isZero: boolean; isOmitted?: boolean }
 }
 
 /** Resolves when the kernel has the data, or the connection has ended. */
@@ -85,7 +85,7 @@ async function replyTo(request: Buffer, disk: ReadOnlyDisk): Promise<Buffer[]> {
   if (length === 0 || offset + length > disk.sizeBytes) return error(EINVAL)
   if (request.readUInt16BE(6) === COMMAND.blockStatus) {
     const extent = disk.extent(offset, length)
-    const state = extent.isZero ? STATE.hole | STATE.zero : 0
+    const state = (extent.isZero ? STATE.hole | STATE.zero : 0) | (extent.isOmitted ? STATE.hole : 0)
     return reply(REPLY.blockStatus, integers([4, CONTEXT_ID], [4, extent.length], [4, state]))
   }
   if (length > MAX_READ_BYTES) return error(EINVAL)

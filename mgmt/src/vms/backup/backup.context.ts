@@ -6,11 +6,13 @@ import { remainingDisks } from '../lifecycle/vm.spec.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { BackupDisk } from './driver/backup.driver.ts'
+import type { StandbyStates } from './standby/state.ts'
 
 /** Shared by backing up and restoring. */
 export interface BackupContext extends VmContext {
   readonly networks: Pick<NetworkPort, 'attachment'>
   readonly guests: Pick<GuestService, 'freeze' | 'thaw'>
+  readonly standbys: StandbyStates
   agentOf(vmId: string): Ask
   repositories(): RepositoryPort
 }

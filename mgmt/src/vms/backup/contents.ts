@@ -96,6 +96,10 @@ function parseManifest(file: Buffer | undefined): Manifest {
   }
 }
 
+/** Reads `Contents` that were kept as JSON. */
+export const parseContents = (json: string): Contents =>
+  parseStored(Manifest.extend({ firmware: PackedFirmware }), JSON.parse(json))
+
 export async function readContents(context: BackupContext, backup: BackupRef, signal: AbortSignal): Promise<Contents> {
   const repositories = context.repositories()
   const { repository } = await repositories.open(backup.targetId)

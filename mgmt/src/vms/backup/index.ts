@@ -17,6 +17,7 @@ import { interruptedReplacements, restoreInPlace, settleReplacement } from './re
 import { continueRestore, linksOf, restoreInstantly } from './restore/instant.ts'
 import { createInTask, restoreAsNew } from './restore/new-vm.ts'
 import { networkFor } from './restore/settings.ts'
+import { createStandbys } from './standby/index.ts'
 
 export interface VmBackups extends VmBackupPort {
   /** Ends, undoes or continues what a crash has interrupted. Nothing new starts before that. Never rejects. */
@@ -83,6 +84,8 @@ export function createVmBackups(
   }
 
   return {
+    standbys: createStandbys(context, whenRecovered),
+
     async backUp(vmId, request, by) {
       await whenRecovered()
       // A missed job runs right after a boot or a failover, when its VMs have yet to start.

@@ -5,6 +5,7 @@ import type { HostPort, PlatformPort } from '../../host/overview/host.port.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
 import type { ImageForVm, StoragePort } from '../../storage/storage.port.ts'
 import type { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
+import { refuseHeld, type StandbyStates } from '../backup/standby/state.ts'
 import { type Booting, whyNotTheseBuses } from '../devices/devices.rules.ts'
 import type { DiskBus } from '../devices/devices.schema.ts'
 import type { FolderService } from '../folders/folder.service.ts'
@@ -56,6 +57,7 @@ export function createChecks(
   hosts: HostPort & PlatformPort,
   folders: Pick<FolderService, 'get'>,
   maintenance: MaintenancePort,
+  standbys: Pick<StandbyStates, 'holderOf'>,
 ): Checks {
   /** A missing resource is an error in the request, not a 404. */
   const refers = async <T>(field: string, look: Promise<T>): Promise<T> => {
@@ -136,6 +138,7 @@ export function createChecks(
       const user = [...records.complete()].find(vm => vm.config.disks.some(disk => disk.volumeId === volumeId))
       if (user !== undefined)
         throw new ApiError('in_use', `"${name}" is a disk of ${user.name}. Remove it there first.`)
+      refuseHeld(standbys.holderOf(volumeId))
     },
   }
 }

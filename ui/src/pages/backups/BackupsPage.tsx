@@ -15,6 +15,7 @@ import { CalendarTab } from './CalendarTab.tsx'
 import { JobDialog } from './jobs/JobDialog.tsx'
 import { JobsTab } from './jobs/JobsTab.tsx'
 import { RunningTasks } from './RunningTasks.tsx'
+import { StandbyTab } from './standby/StandbyTab.tsx'
 import { AddTarget } from './targets/AddTarget.tsx'
 import { TargetsTab } from './targets/TargetsTab.tsx'
 
@@ -58,6 +59,7 @@ export function BackupsPage() {
         </div>
       ),
     },
+    { id: 'standby', label: 'Standby VMs', content: <StandbyTab targets={targets} /> },
     {
       id: 'targets',
       label: 'Targets',

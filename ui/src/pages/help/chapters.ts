@@ -21,7 +21,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'export',
     ],
   },
-  { title: 'Backups', pages: ['backup', 'backup-targets', 'restore'] },
+  { title: 'Backups', pages: ['backup', 'backup-targets', 'restore', 'standby-vms', 'site-loss'] },
   {
     title: 'Storage',
     pages: [

@@ -5,9 +5,15 @@ import type { ChunkList } from '../repository/tree.ts'
 const CACHE_BYTES = 16 * 1024 ** 2
 /** Hides the latency of the target from a sequential reader. */
 const READ_AHEAD_BYTES = 4 * 1024 ** 2
+/** Limits the search for the end of an extent, which would otherwise cross the whole disk for each small change. */
+const RUN_BYTES = 16 * 1024 ** 2
 
 /** A disk of a backup. Chunks of zeros are holes, and are never fetched. */
-export function exportedDisk(list: ChunkList, fetch: (chunk: number) => Promise<Buffer>): ReadOnlyDisk {
+export function exportedDisk(
+  list: ChunkList,
+  fetch: (chunk: number) => Promise<Buffer>,
+  isWanted = (_chunk: number) => true,
+): ReadOnlyDisk {
   const { sizeBytes, chunkBytes } = list
   const zeros = Buffer.alloc(chunkBytes)
   const zeroId = sha256([zeros])
@@ -40,7 +46,7 @@ export function exportedDisk(list: ChunkList, fetch: (chunk: number) => Promise<
         const start = (first + at) * chunkBytes
         return (await load(first + at)).subarray(Math.max(0, offset - start), offset + length - start)
       })
-      for (let chunk = end; chunk < Math.min(list.count, end + ahead); chunk++) void load(chunk)
+      for (let chunk = end; chunk < Math.min(list.count, end + ahead); chunk++) if (isWanted(chunk)) void load(chunk)
       return Promise.all(parts)
     },
     extent(offset, length) {
@@ -49,6 +55,28 @@ export function exportedDisk(list: ChunkList, fetch: (chunk: number) => Promise<
       let end = first + 1
       while (end * chunkBytes < offset + length && isZero(end) === startsWithZeros) end++
       return { length: Math.min(length, end * chunkBytes - offset), isZero: startsWithZeros }
+    },
+  }
+}
+
+/** The same disk, with the chunks omitted that `since` has in the same place. Only the others are read ahead. */
+export function exportedChanges(
+  list: ChunkList,
+  since: ChunkList | undefined,
+  fetch: (chunk: number) => Promise<Buffer>,
+): ReadOnlyDisk {
+  const { chunkBytes } = list
+  const isSame = (chunk: number) => since?.chunkBytes === chunkBytes && since.idAt(chunk) === list.idAt(chunk)
+  const disk = exportedDisk(list, fetch, chunk => !isSame(chunk))
+  return {
+    ...disk,
+    extent(offset, length) {
+      const first = Math.floor(offset / chunkBytes)
+      const isOmitted = isSame(first)
+      const most = isOmitted ? { length, isZero: false } : disk.extent(offset, Math.min(length, RUN_BYTES))
+      let end = first + 1
+      while (end * chunkBytes < offset + most.length && isSame(end) === isOmitted) end++
+      return { length: Math.min(most.length, end * chunkBytes - offset), isZero: most.isZero, isOmitted }
     },
   }
 }

@@ -1,5 +1,6 @@
-import { serveNbd } from '../../../system/nbd/server.ts'
-import type { StoredBackup } from '../engine.driver.ts'
+import { type ReadOnlyDisk, serveNbd } from '../../../system/nbd/server.ts'
+import type { ExportRequest, StoredBackup } from '../engine.driver.ts'
+import { changesName } from '../export.rules.ts'
 import { failure, failureOf } from '../failure.rules.ts'
 import { inLanes } from '../lanes.ts'
 import { BlobReader } from '../repository/blob-reader.ts'
@@ -8,7 +9,7 @@ import type { OpenRepository } from '../repository/repository.ts'
 import { backupOf, isOurs, type Member, membersOf, type Snapshot } from '../repository/snapshot.rules.ts'
 import type { ChunkList } from '../repository/tree.ts'
 import type { WorkerContext } from './context.ts'
-import { exportedDisk } from './exported-disk.ts'
+import { exportedChanges, exportedDisk } from './exported-disk.ts'
 
 export async function list(context: WorkerContext): Promise<StoredBackup[]> {
   const repository = await context.open()
@@ -70,24 +71,41 @@ export async function readFiles(context: WorkerContext, backupId: string): Promi
   return Object.fromEntries(files)
 }
 
+export type ServedBackup = Pick<ExportRequest, 'backupId' | 'sinceId'>
+
+async function listsOf(context: WorkerContext, repository: OpenRepository, backupId: string) {
+  try {
+    using backup = await openBackup(context, repository, backupId, 'disk')
+    return backup.lists
+  } catch (error) {
+    if (failureOf(error) === 'no_backup' || failureOf(error) === 'damaged') return undefined
+    throw error
+  }
+}
+
 /** Serves the disks of a backup until the result is disposed of. */
-export async function serveBackup(context: WorkerContext, backupId: string, socket: string): Promise<AsyncDisposable> {
+export async function serveBackup(
+  context: WorkerContext,
+  { backupId, sinceId }: ServedBackup,
+  socket: string,
+): Promise<AsyncDisposable> {
   const repository = await context.open()
   await using resources = new AsyncDisposableStack()
   resources.use(await lockForReading(repository))
+  const since = sinceId === undefined ? undefined : await listsOf(context, repository, sinceId)
   const backup = resources.use(await openBackup(context, repository, backupId, 'disk'))
-  const diskOf = (name: string, list: ChunkList) =>
-    exportedDisk(list, chunk =>
+  const disks = new Map<string, ReadOnlyDisk>()
+  for (const [name, list] of backup.lists) {
+    const fetch = (chunk: number) =>
       backup.chunk(list, chunk).catch((error: Error) => {
         // NBD passes on only a number.
         if (!context.signal.aborted) context.log(`${name} at offset ${chunk * list.chunkBytes}: ${error.message}`)
         throw error
-      }),
-    )
-  const server = await serveNbd(
-    socket,
-    new Map(backup.lists.entries().map(([name, list]) => [name, diskOf(name, list)])),
-  )
+      })
+    disks.set(name, exportedDisk(list, fetch))
+    disks.set(changesName(name), exportedChanges(list, since?.get(name), fetch))
+  }
+  const server = await serveNbd(socket, disks)
   resources.defer(() => server.close())
   return resources.move()
 }

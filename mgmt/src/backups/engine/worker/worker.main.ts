@@ -8,7 +8,7 @@ import { failure } from '../failure.rules.ts'
 import { CALLS, type Calls } from './calls.ts'
 import { WorkerContext } from './context.ts'
 import { exportFiles, MAX_LINE_BYTES, type Outcome, type Report, type WorkerRequest } from './protocol.ts'
-import { serveBackup } from './reading.ts'
+import { type ServedBackup, serveBackup } from './reading.ts'
 
 /** `limiquantixd backup-worker [EXPORT_DIRECTORY]`: a script of its own, which starts faster than the service's. */
 
@@ -63,7 +63,7 @@ async function runCall(): Promise<void> {
 
 async function runExport(directory: string): Promise<void> {
   const files = exportFiles(directory)
-  const request: WorkerRequest<string> = JSON.parse((await readText(files.request)) ?? '')
+  const request: WorkerRequest<ServedBackup> = JSON.parse((await readText(files.request)) ?? '')
   const report = (each: Report) => each.type === 'log' && process.stderr.write(`${each.message}\n`)
   const context = new WorkerContext(request, { signal, report, confirmed: cancelled })
   const serving = serveBackup(context, request.argument, files.socket)

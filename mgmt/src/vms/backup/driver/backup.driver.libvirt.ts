@@ -5,7 +5,7 @@ import type { DiskSource } from '../../../backups/repository.port.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import { isBlockDevice } from '../../../core/lib/block-device.ts'
 import * as bitmaps from '../../../system/disks/qemu-img.bitmaps.ts'
-import { type NbdServer, serveDisk } from '../../../system/disks/qemu-nbd.ts'
+import type { NbdServer } from '../../../system/disks/qemu-nbd.ts'
 import { listNames, removeTree } from '../../../system/files/files.ts'
 import { makeForQemu } from '../../../system/libvirt/unix-sockets.ts'
 import type { Virsh } from '../../../system/libvirt/virsh.ts'
@@ -13,6 +13,8 @@ import * as jobs from '../../../system/libvirt/virsh-backup.ts'
 import { asApiError } from '../../libvirt/messages.ts'
 import type { BackupDisk, BackupDriver, CaptureRequest } from './backup.driver.ts'
 import { attachedDisk, backupXml, CHANGES, checkpointXml, scratchNode } from './backup-xml.ts'
+import { changesOfDisks } from './changes.ts'
+import { serveClosedDisk } from './closed-disk.ts'
 import { linkedDisks } from './linked-disks.ts'
 import { watchScratch } from './scratch.ts'
 import { CHECKPOINT_PREFIX, layersWithChanges } from './tracking.rules.ts'
@@ -90,14 +92,11 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
     return all
   }
 
-  const serveClosed = async (vmId: string, disk: Inspected, request: CaptureRequest) => {
-    const { file, changed } = disk
-    const { since, checkpoint } = request
-    // qemu-nbd exports only the topmost bitmap of a name.
-    if (since) for (const lower of changed.slice(1)) await bitmaps.mergeBitmap(file.path, since.name, lower.name)
-    if (storesBitmaps(disk)) await bitmaps.addBitmap(file.path, checkpoint)
-    return await serveDisk(file, sourceOf(vmId, disk, request))
-  }
+  const serveClosed = (vmId: string, disk: Inspected, request: CaptureRequest) =>
+    serveClosedDisk(disk.file, sourceOf(vmId, disk, request), {
+      changed: disk.changed,
+      checkpoint: storesBitmaps(disk) ? request.checkpoint : undefined,
+    })
 
   const beginJob = async (vmId: string, disks: (Inspected & { target: string })[], request: CaptureRequest) => {
     const { since, checkpoint, around } = request
@@ -195,6 +194,7 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
 
   return {
     ...linkedDisks(virsh),
+    ...changesOfDisks,
     availableMemoryBytes: freemem,
     capture: (...what) => capture(...what).catch(explained),
     release: vmId => release(vmId).catch(explained),

@@ -1,4 +1,5 @@
 import { ApiError } from '../../../core/api/errors.ts'
+import type { CopyTask } from '../../../storage/volumes/layer.port.ts'
 import { measure } from '../../../system/files/files.ts'
 import type { BackupDriver } from './backup.driver.ts'
 
@@ -16,6 +17,13 @@ export function simBackups({ wait, isOn, start }: SimHost): BackupDriver {
   const captured = new Set<string>()
   const checkpoints = new Map<string, string[]>()
   const checkpointsIn = (path: string) => checkpoints.get(path) ?? []
+  const copy = async ({ signal, progress }: CopyTask) => {
+    for (let step = 1; step <= STEPS; step++) {
+      await wait()
+      signal.throwIfAborted()
+      progress(step, STEPS)
+    }
+  }
   return {
     async capture(vmId, disks, { checkpoint, since, around }) {
       const wasOn = isOn(vmId)
@@ -48,12 +56,8 @@ export function simBackups({ wait, isOn, start }: SimHost): BackupDriver {
       await wait()
       start(vmId)
     },
-    async pull(_vmId, _disk, { signal, progress }) {
-      for (let step = 1; step <= STEPS; step++) {
-        await wait()
-        signal.throwIfAborted()
-        progress(step, STEPS)
-      }
-    },
+    pull: (_vmId, _disk, task) => copy(task),
+    measureChanges: async ({ sizeBytes }) => Math.round(sizeBytes / 100),
+    writeChanges: ({ sizeBytes }, _files, task) => copy(task).then(() => Math.round(sizeBytes / 100)),
   }
 }

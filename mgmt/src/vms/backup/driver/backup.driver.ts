@@ -29,6 +29,13 @@ export interface Capture {
   verify(): Promise<void>
 }
 
+/** A disk in the export of a backup, which knows how it differs from an earlier one. */
+export interface ChangesOfDisk {
+  socket: string
+  name: string
+  sizeBytes: number
+}
+
 /** The part of the hypervisor that backups use. */
 export interface BackupDriver {
   /** Serves the disks by NBD until `release`, which is also required after a failure. */
@@ -47,4 +54,8 @@ export interface BackupDriver {
   startLinked(vmId: string, disks: readonly BackupDisk[], socket: string): Promise<void>
   /** Copies the export into an overlay, whether its VM is on or off. A repeated call continues. */
   pull(vmId: string, disk: BackupDisk, task: CopyTask): Promise<void>
+  /** The space that `writeChanges` needs. */
+  measureChanges(changes: ChangesOfDisk, signal: AbortSignal): Promise<number>
+  /** Makes an empty overlay of the earlier backup equal to the exported one, which may be larger. Returns its length. */
+  writeChanges(changes: ChangesOfDisk, files: { base: DiskFile; overlay: DiskFile }, task: CopyTask): Promise<number>
 }

@@ -33,9 +33,9 @@ export async function planBootTest(context: BackupContext, contents: Contents): 
   return await planNewVm(context, { ...contents, config }, wanted, { isTest: true })
 }
 
-const hasHalted = (vm: ObservedVm | undefined) => vm?.power !== 'running'
+export const hasHalted = (vm: ObservedVm | undefined) => vm?.power !== 'running'
 
-async function watch(
+export async function watchBoot(
   { agentOf, observer }: BackupContext,
   vmId: string,
   { hasAgent, limit }: { hasAgent: boolean; limit: number },
@@ -76,7 +76,7 @@ export async function runBootTest(
     task.log('Starting a temporary VM from the backup, without network adapters')
     try {
       await driver.backups.startLinked(vm.id, await disksOf(context, vm), socket)
-      const outcome = await watch(context, vm.id, { hasAgent, limit }, task)
+      const outcome = await watchBoot(context, vm.id, { hasAgent, limit }, task)
       task.log(outcome.message)
       return { ...outcome, screenshot: await driver.screenshot(vm.id).catch(() => null) }
     } finally {

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { failureOf } from '../../../backups/engine/failure.rules.ts'
+import type { ExportRequest } from '../../../backups/repository.port.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { BackupContext } from '../backup.context.ts'
 import type { BackupRef } from '../backup.port.ts'
@@ -8,18 +9,21 @@ import type { BackupRef } from '../backup.port.ts'
 const PREFIX = 'libvirt-'
 const BUSY_MS = 15_000
 
+type Exported = BackupRef & Pick<ExportRequest, 'sinceId' | 'bytesPerSecond'>
+
 /** Serves the disks of a backup for a VM, and returns the NBD socket. */
 export async function startExport(
   context: BackupContext,
   vmId: string,
-  { targetId, backupId }: BackupRef,
+  { targetId, backupId, sinceId, bytesPerSecond }: Exported,
   { signal, log }: Pick<TaskContext, 'signal' | 'log'>,
 ): Promise<string> {
   const repositories = context.repositories()
   const { repository } = await repositories.open(targetId)
+  const request = { id: PREFIX + vmId, backupId, sinceId, bytesPerSecond }
   for (let attempt = 1; ; attempt++) {
     try {
-      return await repositories.engine.startExport(repository, { id: PREFIX + vmId, backupId }, { signal })
+      return await repositories.engine.startExport(repository, request, { signal })
     } catch (error) {
       if (failureOf(error) !== 'busy') throw error
       if (attempt === 1) log('Waiting for the verification or cleanup of the target. Cancel that task to continue now.')
@@ -35,7 +39,7 @@ export async function stopExport(context: BackupContext, vmId: string): Promise<
 export async function withExport<T>(
   context: BackupContext,
   vmId: string,
-  backup: BackupRef,
+  backup: Exported,
   task: Pick<TaskContext, 'signal' | 'log'>,
   use: (socket: string) => Promise<T>,
 ): Promise<T> {

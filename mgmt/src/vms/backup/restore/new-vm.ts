@@ -1,3 +1,4 @@
+import type { ResourceRef } from '../../../core/api/common.schema.ts'
 import type { Requestor } from '../../../core/api/ports.ts'
 import { newId } from '../../../core/lib/id.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
@@ -68,7 +69,7 @@ export async function planNewVm(
 export async function createInTask(
   context: BackupContext,
   plan: NewVm,
-  { kind, title, by }: { kind: string; title: string; by: Requestor },
+  { kind, title, by, more = [] }: { kind: string; title: string; by: Requestor; more?: ResourceRef[] },
   complete: (vm: StoredVm, task: TaskContext) => Promise<void>,
 ): Promise<{ task: Task; vmId: string }> {
   const { core, records, observer } = context
@@ -84,7 +85,7 @@ export async function createInTask(
     }
   }
   try {
-    return { task: await context.task(kind, title, vm, by, run), vmId: vm.id }
+    return { task: await context.task(kind, title, vm, by, run, { more }), vmId: vm.id }
   } catch (error) {
     await records.delete(vm.id)
     context.forget(vm.id)

@@ -66,6 +66,13 @@ export async function forEachDisk<D extends { sizeBytes: number }>(
   }
 }
 
+/** qemu-img learns no more from an NBD server than that a read has failed. */
+export const explainUnreadable = (number: number, task: TaskContext) => (cause: unknown) => {
+  if (task.signal.aborted || !/error while reading/.test(messageOf(cause))) throw cause
+  const message = `Disk ${number} of the backup cannot be read. Check that the target responds, then verify it.`
+  throw new ApiError('verification_failed', message, { cause })
+}
+
 /** Creates the volumes with the content of the exports at `socket`; empty ones without it. */
 export async function createVolumes(
   { tools }: BackupContext,
@@ -80,11 +87,6 @@ export async function createVolumes(
     if (nbdUri) task.log(`Restoring disk ${number}`)
     await withFreeName(volumeName(vm.name, number), disk.volumeId, name =>
       tools.storage.createVolume({ ...volume, id: disk.volumeId, name, owner, imageId: null, nbdUri }, part),
-    ).catch(cause => {
-      // qemu-img learns no more than that from an NBD server.
-      if (task.signal.aborted || !/error while reading/.test(messageOf(cause))) throw cause
-      const message = `Disk ${number} of the backup cannot be read. Check that the target responds, then verify it.`
-      throw new ApiError('verification_failed', message, { cause })
-    })
+    ).catch(explainUnreadable(number, task))
   })
 }

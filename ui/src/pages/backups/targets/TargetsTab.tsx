@@ -17,6 +17,7 @@ import { saveFile } from '../../../util/save-file.ts'
 import { formatDateTime } from '../../../util/time.ts'
 import { formatBytes, plural } from '../../../util/units.ts'
 import { TARGET_STATUS } from '../backup-labels.ts'
+import { RestoreSettings } from '../RestoreSettings.tsx'
 import { CopyTarget } from './CopyTarget.tsx'
 import { EditTarget } from './EditTarget.tsx'
 
@@ -32,6 +33,7 @@ function Actions({ target }: { target: BackupTarget }) {
   const denied = useDenied('backups:write')
   const [isEditing, setEditing] = useState(false)
   const [isCopying, setCopying] = useState(false)
+  const [isRestoring, setRestoring] = useState(false)
   const start = useAction<(typeof ACTIONS)[number]>({
     title: ({ label }) => label,
     run: ({ verb }) => api('POST', `/backup-targets/{id}/actions/${verb}`, { params: { id } }),
@@ -67,6 +69,9 @@ function Actions({ target }: { target: BackupTarget }) {
             {action.label}
           </MenuItem>
         ))}
+        <MenuItem disabledReason={denied} onSelect={() => setRestoring(true)}>
+          Restore settings…
+        </MenuItem>
         <MenuItem disabledReason={denied} onSelect={download.mutate}>
           Download settings report
         </MenuItem>
@@ -78,6 +83,7 @@ function Actions({ target }: { target: BackupTarget }) {
         </MenuItem>
       </Menu>
       {isCopying && <CopyTarget target={target} onClose={() => setCopying(false)} />}
+      {isRestoring && <RestoreSettings target={target} onClose={() => setRestoring(false)} />}
       {isEditing && <EditTarget target={target} onClose={() => setEditing(false)} />}
     </span>
   )

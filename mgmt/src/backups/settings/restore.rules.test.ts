@@ -1,0 +1,74 @@
+import { expect, it } from 'vitest'
+import { newId } from '../../core/lib/id.ts'
+import { BackupJobCreate } from '../jobs/job.schema.ts'
+import { type Present, planSettings, withNeeded } from './restore.rules.ts'
+
+const named = (name: string) => ({ id: newId(), name })
+const [shop, data, web, db, alpha] = [named('shop'), named('data'), named('web'), named('db'), named('alpha')]
+const [near, far] = [named('near'), named('far')]
+const { name: _, ...jobConfig } = BackupJobCreate.parse({
+  name: 'nightly',
+  backupTargetId: near.id,
+  copyBackupTargetId: far.id,
+  copyRetention: { monthly: 12 },
+  vmIds: [web.id, db.id],
+  folderIds: [data.id],
+  schedule: { every: 'day', time: '02:00' },
+})
+const job = { ...named('nightly'), config: jobConfig }
+const rule = { strength: 'must', enabled: true, vmIds: [web.id, db.id], tags: [], hostIds: [] }
+const bridged = { type: 'bridged', description: '', vlan: 20 }
+const report = {
+  folders: [
+    { ...data, parentId: shop.id },
+    { ...shop, parentId: null },
+  ],
+  'host-names': [alpha],
+  networks: [
+    { ...named('dmz'), config: { network: bridged, builtIn: false } },
+    { ...named('uplink-2'), config: { network: bridged, builtIn: true } },
+    { ...named('future'), config: { network: { type: 'unknown' }, builtIn: false } },
+  ],
+  'affinity-rules': [
+    { ...named('apart'), config: { ...rule, type: 'apart' } },
+    { ...named('licensed'), config: { ...rule, type: 'hosts', hostIds: [alpha.id] } },
+  ],
+  'backup-targets': [near, far].map(target => ({ ...target, state: { repositoryId: target.name } })),
+  'backup-jobs': [job],
+}
+const BLANK: Present = { folders: [], networks: [], rules: [], jobs: [], hosts: [], targets: [], vmIds: new Set() }
+const plan = (present: Partial<Present>) => planSettings(report, { ...BLANK, ...present })
+const target = (repositoryId: string, readOnly = false) => ({ ...named('vault'), config: { repositoryId, readOnly } })
+
+it('says what a blank host can restore, and why not the rest', () => {
+  expect(plan({ targets: [target('near', true)] }).map(({ name, status, note }) => [name, note ?? status])).toEqual([
+    ['shop', 'missing'],
+    [expect.stringMatching(/^shop.+data$/), 'missing'],
+    ['dmz', 'missing'],
+    ['future', 'This version cannot read it. Update the host.'],
+    ['apart', 'Affinity rules require a cluster. Add a host first.'],
+    ['licensed', 'Affinity rules require a cluster. Add a host first.'],
+    ['nightly', 'The target vault is read-only.'],
+  ])
+  expect(planSettings({ networks: { error: 'not available' } }, BLANK)).toEqual([])
+})
+
+it('finds folders by their path and hosts by their name, and leaves out VMs that are not here', () => {
+  const [ownShop, ownAlpha] = [{ ...named('Shop'), parentId: null }, named('alpha')]
+  const items = plan({ folders: [ownShop], hosts: [ownAlpha, named('bravo')], vmIds: new Set([web.id]) })
+  expect(items.slice(0, 2)).toMatchObject([{ status: 'present' }, { creation: { config: { parentId: ownShop.id } } }])
+  expect(items.filter(({ kind }) => kind === 'placement-rules')).toMatchObject([
+    { status: 'blocked', note: 'Restore its VMs first.' },
+    { creation: { config: { hostIds: [ownAlpha.id], vmIds: [web.id] } }, note: 'A VM that is not here is left out.' },
+  ])
+})
+
+it('restores a job disabled and with its folders, on the copy with its retention if only that has survived', () => {
+  const vault = target('far')
+  const config = { enabled: false, backupTargetId: vault.id, copyBackupTargetId: null, retention: { monthly: 12 } }
+  expect(withNeeded(plan({ targets: [vault] }), [job.id])).toMatchObject([
+    { id: shop.id },
+    { id: data.id },
+    { creation: { id: job.id, config } },
+  ])
+})

@@ -1,0 +1,13 @@
+import type { PlacementRuleConfig } from '../../cluster/affinity/affinity.schema.ts'
+import type { NetworkCreate } from '../../network/network.schema.ts'
+
+interface Creator<Input> {
+  create(input: Input): Promise<unknown>
+}
+
+/** The features whose settings a report can bring back. Each checks them as it checks a request. */
+export interface Restorers {
+  readonly folders: Creator<{ id: string; name: string; config: { parentId: string | null } }>
+  readonly affinityRules: Creator<{ id: string; name: string; config: PlacementRuleConfig }>
+  readonly networks: Creator<NetworkCreate>
+}

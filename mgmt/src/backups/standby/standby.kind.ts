@@ -1,0 +1,62 @@
+import { z } from 'zod'
+import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { defineKind, defineRecord, type StoredRecord } from '../../core/kinds/declarations.ts'
+import { StandbyVmConfig, StandbyVmTestResult } from './standby.schema.ts'
+
+export type StoredStandby = StoredRecord<StandbyVmConfig>
+
+export const standbyKind = defineKind({
+  name: 'standby-vms',
+  noun: 'standby VM',
+  scope: 'owner',
+  since: 2,
+  config: StandbyVmConfig,
+  permissions: { read: 'backups:read', write: 'backups:write' },
+  references: {
+    backupTargetId: { to: 'backup-targets', ids: config => [config.backupTargetId] },
+    poolId: { to: 'pools', ids: config => [config.poolId, ...config.diskMappings.map(({ poolId }) => poolId)] },
+    networkId: { to: 'networks', ids: config => config.networkMappings.map(({ networkId }) => networkId) },
+  },
+})
+
+const HeldDisk = z.strictObject({
+  id: Id,
+  volumeId: Id,
+  sizeBytes: z.number(),
+  /** A complete overlay of the volume, which has yet to be merged into it. */
+  overlay: z.string().nullable(),
+})
+export type HeldDisk = z.infer<typeof HeldDisk>
+
+/** All that a failover needs, so that it works without the target. */
+const Held = z.strictObject({
+  backupTime: Timestamp,
+  /** Settings and firmware state of the VM, as JSON. */
+  contents: z.string(),
+  /** Those that its adapters use. */
+  networks: z.array(z.strictObject({ id: Id, name: z.string() })),
+  disks: z.array(HeldDisk),
+  writtenBytes: z.number(),
+})
+export type Held = z.infer<typeof Held>
+
+const StandbyState = z.strictObject({
+  name: z.string(),
+  /** Null until the first update is complete. */
+  held: Held.nullable(),
+  /** False from the beginning of an update until its overlays and spare volumes are gone. */
+  isSettled: z.boolean(),
+  /** Volumes that an update is filling, or has replaced. They are deleted when it ends. */
+  spareVolumeIds: z.array(Id),
+  /** Why the last update failed. */
+  error: z.string().nullable(),
+  lastTest: StandbyVmTestResult.nullable(),
+})
+export type StandbyState = z.infer<typeof StandbyState>
+
+/** One write of it switches a standby from one backup to the next. */
+export const standbyStateRecord = defineRecord({
+  key: 'settings/standby-state-',
+  schema: StandbyState,
+  scope: { follows: 'standby-vms' },
+})

@@ -1,0 +1,142 @@
+import type { Held, StoredStandby } from '../../../backups/standby/standby.kind.ts'
+import { mappingOf, standbyRef } from '../../../backups/standby/standby.rules.ts'
+import type { StandbyVmFailover } from '../../../backups/standby/standby.schema.ts'
+import { ApiError } from '../../../core/api/errors.ts'
+import type { Requestor } from '../../../core/api/ports.ts'
+import { withFreeName } from '../../../core/store/own.ts'
+import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import { volumeName } from '../../lifecycle/vm.plan.ts'
+import { runSteps } from '../../lifecycle/vm.steps.ts'
+import type { StoredVm } from '../../vm.store.ts'
+import type { BackupContext } from '../backup.context.ts'
+import { parseContents } from '../contents.ts'
+import { hasHalted, planBootTest, watchBoot } from '../restore/boot-test.ts'
+import { createInTask, defineNewVm, type NewVm, planNewVm } from '../restore/new-vm.ts'
+import { VmRestore } from '../restore.schema.ts'
+import type { StandbyTest } from './standby.port.ts'
+import { settle } from './update.ts'
+
+/** The two ways to start a standby: on overlays for a test, and on its own disks for good. */
+
+const AGENT_SECONDS = 600
+const LOOK_MS = 1_000
+
+function volumeOf(held: Held, diskId: string): string {
+  const disk = held.disks.find(({ id }) => id === diskId)
+  if (disk === undefined) throw new Error(`the standby has no disk ${diskId}`)
+  return disk.volumeId
+}
+
+const withVolumes = (plan: NewVm, volumeIdOf: (diskId: string) => string): NewVm => ({
+  ...plan,
+  disks: plan.disks.map(each => ({ ...each, disk: { ...each.disk, volumeId: volumeIdOf(each.disk.id) } })),
+})
+
+/** Overlays that belong to the VM, and are deleted with it. */
+async function linkDisks({ tools }: BackupContext, vm: StoredVm, held: Held, task: TaskContext): Promise<Held> {
+  const owner = { kind: 'vms', id: vm.id, name: vm.name }
+  const disks: Held['disks'] = []
+  for (const [at, disk] of held.disks.entries()) {
+    const { path, format } = await tools.storage.volumeForVm(disk.volumeId)
+    const source = { volumeId: disk.volumeId, file: { path, format } }
+    const { id } = await withFreeName(volumeName(vm.name, at + 1), vm.id, name =>
+      tools.storage.layers.clone(source, { name, owner, linked: true }, task),
+    )
+    disks.push({ ...disk, volumeId: id })
+  }
+  return { ...held, disks }
+}
+
+/** Records whether the guest boots, and then leaves it to the user. */
+async function observe(
+  context: BackupContext,
+  standby: StoredStandby,
+  { vmId, hasAgent, seconds, end }: StandbyTest & { vmId: string; hasAgent: boolean },
+  task: TaskContext,
+): Promise<void> {
+  const began = performance.now()
+  const elapsed = () => Math.round((performance.now() - began) / 1000)
+  const progress = () => task.progress(Math.min(elapsed(), seconds), seconds)
+  const signal = AbortSignal.any([task.signal, end])
+  const limit = hasAgent ? Math.min(seconds, AGENT_SECONDS) : seconds
+  const { status, message } = await watchBoot(context, vmId, { hasAgent, limit }, { ...task, signal, progress }).then(
+    result => (result.status === 'unconfirmed' ? { ...result, message: `The VM ran for ${limit} s.` } : result),
+    error => {
+      if (!end.aborted) throw error
+      return { status: 'unconfirmed' as const, message: `The VM ran for ${elapsed()} s.` }
+    },
+  )
+  task.log(message)
+  await context.standbys.change(standby, { lastTest: { status, message, at: new Date().toISOString() } })
+  while (!end.aborted && elapsed() < seconds) {
+    task.signal.throwIfAborted()
+    progress()
+    if (await context.observer.until(vmId, hasHalted, LOOK_MS, task.signal)) return
+  }
+}
+
+export async function startTest(context: BackupContext, standby: StoredStandby, test: StandbyTest, by: Requestor) {
+  const { standbys, driver, tools } = context
+  const held = await standbys.requireHeld(standby)
+  const contents = parseContents(held.contents)
+  const plan = await planBootTest(context, { ...contents, name: standby.name })
+  const spec = { kind: test.kind, title: `Test standby VM ${standby.name}`, by, more: [standbyRef(standby)] }
+  return await createInTask(context, plan, spec, async (created, task) => {
+    await settle(context, standby, task)
+    if ((await standbys.requireHeld(standby)).backupTime !== held.backupTime)
+      throw new ApiError('locked', `"${standby.name}" has just been updated. Try again.`)
+    const linked = await linkDisks(context, created, held, task)
+    const vm = await defineNewVm(
+      context,
+      withVolumes(plan, id => volumeOf(linked, id)),
+    )
+    await tools.prepareCpu(vm)
+    task.log(`Starting ${vm.name} from the state of ${held.backupTime}, without network adapters`)
+    await driver.act(vm.id, 'start')
+    await observe(context, standby, { ...test, vmId: vm.id, hasAgent: contents.hasAgent }, task)
+  })
+}
+
+export async function planFailover(context: BackupContext, standby: StoredStandby, wanted: StandbyVmFailover) {
+  const held = await context.standbys.requireHeld(standby)
+  const contents = parseContents(held.contents)
+  const nics = contents.config.nics.flatMap(({ id, networkId }) => {
+    const mapping = mappingOf(standby.config, contents.networks[networkId] ?? networkId)
+    return mapping === undefined ? [] : [{ id, networkId: mapping.networkId }]
+  })
+  const start = wanted.start && !contents.config.template
+  const plan = await planNewVm(context, contents, VmRestore.parse({ name: wanted.name ?? standby.name, nics, start }))
+  return { plan: withVolumes(plan, id => volumeOf(held, id)), start, backupTime: held.backupTime }
+}
+
+/** The volumes were not created for the VM, so undoing its creation leaves them to the standby. */
+export async function failOver(
+  context: BackupContext,
+  standby: StoredStandby,
+  wanted: StandbyVmFailover,
+  by: Requestor,
+  task: TaskContext,
+): Promise<void> {
+  const { core, standbys, tools } = context
+  await settle(context, standby, task)
+  const { plan, start, backupTime } = await planFailover(context, standby, wanted)
+  for (const { disk } of plan.disks) await tools.storage.refuseIncomplete(disk.volumeId, undefined)
+  task.signal.throwIfAborted()
+  const { name } = plan.record
+  for (const note of plan.notes) task.log(note)
+  task.log(`Creating ${name} from the state of ${backupTime}`)
+  let outcome: Promise<void> | undefined
+  const complete = async ({ id }: StoredVm, own: TaskContext) => {
+    await defineNewVm(context, plan)
+    await runSteps(tools, id, [{ kind: 'setReady' }], own)
+    await standbys.forget(standby)
+    if (start) await runSteps(tools, id, [{ kind: 'start' }], own)
+  }
+  const spec = { kind: 'vm.restore', title: `Create ${name} from its standby`, by }
+  const created = await createInTask(context, plan, spec, (vm, own) => {
+    outcome = complete(vm, own)
+    return outcome
+  })
+  await core.tasks.wait(created.task.id)
+  await (outcome ?? Promise.reject(new ApiError('illegal_state', `The creation of ${name} was cancelled.`)))
+}

@@ -1,0 +1,79 @@
+import {
+  type Held,
+  type StandbyState,
+  type StoredStandby,
+  standbyKind,
+  standbyStateRecord,
+} from '../../../backups/standby/standby.kind.ts'
+import { standbyRef } from '../../../backups/standby/standby.rules.ts'
+import type { ResourceRef } from '../../../core/api/common.schema.ts'
+import { ApiError } from '../../../core/api/errors.ts'
+import type { Core } from '../../../core/api/ports.ts'
+import { openKind } from '../../../core/kinds/kind-store.ts'
+import { openRecords } from '../../../core/kinds/record-store.ts'
+import { joinWrites, transact } from '../../../core/kinds/transaction.ts'
+
+const EMPTY = { held: null, isSettled: true, spareVolumeIds: [], error: null, lastTest: null }
+
+export const volumeIdsOf = (held: Held | null | undefined): string[] => held?.disks.map(disk => disk.volumeId) ?? []
+
+export type StandbyStates = ReturnType<typeof standbyStates>
+
+/** What the standby VMs hold. */
+export function standbyStates(core: Core) {
+  const records = openRecords(core.store, standbyStateRecord)
+  const standbys = openKind(core, standbyKind)
+  /** By the id of each volume. */
+  const holders = new Map<string, ResourceRef>()
+  const note = (id: string, state: StandbyState | undefined) => {
+    for (const [volumeId, holder] of holders) if (holder.id === id) holders.delete(volumeId)
+    if (state === undefined) return
+    for (const volumeId of [...volumeIdsOf(state.held), ...state.spareVolumeIds])
+      holders.set(volumeId, standbyRef({ id, name: state.name }))
+  }
+  const get = async ({ id, name }: StoredStandby): Promise<StandbyState> =>
+    (await records.get(id))?.value ?? { name, ...EMPTY }
+
+  return {
+    get,
+    load: (signal: AbortSignal) => records.follow((id, record) => note(id, record?.value), { signal, log: core.log }),
+    /** The standby that a volume belongs to. Nothing else may change it, because updates only write differences. */
+    holderOf: (volumeId: string) => holders.get(volumeId),
+
+    async requireHeld(standby: StoredStandby): Promise<Held> {
+      const { held } = await get(standby)
+      if (held !== null) return held
+      throw new ApiError('illegal_state', `"${standby.name}" has no complete state yet. Wait for its first update.`)
+    },
+
+    /** Always writes, so that an earlier commit with an unknown outcome cannot take effect later. */
+    async change({ id, name }: StoredStandby, change: Partial<StandbyState> = {}): Promise<StandbyState> {
+      let next: StandbyState = { name, ...EMPTY }
+      await transact(core.store, [
+        async () => {
+          if (!(await standbys.has(id))) throw new ApiError('not_found', `"${name}" is no longer a standby VM.`)
+          const before = await records.get(id)
+          next = { ...EMPTY, ...before?.value, ...change, name }
+          return joinWrites(await records.putting(id, next)(), {
+            reads: [records.condition(id, before?.revision ?? 0)],
+          })
+        },
+      ])
+      note(id, next)
+      core.events.resource('standby-vms', id, 'updated')
+      return next
+    },
+
+    /** Leaves its volumes alone. In this order, a crash leaves an empty standby rather than volumes that stay locked. */
+    async forget({ id }: StoredStandby): Promise<void> {
+      await records.delete(id)
+      note(id, undefined)
+      await standbys.delete(id)
+    },
+  }
+}
+
+export function refuseHeld(holder: ResourceRef | undefined): void {
+  if (holder === undefined) return
+  throw new ApiError('in_use', `This volume belongs to the standby VM ${holder.name}, and only its updates may use it.`)
+}

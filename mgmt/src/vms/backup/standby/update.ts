@@ -1,0 +1,181 @@
+import type { HeldDisk, StoredStandby } from '../../../backups/standby/standby.kind.ts'
+import { standbyRef } from '../../../backups/standby/standby.rules.ts'
+import { ApiError } from '../../../core/api/errors.ts'
+import { newId } from '../../../core/lib/id.ts'
+import { formatSize } from '../../../core/lib/size.ts'
+import { withFreeName } from '../../../core/store/own.ts'
+import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import { noSpace } from '../../../storage/storage.rules.ts'
+import { volumeName } from '../../lifecycle/vm.plan.ts'
+import { type BackupContext, diskName } from '../backup.context.ts'
+import { type Contents, readContents, volumeIn } from '../contents.ts'
+import { withExport } from '../restore/exports.ts'
+import { explainUnreadable, forEachDisk } from '../restore/volumes.ts'
+import type { StandbyUpdate } from './standby.port.ts'
+import { volumeIdsOf } from './state.ts'
+
+/**
+ * An update writes the changes into overlays, and one commit makes those the state of the standby. Only then are they
+ * merged into the volumes, which needs no target and can be repeated (docs/adr/0069).
+ */
+
+interface PlannedDisk extends HeldDisk {
+  /** Its position in the backup, from 1. */
+  number: number
+  poolId: string | undefined
+  isNew: boolean
+}
+
+const fileOf = async ({ tools }: BackupContext, volumeId: string) => {
+  const { path, format } = await tools.storage.volumeForVm(volumeId)
+  return { path, format }
+}
+const filesOf = async ({ tools }: BackupContext, volumeId: string) =>
+  (await tools.storage.layers.list(volumeId)).filter(layer => layer.volumeId === volumeId)
+
+/** Whether a failover was interrupted after its VM had taken the disks. */
+export async function isHandedOver({ records, standbys }: BackupContext, standby: StoredStandby): Promise<boolean> {
+  const own = volumeIdsOf((await standbys.get(standby)).held)
+  return [...records.complete()].some(
+    ({ phase, config }) => phase !== 'creating' && config.disks.some(({ volumeId }) => own.includes(volumeId)),
+  )
+}
+
+export async function settle(context: BackupContext, standby: StoredStandby, task: TaskContext): Promise<void> {
+  const { standbys, tools } = context
+  const { layers } = tools.storage
+  if (await isHandedOver(context, standby)) {
+    await standbys.forget(standby)
+    throw new ApiError('illegal_state', `"${standby.name}" has already failed over, and is an ordinary VM now.`)
+  }
+  const { held, isSettled, spareVolumeIds } = await standbys.change(standby)
+  if (isSettled) return
+  const unmerged = held?.disks.filter(({ overlay }) => overlay !== null) ?? []
+  if (held !== null && unmerged.length > 0) {
+    task.log('Merging the changes into the disks')
+    await forEachDisk(unmerged, task, async ({ volumeId, overlay }, part) => {
+      const file = await fileOf(context, volumeId)
+      if (overlay !== null) await layers.merge(volumeId, { path: overlay, format: 'qcow2' }, file, part)
+      // The disk may have grown.
+      await layers.use(volumeId, file)
+    })
+    await standbys.change(standby, { held: { ...held, disks: held.disks.map(disk => ({ ...disk, overlay: null })) } })
+  }
+  for (const volumeId of volumeIdsOf(held)) {
+    const { path } = await fileOf(context, volumeId)
+    for (const file of await filesOf(context, volumeId)) if (file.path !== path) await layers.remove(volumeId, file)
+  }
+  for (const volumeId of spareVolumeIds) await tools.storage.deleteVolume(volumeId)
+  await standbys.change(standby, { isSettled: true, spareVolumeIds: [] })
+}
+
+/** A volume is kept unless its disk has shrunk or is mapped to another pool, or it is no longer as it was written. */
+async function planDisks(context: BackupContext, { config }: StoredStandby, contents: Contents, held: HeldDisk[]) {
+  const { storage } = context.tools
+  const plans = contents.config.disks.map(async ({ id }, at): Promise<PlannedDisk> => {
+    const { sizeBytes } = volumeIn(contents, id)
+    const poolId = config.diskMappings.find(each => each.id === id)?.poolId ?? config.poolId ?? storage.localPoolId()
+    const before = held.find(each => each.id === id)
+    const volume = before && storage.describeVolume(before.volumeId)
+    const isKept =
+      before !== undefined &&
+      volume?.poolId === poolId &&
+      volume.sizeBytes === before.sizeBytes &&
+      before.sizeBytes <= sizeBytes &&
+      (await filesOf(context, before.volumeId)).length > 0
+    if (isKept && (await storage.layers.clonesOf(before.volumeId)).length > 0)
+      throw new ApiError('in_use', 'The temporary VM of a test still uses the disks. Delete it first.')
+    const volumeId = isKept ? before.volumeId : newId()
+    return { id, number: at + 1, sizeBytes, poolId, volumeId, overlay: null, isNew: !isKept }
+  })
+  return await Promise.all(plans)
+}
+
+async function writeOverlay(context: BackupContext, disk: PlannedDisk, socket: string, task: TaskContext) {
+  const { driver, tools } = context
+  const { layers } = tools.storage
+  const { volumeId, sizeBytes } = disk
+  const changes = { socket, name: diskName(disk.id), sizeBytes }
+  const changedBytes = await driver.backups.measureChanges(changes, task.signal)
+  const unallocatedBytes = Math.max(0, sizeBytes - ((await filesOf(context, volumeId))[0]?.allocatedBytes ?? 0))
+  // The volume grows during the merge, while the overlay still exists.
+  const neededBytes = changedBytes + Math.min(changedBytes, unallocatedBytes)
+  const { spareBytes } = await layers.space(volumeId)
+  if (neededBytes > spareBytes) throw noSpace(neededBytes, spareBytes)
+  const [base, overlay] = [await fileOf(context, volumeId), await layers.nextFile(volumeId)]
+  await layers.add(volumeId, base, overlay)
+  return { path: overlay.path, bytes: await driver.backups.writeChanges(changes, { base, overlay }, task) }
+}
+
+export async function update(
+  context: BackupContext,
+  standby: StoredStandby,
+  { backupId, time, sinceId }: StandbyUpdate,
+  task: TaskContext,
+): Promise<void> {
+  const { standbys, tools } = context
+  const { backupTargetId: targetId, bandwidthMiBps } = standby.config
+  const { held: before } = await standbys.get(standby)
+  const isSame = backupId === sinceId
+  const contents = await readContents(context, { targetId, backupId }, task.signal)
+  const plans = await planDisks(context, standby, contents, before?.disks ?? [])
+  const written = plans.filter(({ isNew }) => isNew || !isSame)
+  if (isSame && written.length === 0) return task.log('It has the newest backup already')
+  task.log(`Applying the backup of ${time}`)
+  if (before !== null && sinceId === undefined)
+    task.log('The backup that the standby equals is no longer on the target, so all data is copied')
+
+  let writtenBytes = 0
+  const write = async (disk: PlannedDisk, socket: string, part: TaskContext) => {
+    const { id, volumeId, number, sizeBytes, poolId } = disk
+    task.log(disk.isNew ? `Copying disk ${number}` : `Writing the changes of disk ${number}`)
+    if (disk.isNew) {
+      const nbdUri = `nbd+unix:///${diskName(id)}?socket=${socket}`
+      const { provisioning } = volumeIn(contents, id)
+      const volume = {
+        id: volumeId,
+        sizeBytes,
+        poolId,
+        provisioning,
+        imageId: null,
+        nbdUri,
+        owner: standbyRef(standby),
+      }
+      await withFreeName(volumeName(standby.name, number), volumeId, name =>
+        tools.storage.createVolume({ ...volume, name }, part),
+      )
+      const [file] = await filesOf(context, volumeId)
+      writtenBytes += file?.allocatedBytes ?? 0
+    } else {
+      const overlay = await writeOverlay(context, disk, socket, part)
+      disk.overlay = overlay.path
+      writtenBytes += overlay.bytes
+    }
+  }
+
+  const newVolumeIds = plans.flatMap(disk => (disk.isNew ? [disk.volumeId] : []))
+  await standbys.change(standby, { isSettled: false, spareVolumeIds: newVolumeIds })
+  try {
+    const backup = { targetId, backupId, sinceId, bytesPerSecond: (bandwidthMiBps ?? 0) * 1024 ** 2 }
+    await withExport(context, standby.id, backup, task, socket =>
+      forEachDisk(written, task, (disk, part) => write(disk, socket, part).catch(explainUnreadable(disk.number, task))),
+    )
+    task.signal.throwIfAborted()
+    const networkIds = new Set(contents.config.nics.map(({ networkId }) => networkId))
+    const held = {
+      backupTime: time,
+      contents: JSON.stringify(contents),
+      networks: [...networkIds].map(id => ({ id, name: contents.networks[id] ?? id })),
+      disks: plans.map(({ id, volumeId, sizeBytes, overlay }) => ({ id, volumeId, sizeBytes, overlay })),
+      writtenBytes,
+    }
+    const spareVolumeIds = volumeIdsOf(before).filter(id => !volumeIdsOf(held).includes(id))
+    await standbys.change(standby, { held, spareVolumeIds })
+  } catch (error) {
+    // The next task repeats it.
+    await settle(context, standby, task).catch(() => {})
+    throw error
+  }
+  task.log(`Wrote ${formatSize(writtenBytes)}`)
+  await settle(context, standby, task)
+}

@@ -1,0 +1,95 @@
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { api } from '../../api/client.ts'
+import { read, readItems } from '../../api/query.ts'
+import type { BackupTarget, RestorableSetting } from '../../api/types.ts'
+import { FormDialog } from '../../components/FormDialog.tsx'
+import { TextLink } from '../../components/Link.tsx'
+import { QueryError } from '../../components/QueryState.tsx'
+import { useAction } from '../../components/useAction.ts'
+import { Checkbox } from '../../ui/Checkbox.tsx'
+import { Field } from '../../ui/Field.tsx'
+import { Select } from '../../ui/Select.tsx'
+import { paths } from '../../util/paths.ts'
+import { formatDateTime } from '../../util/time.ts'
+import { Section } from './FormDialog.tsx'
+
+const TITLES: Record<RestorableSetting['kind'], string> = {
+  folders: 'Folders',
+  networks: 'Networks',
+  'placement-rules': 'Affinity rules',
+  'backup-jobs': 'Backup jobs',
+}
+
+/** What exists changes from one visit to the next. */
+const NOT_KEPT = { gcTime: 0 }
+
+export function RestoreSettings({ target: { id, name }, onClose }: { target: BackupTarget; onClose: () => void }) {
+  const [wantedId, setWantedId] = useState<string>()
+  const [skipped, setSkipped] = useState<readonly string[]>([])
+  const reports = useQuery({
+    ...read(['settings-reports', id], '/backup-targets/{id}/settings', { params: { id } }),
+    ...NOT_KEPT,
+  })
+  const hosts = reports.data?.hosts ?? []
+  const params = { id, reportId: wantedId ?? hosts[0]?.id ?? '' }
+  const preview = useQuery({
+    ...readItems(['settings-reports', params], '/backup-targets/{id}/settings/{reportId}/preview', { params }),
+    ...NOT_KEPT,
+    enabled: params.reportId !== '',
+  })
+  const all = preview.data ?? []
+  const items = all.filter(each => each.status === 'missing' && !skipped.includes(each.id)).map(each => each.id)
+  const restore = useAction({
+    title: 'Restore settings',
+    quiet: true,
+    run: () => api('POST', '/backup-targets/{id}/settings/{reportId}/actions/restore', { params, body: { items } }),
+    done: 'Restoring settings',
+    refresh: [['tasks']],
+    onSuccess: onClose,
+  })
+  const failed = [reports, preview].find(({ isError }) => isError)
+
+  return (
+    <FormDialog
+      title={`Restore settings from ${name}`}
+      description="Creates what is missing here. Nothing that exists is changed."
+      action="Restore"
+      reason={items.length === 0 ? 'Nothing is selected' : null}
+      submit={restore}
+      onClose={onClose}
+    >
+      {hosts.length > 0 && (
+        <Field label="Report">
+          <Select
+            options={hosts.map(host => ({ value: host.id, label: `${host.name}, ${formatDateTime(host.time)}` }))}
+            value={params.reportId}
+            onChange={setWantedId}
+          />
+        </Field>
+      )}
+      {failed && <QueryError query={failed} what="the settings report" />}
+      {!failed && preview.isPending && <p role="status">Reading the report…</p>}
+      {[...Map.groupBy(all, ({ kind }) => kind)].map(([kind, settings]) => (
+        <Section key={kind} title={TITLES[kind]}>
+          {settings.map(setting => (
+            <Checkbox
+              key={setting.id}
+              label={setting.name}
+              hint={setting.status === 'present' ? 'Exists already.' : (setting.note ?? undefined)}
+              disabled={setting.status !== 'missing'}
+              checked={items.includes(setting.id)}
+              onChange={isOn =>
+                setSkipped(isOn ? skipped.filter(each => each !== setting.id) : [...skipped, setting.id])
+              }
+            />
+          ))}
+        </Section>
+      ))}
+      <p className="text-ink-2">
+        Pools, users and the settings of hosts are{' '}
+        <TextLink href={paths.help('site-loss', 'settings')}>entered again by hand</TextLink>.
+      </p>
+    </FormDialog>
+  )
+}

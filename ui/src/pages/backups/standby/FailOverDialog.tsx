@@ -1,0 +1,63 @@
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { api } from '../../../api/client.ts'
+import { queries } from '../../../api/queries.ts'
+import type { StandbyVm } from '../../../api/types.ts'
+import { FormDialog } from '../../../components/FormDialog.tsx'
+import { useAction } from '../../../components/useAction.ts'
+import { Checkbox } from '../../../ui/Checkbox.tsx'
+import { Field } from '../../../ui/Field.tsx'
+import { Input } from '../../../ui/Input.tsx'
+import { Notice } from '../../../ui/Notice.tsx'
+import { formatDateTime } from '../../../util/time.ts'
+import { nameProblem, takenNames } from '../../names.ts'
+import { STANDBY_KEYS } from './standby-queries.ts'
+
+export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClose: () => void }) {
+  const { id, config, state } = standby
+  const vms = useQuery(queries.vms()).data
+  const source = vms?.find(vm => vm.id === config.sourceVmId)
+  // A paused standby may have been paused to keep a bad backup out.
+  const [draft, setDraft] = useState({ name: standby.name, update: state.status === 'ready', start: true })
+  const change = (part: Partial<typeof draft>) => setDraft({ ...draft, ...part })
+  const title = `Fail over to ${standby.name}`
+  const failOver = useAction({
+    title,
+    quiet: true,
+    run: () => api('POST', '/standby-vms/{id}/actions/fail-over', { params: { id }, body: draft }),
+    done: `Failing over to ${standby.name}`,
+    refresh: [...STANDBY_KEYS, ['vms']],
+    onSuccess: onClose,
+  })
+  const nameIssue = nameProblem(draft.name, takenNames(vms), 'virtual machine')
+  return (
+    <FormDialog
+      title={title}
+      description="The standby becomes an ordinary VM, and is no longer updated."
+      action="Fail over"
+      reason={nameIssue}
+      submit={failOver}
+      onClose={onClose}
+    >
+      {source ? (
+        <Notice tone="warn" title={`${source.name} still exists here`}>
+          The new VM will be a copy, with new MAC addresses. To replace {source.name}, delete it first.
+        </Notice>
+      ) : (
+        <Notice tone="warn" title="Make sure that the source VM is off, and stays off">
+          Both have the same MAC and IP addresses.
+        </Notice>
+      )}
+      <Field label="Name" error={nameIssue}>
+        <Input value={draft.name} onChange={event => change({ name: event.target.value.trim() })} />
+      </Field>
+      <Checkbox
+        label="Apply the newest backup first"
+        hint={`Needs the target. Without it, the VM has the state of ${formatDateTime(state.backupTime ?? '')}.`}
+        checked={draft.update}
+        onChange={update => change({ update })}
+      />
+      <Checkbox label="Start the VM" checked={draft.start} onChange={start => change({ start })} />
+    </FormDialog>
+  )
+}

@@ -1,0 +1,36 @@
+import { queryOptions } from '@tanstack/react-query'
+import { backupQueries } from '../../../api/backup-queries.ts'
+import { list } from '../../../api/list-queries.ts'
+import { readAll } from '../../../api/query.ts'
+import type { BackedUpVm, Backup } from '../../../api/types.ts'
+
+export const STANDBY_KEYS = [['standby-vms'], ['tasks']]
+
+/** A standby begins to lag without an event. */
+const INTERVAL_MS = 60_000
+
+export const standbyQueries = {
+  list: () => queryOptions({ ...list('standby-vms'), refetchInterval: INTERVAL_MS }),
+  /** The newest backup of each VM on a target, by name. */
+  sources: (backupTargetId: string) =>
+    queryOptions({
+      ...readAll(['backups', 'list', { backupTargetId }], '/backups', { query: { backupTargetId } }),
+      select: backups =>
+        [...new Map(backups.toReversed().map(each => [each.vmId, each])).values()].sort((a, b) =>
+          a.vmName.localeCompare(b.vmName),
+        ),
+    }),
+  /** One after another, because the host starts a process for each. */
+  vmsIn: (backups: readonly Backup[]) =>
+    queryOptions({
+      queryKey: ['backup-details', backups.map(({ id }) => id)],
+      async queryFn({ client, signal }) {
+        const vms: BackedUpVm[] = []
+        for (const backup of backups) {
+          signal.throwIfAborted()
+          vms.push((await client.ensureQueryData(backupQueries.details(backup))).vm)
+        }
+        return vms
+      },
+    }),
+}
