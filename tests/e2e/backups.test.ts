@@ -105,3 +105,41 @@ it('downloads a file and a folder from a backup', async () => {
   ])
   expect((await at.api.call('GET', new URL(closed.url()).pathname)).status).toBe(404)
 })
+
+it('rotates two USB drives', async () => {
+  const { page } = at.visitor
+  const click = (name: string) => page.getByRole('button', { name, exact: true }).click()
+  const format = async (disk: string) => {
+    await page.getByRole('listitem').filter({ hasText: disk }).getByRole('button', { name: 'Format…' }).click()
+    await page.getByRole('alertdialog').getByRole('textbox').fill(disk)
+    await click('Format')
+    await page.getByLabel('Drive name').waitFor()
+  }
+  await page.goto(`${at.service.url}/backups?tab=targets`)
+  await click('Add target')
+  await page.getByLabel('Name', { exact: true }).fill('Rotating')
+  await page.getByText('USB drives', { exact: true }).click()
+  await format('usb-Simulated_Portable_A')
+  const [sheet] = await Promise.all([page.waitForEvent('download'), click('Download recovery sheet')])
+  const [, passphrase = ''] = /^Passphrase: (.+)$/m.exec(await text(await sheet.createReadStream())) ?? []
+  await page.getByLabel('Confirm the passphrase').fill(passphrase)
+  await click('Test and add')
+
+  await click('Actions for Rotating')
+  await page.getByRole('menuitem', { name: 'USB drives…' }).click()
+  await format('usb-Simulated_Portable_B')
+  await at.visitor.screenshot('backups USB drives')
+  await click('Add drive')
+  await page.getByText('Not used yet').waitFor()
+  expect(await at.visitor.findingsInBothThemes()).toEqual([])
+  await click('Done')
+
+  const row = page.getByRole('row').filter({ hasText: 'Rotating' })
+  for (const drive of ['Drive 1', 'Drive 2']) {
+    await row.getByText(drive, { exact: true }).waitFor()
+    await click('Eject')
+    await page.getByText(`You can unplug ${drive}`).first().waitFor()
+  }
+  await row.getByText('Plug in "Drive 1" or "Drive 2".').waitFor()
+  await at.visitor.screenshot('backups no USB drive')
+})

@@ -4,6 +4,7 @@ import type { StageContext } from './context.ts'
 import { expectDisks, ModelledVm } from './modelled-vm.ts'
 import { plugDisk } from './plugged-disk.ts'
 import { backupFilesStage } from './stages/backup-files.ts'
+import { backupUsbStage } from './stages/backup-usb.ts'
 import { onSavedHost } from './suite.ts'
 
 const SLOW_MS = 900_000
@@ -54,4 +55,4 @@ function confinedBackupsStage(context: StageContext): void {
   })
 }
 
-onSavedHost({ title: 'a host with backups', name: 'backups', stages: [confinedBackupsStage] })
+onSavedHost({ title: 'a host with backups', name: 'backups', stages: [confinedBackupsStage, backupUsbStage] })

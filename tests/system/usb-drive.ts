@@ -1,5 +1,5 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { program } from '../../image/qemu/program.ts'
 import { inRepo } from '../lib/paths.ts'
 import type { EmulatedMachine } from './emulated-machine.ts'
@@ -7,8 +7,6 @@ import type { EmulatedMachine } from './emulated-machine.ts'
 const SECTOR_BYTES = 512
 /** FAT16 as well. */
 const SMALL_MIB = 64
-/** The name of its content in QEMU. */
-const NODE = 'drive'
 
 /**
  * A USB drive with a FAT file system, which can be plugged into a running machine and unplugged, and read from outside.
@@ -16,9 +14,12 @@ const NODE = 'drive'
 export class UsbDrive {
   readonly image: string
   private readonly dir: string
+  /** The name of its content in QEMU. */
+  private readonly node: string
 
   private constructor(dir: string) {
     this.dir = dir
+    this.node = `usb-${basename(dir)}`.slice(0, 31)
     this.image = join(dir, 'drive.raw')
   }
 
@@ -40,7 +41,7 @@ export class UsbDrive {
   /** Arguments that a booting machine needs: the drive, and a port for it. */
   get arguments(): string[] {
     const file = this.image.replaceAll(',', ',,')
-    const beside = ['-blockdev', `driver=raw,node-name=${NODE},file.driver=file,file.filename=${file}`]
+    const beside = ['-blockdev', `driver=raw,node-name=${this.node},file.driver=file,file.filename=${file}`]
     return ['-device', 'qemu-xhci,id=usb', ...beside]
   }
 
@@ -50,11 +51,11 @@ export class UsbDrive {
    */
   async layBeside({ appliance }: Pick<EmulatedMachine, 'appliance'>): Promise<void> {
     const file = { driver: 'file', filename: this.image }
-    await appliance.monitor('blockdev-add', { driver: 'raw', 'node-name': NODE, file })
+    await appliance.monitor('blockdev-add', { driver: 'raw', 'node-name': this.node, file })
   }
 
   async plugInto(machine: Pick<EmulatedMachine, 'appliance'>): Promise<void> {
-    const device = { driver: 'usb-storage', id: 'plugged', bus: 'usb.0', drive: NODE, removable: true }
+    const device = { driver: 'usb-storage', id: 'plugged', bus: 'usb.0', drive: this.node, removable: true }
     await machine.appliance.monitor('device_add', device)
   }
 

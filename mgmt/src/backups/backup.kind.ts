@@ -46,23 +46,32 @@ defineCollection({ name: 'backups', noun: 'backup', servedBy: 'compute', permiss
 
 defineCollection({ name: 'file-restores', noun: 'file restore', servedBy: 'holder', permissions })
 
+/** What is known about one repository. */
+const repositoryStatus = {
+  usage: BackupUsage,
+  /** Null while deleted backups wait for their space to be freed. */
+  prunedAt: Timestamp.nullable(),
+  verifiedAt: Timestamp,
+  /** The part of the data that was read last. */
+  verifiedPart: z.number().int(),
+  /** The first problem that verification found. */
+  damage: z.string().nullable(),
+  damagedPacks: z.array(z.string()),
+}
+
 const TargetStatus = z
   .strictObject({
+    ...repositoryStatus,
+    /** The USB drive that it uses; null while none is connected. */
+    drive: z.string().nullable(),
+    /** The USB drives that it has used before. */
+    away: z.array(z.strictObject(repositoryStatus).partial().extend({ id: z.string(), leftAt: Timestamp })),
     /** Changes whenever a host adds or deletes backups, so that the others read the list again. */
     contentId: Id,
-    usage: BackupUsage,
     /** Why it could not be read the last time. */
     accessError: z.string().nullable(),
     maintainedAt: Timestamp,
     maintenanceError: z.string().nullable(),
-    /** Null while deleted backups wait for their space to be freed. */
-    prunedAt: Timestamp.nullable(),
-    verifiedAt: Timestamp,
-    /** The part of the data that was read last. */
-    verifiedPart: z.number().int(),
-    /** The first problem that verification found. */
-    damage: z.string().nullable(),
-    damagedPacks: z.array(z.string()),
     /** The last VM with changes that its bitmaps had missed. */
     untracked: z.strictObject({ vmName: z.string(), at: Timestamp }),
   })

@@ -32,6 +32,11 @@ import { createSimMounts } from './targets/mount.driver.sim.ts'
 import { createRepositories } from './targets/repositories.ts'
 import { targetRoutes } from './targets/target.routes.ts'
 import { createTargetService } from './targets/target.service.ts'
+import { createLinuxDrives } from './usb/drive.driver.linux.ts'
+import { createSimDrives } from './usb/drive.driver.sim.ts'
+import { driveRoutes } from './usb/drive.routes.ts'
+import { createDriveService } from './usb/drive.service.ts'
+import { createRotation } from './usb/rotation.ts'
 
 export interface Backups extends RepositoryPort {
   /** Those of the whole installation, from the store alone. */
@@ -56,10 +61,14 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
   const closing = stopping.signal
   const store = backupStore(core)
   const engine = createBackupEngine(featureContext)
-  const repositories = createRepositories(core, store, ports, sim ? createSimMounts() : createLinuxMounts(closing))
+  const driver = sim ? createSimDrives() : createLinuxDrives()
+  const rotation = createRotation(core, store, driver)
+  const mounts = sim ? createSimMounts() : createLinuxMounts(closing)
+  const repositories = createRepositories(core, store, ports, mounts, rotation)
   const context: BackupContext = { core, ports, store, engine, repositories, closing, retryMs: sim ? 100 : 15_000 }
 
   const targets = createTargetService(context)
+  const drives = createDriveService(context, { driver, rotation, targets })
   const catalog = createCatalog(context)
   const backups = createBackupService(context, targets, catalog)
   const settings = createSettingsService(context)
@@ -76,7 +85,11 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
 
   const open: RepositoryPort['open'] = async targetId => {
     const target = await targets.require(targetId)
-    return { repository: await repositories.open(target.config), repositoryId: target.config.repositoryId }
+    const repository = await repositories.open(target.config)
+    const { location } = repository
+    // Each USB drive has a repository of its own, and a path of its own.
+    const isDrive = target.config.location.type === 'usb' && location.type === 'directory'
+    return { repository, repositoryId: isDrive ? location.path : target.config.repositoryId }
   }
   const close = async () => {
     stopping.abort()
@@ -91,6 +104,7 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
       settingsRoutes(settings, createSettingsRestoreService(context, settings, jobs), targets),
       backupRoutes(backups, targets),
       bootTestRoutes(bootTests, backups, targets),
+      driveRoutes(drives, targets),
       fileRoutes(files, backups, targets),
     ],
     background: {

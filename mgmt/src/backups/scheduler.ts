@@ -46,7 +46,9 @@ export function createScheduler(context: BackupContext, { jobs, targets, mainten
 
   const lookAfter = async (target: StoredTarget, now: number) => {
     const { id, config, createdAt } = target
-    const { maintainedAt, accessError } = await store.statusOf(id)
+    const { maintainedAt, accessError, drive } = await store.statusOf(id)
+    // What is due is made up when a USB drive is plugged in.
+    if (drive === null) return void measuredAt.set(id, 0)
     const { last } = dueAround({ every: 'day', weekdays: [], ...config.maintenance }, now)
     if (!config.readOnly && latest([maintainedAt, createdAt], now) < last && isNewTurn(id, last)) {
       await maintenance.maintain(target, BY_SCHEDULE)
@@ -62,6 +64,7 @@ export function createScheduler(context: BackupContext, { jobs, targets, mainten
     const cluster = await ports.cluster.get()
     // Without quorum nothing could be recorded as done, and the VMs may run elsewhere by now.
     if (cluster.readOnlyReason !== null || core.roles.isWitness(core.hostId)) return
+    await repositories.noticeDrives()
     const isIdle = ({ id }: { id: string }) => core.tasks.holder(id) === undefined
     // In this order: the inventory has to include what a run that has just ended has recorded.
     const idleJobs = (await store.jobs.list()).filter(isIdle)

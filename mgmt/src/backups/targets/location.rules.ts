@@ -4,6 +4,7 @@ import type { BackupLocation } from './target.schema.ts'
 
 /** The directory of the repository in a pool. */
 export const POOL_DIRECTORY = 'backups'
+export const USB_DIRECTORY = 'limiquantix-backups'
 
 /** The origin of an S3 server, with HTTPS unless another scheme is given. Undefined for anything more or less. */
 export function originOf(text: string): string | undefined {
@@ -21,6 +22,7 @@ export const trimSlashes = (path: string): string => path.split('/').filter(Bool
 /** For S3, in the form that restic takes. */
 export function addressOf(location: BackupLocation, poolName = 'Pool'): string {
   if (location.type === 'pool') return `${poolName}: /${POOL_DIRECTORY}`
+  if (location.type === 'usb') return `USB: ${location.drives.map(({ name }) => name).join(', ')}`
   if (location.type === 'nfs') return `${location.server}:/${trimSlashes(`${location.path}/${location.directory}`)}`
   return `s3:${location.endpoint}/${trimSlashes(`${location.bucket}/${location.prefix}`)}`
 }

@@ -4,7 +4,8 @@ import type { Core } from '../../core/api/ports.ts'
 import type { Ports } from '../../feature.ts'
 import type { BackupStore } from '../backup.store.ts'
 import type { Repository, RepositoryLocation } from '../engine/engine.driver.ts'
-import { POOL_DIRECTORY, regionOf } from './location.rules.ts'
+import type { Rotation } from '../usb/rotation.ts'
+import { POOL_DIRECTORY, regionOf, USB_DIRECTORY } from './location.rules.ts'
 import type { MountDriver } from './mount.driver.ts'
 import type { BackupAccess } from './target.schema.ts'
 
@@ -16,12 +17,14 @@ export function createRepositories(
   store: BackupStore,
   ports: Pick<Ports, 'storage' | 'peers' | 'proxy'>,
   mounts: MountDriver,
+  rotation: Rotation,
 ) {
   /** Locations that are being probed, and that no record names yet. */
   const onTrial = new Set<BackupAccess>()
 
   /** The only host that reaches a location; undefined when all do. */
   const hostOf = async (location: BackupAccess) => {
+    if (location.type === 'usb') return location.hostId
     const pool = location.type === 'pool' ? await store.pools.get(location.poolId) : undefined
     return pool?.config.shared ? undefined : pool?.hostId
   }
@@ -40,9 +43,11 @@ export function createRepositories(
       return { type: 'directory', path: join(await mounts.mount(location), location.directory) }
     const hostId = await otherHostOf(location)
     if (hostId !== undefined) {
-      const message = `The backup target is in a local pool of ${ports.peers.hostName(hostId)}, which other hosts cannot reach. Use an S3 or NFS target.`
+      const place = location.type === 'usb' ? 'on the USB drives' : 'in a local pool'
+      const message = `The backup target is ${place} of ${ports.peers.hostName(hostId)}, which other hosts cannot reach. Use an S3 or NFS target.`
       throw new ApiError('illegal_state', message)
     }
+    if (location.type === 'usb') return { type: 'directory', path: join(await rotation.mount(location), USB_DIRECTORY) }
     return { type: 'directory', path: join(await ports.storage.directoryOf(location.poolId), POOL_DIRECTORY) }
   }
 
@@ -50,8 +55,9 @@ export function createRepositories(
     try {
       const used = [...onTrial, ...(await store.targets.list()).map(({ config }) => config.location), ...onTrial]
       await mounts.keepOnly(used.filter(each => each.type === 'nfs'))
+      await rotation.keepOnly(used.filter(each => each.type === 'usb'))
     } catch (error) {
-      core.log.warn({ err: error }, 'the export of a former backup target cannot be unmounted')
+      core.log.warn({ err: error }, 'a former backup target cannot be unmounted')
     }
   }
 
@@ -59,6 +65,7 @@ export function createRepositories(
     hostOf,
     otherHostOf,
     unmountUnused,
+    noticeDrives: rotation.look,
     open: async ({ location, passphrase }: { location: BackupAccess; passphrase: string }): Promise<Repository> => ({
       location: await reach(location),
       passphrase,

@@ -6,6 +6,7 @@ import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { paginate } from '../../core/api/page.ts'
 import { BackupsCopy, BackupsDelete } from '../catalog/backup.schema.ts'
+import { UsbBackupLocation } from '../usb/drive.schema.ts'
 import type { MaintenanceService } from './maintenance.service.ts'
 import {
   BackupTarget,
@@ -35,14 +36,14 @@ const ACTIONS = [
   ['rescan', 'Read the list of backups from the target again'],
 ] as const
 
-const InPool = z.object({ location: PoolBackupLocation })
+const OnOneHost = z.object({ location: z.union([PoolBackupLocation, UsbBackupLocation]) })
 
 export function targetRoutes(targets: TargetService, maintenance: MaintenanceService): Routes {
   const path = '/backup-targets'
   const reads = { permission: 'backups:read' } as const
   const writes = (verb: string) => ({ permission: 'backups:write', audit: `backup-target.${verb}` }) as const
   const hostOf = async (_request: FastifyRequest, body: unknown) => {
-    const location = InPool.safeParse(body).data?.location
+    const location = OnOneHost.safeParse(body).data?.location
     return location && (await targets.hostOfLocation(location))
   }
   const hostOfCopy = async (request: FastifyRequest, body: unknown) => {

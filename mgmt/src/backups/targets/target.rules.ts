@@ -1,6 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { formatSize } from '../../core/lib/size.ts'
 import type { StoredTarget, TargetStatus } from '../backup.kind.ts'
+import { absenceOf } from '../usb/rotation.rules.ts'
 import { addressOf } from './location.rules.ts'
 import type { BackupAccess, BackupLocation, BackupTarget } from './target.schema.ts'
 
@@ -14,6 +15,14 @@ export const isOfThePast = (location: BackupAccess): boolean => location.type ==
 export function requireWritable({ name, config }: StoredTarget): void {
   if (config.readOnly)
     throw new ApiError('illegal_state', `The backup target "${name}" is read-only. Edit it, or choose another target.`)
+}
+
+export const targetWithDrive = (targets: readonly StoredTarget[], drive: string): StoredTarget | undefined =>
+  targets.find(({ config: { location } }) => location.type === 'usb' && location.drives.some(({ id }) => id === drive))
+
+export function refuseTakenDrives(targets: readonly StoredTarget[], location: BackupAccess): void {
+  const other = location.type === 'usb' && location.drives.map(({ id }) => targetWithDrive(targets, id)).find(Boolean)
+  if (other) throw new ApiError('in_use', `The target "${other.name}" already has this USB drive.`)
 }
 
 export interface Finding {
@@ -47,6 +56,12 @@ function spaceFindings({ name, config }: StoredTarget, { usage }: TargetStatus):
 export function findingsOf(target: StoredTarget, status: TargetStatus, now: number): Finding[] {
   const { accessError, damage, maintenanceError, untracked } = status
   const subject = `Backup target ${target.name}`
+  const { location } = target.config
+  // Not critical: it is so during each swap. A job that fails meanwhile raises its own alert.
+  if (location.type === 'usb' && status.drive === null)
+    return [
+      { topic: 'unavailable', severity: 'warning', title: `${subject} has no drive`, message: absenceOf(location) },
+    ]
   const found: Finding[] = []
   if (accessError)
     found.push({
@@ -78,6 +93,12 @@ function withoutSecret(location: BackupAccess): BackupLocation {
   return shown
 }
 
+const driveView = (drive: { id: string; name: string }, status: TargetStatus) => ({
+  ...drive,
+  isInUse: drive.id === status.drive,
+  lastUsedAt: status.away?.find(({ id }) => id === drive.id)?.leftAt ?? null,
+})
+
 export function viewOf(
   target: StoredTarget,
   status: TargetStatus,
@@ -99,6 +120,7 @@ export function viewOf(
       problem: worst?.message ?? null,
       usage: status.usage ?? null,
       verifiedAt: status.verifiedAt ?? null,
+      ...(location.type === 'usb' && { drives: location.drives.map(drive => driveView(drive, status)) }),
     },
     createdAt,
     updatedAt,

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { Id, listOf, Name, Timestamp } from '../../core/api/common.schema.ts'
 import { clockFields } from '../../core/lib/schedule.schema.ts'
 import { NfsSourceInput } from '../../storage/types/nfs/source.schema.ts'
+import { BackupDrive, UsbBackupLocation } from '../usb/drive.schema.ts'
 import { originOf, trimSlashes } from './location.rules.ts'
 
 /** Of a target or a job. It may contain spaces: no tool uses it. */
@@ -66,11 +67,21 @@ export const PoolBackupLocation = z.strictObject({ type: z.literal('pool'), pool
 export const S3BackupLocation = z.strictObject(s3Fields)
 export const S3BackupAccess = z.strictObject({ ...s3Fields, secretAccessKey: key().meta({ writeOnly: true }) })
 
-export const BackupLocation = z.discriminatedUnion('type', [S3BackupLocation, NfsBackupLocation, PoolBackupLocation])
+export const BackupLocation = z.discriminatedUnion('type', [
+  S3BackupLocation,
+  NfsBackupLocation,
+  PoolBackupLocation,
+  UsbBackupLocation,
+])
 export type BackupLocation = z.infer<typeof BackupLocation>
 
 /** A location with its secret. */
-export const BackupAccess = z.discriminatedUnion('type', [S3BackupAccess, NfsBackupLocation, PoolBackupLocation])
+export const BackupAccess = z.discriminatedUnion('type', [
+  S3BackupAccess,
+  NfsBackupLocation,
+  PoolBackupLocation,
+  UsbBackupLocation,
+])
 export type BackupAccess = z.infer<typeof BackupAccess>
 
 export const targetSettings = {
@@ -102,6 +113,10 @@ export const BackupTarget = z.strictObject({
     problem: z.string().nullable(),
     usage: BackupUsage.nullable(),
     verifiedAt: Timestamp.nullable(),
+    drives: z
+      .array(BackupDrive.extend({ isInUse: z.boolean(), lastUsedAt: Timestamp.nullable() }))
+      .optional()
+      .meta({ description: 'of a USB target; its backups, usage and verification are those of the drive in use' }),
   }),
   createdAt: Timestamp,
   updatedAt: Timestamp,

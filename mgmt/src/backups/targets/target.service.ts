@@ -10,7 +10,7 @@ import { type StoredTarget, targetKind } from '../backup.kind.ts'
 import type { Operation } from '../engine/engine.driver.ts'
 import { failure } from '../engine/failure.rules.ts'
 import { within } from '../patience.ts'
-import { isOfThePast, targetRef, viewOf } from './target.rules.ts'
+import { isOfThePast, refuseTakenDrives, targetRef, viewOf } from './target.rules.ts'
 import type { BackupAccess, BackupTargetCreate, BackupTargetUpdate } from './target.schema.ts'
 
 const MAX_TARGETS = 32
@@ -100,6 +100,9 @@ export function createTargetService(context: BackupContext) {
       const readOnly = wanted.readOnly || isOfThePast(location)
       core.level.check(targetKind.since ?? 0, 'A backup target')
       if (readOnly && !wanted.existing) throw invalid('Only an existing repository can be connected read-only.')
+      if (location.type === 'usb' && location.drives.length > 1)
+        throw invalid('Create the target with one USB drive, and add the others afterwards.')
+      refuseTakenDrives(await targets.list(), location)
       if (await targets.findByName(wanted.name)) throw nameTaken(targetKind, wanted.name)
       if ((await targets.ids()).length >= MAX_TARGETS)
         throw new ApiError('illegal_state', `The limit of ${MAX_TARGETS} backup targets has been reached.`)
@@ -113,6 +116,8 @@ export function createTargetService(context: BackupContext) {
 
     async update(before: StoredTarget, { name, ...fields }: BackupTargetUpdate): Promise<StoredTarget> {
       const { id, revision } = before
+      if (fields.location && [fields.location.type, before.config.location.type].includes('usb'))
+        throw invalid('The location of a USB target cannot be changed. Add or remove its drives instead.')
       const given = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
       const config = { ...before.config, ...given, location: withCleanCa(fields.location ?? before.config.location) }
       if (config.readOnly) {

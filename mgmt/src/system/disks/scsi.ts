@@ -31,3 +31,6 @@ export const rescanPaths = (names: readonly string[]): Promise<void> =>
     names.map(name => join(BLOCKS, name, 'device/rescan')),
     '1',
   )
+
+/** Flushes the cache of a disk (`sdb`), and removes it from the kernel. */
+export const detachDisk = (name: string): Promise<void> => writeAttributes([join(BLOCKS, name, 'device/delete')], '1')

@@ -101,3 +101,9 @@ export const backupUnits: WorkerLauncher = {
   exportRuns: id => isUnderWay(exportUnit(id)),
   stopExport: id => stop(exportUnit(id)),
 }
+
+/** Whether a worker or an export has access to anything below `path`. */
+export async function workersUse(path: string): Promise<boolean> {
+  const { stdout } = await exec('systemctl', ['show', '--property=ReadWritePaths', 'limiquantix-backup-*.service'])
+  return stdout.includes(path)
+}

@@ -5,7 +5,6 @@ import { BACKUP_KEYS } from '../../../api/backup-queries.ts'
 import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
-import { isOpen } from '../../../api/task-state.ts'
 import { ownZone } from '../../../components/schedule.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -17,6 +16,7 @@ import { Notice } from '../../../ui/Notice.tsx'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { saveFile } from '../../../util/save-file.ts'
 import { FormDialog, Section } from '../FormDialog.tsx'
+import { finished } from './finished.ts'
 import { LocationFields } from './LocationFields.tsx'
 import { newPassphrase, recoverySheet } from './recovery-sheet.ts'
 import { EMPTY_LOCATION, locationOf, missingIn } from './target-draft.ts'
@@ -25,6 +25,7 @@ const TYPES = [
   { value: 's3', label: 'S3', description: 'Can be immutable.' },
   { value: 'nfs', label: 'NFS', description: 'An export of a file server.' },
   { value: 'pool', label: 'Storage pool', description: 'Such as a separate disk.' },
+  { value: 'usb', label: 'USB drives', description: 'Swapped, and kept off-site.' },
 ] as const
 
 const MODES = [
@@ -58,11 +59,7 @@ export function AddTarget({ onClose }: { onClose: () => void }) {
       }
       const { taskId: id } = await api('POST', '/backup-targets', { body })
       taskId.current = id
-      for (;;) {
-        const task = await api('GET', '/tasks/{id}', { params: { id }, query: { wait: 10 } })
-        if (task.status === 'succeeded') return
-        if (!isOpen(task)) throw new Error(task.error?.message ?? 'The task was cancelled.')
-      }
+      await finished(id)
     },
     done: `${name.trim()} added`,
     refresh: BACKUP_KEYS,
@@ -106,7 +103,6 @@ export function AddTarget({ onClose }: { onClose: () => void }) {
       />
       <RadioCards
         label="Type"
-        columns={3}
         cards={TYPES}
         value={location.type}
         onChange={type => setLocation({ ...location, type })}

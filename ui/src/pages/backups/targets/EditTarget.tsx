@@ -86,12 +86,14 @@ export function EditTarget({ target, onClose }: { target: BackupTarget; onClose:
         checked={draft.readOnly}
         onChange={readOnly => change({ readOnly })}
       />
-      <Checkbox
-        label="Change the connection"
-        hint="A new address or new keys for the same repository."
-        checked={isMoving}
-        onChange={setMoving}
-      />
+      {stored.type !== 'usb' && (
+        <Checkbox
+          label="Change the connection"
+          hint="A new address or new keys for the same repository."
+          checked={isMoving}
+          onChange={setMoving}
+        />
+      )}
       {isMoving && <LocationFields value={location} onChange={setLocation} error={save.error} />}
     </FormDialog>
   )

@@ -8,9 +8,10 @@ import { Select } from '../../../ui/Select.tsx'
 import { poolOption } from '../../volumes/PoolField.tsx'
 import { NumberField } from '../FormDialog.tsx'
 import type { LocationDraft } from './target-draft.ts'
+import { UsbFields } from './UsbFields.tsx'
 
 type Props = { value: LocationDraft; onChange: (value: LocationDraft) => void; error: unknown }
-type TextKey = Exclude<keyof LocationDraft, 'type' | 'lockDays' | 'version' | 'useProxy'>
+type TextKey = Exclude<keyof LocationDraft, 'type' | 'lockDays' | 'version' | 'useProxy' | 'drive'>
 
 const VERSIONS = [
   { value: '4', label: 'NFS 4' },
@@ -31,6 +32,7 @@ export function LocationFields({ value, onChange, error }: Props) {
       />
     </Field>
   )
+  if (value.type === 'usb') return <UsbFields value={value} onChange={change} />
   if (value.type === 'pool')
     return (
       <Field

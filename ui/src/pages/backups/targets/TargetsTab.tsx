@@ -8,6 +8,7 @@ import { Ago } from '../../../components/Ago.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
 import { Badge } from '../../../ui/Badge.tsx'
+import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
 import { Menu, MenuItem } from '../../../ui/Menu.tsx'
@@ -19,7 +20,9 @@ import { formatBytes, plural } from '../../../util/units.ts'
 import { TARGET_STATUS } from '../backup-labels.ts'
 import { RestoreSettings } from '../RestoreSettings.tsx'
 import { CopyTarget } from './CopyTarget.tsx'
+import { DrivesDialog } from './DrivesDialog.tsx'
 import { EditTarget } from './EditTarget.tsx'
+import { finished } from './finished.ts'
 
 const ACTIONS = [
   { verb: 'rescan', label: 'Rescan', writes: false },
@@ -34,6 +37,14 @@ function Actions({ target }: { target: BackupTarget }) {
   const [isEditing, setEditing] = useState(false)
   const [isCopying, setCopying] = useState(false)
   const [isRestoring, setRestoring] = useState(false)
+  const [showsDrives, setShowsDrives] = useState(false)
+  const drive = state.drives?.find(({ isInUse }) => isInUse)
+  const eject = useAction<string>({
+    title: driveName => `Eject ${driveName}`,
+    run: async () => finished((await api('POST', '/backup-targets/{id}/actions/eject', { params: { id } })).taskId),
+    done: (_, driveName) => `You can unplug ${driveName}`,
+    refresh: BACKUP_KEYS,
+  })
   const start = useAction<(typeof ACTIONS)[number]>({
     title: ({ label }) => label,
     run: ({ verb }) => api('POST', `/backup-targets/{id}/actions/${verb}`, { params: { id } }),
@@ -55,11 +66,21 @@ function Actions({ target }: { target: BackupTarget }) {
     if (await confirm({ title: `Remove ${name}?`, message, action: 'Remove', typeName: name })) remove.mutate()
   }
   return (
-    <span className="flex justify-end">
+    <span className="flex justify-end gap-1">
+      {drive && (
+        <Button size="sm" disabledReason={denied} busy={eject.isPending} onClick={() => eject.mutate(drive.name)}>
+          Eject
+        </Button>
+      )}
       <Menu trigger={<IconButton size="sm" label={`Actions for ${name}`} icon={<Ellipsis />} />}>
         <MenuItem disabledReason={denied} onSelect={() => setEditing(true)}>
           Edit…
         </MenuItem>
+        {state.drives && (
+          <MenuItem disabledReason={denied} onSelect={() => setShowsDrives(true)}>
+            USB drives…
+          </MenuItem>
+        )}
         {ACTIONS.filter(({ verb }) => verb !== 'repair' || state.status === 'damaged').map(action => (
           <MenuItem
             key={action.verb}
@@ -82,6 +103,7 @@ function Actions({ target }: { target: BackupTarget }) {
           Remove…
         </MenuItem>
       </Menu>
+      {showsDrives && <DrivesDialog target={target} onClose={() => setShowsDrives(false)} />}
       {isCopying && <CopyTarget target={target} onClose={() => setCopying(false)} />}
       {isRestoring && <RestoreSettings target={target} onClose={() => setRestoring(false)} />}
       {isEditing && <EditTarget target={target} onClose={() => setEditing(false)} />}
@@ -91,11 +113,13 @@ function Actions({ target }: { target: BackupTarget }) {
 
 function cellsOf(target: BackupTarget) {
   const { name, config, state } = target
+  const drive = state.drives?.find(({ isInUse }) => isInUse)
   const s3 = config.location.type === 's3' ? config.location : undefined
   return [
     <span key="name" className="flex max-w-90 flex-col py-2">
       <span className="flex items-center gap-2 font-medium">
         {name}
+        {drive && <Badge>{drive.name}</Badge>}
         {config.readOnly && <Badge>{s3?.asOf ? `As of ${formatDateTime(s3.asOf)}` : 'Read-only'}</Badge>}
       </span>
       <span className="truncate text-xs text-ink-3" title={state.address}>

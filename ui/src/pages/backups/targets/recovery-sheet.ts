@@ -1,4 +1,9 @@
-import { originOf, POOL_DIRECTORY, trimSlashes } from '../../../../../mgmt/src/backups/targets/location.rules.ts'
+import {
+  originOf,
+  POOL_DIRECTORY,
+  trimSlashes,
+  USB_DIRECTORY,
+} from '../../../../../mgmt/src/backups/targets/location.rules.ts'
 import type { LocationDraft } from './target-draft.ts'
 
 /** 32 characters, without those that are mistaken for each other on paper. */
@@ -13,6 +18,8 @@ export const newPassphrase = (): string =>
 function placeOf(draft: LocationDraft, poolName: string): { facts: string[]; repository: string } {
   if (draft.type === 'pool')
     return { facts: [`Storage pool: ${poolName}`], repository: `MOUNT_POINT/${POOL_DIRECTORY}` }
+  if (draft.type === 'usb')
+    return { facts: ['USB drives (XFS), each with a complete repository'], repository: `MOUNT_POINT/${USB_DIRECTORY}` }
   if (draft.type === 'nfs')
     return {
       facts: [`NFS export: ${draft.server}`, `Directory: ${draft.directory}`],

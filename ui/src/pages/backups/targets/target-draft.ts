@@ -1,4 +1,4 @@
-import type { BackupLocation, BackupTargetCreate } from '../../../api/types.ts'
+import type { BackupDrive, BackupLocation, BackupTargetCreate } from '../../../api/types.ts'
 
 export const EMPTY_LOCATION = {
   type: 's3' as BackupLocation['type'],
@@ -17,6 +17,8 @@ export const EMPTY_LOCATION = {
   version: '4' as '4' | '3',
   directory: 'limiquantix-backups',
   poolId: '',
+  hostId: '',
+  drive: null as BackupDrive | null,
 }
 export type LocationDraft = typeof EMPTY_LOCATION
 
@@ -28,6 +30,7 @@ export function draftOf(location: BackupLocation): LocationDraft {
 export function locationOf(draft: LocationDraft): BackupTargetCreate['location'] {
   const { type, endpoint, region, bucket, prefix, accessKeyId, secretAccessKey, caCertificate, lockDays, asOf } = draft
   if (type === 'pool') return { type, poolId: draft.poolId }
+  if (type === 'usb') return { type, hostId: draft.hostId, drives: draft.drive ? [draft.drive] : [] }
   if (type === 'nfs') return { type, server: draft.server, version: draft.version, directory: draft.directory.trim() }
   return {
     type,
@@ -46,6 +49,7 @@ export function locationOf(draft: LocationDraft): BackupTargetCreate['location']
 
 export function missingIn(draft: LocationDraft): string | null {
   if (draft.type === 'pool') return draft.poolId ? null : 'Choose a pool first'
+  if (draft.type === 'usb') return draft.drive?.name.trim() ? null : 'Select or format a drive, and name it'
   if (draft.type === 'nfs') return draft.server.trim() ? null : 'Enter the export first'
   if (!draft.endpoint.trim() || !draft.bucket.trim()) return 'Enter the endpoint and the bucket first'
   return draft.accessKeyId.trim() && draft.secretAccessKey.trim() ? null : 'Enter both access keys first'

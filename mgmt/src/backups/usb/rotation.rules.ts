@@ -1,0 +1,36 @@
+import type { TargetStatus } from '../backup.kind.ts'
+import type { UsbBackupLocation } from './drive.schema.ts'
+
+export function absenceOf({ drives }: UsbBackupLocation): string {
+  const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(drives.map(({ name }) => `"${name}"`))
+  return `None of its USB drives is connected. Plug in ${names}.`
+}
+
+/**
+ * The change of status when another drive, or none, takes over. What verification has found belongs to a drive, and is
+ * kept until that returns.
+ */
+export function swapped(
+  status: TargetStatus,
+  { drives }: UsbBackupLocation,
+  next: string | null,
+  now: string,
+): TargetStatus {
+  const { drive, usage, verifiedAt, verifiedPart, damage, damagedPacks, prunedAt, away = [] } = status
+  const leaving = drive
+    ? [{ id: drive, leftAt: now, usage, verifiedAt, verifiedPart, damage, damagedPacks, prunedAt }]
+    : []
+  const back = away.find(({ id }) => id === next)
+  return {
+    drive: next,
+    away: [...away, ...leaving].filter(({ id }) => id !== next && drives.some(each => each.id === id)),
+    usage: back?.usage,
+    verifiedAt: back?.verifiedAt,
+    verifiedPart: back?.verifiedPart,
+    damage: back?.damage,
+    damagedPacks: back?.damagedPacks,
+    prunedAt: back?.prunedAt,
+    accessError: null,
+    maintenanceError: null,
+  }
+}
