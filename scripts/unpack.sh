@@ -19,7 +19,10 @@ newest_kernel() {
     sed -n 's/^Inst \(linux-image-[0-9][^ ]*\) .*/\1/p'
 }
 for package in "$@"; do
+  shift
   if [ "$package" = linux ]; then package=$(newest_kernel); fi
-  (cd "$downloaded" && apt_private download "$package") || die "$package cannot be downloaded from the Debian mirror"
+  set -- "$@" "$package"
 done
+# In one call, because each reads all lists of packages.
+(cd "$downloaded" && apt_private download "$@") || die "$* cannot be downloaded from the Debian mirror"
 for file in "$downloaded"/*.deb; do dpkg -x "$file" "$directory"; done
