@@ -81,7 +81,7 @@ it('downloads a file and a folder from a backup', async () => {
   const downloadBy = async (link: Locator) => (await Promise.all([page.waitForEvent('download'), link.click()]))[0]
   await page.goto(`${at.service.url}/vms/web?tab=backups`)
   await page.getByRole('button', { name: 'Files…' }).first().click()
-  await click('home')
+  await click('srv')
   await click('anna')
   const file = await downloadBy(dialog.getByRole('link', { name: 'Download Q3 report <final>.txt' }))
   expect(await text(await file.createReadStream())).toBe('Revenue is up.\n')

@@ -28,8 +28,10 @@ it('scripts that are executed are executable, and stop at the first error', () =
   const started = scripts.filter(path => !isMaterial(path))
   const wrong = started.filter(path => (statSync(inRepo(path)).mode & 0o111) === 0)
   expect(wrong, 'not executable').toEqual([])
+  // The init of a VM, which has to outlive a request that fails.
+  const isInit = (path: string) => path.endsWith('/file-reader/init')
   expect(
-    started.filter(path => !/^set -[a-z]*e/m.test(textOf(path))),
+    started.filter(path => !isInit(path) && !/^set -[a-z]*e/m.test(textOf(path))),
     'without set -e',
   ).toEqual([])
 })

@@ -350,7 +350,7 @@ export type Backup = {
   bootTest?: BackupBootTest | undefined
 }
 
-export type BackupAccess = S3BackupAccess | NfsBackupLocationInput | PoolBackupLocation
+export type BackupAccess = S3BackupAccess | NfsBackupLocationInput | PoolBackupLocation | UsbBackupLocation
 
 export type BackupBootTest = {
   /** passed: the guest agent responded; unconfirmed: the VM kept running, but has no agent */
@@ -413,6 +413,44 @@ export type BackupDetails = {
   /** only the last one of each VM and target is kept */
   bootTest?: BackupBootTest | undefined
   vm: BackedUpVm
+}
+
+export type BackupDrive = {
+  /** of its file system */
+  id: string
+  name: string
+}
+
+export type BackupFile = {
+  /** for display: control characters and invalid UTF-8 are replaced */
+  name: string
+  /** for requests: such bytes are written as %XX */
+  path: string
+  type: 'folder' | 'file' | 'link' | 'special'
+  /** of a file */
+  sizeBytes: number | null
+  modifiedAt: string | null
+  linkTarget: string | null
+}
+
+export type BackupFileList = {
+  items: BackupFile[]
+  total: number
+  nextPage?: string | undefined
+  /** the folder has more entries than can be listed */
+  truncated: boolean
+}
+
+export type BackupFileSystem = {
+  id: string
+  /** its disk and partition, or its logical volume */
+  name: string
+  /** such as ext4, xfs, vfat or ntfs */
+  type: string
+  label: string
+  sizeBytes: number
+  /** why its files cannot be read */
+  problem: string | null
 }
 
 export type BackupJob = {
@@ -540,7 +578,7 @@ export type BackupList = {
   problems: string[]
 }
 
-export type BackupLocation = S3BackupLocation | NfsBackupLocation | PoolBackupLocation
+export type BackupLocation = S3BackupLocation | NfsBackupLocation | PoolBackupLocation | UsbBackupLocation
 
 export type BackupRetention = {
   /** the newest backups */
@@ -596,6 +634,14 @@ export type BackupTarget = {
     problem: string | null
     usage: BackupUsage | null
     verifiedAt: string | null
+    /** of a USB target; its backups, usage and verification are those of the drive in use */
+    drives?: Array<{
+      /** of its file system */
+      id: string
+      name: string
+      isInUse: boolean
+      lastUsedAt: string | null
+    }> | undefined
   }
   createdAt: string
   updatedAt: string
@@ -1334,6 +1380,25 @@ export type FieldChange = {
   to: string | null
   /** the field was set, but its values are not recorded: it may be a secret */
   hidden: boolean
+}
+
+export type FileRestore = {
+  /** Resource identifier (UUID) */
+  id: string
+  /** Resource identifier (UUID) */
+  hostId: string
+  /** Resource identifier (UUID) */
+  backupTargetId: string
+  backupId: string
+  vmName: string
+  status: 'opening' | 'ready'
+  fileSystems: BackupFileSystem[]
+}
+
+export type FileRestoreList = {
+  items: FileRestore[]
+  total: number
+  nextPage?: string | undefined
 }
 
 export type Firewall = {
@@ -4432,9 +4497,34 @@ export type UploadList = {
   nextPage?: string | undefined
 }
 
+export type UsbBackupLocation = {
+  type: 'usb'
+  /** Resource identifier (UUID) */
+  hostId: string
+  /** each has a repository of its own */
+  drives: BackupDrive[]
+}
+
 export type UsbDevice = {
   vendorId: string
   productId: string
+}
+
+export type UsbDisk = {
+  /** as in the list of the disks of the host */
+  id: string
+  model: string
+  sizeBytes: number
+  /** its contents as text; null when it is blank */
+  contents: string | null
+  /** its id in a backup target; null until it is formatted for backups */
+  drive: string | null
+  /** why it can be neither formatted nor added to a target */
+  problem: string | null
+}
+
+export type UsbDiskList = {
+  items: UsbDisk[]
 }
 
 export type User = {
@@ -5677,6 +5767,52 @@ export interface Operations {
       response: Blob
       etag: true
     }
+    '/file-restores': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          hostId?: string | undefined
+        }
+      }
+      response: FileRestoreList
+    }
+    '/file-restores/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: FileRestore
+    }
+    '/file-restores/{id}/content': {
+      request: {
+        params: {
+          id: string
+        }
+        query: {
+          fileSystem: string
+          path?: string | undefined
+          format?: 'zip' | 'tar' | undefined
+        }
+      }
+      response: Blob
+    }
+    '/file-restores/{id}/files': {
+      request: {
+        params: {
+          id: string
+        }
+        query: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          fileSystem: string
+          path?: string | undefined
+          search?: string | undefined
+        }
+      }
+      response: BackupFileList
+    }
     '/folders': {
       request: {
         query?: {
@@ -6005,6 +6141,14 @@ export interface Operations {
         }
       }
       response: Blob
+    }
+    '/hosts/{id}/usb-drives': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: UsbDiskList
     }
     '/hosts/{id}/volume-groups': {
       request: {
@@ -6614,6 +6758,15 @@ export interface Operations {
       }
       response: TaskAccepted
     }
+    '/backup-targets/{id}/actions/eject': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/backup-targets/{id}/actions/maintain': {
       request: {
         params: {
@@ -6664,6 +6817,19 @@ export interface Operations {
       }
       response: TaskAccepted
     }
+    '/backup-targets/{id}/backups/{backupId}/actions/browse': {
+      request: {
+        params: {
+          id: string
+          backupId: string
+        }
+        query?: {
+          hostId?: string | undefined
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/backup-targets/{id}/backups/{backupId}/actions/restore': {
       request: {
         params: {
@@ -6671,6 +6837,16 @@ export interface Operations {
           backupId: string
         }
         body: VmRestore
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/backup-targets/{id}/drives': {
+      request: {
+        params: {
+          id: string
+        }
+        body: BackupDrive
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -7147,6 +7323,17 @@ export interface Operations {
         body: Blob
       }
       response: HostUpdate
+    }
+    '/hosts/{id}/usb-drives/{disk}/actions/format': {
+      request: {
+        params: {
+          id: string
+          disk: string
+        }
+        body: WipeDisk
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
     }
     '/hosts/{id}/volume-groups/{group}/actions/release': {
       request: {
@@ -8276,6 +8463,15 @@ export interface Operations {
       }
       response: undefined
     }
+    '/backup-targets/{id}/drives/{drive}': {
+      request: {
+        params: {
+          id: string
+          drive: string
+        }
+      }
+      response: undefined
+    }
     '/cluster/iscsi/targets/{id}': {
       request: {
         params: {
@@ -8314,6 +8510,14 @@ export interface Operations {
       response: undefined
     }
     '/exports/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: undefined
+    }
+    '/file-restores/{id}': {
       request: {
         params: {
           id: string

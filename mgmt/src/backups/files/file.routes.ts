@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
-import { HostChoice, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
+import { HostChoice, IdParams, ListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { paginate } from '../../core/api/page.ts'
 import { BACKUP_PATH, refOf } from '../catalog/backup.routes.ts'
@@ -8,7 +8,7 @@ import { BackupParams } from '../catalog/backup.schema.ts'
 import type { BackupService } from '../catalog/backup.service.ts'
 import { nearTarget, requestorOf, tags } from '../targets/target.routes.ts'
 import type { TargetService } from '../targets/target.service.ts'
-import { BackupContentQuery, BackupFileList, BackupFileQuery, FileRestore } from './file.schema.ts'
+import { BackupContentQuery, BackupFileList, BackupFileQuery, FileRestore, FileRestoreList } from './file.schema.ts'
 import type { FileService } from './file.service.ts'
 import { attachment } from './names.rules.ts'
 
@@ -35,6 +35,21 @@ export function fileRoutes(files: FileService, backups: BackupService, targets: 
         const { id, task } = await files.open(await backups.require(refOf(request.params)), requestorOf(request))
         return accepted(reply, task, id)
       },
+    )
+
+    api.get(
+      '/file-restores',
+      {
+        schema: {
+          operationId: 'listFileRestores',
+          tags,
+          summary: 'List the backups that are open on a host',
+          querystring: ListQuery.extend(HostChoice.shape),
+          response: { 200: FileRestoreList },
+        },
+        config: { permission, servedBy: 'chosen' },
+      },
+      async ({ query }) => paginate(files.ids().map(files.get), query, ({ id }) => id),
     )
 
     api.get(

@@ -23,6 +23,7 @@ export const FileRestore = z.strictObject({
   status: z.enum(['opening', 'ready']),
   fileSystems: z.array(BackupFileSystem),
 })
+export const FileRestoreList = listOf(FileRestore)
 export type FileRestore = z.infer<typeof FileRestore>
 
 export const BackupFile = z.strictObject({

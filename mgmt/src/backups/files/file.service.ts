@@ -67,6 +67,8 @@ export function createFileService(hostId: string, sessions: Sessions) {
       return { id, task: await opening }
     },
 
+    ids: sessions.ids,
+
     get(id: string): FileRestore {
       const { backup, reader } = sessions.require(id)
       const { id: backupId, backupTargetId, vmName } = backup

@@ -31,6 +31,7 @@ afterAll(() => t.close())
 it('only administrators read files, and a host opens three backups', async () => {
   const ids = [await done(browse(0)), await done(browse(1)), await done(browse(2))]
   expect(await done(browse(0))).toBe(ids[0])
+  expect((await send('GET', '/file-restores')).json().items).toMatchObject(ids.toSorted().map(id => ({ id })))
   expect((await send('POST', browse(3))).json().message).toContain('3 backups are open')
   const content = `/file-restores/${ids[0]}/content?fileSystem=vda1&path=/etc/hosts`
   expect((await send('GET', content)).body).toBe('127.0.0.1 localhost\n')

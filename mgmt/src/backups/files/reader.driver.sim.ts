@@ -7,7 +7,7 @@ import type { Entry } from './reader.parse.ts'
 const FILES = new Map([
   ['/etc/fstab', '/dev/vda1 / ext4 defaults 0 1\n'],
   ['/etc/hosts', '127.0.0.1 localhost\n'],
-  ['/home/anna/Q3 report <final>.txt', 'Revenue is up.\n'],
+  ['/srv/anna/Q3 report <final>.txt', 'Revenue is up.\n'],
   ['/var/www/index.html', '<h1>It works</h1>\n'],
   ...Array.from({ length: 250 }, (_, day) => [`/var/log/access-${day + 1}.log`, 'GET / 200\n'] as const),
 ])

@@ -99,6 +99,8 @@ export function createSessions(context: BackupContext, driver: ReaderDriver) {
       return session
     },
 
+    ids: () => [...sessions.values()].flatMap(({ id, isClosed }) => (isClosed ? [] : [id])),
+
     require(id: string): Session {
       const session = sessions.get(id)
       if (session === undefined || session.isClosed)
