@@ -20,8 +20,14 @@ const patiently = { deadlineMs: (MINUTES + 10) * 60_000, everyMs: 5_000 }
 const PICTURES: Record<string, (page: Page, vm: string) => Promise<Locator | undefined>> = {
   async dashboard(page) {
     await page.goto('/')
-    await page.locator('.u-over').first().waitFor()
+    await page.getByRole('link', { name: /^reports: At its disk limit/ }).waitFor()
     return undefined
+  },
+  async 'what-if'(page) {
+    await page.goto('/')
+    await page.getByRole('button', { name: 'charlie: What if it fails?' }).click()
+    await page.getByText('The cluster keeps quorum.').waitFor()
+    return page.getByRole('region', { name: 'Map' })
   },
   async 'virtual-machines'(page) {
     await page.goto('/vms')

@@ -1,5 +1,5 @@
 /** The contents of a new development cluster, created through the API as an administrator would. */
-import type { DevApi } from './dev-cluster.ts'
+import { type DevApi, PASSWORD } from './dev-cluster.ts'
 
 /** All simulated hosts reach this export: `dev.ts` links its directory. */
 export const NFS = { type: 'nfs', server: 'nas.example', path: '/srv/vms' }
@@ -9,32 +9,45 @@ const NETWORKS = [
   { name: 'office', config: { type: 'bridged', description: 'Office services', vlan: 40 } },
 ]
 
-/** Those of the group `lab` are on local storage, so that HA does not protect them. */
+/** Each is a folder. The VMs of `Lab` are on local storage, so that HA does not protect them. */
 const GROUPS = {
-  shop: { network: 'servers', tags: ['production', 'shop'], isShared: true },
-  office: { network: 'office', tags: ['production'], isShared: true },
-  lab: { network: 'uplink', tags: ['lab'], isShared: false },
+  Shop: { network: 'servers', tags: ['production', 'shop'], isShared: true },
+  Platform: { network: 'servers', tags: ['production'], isShared: true },
+  Office: { network: 'office', tags: ['production'], isShared: true },
+  Lab: { network: 'uplink', tags: ['lab'], isShared: false },
 }
 
 /** Name, group, CPUs, memory and disk in GiB. They are spread over the hosts in this order. */
 const VMS: readonly [string, keyof typeof GROUPS, number, number, number][] = [
-  ['web-1', 'shop', 4, 8, 40],
-  ['web-2', 'shop', 4, 8, 40],
-  ['web-3', 'shop', 4, 8, 40],
-  ['cache-1', 'shop', 2, 8, 20],
-  ['db-1', 'shop', 8, 16, 200],
-  ['db-2', 'shop', 8, 16, 200],
-  ['erp', 'office', 8, 16, 120],
-  ['files', 'office', 2, 4, 500],
-  ['mail', 'office', 4, 8, 250],
-  ['monitor', 'office', 2, 4, 80],
-  ['proxy', 'office', 2, 2, 20],
-  ['wiki', 'office', 2, 2, 40],
-  ['build-1', 'lab', 8, 8, 100],
-  ['build-2', 'lab', 8, 8, 100],
-  ['test-1', 'lab', 2, 4, 40],
+  ['web-1', 'Shop', 4, 8, 40],
+  ['web-2', 'Shop', 4, 8, 40],
+  ['web-3', 'Shop', 4, 8, 40],
+  ['search', 'Shop', 4, 12, 120],
+  ['db-1', 'Shop', 8, 24, 400],
+  ['db-2', 'Shop', 8, 24, 400],
+  ['erp', 'Office', 8, 16, 320],
+  ['files', 'Office', 2, 4, 2000],
+  ['mail', 'Office', 4, 8, 800],
+  ['monitor', 'Platform', 2, 6, 200],
+  ['cache', 'Shop', 2, 8, 20],
+  ['reports', 'Office', 4, 12, 160],
+  ['git', 'Platform', 2, 4, 250],
+  ['proxy', 'Platform', 2, 2, 20],
+  ['wiki', 'Office', 2, 4, 40],
+  ['dc-1', 'Office', 2, 4, 80],
+  ['dc-2', 'Office', 2, 4, 80],
+  ['vpn', 'Platform', 1, 2, 10],
+  ['dns', 'Platform', 1, 2, 10],
+  ['queue', 'Shop', 2, 4, 40],
+  ['build-1', 'Lab', 8, 8, 100],
+  ['test-1', 'Lab', 2, 4, 40],
+  ['build-2', 'Lab', 8, 8, 100],
+  ['test-2', 'Lab', 2, 4, 40],
 ]
-const OFF = ['build-2', 'test-1']
+const OFF = ['test-1', 'test-2']
+const WINDOWS = ['erp', 'dc-1', 'dc-2']
+/** Two VMs are slow, each for a reason that its page explains and offers to remove. */
+const [AT_DISK_LIMIT, AT_LOW_PRIORITY] = ['reports', 'build-2']
 
 interface Item {
   id: string
@@ -61,6 +74,8 @@ export async function fillDevCluster(api: DevApi): Promise<void> {
     return online?.length === hosts.length ? pool : undefined
   })
   const networks = await list('/networks')
+  for (const name of Object.keys(GROUPS)) await add('/folders', { name })
+  const folders = await list('/folders')
 
   const create = async ([name, group, cpus, memoryGiB, sizeGiB]: (typeof VMS)[number], index: number) => {
     const { network, tags, isShared } = GROUPS[group]
@@ -69,9 +84,14 @@ export async function fillDevCluster(api: DevApi): Promise<void> {
     await add('/vms', {
       name,
       hostId: hosts[index % hosts.length]?.id,
+      folderId: named(folders, group)?.id,
+      guestType: WINDOWS.includes(name) ? 'windows' : 'linux',
       cpus,
+      ...(name === AT_LOW_PRIORITY && { cpuPriority: 'low' }),
       memoryMiB: memoryGiB * 1024,
-      disks: [{ sizeGiB, ...(isShared && { poolId: pool.id }) }],
+      disks: [
+        { sizeGiB, ...(isShared && { poolId: pool.id }), ...(name === AT_DISK_LIMIT && { limits: { iops: 40 } }) },
+      ],
       nics: [{ networkId: named(networks, network)?.id, mac }],
       tags,
       start: !OFF.includes(name),
@@ -85,8 +105,10 @@ export async function fillDevCluster(api: DevApi): Promise<void> {
 
   const databases = (await list('/vms')).filter(({ name }) => name.startsWith('db-')).map(({ id }) => id)
   await add('/cluster/placement-rules', { name: 'databases', type: 'apart', vmIds: databases })
+  await add('/vms/erp/snapshots', { name: 'Before the upgrade' })
+  await add('/users', { name: 'ada', fullName: 'Ada Novak', role: 'operator', password: PASSWORD })
   const location = { type: 'nfs', server: 'vault.example', path: '/srv/backups' }
-  await add('/backup-targets', { name: 'vault', location, passphrase: 'development only' })
+  await add('/backup-targets', { name: 'vault', location, passphrase: PASSWORD })
   await add('/backup-jobs', {
     name: 'nightly',
     backupTargetId: 'vault',

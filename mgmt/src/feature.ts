@@ -32,7 +32,7 @@ import type { NetworkPort } from './network/network.port.ts'
 import type { Simulation } from './sim.ts'
 import type { CopiesPort, NeededPort, PoolDirectoryPort, StoragePort } from './storage/storage.port.ts'
 import type { VmBackupPort } from './vms/backup/backup.port.ts'
-import type { FailoverPort } from './vms/failover/failover.port.ts'
+import type { FailoverPort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
 import type { VmMovePort } from './vms/migration/migration.port.ts'
 import type { GuestPort, ImportPort, UsagePort } from './vms/vm.port.ts'
 
@@ -74,7 +74,7 @@ export interface Ports {
   readonly guests: GuestPort
   readonly vmBackups: VmBackupPort
   readonly vmMoves: VmMovePort
-  readonly failover: FailoverPort
+  readonly failover: FailoverPort & TakeOverPreviewPort
   readonly protection: ProtectionPort
   readonly guestShutdown: GuestShutdownPort
   readonly extensions: ExtensionPort

@@ -49,6 +49,15 @@ beforeAll(async () => {
   await until('all VMs are measured', async () => (await loads()).length === 4, { deadlineMs: 60_000 })
 })
 
+it('marks the slow VMs on the map', async () => {
+  const { page } = at.visitor
+  await page.goto('/')
+  await card('Map')
+    .getByRole('link', { name: /^db-1: At its disk limit/ })
+    .waitFor()
+  await card('Status').getByRole('link', { name: '3 VMs are slow' }).waitFor()
+})
+
 it('lists the slow and the busiest VMs, their history, and when the pool will be full', async () => {
   const { page } = at.visitor
   await page.getByRole('navigation').getByRole('link', { name: 'Monitoring', exact: true }).click()

@@ -321,12 +321,14 @@ const ofTask = (task: Task, host: Named) => ({
 /** VMs of a failed host that high availability restarted on other hosts. */
 export function failoverProblem(task: Task, host: Named): Problem {
   const started = task.log.map(({ message }) => message).filter(message => message.includes(' starts on '))
+  const outcome = task.status === 'succeeded' ? 'restarted the' : 'has not restarted all'
+  const others = 'Its VMs that are not protected stay down until it returns, or until you recover them.'
   return {
     ...ofTask(task, host),
     kind: 'vms-restarted',
     severity: 'warning',
-    title: `High availability: ${task.title.charAt(0).toLowerCase()}${task.title.slice(1)}`,
-    message: started.length === 0 ? 'See the log of the task.' : `${started.join('; ')}.`,
+    title: `High availability ${outcome} protected VMs of ${task.targets[0]?.name ?? 'a failed host'}`,
+    message: `${started.length === 0 ? 'See the log of the task' : started.join('; ')}. ${others}`,
   }
 }
 

@@ -18,6 +18,8 @@ import { createJoinService, type JoinService } from './join/join.service.ts'
 import { pairingRoutes } from './join/pairing.routes.ts'
 import { createPairingService } from './join/pairing.service.ts'
 import { confirmOnAllHosts } from './level/confirm.ts'
+import { mapRoutes } from './map/map.routes.ts'
+import { createMapService } from './map/map.service.ts'
 import type { Self } from './membership/forming.ts'
 import { type LocalActions, localActions } from './membership/local-actions.ts'
 import { createRoleService } from './membership/role.service.ts'
@@ -150,6 +152,12 @@ export function clusterFeature(
     isWitness: core.roles.isWitness,
     vms: () => peers.all().vms(),
   })
+  const map = createMapService(core, {
+    all: peers.all,
+    cluster: () => service.get(),
+    generation: () => ports.protection.activeGeneration(),
+    failover: () => ports.failover,
+  })
   const balanced = balancing(context, ports, peers)
   return {
     service: { ...service, joining, peers, hostsAround, affinityRules: affinity.store },
@@ -160,6 +168,7 @@ export function clusterFeature(
       pairingRoutes(joining),
       affinityRoutes(affinity),
       balanced.routes,
+      mapRoutes(map),
       failoverCapacityRoutes(peers.failoverCapacity),
       placementRoutes(query => previewPlacement(query, core.store, peers.all())),
     ],

@@ -22,9 +22,11 @@ export const diagnosisRoutes =
         config: { permission: 'vms:read', servedBy: 'any' },
       },
       async request => {
-        const { poolId } = request.query
-        const others = await pagesOfOtherHosts<VmLoad>(request, `monitoring/vms${poolId ? `?poolId=${poolId}` : ''}`)
-        return { items: [...service.loads(poolId), ...others.flatMap(({ items }) => items)] }
+        const { poolId, slow } = request.query
+        const query = new URLSearchParams({ ...(poolId && { poolId }), ...(slow && { slow }) })
+        const others = await pagesOfOtherHosts<VmLoad>(request, `monitoring/vms?${query}`)
+        const own = service.loads(poolId).filter(({ cause }) => slow === undefined || slow === String(cause !== null))
+        return { items: [...own, ...others.flatMap(({ items }) => items)] }
       },
     )
 

@@ -30,4 +30,5 @@ export const VmLoadList = z.strictObject({ items: z.array(VmLoad) })
 
 export const VmLoadQuery = z.strictObject({
   poolId: Id.optional().meta({ description: 'only VMs with disks in this pool, and only the I/O of those disks' }),
+  slow: z.enum(['true', 'false']).optional().meta({ description: 'only slow VMs, or only the others' }),
 })

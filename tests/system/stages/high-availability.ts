@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TIMES } from '../../../mgmt/src/cluster/failover/failover.rules.ts'
+import type { ClusterMap, FailurePreview } from '../../../mgmt/src/cluster/map/map.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { until } from '../../lib/wait.ts'
 import { HOST_NAME } from '../context.ts'
@@ -170,8 +171,20 @@ function faults(hosts: ThreeHosts, vms: ProtectedVms, host: Other, all: readonly
     },
 
     async losesPower() {
+      const hostId = await vms.hostId(host.name)
+      const preview = async () => {
+        const found = await hosts.api.get<FailurePreview>(`/api/v1/cluster/members/${hostId}/failure-preview`)
+        return found.keepsQuorum && found.vms.some(({ id, targetId }) => id === vm.id && targetId) ? found : undefined
+      }
+      const expected = await until('the preview restarts it on another host', preview, soon)
+      const outcomeOf = ({ id }: Vm) => expected.vms.find(each => each.id === id)
+      expect(outcomeOf(local)).toMatchObject({ outcome: 'stops', reason: expect.stringContaining('current host') })
       await machine().off()
       await untilTakenOver()
+      const map = await hosts.api.get<ClusterMap>('/api/v1/cluster/map')
+      const placeOf = ({ id }: Vm) => map.hosts.find(each => each.vms.some(found => found.id === id))
+      expect(placeOf(vm)).toMatchObject({ id: outcomeOf(vm)?.targetId, status: 'online' })
+      expect(placeOf(local)).toMatchObject({ id: hostId, status: 'offline' })
       await hosts.boot(host)
       await expectReturn()
     },

@@ -1,7 +1,6 @@
-import { keepPreviousData, queryOptions, useQuery } from '@tanstack/react-query'
+import { keepPreviousData, queryOptions } from '@tanstack/react-query'
 import type { MetricName } from '../../../mgmt/src/insights/metrics.rules.ts'
 import { read, readItems } from './query.ts'
-import type { VmLoad } from './types.ts'
 
 /** These are averages of a minute. */
 const LOADS_INTERVAL_MS = 10_000
@@ -12,12 +11,11 @@ const HISTORY_INTERVAL_MS = 60_000
 export const vmLoads = () =>
   queryOptions({ ...readItems(['monitoring', 'vms'], '/monitoring/vms'), refetchInterval: LOADS_INTERVAL_MS })
 
-const byId = (loads: readonly VmLoad[]): ReadonlyMap<string, VmLoad> => new Map(loads.map(load => [load.id, load]))
-const NO_LOADS = byId([])
-
-/** By the id of the VM. Those that are off, have just started, or are on a host that is not responding are absent. */
-export const useVmLoads = (enabled = true): ReadonlyMap<string, VmLoad> =>
-  useQuery({ ...vmLoads(), select: byId, enabled }).data ?? NO_LOADS
+export const slowVmLoads = () =>
+  queryOptions({
+    ...readItems(['monitoring', 'vms', 'slow'], '/monitoring/vms', { query: { slow: true } }),
+    refetchInterval: LOADS_INTERVAL_MS,
+  })
 
 export const vmDiagnosis = (id: string) =>
   queryOptions({

@@ -91,6 +91,20 @@ export type AdapterDisk = {
   }>
 }
 
+export type AffectedVm = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  /** Resource identifier (UUID) */
+  hostId: string
+  /** `pauses`: it runs on another host, which loses quorum and fences itself */
+  outcome: 'restarts' | 'stops' | 'pauses'
+  /** The host on which it restarts */
+  targetId: string | null
+  /** Why it does not restart */
+  reason: string | null
+}
+
 export type Alert = {
   /** identifies the problem; the same each time it recurs */
   id: string
@@ -1122,6 +1136,11 @@ export type ClusterLevel = {
   obstacles: LevelObstacle[]
 }
 
+export type ClusterMap = {
+  /** Without witnesses */
+  hosts: MapHost[]
+}
+
 export type ClusterMember = {
   /** Resource identifier (UUID) */
   id: string
@@ -1372,6 +1391,16 @@ export type FailoverState = {
 
 /** failure domain: `disk` keeps the copies on different disks, `host` on different hosts */
 export type FailureDomain = 'disk' | 'host'
+
+export type FailurePreview = {
+  /** Resource identifier (UUID) */
+  hostId: string
+  hostName: string
+  /** Null for a standalone host */
+  keepsQuorum: boolean | null
+  /** Those that restart are in start order */
+  vms: AffectedVm[]
+}
 
 export type FieldChange = {
   /** dotted path, for example memoryMiB */
@@ -2825,6 +2854,37 @@ export type ManagementUplink = {
   vlan: number | null
   /** IPv4, with prefix length */
   addresses: string[]
+}
+
+export type MapHost = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  status: 'online' | 'offline' | 'shutting-down'
+  maintenance: Maintenance
+  threads: number
+  cpuPercent: number
+  memoryBytes: number
+  memoryUsedBytes: number
+  /** Without templates */
+  vms: MapVm[]
+}
+
+export type MapVm = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  power: PowerState
+  cpus: number
+  memoryMiB: number
+  cpuPercent: number | null
+  /** High availability restarts it on another host */
+  protected: boolean
+  /** A task is working on it */
+  busy: boolean
+  /** The pools of its disks */
+  poolIds: string[]
+  networkIds: string[]
 }
 
 export type MemberStatus = 'joining' | 'online' | 'unreachable' | 'leaving'
@@ -5637,6 +5697,18 @@ export interface Operations {
       request: unknown
       response: ClusterIscsi
     }
+    '/cluster/map': {
+      request: unknown
+      response: ClusterMap
+    }
+    '/cluster/members/{id}/failure-preview': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: FailurePreview
+    }
     '/cluster/members/{id}/removal-preview': {
       request: {
         params: {
@@ -6250,6 +6322,7 @@ export interface Operations {
       request: {
         query?: {
           poolId?: string | undefined
+          slow?: boolean | undefined
         }
       }
       response: VmLoadList

@@ -11,6 +11,7 @@ export const paths = {
   vmsBy: (tree: string, id?: string) => `/vms?tree=${tree}${id ? `&${tree}=${encodeURIComponent(id)}` : ''}`,
   vmsOn: (poolId: string) => `/vms?pool=${encodeURIComponent(poolId)}`,
   templates: () => '/vms?power=template',
+  vmsThatAre: (power: string) => `/vms?power=${power}`,
   vmCreate: (folderId?: string) => `/vms/new${folderId ? `?folder=${encodeURIComponent(folderId)}` : ''}`,
   vm: (id: string, tab?: string) => `/vms/${encodeURIComponent(id)}${tab ? `?tab=${tab}` : ''}`,
   vmConsole: (id: string) => `/vms/${encodeURIComponent(id)}/console`,

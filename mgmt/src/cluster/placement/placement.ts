@@ -169,8 +169,9 @@ function whyNoSpace(
 }
 
 export function capacitiesOf(hosts: readonly Host[], vms: readonly Vm[], pools: readonly Pool[]): HostCapacity[] {
+  const byHost = Map.groupBy(vms, vm => vm.state.hostId)
   return hosts.map(({ id, name, state }) => {
-    const own = vms.filter(vm => vm.state.hostId === id)
+    const own = byHost.get(id) ?? []
     const on = own.filter(vm => vm.state.phase === 'creating' || !['off', 'crashed'].includes(vm.state.power))
     // Each host reports its own pool as the default one.
     const pool = pools.find(({ config, state }) => config.hostId === id && !config.shared && state.default)?.state

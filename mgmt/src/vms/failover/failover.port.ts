@@ -42,3 +42,16 @@ export interface FailoverPort {
    */
   takeOver(vmId: string, failed: { id: string; name: string }, fence: Condition): Promise<string | undefined>
 }
+
+/** The host that would take a VM over, or why there is none. */
+export interface PreviewedVm {
+  readonly id: string
+  readonly name: string
+  readonly targetId: string | null
+  readonly reason: string | null
+}
+
+export interface TakeOverPreviewPort {
+  /** Where `takeOver` would restart these VMs, one after the other, if their host failed now. */
+  previewTakeOver(vmIds: readonly string[], failed: { id: string; name: string }): Promise<PreviewedVm[]>
+}

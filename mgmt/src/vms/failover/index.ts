@@ -11,7 +11,7 @@ import type { StoredVm } from '../vm.store.ts'
 import { createAdmission } from './admission.ts'
 import { type FailoverContext, isUnavailable, unchanged } from './failover.context.ts'
 import { arrivalRecord, disputedRecord, powerRecord, protectedRecord, restartRecord } from './failover.kind.ts'
-import type { FailoverPort, VmAtRisk } from './failover.port.ts'
+import type { FailoverPort, TakeOverPreviewPort, VmAtRisk } from './failover.port.ts'
 import { createFailover } from './failover.ts'
 import { createFirmwareStates } from './firmware-states.ts'
 import { createLeftovers } from './leftovers.ts'
@@ -21,11 +21,12 @@ import { createVmRecovery, type VmRecoveryService } from './recovery.ts'
 import { createReplication } from './replication.ts'
 import { createRestarter } from './restarts.ts'
 import { START_TIMES, startAfterFailure } from './start.ts'
+import { takeOverPreview } from './takeover-preview.ts'
 
 const FAILOVER_TIMES = { ...START_TIMES, roundMs: 2_000 }
 export type FailoverTimes = typeof FAILOVER_TIMES
 
-export interface VmFailover extends FailoverPort {
+export interface VmFailover extends FailoverPort, TakeOverPreviewPort {
   readonly recovery: VmRecoveryService
   readonly gate: StartGate
   /** For alerts. */
@@ -87,6 +88,7 @@ export function createVmFailover(
 
   return {
     ...createFailover(context, { reassignment, leftovers, restarter }),
+    previewTakeOver: takeOverPreview(context, reassignment),
     recovery: createVmRecovery(context, { reassignment, leftovers }),
 
     gate: {

@@ -7,7 +7,7 @@ import { QueryError } from '../../components/QueryState.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { paths } from '../../util/paths.ts'
 
-const SHOWN = 5
+const SHOWN = 3
 
 /** The most urgent alerts; nothing while there are none. */
 export function AlertsCard() {

@@ -1,7 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
 import { Plus, Upload } from 'lucide-react'
-import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
+import { useDeferredValue, useMemo } from 'react'
+import { clusterMap } from '../../api/map-queries.ts'
+import { balancing } from '../../api/placement-queries.ts'
 import { queries } from '../../api/queries.ts'
+import type { ClusterMap, MapHost, Recommendation } from '../../api/types.ts'
 import { ButtonLink } from '../../components/Link.tsx'
 import { LoadCharts } from '../../components/load/LoadCharts.tsx'
 import { usePage } from '../../components/page.ts'
@@ -10,20 +13,58 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { paths } from '../../util/paths.ts'
 import { SinceLastVisit } from '../timeline/SinceLastVisit.tsx'
 import { AlertsCard } from './AlertsCard.tsx'
-import { CapacityCard } from './CapacityCard.tsx'
 import { FirstSteps } from './FirstSteps.tsx'
-import { HostPicker } from './HostPicker.tsx'
-import { VmsCard } from './VmsCard.tsx'
+import { MapView } from './map/MapView.tsx'
+import { byName } from './map/tiles.ts'
+import { useStrains } from './map/useStrains.ts'
+import { RecommendationsCard } from './RecommendationsCard.tsx'
+import { ResourceCards } from './ResourceCards.tsx'
+import { VerdictCard } from './VerdictCard.tsx'
 
 const CHART_SECONDS = 600
+const NONE: readonly Recommendation[] = []
 
-/** Overview of the installation, or the first steps while it is empty. */
+/** A standalone host leaves space for its charts. */
+function LoadOfHost({ host: { id, name, memoryBytes } }: { host: MapHost }) {
+  return (
+    <section aria-label={`Load of ${name}`} className="grid gap-3 md:grid-cols-2">
+      <LoadCharts
+        subjects={[{ kind: 'hosts', id, name }]}
+        memory={memoryBytes}
+        range={{ seconds: CHART_SECONDS }}
+        which={['cpu', 'memory', 'disk', 'network']}
+      />
+    </section>
+  )
+}
+
+function Overview({ map }: { map: ClusterMap }) {
+  // Thousands of tiles are updated in the background, between frames.
+  const shown = useDeferredValue(map)
+  const strains = useStrains()
+  const hosts = useMemo(() => shown.hosts.toSorted((a, b) => byName(a.name, b.name)), [shown])
+  const isEmpty = hosts.every(({ vms }) => vms.length === 0)
+  const images = useQuery({ ...queries.images(), enabled: isEmpty }).data
+  const planned = useQuery({ ...balancing(), enabled: hosts.length > 1, select: ({ state }) => state.recommendations })
+  const recommendations = planned.data ?? NONE
+  return (
+    <>
+      <VerdictCard hosts={hosts} slowVms={strains.size} />
+      <AlertsCard />
+      {isEmpty && images && <FirstSteps hasImage={images.length > 0} />}
+      <RecommendationsCard recommendations={recommendations} />
+      {(hosts.length > 1 || !isEmpty) && <MapView hosts={hosts} strains={strains} recommendations={recommendations} />}
+      <ResourceCards hosts={hosts} />
+      {hosts.length === 1 && hosts[0] && <LoadOfHost host={hosts[0]} />}
+      <SinceLastVisit />
+    </>
+  )
+}
+
+/** A verdict and a map of the installation, or the first steps while it is empty. */
 export function DashboardPage() {
   usePage('Dashboard')
-  const hosts = useQuery(queries.hosts())
-  const vms = useQuery(queries.vms()).data
-  const images = useQuery(queries.images()).data
-  const pools = useQuery(queries.pools()).data ?? []
+  const map = useQuery(clusterMap())
   return (
     <>
       <PageHeader
@@ -39,33 +80,10 @@ export function DashboardPage() {
           </>
         }
       />
-      <div className="flex flex-col gap-4 px-5 pb-6">
-        <AlertsCard />
-        {vms?.length === 0 && images && <FirstSteps hasImage={images.length > 0} />}
-        <QueryState query={hosts} what="the hosts">
-          {list => (
-            <>
-              <div className="grid gap-4 lg:grid-cols-3">
-                <VmsCard />
-                <CapacityCard hosts={list.filter(({ state }) => runsVms(state))} pools={pools} />
-              </div>
-              <HostPicker hosts={list}>
-                {host => (
-                  <div className="grid gap-4 md:grid-cols-2">
-                    <LoadCharts
-                      key={host.id}
-                      subjects={[{ kind: 'hosts', id: host.id, name: host.name }]}
-                      memory={host.state.memoryBytes}
-                      range={{ seconds: CHART_SECONDS }}
-                      which={['cpu', 'memory', 'disk', 'network']}
-                    />
-                  </div>
-                )}
-              </HostPicker>
-            </>
-          )}
+      <div className="flex flex-col gap-3 px-5 pb-6">
+        <QueryState query={map} what="the map">
+          {data => <Overview map={data} />}
         </QueryState>
-        <SinceLastVisit />
       </div>
     </>
   )

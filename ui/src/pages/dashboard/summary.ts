@@ -1,5 +1,4 @@
-import type { Host, Pool, Vm } from '../../api/types.ts'
-import type { Tone } from '../../ui/Badge.tsx'
+import type { MapHost, MapVm, Pool } from '../../api/types.ts'
 
 export type Share = { used: number; total: number; share: number }
 
@@ -7,20 +6,24 @@ function shareOf(used: number, total: number): Share {
   return { used, total, share: total > 0 ? used / total : 0 }
 }
 
-const sum = <T>(items: readonly T[], value: (item: T) => number) =>
+export const sum = <T>(items: readonly T[], value: (item: T) => number) =>
   items.reduce((total, item) => total + value(item), 0)
 
+export const isRunning = ({ power }: Pick<MapVm, 'power'>) => power === 'running' || power === 'shutting-down'
+
+type Usage = Pick<MapHost, 'status' | 'threads' | 'cpuPercent' | 'memoryBytes' | 'memoryUsedBytes'>
+
 /** CPU and memory usage of all online hosts, weighted by their threads and memory. */
-export function hostUsage(hosts: readonly Host[]): { online: number; cpu: Share; memory: Share } {
-  const online = hosts.filter(host => host.state.status === 'online')
-  const threads = sum(online, host => host.state.cpu.threads)
-  const busy = sum(online, host => (host.state.cpu.threads * host.state.usage.cpuPercent) / 100)
+export function hostUsage(hosts: readonly Usage[]): { cpu: Share; memory: Share } {
+  const online = hosts.filter(host => host.status === 'online')
   return {
-    online: online.length,
-    cpu: shareOf(busy, threads),
+    cpu: shareOf(
+      sum(online, host => (host.threads * host.cpuPercent) / 100),
+      sum(online, host => host.threads),
+    ),
     memory: shareOf(
-      sum(online, host => host.state.usage.memoryUsedBytes),
-      sum(online, host => host.state.memoryBytes),
+      sum(online, host => host.memoryUsedBytes),
+      sum(online, host => host.memoryBytes),
     ),
   }
 }
@@ -34,15 +37,9 @@ export function poolUsage(pools: readonly Pool[]): Share {
   )
 }
 
-export type VmCount = { label: string; tone: Tone; count: number }
-
-/** Number of VMs per state, the most relevant first. */
-export function vmCounts(vms: readonly Vm[]): VmCount[] {
-  const count = (...states: Vm['state']['power'][]) => vms.filter(vm => states.includes(vm.state.power)).length
-  return [
-    { label: 'Running', tone: 'ok', count: count('running', 'shutting-down') },
-    { label: 'Paused', tone: 'warn', count: count('paused') },
-    { label: 'Off', tone: 'neutral', count: count('off') },
-    { label: 'Needs attention', tone: 'bad', count: count('crashed', 'unknown') },
-  ]
+/** The number of VMs that use each pool and network, by its id. */
+export function usersOf(vms: readonly Pick<MapVm, 'poolIds' | 'networkIds'>[]): Map<string, number> {
+  const counts = new Map<string, number>()
+  for (const vm of vms) for (const id of [...vm.poolIds, ...vm.networkIds]) counts.set(id, (counts.get(id) ?? 0) + 1)
+  return counts
 }

@@ -70,6 +70,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
   {
     title: 'Monitoring',
     pages: [
+      'dashboard',
       'alerts',
       'timeline',
       'notifications',
