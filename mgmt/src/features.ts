@@ -33,6 +33,7 @@ import { insightsFeature } from './insights/index.ts'
 import { monitoringPort } from './monitoring.ts'
 import { hostNetworksFeature } from './network/host-networks/index.ts'
 import { networksFeature } from './network/index.ts'
+import { securityGroupsFeature } from './network/security/index.ts'
 import { notificationsFeature } from './notifications/index.ts'
 import { prometheusFeature } from './prometheus/index.ts'
 import { proxyFeature } from './proxy/index.ts'
@@ -59,6 +60,9 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     },
     get networks() {
       return networks.service
+    },
+    get connections() {
+      return features.securityGroups.service
     },
     get hostNetworks() {
       return features.hostNetworks.service
@@ -175,6 +179,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     storageAdapters: storageAdaptersFeature(context, ports),
     storage,
     networks,
+    securityGroups: securityGroupsFeature(context, ports, networks.service),
     // VMs that start with the host may have devices that this makes.
     hardware: hardwareFeature(context, ports),
     vms: vmsFeature(context, ports),

@@ -68,7 +68,10 @@ export interface Simulation {
   /** Called before VMs start, when hosts, storage and networks run. */
   seedVms(
     core: Core,
-    ports: Pick<Ports, 'hosts' | 'maintenance' | 'placement' | 'peers' | 'protection' | 'storage' | 'networks'>,
+    ports: Pick<
+      Ports,
+      'hosts' | 'maintenance' | 'placement' | 'peers' | 'protection' | 'storage' | 'networks' | 'connections'
+    >,
   ): Promise<void>
 }
 

@@ -1,15 +1,18 @@
 import { beforeAll, expect, it } from 'vitest'
 import { overlayStage } from '../system/stages/overlay.ts'
+import { securityGroupsStage } from '../system/stages/security-groups.ts'
 import { BRAVO } from '../system/three-hosts.ts'
 import { hostNetworkStages } from './lab/host-networks.ts'
 import { onContainers } from './lab/suite.ts'
 import { addStorageSwitch } from './lab/switches.ts'
 
 const DEAD_OVN = /overlay networks cannot be set up.*is masked/s
+/** When a bridge is destroyed, `recirc_free_ofproto` reports the ids that flows with connection tracking still hold. */
+const FLOWS_AT_EXIT = /^ovs-vswitchd: .*recirc_id \d+ left allocated/
 
 beforeAll(addStorageSwitch)
 
-onContainers('two hosts', { name: 'overlay', tolerated: [DEAD_OVN] }, hosts => {
+onContainers('two hosts', { name: 'overlay', tolerated: [DEAD_OVN, FLOWS_AT_EXIT] }, hosts => {
   const hostNetworks = hostNetworkStages(hosts)
   hostNetworks.standalone()
 
@@ -22,4 +25,6 @@ onContainers('two hosts', { name: 'overlay', tolerated: [DEAD_OVN] }, hosts => {
     for (const host of hosts.all)
       expect(host.journal('--unit=limiquantixd')).not.toContain('is not connected to its overlay')
   })
+
+  securityGroupsStage(hosts)
 })

@@ -1,10 +1,12 @@
 import { it } from 'vitest'
 import { onHosts } from './on-hosts.ts'
 import { overlayStage } from './stages/overlay.ts'
+import { securityGroupsStage } from './stages/security-groups.ts'
 import { BRAVO } from './three-hosts.ts'
 
 onHosts('two appliances', hosts => {
   it('form a cluster', async () => await hosts.bootAndJoin(BRAVO), 2_400_000)
 
   overlayStage(hosts)
+  securityGroupsStage(hosts)
 })

@@ -131,6 +131,18 @@ const pages = [
     lazyRouteComponent(() => import('./pages/networks/NetworkPage.tsx'), 'NetworkPage'),
   ),
   page(
+    '/security-groups',
+    lazyRouteComponent(() => import('./pages/security-groups/SecurityGroupsPage.tsx'), 'SecurityGroupsPage'),
+  ),
+  page(
+    '/security-groups/$id',
+    lazyRouteComponent(() => import('./pages/security-groups/SecurityGroupPage.tsx'), 'SecurityGroupPage'),
+  ),
+  page(
+    '/network-trace',
+    lazyRouteComponent(() => import('./pages/security-groups/TracePage.tsx'), 'TracePage'),
+  ),
+  page(
     '/hosts',
     lazyRouteComponent(() => import('./pages/hosts/HostsPage.tsx'), 'HostsPage'),
   ),

@@ -1,9 +1,26 @@
+import type { Candidate } from './security/membership.rules.ts'
 import type { PortVlan } from './vlan.rules.ts'
+
+export interface Attachment {
+  name: string
+  bridge: string
+  vlan: PortVlan
+  /** It reaches the bridge of its network through OVN, which enforces its security groups. */
+  isFiltered?: true
+}
 
 /** Networks, for other features. */
 export interface NetworkPort {
-  /** Where a VM's network adapter is attached. Throws `not_found`. */
-  attachment(networkId: string): Promise<{ name: string; bridge: string; vlan: PortVlan }>
+  /**
+   * Where a network adapter is attached; with `vm`, one of that VM. Throws `not_found`, and `illegal_state` when the
+   * VM's security groups cannot be enforced there.
+   */
+  attachment(networkId: string, vm?: Candidate): Promise<Attachment>
+  /** Throws `in_use` when a declared address is assigned to something else. Adapters may share one that is not. */
+  checkAddresses(adapter: { networkId: string; mac: string; addresses?: readonly string[] | undefined }): void
+  /** Whether a VM is in a security group. It is cheap, and may lag behind `attachment` until `onMembersChange` reports. */
+  isFiltered(vm: Candidate): boolean
+  onMembersChange(listener: () => void): void
   /** Waits, for a few seconds at most, until the switch forwards the packets of a running VM. Never rejects. */
   awaitConnected(adapters: readonly { id: string; networkId: string }[]): Promise<void>
   /** Addresses that DHCP assigned to this MAC address. */

@@ -4,25 +4,30 @@ import type { Core, Service } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
 import { newId } from '../core/lib/id.ts'
+import { inTurns } from '../core/lib/in-turn.ts'
 import { withFreeName } from '../core/store/own.ts'
 import type { NetworkUsagePort } from '../vms/vm.port.ts'
+import { attachmentOf, switchOf } from './attachment.rules.ts'
+import type { Infrastructure } from './guard/guard.render.ts'
 import { createGuard } from './guard/guard.ts'
 import type { UplinkPort } from './host-networks/host-network.port.ts'
 import { natOf, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
 import { overlayNetworkKind } from './network.kind.ts'
 import type { NetworkPort } from './network.port.ts'
-import { bridgeOf, bridgeOfUplink, checkChange, checkConfig, freeNatConfig, uplinkTrouble } from './network.rules.ts'
+import { bridgeOf, checkChange, checkConfig, freeNatConfig, uplinkTrouble } from './network.rules.ts'
 import type { Lease, Network, NetworkConfig, NetworkCreate, NetworkUpdate } from './network.schema.ts'
 import { networkRecords, type StoredNetwork } from './network.store.ts'
 import { createNetworkWatch } from './network.watch.ts'
 import type { OverlayDriver } from './overlay/overlay.driver.ts'
-import { INTEGRATION_BRIDGE } from './overlay/overlay.rules.ts'
-import { createOverlayService } from './overlay/overlay.service.ts'
+import { createOverlayService, type OverlayService } from './overlay/overlay.service.ts'
 import { rateLimited } from './rate-limited.ts'
-import { portVlanOf } from './vlan.rules.ts'
+import { groupsOf } from './security/membership.rules.ts'
+import { policyStore } from './security/policy.store.ts'
 
 export interface NetworkService extends Service, NetworkPort {
+  infrastructure(): Infrastructure
+  readonly ovn: Pick<OverlayService, 'leasedTo' | 'policyTrouble' | 'idle'>
   /** Networks that VMs of this host can use. */
   list(): Promise<StoredNetwork[]>
   ofUnreachableHost(host: SilentHost): Promise<Network[]>
@@ -62,6 +67,7 @@ export function createNetworkService(
   { lookEveryMs: checkEveryMs = CHECK_EVERY_MS } = {},
 ): NetworkService {
   const records = networkRecords(core)
+  const policies = policyStore(core.store)
   const watch = createNetworkWatch(core, driver)
   const ended = new AbortController()
   const guard = createGuard(core, driver, ended.signal)
@@ -74,18 +80,21 @@ export function createNetworkService(
         (await records.list()).flatMap(({ id, name, config: { network } }) =>
           network.type === 'overlay' ? [{ id, name, config: network }] : [],
         ),
+      allNetworks: async () =>
+        (await readySpecs()).map(({ id, config }) => ({
+          id,
+          config,
+          bridge: switchOf(id, config, driver.uplinkBridge),
+        })),
+      natLeases: ({ networkId, mac }) =>
+        watch.leases(networkId).flatMap(lease => (lease.mac === mac ? lease.address : [])),
       requireGuard: async () => (guard.isInPlace() ? undefined : await guard.update()),
     },
     checkEveryMs,
   )
   let timer: NodeJS.Timeout | undefined
   /** Changes run one after another, because all networks share one packet filter. */
-  let last: Promise<unknown> = Promise.resolve()
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    const turn = last.then(work, work)
-    last = turn.catch(() => {})
-    return turn
-  }
+  const inTurn = inTurns()
 
   const specOf = ({ id, config }: StoredNetwork): NetworkSpec => ({ id, bridge: bridgeOf(id), config: config.network })
   const changed = (id: string, how: 'created' | 'updated' | 'deleted') => core.events.resource('networks', id, how)
@@ -225,7 +234,8 @@ export function createNetworkService(
       }),
     )
   const leases = rateLimited(
-    () => attempt('leases cannot be read', async () => watch.refreshLeases(await readySpecs())),
+    () =>
+      attempt('leases cannot be read', async () => watch.refreshLeases(await readySpecs())).then(overlay.leasesChanged),
     LEASES_PAUSE_MS,
     ended.signal,
   )
@@ -237,19 +247,16 @@ export function createNetworkService(
     const ofUplink = uplink === undefined ? undefined : uplinkTrouble(ports.hostNetworks?.uplinkState(uplink))
     const trouble = network.type === 'overlay' ? overlay.troubleOf(record.id) : ofUplink
     const isUnguarded = network.type !== 'bridged' && !guard.isInPlace()
-    const problem = trouble?.problem ?? found ?? (isUnguarded ? 'The packet filter rules are missing.' : null)
-    const bridges = {
-      bridged: bridgeOfUplink(uplink, driver.uplinkBridge),
-      nat: bridgeOf(record.id),
-      overlay: INTEGRATION_BRIDGE,
-    }
+    const ofFilter = overlay.carries(record.id) ? overlay.policyTrouble() : undefined
+    const problem =
+      trouble?.problem ?? found ?? ofFilter ?? (isUnguarded ? 'The packet filter rules are missing.' : null)
     return {
       id: record.id,
       name: record.name,
       config: network,
       state: {
         status: up && trouble?.status !== 'down' ? (problem === null ? 'active' : 'degraded') : 'down',
-        bridge: bridges[network.type],
+        bridge: switchOf(record.id, network, driver.uplinkBridge),
         gateway,
         leases: network.type === 'overlay' ? overlay.countOf(record.id) : watch.leases(record.id).length,
         usedBy: usedBy(record.id),
@@ -285,7 +292,7 @@ export function createNetworkService(
     async close() {
       clearInterval(timer)
       ended.abort()
-      await last
+      await inTurn(async () => {})
       await leases.idle()
       await overlay.close()
       await guard.close()
@@ -360,7 +367,7 @@ export function createNetworkService(
         await undo(specOf(record))
       }),
 
-    async attachment(networkId) {
+    async attachment(networkId, vm) {
       const record = await records.require(networkId)
       const { name, phase, config } = record
       if (!isHere(record))
@@ -369,12 +376,17 @@ export function createNetworkService(
           `The network "${name}" is on another host. Choose one that is available on this host.`,
         )
       if (phase !== 'ready') throw new ApiError('illegal_state', `The network "${name}" is not ready.`)
-      const { network } = config
-      if (network.type === 'bridged')
-        return { name, bridge: bridgeOfUplink(network.uplink, driver.uplinkBridge), vlan: portVlanOf(network) }
-      return { name, bridge: network.type === 'nat' ? bridgeOf(networkId) : INTEGRATION_BRIDGE, vlan: null }
+      const [group] = vm === undefined ? [] : groupsOf(await policies.groups(), vm)
+      // The first group starts OVN.
+      if (group !== undefined) await overlay.idle()
+      return attachmentOf({ id: networkId, name, config: config.network }, driver.uplinkBridge, group?.name)
     },
 
+    ovn: overlay,
+    infrastructure: guard.infrastructure,
+    checkAddresses: overlay.checkAddresses,
+    isFiltered: overlay.isFiltered,
+    onMembersChange: overlay.onMembersChange,
     awaitConnected: overlay.awaitConnected,
     addressesOf: mac => [...watch.addressesOf(mac), ...overlay.addressesOf(mac)],
   }

@@ -36,9 +36,14 @@ const networks: NetworkPort = {
     if (id !== NETWORK_ID) throw notFound('network', id)
     return { name: 'nat', bridge: 'br-test', vlan: null }
   },
+  checkAddresses: () => {},
+  isFiltered: () => false,
+  onMembersChange: () => {},
   awaitConnected: async () => {},
   addressesOf: () => ['10.77.0.10'],
 }
+
+const connections: VmPorts['connections'] = { connectionsOf: async () => [], adopt: async () => {} }
 
 const placement: VmPorts['placement'] = {
   otherHost: async () => {
@@ -159,6 +164,7 @@ export async function testVms(options: TestVmsOptions = {}) {
     const ports = {
       storage: wrapped ? wrapStorage(present) : present,
       networks,
+      connections,
       hosts,
       maintenance,
       protection: options.protection ?? protection,
@@ -182,7 +188,7 @@ export async function testVms(options: TestVmsOptions = {}) {
   await options.prepare?.({
     core,
     driver,
-    ports: { storage, networks, hosts, maintenance, placement, protection, peers: noStreams },
+    ports: { storage, networks, connections, hosts, maintenance, placement, protection, peers: noStreams },
   })
   await service.start()
   const services = [service]
@@ -247,5 +253,6 @@ export const simPorts = (t: { core: { hostId: string }; storage: StoragePort }):
   peers: noStreams,
   storage: t.storage,
   networks,
+  connections,
   hosts: { hostName: () => 'alpha', hostIds: () => [t.core.hostId], virtualisation: () => 'hardware', ...HOST_CPU },
 })

@@ -11,6 +11,7 @@ import type { MaintenancePort } from '../host/maintenance/maintenance.port.ts'
 import type { HostPort, PlatformPort } from '../host/overview/host.port.ts'
 import type { Virtualisation } from '../host/overview/host.schema.ts'
 import type { NetworkPort } from '../network/network.port.ts'
+import type { ConnectionPort } from '../network/security/security.port.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
 import { shownMedia } from './devices/vm.media.ts'
 import { removalFinisher } from './devices/vm.removal.ts'
@@ -33,6 +34,7 @@ import { driftOf, powerOf, viewOf } from './vm.view.ts'
 export interface VmPorts {
   storage: StoragePort
   networks: NetworkPort
+  connections: ConnectionPort
   hosts: HostPort & PlatformPort
   maintenance: MaintenancePort
   placement: PlacementPort
@@ -74,6 +76,7 @@ export interface VmContext {
   hasAgent(id: string): boolean
   /** Waits briefly until the networks of a newly started or migrated VM forward its packets. */
   awaitNetworks(id: string): Promise<void>
+  readonly security: ConnectionPort & { isFiltered(vm: StoredVm): boolean }
   /** Recomputes the desired definition of the VM. */
   learn(id: string): Promise<void>
   /** True when the next start would not apply the config: the definition is missing, or another tool changed it. */
@@ -249,6 +252,11 @@ export function createContext(
     whyNoVms: ports.maintenance.whyNoVms,
     whyNotHere: async vmId => await ports.protection.whyNotHere(vmId),
     awaitNetworks: id => ports.networks.awaitConnected(records.find(id)?.config.nics ?? []),
+    security: {
+      isFiltered: ({ id, config }) => ports.networks.isFiltered({ vmId: id, tags: config.tags }),
+      connectionsOf: async ids => await ports.connections.connectionsOf(ids),
+      adopt: async connections => await ports.connections.adopt(connections),
+    },
     settle: parts.settle,
     hasAgent: parts.hasAgent,
     forget(id) {

@@ -36,6 +36,8 @@ export interface VmSpec {
     model: NicModel
     /** False when its cable is unplugged. */
     connected: boolean
+    /** On a bridged or NAT network, but plugged into OVN's bridge, where its security groups are enforced. */
+    isFiltered?: true
   }[]
   /** For a VM that was defined before, here or on another host. An existing definition keeps its own. */
   layout?: Layout | undefined

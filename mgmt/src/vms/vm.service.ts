@@ -260,6 +260,7 @@ export function createVmService(
       await seenAgents.load()
       snapshots.lockUnfinished()
       await observer.start(notifyChanged)
+      networks.onMembersChange(() => void repaired.promise.then(() => ownRecords().map(({ id }) => closeOpenPorts(id))))
       // Without the hypervisor nothing can be undone: the repair waits for it, and the rest of the service does not.
       const own = ownRecords()
       const unfinished = own.filter(record => record.phase !== 'ready').map(record => record.id)

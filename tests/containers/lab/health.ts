@@ -10,6 +10,8 @@ const ORDINARY = [
   /^libvirtd: (Guest agent is not responding|guest agent command timed out)/,
   // A client has ended.
   /^libvirtd: (End of file while reading data|Cannot (recv|write) data|internal error: client socket is closed)/,
+  // One has ended while it waited for a restarting libvirt to accept its connection.
+  /^libvirtd: .*Cannot find start time for pid/,
   // A VM ends while its statistics or its screen are read.
   /^libvirtd: .*(Interface not found|domain is not running|Domain not found|Unable to (read from|write to) monitor)/,
   /^libvirtd: .*(Missing monitor reply object|End of file from qemu monitor|domain is no longer running)/,

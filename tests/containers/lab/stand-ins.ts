@@ -83,7 +83,11 @@ export const STAND_INS: readonly StandIn[] = [
       ...idle('limiquantix-apparmor.service'),
       'etc/libvirt/qemu.conf': 'security_driver = "none"\ncgroup_controllers = []\nnamespaces = []\n',
     },
-    journal: [/^libvirtd: Unable to open \/dev\/kvm/, /^libvirtd: error from service: .*FileNotFound/],
+    journal: [
+      /^libvirtd: Unable to open \/dev\/kvm/,
+      // systemd-machined cannot register a guest, and so does not know it when a restarted libvirt asks.
+      /^libvirtd: error from service: .*(FileNotFound|NoMachineForPID)/,
+    ],
   },
   {
     what: 'No network card: the script of the uplink is shown a virtual interface as one.',
@@ -127,6 +131,14 @@ export const STAND_INS: readonly StandIn[] = [
       'usr/lib/limiquantix/dhcp-checksums': script(''),
     },
     journal: [/^ovs-vswitchd: .*dpif_netdev\|ERR\|(error receiving data from|Dropped \d+ log messages)/],
+  },
+  {
+    what: "Connection tracking in user space ignores TCP sequence numbers, as the kernel's does for connections that it picks up.",
+    coveredBy: ['overlay'],
+    files: {
+      [`${UNITS}/limiquantix-ovn-controller.service.d/lab.conf`]:
+        '[Service]\nExecStartPre=-+/usr/bin/ovs-appctl dpctl/ct-disable-tcp-seq-chk\n',
+    },
   },
   {
     what: 'No WireGuard: the mesh is a second cable, unencrypted, which is pulled together with the first.',

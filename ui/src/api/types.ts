@@ -1430,6 +1430,9 @@ export type FileRestoreList = {
   nextPage?: string | undefined
 }
 
+/** `open`: in no security group; `logging`: only in groups that log; `pending`: not filtered yet; `blocked`: all traffic is dropped until the rules are loaded; `outdated`: its host cannot apply changes; `unsupported`: on a trunk; `unknown`: its host is not responding */
+export type FilterStatus = 'open' | 'enforced' | 'logging' | 'pending' | 'blocked' | 'outdated' | 'unsupported' | 'unknown'
+
 export type Firewall = {
   config: FirewallConfig
   state: {
@@ -2965,6 +2968,32 @@ export type Network = {
   updatedAt: string
 }
 
+export type NetworkAdapter = {
+  /** Resource identifier (UUID) */
+  id: string
+  /** Resource identifier (UUID) */
+  vmId: string
+  vmName: string
+  /** Resource identifier (UUID) */
+  hostId: string
+  /** Resource identifier (UUID) */
+  networkId: string
+  mac: string
+  /** by which rules recognise it as a member of its groups */
+  addresses: string[]
+  securityGroupIds: string[]
+  connected: boolean
+  /** whether its VM is; null when that is unknown */
+  running: boolean | null
+  status: FilterStatus
+}
+
+export type NetworkAdapterList = {
+  items: NetworkAdapter[]
+  total: number
+  nextPage?: string | undefined
+}
+
 export type NetworkBoot = {
   config: PxeConfig
   state: PxeState
@@ -3008,6 +3037,20 @@ export type NetworkList = {
   items: Network[]
   total: number
   nextPage?: string | undefined
+}
+
+export type NetworkTrace = {
+  verdict: 'passes' | 'blocked' | 'unknown'
+  steps: NetworkTraceStep[]
+}
+
+export type NetworkTraceStep = {
+  title: string
+  verdict: 'passes' | 'blocked' | 'unknown'
+  text: string
+  securityGroupId: string | null
+  /** the rule that allows the connection */
+  ruleId: string | null
 }
 
 export type NetworkUpdate = {
@@ -3074,6 +3117,8 @@ export type NewNic = {
   model?: NicModel | undefined
   /** false when its cable is unplugged */
   connected?: boolean | undefined
+  /** IP addresses by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
+  addresses?: string[] | undefined
 }
 
 export type NfsBackupLocation = {
@@ -3827,6 +3872,149 @@ export type ScheduleInput = {
   timeZone?: string | undefined
 }
 
+export type SecurityGroup = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: SecurityGroupConfig
+  state: {
+    /** number of VMs */
+    members: number
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type SecurityGroupConfig = {
+  description: string
+  /** `log` blocks nothing, and logs what `enforce` would */
+  mode: 'enforce' | 'log'
+  /** VMs that are members */
+  vmIds: string[]
+  /** VMs with any of these tags are members too; case is ignored */
+  tags: string[]
+  rules: SecurityRule[]
+}
+
+export type SecurityGroupCreate = {
+  name: string
+  description?: string | undefined
+  /** `log` blocks nothing, and logs what `enforce` would */
+  mode?: 'enforce' | 'log' | undefined
+  /** VMs that are members */
+  vmIds?: string[] | undefined
+  /** VMs with any of these tags are members too; case is ignored */
+  tags?: string[] | undefined
+  rules?: Array<{
+    /** of an existing rule, which then keeps its hits and its log */
+    id?: string | undefined
+    direction: TrafficDirection
+    /** `icmp` includes ICMPv6 */
+    protocol?: 'any' | 'tcp' | 'udp' | 'icmp' | undefined
+    /** destination ports, such as `80,8000-8100`; null for all */
+    ports?: number | string | null | undefined
+    peer?: SecurityPeer | undefined
+    description?: string | undefined
+    /** log the packets that it allows */
+    log?: boolean | undefined
+  }> | undefined
+}
+
+export type SecurityGroupList = {
+  items: SecurityGroup[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type SecurityGroupUpdate = {
+  name?: string | undefined
+  description?: string | undefined
+  /** `log` blocks nothing, and logs what `enforce` would */
+  mode?: 'enforce' | 'log' | undefined
+  /** VMs that are members */
+  vmIds?: string[] | undefined
+  /** VMs with any of these tags are members too; case is ignored */
+  tags?: string[] | undefined
+  rules?: Array<{
+    /** of an existing rule, which then keeps its hits and its log */
+    id?: string | undefined
+    direction: TrafficDirection
+    /** `icmp` includes ICMPv6 */
+    protocol?: 'any' | 'tcp' | 'udp' | 'icmp' | undefined
+    /** destination ports, such as `80,8000-8100`; null for all */
+    ports?: number | string | null | undefined
+    peer?: SecurityPeer | undefined
+    description?: string | undefined
+    /** log the packets that it allows */
+    log?: boolean | undefined
+  }> | undefined
+}
+
+export type SecurityHits = {
+  /** Resource identifier (UUID) */
+  hostId: string
+  direction: TrafficDirection
+  /** null for packets that no rule allows */
+  ruleId: string | null
+  packets: number
+}
+
+export type SecurityHitsList = {
+  items: SecurityHits[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type SecurityLog = {
+  items: SecurityLogEntry[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type SecurityLogEntry = {
+  /** Resource identifier (UUID) */
+  hostId: string
+  direction: TrafficDirection
+  /** null for packets that no rule allows */
+  ruleId: string | null
+  at: string
+  verdict: 'allowed' | 'blocked' | 'would-block'
+  protocol: string
+  source: string
+  destination: string
+  /** the destination port */
+  port: number | null
+  /** the member at which it was decided */
+  vmName: string | null
+}
+
+export type SecurityPeer = {
+  type: 'any'
+} | {
+  type: 'addresses'
+  cidrs: string[]
+} | {
+  type: 'group'
+  /** Resource identifier (UUID) */
+  securityGroupId: string
+} | {
+  type: 'self'
+}
+
+export type SecurityRule = {
+  /** Resource identifier (UUID) */
+  id: string
+  direction: TrafficDirection
+  /** `icmp` includes ICMPv6 */
+  protocol: 'any' | 'tcp' | 'udp' | 'icmp'
+  /** destination ports, such as `80,8000-8100`; null for all */
+  ports: string | null
+  peer: SecurityPeer
+  description: string
+  /** log the packets that it allows */
+  log: boolean
+}
+
 export type Session = {
   username: string
   role: Role
@@ -4476,6 +4664,9 @@ export type TimelineKind = 'task' | 'failover' | 'alert' | 'audit'
 /** of a task or request; for an alert its severity when it was raised, or resolved */
 export type TimelineStatus = 'running' | 'succeeded' | 'failed' | 'cancelled' | 'refused' | 'critical' | 'warning' | 'info' | 'resolved'
 
+/** as seen from the VM */
+export type TrafficDirection = 'inbound' | 'outbound'
+
 export type UnassignedMachineAction = 'wait' | 'install' | 'disk'
 
 export type UpdateFetchRequest = {
@@ -5050,6 +5241,8 @@ export type VmNicEntry = {
   /** changed by the next start */
   model?: NicModel | undefined
   connected?: boolean | undefined
+  /** IP addresses by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
+  addresses?: string[] | undefined
 }
 
 export type VmNicUpdate = {
@@ -5058,6 +5251,8 @@ export type VmNicUpdate = {
   /** id or name */
   networkId?: string | undefined
   connected?: boolean | undefined
+  /** IP addresses by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
+  addresses?: string[] | undefined
   /** changed by the next start */
   model?: NicModel | undefined
 }
@@ -5150,6 +5345,8 @@ export type VmPreview = {
       model: NicModel
       /** false when its cable is unplugged */
       connected?: boolean | undefined
+      /** IP addresses by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
+      addresses?: string[] | undefined
     }>
     tags: string[]
     /** cannot be started, only cloned */
@@ -5262,6 +5459,8 @@ export type VmShownNic = {
   model: NicModel
   /** false when its cable is unplugged */
   connected?: boolean | undefined
+  /** IP addresses by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
+  addresses?: string[] | undefined
 }
 
 export type VmState = {
@@ -6327,6 +6526,31 @@ export interface Operations {
       }
       response: VmLoadList
     }
+    '/network-adapters': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          id?: string | undefined
+          vmId?: string | undefined
+          securityGroupId?: string | undefined
+        }
+      }
+      response: NetworkAdapterList
+    }
+    '/network-trace': {
+      request: {
+        query?: {
+          fromAdapter?: string | undefined
+          fromAddress?: string | undefined
+          toAdapter?: string | undefined
+          toAddress?: string | undefined
+          protocol?: 'tcp' | 'udp' | 'icmp' | undefined
+          port?: number | undefined
+        }
+      }
+      response: NetworkTrace
+    }
     '/networks': {
       request: {
         query?: {
@@ -6427,6 +6651,44 @@ export interface Operations {
         }
       }
       response: OtherVolumeList
+    }
+    '/security-groups': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: SecurityGroupList
+    }
+    '/security-groups/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: SecurityGroup
+      etag: true
+    }
+    '/security-groups/{id}/hits': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: SecurityHitsList
+    }
+    '/security-groups/{id}/log': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          limit?: number | undefined
+        }
+      }
+      response: SecurityLog
     }
     '/session': {
       request: unknown
@@ -7590,6 +7852,14 @@ export interface Operations {
       }
       response: Pool
     }
+    '/security-groups': {
+      request: {
+        body: SecurityGroupCreate
+        idempotencyKey?: string
+      }
+      response: SecurityGroup
+      etag: true
+    }
     '/session': {
       request: {
         body: LoginRequest
@@ -8409,6 +8679,17 @@ export interface Operations {
       response: Pool
       etag: true
     }
+    '/security-groups/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: SecurityGroupUpdate
+        ifMatch: string
+      }
+      response: SecurityGroup
+      etag: true
+    }
     '/silences/{id}': {
       request: {
         params: {
@@ -8680,6 +8961,15 @@ export interface Operations {
         ifMatch: string
       }
       response: TaskAccepted
+    }
+    '/security-groups/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
     }
     '/session': {
       request: unknown

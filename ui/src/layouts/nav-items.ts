@@ -17,6 +17,7 @@ import {
   ScrollText,
   Server,
   Settings,
+  ShieldCheck,
   Waypoints,
 } from 'lucide-react'
 import type { Permission } from '../../../mgmt/src/core/api/permissions.ts'
@@ -57,6 +58,7 @@ export const NAV: readonly NavGroup[] = [
       { label: 'Images', href: paths.images(), icon: Disc3, words: 'iso content library' },
       { label: 'Volumes', href: paths.volumes(), icon: HardDrive, words: 'disks vmdk' },
       { label: 'Networks', href: paths.networks(), icon: Network, words: 'port groups vlan sdn' },
+      { label: 'Security groups', href: paths.securityGroups(), icon: ShieldCheck, words: 'firewall nsx trace' },
     ],
   },
   {

@@ -23,6 +23,9 @@ export const paths = {
   pool: (id: string) => `/pools/${encodeURIComponent(id)}`,
   networks: () => '/networks',
   network: (id: string) => `/networks/${encodeURIComponent(id)}`,
+  securityGroups: () => '/security-groups',
+  securityGroup: (id: string) => `/security-groups/${encodeURIComponent(id)}`,
+  networkTrace: (adapterId?: string) => `/network-trace${adapterId ? `?from=${encodeURIComponent(adapterId)}` : ''}`,
   hosts: () => '/hosts',
   hostNetworks: (hostId?: string) => `/host-networks${hostId ? `?host=${encodeURIComponent(hostId)}` : ''}`,
   cluster: (tab?: string) => (tab ? `/cluster?tab=${tab}` : '/cluster'),
@@ -55,6 +58,8 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
       return paths.cluster()
     case 'networks':
       return paths.network(ref.id)
+    case 'security-groups':
+      return paths.securityGroup(ref.id)
     case 'images':
     case 'uploads':
       return paths.images()

@@ -18,6 +18,7 @@ const TOPICS = [
   'hosts',
   'host-networks',
   'networks',
+  'security-groups',
   'pools',
   'iscsi',
   'time',

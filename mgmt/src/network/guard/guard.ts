@@ -1,6 +1,7 @@
 import type { Core } from '../../core/api/ports.ts'
 import { isAddress } from '../../core/lib/ipv4.ts'
 import type { NetworkDriver } from '../network.driver.ts'
+import type { Infrastructure } from './guard.render.ts'
 import { infrastructureRecords } from './guard.store.ts'
 
 /** Blocks guests from the cluster's hosts and storage servers, and unencrypted packets from the tunnels. */
@@ -11,6 +12,7 @@ export function createGuard(core: Core, driver: NetworkDriver, signal: AbortSign
   const resolving = new Set<string>()
   /** Undefined while the rules are not in place. */
   let applied: string | undefined
+  let wanted: Infrastructure = { members: [], storage: [] }
   let last: Promise<void> = Promise.resolve()
 
   const addressesOf = (hosts: readonly string[]) =>
@@ -31,7 +33,7 @@ export function createGuard(core: Core, driver: NetworkDriver, signal: AbortSign
     const [members, storage] = [await records.members(), await records.storage()]
     for (const name of storage.filter(host => !isAddress(host) && !host.includes(':')))
       if (!resolving.has(name) && (isCheck || !resolved.has(name))) void resolve(name)
-    const wanted = { members: addressesOf(members), storage: addressesOf(storage) }
+    wanted = { members: addressesOf(members), storage: addressesOf(storage) }
     if (!isCheck && JSON.stringify(wanted) === applied) return
     try {
       await driver.guard(wanted)
@@ -53,6 +55,7 @@ export function createGuard(core: Core, driver: NetworkDriver, signal: AbortSign
 
   return {
     update,
+    infrastructure: () => wanted,
     isInPlace: () => applied !== undefined,
     async follow() {
       await records.follow(updateSoon, { signal, log: core.log })

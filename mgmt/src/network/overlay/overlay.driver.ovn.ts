@@ -2,12 +2,15 @@ import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import { z } from 'zod'
 import * as files from '../../system/files/files.ts'
+import { interfaceNames } from '../../system/network/ip.ts'
 import * as ovs from '../../system/network/ovs.ts'
+import { readPorts } from '../../system/network/ovs-ports.ts'
 import { databasesAt, type Transact } from '../../system/network/ovsdb.ts'
 import { responds } from '../../system/network/reach.ts'
 import { ensureWireguard, newKeys, removeWireguard, renderWireguard } from '../../system/network/wireguard.ts'
 import * as systemctl from '../../system/systemd/systemctl.ts'
 import { bridgeMac, bridgeOf, isOurBridge } from '../network.rules.ts'
+import { bridgeMappings, POLICY_TABLES, renderPolicy } from '../security/policy.render.ts'
 import type { OverlayDriver, OverlayPeer, OverlayState } from './overlay.driver.ts'
 import { GUEST_MTU, INTEGRATION_BRIDGE, MESH, MESH_MTU, MESH_PORT, meshAddressOf } from './overlay.rules.ts'
 import { awaitFlows, settles, tunnelError } from './ovn.probes.ts'
@@ -21,12 +24,12 @@ export interface OvnOptions {
   runDir: string
 }
 
-const SOCKET = '/run/ovn/databases.sock'
+export const SOCKET = '/run/ovn/databases.sock'
 const databases = databasesAt(SOCKET)
 const switchDatabase = databasesAt('/run/openvswitch/db.sock')
 const DATABASES = 'limiquantix-ovn-databases.service'
 const NORTHD = 'limiquantix-ovn-northd.service'
-const CONTROLLER = 'limiquantix-ovn-controller.service'
+export const CONTROLLER = 'limiquantix-ovn-controller.service'
 /** In the order in which they start. */
 const UNITS = [DATABASES, NORTHD, CONTROLLER]
 /** A restarted ovn-controller leaves the old flows in place for this long, while it computes the new ones. */
@@ -35,10 +38,15 @@ const KEEP_FLOWS_MS = 2_000
 const START_MS = 120_000
 const SETTLE_MS = 20_000
 const TUNNEL_MS = 3_000
+/** libvirt gives the interface of a VM the MTU of its bridge, which by default is that of its smallest port. */
+const BRIDGE_MTU = 9216
 const Keys = z.object({ privateKey: z.string(), publicKey: z.string() })
 
 /** Reconciles both OVN databases with `state`. Each is changed in one transaction. */
-export async function writeDatabases(transact: Transact, { networks, peers, isHere }: OverlayState): Promise<void> {
+export async function writeDatabases(
+  transact: Transact,
+  { networks, peers, policy, isHere }: OverlayState,
+): Promise<void> {
   const read = async (database: string, tables: readonly string[]) => {
     const rows = await transact(
       database,
@@ -53,7 +61,9 @@ export async function writeDatabases(transact: Transact, { networks, peers, isHe
   // First, so that ports on these hosts find them.
   const hosts = peers.map(({ hostId }) => hostId)
   await write(south, planChassis(await read(south, ['Chassis']), hosts))
-  await write(north, planRows(await read(north, NORTHBOUND_TABLES), renderNorthbound(networks, isHere)))
+  const overlays = renderNorthbound(networks, isHere)
+  const rows = [...overlays, ...(policy === undefined ? [] : renderPolicy(policy, overlays))]
+  await write(north, planRows(await read(north, [...NORTHBOUND_TABLES, ...POLICY_TABLES]), rows))
 }
 
 async function findFailure(): Promise<string | null> {
@@ -76,6 +86,14 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
   /** The last mesh that was set up. */
   let mesh: string | undefined
   let gateways = ''
+  let mappings = ''
+  /** The last state that was written to the databases. */
+  let written = ''
+
+  const runs = async () => {
+    isPresent ??= (await ovs.listBridges()).some(({ name }) => name === INTEGRATION_BRIDGE)
+    return isPresent
+  }
 
   const readKeys = async () => {
     const text = await files.readText(keyFile)
@@ -122,12 +140,14 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
       'ovn-is-interconn': 'true',
       'ovn-ofctrl-wait-before-clear': String(KEEP_FLOWS_MS),
     })
-    await ovs.ensureControlledBridge(INTEGRATION_BRIDGE)
+    await ovs.ensureControlledBridge(INTEGRATION_BRIDGE, BRIDGE_MTU)
   }
 
   const stop = async () => {
     isComplete = false
     for (const unit of UNITS.toReversed()) await systemctl.stopUnit(unit)
+    for (const { bridge, name } of await readPorts())
+      if (name.endsWith(`-to-${INTEGRATION_BRIDGE}`)) await ovs.deletePort(bridge, name)
     await ovs.deleteBridge(INTEGRATION_BRIDGE)
     await removeWireguard(MESH)
     await files.remove(meshFile)
@@ -153,9 +173,8 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
   return {
     publicKey: async () => (await readKeys()).publicKey,
     async apply(state, isCheck) {
-      if (state.networks.length === 0) {
-        isPresent ??= (await ovs.listBridges()).some(({ name }) => name === INTEGRATION_BRIDGE)
-        if (isPresent) await stop()
+      if (state.networks.length === 0 && state.policy === undefined) {
+        if (await runs()) await stop()
         return
       }
       const isFull = isCheck || !isComplete
@@ -167,12 +186,27 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
         isFull,
       )
       if (isFull) for (const unit of [DATABASES, NORTHD]) await systemctl.startUnit(unit, START_MS)
-      await writeDatabases(databases, state)
+      const bridges = bridgeMappings(state.policy?.segments ?? [])
+      if (isFull || bridges !== mappings) await ovs.setExternalIds({ 'ovn-bridge-mappings': bridges })
+      mappings = bridges
+      const text = JSON.stringify(state)
+      if (isFull || text !== written) await writeDatabases(databases, state)
+      written = text
       // After the databases are filled: with empty ones it would remove the flows of running VMs.
       if (isFull) await systemctl.startUnit(CONTROLLER, START_MS)
       // Last, so that the VMs of this host reach each other without it.
       await connect(state.hostId, state.peers, isFull)
       isComplete = true
+    },
+
+    async plugged() {
+      if (!(await runs())) return new Set()
+      // The database keeps the ports of VMs that were running when the host lost power.
+      const existing = new Set(await interfaceNames())
+      const ports = (await readPorts()).filter(
+        ({ bridge, name }) => bridge === INTEGRATION_BRIDGE && existing.has(name),
+      )
+      return new Set(ports.flatMap(({ interfaces }) => interfaces.flatMap(each => each.externalIds['iface-id'] ?? [])))
     },
 
     async observe(hostIds) {

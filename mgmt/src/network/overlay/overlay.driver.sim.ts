@@ -1,7 +1,7 @@
 import type { OverlayDriver, OverlayState } from './overlay.driver.ts'
 
 export interface SimOverlay extends OverlayDriver {
-  /** What was applied last; undefined while there are no networks. */
+  /** What was applied last; undefined while OVN is not needed. */
   readonly applied: OverlayState | undefined
   /** For tests: while it is set, OVN is dead and cannot be started. */
   failure: string | null
@@ -20,9 +20,11 @@ export function createSimOverlay(): SimOverlay {
     blocked: new Set(),
     publicKey: async () => Buffer.alloc(32, 7).toString('base64'),
     async apply(state) {
-      if (state.networks.length > 0 && overlay.failure !== null) throw new Error(overlay.failure)
-      applied = state.networks.length === 0 ? undefined : state
+      const isNeeded = state.networks.length > 0 || state.policy !== undefined
+      if (isNeeded && overlay.failure !== null) throw new Error(overlay.failure)
+      applied = isNeeded ? state : undefined
     },
+    plugged: async () => new Set(),
     observe: async hostIds => ({
       failure: overlay.failure,
       unreachable: hostIds.filter(id => overlay.blocked.has(id)),

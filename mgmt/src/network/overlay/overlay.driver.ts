@@ -1,3 +1,4 @@
+import type { Policy } from '../security/policy.rules.ts'
 import type { OverlayNetwork } from './ovn.render.ts'
 
 /** Another host of the cluster. */
@@ -9,11 +10,12 @@ export interface OverlayPeer {
   readonly address: string | undefined
 }
 
-/** Everything about the overlay networks of the cluster that one host needs. */
+/** Everything about the overlay networks and security groups of the cluster that one host needs. */
 export interface OverlayState {
   readonly hostId: string
   readonly networks: readonly OverlayNetwork[]
   readonly peers: readonly OverlayPeer[]
+  readonly policy?: Policy | undefined
   /** Whether a host is this one. */
   isHere(hostId: string): boolean
 }
@@ -30,10 +32,12 @@ export interface OverlayDriver {
   /** The key by which the other hosts recognise this one. It is created the first time. */
   publicKey(): Promise<string>
   /**
-   * Reconciles this host with `state`; without networks, nothing runs. Only changes what differs, so it can be called
-   * often. `isCheck` also repairs external changes.
+   * Reconciles this host with `state`; without networks and a policy, nothing runs. Only changes what differs, so it
+   * can be called often. `isCheck` also repairs external changes.
    */
   apply(state: OverlayState, isCheck: boolean): Promise<void>
+  /** Ids of the network adapters that are plugged into OVN's bridge. Costs nothing while OVN does not run. */
+  plugged(): Promise<ReadonlySet<string>>
   /** Tests whether a change still gets through to the switch, and the tunnels to these hosts. Takes seconds when not. */
   observe(hostIds: readonly string[]): Promise<OverlayFindings>
   /** Resolves with true when the switch forwards the packets of a running VM's adapter, with false after `timeoutMs`. */

@@ -12,8 +12,9 @@ export interface OverlayTrouble {
 interface Watched {
   readonly driver: Pick<OverlayDriver, 'observe'>
   readonly cluster: () => Pick<ClusterPort, 'get'>
-  /** False while there is no overlay network, and nothing runs. */
+  /** False while there is neither an overlay network nor a security group, and nothing runs. */
   isInUse(): boolean
+  hasOverlays(): boolean
   /** The last attempt to configure the host has failed. */
   hasFailed(): boolean
   /** Resolves when the attempt that is in progress has ended. */
@@ -27,7 +28,7 @@ const HURRY = 3
 
 /** Checks OVN and the tunnels regularly, and repairs them. */
 export function createOverlayHealth(core: Pick<Core, 'hostId' | 'log'>, watched: Watched, everyMs: number) {
-  const { driver, cluster, isInUse, hasFailed, idle, repair, onChange } = watched
+  const { driver, cluster, isInUse, hasOverlays, hasFailed, idle, repair, onChange } = watched
   let trouble: OverlayTrouble | undefined
   /** The hosts that did not respond in the last check. One miss is normal while a host sets up its end of the tunnel. */
   let missed: readonly string[] = []
@@ -37,7 +38,7 @@ export function createOverlayHealth(core: Pick<Core, 'hostId' | 'log'>, watched:
     const host = members.find(({ id }) => id === core.hostId)?.name ?? 'this host'
     // A host that is off or unreachable has an alert of its own.
     const peers = members.filter(
-      ({ id, status, role }) => id !== core.hostId && status === 'online' && role !== 'witness',
+      ({ id, status, role }) => hasOverlays() && id !== core.hostId && status === 'online' && role !== 'witness',
     )
     const { failure, unreachable } = await driver.observe(peers.map(({ id }) => id)).catch(error => {
       core.log.warn({ err: error }, 'the state of overlay networks cannot be read')
@@ -46,7 +47,9 @@ export function createOverlayHealth(core: Pick<Core, 'hostId' | 'log'>, watched:
     const cutOff = peers.filter(({ id }) => unreachable.includes(id) && missed.includes(id))
     missed = unreachable
     if (failure !== null) {
-      const effect = 'VMs there get no addresses, and those that start or migrate are not connected'
+      const effect = hasOverlays()
+        ? 'VMs there get no addresses, and those that start or migrate are not connected'
+        : 'Security groups there keep their rules, and members that start or migrate are not connected'
       return { status: 'down', problem: `On ${host}, ${failure}. ${effect}. See the logs of the host.` }
     }
     if (hasFailed()) {

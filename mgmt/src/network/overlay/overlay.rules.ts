@@ -1,8 +1,8 @@
-import { formatAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { formatAddress, isAddress, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
 
 /** Names and numbers of overlay networks, which every host derives without coordination. Pure. */
 
-/** The bridge of OVN, to which network adapters in all overlay networks are connected. */
+/** The bridge of OVN, to which network adapters in overlay networks and those in security groups are connected. */
 export const INTEGRATION_BRIDGE = 'br-int'
 /** WireGuard between the hosts. */
 export const MESH = 'lqx-mesh'
@@ -39,6 +39,10 @@ export const GATEWAY_NUMBER = 1
 
 export const addressAt = (subnet: string, number: number): string => formatAddress(parseSubnet(subnet).first + number)
 
+/** Outside of the subnet, it is a number that no adapter can have. */
+export const numberAt = (subnet: string, address: string): number =>
+  isAddress(address) ? parseAddress(address) - parseSubnet(subnet).first : -1
+
 /** The lowest number that no adapter has; undefined when the subnet is full. */
 export function freeNumber(subnet: string, taken: ReadonlySet<number>): number | undefined {
   const { first, last } = parseSubnet(subnet)
@@ -61,6 +65,8 @@ export interface Adapter {
   readonly networkId: string
   readonly vmName: string
   readonly hostId: string
+  /** Those that a user has declared. */
+  readonly addresses?: readonly string[] | undefined
 }
 
 export const placeOf = ({ networkId, mac }: Pick<Adapter, 'networkId' | 'mac'>): string => `${networkId} ${mac}`
@@ -92,6 +98,8 @@ export function planAssignments(
   const full: string[] = []
   for (const { id, subnet } of networks) {
     const taken = new Set(assignments.filter(({ networkId }) => networkId === id).map(({ number }) => number))
+    for (const { networkId, addresses = [] } of adapters)
+      if (networkId === id) for (const address of addresses) taken.add(numberAt(subnet, address))
     for (const adapter of adapters) {
       if (adapter.networkId !== id || !isOwn(adapter) || numbers.has(placeOf(adapter))) continue
       const number = freeNumber(subnet, taken)

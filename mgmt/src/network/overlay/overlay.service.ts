@@ -2,9 +2,21 @@ import type { ClusterPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
 import type { OverlayConfig } from '../nat.rules.ts'
+import { type Candidate, type Group, groupsOf } from '../security/membership.rules.ts'
+import { type Policy, planPolicy, type Surroundings, type VmAdapter } from '../security/policy.rules.ts'
+import { policyStore } from '../security/policy.store.ts'
 import type { OverlayDriver } from './overlay.driver.ts'
 import { createOverlayHealth, type OverlayTrouble } from './overlay.health.ts'
-import { addressAt, numbersOf, placeOf, planAssignments, tunnelKeyOf } from './overlay.rules.ts'
+import {
+  type Adapter,
+  addressAt,
+  GATEWAY_NUMBER,
+  numberAt,
+  numbersOf,
+  placeOf,
+  planAssignments,
+  tunnelKeyOf,
+} from './overlay.rules.ts'
 import { overlayStore } from './overlay.store.ts'
 import type { OverlayNetwork } from './ovn.render.ts'
 
@@ -26,12 +38,28 @@ export interface OverlayService extends Service {
   countOf(networkId: string): number
   /** Why a network does not work as it should on this host. */
   troubleOf(networkId: string): OverlayTrouble | undefined
+  /** Why changes of security groups do not reach the switch. */
+  policyTrouble(): string | undefined
+  /** Whether adapters of this host in a bridged or NAT network go through OVN. */
+  carries(networkId: string): boolean
+  /** The addresses that DHCP has assigned to an adapter, as far as this host knows. */
+  leasedTo(adapter: Adapter): string[]
+  /** Whether a VM is in a security group, as of the last `sync`. */
+  isFiltered(vm: Candidate): boolean
+  /** Calls `listener` after a `sync` that has found changed members in security groups. */
+  onMembersChange(listener: () => void): void
+  /** Resolves when the changes that are known have been applied, or have failed. */
+  idle(): Promise<void>
+  /** The leases of a NAT network may have changed. */
+  leasesChanged(): void
   /** The last `sync` has thrown. */
   hasFailed(): boolean
   /** Checks OVN and the tunnels now. */
   look(): Promise<void>
-  /** Waits a short time until those of these adapters that are in overlay networks are connected. Never rejects. */
+  /** Waits a short time until those of these adapters that go through OVN are connected. Never rejects. */
   awaitConnected(adapters: readonly { id: string; networkId: string }[]): Promise<void>
+  /** Throws `in_use` for the address of the gateway, and for one that is assigned to another adapter. */
+  checkAddresses(adapter: Pick<Adapter, 'networkId' | 'mac' | 'addresses'>): void
   /** Throws when a new network would have the same tunnel key as another. */
   checkKey(networkId: string): Promise<void>
 }
@@ -40,6 +68,9 @@ export interface OverlayParts {
   readonly driver: OverlayDriver
   readonly cluster: () => Pick<ClusterPort, 'get'>
   networks(): Promise<readonly OverlayRecord[]>
+  /** All networks that this host has. */
+  allNetworks(): Promise<Surroundings['networks']>
+  natLeases(adapter: Adapter): string[]
   /** Rejects unless the packet filter drops unencrypted tunnel packets. */
   requireGuard(): Promise<void>
 }
@@ -48,20 +79,31 @@ export interface OverlayParts {
 const CONNECT_MS = 5_000
 
 /**
- * Overlay networks on this host. Every host configures its own OVN from the shared records, so that a network works as
- * long as the hosts of its VMs do.
+ * Overlay networks and security groups on this host. Every host configures its own OVN from the shared records, so
+ * that a network works as long as the hosts of its VMs do.
  */
 export function createOverlayService(
   core: Core,
-  { driver, cluster, networks, requireGuard }: OverlayParts,
+  { driver, cluster, networks, allNetworks, natLeases, requireGuard }: OverlayParts,
   checkEveryMs: number,
 ): OverlayService {
   const store = overlayStore(core.store)
+  const policies = policyStore(core.store)
   const ended = new AbortController()
   let addresses = new Map<string, string[]>()
   let shown: readonly OverlayNetwork[] = []
   let full: readonly string[] = []
   let hasFailed = false
+  let groups: readonly Group[] = []
+  let policy: Policy | undefined
+  /** Ids of the adapters in security groups, on all hosts. */
+  let filtered = new Set<string>()
+  let members = ''
+  const memberListeners: (() => void)[] = []
+  const isHere = (hostId: string) => core.owns({ hostId })
+  const isOverlay = (networkId: string) => shown.some(({ id }) => id === networkId)
+  const leasedTo = (adapter: Adapter) =>
+    isOverlay(adapter.networkId) ? [...(addresses.get(adapter.mac) ?? [])] : natLeases(adapter)
 
   /** Assigns and releases addresses. Without quorum, the current ones are kept. */
   const assign = async (records: readonly OverlayRecord[]) => {
@@ -81,13 +123,14 @@ export function createOverlayService(
     return { adapters, assignments: hasChanged ? await store.assignments() : current }
   }
 
-  const read = async (): Promise<OverlayNetwork[]> => {
-    if (core.roles.isWitness(core.hostId)) return []
+  /** `adapters` is undefined when they were not needed. */
+  const read = async (): Promise<{ current: OverlayNetwork[]; adapters?: VmAdapter[] }> => {
+    if (core.roles.isWitness(core.hostId)) return { current: [] }
     const records = await networks()
-    if (records.length === 0 && (await store.assignments()).length === 0) return []
+    if (records.length === 0 && (await store.assignments()).length === 0) return { current: [] }
     const { adapters, assignments } = await assign(records)
     const numbers = numbersOf(assignments)
-    return records.map(({ id, config }) => {
+    const current = records.map(({ id, config }) => {
       const own = adapters.filter(({ networkId }) => networkId === id)
       const ports = own.flatMap(adapter => {
         const number = numbers.get(placeOf(adapter))
@@ -95,10 +138,26 @@ export function createOverlayService(
       })
       return { id, config, ports }
     })
+    return { current, adapters }
+  }
+
+  const readPolicy = async (known: readonly VmAdapter[] | undefined) => {
+    groups = core.roles.isWitness(core.hostId) ? [] : await policies.groups()
+    const plugged = await driver.plugged()
+    const adapters = groups.length + plugged.size === 0 ? [] : (known ?? (await store.adapters()).adapters)
+    filtered = new Set(adapters.filter(each => groupsOf(groups, each).length > 0).map(({ id }) => id))
+    const all = adapters.length === 0 ? [] : await allNetworks()
+    return planPolicy(groups, adapters, { networks: all, plugged, isHere, leasedTo })
+  }
+
+  const tellOfMembers = () => {
+    const before = members
+    members = [...filtered].join()
+    if (members !== before) for (const listener of memberListeners) listener()
   }
 
   const change = async (isCheck: boolean) => {
-    const current = await read()
+    const { current, adapters } = await read()
     const peers = current.length === 0 ? [] : await store.peers(core.hostId)
     if (peers.length > 0) {
       await store.publish(core.hostId, await driver.publicKey()).catch(error => {
@@ -111,11 +170,9 @@ export function createOverlayService(
       for (const { mac, number } of ports)
         addresses.set(mac, [...(addresses.get(mac) ?? []), addressAt(config.subnet, number)])
     }
+    policy = await readPolicy(adapters)
     if (current.length > 0) await requireGuard()
-    await driver.apply(
-      { hostId: core.hostId, networks: current, peers, isHere: hostId => core.owns({ hostId }) },
-      isCheck,
-    )
+    await driver.apply({ hostId: core.hostId, networks: current, peers, policy, isHere }, isCheck)
   }
 
   /** One sync at a time. Calls that arrive during one share the next. */
@@ -128,7 +185,8 @@ export function createOverlayService(
       next = undefined
       const check = isCheckDue
       isCheckDue = false
-      const done = change(check)
+      // Also after a failure: a new member is cut off rather than left open.
+      const done = change(check).finally(tellOfMembers)
       running = done.then(
         () => {
           hasFailed = false
@@ -142,17 +200,23 @@ export function createOverlayService(
     return next
   }
 
+  const idle = async () => {
+    await next?.catch(() => {})
+    await running
+  }
+
   const health = createOverlayHealth(
     core,
     {
       driver,
       cluster,
-      isInUse: () => shown.length > 0,
+      isInUse: () => shown.length > 0 || policy !== undefined,
+      hasOverlays: () => shown.length > 0,
       hasFailed: () => hasFailed,
       idle: () => running,
       repair: () => sync(true),
       onChange() {
-        for (const { id } of shown) core.events.resource('networks', id, 'updated')
+        for (const { id } of [...shown, ...(policy?.segments ?? [])]) core.events.resource('networks', id, 'updated')
       },
     },
     checkEveryMs,
@@ -168,7 +232,7 @@ export function createOverlayService(
     sync,
 
     async start() {
-      await store.follow(syncSoon, { signal: ended.signal, log: core.log })
+      for (const records of [store, policies]) await records.follow(syncSoon, { signal: ended.signal, log: core.log })
       // After the first attempt, before which nothing runs. `close` does not wait for a check that hangs.
       void sync()
         .catch(() => {})
@@ -177,8 +241,21 @@ export function createOverlayService(
 
     async close() {
       ended.abort()
-      await next?.catch(() => {})
-      await running
+      await idle()
+    },
+
+    idle,
+    leasedTo,
+    isFiltered: vm => groupsOf(groups, vm).length > 0,
+    onMembersChange: listener => void memberListeners.push(listener),
+    carries: networkId => policy?.segments.some(({ id }) => id === networkId) ?? false,
+    leasesChanged() {
+      if (groups.length > 0) syncSoon()
+    },
+    policyTrouble() {
+      const trouble = health.trouble()
+      if (trouble?.status === 'down') return trouble.problem
+      return hasFailed ? 'Changes of security groups cannot be applied. See the logs of the host.' : undefined
     },
 
     addressesOf: mac => [...(addresses.get(mac) ?? [])],
@@ -193,14 +270,26 @@ export function createOverlayService(
 
     async awaitConnected(adapters) {
       if (health.trouble()?.status === 'down') return
-      const awaited = adapters.filter(({ networkId }) => shown.some(({ id }) => id === networkId))
+      const awaited = adapters.filter(({ id, networkId }) => isOverlay(networkId) || filtered.has(id))
       await Promise.all(
         awaited.map(async ({ id }) => {
           const isConnected = await driver.awaitPort(id, CONNECT_MS).catch(() => false)
           if (!isConnected)
-            core.log.warn({ adapter: id }, 'a network adapter is not connected to its overlay network yet')
+            core.log.warn({ adapter: id }, 'a network adapter is not connected to its overlay network or filter yet')
         }),
       )
+    },
+
+    checkAddresses({ networkId, mac, addresses: declared = [] }) {
+      const network = shown.find(({ id }) => id === networkId)
+      if (network === undefined) return
+      for (const address of declared) {
+        const number = numberAt(network.config.subnet, address)
+        const other = network.ports.find(port => port.number === number && port.mac !== mac)
+        const owner = number === GATEWAY_NUMBER ? 'the gateway' : other?.vmName
+        if (owner !== undefined)
+          throw new ApiError('in_use', `The address ${address} belongs to ${owner}. Choose another.`)
+      }
     },
 
     async checkKey(networkId) {

@@ -7,8 +7,9 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import { type FollowOptions, openRecords } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
+import type { VmAdapter } from '../security/policy.rules.ts'
 import type { OverlayPeer } from './overlay.driver.ts'
-import type { Adapter, Assignment } from './overlay.rules.ts'
+import type { Assignment } from './overlay.rules.ts'
 
 /** The ids are `<network>-<number>`, with five digits, so that the records of a network are sorted. */
 const addressRecord = defineRecord({
@@ -57,13 +58,23 @@ export function overlayStore(store: Store) {
     },
 
     /** The network adapters of all VMs. `areAll` is false when only a newer version can read one of the VMs. */
-    async adapters(): Promise<{ adapters: Adapter[]; areAll: boolean }> {
+    async adapters(): Promise<{ adapters: VmAdapter[]; areAll: boolean }> {
       let areAll = true
       const all = await vms.list(() => {
         areAll = false
       })
-      const adapters = all.flatMap(({ name, hostId, config }) =>
-        config.nics.map(({ id, mac, networkId }) => ({ id, mac, networkId, vmName: name, hostId })),
+      const adapters = all.flatMap(({ id: vmId, name: vmName, hostId, config: { nics, tags } }) =>
+        nics.map(({ id, mac, networkId, addresses, connected = true }) => ({
+          id,
+          mac,
+          networkId,
+          addresses,
+          connected,
+          vmId,
+          vmName,
+          hostId,
+          tags,
+        })),
       )
       return { adapters, areAll }
     },

@@ -72,7 +72,7 @@ function portRows({ id, config, ports }: OverlayNetwork, isHere: (hostId: string
         type: isLocal ? '' : 'remote',
         addresses: [place],
         // A guest cannot use the address of another one.
-        port_security: [place],
+        port_security: [[place, ...(port.addresses ?? [])].join(' ')],
         dhcpv4_options: isLocal ? [{ ref: `dhcp ${id}` }] : [],
         options: { map: isLocal ? key : { ...key, 'requested-chassis': port.hostId } },
       },

@@ -65,8 +65,12 @@ export async function setExternalIds(ids: Record<string, string>): Promise<void>
 }
 
 /** Creates a bridge that drops everything until a controller has set its flows. */
-export async function ensureControlledBridge(name: string): Promise<void> {
-  await exec('ovs-vsctl', [WAIT, '--may-exist', 'add-br', name, '--', 'set', 'Bridge', name, 'fail-mode=secure'])
+export async function ensureControlledBridge(name: string, mtu: number): Promise<void> {
+  await transact([
+    ['--may-exist', 'add-br', name],
+    ['set', 'Bridge', name, 'fail-mode=secure'],
+    ['set', 'Interface', name, `mtu_request=${mtu}`],
+  ])
 }
 
 export interface InternalPort {
@@ -93,7 +97,30 @@ export async function deletePort(bridge: string, name: string): Promise<void> {
   await exec('ovs-vsctl', [WAIT, '--if-exists', 'del-port', bridge, name])
 }
 
+/** Removes a port from whichever bridge has it. */
+export const unplugPort = (name: string): Promise<void> => transact([['--if-exists', 'del-port', name]])
+
 /** Runs commands as one transaction. */
 export async function transact(commands: readonly (readonly string[])[]): Promise<void> {
   if (commands.length > 0) await exec('ovs-vsctl', [WAIT, ...commands.flatMap(command => ['--', ...command])])
+}
+
+/** Runs OpenFlow actions on Ethernet frames, in their order. */
+export async function sendFrames(bridge: string, frames: readonly Buffer[], actions: string): Promise<void> {
+  const lines = frames.map(
+    frame => `packet-out in_port=controller packet=${frame.toString('hex')} actions=${actions}\n`,
+  )
+  await exec('ovs-ofctl', [WAIT, '--protocols=OpenFlow15', 'bundle', bridge, '-'], { input: lines.join('') })
+}
+
+/** A bridge of OVN can have 100,000 flows. */
+const MAX_DUMP_BYTES = 64 * 1024 ** 2
+
+/** How many packets the flows with each cookie have matched. */
+export async function packetsByCookie(bridge: string): Promise<Map<number, number>> {
+  const { stdout } = await exec('ovs-ofctl', [WAIT, '--no-names', 'dump-flows', bridge], { maxOutput: MAX_DUMP_BYTES })
+  const packets = new Map<number, number>()
+  for (const [, cookie, count] of stdout.matchAll(/cookie=(0x[\da-f]+), [^\n]*?n_packets=(\d+)/g))
+    packets.set(Number(cookie), (packets.get(Number(cookie)) ?? 0) + Number(count))
+  return packets
 }

@@ -35,7 +35,7 @@ function configOf(
   // Pinned clones would compete for the same host CPUs.
   const { customisation: _former, pinnedCpus: _pinned, cloudInit, ...original } = others
   const hostName = hostNameOfClone(name)
-  const nics = original.nics.map(nic => ({ ...nic, id: newId(), mac: newMac() }))
+  const nics = original.nics.map(({ addresses: _, ...nic }) => ({ ...nic, id: newId(), mac: newMac() }))
   return {
     ...original,
     autostart: false,

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { UnicastMac } from '../../core/api/address.schema.ts'
 import { Id, Name } from '../../core/api/common.schema.ts'
+import { AdapterAddress } from '../../network/security/adapter.schema.ts'
 import { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
 import { DiskLimits } from '../hardware/hardware.schema.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
@@ -85,6 +86,17 @@ export type VmDiskUpdate = z.infer<typeof VmDiskUpdate>
 export const VmDiskEntry = VmShownDisk.partial().extend(VmDiskUpdate.shape)
 export type VmDiskEntry = z.infer<typeof VmDiskEntry>
 
+const MAX_ADDRESSES = 16
+const Addresses = z
+  .array(AdapterAddress)
+  .max(MAX_ADDRESSES)
+  .overwrite(addresses => [...new Set(addresses)])
+  .meta({
+    description:
+      'IP addresses by which security groups recognise it. In a group, it can use no others; ' +
+      'in an overlay network, they are allowed beside the assigned one',
+  })
+
 /** A network adapter as it is stored. */
 export const VmNic = z.strictObject({
   id: Id,
@@ -94,6 +106,8 @@ export const VmNic = z.strictObject({
   mac: UnicastMac,
   ...StoredModel.shape,
   connected: z.boolean().optional().meta({ description: 'false when its cable is unplugged' }),
+  // Requires level 2.
+  addresses: Addresses.optional(),
 })
 export type VmNic = z.infer<typeof VmNic>
 
@@ -106,6 +120,7 @@ export const NewNic = z.strictObject({
   mac: UnicastMac.optional(),
   model: NicModel.default('virtio'),
   connected: VmNic.shape.connected,
+  addresses: VmNic.shape.addresses,
 })
 export type NewNic = z.infer<typeof NewNic>
 
@@ -114,6 +129,7 @@ export const VmNicUpdate = z.strictObject({
   name: NewName,
   networkId: Id.optional(),
   connected: z.boolean().optional(),
+  addresses: VmNic.shape.addresses,
   model: NicModel.optional().meta({ description: 'changed by the next start' }),
 })
 export type VmNicUpdate = z.infer<typeof VmNicUpdate>

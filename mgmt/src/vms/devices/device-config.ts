@@ -79,8 +79,9 @@ export async function checkNewDisk({ checks, tools }: VmContext, disk: NewDisk) 
 
 /** Validates a network adapter to add beside `others` of the same request, and returns its stored form. */
 export async function newNic({ checks }: VmContext, wanted: NewNic, others: readonly VmNic[] = []): Promise<VmNic> {
-  const { name, networkId, model, mac = newMac(), connected } = wanted
+  const { name, networkId, model, mac = newMac(), connected, addresses = [] } = wanted
   await checks.network(networkId)
+  checks.addresses({ networkId, mac, addresses })
   checks.mac(
     mac,
     others.map(nic => nic.mac),
@@ -92,6 +93,7 @@ export async function newNic({ checks }: VmContext, wanted: NewNic, others: read
     mac,
     ...storedModel(model),
     ...(connected === false && { connected }),
+    ...(addresses.length > 0 && { addresses }),
   }
 }
 
@@ -106,8 +108,11 @@ export function changedDisk(disk: VmDisk, { name, bus, limits }: VmDiskUpdate): 
   return { ...withBus(renamed(disk, name), bus ?? busOf(disk)), ...(limits && { limits }) }
 }
 
-export const changedNic = (nic: VmNic, { name, networkId, connected, model }: VmNicUpdate): VmNic => ({
-  ...withModel(renamed(nic, name), model ?? modelOf(nic)),
+export const withAddresses = ({ addresses: _, ...nic }: VmNic, addresses: string[] = []): VmNic =>
+  addresses.length === 0 ? nic : { ...nic, addresses }
+
+export const changedNic = (nic: VmNic, { name, networkId, connected, model, addresses }: VmNicUpdate): VmNic => ({
+  ...withAddresses(withModel(renamed(nic, name), model ?? modelOf(nic)), addresses ?? nic.addresses),
   ...(networkId !== undefined && { networkId }),
   ...(connected !== undefined && connected !== (nic.connected ?? true) && { connected }),
 })
@@ -167,10 +172,12 @@ export async function checkChangedDevices(context: VmContext, record: StoredVm, 
     ),
     nics: next.nics.flatMap((nic, index) => (nic.emulates === nics[index]?.emulates ? [] : { model: modelOf(nic) })),
   })
+  requireLevelFor(context.core.level, { nics: next.nics.map(({ addresses }) => ({ addresses })) })
   if (!isDeepStrictEqual(next.disks.map(busOf), disks.map(busOf))) {
     context.assertCan('changeBus', record)
     context.checks.disks(next, next.disks.map(busOf))
   }
+  for (const nic of next.nics) context.checks.addresses(nic)
   for (const [index, { networkId }] of next.nics.entries())
     if (networkId !== nics[index]?.networkId) await context.checks.network(networkId)
 }

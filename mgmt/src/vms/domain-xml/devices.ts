@@ -1,5 +1,6 @@
 import { GUEST_MTU, INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
 import { storedBus } from '../devices/devices.rules.ts'
+import { isOverlay } from '../vlans/filters.rules.ts'
 import { limitsElement } from './disk-limits.ts'
 import { spaceOf } from './disk-space.ts'
 import { type El, el } from './el.ts'
@@ -85,18 +86,18 @@ function driveElement(name: string, path: string | null, target: { dev: string; 
   )
 }
 
-/** In an overlay network, OVN finds the port by the adapter's id, on whichever host the VM runs. */
+/** On its bridge, OVN finds the port by the adapter's id, on whichever host the VM runs. */
 export function nicElement(nic: Nic, boot?: number): El {
-  const isOverlay = nic.bridge === INTEGRATION_BRIDGE
+  const isInOvn = nic.bridge === INTEGRATION_BRIDGE
   return el(
     'interface',
     { type: 'bridge' },
     el('mac', { address: nic.mac }),
     el('source', { bridge: nic.bridge }),
-    el('virtualport', { type: 'openvswitch' }, isOverlay ? el('parameters', { interfaceid: nic.id }) : null),
+    el('virtualport', { type: 'openvswitch' }, isInOvn ? el('parameters', { interfaceid: nic.id }) : null),
     vlanElement(nic.vlan),
     el('model', { type: nic.model }),
-    isOverlay ? el('mtu', { size: GUEST_MTU }) : null,
+    isOverlay(nic) ? el('mtu', { size: GUEST_MTU }) : null,
     nic.connected ? null : el('link', { state: 'down' }),
     bootElement(boot),
     el('alias', { name: alias.nic(nic.id) }),

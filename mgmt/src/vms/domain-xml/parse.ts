@@ -1,3 +1,4 @@
+import { INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
 import { NicModel } from '../devices/devices.schema.ts'
 import { chosenOptions } from '../hardware/hardware.rules.ts'
 import type { Layout } from '../layout/layout.schema.ts'
@@ -89,15 +90,18 @@ function diskOf(root: El, device: El): Disk[] {
 function nicOf(device: El): Nic[] {
   const mac = attribute(find(device, 'mac'), 'address')
   if (mac === undefined) return []
+  // While it runs, libvirt adds the bridge to the name of its network.
+  const bridge = attribute(find(device, 'source'), 'network') ?? attribute(find(device, 'source'), 'bridge') ?? ''
   return [
     {
       id: idOf(device, alias.nic(''), mac),
-      // While it runs, libvirt adds the bridge to the name of its network.
-      bridge: attribute(find(device, 'source'), 'network') ?? attribute(find(device, 'source'), 'bridge') ?? '',
+      bridge,
       vlan: vlanIn(device),
       mac: mac.toLowerCase(),
       model: NicModel.safeParse(attribute(find(device, 'model'), 'type')).data ?? 'virtio',
       connected: attribute(find(device, 'link'), 'state') !== 'down',
+      // An adapter in an overlay network has a smaller MTU.
+      ...(bridge === INTEGRATION_BRIDGE && find(device, 'mtu') === undefined && { isFiltered: true }),
     },
   ]
 }

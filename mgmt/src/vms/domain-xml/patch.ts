@@ -1,6 +1,7 @@
 import { INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
 import { GUESTS } from '../hardware/guest-os.rules.ts'
 import { withPresets } from '../hardware/hardware.rules.ts'
+import { isRefiltered } from '../vlans/filters.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
 import { busIn, connectDisks } from './controllers.ts'
 import {
@@ -223,6 +224,18 @@ export function withMedia(xml: string, { cdromPath, driversPath }: Pick<VmSpec, 
   return writeXml(root)
 }
 
+/** A saved domain whose network adapters are filtered as `nics` are: its VM may have joined or left security groups since. */
+export function withFilters(xml: string, nics: readonly Nic[]): string {
+  const root = parseXml(xml)
+  const saved = hardwareIn(root).nics
+  for (const device of elements(find(root, 'devices'), 'interface')) {
+    const [before, now] = [saved, nics].map(all => all.find(nic => alias.nic(nic.id) === aliasOf(device)))
+    if (before && now && isRefiltered(before, now))
+      patchNic(device, { ...now, model: before.model, connected: before.connected })
+  }
+  return writeXml(root)
+}
+
 function patchNics(devices: El, hardware: Hardware): void {
   const wanted = new Set(hardware.nics.map(nic => alias.nic(nic.id)))
   const isStale = (device: El) => aliasOf(device).startsWith(alias.nic('')) && !wanted.has(aliasOf(device))
@@ -246,13 +259,20 @@ function patchNic(device: El, nic: Nic): void {
   device.children.push(...elements(wanted, 'vlan'))
 }
 
+const deviceOf = (root: El, { mac }: Nic) =>
+  elements(find(root, 'devices'), 'interface').find(
+    device => attribute(find(device, 'mac'), 'address')?.toLowerCase() === mac,
+  )
+
+/** The host's interface for a network adapter of a running domain. */
+export const tapOf = (root: El, nic: Nic): string | undefined => attribute(find(deviceOf(root, nic), 'target'), 'dev')
+
 /**
  * A network adapter of a running domain, as libvirt has it, with the settings of `nic`. libvirt treats an adapter with
  * a different or missing port id as a different device.
  */
 export function changedNic(root: El, nic: Nic): El {
-  const isIt = (device: El) => attribute(find(device, 'mac'), 'address')?.toLowerCase() === nic.mac
-  const existing = elements(find(root, 'devices'), 'interface').find(isIt)
+  const existing = deviceOf(root, nic)
   if (existing === undefined) return nicElement(nic)
   const device = structuredClone(existing)
   // When it is plugged in again, it gets a new host interface.

@@ -114,7 +114,9 @@ export function describeDrift(wanted: Hardware, found: Hardware): string | undef
     ({ name, now, next }) => `${name} ${name === 'CPUs' ? 'are' : 'is'} ${now} instead of ${next}`,
   )
   if (differ(wanted.disks, found.disks, disk => disk.path)) parts.push('disks differ')
-  if (differ(wanted.nics, found.nics, nic => `${nic.mac} ${nic.bridge} ${nic.vlan} ${nic.connected}`)) {
+  if (
+    differ(wanted.nics, found.nics, nic => `${nic.mac} ${nic.bridge} ${nic.vlan} ${nic.connected} ${nic.isFiltered}`)
+  ) {
     parts.push('network adapters differ')
   }
   return parts.length === 0 ? undefined : parts.join(', ')

@@ -1,5 +1,6 @@
 import { Id } from '../../core/api/common.schema.ts'
 import type { Disk, Hardware, Nic } from '../domain-xml/spec.ts'
+import { isRefiltered, isSameSwitch } from '../vlans/filters.rules.ts'
 import { type Options, withPresets } from './hardware.rules.ts'
 import type { UsbDevice } from './hardware.schema.ts'
 
@@ -10,12 +11,17 @@ export type LiveChange =
   | { kind: 'plugNic'; nic: Nic }
   | { kind: 'unplugNic'; nic: Nic }
   | { kind: 'changeNic'; nic: Nic }
-  /** To another switch: libvirt cannot do that while the adapter is plugged in. */
+  /** To another network's switch, so that the guest notices it. The MTU cannot change while it is plugged in. */
   | { kind: 'replugNic'; nic: Nic }
+  /** Into or out of the filter of security groups. The guest does not notice it. */
+  | { kind: 'refilterNic'; nic: Nic }
   | { kind: 'tuneCpus'; options: Options }
   | { kind: 'limitDisk'; disk: Disk }
   | { kind: 'plugUsb'; usb: UsbDevice }
   | { kind: 'unplugUsb'; usb: UsbDevice }
+
+const changeOf = (from: Nic, to: Nic) =>
+  isRefiltered(from, to) ? 'refilterNic' : isSameSwitch(from, to) ? 'changeNic' : 'replugNic'
 
 /** True for two flat objects with the same values. */
 function isSame(a: object = {}, b: object = {}): boolean {
@@ -43,7 +49,7 @@ export function planLive(live: Hardware, wanted: Hardware): LiveChange[] {
     const current = live.nics.find(sameNic(nic))
     if (current === undefined) changes.push({ kind: 'plugNic', nic })
     else if (current.model === nic.model && !isSame({ ...current, id: nic.id }, nic))
-      changes.push({ kind: current.bridge === nic.bridge ? 'changeNic' : 'replugNic', nic })
+      changes.push({ kind: changeOf(current, nic), nic })
   }
   const [now, next] = [withPresets(live.options), withPresets(wanted.options)]
   if (now.cpuPriority !== next.cpuPriority || now.cpuLimitPercent !== next.cpuLimitPercent)

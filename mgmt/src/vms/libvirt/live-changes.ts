@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import { isLeaving } from '../../system/libvirt/virsh-error.ts'
+import { unplugPort } from '../../system/network/ovs.ts'
 import { cpuChanges } from '../domain-xml/cpu-layout.ts'
 import { nicElement } from '../domain-xml/devices.ts'
 import { limitOptions } from '../domain-xml/disk-limits.ts'
@@ -9,7 +10,7 @@ import { memoryDeviceElement, memoryDevices } from '../domain-xml/memory-hotplug
 import { withQueues } from '../domain-xml/network-queues.ts'
 import { cpuTuning, usbElement } from '../domain-xml/options.ts'
 import { hardwareIn } from '../domain-xml/parse.ts'
-import { changedNic } from '../domain-xml/patch.ts'
+import { changedNic, tapOf } from '../domain-xml/patch.ts'
 import { inFreePort } from '../domain-xml/ports.ts'
 import { hardwareOf, type Nic } from '../domain-xml/spec.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
@@ -72,15 +73,21 @@ export async function adjustLive(virsh: Virsh, spec: VmSpec): Promise<unknown[]>
         return await virsh.detachDevice(id, writeXml(nicElement(change.nic)))
       case 'changeNic':
         return await virsh.updateDevice(id, writeXml(changedNic(live, change.nic)))
+      case 'refilterNic': {
+        // libvirt does not always take it off the old bridge. And should libvirt fail, it is cut off instead of open.
+        const tap = tapOf(live, change.nic)
+        if (tap !== undefined) await unplugPort(tap)
+        return await virsh.updateDevice(id, writeXml(changedNic(live, change.nic)))
+      }
       case 'replugNic': {
         const device = writeXml(changedNic(live, change.nic))
-        const { mac, bridge } = change.nic
+        const { mac } = change.nic
         await virsh.detachDevice(id, writeXml(nicElement(change.nic))).catch(error => {
           if (!isLeaving(error)) throw error
         })
         // In the same slot, so that the guest finds its settings.
         if (await isReleased(mac)) await virsh.attachDevice(id, device)
-        else void plugWhenReleased(virsh, id, mac, { bridge, device }).catch(() => {})
+        else void plugWhenReleased(virsh, id, mac, { ...change.nic, device }).catch(() => {})
         return
       }
       case 'tuneCpus':

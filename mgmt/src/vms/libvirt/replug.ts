@@ -2,9 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import { parseXml } from '../domain-xml/el.ts'
 import { hardwareIn } from '../domain-xml/parse.ts'
+import { isSameSwitch, type Plug } from '../vlans/filters.rules.ts'
 
-interface Waiting {
-  bridge: string
+interface Waiting extends Plug {
   /** The adapter to plug in, as XML. */
   device: string
 }
@@ -37,7 +37,7 @@ export async function plugWhenReleased(
       const existing = hardwareIn(parseXml(await virsh.dumpXml(id, 'live'))).nics.find(nic => nic.mac === mac)
       const wanted = waiting.get(key)
       // It is no longer needed, or the VM was restarted with it.
-      if (wanted === undefined || existing?.bridge === wanted.bridge) return
+      if (wanted === undefined || (existing && isSameSwitch(existing, wanted))) return
       if (existing === undefined) return await virsh.attachDevice(id, wanted.device)
     }
   } finally {

@@ -7,7 +7,7 @@ import { allowMerge } from '../../system/libvirt/apparmor.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import * as disks from '../../system/libvirt/virsh-disks.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
-import { withFiles, withVariables } from '../domain-xml/patch.ts'
+import { withFiles, withFilters, withVariables } from '../domain-xml/patch.ts'
 import { files } from '../domain-xml/spec.ts'
 import { withKeptClusters } from '../domain-xml/start.ts'
 import { type OpenDisk, openDisks } from '../domain-xml/targets.ts'
@@ -78,7 +78,8 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
         // libvirt only loads memory into a domain of the same name. The next start gives it its current name again.
         const { name: former } = parseDomain(saved)
         if (former !== name) await virsh.rename(id, former)
-        await disks.restoreMemory(virsh, memoryPath, withKeptClusters(withFiles(saved, hardware.disks)))
+        const current = withFilters(withFiles(saved, hardware.disks), hardware.nics)
+        await disks.restoreMemory(virsh, memoryPath, withKeptClusters(current))
         await keepVariables(id)
       } catch (error) {
         throw asApiError(error)

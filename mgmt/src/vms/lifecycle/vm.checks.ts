@@ -3,6 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { MaintenancePort } from '../../host/maintenance/maintenance.port.ts'
 import type { HostPort, PlatformPort } from '../../host/overview/host.port.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
+import type { Candidate } from '../../network/security/membership.rules.ts'
 import type { ImageForVm, StoragePort } from '../../storage/storage.port.ts'
 import type { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
 import { refuseHeld, type StandbyStates } from '../backup/standby/state.ts'
@@ -39,7 +40,9 @@ export interface Checks {
   diskImage(imageId: string, sizeGiB: number): Promise<Medium>
   /** The host has the pool, and the pool supports such volumes; without an id it uses its own. */
   pool(poolId: string | undefined, provisioning?: Provisioning): Promise<void>
-  network(networkId: string): Promise<void>
+  addresses: NetworkPort['checkAddresses']
+  /** With `vm`, also that its security groups can be enforced there. */
+  network(networkId: string, vm?: Candidate): Promise<void>
   /** The MAC address is unused, also among `more` of the same request. */
   mac(mac: string, more: readonly string[]): void
   folder(folderId: string): Promise<void>
@@ -112,9 +115,10 @@ export function createChecks(
     async pool(poolId, provisioning) {
       if (poolId !== undefined) await refers('poolId', (async () => storage.requirePool(poolId, provisioning))())
     },
-    async network(networkId) {
-      await refers('networkId', networks.attachment(networkId))
+    async network(networkId, vm) {
+      await refers('networkId', networks.attachment(networkId, vm))
     },
+    addresses: nic => networks.checkAddresses(nic),
     async folder(folderId) {
       await refers('folderId', folders.get(folderId))
     },

@@ -49,6 +49,7 @@ async function newConfig(context: VmContext, wanted: VmCreate): Promise<{ hostId
   checks.memory(wanted)
   checks.disks({ ...wanted, ...platform }, buses)
   const nics: VmConfig['nics'] = []
+  for (const { networkId } of wanted.nics) await context.checks.network(networkId, { vmId: '', tags: wanted.tags })
   for (const nic of wanted.nics) nics.push(await newNic(context, nic, nics))
   if (wanted.folderId) await checks.folder(wanted.folderId)
 

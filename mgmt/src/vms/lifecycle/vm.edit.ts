@@ -113,6 +113,9 @@ async function checkedChanges(context: VmContext, record: StoredVm, update: VmUp
   if (changed.has('cdromImageId') && config.cdromImageId !== null) await context.checks.iso(config.cdromImageId)
   if (changed.has('driversImageId') && config.driversImageId) await context.checks.iso(config.driversImageId)
   if (changed.has('folderId') && config.folderId) await context.checks.folder(config.folderId)
+  if (changed.has('tags'))
+    for (const { networkId } of config.nics)
+      await context.checks.network(networkId, { vmId: record.id, tags: config.tags })
   await checkChangedDevices(context, record, config)
   return changes
 }

@@ -34,9 +34,9 @@ export function specResolver(storage: StoragePort, networks: NetworkPort): SpecO
     // A clone that does not have its own identity yet would appear on the network as its original.
     nics: await Promise.all(
       config.nics.map(async nic => {
-        const { bridge, vlan } = await networks.attachment(nic.networkId)
+        const { name: _, ...attachment } = await networks.attachment(nic.networkId, { vmId: id, tags: config.tags })
         const connected = (nic.connected ?? true) && config.customisation === undefined
-        return { id: nic.id, bridge, vlan, mac: nic.mac, model: modelOf(nic), connected }
+        return { id: nic.id, ...attachment, mac: nic.mac, model: modelOf(nic), connected }
       }),
     ),
   })

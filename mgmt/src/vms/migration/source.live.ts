@@ -9,6 +9,7 @@ import type { VmContext } from '../vm.context.ts'
 import type { DiskCopy, MoveChannel } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type PeerRequest, pathOf } from './compatibility.ts'
+import { sendConnections } from './connections.ts'
 import { readReply, request } from './link.ts'
 import type { InPhase } from './migration.plan.ts'
 import { migrationStore, ownerOf } from './migration.store.ts'
@@ -41,10 +42,11 @@ export interface LiveSource {
 }
 
 export function createLiveSource(
-  { core, driver, records }: VmContext,
+  context: VmContext,
   peers: Pick<StreamPort, 'openStream'>,
   snapshotsOf: (vmId: string) => StoredSnapshot[],
 ): LiveSource {
+  const { core, driver, records } = context
   const migrations = migrationStore(core)
   /** For the transfer. The requests that decide where the guest runs stay on the management network. */
   const bulk: typeof peers = {
@@ -115,7 +117,8 @@ export function createLiveSource(
       stream.destroy()
     },
 
-    async send({ id, config }, migration, task, pace) {
+    async send(vm, migration, task, pace) {
+      const { id, config } = vm
       const { targetId } = migration
       const ending = new AbortController()
       const cancel = () => ending.abort(task.signal.reason)
@@ -130,7 +133,11 @@ export function createLiveSource(
       task.signal.removeEventListener('abort', cancel)
       try {
         await migrations.put(id, migration)
-        const connect = (channel: MoveChannel) => bulk.openStream(targetId, pathOf(id, channel), ending.signal)
+        const connect = async (channel: MoveChannel) => {
+          const stream = await bulk.openStream(targetId, pathOf(id, channel), ending.signal)
+          if (channel === 'memory') sendConnections(context, vm, session, stream)
+          return stream
+        }
         const copies = new Map(
           config.disks.flatMap(disk => {
             const copy = migration.copies[disk.volumeId]

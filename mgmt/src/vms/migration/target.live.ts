@@ -7,6 +7,7 @@ import { remainingDisks } from '../lifecycle/vm.spec.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { VmContext } from '../vm.context.ts'
 import { isChannel, isRequest, type PeerRequest, parsePath, type TargetMedia } from './compatibility.ts'
+import { receiveConnections } from './connections.ts'
 import { reply, replyError } from './link.ts'
 import { incomingStore, migrationStore, ownerOf } from './migration.store.ts'
 
@@ -28,6 +29,7 @@ interface Session {
   readonly from: string
   readonly streams: Set<Duplex>
   readonly ending: AbortController
+  readonly connections: ReturnType<typeof receiveConnections>
 }
 
 const REVIEW_AGAIN_MS = 30_000
@@ -108,7 +110,8 @@ export function createLiveTarget(context: VmContext): LiveTarget {
       throw new ApiError('locked', 'An earlier migration of this VM has not finished yet. Try again in a moment.')
     await drop(vmId)
     if ((await driver.get(vmId)) !== undefined) throw illegal('The target host already has a VM with this id.')
-    const session = { from, streams: new Set([stream]), ending: new AbortController() }
+    const connections = receiveConnections(record, stream)
+    const session = { from, streams: new Set([stream]), ending: new AbortController(), connections }
     sessions.set(vmId, session)
     stream.once('close', () => {
       sessions.delete(vmId)
@@ -130,6 +133,14 @@ export function createLiveTarget(context: VmContext): LiveTarget {
     return { cdromPath: spec.cdromPath, driversPath: spec.driversPath ?? null, name }
   }
 
+  /** On the request of the source host, or when this host sees the handover: either can come first. */
+  const resumeGuest = async (vmId: string) => {
+    const connections = sessions.get(vmId)?.connections
+    await context.awaitNetworks(vmId)
+    await context.security.adopt(connections?.() ?? [])
+    await driver.act(vmId, 'resume')
+  }
+
   type Request = (vmId: string, from: string, stream: Duplex) => Promise<TargetMedia | undefined>
   const requests: Record<PeerRequest, Request> = {
     receive,
@@ -144,9 +155,7 @@ export function createLiveTarget(context: VmContext): LiveTarget {
     async resume(vmId) {
       const vm = await driver.get(vmId)
       if (isOff(vm)) throw illegal('The VM is not on the target host.')
-      if (vm?.power !== 'paused') return
-      await context.awaitNetworks(vmId)
-      await driver.act(vmId, 'resume')
+      if (vm?.power === 'paused') await resumeGuest(vmId)
     },
     drop,
     async cleanup() {
@@ -197,7 +206,7 @@ export function createLiveTarget(context: VmContext): LiveTarget {
     },
     resume: vmId =>
       inTurn(vmId, async () => {
-        if ((await driver.get(vmId))?.power === 'paused') await driver.act(vmId, 'resume')
+        if ((await driver.get(vmId))?.power === 'paused') await resumeGuest(vmId)
       }),
     adopted: vmId =>
       inTurn(vmId, async () => {

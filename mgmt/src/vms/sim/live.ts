@@ -18,6 +18,7 @@ function changed(live: Hardware, change: LiveChange): Hardware {
       return { ...live, nics: others }
     case 'plugNic':
     case 'changeNic':
+    case 'refilterNic':
     case 'replugNic':
       return { ...live, nics: [...others, change.nic] }
     case 'tuneCpus': {

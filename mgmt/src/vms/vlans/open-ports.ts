@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
 import type { VmContext } from '../vm.context.ts'
+import { hasWrongFilter } from './filters.rules.ts'
 import { hasOpenPort } from './open-ports.rules.ts'
 
 /** A VM is usually locked only briefly, by the task that started or migrated it. */
@@ -9,14 +10,25 @@ const BUSY_MS = 500
 const RETRY_MS = 30_000
 
 /**
- * Restricts the adapters of running VMs to the VLANs of their networks, without a restart. VMs that are off get that
- * with their next start. Returns the function to call whenever a VM has changed.
+ * Restricts the adapters of running VMs to the VLANs of their networks, and moves adapters into and out of the filter of
+ * security groups, without a restart. Returns the function to call whenever a VM or the members of groups have changed.
  */
 export function openPortCloser(context: VmContext, networks: NetworkPort, signal: AbortSignal) {
   const { core, records, observer, driver, tools } = context
   const closing = new Set<string>()
 
+  const isMisplaced = (id: string) => {
+    const [record, observed] = [records.find(id), observer.get(id)]
+    if (record?.phase !== 'ready' || observed === undefined) return false
+    // Not the adapters of other tools, and not those that were removed.
+    const nics = [...observed.hardware.nics, ...(observed.live?.nics ?? [])].filter(({ mac }) =>
+      record.config.nics.some(nic => nic.mac === mac),
+    )
+    return hasWrongFilter(nics, networks.isFiltered({ vmId: id, tags: record.config.tags }))
+  }
+
   const isOpen = async (id: string) => {
+    if (isMisplaced(id)) return true
     const [record, live] = [records.find(id), observer.get(id)?.live]
     if (record === undefined || !live?.nics.some(({ vlan }) => vlan === null)) return false
     const wanted = record.config.nics.map(async nic => ({ ...nic, ...(await networks.attachment(nic.networkId)) }))
@@ -26,7 +38,7 @@ export function openPortCloser(context: VmContext, networks: NetworkPort, signal
   const close = async (id: string) => {
     const spec = await tools.specOf(context.require(id))
     await driver.define(spec)
-    const refused = await driver.adjust(spec)
+    const refused = observer.get(id)?.live ? await driver.adjust(spec) : []
     await observer.refresh(id)
     if (await isOpen(id)) throw new Error('the hypervisor has not changed the adapter', { cause: refused[0] })
   }
@@ -40,7 +52,7 @@ export function openPortCloser(context: VmContext, networks: NetworkPort, signal
         // This host must not change a VM that is still migrating to it.
         const isBusy = error instanceof ApiError && (error.code === 'locked' || !core.owns(context.require(id)))
         if (!isBusy) {
-          core.log.warn({ err: error, vm: id }, 'a network adapter still carries all VLANs; trying again')
+          core.log.warn({ err: error, vm: id }, 'a network adapter is not restricted as it should be; trying again')
           pause = RETRY_MS
         }
       }

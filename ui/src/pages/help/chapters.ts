@@ -42,6 +42,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
     pages: [
       'networks',
       'overlay-networks',
+      'security-groups',
       'host-network',
       'host-networks',
       'cluster-networks',

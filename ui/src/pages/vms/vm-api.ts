@@ -47,7 +47,10 @@ export const vmApi = {
   undoVirtio: (id: string, snapshotId: string) =>
     api('POST', '/vms/{id}/actions/undo-virtio', { params: { id }, body: { snapshotId } }),
   addNic: (id: string, body: NicRequest) => api('POST', '/vms/{id}/nics', { params: { id }, body }),
-  updateNic: (id: string, nicId: string, body: Partial<Pick<VmNic, 'networkId' | 'connected' | 'model'>>) =>
-    api('PATCH', '/vms/{id}/nics/{nicId}', { params: { id, nicId }, body }),
+  updateNic: (
+    id: string,
+    nicId: string,
+    body: Partial<Pick<VmNic, 'networkId' | 'addresses' | 'connected' | 'model'>>,
+  ) => api('PATCH', '/vms/{id}/nics/{nicId}', { params: { id, nicId }, body }),
   removeNic: (id: string, nicId: string) => api('DELETE', '/vms/{id}/nics/{nicId}', { params: { id, nicId } }),
 }

@@ -1,6 +1,7 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { networkKind, overlayNetworkKind } from '../../../network/network.kind.ts'
+import { withAddresses } from '../../devices/device-config.ts'
 import { newGeneration } from '../../devices/identity.ts'
 import { newMac } from '../../lifecycle/vm.checks.ts'
 import type { VmConfig } from '../../vm.schema.ts'
@@ -53,7 +54,11 @@ async function nicsFor(context: BackupContext, manifest: Manifest, wanted: VmRes
     await context.checks.network(networkId)
     const owner = others.find(({ config }) => config.nics.some(({ mac }) => mac === nic.mac))
     if (owner !== undefined) notes.push(`${owner.name} has the MAC address ${nic.mac}, so the adapter gets a new one`)
-    nics.push({ ...nic, networkId, ...(owner && { mac: newMac() }), ...(disconnected && { connected: false }) })
+    nics.push({
+      ...(owner ? { ...withAddresses(nic, []), mac: newMac() } : nic),
+      networkId,
+      ...(disconnected && { connected: false }),
+    })
   }
   return nics
 }

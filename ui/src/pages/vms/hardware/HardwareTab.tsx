@@ -2,6 +2,7 @@ import { ChevronRight } from 'lucide-react'
 import type { Tagged } from '../../../api/client.ts'
 import type { Vm } from '../../../api/types.ts'
 import { Card } from '../../../ui/Card.tsx'
+import { VmSecurityCard } from '../../security-groups/VmSecurityCard.tsx'
 import { CdromCard } from './CdromCard.tsx'
 import { DisksCard } from './DisksCard.tsx'
 import { DriversRow } from './DriversRow.tsx'
@@ -29,6 +30,7 @@ export function HardwareTab({ vm }: { vm: Tagged<Vm> }) {
       <DisksCard vm={vm} />
       <CdromCard vm={vm} />
       <NetworkCard vm={vm} />
+      <VmSecurityCard vm={vm} />
       <VirtioCard vm={vm} />
       <details className="group rounded-md border bg-panel">
         <summary className="flex min-h-10 list-none items-center gap-2 px-4 text-sm font-medium select-none [&::-webkit-details-marker]:hidden">

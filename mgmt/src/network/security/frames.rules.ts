@@ -1,0 +1,51 @@
+import { numberOf, versionOf } from './address.rules.ts'
+import type { OpenConnection } from './connection.schema.ts'
+
+/** Empty packets from which connection tracking picks up a connection. They are never delivered. Pure. */
+
+type Connection = Omit<OpenConnection, 'adapterId'>
+
+const PROTOCOLS = { tcp: 6, udp: 17 }
+const MACS = [2, 0, 0, 0, 0, 1, 2, 0, 0, 0, 0, 2]
+const TTL = 64
+
+const words = (...values: number[]) => Buffer.from(values.flatMap(value => [value >> 8, value & 0xff]))
+const bytesOf = (address: string) =>
+  Buffer.from(
+    numberOf(address)
+      .toString(16)
+      .padStart(versionOf(address) === 4 ? 8 : 32, '0'),
+    'hex',
+  )
+
+/** RFC 1071. Packets with a wrong checksum are not tracked. */
+function checksum(...parts: Buffer[]): number {
+  const bytes = Buffer.concat(parts)
+  let sum = 0
+  for (let at = 0; at < bytes.length; at += 2) sum += bytes.readUInt16BE(at)
+  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >> 16)
+  return ~sum & 0xffff || 0xffff
+}
+
+/** An acknowledgement without data, or an empty datagram. */
+const segmentOf = ({ protocol, sourcePort, port }: Connection, sum: number) =>
+  protocol === 'tcp' ? words(sourcePort, port, 0, 0, 0, 0, 0x5010, 0xffff, sum, 0) : words(sourcePort, port, 8, sum)
+
+function frameOf(connection: Connection): Buffer {
+  const addresses = Buffer.concat([bytesOf(connection.source), bytesOf(connection.destination)])
+  const [protocol, blank] = [PROTOCOLS[connection.protocol], segmentOf(connection, 0)]
+  const segment = segmentOf(connection, checksum(addresses, words(protocol, blank.length), blank))
+  const ipv4 = (sum: number) => words(0x4500, 20 + segment.length, 0, 0, (TTL << 8) | protocol, sum)
+  const header =
+    versionOf(connection.source) === 4
+      ? [words(0x0800), ipv4(checksum(ipv4(0), addresses))]
+      : [words(0x86dd), words(0x6000, 0, segment.length, (protocol << 8) | TTL)]
+  return Buffer.concat([Buffer.from(MACS), ...header, addresses, segment])
+}
+
+/** One packet in the direction in which the connection was opened, and its reply. */
+export function framesOf(connection: Connection): Buffer[] {
+  const { protocol, source, destination, sourcePort, port } = connection
+  const reply = { protocol, source: destination, destination: source, sourcePort: port, port: sourcePort }
+  return [frameOf(connection), frameOf(reply)]
+}

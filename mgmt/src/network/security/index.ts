@@ -1,0 +1,25 @@
+import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
+import type { Feature, FeatureContext, Ports } from '../../feature.ts'
+import type { NetworkService } from '../network.service.ts'
+import { createOvnFilter } from './filter.driver.ovn.ts'
+import { createSimFilter } from './filter.driver.sim.ts'
+import { securityRoutes } from './security.routes.ts'
+import { createSecurityService, type SecurityService } from './security.service.ts'
+import { SecurityGroup, SecurityGroupCreate, SecurityGroupUpdate } from './security-group.schema.ts'
+import { createSecurityGroupService } from './security-group.service.ts'
+
+/** The API of security groups. `networks` enforces them, together with the overlay networks. */
+export function securityGroupsFeature(
+  { core, sim }: FeatureContext,
+  ports: Ports,
+  networks: NetworkService,
+): Feature<SecurityService> {
+  const groups = createSecurityGroupService(core)
+  const service = createSecurityService(core, sim ? createSimFilter() : createOvnFilter(), networks, ports)
+  const api = { item: SecurityGroup, create: SecurityGroupCreate, update: SecurityGroupUpdate }
+  return {
+    service,
+    routes: [resourceRoutes(groups, api), securityRoutes(service)],
+    supportData: { 'security-groups': () => groups.list() },
+  }
+}

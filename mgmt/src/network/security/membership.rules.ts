@@ -1,0 +1,35 @@
+import type { NetworkConfig } from '../network.schema.ts'
+import type { SecurityGroupConfig } from './security-group.schema.ts'
+
+/** Which groups a VM is in, and which of them decide. Pure. */
+
+export interface Group {
+  readonly id: string
+  readonly name: string
+  readonly config: SecurityGroupConfig
+}
+
+/** What makes a VM a member. */
+export interface Candidate {
+  readonly vmId: string
+  readonly tags: readonly string[]
+}
+
+export const isMember = ({ vmIds, tags }: Pick<SecurityGroupConfig, 'vmIds' | 'tags'>, vm: Candidate): boolean =>
+  vmIds.includes(vm.vmId) || tags.some(tag => vm.tags.some(own => own.toLowerCase() === tag.toLowerCase()))
+
+export const groupsOf = <G extends Group>(groups: readonly G[], vm: Candidate): G[] =>
+  groups.filter(({ config }) => isMember(config, vm))
+
+/** The groups of a VM whose rules count. One that only logs must not open a port that the others keep closed. */
+export function decidingOf<G extends Group>(own: readonly G[]): readonly G[] {
+  const enforced = own.filter(({ config }) => config.mode === 'enforce')
+  return enforced.length > 0 ? enforced : own
+}
+
+/** OVN does not look into frames that a guest has tagged. */
+export const canFilter = (network: NetworkConfig): boolean => network.type !== 'bridged' || network.trunk === undefined
+
+export const trunkRefusal = (group: string, network: string, vm = 'This VM'): string =>
+  `${vm} cannot be in the security group "${group}" and on the trunk "${network}": security groups do not filter ` +
+  'trunks. Use one network adapter for each VLAN, or leave the VM out of the group.'

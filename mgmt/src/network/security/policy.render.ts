@@ -1,0 +1,146 @@
+import type { Row } from '../overlay/ovsdb.plan.ts'
+import { aclName } from './acl.rules.ts'
+import { type IpVersion, versionOf } from './address.rules.ts'
+import type { Policy, PolicyGroup, Segment } from './policy.rules.ts'
+import { rangesOf } from './ports.rules.ts'
+import type { SecurityRule, TrafficDirection } from './security-group.schema.ts'
+
+/** Security groups as rows of OVN's northbound database. Matches consist of ids, addresses and numbers that were validated. */
+
+export const POLICY_TABLES = ['Port_Group', 'ACL', 'Address_Set', 'Meter', 'Meter_Band'] as const
+
+const PRIORITY = { essential: 3000, loggedRule: 1001, rule: 1000, multicast: 110, otherIp: 100, other: 90 }
+const SIDES = {
+  inbound: { direction: 'to-lport', port: 'outport', peer: 'src' },
+  outbound: { direction: 'from-lport', port: 'inport', peer: 'dst' },
+} as const
+/** OVN itself always allows IPv6 neighbour discovery. */
+const ARP_AND_RARP = 'eth.type == {0x806, 0x8035}'
+const DHCP = {
+  inbound: '(ip4 && udp.src == 67 && udp.dst == 68) || (ip6 && udp.src == 547 && udp.dst == 546)',
+  outbound: '(ip4 && udp.src == 68 && udp.dst == 67) || (ip6 && udp.src == 546 && udp.dst == 547)',
+}
+const VERSIONS = [4, 6] as const
+
+/** For each ACL, so that a flood neither fills the journal nor hides other rules. */
+const METER: Row[] = [
+  { table: 'Meter', key: 'meter', columns: { name: 'log', unit: 'pktps', fair: [true], bands: [{ ref: 'band' }] } },
+  { table: 'Meter_Band', key: 'band', columns: { action: 'drop', rate: 5, burst_size: 20 } },
+]
+
+const portGroupOf = (groupId: string) => `sg_${groupId.replaceAll('-', '')}`
+/** Not the set that OVN derives from a port group, which lacks the members on other hosts. */
+const addressSetOf = (groupId: string, version: IpVersion) => `${portGroupOf(groupId)}_v${version}`
+const anyOf = (matches: readonly string[]) => `(${matches.map(match => `(${match})`).join(' || ')})`
+
+function peerMatch({ peer, direction }: SecurityRule, groupId: string): string {
+  const field = (version: IpVersion) => `ip${version}.${SIDES[direction].peer}`
+  if (peer.type === 'any') return 'ip'
+  if (peer.type === 'addresses')
+    return anyOf(
+      peer.cidrs.map(cidr => (cidr.endsWith('/0') ? `ip${versionOf(cidr)}` : `${field(versionOf(cidr))} == ${cidr}`)),
+    )
+  const id = peer.type === 'group' ? peer.securityGroupId : groupId
+  return anyOf(VERSIONS.map(version => `${field(version)} == $${addressSetOf(id, version)}`))
+}
+
+function serviceMatch({ protocol, ports }: SecurityRule): string[] {
+  if (protocol === 'any') return []
+  if (ports === null) return [protocol]
+  const field = `${protocol}.dst`
+  return [
+    anyOf(rangesOf(ports).map(([from, to]) => (from === to ? `${field} == ${from}` : `${from} <= ${field} <= ${to}`))),
+  ]
+}
+
+/**
+ * The key of an ACL is what it matches, not the id of its rule. ovn-northd keeps a flow whose ACL is replaced by an equal
+ * one, together with its reference to the former ACL, by which `hits` finds it.
+ */
+function aclRows({ id, mode, rules }: PolicyGroup, side: TrafficDirection): Row[] {
+  const { direction, port } = SIDES[side]
+  const acl = (priority: number, matches: readonly string[], action: string, name?: string, log = false): Row => {
+    const match = [`${port} == @${portGroupOf(id)}`, ...matches].join(' && ')
+    const logging = { log, meter: log ? ['log'] : [], severity: log ? ['info'] : [] }
+    const columns = { direction, priority, match, action, name: name === undefined ? [] : [name], ...logging }
+    return { table: 'ACL', key: `acl ${priority} ${match}`, columns }
+  }
+  const allowed = rules
+    .filter(rule => rule.direction === side)
+    .map(rule => {
+      const priority = rule.log ? PRIORITY.loggedRule : PRIORITY.rule
+      return acl(priority, [peerMatch(rule, id), ...serviceMatch(rule)], 'allow-related', aclName(id, rule), rule.log)
+    })
+  const otherwise = mode === 'enforce' ? 'drop' : 'allow-related'
+  return [
+    acl(PRIORITY.essential, [anyOf([ARP_AND_RARP, DHCP[side]])], 'allow-stateless'),
+    ...allowed.filter(row => row === allowed.find(({ key }) => key === row.key)),
+    // The chatter of a physical network would fill the log.
+    acl(PRIORITY.multicast, ['eth.mcast'], otherwise),
+    acl(PRIORITY.otherIp, ['ip'], otherwise, aclName(id, side), true),
+    acl(PRIORITY.other, [], otherwise),
+  ]
+}
+
+function groupRows(group: PolicyGroup, ports: readonly string[]): Row[] {
+  const acls = [...aclRows(group, 'inbound'), ...aclRows(group, 'outbound')]
+  const columns = {
+    name: portGroupOf(group.id),
+    ports: ports.map(ref => ({ ref })),
+    acls: acls.map(({ key }) => ({ ref: key })),
+  }
+  return [{ table: 'Port_Group', key: `group ${group.id}`, columns }, ...acls]
+}
+
+const addressSetRows = ({ id, addresses }: PolicyGroup): Row[] =>
+  VERSIONS.map(version => ({
+    table: 'Address_Set',
+    key: `addresses ${id} ${version}`,
+    columns: { name: addressSetOf(id, version), addresses: addresses.filter(each => versionOf(each) === version) },
+  }))
+
+/** Everything but this host's filtered adapters is behind the `localnet` port, which OVN patches to the bridge. */
+function segmentRows({ id, bridge, vlan, ports }: Segment): Row[] {
+  const port = (name: string, columns: Row['columns']): Row => ({
+    table: 'Logical_Switch_Port',
+    key: `port ${name}`,
+    columns: { name, ...columns },
+  })
+  const rows = [
+    port(id, {
+      type: 'localnet',
+      addresses: ['unknown'],
+      options: { map: { network_name: bridge } },
+      tag_request: vlan === null ? [] : [vlan],
+      // ovn-northd copies a requested tag, but never removes one.
+      tag: vlan === null ? [] : [vlan],
+    }),
+    // With the columns of an overlay network's port, which the adapter may have been before.
+    ...ports.map(({ id: name, mac, addresses = [] }) =>
+      port(name, {
+        type: '',
+        addresses: [mac],
+        port_security: [[mac, ...addresses].join(' ')],
+        dhcpv4_options: [],
+        options: { map: {} },
+      }),
+    ),
+  ]
+  const columns = { name: id, ports: rows.map(({ key }) => ({ ref: key })) }
+  return [{ table: 'Logical_Switch', key: `switch ${id}`, columns }, ...rows]
+}
+
+/** `overlays` are the rows of the overlay networks. A port and its groups appear in one transaction, so it is never open. */
+export function renderPolicy({ groups, segments }: Policy, overlays: readonly Row[]): Row[] {
+  const switches = segments.flatMap(segmentRows)
+  const keys = new Set([...overlays, ...switches].map(({ key }) => key))
+  const rules = groups.flatMap(group => {
+    const ports = group.portIds.map(id => `port ${id}`).filter(key => keys.has(key))
+    return ports.length === 0 ? [] : groupRows(group, ports)
+  })
+  return [...switches, ...METER, ...groups.flatMap(addressSetRows), ...rules]
+}
+
+/** The value of `ovn-bridge-mappings`. */
+export const bridgeMappings = (segments: readonly Segment[]): string =>
+  [...new Set(segments.map(({ bridge }) => `${bridge}:${bridge}`))].join()

@@ -1,0 +1,77 @@
+import type { NetworkConfig } from '../network.schema.ts'
+import type { Adapter } from '../overlay/overlay.rules.ts'
+import { type Candidate, canFilter, decidingOf, type Group, groupsOf } from './membership.rules.ts'
+import type { SecurityGroupConfig } from './security-group.schema.ts'
+
+/** What the security groups of the cluster require of one host. Pure. */
+
+export interface VmAdapter extends Adapter, Candidate {
+  readonly connected: boolean
+}
+
+/** A bridged or NAT network, as far as OVN carries it: between its bridge and the filtered adapters of this host. */
+export interface Segment {
+  readonly id: string
+  readonly bridge: string
+  readonly vlan: number | null
+  readonly ports: readonly Adapter[]
+}
+
+export interface PolicyGroup extends Pick<SecurityGroupConfig, 'mode' | 'rules'> {
+  readonly id: string
+  /** The adapters on this host for which its rules count. */
+  readonly portIds: readonly string[]
+  /** Of its members on all hosts. */
+  readonly addresses: readonly string[]
+}
+
+export interface Policy {
+  readonly groups: readonly PolicyGroup[]
+  readonly segments: readonly Segment[]
+}
+
+export interface Surroundings {
+  /** The networks that this host has. */
+  readonly networks: readonly { id: string; bridge: string; config: NetworkConfig }[]
+  /** Ids of the adapters that are plugged into OVN's bridge. One that has left its groups needs its port until it is moved. */
+  readonly plugged: ReadonlySet<string>
+  isHere(hostId: string): boolean
+  /** Those that DHCP has assigned. */
+  leasedTo(adapter: Adapter): readonly string[]
+}
+
+export const addressesOf = (adapter: Adapter, leasedTo: Surroundings['leasedTo']): string[] => [
+  ...new Set([...leasedTo(adapter), ...(adapter.addresses ?? [])]),
+]
+
+/** Undefined when the host needs no OVN for it. With any group it does, so that members can start and arrive at once. */
+export function planPolicy(
+  groups: readonly Group[],
+  adapters: readonly VmAdapter[],
+  { networks, plugged, isHere, leasedTo }: Surroundings,
+): Policy | undefined {
+  const planned = new Map(groups.map(({ id }) => [id, { portIds: [] as string[], addresses: new Set<string>() }]))
+  const filtered: Adapter[] = []
+  // The NAT networks of other hosts are not among them: their addresses mean other VMs here.
+  const known = new Set(networks.map(({ id }) => id))
+  for (const adapter of adapters.filter(({ networkId }) => known.has(networkId))) {
+    const own = groupsOf(groups, adapter)
+    for (const { id } of own) for (const each of addressesOf(adapter, leasedTo)) planned.get(id)?.addresses.add(each)
+    if (!isHere(adapter.hostId)) continue
+    for (const { id } of decidingOf(own)) planned.get(id)?.portIds.push(adapter.id)
+    if (own.length > 0 || plugged.has(adapter.id)) filtered.push(adapter)
+  }
+  const segments = networks.flatMap(({ id, bridge, config }): Segment[] => {
+    const ports = filtered.filter(({ networkId }) => networkId === id)
+    if (config.type === 'overlay' || !canFilter(config) || ports.length === 0) return []
+    return [{ id, bridge, vlan: config.type === 'bridged' ? config.vlan : null, ports }]
+  })
+  if (groups.length === 0 && segments.length === 0) return undefined
+  return {
+    segments,
+    groups: groups.map(({ id, config: { mode, rules } }) => {
+      const { portIds = [], addresses = [] } = planned.get(id) ?? {}
+      return { id, mode, rules, portIds, addresses: [...addresses] }
+    }),
+  }
+}

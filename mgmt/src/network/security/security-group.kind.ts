@@ -1,0 +1,19 @@
+import { defineKind } from '../../core/kinds/declarations.ts'
+import { SecurityGroupConfig } from './security-group.schema.ts'
+
+export const securityGroupKind = defineKind({
+  name: 'security-groups',
+  noun: 'security group',
+  scope: 'shared',
+  // A host of level 1 would start the members without a filter.
+  since: 2,
+  config: SecurityGroupConfig,
+  permissions: { read: 'networks:read', write: 'networks:write' },
+  references: {
+    vmIds: { to: 'vms', ids: config => config.vmIds, weak: true },
+    rules: {
+      to: 'security-groups',
+      ids: config => config.rules.map(({ peer }) => (peer.type === 'group' ? peer.securityGroupId : undefined)),
+    },
+  },
+})

@@ -1,0 +1,126 @@
+import { z } from 'zod'
+import { Description, Id, listOf, Name, Timestamp } from '../../core/api/common.schema.ts'
+import { newId } from '../../core/lib/id.ts'
+import { TagsInput } from '../../vms/vm.schema.ts'
+import { normalCidr } from './address.rules.ts'
+import { parsePorts } from './ports.rules.ts'
+
+const MAX_RULES = 100
+const MAX_CIDRS = 100
+const MAX_VMS = 1000
+
+export const TrafficDirection = z.enum(['inbound', 'outbound']).meta({ description: 'as seen from the VM' })
+export type TrafficDirection = z.infer<typeof TrafficDirection>
+
+const Cidr = z
+  .string()
+  .max(64)
+  .overwrite(text => normalCidr(text) ?? text)
+  .refine(text => normalCidr(text) !== undefined, 'enter an address or a subnet, such as 10.0.0.0/24 or 2001:db8::/32')
+
+/** The other end of the connections that a rule allows. */
+export const SecurityPeer = z.discriminatedUnion('type', [
+  z.strictObject({ type: z.literal('any') }),
+  z.strictObject({ type: z.literal('addresses'), cidrs: z.array(Cidr).min(1, 'enter an address').max(MAX_CIDRS) }),
+  z.strictObject({ type: z.literal('group'), securityGroupId: Id }),
+  z.strictObject({ type: z.literal('self') }).meta({ description: 'the members of the group that has the rule' }),
+])
+export type SecurityPeer = z.infer<typeof SecurityPeer>
+
+/** Allows connections; their replies need no rule. */
+export const SecurityRule = z.strictObject({
+  id: Id,
+  direction: TrafficDirection,
+  protocol: z.enum(['any', 'tcp', 'udp', 'icmp']).meta({ description: '`icmp` includes ICMPv6' }),
+  ports: z.string().nullable().meta({ description: 'destination ports, such as `80,8000-8100`; null for all' }),
+  peer: SecurityPeer,
+  description: z.string().max(200),
+  log: z.boolean().meta({ description: 'log the packets that it allows' }),
+})
+export type SecurityRule = z.infer<typeof SecurityRule>
+
+const RuleInput = SecurityRule.extend({
+  id: Id.optional().meta({ description: 'of an existing rule, which then keeps its hits and its log' }),
+  protocol: SecurityRule.shape.protocol.default('any'),
+  ports: z
+    .union([z.number().int(), z.string().max(1000)])
+    .nullable()
+    .default(null)
+    .meta(SecurityRule.shape.ports.meta() ?? {}),
+  peer: SecurityPeer.default({ type: 'any' }),
+  description: SecurityRule.shape.description.default(''),
+  log: SecurityRule.shape.log.default(false),
+}).transform(({ id = newId(), ports, ...rule }, context): SecurityRule => {
+  const parsed = parsePorts(ports)
+  if ('ports' in parsed && (parsed.ports === null || rule.protocol === 'tcp' || rule.protocol === 'udp'))
+    return { id, ...rule, ...parsed }
+  const message = 'problem' in parsed ? parsed.problem : 'Only TCP and UDP have ports.'
+  context.addIssue({ code: 'custom', path: ['ports'], message })
+  return z.NEVER
+})
+
+const RulesInput = z
+  .array(RuleInput)
+  .max(MAX_RULES)
+  .refine(rules => new Set(rules.map(({ id }) => id)).size === rules.length, 'two rules have the same id')
+
+const Mode = z.enum(['enforce', 'log']).meta({ description: '`log` blocks nothing, and logs what `enforce` would' })
+const VmIds = z.array(Id).max(MAX_VMS).meta({ description: 'VMs that are members' })
+const Tags = TagsInput.meta({ description: 'VMs with any of these tags are members too; case is ignored' })
+
+export const SecurityGroupConfig = z.strictObject({
+  description: Description,
+  mode: Mode,
+  vmIds: VmIds,
+  tags: Tags,
+  rules: z.array(SecurityRule).max(MAX_RULES),
+})
+export type SecurityGroupConfig = z.infer<typeof SecurityGroupConfig>
+
+/** A firewall at each network adapter of its VMs. It blocks what no rule of a VM's groups allows, in both directions. */
+export const SecurityGroup = z.strictObject({
+  id: Id,
+  name: Name,
+  config: SecurityGroupConfig,
+  state: z.strictObject({ members: z.number().int().meta({ description: 'number of VMs' }) }),
+  createdAt: Timestamp,
+  updatedAt: Timestamp,
+})
+export type SecurityGroup = z.infer<typeof SecurityGroup>
+
+export const SecurityGroupCreate = z.strictObject({
+  name: Name,
+  description: Description.default(''),
+  mode: Mode.default('enforce'),
+  vmIds: VmIds.default([]),
+  tags: Tags.default([]),
+  rules: RulesInput.default([]),
+})
+
+export const SecurityGroupUpdate = z
+  .strictObject({ name: Name, description: Description, mode: Mode, vmIds: VmIds, tags: Tags, rules: RulesInput })
+  .partial()
+
+const OfRule = {
+  hostId: Id,
+  direction: TrafficDirection,
+  ruleId: Id.nullable().meta({ description: 'null for packets that no rule allows' }),
+}
+
+/** Packets that a rule has matched on one host since it was last changed there. Replies are not counted. */
+export const SecurityHits = z.strictObject({ ...OfRule, packets: z.number().int() })
+export type SecurityHits = z.infer<typeof SecurityHits>
+export const SecurityHitsList = listOf(SecurityHits)
+
+export const SecurityLogEntry = z.strictObject({
+  ...OfRule,
+  at: Timestamp,
+  verdict: z.enum(['allowed', 'blocked', 'would-block']),
+  protocol: z.string(),
+  source: z.string(),
+  destination: z.string(),
+  port: z.number().int().nullable().meta({ description: 'the destination port' }),
+  vmName: z.string().nullable().meta({ description: 'the member at which it was decided' }),
+})
+export type SecurityLogEntry = z.infer<typeof SecurityLogEntry>
+export const SecurityLog = listOf(SecurityLogEntry)

@@ -1,0 +1,57 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
+import type { Resource } from '../../core/kinds/declarations.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { createResourceService } from '../../core/kinds/resource.service.ts'
+import { vmKind } from '../../vms/vm.kind.ts'
+import { networkRecords } from '../network.store.ts'
+import { canFilter, isMember, trunkRefusal } from './membership.rules.ts'
+import { securityGroupKind } from './security-group.kind.ts'
+import type { SecurityGroup, SecurityGroupConfig } from './security-group.schema.ts'
+
+const LIMIT = { max: 500, advice: 'Delete one, or let VMs share groups by tags.' }
+
+/** The records of security groups. Each host enforces them when it sees them change. */
+export function createSecurityGroupService(core: Core) {
+  const [vms, networks] = [readKind(core.store, vmKind), networkRecords(core)]
+  type Vms = Awaited<ReturnType<typeof vms.list>>
+  const membersIn = (all: Vms, group: SecurityGroupConfig) =>
+    all.filter(({ id, config }) => isMember(group, { vmId: id, tags: config.tags }))
+
+  const refuseTrunks = async ({ name, config }: Resource<SecurityGroupConfig>) => {
+    const trunks = (await networks.list()).filter(each => !canFilter(each.config.network))
+    for (const vm of trunks.length === 0 ? [] : membersIn(await vms.list(), config)) {
+      const trunk = trunks.find(({ id }) => vm.config.nics.some(({ networkId }) => networkId === id))
+      if (trunk !== undefined) throw new ApiError('illegal_state', trunkRefusal(name, trunk.name, `"${vm.name}"`))
+    }
+  }
+
+  const service = createResourceService(core, securityGroupKind, {
+    limit: LIMIT,
+    check: async next => void (await refuseTrunks(next)),
+    async view(groups): Promise<SecurityGroup[]> {
+      const all = await vms.list()
+      const existing = new Set(all.map(({ id }) => id))
+      return groups.map(({ id, name, config, createdAt, updatedAt }) => ({
+        id,
+        name,
+        createdAt,
+        updatedAt,
+        config: { ...config, vmIds: config.vmIds.filter(each => existing.has(each)) },
+        state: { members: membersIn(all, config).length },
+      }))
+    },
+  })
+
+  /** Deleting a group would silently open its members. */
+  const remove: typeof service.store.delete = async (id, ...more) => {
+    const { name, config } = await service.store.require(id)
+    const members = membersIn(await vms.list(), config)
+    if (members.length === 0) return await service.store.delete(id, ...more)
+    const others = members.length > 1 ? ` and ${members.length - 1} more` : ''
+    const usedBy = members.map(vm => ({ kind: 'vms', id: vm.id, name: vm.name }))
+    const message = `"${name}" still has members: "${members[0]?.name}"${others}. Remove its VMs and tags first.`
+    throw new ApiError('in_use', message, { details: { usedBy } })
+  }
+  return { ...service, store: { ...service.store, delete: remove } }
+}

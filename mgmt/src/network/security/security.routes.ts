@@ -1,0 +1,120 @@
+import type { FastifyRequest } from 'fastify'
+import { IdParams, ListQuery } from '../../core/api/common.schema.ts'
+import type { Routes } from '../../core/api/http.ts'
+import { pagesOfOtherHosts } from '../../core/api/other-hosts.ts'
+import { paginate } from '../../core/api/page.ts'
+import { type NetworkAdapter, NetworkAdapterList, NetworkAdapterQuery } from './adapter.schema.ts'
+import type { SecurityService } from './security.service.ts'
+import { type SecurityHits, SecurityHitsList, SecurityLog, type SecurityLogEntry } from './security-group.schema.ts'
+import { NetworkTrace, NetworkTraceQuery } from './trace.schema.ts'
+
+const tags = ['security-groups']
+const config = { permission: 'networks:read', servedBy: 'any' } as const
+
+const fromOthers = async <T extends object>(request: FastifyRequest, path: string) =>
+  (await pagesOfOtherHosts<T>(request, path)).flatMap(({ items }) => items)
+
+/** Each host lists all adapters, but only knows the state of its own: that of the others is null. */
+async function withState(request: FastifyRequest, adapters: NetworkAdapter[], queries: readonly string[]) {
+  const lists = await Promise.all(
+    queries.map(query => fromOthers<NetworkAdapter>(request, `network-adapters?${query}`)),
+  )
+  const reported = new Map(lists.flat().flatMap(each => (each.running === null ? [] : [[each.id, each] as const])))
+  return adapters.map(each => reported.get(each.id) ?? each)
+}
+
+/** What security groups do: the state of network adapters, hits, the log, and traces. */
+export function securityRoutes(security: SecurityService): Routes {
+  return api => {
+    api.get(
+      '/network-adapters',
+      {
+        schema: {
+          operationId: 'listNetworkAdapters',
+          tags,
+          summary: 'List the network adapters of all VMs, with their security groups',
+          querystring: NetworkAdapterQuery,
+          response: { 200: NetworkAdapterList },
+        },
+        config,
+      },
+      async request => {
+        const { id, vmId, securityGroupId } = request.query
+        const wanted = (await security.adapters())
+          .filter(each => (id ?? each.id) === each.id && (vmId ?? each.vmId) === each.vmId)
+          .filter(each => securityGroupId === undefined || each.securityGroupIds.includes(securityGroupId))
+        const page = paginate(wanted, request.query, each => each.id)
+        const query = new URLSearchParams(
+          Object.entries(request.query).map(([key, value]): [string, string] => [key, String(value)]),
+        )
+        return { ...page, items: await withState(request, page.items, [query.toString()]) }
+      },
+    )
+
+    api.get(
+      '/security-groups/:id/hits',
+      {
+        schema: {
+          operationId: 'listSecurityGroupHits',
+          tags,
+          summary: 'Count the packets that each rule has matched on each host',
+          params: IdParams,
+          response: { 200: SecurityHitsList },
+        },
+        config,
+      },
+      async request => {
+        const { id } = request.params
+        const all = await Promise.all([
+          security.hits(id),
+          fromOthers<SecurityHits>(request, `security-groups/${id}/hits`),
+        ])
+        return { items: all.flat(), total: all.flat().length }
+      },
+    )
+
+    api.get(
+      '/security-groups/:id/log',
+      {
+        schema: {
+          operationId: 'getSecurityGroupLog',
+          tags,
+          summary: 'List the newest logged packets',
+          params: IdParams,
+          querystring: ListQuery.pick({ limit: true }),
+          response: { 200: SecurityLog },
+        },
+        config,
+      },
+      async request => {
+        const [{ id }, { limit }] = [request.params, request.query]
+        const others = fromOthers<SecurityLogEntry>(request, `security-groups/${id}/log?limit=${limit}`)
+        const all = (await Promise.all([security.log(id, limit), others])).flat()
+        const items = all.sort((a, b) => b.at.localeCompare(a.at)).slice(0, limit)
+        return { items, total: items.length }
+      },
+    )
+
+    api.get(
+      '/network-trace',
+      {
+        schema: {
+          operationId: 'traceConnection',
+          tags,
+          summary: 'Explain whether one end can open a connection to another',
+          querystring: NetworkTraceQuery,
+          response: { 200: NetworkTrace },
+        },
+        config,
+      },
+      async request => {
+        const { fromAdapter, toAdapter, fromAddress, toAddress } = request.query
+        const adapters = await security.adapters()
+        const isEnd = ({ id, addresses }: NetworkAdapter) =>
+          id === fromAdapter || id === toAdapter || addresses.some(each => each === fromAddress || each === toAddress)
+        const queries = adapters.filter(isEnd).map(({ id }) => `id=${id}`)
+        return await security.trace(await withState(request, adapters, queries), request.query)
+      },
+    )
+  }
+}

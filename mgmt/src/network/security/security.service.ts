@@ -1,0 +1,128 @@
+import { notFound } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
+import type { GuestPort } from '../../vms/vm.port.ts'
+import type { NetworkService } from '../network.service.ts'
+import { networkRecords } from '../network.store.ts'
+import { overlayStore } from '../overlay/overlay.store.ts'
+import { aclsOf } from './acl.rules.ts'
+import type { NetworkAdapter } from './adapter.schema.ts'
+import { MAX_CONNECTIONS } from './connection.schema.ts'
+import type { FilterDriver } from './filter.driver.ts'
+import { canFilter, groupsOf } from './membership.rules.ts'
+import { addressesOf } from './policy.rules.ts'
+import { policyStore } from './policy.store.ts'
+import type { ConnectionPort } from './security.port.ts'
+import type { SecurityHits, SecurityLogEntry } from './security-group.schema.ts'
+import { filterStatusOf } from './status.rules.ts'
+import { trace } from './trace.rules.ts'
+import type { NetworkTrace, NetworkTraceQuery } from './trace.schema.ts'
+
+/** What security groups do on this host. */
+export interface SecurityService extends ConnectionPort {
+  /** The adapters of all hosts, with the state of those on this one. */
+  adapters(): Promise<NetworkAdapter[]>
+  hits(groupId: string): Promise<SecurityHits[]>
+  log(groupId: string, limit: number): Promise<SecurityLogEntry[]>
+  /** `adapters` have the state that their hosts report. */
+  trace(adapters: readonly NetworkAdapter[], query: NetworkTraceQuery): Promise<NetworkTrace>
+}
+
+export function createSecurityService(
+  core: Core,
+  driver: FilterDriver,
+  networks: Pick<NetworkService, 'ovn' | 'view' | 'list' | 'infrastructure'>,
+  ports: { readonly guests: Pick<GuestPort, 'running'> },
+): SecurityService {
+  const [policies, vms, records] = [policyStore(core.store), overlayStore(core.store), networkRecords(core)]
+
+  const requireGroup = async (id: string) => {
+    const group = (await policies.groups()).find(each => each.id === id)
+    if (group === undefined) throw notFound('security group', id)
+    return { group, acls: aclsOf(id, group.config.rules) }
+  }
+
+  return {
+    async adapters() {
+      await networks.ovn.idle()
+      const [groups, { adapters }] = [await policies.groups(), await vms.adapters()]
+      const configs = new Map((await records.list()).map(({ id, config }) => [id, config.network]))
+      const running = await ports.guests.running(core.hostId).then(
+        all => new Set(all.filter(({ isPaused }) => !isPaused).map(({ id }) => id)),
+        () => undefined,
+      )
+      const states = await driver.portStates(adapters.filter(core.owns).map(({ mac }) => mac))
+      const isOutdated = networks.ovn.policyTrouble() !== undefined
+      return adapters.map(adapter => {
+        const { id, vmId, vmName, hostId, networkId, mac, connected } = adapter
+        const [own, config, isHere] = [groupsOf(groups, adapter), configs.get(networkId), core.owns(adapter)]
+        const here = isHere ? { port: states.get(mac), isOutdated } : undefined
+        return {
+          id,
+          vmId,
+          vmName,
+          hostId,
+          networkId,
+          mac,
+          connected,
+          addresses: addressesOf(adapter, networks.ovn.leasedTo),
+          securityGroupIds: own.map(group => group.id),
+          running: isHere ? (running?.has(vmId) ?? null) : null,
+          status: filterStatusOf({ groups: own, canFilter: config === undefined || canFilter(config), here }),
+        }
+      })
+    },
+
+    async hits(groupId) {
+      const { acls } = await requireGroup(groupId)
+      await networks.ovn.idle()
+      if (core.roles.isWitness(core.hostId) || networks.ovn.policyTrouble() !== undefined) return []
+      const counted = await driver.hits([...acls.keys()])
+      return [...acls].flatMap(([name, rule]) => {
+        const packets = counted.get(name)
+        return packets === undefined ? [] : [{ hostId: core.hostId, ...rule, packets }]
+      })
+    },
+
+    async log(groupId, limit) {
+      const { acls } = await requireGroup(groupId)
+      const names = new Map((await vms.adapters()).adapters.map(({ mac, vmName }) => [mac, vmName]))
+      return (await driver.log(groupId, limit)).flatMap(({ acl, isAllowed, sourceMac, destinationMac, ...packet }) => {
+        const rule = acls.get(acl)
+        if (rule === undefined) return []
+        const verdict = rule.ruleId !== null ? 'allowed' : isAllowed ? 'would-block' : 'blocked'
+        const vmName = names.get(rule.direction === 'inbound' ? destinationMac : sourceMac) ?? null
+        return [{ hostId: core.hostId, ...rule, ...packet, verdict, vmName } as const]
+      })
+    },
+
+    async trace(adapters, query) {
+      const problems = new Map((await networks.list()).map(each => [each.id, networks.view(each).state.problem]))
+      const all = (await records.list()).map(({ id, name, config }) => ({
+        id,
+        name,
+        config: config.network,
+        problem: problems.get(id) ?? null,
+      }))
+      const [groups, infrastructure] = [await policies.groups(), networks.infrastructure()]
+      return trace({ adapters, networks: all, groups, infrastructure }, query)
+    },
+
+    async connectionsOf(adapterIds) {
+      try {
+        const all = (await Promise.all(adapterIds.map(driver.connectionsOf))).flat()
+        // TCP first: its connections are the ones that last.
+        return all.toSorted((a, b) => a.protocol.localeCompare(b.protocol)).slice(0, MAX_CONNECTIONS)
+      } catch (error) {
+        core.log.warn({ err: error }, 'the connections of a migrating VM cannot be read')
+        return []
+      }
+    },
+
+    async adopt(connections) {
+      const byAdapter = Map.groupBy(connections, ({ adapterId }) => adapterId)
+      await Promise.all([...byAdapter].map(([id, own]) => driver.adopt(id, own))).catch(error =>
+        core.log.warn({ err: error }, 'the connections of a migrated VM cannot be tracked'),
+      )
+    },
+  }
+}

@@ -1,0 +1,43 @@
+import { connect } from 'node:net'
+import { z } from 'zod'
+import { readText } from '../files/files.ts'
+import { firstObject } from './ovsdb.ts'
+
+/** The connections that Open vSwitch tracks. ovs-appctl(8) would write below /run, so this uses the control socket. */
+
+const RUN = '/run/openvswitch'
+const TIMEOUT_MS = 5_000
+const Response = z.looseObject({ result: z.string().nullish(), error: z.unknown() })
+
+/** In the direction in which it was opened. */
+export interface TrackedConnection {
+  protocol: 'tcp' | 'udp'
+  source: string
+  destination: string
+  sourcePort: number
+  port: number
+}
+
+const LINE = /^(tcp|udp),orig=\(src=([\da-f.:]+),dst=([\da-f.:]+),sport=(\d+),dport=(\d+)\)/
+/** OVN sets this bit of the mark when a rule no longer allows a connection. */
+const BLOCKED = 1
+
+/** The open connections in the output of `dpctl/dump-conntrack`. */
+export const parseConnections = (dump: string): TrackedConnection[] =>
+  dump.split('\n').flatMap(line => {
+    const [, protocol, source = '', destination = '', sourcePort, port] = LINE.exec(line) ?? []
+    const isBlocked = (Number(/,mark=(\d+)/.exec(line)?.[1] ?? 0) & BLOCKED) !== 0
+    const isOpen = protocol === 'udp' || (protocol === 'tcp' && line.includes('state=ESTABLISHED'))
+    if (!isOpen || isBlocked) return []
+    return [{ protocol, source, destination, sourcePort: Number(sourcePort), port: Number(port) }]
+  })
+
+export async function trackedConnections(zone: number): Promise<TrackedConnection[]> {
+  const pid = Number(await readText(`${RUN}/ovs-vswitchd.pid`))
+  const socket = connect(`${RUN}/ovs-vswitchd.${pid}.ctl`).setEncoding('utf8')
+  socket.setTimeout(TIMEOUT_MS, () => socket.destroy(new Error('ovs-vswitchd does not respond')))
+  socket.write(JSON.stringify({ id: 0, method: 'dpctl/dump-conntrack', params: [`zone=${zone}`] }))
+  const { result, error } = Response.parse(await firstObject(socket).finally(() => socket.destroy()))
+  if (typeof result !== 'string') throw new Error(`dpctl/dump-conntrack: ${JSON.stringify(error)}`)
+  return parseConnections(result)
+}

@@ -1,0 +1,36 @@
+import type { Duplex } from 'node:stream'
+import { readLine } from '../../core/lib/read-line.ts'
+import { type OpenConnection, OpenConnections } from '../../network/security/connection.schema.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { StoredVm } from '../vm.store.ts'
+
+/**
+ * Security groups let replies pass only on the host that has seen the connection begin. So the source host sends the
+ * connections of a member along, as lines in the session of the migration.
+ */
+
+/**
+ * Sends them now, and again when `memory` ends: the guest is paused by then, and the hypervisor has not yet removed its
+ * ports, with which the connections are forgotten.
+ */
+export function sendConnections({ security }: VmContext, vm: StoredVm, session: Duplex, memory: Duplex): void {
+  if (!security.isFiltered(vm)) return
+  const send = async () => {
+    const connections = await security.connectionsOf(vm.config.nics.map(({ id }) => id))
+    if (connections.length > 0 && session.writable) session.write(`${JSON.stringify(connections)}\n`)
+  }
+  void send()
+  for (const event of ['finish', 'close']) memory.once(event, () => void send())
+}
+
+/** Returns a function that gives those that were sent last. */
+export function receiveConnections(vm: StoredVm, session: Duplex): () => OpenConnection[] {
+  let connections: OpenConnection[] = []
+  const isOwn = ({ adapterId }: OpenConnection) => vm.config.nics.some(({ id }) => id === adapterId)
+  const read = async () => {
+    for (;;) connections = OpenConnections.parse(JSON.parse(await readLine(session))).filter(isOwn)
+  }
+  // For every VM, and to the end: the hosts may disagree on its groups, and a session with unread data never closes.
+  read().catch(() => session.resume())
+  return () => connections
+}

@@ -1,0 +1,48 @@
+import { useState } from 'react'
+import type { Vm } from '../../api/types.ts'
+import { FormDialog } from '../../components/FormDialog.tsx'
+import { useAction } from '../../components/useAction.ts'
+import { Button } from '../../ui/Button.tsx'
+import { Field } from '../../ui/Field.tsx'
+import { Input } from '../../ui/Input.tsx'
+import { type VmNic, vmApi } from '../vms/vm-api.ts'
+import { entriesOf } from './security-view.ts'
+
+type Props = { vm: Vm; nic: VmNic; isOverlay: boolean; onClose: () => void }
+
+/** Declares the addresses of a network adapter. What the guest reports is only a suggestion: it could claim any. */
+export function AddressesDialog({ vm, nic, isOverlay, onClose }: Props) {
+  const [text, setText] = useState(nic.addresses?.join(', ') ?? '')
+  const addresses = entriesOf(text)
+  const save = useAction({
+    title: 'Save the addresses',
+    run: () => vmApi.updateNic(vm.id, nic.id, { addresses }),
+    refresh: [['vms'], ['security-groups']],
+    onSuccess: onClose,
+    quiet: true,
+  })
+  const suggested = isOverlay ? [] : vm.state.addresses.filter(each => !addresses.includes(each))
+  const hint = isOverlay
+    ? 'The adapter may use these beside its assigned address.'
+    : 'Rules that name a group of this VM match these addresses. While it is in a group, the adapter can use no others.'
+  return (
+    <FormDialog
+      title="Declare addresses"
+      description={`${vm.name}, ${nic.mac}`}
+      action="Save"
+      submit={save}
+      onClose={onClose}
+    >
+      <Field label="IPv4 and IPv6 addresses" hint={hint}>
+        <Input mono value={text} onChange={event => setText(event.target.value)} />
+      </Field>
+      <div className="flex flex-wrap gap-2 empty:hidden">
+        {suggested.map(address => (
+          <Button key={address} size="sm" onClick={() => setText([...addresses, address].join(', '))}>
+            Add {address}
+          </Button>
+        ))}
+      </div>
+    </FormDialog>
+  )
+}

@@ -1,0 +1,128 @@
+import { useQuery } from '@tanstack/react-query'
+import { X } from 'lucide-react'
+import { useState } from 'react'
+import { isMember } from '../../../../mgmt/src/network/security/membership.rules.ts'
+import type { Tagged } from '../../api/client.ts'
+import { queries } from '../../api/queries.ts'
+import type { SecurityGroup } from '../../api/types.ts'
+import { FormDialog } from '../../components/FormDialog.tsx'
+import { useNavigateTo } from '../../components/Link.tsx'
+import { useAction } from '../../components/useAction.ts'
+import { Checkbox } from '../../ui/Checkbox.tsx'
+import { Combobox } from '../../ui/Combobox.tsx'
+import { Field } from '../../ui/Field.tsx'
+import { IconButton } from '../../ui/IconButton.tsx'
+import { Input } from '../../ui/Input.tsx'
+import { Notice } from '../../ui/Notice.tsx'
+import { RadioCards } from '../../ui/RadioCards.tsx'
+import { paths } from '../../util/paths.ts'
+import { TagInput } from '../vms/TagInput.tsx'
+import { securityApi } from './security-api.ts'
+import { SERVICES } from './security-view.ts'
+
+const MODES = [
+  { value: 'enforce', label: 'Enforce', description: 'Blocks what no rule allows.' },
+  { value: 'log', label: 'Log only', description: 'Blocks nothing, and logs what it would block.' },
+] as const
+const OFFERED = SERVICES.filter(({ name }) => ['SSH', 'Remote Desktop', 'HTTP and HTTPS', 'Ping'].includes(name))
+
+/** Creates a security group with its first rules, or changes the members and the mode of one. */
+export function GroupDialog({ existing, onClose }: { existing?: Tagged<SecurityGroup>; onClose: () => void }) {
+  // Saving fails when the group has changed since the dialog was opened.
+  const [before] = useState(existing)
+  const [name, setName] = useState(before?.name ?? '')
+  const [description, setDescription] = useState(before?.config.description ?? '')
+  const [mode, setMode] = useState(before?.config.mode ?? 'enforce')
+  const [vmIds, setVmIds] = useState(before?.config.vmIds ?? [])
+  const [tags, setTags] = useState(before?.config.tags ?? [])
+  const [allowed, setAllowed] = useState<readonly string[]>([])
+  const vms = useQuery(queries.vms()).data ?? []
+  const go = useNavigateTo()
+
+  const members = vms.filter(({ id, config }) => isMember({ vmIds, tags }, { vmId: id, tags: config.tags }))
+  const running = members.filter(({ state }) => state.power === 'running').length
+  const settings = { name: name.trim(), description, mode, vmIds, tags }
+  const firstRules = [
+    ...OFFERED.filter(each => allowed.includes(each.name)).map(({ protocol, ports }) => ({
+      direction: 'inbound' as const,
+      protocol,
+      ports,
+    })),
+    { direction: 'outbound' as const },
+  ]
+  const save = useAction({
+    title: 'Save the security group',
+    run: () => (before ? securityApi.update(before, settings) : securityApi.create({ ...settings, rules: firstRules })),
+    done: group => `${group.name} ${before ? 'saved' : 'created'}`,
+    refresh: [['security-groups']],
+    onSuccess: group => (before ? onClose() : go(paths.securityGroup(group.id))),
+    quiet: true,
+  })
+  return (
+    <FormDialog
+      title={before ? `Edit ${before.name}` : 'Create security group'}
+      action={before ? 'Save' : 'Create'}
+      reason={settings.name === '' ? 'Enter a name' : null}
+      submit={save}
+      onClose={onClose}
+    >
+      <Field label="Name" required>
+        <Input value={name} onChange={event => setName(event.target.value)} />
+      </Field>
+      <Field label="Description">
+        <Input value={description} onChange={event => setDescription(event.target.value)} />
+      </Field>
+      <Field label="VMs with these tags" hint="They join and leave the group with their tags.">
+        <TagInput value={tags} onChange={next => setTags([...next])} />
+      </Field>
+      <Field label="Further VMs">
+        <Combobox
+          items={vms.filter(({ id }) => !vmIds.includes(id)).map(({ id, name: label }) => ({ value: id, label }))}
+          value={null}
+          onChange={id => id && setVmIds([...vmIds, id])}
+          placeholder="Add a VM"
+          clearOnSelect
+        />
+      </Field>
+      <ul className="-mt-2 flex flex-wrap gap-1 empty:hidden">
+        {vms
+          .filter(({ id }) => vmIds.includes(id))
+          .map(vm => (
+            <li key={vm.id} className="flex items-center rounded-xs bg-hover pl-1.5 text-xs">
+              {vm.name}
+              <IconButton
+                size="sm"
+                label={`Remove ${vm.name}`}
+                icon={<X />}
+                onClick={() => setVmIds(vmIds.filter(id => id !== vm.id))}
+              />
+            </li>
+          ))}
+      </ul>
+      {!before && (
+        <fieldset>
+          <legend className="mb-1.5 font-medium">Allow inbound from anywhere</legend>
+          <div className="flex flex-wrap gap-x-5 gap-y-2">
+            {OFFERED.map(({ name: service }) => (
+              <Checkbox
+                key={service}
+                label={service}
+                checked={allowed.includes(service)}
+                onChange={isOn => setAllowed(isOn ? [...allowed, service] : allowed.filter(each => each !== service))}
+              />
+            ))}
+          </div>
+          <p className="mt-1.5 text-xs text-ink-2">
+            All outbound traffic is allowed. You can change the rules afterwards.
+          </p>
+        </fieldset>
+      )}
+      <RadioCards label="Mode" cards={MODES} value={mode} onChange={setMode} />
+      {mode === 'enforce' && running > 0 && (
+        <Notice tone="warn" title={`This applies to ${running} running ${running === 1 ? 'VM' : 'VMs'} at once`}>
+          Connections that no rule allows end. To try the rules first, choose Log only.
+        </Notice>
+      )}
+    </FormDialog>
+  )
+}

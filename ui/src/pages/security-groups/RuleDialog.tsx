@@ -1,0 +1,137 @@
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { normalCidr } from '../../../../mgmt/src/network/security/address.rules.ts'
+import { parsePorts } from '../../../../mgmt/src/network/security/ports.rules.ts'
+import type { Tagged } from '../../api/client.ts'
+import { securityQueries } from '../../api/security-queries.ts'
+import type { SecurityGroup, SecurityRule } from '../../api/types.ts'
+import { FormDialog } from '../../components/FormDialog.tsx'
+import { useAction } from '../../components/useAction.ts'
+import { Checkbox } from '../../ui/Checkbox.tsx'
+import { Field } from '../../ui/Field.tsx'
+import { Input } from '../../ui/Input.tsx'
+import { Select } from '../../ui/Select.tsx'
+import { securityApi } from './security-api.ts'
+import { entriesOf, SERVICES, serviceOf } from './security-view.ts'
+
+type Props = {
+  group: Tagged<SecurityGroup>
+  direction: SecurityRule['direction']
+  rule?: SecurityRule | undefined
+  onClose: () => void
+}
+
+const CUSTOM = { tcp: 'Custom TCP', udp: 'Custom UDP' } as const
+const SERVICE_OPTIONS = [
+  ...Object.entries(CUSTOM).map(([value, label]) => ({ value, label })),
+  ...SERVICES.map(({ name }) => ({ value: name, label: name })),
+]
+const PEER_OPTIONS = [
+  { value: 'any', label: 'Anywhere' },
+  { value: 'addresses', label: 'Addresses or subnets' },
+  { value: 'self', label: 'Members of this group' },
+]
+
+/** `choice` is one of `PEER_OPTIONS`, or the id of a group. */
+function peerOf(choice: string, cidrs: string[]): SecurityRule['peer'] {
+  if (choice === 'any' || choice === 'self') return { type: choice }
+  return choice === 'addresses' ? { type: choice, cidrs } : { type: 'group', securityGroupId: choice }
+}
+const choiceOf = (peer: SecurityRule['peer'], ownId: string) =>
+  peer.type !== 'group' ? peer.type : peer.securityGroupId === ownId ? 'self' : peer.securityGroupId
+
+function cidrProblem(cidrs: readonly string[]): string | undefined {
+  const wrong = cidrs.find(each => normalCidr(each) === undefined)
+  if (wrong !== undefined) return `${wrong} is neither an address nor a subnet.`
+  return cidrs.length === 0 ? 'Enter an address or a subnet.' : undefined
+}
+
+/** Adds a rule to a group, or changes one. */
+export function RuleDialog({ group, direction, rule, onClose }: Props) {
+  const others = (useQuery(securityQueries.groups()).data ?? []).filter(({ id }) => id !== group.id)
+  const [service, setService] = useState(rule ? (serviceOf(rule)?.name ?? rule.protocol) : 'tcp')
+  const [ports, setPorts] = useState(rule ? (rule.ports ?? 'all') : '')
+  const [choice, setChoice] = useState(rule ? choiceOf(rule.peer, group.id) : 'any')
+  const [addresses, setAddresses] = useState(rule?.peer.type === 'addresses' ? rule.peer.cidrs.join(', ') : '')
+  const [description, setDescription] = useState(rule?.description ?? '')
+  const [log, setLog] = useState(rule?.log ?? false)
+  const [isChecked, setChecked] = useState(false)
+
+  const preset = SERVICES.find(({ name }) => name === service)
+  const protocol = preset?.protocol ?? (service === 'udp' ? 'udp' : 'tcp')
+  const hasPorts = protocol === 'tcp' || protocol === 'udp'
+  // An empty field must not open all ports by accident.
+  const parsed = preset ?? (ports.trim() === '' ? { problem: 'Enter ports, or "all".' } : parsePorts(ports))
+  const problems = {
+    ports: 'problem' in parsed ? parsed.problem : undefined,
+    addresses: choice === 'addresses' ? cidrProblem(entriesOf(addresses)) : undefined,
+  }
+  const save = useAction({
+    title: 'Save the rule',
+    run() {
+      const peer = peerOf(choice, entriesOf(addresses))
+      const next = { direction, protocol, ports: preset ? preset.ports : ports, peer, description, log }
+      const { rules } = group.config
+      const changed = rules.map(each => (each.id === rule?.id ? { ...next, id: each.id } : each))
+      return securityApi.update(group, { rules: rule ? changed : [...rules, next] })
+    },
+    refresh: [['security-groups']],
+    onSuccess: onClose,
+    quiet: true,
+  })
+  const send = () => {
+    setChecked(true)
+    if (!problems.ports && !problems.addresses) save.mutate()
+  }
+  return (
+    <FormDialog
+      title={`${rule ? 'Edit' : 'Add'} ${direction} rule`}
+      action={rule ? 'Save' : 'Add'}
+      submit={save}
+      onSubmit={send}
+      onClose={onClose}
+    >
+      <div className="grid gap-4 sm:grid-cols-2">
+        <Field label="Service">
+          <Select options={SERVICE_OPTIONS} value={service} onChange={setService} />
+        </Field>
+        {hasPorts && (
+          <Field
+            label={`${protocol.toUpperCase()} ports`}
+            hint="Such as 443, 8000-8100, or all."
+            error={isChecked && problems.ports}
+          >
+            <Input
+              mono
+              value={preset?.ports ?? ports}
+              onChange={event => {
+                setService(protocol)
+                setPorts(event.target.value)
+              }}
+            />
+          </Field>
+        )}
+      </div>
+      <Field label={direction === 'inbound' ? 'Source' : 'Destination'}>
+        <Select
+          options={[...PEER_OPTIONS, ...others.map(({ id, name }) => ({ value: id, label: `Members of ${name}` }))]}
+          value={choice}
+          onChange={setChoice}
+        />
+      </Field>
+      {choice === 'addresses' && (
+        <Field
+          label="Addresses"
+          hint="Such as 10.0.0.0/24, 192.0.2.7, 2001:db8::/32."
+          error={isChecked && problems.addresses}
+        >
+          <Input mono value={addresses} onChange={event => setAddresses(event.target.value)} />
+        </Field>
+      )}
+      <Field label="Description">
+        <Input value={description} maxLength={200} onChange={event => setDescription(event.target.value)} />
+      </Field>
+      <Checkbox label="Log the packets that it allows" checked={log} onChange={setLog} />
+    </FormDialog>
+  )
+}

@@ -1,0 +1,49 @@
+import { useQuery } from '@tanstack/react-query'
+import { Route } from 'lucide-react'
+import { securityQueries } from '../../api/security-queries.ts'
+import type { NetworkAdapter, Vm } from '../../api/types.ts'
+import { TextLink, useNavigateTo } from '../../components/Link.tsx'
+import { Button } from '../../ui/Button.tsx'
+import { Card } from '../../ui/Card.tsx'
+import { paths } from '../../util/paths.ts'
+import { AdapterTable } from './AdapterTable.tsx'
+
+/** The security groups of a VM. */
+export function VmSecurityCard({ vm }: { vm: Vm }) {
+  const adapters = useQuery(securityQueries.adapters({ vmId: vm.id })).data ?? []
+  const groups = useQuery(securityQueries.groups()).data ?? []
+  const go = useNavigateTo()
+  const [nic] = vm.config.nics
+  if (nic === undefined || adapters.length === 0) return null
+  const cell = ({ securityGroupIds }: NetworkAdapter) => (
+    <span className="flex gap-2">
+      {securityGroupIds.length === 0 && <TextLink href={paths.securityGroups()}>None</TextLink>}
+      {groups
+        .filter(({ id }) => securityGroupIds.includes(id))
+        .map(({ id, name }) => (
+          <TextLink key={id} href={paths.securityGroup(id)}>
+            {name}
+          </TextLink>
+        ))}
+    </span>
+  )
+  return (
+    <Card
+      title="Security groups"
+      padded={false}
+      actions={
+        <Button icon={<Route />} onClick={() => go(paths.networkTrace(nic.id))}>
+          Trace a connection
+        </Button>
+      }
+    >
+      <AdapterTable
+        label="Security groups"
+        adapters={adapters}
+        vms={[vm]}
+        first={{ header: 'Groups', cell }}
+        empty=""
+      />
+    </Card>
+  )
+}
