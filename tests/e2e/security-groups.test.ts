@@ -73,4 +73,23 @@ describe('security groups', () => {
     await button('Trace').click()
     await page.getByText('Allowed by the rule "TCP 5432 from members of web" of db.').waitFor()
   })
+
+  it('are shown in the topology, with the networks and the status of their VMs', async () => {
+    const { page } = at.visitor
+    await page.goto('/networks')
+    await page.getByRole('link', { name: 'Topology', exact: true }).click()
+    await page.getByLabel('Find a VM or network').fill('shop')
+    const vms = page
+      .getByRole('region', { name: 'Management uplink', exact: true })
+      .getByRole('list', { name: 'VMs in uplink', exact: true })
+      .getByRole('listitem')
+    const shown = async () => (await vms.allInnerTexts()).map(text => text.replaceAll(/\s+/g, ' '))
+    await expect.poll(shown).toEqual(['shop-db Running db', 'shop-web Running web'])
+    await at.visitor.screenshot('e2e the topology')
+    expect(await at.visitor.findingsInBothThemes()).toEqual([])
+    await page.getByLabel('Show', { exact: true }).selectOption({ label: 'Members of web' })
+    await expect.poll(shown).toEqual(['shop-web Running web'])
+    await page.getByLabel('Find a VM or network').fill('shop-db')
+    await page.getByText('Nothing matches').waitFor()
+  })
 })

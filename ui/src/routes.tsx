@@ -131,6 +131,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/networks/NetworkPage.tsx'), 'NetworkPage'),
   ),
   page(
+    '/networks/topology',
+    lazyRouteComponent(() => import('./pages/networks/TopologyPage.tsx'), 'TopologyPage'),
+  ),
+  page(
     '/security-groups',
     lazyRouteComponent(() => import('./pages/security-groups/SecurityGroupsPage.tsx'), 'SecurityGroupsPage'),
   ),

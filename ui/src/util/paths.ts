@@ -23,6 +23,7 @@ export const paths = {
   pool: (id: string) => `/pools/${encodeURIComponent(id)}`,
   networks: () => '/networks',
   network: (id: string) => `/networks/${encodeURIComponent(id)}`,
+  networkTopology: () => '/networks/topology',
   securityGroups: () => '/security-groups',
   securityGroup: (id: string) => `/security-groups/${encodeURIComponent(id)}`,
   networkTrace: (adapterId?: string) => `/network-trace${adapterId ? `?from=${encodeURIComponent(adapterId)}` : ''}`,

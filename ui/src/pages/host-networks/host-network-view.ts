@@ -33,17 +33,28 @@ export function pathView(path: HostPath | undefined): { tone: Tone; label: strin
 
 const WORST_FIRST = ['failed', 'down', 'degraded', 'unconfigured'] as const
 
+function viewOn(status: HostLinkState['status'], affected: readonly HostEntry[], hosts: readonly HostEntry[]) {
+  const { tone, label } = LINK_VIEWS[status]
+  const where = affected.length === 1 ? affected[0]?.hostName : `${affected.length} hosts`
+  return { tone, label: hosts.length === 1 ? label : `${label} on ${where}` }
+}
+
 /** The worst status of an uplink or network on the hosts that respond. */
 export function summaryOf(hosts: readonly HostEntry[], list: 'uplinks' | 'networks', name: string) {
   for (const status of WORST_FIRST) {
     const known = hosts.filter(({ isWitness }) => !isWitness || status !== 'unconfigured')
     const affected = known.filter(({ state }) => named(state?.[list] ?? [], name)?.status === status)
-    if (affected.length === 0) continue
-    const { tone, label } = LINK_VIEWS[status]
-    const where = affected.length === 1 ? affected[0]?.hostName : `${affected.length} hosts`
-    return { tone, label: hosts.length === 1 ? label : `${label} on ${where}` }
+    if (affected.length > 0) return viewOn(status, affected, hosts)
   }
   return LINK_VIEWS.active
+}
+
+/** The same for the management uplink, which is degraded where one of its interfaces has no link. */
+export function managementSummaryOf(hosts: readonly HostEntry[]) {
+  const affected = hosts.filter(({ state }) =>
+    state?.management.interfaces.some(name => !named(state.interfaces, name)?.up),
+  )
+  return affected.length > 0 ? viewOn('degraded', affected, hosts) : LINK_VIEWS.active
 }
 
 export const vlanText = (vlan: number | null): string => (vlan === null ? 'No VLAN' : `VLAN ${vlan}`)

@@ -1,10 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
-import { Network as NetworkIcon, Plus, TriangleAlert } from 'lucide-react'
+import { Network as NetworkIcon, Plus, TriangleAlert, Workflow } from 'lucide-react'
 import { useMemo, useState } from 'react'
 import { useDenied } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import type { Host, Network } from '../../api/types.ts'
-import { Link, useNavigateTo } from '../../components/Link.tsx'
+import { ButtonLink, Link, useNavigateTo } from '../../components/Link.tsx'
 import { usePage } from '../../components/page.ts'
 import { QueryError } from '../../components/QueryState.tsx'
 import type { Column } from '../../table/columns.ts'
@@ -114,7 +114,17 @@ export function NetworksPage() {
   )
   return (
     <>
-      <PageHeader title="Networks" actions={create} />
+      <PageHeader
+        title="Networks"
+        actions={
+          <>
+            <ButtonLink href={paths.networkTopology()} icon={<Workflow />}>
+              Topology
+            </ButtonLink>
+            {create}
+          </>
+        }
+      />
       <DataTable<Network>
         label="Networks"
         columns={columns}

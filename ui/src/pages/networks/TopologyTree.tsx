@@ -1,0 +1,135 @@
+import { Cable, Network as NetworkIcon, Shield, ShieldCheck } from 'lucide-react'
+import type { ReactNode } from 'react'
+import type { Host, HostNetworkOverview, Network, Vm } from '../../api/types.ts'
+import { Link, TextLink } from '../../components/Link.tsx'
+import type { Tone } from '../../ui/Badge.tsx'
+import { StateBadge } from '../../ui/StateBadge.tsx'
+import { cx } from '../../util/cx.ts'
+import { paths } from '../../util/paths.ts'
+import { MANAGEMENT_UPLINK, managementSummaryOf, summaryOf } from '../host-networks/host-network-view.ts'
+import { stateView } from '../vms/vm-state.ts'
+import { STATUS_VIEWS, segmentOf, TYPE_LABELS } from './network-view.ts'
+import type { NetworkNode, UplinkNode, VmNode } from './topology.ts'
+
+/** For each network. The rest is in the list of VMs. */
+const SHOWN = 11
+const BORDERS: Partial<Record<Tone, string>> = { warn: 'border-warn', bad: 'border-bad' }
+const NAME = 'block truncate py-0.5 font-medium hover:underline'
+
+type BoxProps = { icon: ReactNode; name: string; href: string; status: { tone: Tone; label: string } | undefined }
+
+function Box({ icon, name, href, status, children }: BoxProps & { children?: ReactNode }) {
+  return (
+    <div className={cx('shrink-0 rounded-md border bg-sunken px-3 py-1.5 lg:w-52', BORDERS[status?.tone ?? 'ok'])}>
+      <div className="flex items-center gap-1.5 [&>svg]:size-4 [&>svg]:shrink-0 [&>svg]:text-ink-3">
+        {icon}
+        <Link href={href} className={NAME}>
+          {name}
+        </Link>
+      </div>
+      <div className="flex flex-col gap-0.5 text-xs text-ink-2">
+        {status && <StateBadge {...status} wrap />}
+        {children}
+      </div>
+    </div>
+  )
+}
+
+/** From a box to what is beside it. On a narrow screen, that is below it. */
+const Line = () => <span aria-hidden className="mt-5 w-5 shrink-0 border-t-2 border-line-strong max-lg:hidden" />
+
+function VmBox({ vm, groups, isConnected }: VmNode<Vm>) {
+  return (
+    <li className={cx('min-w-0 rounded-sm border bg-panel px-2 py-1', !isConnected && 'border-dashed')}>
+      <Link href={paths.vm(vm.id)} className={NAME}>
+        {vm.name}
+      </Link>
+      <div className="flex flex-wrap items-center gap-x-3 text-xs text-ink-2">
+        <StateBadge {...stateView(vm)} />
+        {!isConnected && 'Disconnected'}
+        {groups.map(({ id, name, config: { mode } }) => (
+          <TextLink key={id} href={paths.securityGroup(id)} className="flex min-h-6 min-w-0 items-center gap-1">
+            {mode === 'enforce' ? (
+              <ShieldCheck aria-hidden className="size-3.5 shrink-0" />
+            ) : (
+              <Shield aria-hidden className="size-3.5 shrink-0" />
+            )}
+            <span className="truncate">{mode === 'enforce' ? name : `${name} (log only)`}</span>
+          </TextLink>
+        ))}
+      </div>
+    </li>
+  )
+}
+
+function NetworkBranch({ network, vms, hosts }: NetworkNode<Network, Vm> & { hosts: readonly Host[] }) {
+  const { id, name, config, state } = network
+  const host = hosts.length > 1 ? hosts.find(each => each.id === state.hostId) : undefined
+  return (
+    <li className="group relative flex items-start pb-3 last:pb-0">
+      <span
+        aria-hidden
+        className="absolute h-full border-l-2 border-line-strong group-last:h-5 lg:group-first:top-5 lg:group-only:hidden"
+      />
+      <span
+        aria-hidden
+        className={cx('mt-5 w-5 shrink-0 border-t-2 border-line-strong', config.type !== 'bridged' && 'border-dotted')}
+      />
+      <div className="flex min-w-0 flex-1 gap-y-2 max-lg:flex-col lg:items-start">
+        <Box
+          icon={<NetworkIcon aria-hidden />}
+          name={name}
+          href={paths.network(id)}
+          status={STATUS_VIEWS[state.status]}
+        >
+          <p>{[TYPE_LABELS[config.type], segmentOf(network), host?.name].filter(Boolean).join(' · ')}</p>
+          {state.problem && <p>{state.problem}</p>}
+        </Box>
+        {vms.length > 0 && (
+          <>
+            <Line />
+            <ul
+              aria-label={`VMs in ${name}`}
+              className="grid min-w-0 flex-1 grid-cols-[repeat(auto-fill,minmax(10rem,1fr))] gap-1.5 rounded-md border p-1.5"
+            >
+              {vms.slice(0, SHOWN).map(node => (
+                <VmBox key={node.vm.id} {...node} />
+              ))}
+              {vms.length > SHOWN && (
+                <li className="self-center px-2">
+                  <TextLink href={paths.vmsBy('network', id)}>and {vms.length - SHOWN} more</TextLink>
+                </li>
+              )}
+            </ul>
+          </>
+        )}
+      </div>
+    </li>
+  )
+}
+
+type Props = UplinkNode<Network, Vm> & { hosts: readonly Host[]; links: HostNetworkOverview['hosts'] | undefined }
+
+/** An uplink with its networks and their VMs, as nested lists that are drawn as a tree. */
+export function TopologyTree({ name, networks, hosts, links }: Props) {
+  const title = name ?? MANAGEMENT_UPLINK
+  const status = links && (name === null ? managementSummaryOf(links) : summaryOf(links, 'uplinks', name))
+  return (
+    <section aria-label={title} className="flex max-lg:flex-col lg:items-start">
+      <Box icon={<Cable aria-hidden />} name={title} href={paths.hostNetworks()} status={status}>
+        {networks.length === 0 && <p>No VM network uses it</p>}
+      </Box>
+      {networks.length > 0 && (
+        <>
+          <Line />
+          <span aria-hidden className="ml-3 h-3 border-l-2 border-line-strong lg:hidden" />
+          <ul aria-label={`Networks on ${title}`} className="min-w-0 flex-1 max-lg:ml-3">
+            {networks.map(node => (
+              <NetworkBranch key={node.network.id} {...node} hosts={hosts} />
+            ))}
+          </ul>
+        </>
+      )}
+    </section>
+  )
+}
