@@ -25,6 +25,7 @@ const DATA = [
   'backup-jobs',
   'host-networks',
   'networks',
+  'security-groups',
   'volumes',
   'images',
   'pools',
