@@ -101,3 +101,9 @@ it('leaves nothing behind when it is cancelled', async () => {
   await expect(bringing).rejects.toThrow('cancelled')
   await nothingLeft(s)
 })
+
+it('leaves nothing behind when the connection breaks before the first byte is read', async () => {
+  await using s = await setUp(() => ({ body: new Readable({ read() {} }).destroy(new Error('connection reset')) }))
+  await expect(s.bring()).rejects.toThrow('The connection between the hosts was interrupted')
+  await nothingLeft(s)
+})

@@ -82,6 +82,8 @@ export function createImageCopies(
     const fileId = await scratch.create(poolId)
     try {
       const { body, sha256 } = await open(await placesNow(original.id), signal)
+      // It can fail before it is read, which would end the service. Reading then throws the same error.
+      body.on('error', () => {})
       const arriving = counted(body, done => progress(done, sizeBytes))
       const { end, offset } = await files.appendUpload(fileId, 0, sizeBytes, arriving)
       signal.throwIfAborted()
