@@ -85,7 +85,7 @@ export function clusterFeature(
   const gossip = createGossip(core, {
     agent: agentOf(config),
     self,
-    look: peers.look,
+    look: hostId => void peers.look(hostId),
     isWritable: () => local.writable() === true,
     generation: () => context.local.current?.membership.generation,
   })
@@ -119,6 +119,7 @@ export function clusterFeature(
     roles: context.roles,
     guests: () => ports.guests,
     hosts: () => ports.hosts,
+    contact: peers.look,
   })
   const failed = (error: Error) => core.log.warn({ err: error }, 'host discovery failed')
   const found = createFoundService(core, {

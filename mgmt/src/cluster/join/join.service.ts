@@ -75,9 +75,11 @@ export function createJoinService(
     roles: Roles
     guests: () => GuestPort
     hosts: () => HostPort & HostNamePort & HostStatePort
+    /** Checks now whether a member responds. */
+    contact: (hostId: string) => Promise<void>
   },
 ): JoinService {
-  const { pairing, codes, setup, local, levels, roles, guests, hosts } = options
+  const { pairing, codes, setup, local, levels, roles, guests, hosts, contact } = options
   /** The feature level that each joining host has checked itself against. */
   const shownLevels = new Map<string, number>()
 
@@ -210,6 +212,8 @@ export function createJoinService(
         }
         task.log(`${partner.name} is joining the cluster`)
         const { name } = await partner.tell('/cluster/pairing/join', JoinedHost, JOIN_MS)
+        // Its record exists before it listens, so a request in between has marked it as not responding.
+        await contact(partner.id)
         task.log(`${name} has joined the cluster`)
       })
     },

@@ -9,7 +9,7 @@ const PATIENCE_MS = 10_000
 
 export interface Heartbeat {
   /** Checks now whether a member responds. */
-  look(hostId: string): void
+  look(hostId: string): Promise<void>
 }
 
 /**
@@ -39,10 +39,10 @@ export function watchMembers(options: {
   }, EVERY_MS).unref()
   signal.addEventListener('abort', () => clearInterval(timer), { once: true })
   return {
-    look(hostId) {
+    async look(hostId) {
       if (signal.aborted || !isOther(hostId)) return
       // An open connection to a host that was switched off reports no error for a long time.
-      void (client.contacts.of(hostId).responds ? ask(hostId, true) : client.contacts.retry(hostId))
+      await (client.contacts.of(hostId).responds ? ask(hostId, true) : client.contacts.retry(hostId))
     },
   }
 }

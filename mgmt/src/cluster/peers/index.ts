@@ -56,7 +56,7 @@ export interface Peers
   /** Undefined for a host that has not responded yet. */
   certificateOf(hostId: string): MemberCertificate | undefined
   /** Checks now whether a member responds, for callers that received other information. */
-  look(hostId: string): void
+  look(hostId: string): Promise<void>
   /** Publishes events of other hosts here, until the returned function is called. */
   hold(): () => void
 }
@@ -230,7 +230,7 @@ export function createPeers(options: {
         holders -= 1
       }
     },
-    look: hostId => running?.heartbeat.look(hostId),
+    look: async hostId => await running?.heartbeat.look(hostId),
     certificateOf: hostId => (core.owns({ hostId }) ? running?.certificate : running?.client.certificateOf(hostId)),
     contactOf: hostId => running?.client.contacts.of(hostId) ?? { responds: true, since: null },
   }

@@ -41,6 +41,8 @@ afterAll(async () => {
 }, 60_000)
 
 test('a shortage raises an alert, and refuses starts only with admission control', async () => {
+  // Nothing is available until both hosts are online.
+  await expect.poll(async () => (await capacity()).availableMiB, SOON).toBeGreaterThan(0)
   const { availableMiB } = await capacity()
   const memoryMiB = Math.ceil((availableMiB * 0.6) / 1024) * 1024
   for (const name of ['first', 'second'])
