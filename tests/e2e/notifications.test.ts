@@ -55,6 +55,8 @@ it('the alert of a new rule is sent, and each channel shows its status', async (
   await field('Name').fill('Spare capacity')
   await field('Applies to').selectOption('pools')
   await field('Metric').selectOption('freeBytes')
+  expect(await field('Condition').inputValue()).toBe('below')
+  await field('Condition').selectOption('above')
   await field('Threshold').fill('1.5')
   await field('Duration').fill('0')
   await look('rule')
