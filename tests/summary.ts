@@ -89,6 +89,8 @@ console.log(`\n${stageTable(times)}`)
 const print = (title: string, lines: readonly string[]) => {
   if (lines.length > 0) console.log([`\n${title}`, ...lines].join('\n'))
 }
+if (values.due) print('emulated tests that are due (make test-due MINUTES=n):', dueLines(due()))
+// Errors come last, because a CI service may keep only the end of a log.
 for (const { name: stage, report } of stages) {
   for (const { name, message = '', assertionResults } of report?.testResults ?? []) {
     print(`${stage}: ${basename(name)}`, brief(message))
@@ -101,6 +103,5 @@ const { passed, failed, failures, leftOut } = verdictOf(stages, { strict: proces
 print('left out, because a tool or a privilege is missing (in CI, these fail):', leftOut)
 print('errors outside of any test:', readUnhandled(directory).flatMap(brief))
 print('failed:', failures)
-if (values.due) print('emulated tests that are due (make test-due MINUTES=n):', dueLines(due()))
 console.log(`\n${passed} passed, ${failed} failed`)
 if (failed > 0 || passed === 0) process.exitCode = 1
