@@ -17,9 +17,10 @@ interface Listener {
   afterRead: (() => Promise<void>) | undefined
 }
 
-export function resultOf(outcome: Outcome): unknown {
+export function resultOf(outcome: Outcome, stderr = ''): unknown {
   if (outcome.type === 'result') return outcome.value
-  throw new ApiError(outcome.code, outcome.message, { details: outcome.details, cause: new Error(outcome.stack) })
+  const cause = new Error(`${stderr}${outcome.stack}`)
+  throw new ApiError(outcome.code, outcome.message, { details: outcome.details, cause })
 }
 
 /** Has a new worker run one call. Settles when the worker has ended, or cannot be ended. */
@@ -72,5 +73,5 @@ export async function callWorker(
   // A backup that was stored just before it was cancelled exists, and the caller has to know.
   if (state.cancelled !== undefined && state.outcome?.type !== 'result') throw state.cancelled.reason
   if (state.outcome === undefined) throw died()
-  return resultOf(state.outcome)
+  return resultOf(state.outcome, stderr)
 }

@@ -15,6 +15,10 @@ const FAILURES = {
   damaged: ['verification_failed', 'Data on the backup target is damaged or missing. Verify the target.'],
   no_backup: ['not_found', 'The backup is not in the repository. It may have been deleted.'],
   source: ['unavailable', 'The disk could not be read. Run the backup again.'],
+  interrupted: [
+    'unavailable',
+    'The backup process was stopped, possibly because the host is overloaded or shutting down. Try again, and check the host log if it recurs.',
+  ],
   failed: ['unavailable', 'The backup operation failed.'],
 } as const satisfies Record<string, [ErrorCode, string]>
 

@@ -24,6 +24,9 @@ const WORKER = ['/usr/lib/limiquantix/limiquantixd', 'backup-worker']
 /** A host that has never seen a large repository loads its index first. */
 const EXPORT_START_SECONDS = 3600
 
+/** By default, systemd-run exits when systemd has not replied for 25 s. That closes the worker's input, and cancels it. */
+const PATIENT = { SYSTEMD_BUS_TIMEOUT: '120s' }
+
 const CONFINEMENT = [
   // The sockets of a backup belong to QEMU's user, and the files of a target may belong to anybody.
   'CapabilityBoundingSet=CAP_DAC_OVERRIDE',
@@ -81,7 +84,10 @@ export const backupUnits: WorkerLauncher = {
     const unit = `limiquantix-backup-${randomUUID()}.service`
     const client = new AbortController()
     const args = ['--pipe', '--wait', ...unitArgs(unit, rights, IN_BACKGROUND)]
-    return { child: start('systemd-run', args, client), kill: () => stop(unit).finally(() => client.abort()) }
+    return {
+      child: start('systemd-run', args, { signal: client.signal, env: PATIENT }),
+      kill: () => stop(unit).finally(() => client.abort()),
+    }
   },
   async startExport(id, directory, rights, signal) {
     const properties = [
@@ -96,7 +102,12 @@ export const backupUnits: WorkerLauncher = {
       'Before=libvirt-guests.service',
     ]
     const args = [...unitArgs(exportUnit(id), rights, properties), directory]
-    await exec('systemd-run', args, { signal, timeoutMs: EXPORT_START_SECONDS * 1000, shownAs: exportUnit(id) })
+    await exec('systemd-run', args, {
+      signal,
+      env: PATIENT,
+      timeoutMs: EXPORT_START_SECONDS * 1000,
+      shownAs: exportUnit(id),
+    })
   },
   exportRuns: id => isUnderWay(exportUnit(id)),
   stopExport: id => stop(exportUnit(id)),

@@ -18,6 +18,8 @@ setMaxListeners(0, signal)
 const cancelled = once(signal, 'abort')
 
 async function explain(error: unknown, context: WorkerContext): Promise<ApiError> {
+  // When it was the service that cancelled, it reports its own reason.
+  if (signal.aborted) return failure('interrupted')
   if (error instanceof ApiError) return error
   if (error instanceof NbdError) return failure('source', error.message)
   const { code, message } = error as NodeJS.ErrnoException
