@@ -1,10 +1,12 @@
 import type { Readable } from 'node:stream'
+import type { ByteRange } from '../core/lib/block-map.ts'
 import type { ForeignDisk } from './content/foreign-disk.rules.ts'
 import type { Remedy } from './content/remedy.rules.ts'
 import type { LayerDriver, StateDriver } from './driver/layer.driver.ts'
 import type { DiskFile } from './storage.port.ts'
 import type { BootFirmware } from './storage.schema.ts'
 import type { StoredPool } from './storage.store.ts'
+import type { Span } from './tracking/tracking.port.ts'
 import type { Provisioning } from './volumes/provisioning.schema.ts'
 
 export interface Space {
@@ -97,6 +99,22 @@ export interface DiskImage {
   part?: FilePart | undefined
 }
 
+export interface TrackingSnapshot {
+  volumeId: string
+  /** The file that it was taken of. */
+  path: string
+  checkpoint: string
+}
+
+/** The snapshots behind `TrackingPort`. They include every completed write, also those in the host's page cache. */
+export interface TrackingDriver {
+  list(): Promise<TrackingSnapshot[]>
+  take(file: DiskFile, checkpoint: string): Promise<void>
+  compare(file: DiskFile, span: Span, signal: AbortSignal): Promise<ByteRange[]>
+  /** A missing one is not an error. */
+  remove(snapshot: TrackingSnapshot): Promise<void>
+}
+
 /**
  * The part that every pool has: volumes. The service derives names on disk from ids, never from user input. Data that
  * is reported as written is on disk. Running out of space throws `no_space`.
@@ -135,6 +153,8 @@ export interface VolumeDriver {
   volumeInfo(volume: VolumeRef): Promise<VolumeInfo | undefined>
   listVolumeIds(): Promise<string[]>
   readonly layers: LayerDriver
+  /** For pools that can compare snapshots of raw volumes. */
+  readonly tracking?: TrackingDriver | undefined
   /** The existing volumes with their current files, inferred from the files; used when records are lost. */
   findVolumes(): Promise<VolumeRef[]>
 }

@@ -5,6 +5,7 @@ import type { ArchivePort } from './archive/archive.port.ts'
 import type { ExportPort } from './export/export.port.ts'
 import type { VolumeMovePort } from './migration/move.port.ts'
 import type { BootFirmware, Volume } from './storage.schema.ts'
+import type { TrackingPort } from './tracking/tracking.port.ts'
 import type { CopyTask, LayerPort } from './volumes/layer.port.ts'
 import type { Provisioning } from './volumes/provisioning.schema.ts'
 
@@ -111,6 +112,7 @@ export interface StoragePort extends VolumePort, ImagePort, PoolPort {
   readonly archives: ArchivePort
   readonly exports: ExportPort
   readonly layers: LayerPort
+  readonly tracking: TrackingPort
   readonly moves: VolumeMovePort
   /**
    * Deletes files in this host's pools of volumes and images that were deleted, or have moved to another host. After the

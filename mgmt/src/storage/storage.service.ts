@@ -29,6 +29,7 @@ import { hasFiles } from './storage.driver.ts'
 import type { CopiesPort, NeededPort, PoolDirectoryPort, StoragePort } from './storage.port.ts'
 import { type StoredPool, storageRecords } from './storage.store.ts'
 import { storageOfUnreachableHost } from './storage.unreachable-host.ts'
+import { createTrackingService, type TrackingService } from './tracking/tracking.service.ts'
 import { createUploadService, type UploadService } from './uploads/upload.service.ts'
 import { createLayerService } from './volumes/layer.service.ts'
 import { createVolumeClones, type VolumeClones } from './volumes/volume.clone.ts'
@@ -47,6 +48,7 @@ export interface StorageService extends Service, StoragePort, NeededPort, Copies
   readonly clones: VolumeClones
   readonly imports: VolumeImports
   readonly transfers: VolumeTransfers
+  readonly tracking: TrackingService
   readonly uploads: UploadService
   readonly downloads: DownloadService
   readonly exports: ExportService
@@ -98,6 +100,7 @@ export function createStorageService(
     await deleteLeftovers(context)
     await images.finishDeleted()
   }
+  const tracking = createTrackingService(context)
   const watchPools = createPoolWatch(context)
   const poolClusters = createPoolClusters(context, drivers.poolTypes)
   const timers: NodeJS.Timeout[] = []
@@ -143,6 +146,7 @@ export function createStorageService(
     refuseIncomplete: (volumeId, named) => refuseIncomplete(context, volumeId, named),
     noteCurrentFile: (volumeId, file) => noteCurrentFile(context, volumeId, file),
     layers: createLayerService(context),
+    tracking,
     collectGarbage,
     localPoolId: () => pools.localId(),
     requirePool(poolId, provisioning) {
@@ -188,6 +192,7 @@ export function createStorageService(
       timers.push(setInterval(() => void tick(), EXPIRY_CHECK_MS).unref())
       const look = () => watchPools().catch(error => core.log.error({ err: error }, 'pools cannot be scanned'))
       timers.push(setInterval(() => void look(), SPACE_CHECK_MS).unref())
+      timers.push(setInterval(() => void tracking.sweep(), SPACE_CHECK_MS).unref())
       // Recovers pools that were offline or locked at startup. Why a pool is unusable is logged elsewhere.
       const catchUp = () => Promise.allSettled(pools.ids().map(pools.usable))
       timers.push(setInterval(() => void catchUp(), SPACE_CHECK_MS).unref())

@@ -80,6 +80,7 @@ export async function testStorage(options: TestStorageOptions = {}) {
     ...usage,
     filesInUse: async id => filesInUse.get(id) ?? [],
     mayHaveMigrated: async () => false,
+    handover: () => undefined,
     redefine: async id => void followed.push(id),
     grow: usage.growOpenVolume,
     mirror: () => Promise.reject(new Error('there are no VMs')),

@@ -247,10 +247,17 @@ export interface VmDriver extends RunningMoves {
    * Copies the disk of a running VM from the file `from` to `to`, which exists and has its size, and switches the VM to
    * it. After an interruption, the guest continues in `from`, and a repeated call continues a copy in progress. The
    * guest is paused from its last write to `from` until `onMoved` has resolved. `bytesPerSecond` limits a new copy.
+   * `onReady` is called before that pause, when `to` has caught up.
    */
   moveDisk(
     id: string,
-    move: { from: string; to: DiskFile; bytesPerSecond?: number | undefined; onMoved(): Promise<void> },
+    move: {
+      from: string
+      to: DiskFile
+      bytesPerSecond?: number | undefined
+      onReady?: (() => Promise<void>) | undefined
+      onMoved(): Promise<void>
+    },
     task: { signal: AbortSignal; progress(done: number, total: number): void },
   ): Promise<void>
   /**

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { listNames, makeDirectory, readText, remove, replaceFile } from '../../system/files/files.ts'
 import type { BackupEngine, Operation, Repository, StoredBackup } from './engine.driver.ts'
 import { failure } from './failure.rules.ts'
+import { isTracked } from './source.rules.ts'
 
 const CAPACITY_BYTES = 16 * 1024 ** 4
 const STEPS = 4
@@ -89,7 +90,7 @@ export function createSimBackupEngine({ root, stepMs = 0 }: { root: string; step
     async backup(repository, request, operation) {
       const { subject, time, labels, disks, files } = request
       const hasParent = (await all(repository)).some(({ backup }) => backup.id === request.parentId)
-      const incremental = hasParent && !request.audit && disks.every(({ bitmap }) => bitmap !== undefined)
+      const incremental = hasParent && !request.audit && disks.every(isTracked)
       const readBytes = Math.round(disks.reduce((sum, disk) => sum + disk.sizeBytes, 0) * (incremental ? 0.01 : 0.3))
       await work(repository, operation, readBytes)
       await request.afterRead?.()

@@ -64,8 +64,10 @@ export interface DiskSource {
   /** Unix socket of the NBD server; not below /tmp. */
   socket: string
   exportName: string
-  /** The exported dirty bitmap, which holds the changes since `parentId`. Without it, the whole disk is read. */
+  /** The exported dirty bitmap, which holds the changes since `parentId`. */
   bitmap?: string | undefined
+  /** An encoded `BlockMap` of the changes that no bitmap holds. Without either, the whole disk is read. */
+  changes?: string | undefined
   /** The backup fails if the export has another size. */
   sizeBytes: number
 }

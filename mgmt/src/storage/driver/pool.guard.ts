@@ -59,7 +59,8 @@ export function guarded<T extends object>(driver: T, presence: Availability): T 
   return new Proxy(driver, {
     get(target, name) {
       const value: unknown = Reflect.get(target, name)
-      if (name === 'layers' && typeof value === 'object' && value !== null) return guarded(value, presence)
+      if ((name === 'layers' || name === 'tracking') && typeof value === 'object' && value !== null)
+        return guarded(value, presence)
       if (typeof value !== 'function' || WITHOUT_POOL.has(name)) return value
       return (...args: unknown[]) => {
         const { problem } = presence

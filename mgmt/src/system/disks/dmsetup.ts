@@ -4,6 +4,10 @@ import { runOutside } from '../systemd/run-outside.ts'
 /** Devices of logical volumes as the kernel has them, whatever the metadata of their group says. */
 
 const escaped = (name: string) => name.replaceAll('-', '--')
+export const mappedName = (group: string, name: string): string => `${escaped(group)}-${escaped(name)}`
+
+const dmsetup = async (...args: string[]) =>
+  void (await runOutside('dmsetup', args, { capabilities: ['CAP_SYS_ADMIN'] }))
 
 /** The names of the volumes of a group that this host has devices for. */
 export async function mappedVolumes(group: string): Promise<string[]> {
@@ -14,5 +18,13 @@ export async function mappedVolumes(group: string): Promise<string[]> {
 
 /** Rejects while the device is open. */
 export async function unmapVolume(group: string, name: string): Promise<void> {
-  await runOutside('dmsetup', ['remove', `${escaped(group)}-${escaped(name)}`], { capabilities: ['CAP_SYS_ADMIN'] })
+  await dmsetup('remove', mappedName(group, name))
 }
+
+const tellThinPool = (group: string, pool: string, message: string) =>
+  dmsetup('message', `${mappedName(group, pool)}-tpool`, '0', message)
+
+/** Takes a snapshot of the metadata of a thin pool, which tools can read while it is in use. Rejects if there is one. */
+export const reserveMetadata = (group: string, pool: string) => tellThinPool(group, pool, 'reserve_metadata_snap')
+/** Rejects if there is none. */
+export const releaseMetadata = (group: string, pool: string) => tellThinPool(group, pool, 'release_metadata_snap')

@@ -201,6 +201,16 @@ export const enableZeroing = (group: string, pool: string): Promise<void> =>
 export const createVolume = (group: string, pool: string, name: string, sizeBytes: number): Promise<void> =>
   change('lvcreate', '--type', 'thin', '--virtualsize', `${sizeBytes}b`, '--thinpool', pool, '--name', name, group)
 
+/** Creates a snapshot of a thin volume, even while that is in use. LVM never activates it. */
+export const createThinSnapshot = (group: string, origin: string, name: string): Promise<void> =>
+  change('lvcreate', '--snapshot', '--setactivationskip', 'y', '--name', name, `${group}/${origin}`)
+
+/** The numbers that the thin volumes of a group have in their pools, by name. */
+export async function thinIds(group: string): Promise<Map<string, number>> {
+  const table = await lvm('lvs', ['--noheadings', '--options', 'lv_name,thin_id', group], READ_MS)
+  return new Map([...table.matchAll(/^ *(\S+) +(\d+) *$/gm)].map(([, name = '', id]) => [name, Number(id)]))
+}
+
 /** Creates a thick volume, which may contain data left by other volumes. */
 export const createThickVolume = (
   group: string,

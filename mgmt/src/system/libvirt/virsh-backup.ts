@@ -49,6 +49,11 @@ export async function addTransientBitmap(virsh: Virsh, domain: string, node: str
   await monitor(virsh, domain, 'block-dirty-bitmap-add', { node, name })
 }
 
+/** A bitmap that QEMU stores when it closes the qcow2 file. */
+export async function addPersistentBitmap(virsh: Virsh, domain: string, node: string, name: string): Promise<void> {
+  await monitor(virsh, domain, 'block-dirty-bitmap-add', { node, name, persistent: true })
+}
+
 type BitmapRef = { node: string; name: string }
 
 /**

@@ -1,3 +1,4 @@
+import { isTracked } from '../../backups/engine/source.rules.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
 import { formatSize } from '../../core/lib/size.ts'
@@ -9,11 +10,10 @@ import { type BackupContext, disksOf, messageOf } from './backup.context.ts'
 import type { Consistency, VmBackupRequest, VmBackupResult } from './backup.port.ts'
 import { checkpointStore } from './checkpoint.store.ts'
 import { filesToBackUp } from './contents.ts'
-import { CHECKPOINT_PREFIX } from './driver/tracking.rules.ts'
+import { AUDIT_MS, checkpointName } from './driver/tracking.rules.ts'
+import { poolTracking } from './pool-tracking.ts'
 import { whileFrozen } from './quiesce.ts'
 
-/** Other tools can change a disk without its bitmap, so everything is read and compared after this time. */
-const AUDIT_MS = 30 * 24 * 3600 * 1000
 const RELEASE_AGAIN_MS = 10_000
 
 /** The checks of a start: a backup of an outdated file would look like a good one. */
@@ -64,7 +64,9 @@ export async function backUp(
   const current = async () => (await checkpoints.of(vm.id)).filter(each => each.generationId === generationId)
   const since = (await current()).find(({ id }) => id === repositoryId)
   const audit = since !== undefined && Math.abs(Date.now() - Date.parse(since.auditedAt)) > AUDIT_MS
-  const checkpoint = CHECKPOINT_PREFIX + newId()
+  const checkpoint = checkpointName(newId())
+  const { tracking } = context.tools.storage
+  const { prepare, sourcesOf, carried } = poolTracking(tracking, disks, { checkpoint, since }, task)
 
   let consistency: Consistency = 'offline'
   const around = async (capture: () => Promise<void>) => {
@@ -74,10 +76,14 @@ export async function backUp(
   }
   try {
     task.signal.throwIfAborted()
-    const { sources, signal, verify } = await driver.capture(vm.id, disks, { checkpoint, since, around })
+    const capture = await driver.capture(vm.id, disks, { checkpoint, since, prepare, around })
+    const { signal, verify } = capture
     const time = new Date().toISOString()
-    for (const { name, bitmap } of sources)
-      task.log(`Reading ${bitmap === undefined || audit ? 'all' : 'the changed'} blocks of ${name}`)
+    // Before the pools compare their snapshots, so that the firmware state is that of the capture.
+    const files = await filesToBackUp(context, vm, capture.sources)
+    const sources = await sourcesOf(capture)
+    for (const source of sources)
+      task.log(`Reading ${isTracked(source) && !audit ? 'the changed' : 'all'} blocks of ${source.name}`)
     const request = {
       subject: vm.id,
       time,
@@ -86,7 +92,7 @@ export async function backUp(
       parentId: since?.backupId,
       labels: { ...labels, name: vm.name, consistency },
       disks: sources,
-      files: await filesToBackUp(context, vm, sources),
+      files,
       afterRead: verify,
     }
     const operation = { log: task.log, progress: task.progress, signal: AbortSignal.any([task.signal, signal]) }
@@ -97,9 +103,17 @@ export async function backUp(
     })
     task.log(`Read ${formatSize(result.readBytes)}, and added ${formatSize(result.backup.addedBytes)} to the target`)
     const sizes = Object.fromEntries(sources.map(({ name, sizeBytes }) => [name, sizeBytes]))
-    const auditedAt = since && !audit && sources.some(({ bitmap }) => bitmap) ? since.auditedAt : time
+    const auditedAt = since && !audit && sources.some(isTracked) ? since.auditedAt : time
     await checkpoints
-      .add(vm.id, { id: repositoryId, name: checkpoint, backupId: result.backup.id, generationId, sizes, auditedAt })
+      .add(vm.id, {
+        id: repositoryId,
+        name: checkpoint,
+        backupId: result.backup.id,
+        generationId,
+        sizes,
+        carried,
+        auditedAt,
+      })
       .catch(error => task.log(`The next backup will read these blocks again: ${messageOf(error)}`))
     return { ...result, consistency }
   } finally {
@@ -108,5 +122,9 @@ export async function backUp(
     await driver
       .keepCheckpoints(vm.id, disks, names)
       .catch(error => core.log.warn({ err: error, vm: vm.name }, 'unused bitmaps remain until the next backup'))
+    for (const { volumeId } of disks)
+      await tracking
+        .keep(volumeId, names)
+        .catch(error => core.log.warn({ err: error, vm: vm.name }, 'unused snapshots remain until the next backup'))
   }
 }

@@ -1,4 +1,5 @@
 import type { RepositoryPort } from '../../backups/repository.port.ts'
+import { notFound } from '../../core/api/errors.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
 import type { Ask } from '../guest/agent.ts'
 import type { GuestService } from '../guest/guest.service.ts'
@@ -20,12 +21,22 @@ export interface BackupContext extends VmContext {
 /** From the random part of its id: `vda` may be another disk in the next backup. */
 export const diskName = (diskId: string): string => `disk-${diskId.slice(-8)}`
 
-export const disksOf = ({ tools }: VmContext, { config }: StoredVm): Promise<BackupDisk[]> =>
-  Promise.all(
-    remainingDisks(config).map(async ({ id, volumeId }) => {
-      const { path, format } = await tools.storage.volumeForVm(volumeId)
-      return { id, name: diskName(id), file: { path, format } }
-    }),
-  )
+export interface VolumeDisk extends BackupDisk {
+  volumeId: string
+  poolId: string
+}
+
+export async function diskOf(
+  { tools }: VmContext,
+  { id, volumeId }: Pick<VolumeDisk, 'id' | 'volumeId'>,
+): Promise<VolumeDisk> {
+  const { path, format } = await tools.storage.volumeForVm(volumeId)
+  const poolId = tools.storage.describeVolume(volumeId)?.poolId
+  if (poolId === undefined) throw notFound('volume', volumeId)
+  return { id, name: diskName(id), file: { path, format }, volumeId, poolId }
+}
+
+export const disksOf = (context: VmContext, { config }: StoredVm): Promise<VolumeDisk[]> =>
+  Promise.all(remainingDisks(config).map(disk => diskOf(context, disk)))
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))

@@ -15,6 +15,11 @@ const Checkpoint = z.strictObject({
   generationId: z.string().optional(),
   /** In bytes, by the names of the disks. */
   sizes: z.record(z.string(), z.number()),
+  /**
+   * By the names of the disks: a `BlockMap` of changes that their bitmap or their snapshot does not show, such as those
+   * before a move. Null when they are not known. A snapshot is trusted only with such a map.
+   */
+  carried: z.record(z.string(), z.string().nullable()).optional(),
   /** When all disks were last read in full. */
   auditedAt: Timestamp,
 })
@@ -39,6 +44,12 @@ export function checkpointStore({ store }: Pick<Core, 'store'>) {
     async add(vmId: string, checkpoint: Checkpoint): Promise<void> {
       const others = (await of(vmId)).filter(({ id }) => id !== checkpoint.id)
       await records.put(vmId, { checkpoints: [...others, checkpoint].slice(-MAX_CHECKPOINTS) })
+    },
+    async carry(vmId: string, name: string, disk: string, changes: string | null): Promise<void> {
+      const checkpoints = (await of(vmId)).map(each =>
+        each.name === name ? { ...each, carried: { ...each.carried, [disk]: changes } } : each,
+      )
+      await records.put(vmId, { checkpoints })
     },
     /**
      * Makes the next backups read everything. Required before a backing file loses its bitmaps while its overlay keeps

@@ -19,6 +19,8 @@ export interface BlockJob {
   abort(disk: OpenDisk): Promise<void>
   /** Why it may have ended without a result, and what to do. */
   failure: string
+  /** The job has caught up, and the guest is about to be paused. */
+  onReady?: (() => Promise<void>) | undefined
   /** Records that the guest uses the result. */
   onMoved(): Promise<void>
 }
@@ -43,7 +45,7 @@ async function pivot(virsh: Virsh, id: string, { target }: OpenDisk, onMoved: ()
 export async function followJob(
   virsh: Virsh,
   id: string,
-  { first, find, isDone, abort, failure, onMoved }: BlockJob & { first: OpenDisk },
+  { first, find, isDone, abort, failure, onReady, onMoved }: BlockJob & { first: OpenDisk },
   { signal, progress }: { signal: AbortSignal; progress(done: number, total: number): void },
 ): Promise<void> {
   let idle = 0
@@ -56,7 +58,9 @@ export async function followJob(
     idle = job === undefined ? idle + 1 : 0
     if (idle > MAX_IDLE_POLLS) throw new ApiError('unavailable', failure)
     if (job !== undefined) progress(job.done, job.total)
-    if (disk.hasCaughtUp) await pivot(virsh, id, disk, onMoved)
-    else await delay(POLL_MS)
+    if (disk.hasCaughtUp) {
+      await onReady?.()
+      await pivot(virsh, id, disk, onMoved)
+    } else await delay(POLL_MS)
   }
 }

@@ -28,7 +28,7 @@ export function libvirtMoves(virsh: Virsh): Pick<VmDriver, 'moveDisk' | 'usedFil
       ])
     },
 
-    async moveDisk(id, { from, to, bytesPerSecond, onMoved }, task) {
+    async moveDisk(id, { from, to, bytesPerSecond, onReady, onMoved }, task) {
       const find = async () => {
         const all = await open(id)
         const disk =
@@ -57,7 +57,7 @@ export function libvirtMoves(virsh: Virsh): Pick<VmDriver, 'moveDisk' | 'usedFil
       }
       const failure =
         'The copy failed: the volume could not be read, or the other pool could not be written to. Check both pools, then try again.'
-      await followJob(virsh, id, { first: disk, find, isDone, abort, failure, onMoved }, task)
+      await followJob(virsh, id, { first: disk, find, isDone, abort, failure, onReady, onMoved }, task)
     },
   }
 }

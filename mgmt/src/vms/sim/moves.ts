@@ -27,7 +27,7 @@ export function simMoves(machines: Machines): Pick<VmDriver, 'moveDisk' | 'usedF
         return [{ path, isCurrent: true }, ...(mirror === undefined ? [] : [{ path: mirror, isCurrent: false }])]
       })
     },
-    async moveDisk(id, { from, to, onMoved }, { signal, progress }) {
+    async moveDisk(id, { from, to, onReady, onMoved }, { signal, progress }) {
       if (disks(id).some(({ path }) => path === to.path)) return await onMoved()
       const disk = disks(id).find(({ path }) => path === from)
       if (disk === undefined) throw new Error(`the simulated VM does not use ${from}`)
@@ -42,6 +42,7 @@ export function simMoves(machines: Machines): Pick<VmDriver, 'moveDisk' | 'usedF
           progress(step, STEPS)
         }
         await copyFile(from, to.path)
+        await onReady?.()
         moveDisk(id, disk.id, to.path, to.format)
         await onMoved()
       } finally {

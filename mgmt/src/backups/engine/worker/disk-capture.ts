@@ -1,4 +1,5 @@
 import { setImmediate as yieldToEvents } from 'node:timers/promises'
+import { BlockMap, type ByteRange } from '../../../core/lib/block-map.ts'
 import { NbdClient } from '../../../system/nbd/client.ts'
 import { ALLOCATION, STATE } from '../../../system/nbd/wire.ts'
 import type { DiskSource } from '../engine.driver.ts'
@@ -8,6 +9,7 @@ import type { BlobIndex } from '../repository/blob-index.ts'
 import type { BlobWriter } from '../repository/blob-writer.ts'
 import { chunkBytesFor } from '../repository/snapshot.rules.ts'
 import { ChunkList } from '../repository/tree.ts'
+import { isTracked } from '../source.rules.ts'
 
 const LANES = 4
 /** Chunks that are planned at a time. Allocation is only asked for where one of them has changed. */
@@ -108,25 +110,31 @@ export class DiskCapture implements Disposable {
     for (let chunk = first; chunk < end; chunk++) this.marks[chunk] = (this.marks[chunk] ?? 0) | mark
   }
 
+  private markRange({ offset, length }: ByteRange, mark: number): void {
+    const { chunkBytes } = this.list
+    this.mark(Math.floor(offset / chunkBytes), Math.ceil((offset + length) / chunkBytes), mark)
+  }
+
   private *outdated(first: number, end: number): Generator<number> {
     for (let chunk = first; chunk < end; chunk++) if (this.capture.audit || !this.is(chunk, MARK.reusable)) yield chunk
   }
 
   private async markExtents(client: NbdClient, first: number, end: number, markOf: (flags: number) => number) {
     const { chunkBytes, sizeBytes } = this.list
-    for await (const { offset, length, flags } of client.extents(
-      first * chunkBytes,
-      Math.min(end * chunkBytes, sizeBytes),
-    ))
-      this.mark(Math.floor(offset / chunkBytes), Math.ceil((offset + length) / chunkBytes), markOf(flags))
+    for await (const extent of client.extents(first * chunkBytes, Math.min(end * chunkBytes, sizeBytes)))
+      this.markRange(extent, markOf(extent.flags))
   }
 
   private async markDirty(): Promise<void> {
-    const { bitmap, name } = this.source
-    if (!this.hasParent || bitmap === undefined) return
-    const client = await this.connect(`qemu:dirty-bitmap:${bitmap}`)
-    if (!client.hasContext) return this.capture.log(`The changes of ${name} are not known, so all of it is read.`)
-    await this.markExtents(client, 0, this.list.count, flags => (flags & STATE.dirty ? MARK.dirty : 0))
+    const { bitmap, changes, name, sizeBytes } = this.source
+    if (!this.hasParent || !isTracked(this.source)) return
+    if (bitmap !== undefined) {
+      const client = await this.connect(`qemu:dirty-bitmap:${bitmap}`)
+      if (!client.hasContext) return this.capture.log(`The changes of ${name} are not known, so all of it is read.`)
+      await this.markExtents(client, 0, this.list.count, flags => (flags & STATE.dirty ? MARK.dirty : 0))
+    }
+    if (changes !== undefined)
+      for (const range of new BlockMap(sizeBytes, changes).ranges()) this.markRange(range, MARK.dirty)
     this.isTracked = true
   }
 

@@ -2,7 +2,7 @@ import { ApiError, notFound } from '../../../core/api/errors.ts'
 import { type BlockNode, readBlockTree } from '../../../system/disks/lsblk.tree.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
 import type { OtherVolume } from '../../storage.schema.ts'
-import { nameOf, type Place, partOf } from './lvm-thin.rules.ts'
+import { isForeign, nameOf, type Place } from './lvm-thin.rules.ts'
 
 /** Lists unmanaged logical volumes, and imports them into the pool without copying. */
 export interface OtherVolumes {
@@ -22,7 +22,7 @@ export const describeOthers = (
   mountsOf: (name: string) => readonly string[],
 ): OtherVolume[] =>
   volumes
-    .filter(({ name, isThinPool }) => !isThinPool && partOf(name) === undefined)
+    .filter(({ name, isThinPool }) => !isThinPool && isForeign(name))
     .map(({ name, sizeBytes, pool = thinPool, isOpen }) => {
       const [mount] = mountsOf(name)
       const problem =

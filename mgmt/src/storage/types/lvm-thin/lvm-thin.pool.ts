@@ -71,6 +71,7 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
   return {
     layers,
     storesZeros: true,
+    tracking: volumes.tracking,
     currentFile,
     connect: async file => await volumes.connect?.(file),
     ...(volumes.admit && { admit: volumes.admit }),

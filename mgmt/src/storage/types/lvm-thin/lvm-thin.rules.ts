@@ -1,4 +1,5 @@
 import { ApiError } from '../../../core/api/errors.ts'
+import { isCheckpoint } from '../../../vms/backup/driver/tracking.rules.ts'
 import type { DiskFile } from '../../storage.driver.ts'
 import type { PoolSource } from '../source.schema.ts'
 import type { LvmThinSource } from './source.schema.ts'
@@ -85,6 +86,18 @@ export function nameOf({ volumeId, number, format }: Part): string {
   if (!ID.test(volumeId)) throw new ApiError('invalid_request', 'The pool contains no volume with this id.')
   return `${volumeId}.${number}.${format}`
 }
+
+/** The snapshot of a logical volume that tracks its changes since a checkpoint. */
+export const trackingName = (origin: string, checkpoint: string): string => `${origin}.${checkpoint}`
+
+/** Undefined for other logical volumes. */
+export function trackingOf(name: string): { volumeId: string; origin: string; checkpoint: string } | undefined {
+  const [, origin = '', checkpoint = ''] = /^(.*)\.(.*)$/.exec(name) ?? []
+  const part = isCheckpoint(checkpoint) ? partOf(origin) : undefined
+  return part && { volumeId: part.volumeId, origin, checkpoint }
+}
+
+export const isForeign = (name: string): boolean => (partOf(name) ?? trackingOf(name)) === undefined
 
 /** Overhead allowed for a full qcow2 disk; it needs less than a third of this. */
 const TABLES = { share: 1 / 2048, leastBytes: 16 * MIB }

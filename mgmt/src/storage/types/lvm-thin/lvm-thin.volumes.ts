@@ -4,9 +4,10 @@ import * as files from '../../../system/files/files.ts'
 import { inspectFile } from '../../content/content.rules.ts'
 import { runInspection } from '../../content/inspection.ts'
 import type { ReadAt } from '../../driver/volume.files.ts'
-import type { DiskFile, Space } from '../../storage.driver.ts'
+import type { DiskFile, Space, TrackingDriver } from '../../storage.driver.ts'
 import type { VolumeLayer } from '../../volumes/layer.port.ts'
 import { nameOf, type Part, partOf } from './lvm-thin.rules.ts'
+import { thinTracking } from './lvm-thin.tracking.ts'
 
 /** A logical volume of ours, in its current state. */
 export type Found = Part & DiskFile & { sizeBytes: number; allocatedBytes: number; isOpen: boolean }
@@ -45,6 +46,8 @@ export type Age = { maxAgeMs: number }
 export interface Volumes {
   /** Volumes are fully allocated, and may contain data of deleted ones. Otherwise they read as zeros. */
   readonly isThick?: boolean
+  /** `remove` deletes the snapshots of a device with it. */
+  readonly tracking?: TrackingDriver | undefined
   /** Throws `unavailable` with the reason when the pool cannot be used. */
   space(how?: Age): Promise<Space>
   fileOf(part: Part): DiskFile
@@ -127,8 +130,11 @@ export function volumesIn({ group, thinPool }: { group: string; thinPool: string
     }
   }
 
+  const tracking = thinPool === undefined ? undefined : thinTracking(group, thinPool, groupNow)
+
   return {
     list: () => list(),
+    tracking,
     find,
     fileOf: part => ({ path: pathOf(nameOf(part)), format: part.format }),
 
@@ -173,6 +179,8 @@ export function volumesIn({ group, thinPool }: { group: string; thinPool: string
 
     async remove({ path }) {
       const name = nameIn(path)
+      for (const snapshot of (await tracking?.list()) ?? [])
+        if (snapshot.path === path) await tracking?.remove(snapshot)
       if ((await find(path)) !== undefined) await changing(lvm.removeVolume(group, name))
     },
 

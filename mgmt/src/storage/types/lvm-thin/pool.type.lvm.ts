@@ -11,7 +11,8 @@ import { type GroupClaims, groupClaims } from './lvm-thin.claim.ts'
 import { groupGrowth, groupNamed, growIntoGroup } from './lvm-thin.growth.ts'
 import { othersIn } from './lvm-thin.others.ts'
 import { createLvmPool } from './lvm-thin.pool.ts'
-import { layoutOf, type Place, partOf, placeOf, tagsOfOtherHosts } from './lvm-thin.rules.ts'
+import { isForeign, layoutOf, type Place, placeOf, tagsOfOtherHosts } from './lvm-thin.rules.ts'
+import { releaseLeftMetadata } from './lvm-thin.tracking.ts'
 import { ensureZeroing, volumesIn } from './lvm-thin.volumes.ts'
 import type { LvmThinSource } from './source.schema.ts'
 
@@ -161,6 +162,7 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
       await lvm.activateGroup(group)
       // Existing volumes stay available when this fails. New ones are refused with the reason.
       await ensureZeroing(found, thinPool).catch(() => {})
+      void releaseLeftMetadata(found, thinPool)
     },
 
     async detach(pool, source) {
@@ -179,7 +181,7 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
       if (group === undefined) return await lvm.removeLabels(await labelledDisks(source.disks ?? []))
       // This host has released it before: if that was interrupted, another one may use it by now.
       if (await claims.isOthers(group)) return
-      const foreign = group.volumes.filter(each => each.name !== thinPool && partOf(each.name) === undefined)
+      const foreign = group.volumes.filter(each => each.name !== thinPool && isForeign(each.name))
       if (ownsGroup && foreign.length === 0)
         return await lvm.removeGroup(
           name,

@@ -29,6 +29,13 @@ export function attachedDisk(liveXml: string | undefined, disk: BackupDisk): Att
   return { target: attribute(find(device, 'target'), 'dev') ?? '', indexes }
 }
 
+/** The block node of the qcow2 file that a disk is being copied to. */
+export function mirrorNode(liveXml: string | undefined, path: string): string | undefined {
+  const disks = liveXml === undefined ? [] : elements(find(parseXml(liveXml), 'devices'), 'disk')
+  const mirror = disks.map(disk => find(disk, 'mirror')).find(each => pathOf(each) === path)
+  return mirror && `libvirt-${attribute(find(mirror, 'source'), 'index')}-format`
+}
+
 export interface ExportedDisk {
   target: string
   exportName: string

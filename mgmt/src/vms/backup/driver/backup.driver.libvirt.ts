@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { DiskSource } from '../../../backups/repository.port.ts'
 import { ApiError } from '../../../core/api/errors.ts'
-import { isBlockDevice } from '../../../core/lib/block-device.ts'
 import * as bitmaps from '../../../system/disks/qemu-img.bitmaps.ts'
 import type { NbdServer } from '../../../system/disks/qemu-nbd.ts'
 import { listNames, removeTree } from '../../../system/files/files.ts'
@@ -12,12 +11,13 @@ import type { Virsh } from '../../../system/libvirt/virsh.ts'
 import * as jobs from '../../../system/libvirt/virsh-backup.ts'
 import { asApiError } from '../../libvirt/messages.ts'
 import type { BackupDisk, BackupDriver, CaptureRequest } from './backup.driver.ts'
-import { attachedDisk, backupXml, CHANGES, checkpointXml, scratchNode } from './backup-xml.ts'
+import { attachedDisk, backupXml, CHANGES, checkpointXml, mirrorNode, scratchNode } from './backup-xml.ts'
 import { changesOfDisks } from './changes.ts'
 import { serveClosedDisk } from './closed-disk.ts'
+import { dirtyRanges } from './dirty-ranges.ts'
 import { linkedDisks } from './linked-disks.ts'
 import { watchScratch } from './scratch.ts'
-import { CHECKPOINT_PREFIX, layersWithChanges } from './tracking.rules.ts'
+import { isCheckpoint, layersWithChanges, storesBitmaps } from './tracking.rules.ts'
 
 /** Each has a directory for each captured VM, named like its AppArmor profile (share/limiquantix/apparmor/guest). */
 const SOCKETS = '/run/limiquantix/backup'
@@ -37,13 +37,10 @@ interface Inspected extends BackupDisk {
 }
 const isOpen = (disk: Inspected): disk is Inspected & { target: string } => disk.target !== undefined
 
-/** Only qcow2 stores bitmaps, and a logical volume has no space to spare for them. Others are tracked in memory. */
-const storesBitmaps = ({ file }: BackupDisk) => file.format === 'qcow2' && !isBlockDevice(file.path)
-
 /** The names under which the changes of a disk that is tracked in memory are exported. */
-const transientExport = ({ name }: BackupDisk, { checkpoint }: CaptureRequest) => ({
-  exportName: `${name}-${CHANGES}`,
-  bitmap: `${checkpoint}-${CHANGES}`,
+const transientExport = ({ name }: BackupDisk, { checkpoint }: CaptureRequest, suffix = CHANGES) => ({
+  exportName: `${name}-${suffix}`,
+  bitmap: `${checkpoint}-${suffix}`,
 })
 
 function sourceOf(vmId: string, disk: Inspected, request: CaptureRequest): DiskSource {
@@ -98,6 +95,19 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
       checkpoint: storesBitmaps(disk) ? request.checkpoint : undefined,
     })
 
+  const exportBitmap = async (
+    vmId: string,
+    disk: Inspected & { target: string },
+    { layers, name }: { layers: bitmaps.TrackedLayer[]; name: string },
+    { exportName, bitmap }: ReturnType<typeof transientExport>,
+  ) =>
+    await jobs.exportWithBitmaps(virsh, vmId, {
+      node: scratchNode(await jobs.describeBackup(virsh, vmId), disk.target),
+      name: exportName,
+      bitmaps: layers.map(layer => ({ node: layer.name, name })),
+      copy: { node: disk.top.name, name: bitmap },
+    })
+
   const beginJob = async (vmId: string, disks: (Inspected & { target: string })[], request: CaptureRequest) => {
     const { since, checkpoint, around } = request
     const targetsOf = (which: (disk: Inspected) => boolean) => disks.filter(which).map(({ target }) => target)
@@ -118,16 +128,11 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
     // Not atomic: the new bitmap begins before the capture and the old one is copied after it, so neither misses a write.
     const transient = disks.filter(disk => !storesBitmaps(disk))
     for (const { top } of transient) await jobs.addTransientBitmap(virsh, vmId, top.name, checkpoint)
+    await request.prepare()
     await around(() => jobs.beginBackup(virsh, vmId, xml, next))
     for (const disk of transient) {
       if (since === undefined || disk.changed.length === 0) continue
-      const { exportName, bitmap } = transientExport(disk, request)
-      await jobs.exportWithBitmaps(virsh, vmId, {
-        node: scratchNode(await jobs.describeBackup(virsh, vmId), disk.target),
-        name: exportName,
-        bitmaps: disk.changed.map(layer => ({ node: layer.name, name: since.name })),
-        copy: { node: disk.top.name, name: bitmap },
-      })
+      await exportBitmap(vmId, disk, { layers: disk.changed, name: since.name }, transientExport(disk, request))
     }
   }
 
@@ -153,7 +158,7 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
         if ((await virsh.active()).some(({ id }) => id === vmId)) await endJob(vmId)
         // libvirt's records of checkpoints do not follow a VM to other files or hosts, so none are kept.
         for (const name of await jobs.checkpointNames(virsh, vmId))
-          if (name.startsWith(CHECKPOINT_PREFIX)) await jobs.undefineCheckpoint(virsh, vmId, name)
+          if (isCheckpoint(name)) await jobs.undefineCheckpoint(virsh, vmId, name)
       })
     session?.stopWatching?.()
     sessions.delete(vmId)
@@ -179,10 +184,17 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
         endJob(vmId).catch(() => {})
       })
       await beginJob(vmId, open, request)
-    }
+    } else await request.prepare()
     return {
       sources: disks.map(disk => sourceOf(vmId, disk, request)),
       signal: givenUp.signal,
+      async writesSincePrepare(name) {
+        const disk = open.find(each => each.name === name)
+        if (disk === undefined) return []
+        const names = transientExport(disk, request, 'late')
+        await exportBitmap(vmId, disk, { layers: [disk.top], name: request.checkpoint }, names)
+        return await dirtyRanges({ ...sourceOf(vmId, disk, request), ...names })
+      },
       async verify() {
         const hasJob = open.length === 0 || (await jobs.isBackingUp(virsh, vmId).catch(explained))
         givenUp.signal.throwIfAborted()
@@ -199,10 +211,28 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
     capture: (...what) => capture(...what).catch(explained),
     release: vmId => release(vmId).catch(explained),
     captured: async () => [...new Set([...(await idsIn(SOCKETS)), ...(await idsIn(SCRATCH))])],
+    async trackCopy(vmId, { path }, checkpoint) {
+      const node = mirrorNode(await virsh.findXml(vmId, 'live'), path)
+      if (node === undefined) await bitmaps.addBitmap(path, checkpoint)
+      else await jobs.addPersistentBitmap(virsh, vmId, node, checkpoint)
+    },
+    async storedChanges(vmId, { name, file }, { name: bitmap, sizeBytes }) {
+      const changed = layersWithChanges(await bitmaps.storedLayers(file), bitmap, sizeBytes)
+      if (changed.length === 0) return undefined
+      const source = { name, exportName: name, socket: join(directoryOf(SOCKETS, vmId), name), sizeBytes, bitmap }
+      await release(vmId)
+      try {
+        await makeForQemu(directoryOf(SOCKETS, vmId))
+        sessions.set(vmId, { servers: [await serveClosedDisk(file, source, { changed, checkpoint: undefined })] })
+        return await dirtyRanges(source)
+      } finally {
+        await release(vmId)
+      }
+    },
     async keepCheckpoints(vmId, disks, names) {
       for (const disk of await inspect(vmId, disks)) {
         for (const { name } of disk.top.bitmaps) {
-          if (!name.startsWith(CHECKPOINT_PREFIX) || names.includes(name)) continue
+          if (!isCheckpoint(name) || names.includes(name)) continue
           if (isOpen(disk)) await jobs.removeOpenBitmap(virsh, vmId, disk.top.name, name)
           else if (storesBitmaps(disk)) await bitmaps.removeBitmap(disk.file.path, name)
         }

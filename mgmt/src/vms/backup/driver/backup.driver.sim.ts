@@ -25,9 +25,10 @@ export function simBackups({ wait, isOn, start }: SimHost): BackupDriver {
     }
   }
   return {
-    async capture(vmId, disks, { checkpoint, since, around }) {
+    async capture(vmId, disks, { checkpoint, since, prepare, around }) {
       const wasOn = isOn(vmId)
       captured.add(vmId)
+      await prepare()
       if (wasOn && disks.length > 0) await around(async () => void (await wait()))
       const sources = disks.map(async ({ name, file: { path } }) => {
         const sizeBytes = (await measure(path))?.sizeBytes ?? 0
@@ -38,6 +39,7 @@ export function simBackups({ wait, isOn, start }: SimHost): BackupDriver {
       return {
         sources: await Promise.all(sources),
         signal: new AbortController().signal,
+        writesSincePrepare: async () => [],
         async verify() {
           if (captured.has(vmId) && isOn(vmId) === wasOn) return
           throw new ApiError('unavailable', 'The hypervisor ended the backup early. Run it again.')
@@ -50,6 +52,8 @@ export function simBackups({ wait, isOn, start }: SimHost): BackupDriver {
       const isKept = (name: string) => names.includes(name)
       for (const { file } of disks) checkpoints.set(file.path, checkpointsIn(file.path).filter(isKept))
     },
+    trackCopy: async (_vmId, { path }, name) => void checkpoints.set(path, [...checkpointsIn(path), name]),
+    storedChanges: async (_vmId, { file }, { name }) => (checkpointsIn(file.path).includes(name) ? [] : undefined),
     availableMemoryBytes: () => 64 * 1024 ** 3,
     link: async () => {},
     async startLinked(vmId) {

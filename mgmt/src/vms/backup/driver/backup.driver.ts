@@ -1,4 +1,5 @@
 import type { DiskSource } from '../../../backups/repository.port.ts'
+import type { ByteRange } from '../../../core/lib/block-map.ts'
 import type { DiskFile } from '../../../storage/storage.port.ts'
 import type { CopyTask } from '../../../storage/volumes/layer.port.ts'
 
@@ -15,6 +16,8 @@ export interface CaptureRequest {
   checkpoint: string
   /** An earlier checkpoint, and the sizes of the disks that it covers, by their names. */
   since: { name: string; sizes: Readonly<Record<string, number>> } | undefined
+  /** Called shortly before the disks are captured, while the guest still writes. */
+  prepare(): Promise<void>
   /** Wraps the moment at which the disks of a VM that is on are captured. */
   around(capture: () => Promise<void>): Promise<void>
 }
@@ -25,6 +28,8 @@ export interface Capture {
   sources: DiskSource[]
   /** Aborted with `no_space` when the view was given up so that the guest can continue to write. */
   signal: AbortSignal
+  /** For a disk that stores no bitmaps: at least what was written from `prepare` until the capture. Once for each. */
+  writesSincePrepare(name: string): Promise<ByteRange[]>
   /** Throws unless the view has lasted until now: otherwise what was read may be newer. */
   verify(): Promise<void>
 }
@@ -46,6 +51,14 @@ export interface BackupDriver {
   captured(): Promise<string[]>
   /** Stops tracking changes for all checkpoints but these. */
   keepCheckpoints(vmId: string, disks: readonly BackupDisk[], names: readonly string[]): Promise<void>
+  /** Begins a bitmap in the copy of a disk, which is closed, or which the VM mirrors to. */
+  trackCopy(vmId: string, copy: DiskFile, checkpoint: string): Promise<void>
+  /** The changes since a checkpoint in files that the VM has closed. Undefined when some may be missing. */
+  storedChanges(
+    vmId: string,
+    disk: BackupDisk,
+    since: { name: string; sizeBytes: number },
+  ): Promise<ByteRange[] | undefined>
   /** What the host could give another VM now. */
   availableMemoryBytes(): number
   /** Makes empty qcow2 files overlays of the NBD exports at `socket`. */

@@ -1,5 +1,24 @@
+import { isBlockDevice } from '../../../core/lib/block-device.ts'
+import type { DiskFile } from '../../../storage/storage.port.ts'
+
 /** Bitmaps and checkpoints with other names belong to other tools. */
-export const CHECKPOINT_PREFIX = 'lqx-backup-'
+const CHECKPOINT_PREFIX = 'lqx-backup-'
+
+/** Other tools can change a disk without its bitmap, so everything is read and compared after this time. */
+export const AUDIT_MS = 30 * 24 * 3600 * 1000
+
+export const isCheckpoint = (name: string): boolean => name.startsWith(CHECKPOINT_PREFIX)
+
+/** Its time and the random end of an id. A whole id would make the names of logical volumes too long. */
+export const checkpointName = (id: string): string => `${CHECKPOINT_PREFIX}${id.slice(0, 13)}-${id.slice(-12)}`
+
+/** In milliseconds since 1970. */
+export const timeOfCheckpoint = (name: string): number =>
+  Number.parseInt(name.slice(CHECKPOINT_PREFIX.length).replace('-', ''), 16)
+
+/** Only qcow2 stores bitmaps, and a logical volume has no space to spare for them. Others are tracked in memory. */
+export const storesBitmaps = ({ file }: { file: DiskFile }): boolean =>
+  file.format === 'qcow2' && !isBlockDevice(file.path)
 
 interface Layer {
   sizeBytes: number

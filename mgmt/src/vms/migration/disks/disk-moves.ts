@@ -6,7 +6,7 @@ import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { MoveStatus, SentVolume, VolumeCopy, VolumeMovePort } from '../../../storage/migration/move.port.ts'
 import type { VolumeMove } from '../../../storage/storage.schema.ts'
 import { checkpointStore } from '../../backup/checkpoint.store.ts'
-import type { VolumeUsers } from './volume-users.ts'
+import type { Mirror, VolumeUsers } from './volume-users.ts'
 
 /** Files that a move left are deleted within this time after their pool is back, or their VM is off. */
 const RECOVER_MS = 30_000
@@ -100,7 +100,7 @@ export function createDiskMoves(
     id: string,
     { copy, growTo, wasRunning }: { copy: VolumeCopy; growTo?: number | undefined; wasRunning: boolean },
     task: TaskContext,
-    bytesPerSecond = 0,
+    { bytesPerSecond = 0, onReady }: Pick<Mirror, 'bytesPerSecond' | 'onReady'> = {},
   ) => {
     const [poolFailed, ended] = [new AbortController(), new AbortController()]
     moves.watchSpace(copy.poolId, ended.signal).catch(error => poolFailed.abort(error))
@@ -109,7 +109,11 @@ export function createDiskMoves(
     try {
       if (growTo !== undefined) await grow(id, growTo)
       const onMoved = () => moves.commit(id, copy)
-      await users.mirror(id, { to: copy.file, bytesPerSecond, resume: wasRunning, onMoved }, { signal, progress })
+      await users.mirror(
+        id,
+        { to: copy.file, bytesPerSecond, resume: wasRunning, onReady, onMoved },
+        { signal, progress },
+      )
     } catch (error) {
       const { reason } = poolFailed.signal
       throw reason instanceof ApiError && !task.signal.aborted ? reason : error
@@ -126,12 +130,20 @@ export function createDiskMoves(
     const reason = 'Its VM still uses files of an earlier move. Shut down the VM and start it again.'
     refuseUnfinished(await moves.status(id), reason)
     const power = users.stablePowerOf(id)
+    const handover = users.handover(id, task)
     try {
-      if (power === 'off') return await moves.commit(id, await moves.prepareCopy(id, to, task))
-      const wasRunning = power === 'running'
-      const prepared = await moves.prepareMirror(id, { poolId: to.poolId, wasRunning }, task)
-      task.log('Copying the disk while the VM runs')
-      await mirror(id, { ...prepared, wasRunning }, task, bytesPerSecond)
+      if (power === 'off') {
+        const copy = await moves.prepareCopy(id, to, task)
+        await handover?.begin(copy)
+        await moves.commit(id, copy)
+      } else {
+        const wasRunning = power === 'running'
+        const prepared = await moves.prepareMirror(id, { poolId: to.poolId, wasRunning }, task)
+        task.log('Copying the disk while the VM runs')
+        const onReady = async () => await handover?.begin(prepared.copy)
+        await mirror(id, { ...prepared, wasRunning }, task, { bytesPerSecond, onReady })
+      }
+      await handover?.finish()
     } finally {
       await cleanUp(id).catch(error => {
         core.log.warn({ err: error, volume: id }, 'files of a move cannot be deleted yet')

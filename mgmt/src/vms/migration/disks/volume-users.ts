@@ -1,6 +1,8 @@
 import { ApiError, notFound } from '../../../core/api/errors.ts'
+import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { DiskFile } from '../../../storage/storage.port.ts'
 import type { CopyTask } from '../../../storage/volumes/layer.port.ts'
+import { type Handover, handoverOf } from '../../backup/handover.ts'
 import type { VmContext } from '../../vm.context.ts'
 import type { UsedFile } from '../../vm.driver.ts'
 import type { StorageUsagePort } from '../../vm.port.ts'
@@ -13,6 +15,8 @@ export interface Mirror {
   bytesPerSecond?: number | undefined
   /** Resumes the VM at the end, if an interrupted move has left it paused. */
   resume: boolean
+  /** Called when the copy has caught up, before the guest is paused. */
+  onReady?: (() => Promise<void>) | undefined
   /** Called while the guest is paused between both files; called again if the service was interrupted there. */
   onMoved(): Promise<void>
 }
@@ -27,6 +31,8 @@ export interface VolumeUsers extends Usage {
   mayHaveMigrated(volumeId: string): Promise<boolean>
   /** Makes VMs that are off use the current file of the volume. */
   redefine(volumeId: string): Promise<void>
+  /** For the backups of its VM, if it has one. */
+  handover(volumeId: string, task: TaskContext): Handover | undefined
   /** Enlarges the disk of the running VM. */
   grow(volumeId: string, sizeBytes: number): Promise<void>
   /**
@@ -67,18 +73,23 @@ export function volumeUsers(context: VmContext, usage: Usage): VolumeUsers {
       }
     },
 
+    handover(volumeId, task) {
+      const [vm] = usersOf(volumeId)
+      return vm && handoverOf(context, vm, { volumeId, isLive: usage.stablePowerOf(volumeId) !== 'off' }, task)
+    },
+
     async grow(volumeId, sizeBytes) {
       const { path } = await tools.storage.volumeForVm(volumeId)
       await driver.growDisk(requireUser(volumeId).id, path, sizeBytes)
     },
 
-    async mirror(volumeId, { to, bytesPerSecond, resume, onMoved }, task) {
+    async mirror(volumeId, { to, bytesPerSecond, resume, onReady, onMoved }, task) {
       const vm = requireUser(volumeId)
       await tools.noteFiles(vm)
       const { path: from } = await tools.storage.volumeForVm(volumeId)
       moving.add(vm.id)
       try {
-        await driver.moveDisk(vm.id, { from, to, bytesPerSecond, onMoved }, task)
+        await driver.moveDisk(vm.id, { from, to, bytesPerSecond, onReady, onMoved }, task)
       } catch (error) {
         task.signal.throwIfAborted()
         if (!isOff((await observer.refresh(vm.id))?.power)) throw error

@@ -1,0 +1,66 @@
+import { BlockMap } from '../../core/lib/block-map.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { FileInPool } from '../../storage/tracking/tracking.port.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { diskOf, messageOf, type VolumeDisk } from './backup.context.ts'
+import { type Checkpoint, checkpointStore } from './checkpoint.store.ts'
+import { storesBitmaps } from './driver/tracking.rules.ts'
+
+/** Takes the changed block tracking of a volume along to another pool. Neither step rejects. */
+export interface Handover {
+  /** When the copy is complete, and before the VM uses it. */
+  begin(copy: FileInPool): Promise<void>
+  /** When the VM has left the old file, and before that is deleted. */
+  finish(): Promise<void>
+}
+
+/** Keeps the record small. It is enough for some 50,000 scattered changes. */
+const MAX_CARRIED_LENGTH = 64 * 1024
+
+/** Each checkpoint begins anew in the copy, and its record carries what had changed until then. */
+export function handoverOf(
+  context: VmContext,
+  vm: StoredVm,
+  { volumeId, isLive }: { volumeId: string; isLive: boolean },
+  task: Pick<TaskContext, 'log' | 'signal'>,
+): Handover {
+  const { tracking } = context.tools.storage
+  const { backups: driver } = context.driver
+  const store = checkpointStore(context.core)
+  const isTrackable = (where: FileInPool) => storesBitmaps(where) || tracking.supports(where)
+  const begun: { old: VolumeDisk; checkpoint: Checkpoint; sizeBytes: number }[] = []
+
+  const begin = async (copy: FileInPool) => {
+    const attached = vm.config.disks.find(disk => disk.volumeId === volumeId)
+    const checkpoints = await store.of(vm.id)
+    if (attached === undefined || checkpoints.length === 0) return
+    const old = await diskOf(context, attached)
+    const isLeftToLibvirt = isLive && storesBitmaps(old) && storesBitmaps(copy)
+    if (isLeftToLibvirt || !isTrackable(old) || !isTrackable(copy)) return
+    for (const checkpoint of checkpoints) {
+      const [sizeBytes, earlier] = [checkpoint.sizes[old.name], checkpoint.carried?.[old.name]]
+      const isKnown = storesBitmaps(old) ? earlier !== null : typeof earlier === 'string'
+      if (sizeBytes === undefined || !isKnown) continue
+      // First, because after a crash the copy would claim that nothing has changed.
+      await store.carry(vm.id, checkpoint.name, old.name, null)
+      if (storesBitmaps(copy)) await driver.trackCopy(vm.id, copy.file, checkpoint.name)
+      else await tracking.begin(copy, checkpoint.name)
+      begun.push({ old, checkpoint, sizeBytes })
+    }
+  }
+
+  const finish = async () => {
+    for (const { old, checkpoint, sizeBytes } of begun) {
+      const { name, carried } = checkpoint
+      const ranges = storesBitmaps(old)
+        ? await driver.storedChanges(vm.id, old, { name, sizeBytes })
+        : await tracking.changes(old, { from: name }, task.signal)
+      const changes = ranges && new BlockMap(sizeBytes, carried?.[old.name] ?? undefined).add(ranges).encode()
+      if (changes && changes.length <= MAX_CARRIED_LENGTH) await store.carry(vm.id, name, old.name, changes)
+    }
+  }
+
+  const report = (error: unknown) => task.log(`The next backup will read the whole disk: ${messageOf(error)}`)
+  return { begin: copy => begin(copy).catch(report), finish: () => finish().catch(report) }
+}
