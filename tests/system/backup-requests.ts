@@ -63,13 +63,14 @@ export class BackupRequests {
   }
 
   /** `read` says for each disk whether `all` or `the changed` blocks were read. */
-  async backUp(vmId: string, meanwhile?: () => Promise<void>): Promise<Backup & { read: string }> {
+  async backUp(vmId: string, meanwhile?: () => Promise<void>): Promise<Backup & { read: string; log: string }> {
     const known = new Set((await this.list(vmId)).map(({ id }) => id))
     const accepted = await this.startBackup(vmId)
     await meanwhile?.()
     const { log } = await this.done(accepted)
-    const backup = await until('it is listed', async () => (await this.list(vmId)).find(({ id }) => !known.has(id)))
-    return { ...backup, read: [...log.matchAll(/^Reading (.*) blocks of/gm)].map(([, which]) => which).join(', ') }
+    const find = async () => (await this.list(vmId)).find(({ id }) => !known.has(id))
+    const backup = await until('it is listed', find, { deadlineMs: this.context.taskMs })
+    return { ...backup, log, read: [...log.matchAll(/^Reading (.*) blocks of/gm)].map(([, which]) => which).join(', ') }
   }
 
   pathOf({ id }: Pick<Backup, 'id'>): string {

@@ -1,58 +1,70 @@
-import { expect, it } from 'vitest'
+import { afterAll, expect, it, onTestFinished } from 'vitest'
+import { ApiClient } from '../lib/api.ts'
+import { NfsServer } from '../lib/storage-servers.ts'
+import { until } from '../lib/wait.ts'
 import { BackupRequests } from './backup-requests.ts'
-import type { StageContext } from './context.ts'
-import { expectDisks, ModelledVm } from './modelled-vm.ts'
+import { PASSWORD, StageContext } from './context.ts'
+import { freePorts, machineDirectory } from './machine.ts'
+import { expectDisks } from './modelled-vm.ts'
 import { plugDisk } from './plugged-disk.ts'
+import { resumeHost } from './saved-host.ts'
 import { backupFilesStage } from './stages/backup-files.ts'
-import { backupUsbStage } from './stages/backup-usb.ts'
+import { backupPoolsStage } from './stages/backup-pools.ts'
 import { onSavedHost } from './suite.ts'
 
 const SLOW_MS = 900_000
 
-/** What containers lack: AppArmor, the namespaces of QEMU, and logical volumes. */
+/** What containers lack: AppArmor, the namespaces of QEMU, logical volumes, and the kernel's NFS client. */
 function confinedBackupsStage(context: StageContext): void {
   const backups = new BackupRequests(context)
-  let vm: ModelledVm
-  let backup: Awaited<ReturnType<ModelledVm['backUp']>>
+  context.taskMs = SLOW_MS
+  let nfs: NfsServer | undefined
+  const location = () => ({ type: 'nfs', server: `10.0.2.2:${nfs?.port}`, path: '/vms' })
+  afterAll(() => nfs?.stop())
 
-  it('backs up a VM with disks in local storage and in a thin pool', { timeout: SLOW_MS }, async () => {
-    const source = { type: 'lvm-thin', disks: [(await plugDisk(context, 'backups-thin', 3072)).id] }
-    const thin = await backups.done(backups.post('/pools', { name: 'thin', source }))
-    await backups.addTarget()
-    vm = await ModelledVm.create(backups, [await backups.localPoolId(), thin.id], { name: 'confined' })
-    await vm.write(4)
-    expect((await backups.backUp(vm.id)).read).toBe('all, all')
+  it('adds a target on an NFS server', { timeout: SLOW_MS }, async () => {
+    nfs = await NfsServer.start(await machineDirectory('backups-nfs'), (await freePorts())[0])
+    await backups.addTarget(location())
+    expect(await context.run('grep /backup- /proc/1/mounts')).toMatch(/ nfs4 .*softerr/)
   })
 
-  it('reads only the changes while it runs', { timeout: SLOW_MS }, async () => {
-    await vm.power(true)
-    await context.act(vm.id, 'pause')
-    expect((await backups.backUp(vm.id)).read).toBe('the changed, all')
-    for (const disk of [0, 1]) await vm.write(8, disk)
-    backup = await vm.backUp()
-    expect(backup.read).toBe('the changed, the changed')
+  const lastBackup = backupPoolsStage(backups, {
+    async create() {
+      const source = { type: 'lvm-thin', disks: [(await plugDisk(context, 'backups-thin', 3072)).id] }
+      return (await backups.done(backups.post('/pools', { name: 'thin', source }))).id
+    },
+    list: () => context.run('lvs -o lv_name', SLOW_MS),
   })
 
-  it('restores it in place, and starts a copy from the backup', { timeout: SLOW_MS }, async () => {
-    await vm.write(12, 1)
-    await vm.power(false)
-    await expectDisks(backups, await backups.restore(backup, { replaceVmId: vm.id }), backup.content)
-    const copy = await backups.restore(backup, { name: 'instant', instant: true })
+  it('starts a confined copy from the backup', { timeout: SLOW_MS }, async () => {
+    const copy = await backups.restore(lastBackup(), { name: 'instant', instant: true })
+    expect(await context.run('cat /sys/kernel/security/apparmor/profiles')).toContain(`libvirt-${copy.id} (enforce)`)
     await context.act(copy.id, 'stop')
-    await expectDisks(backups, copy, backup.content)
+    await expectDisks(backups, copy, lastBackup().content)
   })
 
-  backupFilesStage(backups)
+  backupFilesStage(backups, { onlyReading: true })
 
   it('was refused nothing, and has left nothing', async () => {
-    expect(
-      await context.run(
-        `journalctl -b -q -o cat -g 'apparmor="DENIED".*(backup|file-restore)' || true`,
-        context.taskMs,
-      ),
-    ).toBe('')
+    const denials = `journalctl -b -q -o cat -g 'apparmor="DENIED".*(backup|file-restore)' || true`
+    expect(await context.run(denials, SLOW_MS)).toBe('')
     expect(await backups.leftovers()).toBe('')
+  })
+
+  it('is replaced by a blank host, which knows only the address and the passphrase', { timeout: SLOW_MS }, async () => {
+    const { id, vmId, content } = lastBackup()
+    await backups.removeTarget()
+    const machine = await resumeHost('backups-blank')
+    onTestFinished(() => machine.off(), SLOW_MS)
+    const api = await ApiClient.connect(machine.url, machine.fingerprint)
+    await api.login(PASSWORD)
+    const blank = new BackupRequests(Object.assign(new StageContext(), { machine, api, taskMs: SLOW_MS }))
+    await blank.addTarget(location(), { existing: true })
+    const find = async () => (await blank.list(vmId)).find(each => each.id === id)
+    const restored = await blank.restore(await until('it is listed', find, { deadlineMs: SLOW_MS }))
+    expect(restored.id).toBe(vmId)
+    await expectDisks(blank, restored, content)
   })
 }
 
-onSavedHost({ title: 'a host with backups', name: 'backups', stages: [confinedBackupsStage, backupUsbStage] })
+onSavedHost({ title: 'a host with backups', name: 'backups', stages: [confinedBackupsStage] })

@@ -89,7 +89,8 @@ export class ModelledVm {
 
   async kill(): Promise<void> {
     await this.context.run(`kill -9 $(cat /run/libvirt/qemu/${this.vm.name}.pid)`)
-    await until('it is off', async () => ['off', 'crashed'].includes((await this.backups.vm(this.id)).state.power))
+    const isOff = async () => ['off', 'crashed'].includes((await this.backups.vm(this.id)).state.power)
+    await until('it is off', isOff, { deadlineMs: this.context.taskMs })
     this.isOn = false
   }
 

@@ -14,7 +14,7 @@ const bsdtar = (input: Buffer, ...args: string[]) =>
   spawnSync('bsdtar', ['-f', '-', ...args], { input, env: { ...process.env, LC_ALL: 'C.UTF-8' } }).stdout.toString()
 
 /** Single files, from the disk of `tests/fixtures/guests/file-systems`. */
-export function backupFilesStage(backups: BackupRequests): void {
+export function backupFilesStage(backups: BackupRequests, { onlyReading = false } = {}): void {
   describe('a backup that is opened for its files', { timeout: SLOW_MS }, () => {
     const { context } = backups
     let backup: Backup
@@ -31,6 +31,10 @@ export function backupFilesStage(backups: BackupRequests): void {
       until('nothing is left', async () => (await backups.leftovers()) === '' && (await readers()).length === 0, {
         deadlineMs: context.taskMs,
       })
+    const close = async (id: string) => {
+      expect((await context.api.call('DELETE', `/api/v1/file-restores/${id}`, { timeoutMs: SLOW_MS })).status).toBe(204)
+      await nothingIsLeft()
+    }
 
     it('is read by a VM without network, which finds partitions and logical volumes', async () => {
       await buildGuest('file-systems')
@@ -62,6 +66,11 @@ export function backupFilesStage(backups: BackupRequests): void {
       const [large, small] = await Promise.all([download({ path: '/numbers' }), download({ path: 'etc/hostname' })])
       expect([String(large.bytes) === NUMBERS, String(small.bytes)]).toEqual([true, 'web\n'])
     })
+
+    if (onlyReading) {
+      it('leaves nothing when it is closed', () => close(restore.id))
+      return
+    }
 
     it('treats odd names as text, and follows no link', async () => {
       const odd = await list('/odd')
@@ -102,9 +111,7 @@ export function backupFilesStage(backups: BackupRequests): void {
     it('leaves nothing when it is closed while its VM boots', async () => {
       const { resourceId } = await browse()
       await until('its VM runs', async () => (await readers()).length === 1, { deadlineMs: SLOW_MS })
-      const closed = await context.api.call('DELETE', `/api/v1/file-restores/${resourceId}`, { timeoutMs: SLOW_MS })
-      expect(closed.status).toBe(204)
-      await nothingIsLeft()
+      await close(resourceId)
     })
   })
 }

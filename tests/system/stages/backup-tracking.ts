@@ -22,9 +22,11 @@ export function backupTrackingStage(backups: BackupRequests, poolIds: string[]):
     })
     afterAll(() => backups.removeVm(vm.id))
 
-    it('are tracked across a start, a discard and a live move', async () => {
+    it('are tracked across a move, a start, a discard and a live move', async () => {
       await vm.write(4)
       expect(await vm.backUp()).toMatchObject({ read: 'all', consistency: 'offline' })
+      await vm.write(28)
+      await move()
       await vm.power(true)
       await vm.discard(4)
       await move()
