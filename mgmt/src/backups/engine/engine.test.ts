@@ -2,6 +2,7 @@ import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, sta
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { BlockMap } from '../../core/lib/block-map.ts'
 import {
   backupRequest,
   digestOfExport,
@@ -115,6 +116,23 @@ describe('a backup', () => {
     }
   })
 
+  it.each([
+    ['beside those of its bitmap', 'changed', 3],
+    ['without a bitmap', undefined, 2],
+  ])('reads the changes that it is given, %s', async (_, bitmap, chunks) => {
+    const parentId = (await disk.backUp(engine, repository)).id
+    await disk.write(CHUNK - 512, KIB)
+    await disk.clearBitmap()
+    if (bitmap) await disk.write(MIB, KIB)
+    const sizeBytes = disk.content.length
+    const changes = new BlockMap(sizeBytes).add([{ offset: CHUNK - 512, length: KIB }]).encode()
+    await using exported = await exportQcow2(disk.path)
+    const disks = [{ ...exported.source, sizeBytes, bitmap, changes }]
+    const result = await engine.backup(repository, backupRequest({ parentId, disks }), NEVER)
+    expect(result).toMatchObject({ incremental: true, readBytes: chunks * CHUNK })
+    await expectIntact(result.backup.id)
+  })
+
   it('finds and stores untracked changes in an audit', async () => {
     const parentId = (await disk.backUp(engine, repository)).id
     await disk.write(0, KIB)
@@ -141,7 +159,7 @@ describe('an interrupted backup leaves no snapshot and no lock', () => {
     await expect.poll(() => filesIn('data/*/*')).toHaveLength(1)
     if (when === 'it is cancelled') cancel.abort('cancelled')
     else local.lastWorker()?.stdin.destroy()
-    expect(await outcome).toBe(cancel.signal.reason ?? 'failed')
+    expect(await outcome).toBe(cancel.signal.reason ?? 'interrupted')
     expect(filesIn('data/*/*')).toEqual([])
     expectNothing()
   })

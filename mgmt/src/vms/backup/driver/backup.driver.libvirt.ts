@@ -92,7 +92,7 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
   const serveClosed = (vmId: string, disk: Inspected, request: CaptureRequest) =>
     serveClosedDisk(disk.file, sourceOf(vmId, disk, request), {
       changed: disk.changed,
-      checkpoint: storesBitmaps(disk) ? request.checkpoint : undefined,
+      checkpoint: request.checkpoint,
     })
 
   const exportBitmap = async (

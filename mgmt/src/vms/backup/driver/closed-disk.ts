@@ -2,6 +2,7 @@ import type { DiskSource } from '../../../backups/repository.port.ts'
 import type { DiskFile } from '../../../storage/storage.port.ts'
 import { addBitmap, mergeBitmap, type TrackedLayer } from '../../../system/disks/qemu-img.bitmaps.ts'
 import { type NbdServer, serveDisk } from '../../../system/disks/qemu-nbd.ts'
+import { storesBitmaps } from './tracking.rules.ts'
 
 interface Tracking {
   /** The files with the changes that `source.bitmap` stands for, top first. */
@@ -18,6 +19,6 @@ export async function serveClosedDisk(
 ): Promise<NbdServer> {
   // qemu-nbd exports only the topmost bitmap of a name.
   if (source.bitmap) for (const lower of changed.slice(1)) await mergeBitmap(file.path, source.bitmap, lower.name)
-  if (checkpoint !== undefined) await addBitmap(file.path, checkpoint)
+  if (checkpoint !== undefined && storesBitmaps({ file })) await addBitmap(file.path, checkpoint)
   return await serveDisk(file, source)
 }
