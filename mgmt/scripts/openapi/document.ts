@@ -1,4 +1,4 @@
-import { ErrorBody } from '../../src/core/api/errors.ts'
+import { ErrorBody } from '../../src/core/api/error-body.ts'
 import { withArticle } from '../../src/core/kinds/names.ts'
 import { collectionNamed } from '../../src/core/kinds/registry.ts'
 import type { Route } from '../../src/testing/route-table.ts'

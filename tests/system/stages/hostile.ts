@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import type { ErrorBody } from '../../../mgmt/src/core/api/errors.ts'
+import type { ErrorBody } from '../../../mgmt/src/core/api/error-body.ts'
 import type { Upload } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { ApiResponse } from '../../lib/api.ts'
 import { taskEnd } from '../../lib/tasks.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { ErrorBody } from '../../../mgmt/src/core/api/errors.ts'
+import type { ErrorBody } from '../../../mgmt/src/core/api/error-body.ts'
 import { until } from '../../lib/wait.ts'
 import { HOST_NAME, PASSWORD, type StageContext, TASK_MS } from '../context.ts'
 

@@ -1,5 +1,6 @@
 import type { z } from 'zod'
-import { ApiError, ErrorBody } from '../../core/api/errors.ts'
+import { ErrorBody } from '../../core/api/error-body.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import { explainConnection } from '../../system/network/connection-error.ts'
 import { postPinned } from '../../system/network/pinned-https.ts'
 

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http'
-import { ApiError, ErrorBody, type ErrorCode } from '../../core/api/errors.ts'
+import { ErrorBody } from '../../core/api/error-body.ts'
+import { ApiError, type ErrorCode } from '../../core/api/errors.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
 import { whyStay } from './rolling.checks.rules.ts'

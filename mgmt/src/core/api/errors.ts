@@ -1,5 +1,3 @@
-import { z } from 'zod'
-
 /** All error codes of the API with their HTTP status. Append only: clients match on the code. */
 export const ERROR_STATUS = {
   invalid_request: 400,
@@ -27,14 +25,6 @@ export const ERROR_STATUS = {
 } as const
 
 export type ErrorCode = keyof typeof ERROR_STATUS
-
-export const ErrorBody = z.strictObject({
-  code: z.enum(Object.keys(ERROR_STATUS) as [ErrorCode, ...ErrorCode[]]),
-  message: z.string().meta({ description: 'What went wrong and what to do about it' }),
-  requestId: z.string(),
-  details: z.record(z.string(), z.unknown()).optional(),
-})
-export type ErrorBody = z.infer<typeof ErrorBody>
 
 /**
  * An error that is shown to the client; any other becomes `internal`, with its text in the log. `message` says what to

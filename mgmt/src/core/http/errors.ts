@@ -1,7 +1,8 @@
 import { STATUS_CODES } from 'node:http'
 import { hasZodFastifySchemaValidationErrors } from '@fastify/type-provider-zod'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { ApiError, type ErrorBody, type ErrorCode } from '../api/errors.ts'
+import type { ErrorBody } from '../api/error-body.ts'
+import { ApiError, type ErrorCode } from '../api/errors.ts'
 
 /** Codes for client errors from fastify and its plugins, by status. */
 const BY_STATUS: Record<number, [ErrorCode, string]> = {

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type TestApp, testApp } from '../../testing/app.ts'
-import { ErrorBody } from '../api/errors.ts'
+import { ErrorBody } from '../api/error-body.ts'
 
 describe('bad input', () => {
   let t: TestApp

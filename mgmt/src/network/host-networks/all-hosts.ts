@@ -1,6 +1,7 @@
 import { text } from 'node:stream/consumers'
 import type { z } from 'zod'
-import { ApiError, ErrorBody } from '../../core/api/errors.ts'
+import { ErrorBody } from '../../core/api/error-body.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import type { MemberPort, RequestToPeer } from '../../core/api/peers.ts'
 import type { HostRoles } from '../../core/api/roles.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'

@@ -1,7 +1,8 @@
 import type { IncomingMessage } from 'node:http'
 import type { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
-import { ApiError, ErrorBody } from '../../core/api/errors.ts'
+import { ErrorBody } from '../../core/api/error-body.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
 
 /** The bytes of an image, and their SHA-256 after the last one. */

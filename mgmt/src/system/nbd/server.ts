@@ -27,7 +27,8 @@ const [EIO, EINVAL] = [5, 22]
 
 export interface ReadOnlyDisk {
   readonly sizeBytes: number
-  read(offset: number, length: number): Promise<Buffer[]>
+  /** The data is valid until `request` is disposed of. */
+  read(offset: number, length: number, request: DisposableStack): Promise<Buffer[]>
   /** How many of these bytes, from the first, are alike. What is omitted can be read, but copies may skip it. */
   extent(offset: number, length: number): { length: number; isZero: boolean; isOmitted?: boolean }
 }
@@ -71,7 +72,7 @@ async function negotiate(socket: Socket, receiver: Receiver, disks: Map<string, 
   }
 }
 
-async function replyTo(request: Buffer, disk: ReadOnlyDisk): Promise<Buffer[]> {
+async function replyTo(request: Buffer, disk: ReadOnlyDisk, held: DisposableStack): Promise<Buffer[]> {
   const [cookie, offset, length] = [
     request.readBigUInt64BE(8),
     Number(request.readBigUInt64BE(16)),
@@ -89,7 +90,7 @@ async function replyTo(request: Buffer, disk: ReadOnlyDisk): Promise<Buffer[]> {
     return reply(REPLY.blockStatus, integers([4, CONTEXT_ID], [4, extent.length], [4, state]))
   }
   if (length > MAX_READ_BYTES) return error(EINVAL)
-  return await disk.read(offset, length).then(
+  return await disk.read(offset, length, held).then(
     parts => reply(REPLY.data, integers([8, offset]), ...parts),
     () => error(EIO),
   )
@@ -99,6 +100,10 @@ async function serve(socket: Socket, disks: Map<string, ReadOnlyDisk>): Promise<
   const receiver = new Receiver(socket)
   socket.on('data', (bytes: Buffer) => receiver.feed(bytes))
   const disk = await negotiate(socket, receiver, disks)
+  const respond = async (request: Buffer) => {
+    using held = new DisposableStack()
+    await send(socket, await replyTo(request, disk, held))
+  }
   const running = new Set<Promise<unknown>>()
   for (;;) {
     if (running.size >= MAX_REQUESTS) await Promise.race(running)
@@ -106,9 +111,7 @@ async function serve(socket: Socket, disks: Map<string, ReadOnlyDisk>): Promise<
     const command = request.readUInt16BE(6)
     if (request.readUInt32BE(0) !== MAGIC.request || (command !== COMMAND.read && command !== COMMAND.blockStatus))
       break
-    const replied: Promise<unknown> = replyTo(request, disk)
-      .then(parts => send(socket, parts))
-      .finally(() => running.delete(replied))
+    const replied: Promise<unknown> = respond(request).finally(() => running.delete(replied))
     running.add(replied)
   }
   await Promise.all(running)

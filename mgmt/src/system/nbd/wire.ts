@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net'
+import { free } from '../free-buffer.ts'
 
 /** The part of the NBD protocol that backups need: fixed newstyle negotiation, structured replies, block status. */
 
@@ -59,7 +60,7 @@ export class Receiver {
   feed(bytes: Buffer): void {
     this.queue.push(bytes)
     this.queuedBytes += bytes.length
-    this.deliver()
+    this.deliver(bytes)
     const rest = this.queue.pop()
     if (rest !== undefined) this.queue.push(Buffer.from(rest))
     if (this.queuedBytes > MAX_BUFFERED) this.socket.destroy()
@@ -77,15 +78,16 @@ export class Receiver {
     return this.fill(Buffer.allocUnsafe(length))
   }
 
-  private deliver(): void {
+  /** Everything in the queue but `borrowed` is our own copy. */
+  private deliver(borrowed?: Buffer): void {
     const { wanted, queue } = this
     if (wanted === undefined) return
     for (let first = queue[0]; first !== undefined && wanted.at < wanted.into.length; first = queue[0]) {
       const copied = first.copy(wanted.into, wanted.at)
       wanted.at += copied
       this.queuedBytes -= copied
-      if (copied === first.length) queue.shift()
-      else queue[0] = first.subarray(copied)
+      if (copied < first.length) queue[0] = first.subarray(copied)
+      else if (queue.shift() !== borrowed) free(first)
     }
     if (wanted.at === wanted.into.length) {
       this.wanted = undefined

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
-import { ErrorBody } from '../../core/api/errors.ts'
+import { ErrorBody } from '../../core/api/error-body.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { SnapshotSchedule } from '../schedule/schedule.schema.ts'
 import type { MoveChannel } from '../vm.driver.ts'

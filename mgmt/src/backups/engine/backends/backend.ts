@@ -1,3 +1,4 @@
+import type { ByteRange } from '../../../core/lib/block-map.ts'
 import type { Pace } from '../../../core/lib/pace.ts'
 
 export interface StoredFile {
@@ -7,16 +8,11 @@ export interface StoredFile {
   modifiedAt: number
 }
 
-export interface ByteRange {
-  offset: number
-  length: number
-}
-
 /** Where the files of a repository are. Throws the errors of `failure`. */
 export interface Backend {
   /** Atomic and durable. `sha256` is that of the content, in hexadecimal. */
   put(name: string, parts: Buffer[], sha256: string): Promise<void>
-  /** Undefined when the file is missing; shorter than the range when it is truncated. */
+  /** Undefined when the file is missing; shorter than the range when it is truncated. The caller owns the result. */
   get(name: string, range?: ByteRange): Promise<Buffer | undefined>
   /** The files below a folder at any depth; `''` for all. */
   list(folder: string): AsyncGenerator<StoredFile>

@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import aws4 from 'aws4'
+import type { ByteRange } from '../../../core/lib/block-map.ts'
 import { explainConnection, isCertificateError } from '../../../system/network/connection-error.ts'
 import { type HttpResponse, httpExchanges } from '../../../system/network/http-exchange.ts'
 import { hostOf, ProxyError, portOf } from '../../../system/network/http-get.ts'
 import type { S3Location } from '../engine.driver.ts'
 import { failure, failureOf } from '../failure.rules.ts'
-import { atPace, type ByteRange, lengthOf, MAX_FILE_BYTES, type Traffic } from './backend.ts'
+import { atPace, lengthOf, MAX_FILE_BYTES, type Traffic } from './backend.ts'
 import { fieldOf, s3Failure } from './s3.parse.ts'
 
 /** A wrong address is reported quickly; a server that has responded before gets two minutes to come back. */

@@ -1,6 +1,7 @@
+import type { ByteRange } from '../../../core/lib/block-map.ts'
 import type { S3Location } from '../engine.driver.ts'
 import { failure } from '../failure.rules.ts'
-import type { Backend, ByteRange, StoredFile, Traffic } from './backend.ts'
+import type { Backend, StoredFile, Traffic } from './backend.ts'
 import { lockHeaders, needsObjectLock, retainUntil } from './object-lock.ts'
 import { parseListing, type S3Entry } from './s3.parse.ts'
 import { keyOf, type S3Client, s3Client } from './s3-client.ts'

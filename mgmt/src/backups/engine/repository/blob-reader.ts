@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { PassThrough } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { createZstdDecompress } from 'node:zlib'
+import { free } from '../../../system/free-buffer.ts'
 import { failure } from '../failure.rules.ts'
 import type { BlobIndex, BlobType } from './blob-index.ts'
 import { asSealed, type Key, openBlob, type Sealed, unsealPieces } from './crypto.ts'
@@ -45,6 +46,7 @@ export class BlobReader {
     const id = list.idAt(chunk)
     for await (const { sealed, plainLength } of this.copiesOf(id, 'data')) {
       const plain = openBlob(this.repository.key, id, sealed, plainLength)
+      free(...sealed)
       if (plain?.length === list.lengthAt(chunk)) return plain
     }
     throw failure('damaged', `chunk ${id.slice(0, 8)}`)

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { pipeline } from 'node:stream/promises'
 import { constants, createZstdCompress } from 'node:zlib'
+import { free } from '../../../system/free-buffer.ts'
 import { lengthOf } from '../backends/backend.ts'
 import { failure } from '../failure.rules.ts'
 import type { BlobIndex, IndexedPack } from './blob-index.ts'
@@ -57,11 +58,15 @@ export class BlobWriter implements AsyncDisposable {
     const id = sha256([plain])
     if (this.pending.has(id) || this.index.hasChunk(id)) return id
     this.pending.add(id)
-    const sealed = seal(this.repository.key, await compress(plain))
+    const compressed = await compress(plain)
+    const sealed = seal(this.repository.key, compressed)
     // Every later backup would inherit what faulty memory has changed.
-    if (openBlob(this.repository.key, id, sealed, plain.length) === undefined) throw changedInMemory()
+    const opened = openBlob(this.repository.key, id, sealed, plain.length)
+    if (opened === undefined) throw changedInMemory()
+    free(compressed, opened)
     this.appended = this.appended.then(() => this.append(id, sealed, plain.length))
     await this.appended
+    free(...sealed)
     return id
   }
 

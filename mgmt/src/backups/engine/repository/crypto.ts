@@ -1,6 +1,7 @@
 import crypto, { createCipheriv, createDecipheriv, createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
 import { zstdCompress, zstdDecompressSync } from 'node:zlib'
+import { free } from '../../../system/free-buffer.ts'
 import { piecesOf } from '../backends/backend.ts'
 
 /** restic's encryption: a random IV, AES-256-CTR, and Poly1305-AES over the ciphertext. */
@@ -75,5 +76,6 @@ export function openBlob(key: Key, id: string, sealed: Sealed, plainLength: numb
   const stored = unseal(key, sealed)
   const limits = { chunkSize: plainLength + 64, maxOutputLength: plainLength }
   const plain = stored !== undefined && plainLength > 0 ? zstdDecompressSync(stored, limits) : stored
+  if (stored !== undefined && stored !== plain) free(stored)
   return plain !== undefined && sha256([plain]) === id ? plain : undefined
 }

@@ -1,6 +1,7 @@
 import type { ReadOnlyDisk } from '../../../system/nbd/server.ts'
 import { sha256 } from '../repository/crypto.ts'
 import type { ChunkList } from '../repository/tree.ts'
+import { ChunkCache } from './chunk-cache.ts'
 
 const CACHE_BYTES = 16 * 1024 ** 2
 /** Hides the latency of the target from a sequential reader. */
@@ -18,35 +19,20 @@ export function exportedDisk(
   const zeros = Buffer.alloc(chunkBytes)
   const zeroId = sha256([zeros])
   const isZero = (chunk: number) => list.idAt(chunk) === zeroId
-  /** In the order of their last use. */
-  const cache = new Map<number, Promise<Buffer>>()
-
-  const load = (chunk: number): Promise<Buffer> => {
-    if (isZero(chunk)) return Promise.resolve(zeros)
-    let data = cache.get(chunk)
-    if (data === undefined) {
-      data = fetch(chunk)
-      data.catch(() => cache.delete(chunk))
-    }
-    cache.delete(chunk)
-    cache.set(chunk, data)
-    for (const oldest of cache.keys()) {
-      if (cache.size * chunkBytes <= CACHE_BYTES) break
-      cache.delete(oldest)
-    }
-    return data
-  }
+  const cache = new ChunkCache(CACHE_BYTES / chunkBytes, fetch)
 
   return {
     sizeBytes,
-    read(offset, length) {
+    read(offset, length, request) {
       const [first, end] = [Math.floor(offset / chunkBytes), Math.ceil((offset + length) / chunkBytes)]
       const ahead = cache.has(first - 1) ? READ_AHEAD_BYTES / chunkBytes : 0
       const parts = Array.from({ length: end - first }, async (_, at) => {
         const start = (first + at) * chunkBytes
-        return (await load(first + at)).subarray(Math.max(0, offset - start), offset + length - start)
+        const data = isZero(first + at) ? zeros : await cache.get(first + at, request)
+        return data.subarray(Math.max(0, offset - start), offset + length - start)
       })
-      for (let chunk = end; chunk < Math.min(list.count, end + ahead); chunk++) if (isWanted(chunk)) void load(chunk)
+      for (let chunk = end; chunk < Math.min(list.count, end + ahead); chunk++)
+        if (!cache.has(chunk) && isWanted(chunk) && !isZero(chunk)) cache.prefetch(chunk)
       return Promise.all(parts)
     },
     extent(offset, length) {
