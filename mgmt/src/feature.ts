@@ -29,6 +29,7 @@ import type { UpdatePort } from './host/updates/update.port.ts'
 import type { MonitoringPort } from './monitoring.port.ts'
 import type { HostNetworkPort, UplinkPort } from './network/host-networks/host-network.port.ts'
 import type { NetworkPort } from './network/network.port.ts'
+import type { RoutingPort } from './network/routers/router.port.ts'
 import type { ConnectionPort } from './network/security/security.port.ts'
 import type { Simulation } from './sim.ts'
 import type { CopiesPort, NeededPort, PoolDirectoryPort, StoragePort } from './storage/storage.port.ts'
@@ -69,6 +70,7 @@ export interface Ports {
   readonly changes: ChangePort
   readonly storage: StoragePort & NeededPort & CopiesPort & PoolDirectoryPort
   readonly networks: NetworkPort
+  readonly routing: RoutingPort
   readonly connections: ConnectionPort
   readonly hostNetworks: HostNetworkPort & UplinkPort
   readonly usage: UsagePort

@@ -33,6 +33,7 @@ import { insightsFeature } from './insights/index.ts'
 import { monitoringPort } from './monitoring.ts'
 import { hostNetworksFeature } from './network/host-networks/index.ts'
 import { networksFeature } from './network/index.ts'
+import { routersFeature } from './network/routers/index.ts'
 import { securityGroupsFeature } from './network/security/index.ts'
 import { notificationsFeature } from './notifications/index.ts'
 import { prometheusFeature } from './prometheus/index.ts'
@@ -60,6 +61,9 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     },
     get networks() {
       return networks.service
+    },
+    get routing() {
+      return features.routers.service
     },
     get connections() {
       return features.securityGroups.service
@@ -171,6 +175,8 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     firewall: firewallFeature(context, ports),
     // An unconfirmed change is reverted before the others start, which may take long.
     changes,
+    // Before the slow ones: the lease of a gateway runs out within seconds of a restart.
+    routers: routersFeature(context, ports, networks.service),
     // Storage is reached over them.
     hostNetworks: hostNetworksFeature(context, ports),
     extensions: await extensionsFeature(context, ports),

@@ -16,6 +16,7 @@ import type { HostUpdate } from './host/updates/update.schema.ts'
 import type { Trend } from './insights/forecast.rules.ts'
 import type { HostNetworkState } from './network/host-networks/host-network.schema.ts'
 import type { Network } from './network/network.schema.ts'
+import type { Router } from './network/routers/router.schema.ts'
 import type { NotificationChannel } from './notifications/channel.schema.ts'
 import type { Pool } from './storage/storage.schema.ts'
 import type { CephCluster } from './storage/types/ceph/cluster.schema.ts'
@@ -67,6 +68,7 @@ export interface MonitoringPort {
   vmsByMac(): Promise<Record<string, string>>
   /** As this host sees them. */
   networks(): Promise<Network[]>
+  routers(): Promise<Router[]>
   /** Undefined while there are none. */
   hostNetworks(hostId: string): HostNetworkState | undefined
   pools(): Promise<Pool[]>

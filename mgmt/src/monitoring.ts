@@ -21,6 +21,7 @@ export const monitoringPort = (
     | 'vms'
     | 'storage'
     | 'networks'
+    | 'routers'
     | 'hostNetworks'
     | 'hardware'
     | 'mirror'
@@ -52,6 +53,7 @@ export const monitoringPort = (
     return Object.fromEntries(all.flatMap(({ name, config }) => config.nics.map(({ mac }) => [mac, name])))
   },
   networks: async () => (await features().networks.service.list()).map(features().networks.service.view),
+  routers: () => features().routers.service.list(),
   hostNetworks: hostId => features().hostNetworks.service.lastState(hostId),
   pools: async () => await features().storage.service.pools.list(),
   poolTrend: poolId => features().insights.service.trend(poolId),

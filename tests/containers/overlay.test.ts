@@ -1,5 +1,6 @@
 import { beforeAll, expect, it } from 'vitest'
 import { overlayStage } from '../system/stages/overlay.ts'
+import { routersStage } from '../system/stages/routers.ts'
 import { securityGroupsStage } from '../system/stages/security-groups.ts'
 import { BRAVO } from '../system/three-hosts.ts'
 import { hostNetworkStages } from './lab/host-networks.ts'
@@ -26,5 +27,6 @@ onContainers('two hosts', { name: 'overlay', tolerated: [DEAD_OVN, FLOWS_AT_EXIT
       expect(host.journal('--unit=limiquantixd')).not.toContain('is not connected to its overlay')
   })
 
+  routersStage(hosts)
   securityGroupsStage(hosts)
 })

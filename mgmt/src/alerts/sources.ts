@@ -10,6 +10,7 @@ import { hostRules, poolRules, vmRules } from './custom/rule-sources.ts'
 import { bmcProblems, capacityProblems, restartProblems, riskProblem } from './high-availability.rules.ts'
 import { channelProblems } from './notification.rules.ts'
 import * as problems from './problems.rules.ts'
+import { routerProblems } from './router.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 
 /** A source of problems, which is polled. */
@@ -167,6 +168,11 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       kinds: ['pool-space', 'pool-overcommitted'],
       every: MINUTE / 4,
       look: async () => (await port.pools()).filter(({ config }) => config.shared).flatMap(problems.spaceProblems),
+    },
+    routers: {
+      kinds: ['service'],
+      every: MINUTE / 4,
+      look: async () => (await port.routers()).flatMap(routerProblems),
     },
     bmcs: { kinds: ['service'], every: MINUTE / 4, look: async () => (await port.bmcs()).flatMap(bmcProblems) },
     backups: { kinds: ['backup'], every: MINUTE / 2, look: () => port.backupProblems() },

@@ -48,6 +48,8 @@ export interface UsedSubnet {
   subnet: string
   by: string
   isHost?: boolean
+  /** A router connects it with the network in question. */
+  isRouted?: boolean
 }
 
 function subnetProblem(text: string, used: readonly UsedSubnet[], minPrefix: number): string | undefined {
@@ -83,7 +85,7 @@ function dnsProblem(config: NatConfig, used: readonly UsedSubnet[]): string | un
     if (/^(0|127)\./.test(server)) return `${server} is the guest itself. The host’s DNS server is at ${gateway}.`
     const isOf = ({ subnet, isHost }: UsedSubnet) =>
       isHost ? subnet.split('/')[0] === server : contains(parseSubnet(subnet), parseAddress(server))
-    const other = used.find(isOf)
+    const other = used.find(each => !each.isRouted && isOf(each))
     if (other !== undefined) {
       return `${server} belongs to ${other.by} and cannot be reached from here. The host’s DNS server is at ${gateway}.`
     }

@@ -20,6 +20,7 @@ export interface NetworkPort {
   checkAddresses(adapter: { networkId: string; mac: string; addresses?: readonly string[] | undefined }): void
   /** Whether a VM is in a security group. It is cheap, and may lag behind `attachment` until `onMembersChange` reports. */
   isFiltered(vm: Candidate): boolean
+  isRouted(networkId: string): boolean
   onMembersChange(listener: () => void): void
   /** Waits, for a few seconds at most, until the switch forwards the packets of a running VM. Never rejects. */
   awaitConnected(adapters: readonly { id: string; networkId: string }[]): Promise<void>

@@ -22,12 +22,13 @@ import { createNetworkWatch } from './network.watch.ts'
 import type { OverlayDriver } from './overlay/overlay.driver.ts'
 import { createOverlayService, type OverlayService } from './overlay/overlay.service.ts'
 import { rateLimited } from './rate-limited.ts'
+import type { RoutingPort } from './routers/router.port.ts'
 import { groupsOf } from './security/membership.rules.ts'
 import { policyStore } from './security/policy.store.ts'
 
 export interface NetworkService extends Service, NetworkPort {
   infrastructure(): Infrastructure
-  readonly ovn: Pick<OverlayService, 'leasedTo' | 'policyTrouble' | 'idle'>
+  readonly ovn: Pick<OverlayService, 'leasedTo' | 'policyTrouble' | 'idle' | 'routers'>
   /** Networks that VMs of this host can use. */
   list(): Promise<StoredNetwork[]>
   ofUnreachableHost(host: SilentHost): Promise<Network[]>
@@ -63,6 +64,7 @@ export function createNetworkService(
     readonly usage: NetworkUsagePort
     readonly cluster: Pick<ClusterPort, 'get'>
     readonly hostNetworks?: UplinkPort
+    readonly routing?: RoutingPort
   },
   { lookEveryMs: checkEveryMs = CHECK_EVERY_MS } = {},
 ): NetworkService {
@@ -76,6 +78,7 @@ export function createNetworkService(
     {
       driver: overlayDriver,
       cluster: () => ports.cluster,
+      routing: () => ports.routing,
       networks: async () =>
         (await records.list()).flatMap(({ id, name, config: { network } }) =>
           network.type === 'overlay' ? [{ id, name, config: network }] : [],
@@ -113,7 +116,8 @@ export function createNetworkService(
     const others = type === 'overlay' ? await records.list() : await ownRecords()
     const networks = others.flatMap(({ id, name, config: { network } }) => {
       const nat = natOf(network)
-      return nat === undefined || id === ownId ? [] : [{ subnet: nat.subnet, by: `the network "${name}"` }]
+      const isRouted = ownId !== undefined && overlay.isRouted(ownId, id)
+      return nat === undefined || id === ownId ? [] : [{ subnet: nat.subnet, by: `the network "${name}"`, isRouted }]
     })
     const own = (await driver.hostSubnets()).map(subnet => ({ subnet, by: 'the host', isHost: true }))
     return [...networks, ...own]
@@ -386,6 +390,7 @@ export function createNetworkService(
     infrastructure: guard.infrastructure,
     checkAddresses: overlay.checkAddresses,
     isFiltered: overlay.isFiltered,
+    isRouted: overlay.isRouted,
     onMembersChange: overlay.onMembersChange,
     awaitConnected: overlay.awaitConnected,
     addressesOf: mac => [...watch.addressesOf(mac), ...overlay.addressesOf(mac)],

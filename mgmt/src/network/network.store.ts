@@ -1,7 +1,10 @@
 import type { z } from 'zod'
 import type { Resource, StoredRecord } from '../core/kinds/declarations.ts'
+import { readKind } from '../core/kinds/kind-reader.ts'
 import { type KindStore, openKind, type RecordKeeper } from '../core/kinds/kind-store.ts'
 import { networkKind, overlayNetworkKind } from './network.kind.ts'
+import { routerKind } from './routers/router.kind.ts'
+import { checkRoutedChange } from './routers/validation.rules.ts'
 
 type Config = z.infer<typeof networkKind.config>
 type Overlay = Resource<z.infer<typeof overlayNetworkKind.config>>
@@ -11,8 +14,14 @@ export type NetworkRecords = Pick<KindStore<Config>, 'get' | 'require' | 'list' 
 
 /** The records of all networks. Any host may change an overlay network, so each sees it as its own. */
 export function networkRecords(core: RecordKeeper & { readonly hostId: string }): NetworkRecords {
-  const others = openKind(core, networkKind)
-  const overlays = openKind(core, overlayNetworkKind)
+  const routers = readKind(core.store, routerKind)
+  const others = openKind(core, networkKind, {
+    check: async (next, before) =>
+      checkRoutedChange(next, [before?.config.network, next.config.network], await routers.list()),
+  })
+  const overlays = openKind(core, overlayNetworkKind, {
+    check: async (next, before) => checkRoutedChange(next, [before?.config, next.config], await routers.list()),
+  })
   /** An overlay network has no phases: what is missing on a host is repaired at any time. */
   const asNetwork = ({ config, ...overlay }: Overlay): StoredNetwork => ({
     ...overlay,

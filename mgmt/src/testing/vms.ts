@@ -38,6 +38,7 @@ const networks: NetworkPort = {
   },
   checkAddresses: () => {},
   isFiltered: () => false,
+  isRouted: () => false,
   onMembersChange: () => {},
   awaitConnected: async () => {},
   addressesOf: () => ['10.77.0.10'],

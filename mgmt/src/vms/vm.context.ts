@@ -76,7 +76,7 @@ export interface VmContext {
   hasAgent(id: string): boolean
   /** Waits briefly until the networks of a newly started or migrated VM forward its packets. */
   awaitNetworks(id: string): Promise<void>
-  readonly security: ConnectionPort & { isFiltered(vm: StoredVm): boolean }
+  readonly security: ConnectionPort & { isTracked(vm: StoredVm): boolean }
   /** Recomputes the desired definition of the VM. */
   learn(id: string): Promise<void>
   /** True when the next start would not apply the config: the definition is missing, or another tool changed it. */
@@ -253,7 +253,8 @@ export function createContext(
     whyNotHere: async vmId => await ports.protection.whyNotHere(vmId),
     awaitNetworks: id => ports.networks.awaitConnected(records.find(id)?.config.nics ?? []),
     security: {
-      isFiltered: ({ id, config }) => ports.networks.isFiltered({ vmId: id, tags: config.tags }),
+      isTracked: ({ id, config: { tags, nics } }) =>
+        ports.networks.isFiltered({ vmId: id, tags }) || nics.some(nic => ports.networks.isRouted(nic.networkId)),
       connectionsOf: async ids => await ports.connections.connectionsOf(ids),
       adopt: async connections => await ports.connections.adopt(connections),
     },

@@ -344,6 +344,15 @@ export type BackedUpVm = {
   }>
 }
 
+export type BackendCheck = {
+  type: 'port'
+} | {
+  type: 'http'
+  path: string
+} | {
+  type: 'none'
+}
+
 export type Backup = {
   /** id of the restic snapshot */
   id: string
@@ -1458,6 +1467,13 @@ export type FirewallUpdate = {
 }
 
 export type Firmware = 'uefi' | 'bios'
+
+export type FloatingIp = {
+  /** Resource identifier (UUID) */
+  id: string
+  address: string
+  vmId: string | null
+}
 
 export type Folder = {
   /** Resource identifier (UUID) */
@@ -2705,6 +2721,30 @@ export type ListPoolsResponse = {
   nextPage?: string | undefined
 }
 
+export type LoadBalancer = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  /** in the uplink's subnet, or in one of the router's networks */
+  address: string
+  protocol: 'tcp' | 'udp'
+  port: number
+  /** VMs in the router's networks with any of these tags are its backends */
+  tags: string[]
+  targetPort: number
+  check: BackendCheck
+}
+
+export type LoadBalancerBackend = {
+  /** Resource identifier (UUID) */
+  loadBalancerId: string
+  /** Resource identifier (UUID) */
+  vmId: string
+  vmName: string
+  address: string
+  healthy: boolean
+}
+
 export type LogBoot = {
   id: string
   first: string
@@ -3586,6 +3626,16 @@ export type PoolUpdate = {
   key?: string | undefined
 }
 
+export type PortForward = {
+  /** Resource identifier (UUID) */
+  id: string
+  protocol: 'tcp' | 'udp'
+  port: number
+  /** traffic goes to its adapter in the first of the router's networks that it is in */
+  vmId: string
+  targetPort: number
+}
+
 export type PowerState = 'off' | 'running' | 'paused' | 'shutting-down' | 'crashed' | 'unknown'
 
 export type PreviewClusterMemberRemovalResponse = {
@@ -3812,6 +3862,148 @@ export type RollingState = {
 }
 
 export type RollingStep = 'waiting' | 'preparing' | 'emptying' | 'restarting' | 'returning' | 'done'
+
+export type Router = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: RouterConfig
+  state: {
+    /** `down`: no host carries its uplink */
+    status: 'active' | 'starting' | 'degraded' | 'down'
+    problem: string | null
+    /** the host that carries the traffic of the uplink */
+    activeHostId: string | null
+    backends: LoadBalancerBackend[]
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type RouterConfig = {
+  description: string
+  /** overlay networks */
+  networkIds: string[]
+  /** without one, VMs reach other networks through their hosts */
+  uplink: RouterUplink | null
+  /** has the uplink whenever it can; null to choose automatically */
+  preferredHostId: string | null
+  floatingIps: FloatingIp[]
+  portForwards: PortForward[]
+  routes: StaticRoute[]
+  loadBalancers: LoadBalancer[]
+}
+
+export type RouterCreate = {
+  description?: string | undefined
+  /** overlay networks */
+  networkIds: string[]
+  /** without one, VMs reach other networks through their hosts */
+  uplink?: RouterUplink | null | undefined
+  /** has the uplink whenever it can; null to choose automatically */
+  preferredHostId?: string | null | undefined
+  floatingIps?: Array<{
+    /** Resource identifier (UUID) */
+    id?: string | undefined
+    address: string
+    vmId?: string | null | undefined
+  }> | undefined
+  portForwards?: Array<{
+    /** Resource identifier (UUID) */
+    id?: string | undefined
+    protocol?: 'tcp' | 'udp' | undefined
+    port: number
+    /** traffic goes to its adapter in the first of the router's networks that it is in */
+    vmId: string
+    /** by default the same as `port` */
+    targetPort?: number | undefined
+  }> | undefined
+  routes?: Array<{
+    /** Resource identifier (UUID) */
+    id?: string | undefined
+    destination: string
+    /** a VM in one of the router's networks, or an address in the uplink's subnet */
+    nextHop: string
+  }> | undefined
+  loadBalancers?: Array<{
+    /** Resource identifier (UUID) */
+    id?: string | undefined
+    name: string
+    /** in the uplink's subnet, or in one of the router's networks */
+    address: string
+    protocol?: 'tcp' | 'udp' | undefined
+    port: number
+    /** VMs in the router's networks with any of these tags are its backends */
+    tags: string[]
+    /** by default the same as `port` */
+    targetPort?: number | undefined
+    check?: BackendCheck | undefined
+  }> | undefined
+  name: string
+}
+
+export type RouterList = {
+  items: Router[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type RouterUpdate = {
+  description?: string | undefined
+  /** overlay networks */
+  networkIds?: string[] | undefined
+  /** without one, VMs reach other networks through their hosts */
+  uplink?: RouterUplink | null | undefined
+  /** has the uplink whenever it can; null to choose automatically */
+  preferredHostId?: string | null | undefined
+  floatingIps?: Array<{
+    /** Resource identifier (UUID) */
+    id?: string | undefined
+    address: string
+    vmId?: string | null | undefined
+  }> | undefined
+  portForwards?: Array<{
+    /** Resource identifier (UUID) */
+    id?: string | undefined
+    protocol?: 'tcp' | 'udp' | undefined
+    port: number
+    /** traffic goes to its adapter in the first of the router's networks that it is in */
+    vmId: string
+    /** by default the same as `port` */
+    targetPort?: number | undefined
+  }> | undefined
+  routes?: Array<{
+    /** Resource identifier (UUID) */
+    id?: string | undefined
+    destination: string
+    /** a VM in one of the router's networks, or an address in the uplink's subnet */
+    nextHop: string
+  }> | undefined
+  loadBalancers?: Array<{
+    /** Resource identifier (UUID) */
+    id?: string | undefined
+    name: string
+    /** in the uplink's subnet, or in one of the router's networks */
+    address: string
+    protocol?: 'tcp' | 'udp' | undefined
+    port: number
+    /** VMs in the router's networks with any of these tags are its backends */
+    tags: string[]
+    /** by default the same as `port` */
+    targetPort?: number | undefined
+    check?: BackendCheck | undefined
+  }> | undefined
+  name?: string | undefined
+}
+
+export type RouterUplink = {
+  /** a bridged network */
+  networkId: string
+  /** the external address, which VMs share, with its prefix length */
+  address: string
+  /** the default gateway in that network */
+  gateway: string
+}
 
 export type S3BackupAccess = {
   type: 's3'
@@ -4472,6 +4664,14 @@ export type StartOrderInput = {
   position: number
   /** time that it gets before the next VM starts */
   delaySeconds?: number | undefined
+}
+
+export type StaticRoute = {
+  /** Resource identifier (UUID) */
+  id: string
+  destination: string
+  /** a VM in one of the router's networks, or an address in the uplink's subnet */
+  nextHop: string
 }
 
 export type StorageAdapter = {
@@ -6652,6 +6852,25 @@ export interface Operations {
       }
       response: OtherVolumeList
     }
+    '/routers': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: RouterList
+    }
+    '/routers/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Router
+      etag: true
+    }
     '/security-groups': {
       request: {
         query?: {
@@ -7852,6 +8071,14 @@ export interface Operations {
       }
       response: Pool
     }
+    '/routers': {
+      request: {
+        body: RouterCreate
+        idempotencyKey?: string
+      }
+      response: Router
+      etag: true
+    }
     '/security-groups': {
       request: {
         body: SecurityGroupCreate
@@ -8679,6 +8906,17 @@ export interface Operations {
       response: Pool
       etag: true
     }
+    '/routers/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: RouterUpdate
+        ifMatch: string
+      }
+      response: Router
+      etag: true
+    }
     '/security-groups/{id}': {
       request: {
         params: {
@@ -8961,6 +9199,15 @@ export interface Operations {
         ifMatch: string
       }
       response: TaskAccepted
+    }
+    '/routers/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
     }
     '/security-groups/{id}': {
       request: {

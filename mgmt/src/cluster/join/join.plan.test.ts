@@ -42,6 +42,11 @@ describe('a host that joins', () => {
     expect(plan.changes[0]).toBe('The VM "Web" is renamed to "Web-bravo-2", because its name is in use.')
   })
 
+  test('is told that it loses its routers', () => {
+    const plan = recordPlan(EMPTY, host([record('routers', idOf(1), 'edge')]))
+    expect(plan).toMatchObject({ records: [], changes: [expect.stringContaining('"edge" is deleted')] })
+  })
+
   test('gets another name when its own is in use', () => {
     const records = [record('hosts', HOST, 'bravo', { hostName: 'bravo' })]
     const plan = recordPlan({ ...EMPTY, names: ['hosts/bravo'] }, host(records))

@@ -11,6 +11,7 @@ import {
 import { isSameName } from '../../network/host-networks/host-network.rules.ts'
 import { hostNetworkObstacles } from '../../network/host-networks/joining.rules.ts'
 import { networkKind } from '../../network/network.kind.ts'
+import { routerKind } from '../../network/routers/router.kind.ts'
 import { isSameVlans } from '../../network/vlan.rules.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import type { JoinInventory } from './join.schema.ts'
@@ -151,6 +152,8 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
   const records = own
     .filter(({ id }) => !merged.has(id))
     .map(record => ({ ...record, value: replaceIn(rename(record), replacements) }))
+  for (const router of host.records.filter(({ kind }) => kind === routerKind.name))
+    changes.push(`The router "${nameOf(router)}" is deleted, with its load balancers. Create it again in the cluster.`)
   if (host.records.some(({ kind, id }) => kind === 'settings' && id === 'administrator'))
     changes.push('The accounts and API tokens of this host are removed. You log in with the accounts of the cluster.')
   return { records, hostName, changes, obstacles }

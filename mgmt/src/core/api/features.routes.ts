@@ -24,6 +24,7 @@ const FEATURES: Readonly<Record<string, number>> = {
   'iscsi-mutual-chap': 2,
   'iscsi-nonstandard-names': 2,
   'names-as-ids': 2,
+  routers: 2,
   'security-groups': 2,
   'task-wait': 2,
   'vm-config-round-trip': 2,

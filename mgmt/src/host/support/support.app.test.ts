@@ -23,6 +23,7 @@ const DATA = [
   'virtual-machines',
   'backup-targets',
   'backup-jobs',
+  'routers',
   'host-networks',
   'networks',
   'security-groups',

@@ -2,7 +2,7 @@ import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import { z } from 'zod'
 import * as files from '../../system/files/files.ts'
-import { interfaceNames } from '../../system/network/ip.ts'
+import { flushNeighbours, interfaceNames } from '../../system/network/ip.ts'
 import * as ovs from '../../system/network/ovs.ts'
 import { readPorts } from '../../system/network/ovs-ports.ts'
 import { databasesAt, type Transact } from '../../system/network/ovsdb.ts'
@@ -10,10 +10,12 @@ import { responds } from '../../system/network/reach.ts'
 import { ensureWireguard, newKeys, removeWireguard, renderWireguard } from '../../system/network/wireguard.ts'
 import * as systemctl from '../../system/systemd/systemctl.ts'
 import { bridgeMac, bridgeOf, isOurBridge } from '../network.rules.ts'
-import { bridgeMappings, POLICY_TABLES, renderPolicy } from '../security/policy.render.ts'
+import { gatesOf, planGates } from '../routers/gateway/gates.plan.ts'
+import { ROUTER_TABLES, renderRouter } from '../routers/router.render.ts'
+import { POLICY_TABLES, renderPolicy } from '../security/policy.render.ts'
 import type { OverlayDriver, OverlayPeer, OverlayState } from './overlay.driver.ts'
 import { GUEST_MTU, INTEGRATION_BRIDGE, MESH, MESH_MTU, MESH_PORT, meshAddressOf } from './overlay.rules.ts'
-import { awaitFlows, settles, tunnelError } from './ovn.probes.ts'
+import { awaitFlows, chassisName, settles, tunnelError } from './ovn.probes.ts'
 import { NORTHBOUND_TABLES, planChassis, renderNorthbound } from './ovn.render.ts'
 import { planRows } from './ovsdb.plan.ts'
 
@@ -42,11 +44,18 @@ const TUNNEL_MS = 3_000
 const BRIDGE_MTU = 9216
 const Keys = z.object({ privateKey: z.string(), publicKey: z.string() })
 
+const routerOf = ({ routers = [] }: OverlayState, networkId: string) =>
+  routers.find(({ networks }) => networks.some(({ id }) => id === networkId))
+
+/** The value of `ovn-bridge-mappings`. */
+function bridgeMappings({ policy, routers = [] }: OverlayState): string {
+  const bridges = new Set([...(policy?.segments ?? []).map(({ bridge }) => bridge), ...gatesOf(routers)])
+  return [...bridges].map(bridge => `${bridge}:${bridge}`).join()
+}
+
 /** Reconciles both OVN databases with `state`. Each is changed in one transaction. */
-export async function writeDatabases(
-  transact: Transact,
-  { networks, peers, policy, isHere }: OverlayState,
-): Promise<void> {
+export async function writeDatabases(transact: Transact, state: OverlayState, chassis = state.hostId): Promise<void> {
+  const { networks, peers, policy, routers = [], isHere } = state
   const read = async (database: string, tables: readonly string[]) => {
     const rows = await transact(
       database,
@@ -61,9 +70,13 @@ export async function writeDatabases(
   // First, so that ports on these hosts find them.
   const hosts = peers.map(({ hostId }) => hostId)
   await write(south, planChassis(await read(south, ['Chassis']), hosts))
-  const overlays = renderNorthbound(networks, isHere)
+  const unrouted = networks.filter(({ id }) => routerOf(state, id) === undefined)
+  const overlays = [
+    ...renderNorthbound(unrouted, isHere),
+    ...routers.flatMap(router => renderRouter(router, { chassis, isHere })),
+  ]
   const rows = [...overlays, ...(policy === undefined ? [] : renderPolicy(policy, overlays))]
-  await write(north, planRows(await read(north, [...NORTHBOUND_TABLES, ...POLICY_TABLES]), rows))
+  await write(north, planRows(await read(north, [...NORTHBOUND_TABLES, ...POLICY_TABLES, ...ROUTER_TABLES]), rows))
 }
 
 async function findFailure(): Promise<string | null> {
@@ -89,6 +102,8 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
   let mappings = ''
   /** The last state that was written to the databases. */
   let written = ''
+  /** The id of the router of each network that has one. */
+  let routed = new Map<string, string | undefined>()
 
   const runs = async () => {
     isPresent ??= (await ovs.listBridges()).some(({ name }) => name === INTEGRATION_BRIDGE)
@@ -148,6 +163,7 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
     for (const unit of UNITS.toReversed()) await systemctl.stopUnit(unit)
     for (const { bridge, name } of await readPorts())
       if (name.endsWith(`-to-${INTEGRATION_BRIDGE}`)) await ovs.deletePort(bridge, name)
+    await ovs.transact(planGates([], await readPorts()).removals)
     await ovs.deleteBridge(INTEGRATION_BRIDGE)
     await removeWireguard(MESH)
     await files.remove(meshFile)
@@ -170,6 +186,15 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
     gateways = wanted
   }
 
+  /** Behind a router, all guests have its MAC address for the host. */
+  const forgetNeighbours = async (state: OverlayState) => {
+    const next = new Map(state.networks.map(({ id }) => [id, routerOf(state, id)?.id]))
+    const moved = [...next.keys()].filter(id => routed.has(id) && routed.get(id) !== next.get(id))
+    if (moved.length > 0) await settles(databases, SETTLE_MS)
+    for (const id of moved) await flushNeighbours(bridgeOf(id))
+    routed = next
+  }
+
   return {
     publicKey: async () => (await readKeys()).publicKey,
     async apply(state, isCheck) {
@@ -186,16 +211,20 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
         isFull,
       )
       if (isFull) for (const unit of [DATABASES, NORTHD]) await systemctl.startUnit(unit, START_MS)
-      const bridges = bridgeMappings(state.policy?.segments ?? [])
+      const gates = planGates(state.routers ?? [], await readPorts())
+      await ovs.transact(gates.additions)
+      const bridges = bridgeMappings(state)
       if (isFull || bridges !== mappings) await ovs.setExternalIds({ 'ovn-bridge-mappings': bridges })
       mappings = bridges
       const text = JSON.stringify(state)
-      if (isFull || text !== written) await writeDatabases(databases, state)
+      if (isFull || text !== written) await writeDatabases(databases, state, await chassisName(switchDatabase))
       written = text
+      await ovs.transact(gates.removals)
       // After the databases are filled: with empty ones it would remove the flows of running VMs.
       if (isFull) await systemctl.startUnit(CONTROLLER, START_MS)
       // Last, so that the VMs of this host reach each other without it.
       await connect(state.hostId, state.peers, isFull)
+      await forgetNeighbours(state)
       isComplete = true
     },
 

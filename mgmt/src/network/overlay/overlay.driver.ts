@@ -1,3 +1,4 @@
+import type { PlannedRouter } from '../routers/routing.plan.ts'
 import type { Policy } from '../security/policy.rules.ts'
 import type { OverlayNetwork } from './ovn.render.ts'
 
@@ -10,12 +11,13 @@ export interface OverlayPeer {
   readonly address: string | undefined
 }
 
-/** Everything about the overlay networks and security groups of the cluster that one host needs. */
+/** Everything about the overlay networks, routers and security groups of the cluster that one host needs. */
 export interface OverlayState {
   readonly hostId: string
   readonly networks: readonly OverlayNetwork[]
   readonly peers: readonly OverlayPeer[]
   readonly policy?: Policy | undefined
+  readonly routers?: readonly PlannedRouter[]
   /** Whether a host is this one. */
   isHere(hostId: string): boolean
 }

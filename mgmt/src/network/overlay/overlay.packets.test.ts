@@ -49,7 +49,9 @@ describe.runIf(possible)('packets of overlay networks', () => {
     id: newId(),
     networkId: network.id,
     number,
+    vmId: newId(),
     vmName,
+    tags: [],
     hostId: host.id,
     mac: `52:54:00:00:00:0${number}`,
   })

@@ -81,6 +81,23 @@ export function numbersOf(assignments: readonly Assignment[]): Map<string, numbe
   return numbers
 }
 
+/** Networks with those of their adapters that have an address. */
+export function withPorts<C, A extends Adapter>(
+  networks: readonly { id: string; config: C }[],
+  adapters: readonly A[],
+  assignments: readonly Assignment[],
+) {
+  const numbers = numbersOf(assignments)
+  return networks.map(({ id, config }) => {
+    const own = adapters.filter(({ networkId }) => networkId === id)
+    const ports = own.flatMap(adapter => {
+      const number = numbers.get(placeOf(adapter))
+      return number === undefined ? [] : [{ ...adapter, number }]
+    })
+    return { id, config, ports }
+  })
+}
+
 /**
  * Assigns addresses to the adapters of this host that have none, and releases those that no adapter has. Adapters in
  * other networks are ignored.
@@ -90,6 +107,7 @@ export function planAssignments(
   adapters: readonly Adapter[],
   assignments: readonly Assignment[],
   isOwn: (adapter: Adapter) => boolean,
+  reserved: readonly { address: string }[] = [],
 ): { assign: Omit<Assignment, 'revision'>[]; release: Assignment[]; full: string[] } {
   const numbers = numbersOf(assignments)
   const used = new Set(adapters.map(placeOf))
@@ -100,6 +118,7 @@ export function planAssignments(
     const taken = new Set(assignments.filter(({ networkId }) => networkId === id).map(({ number }) => number))
     for (const { networkId, addresses = [] } of adapters)
       if (networkId === id) for (const address of addresses) taken.add(numberAt(subnet, address))
+    for (const { address } of reserved) taken.add(numberAt(subnet, address))
     for (const adapter of adapters) {
       if (adapter.networkId !== id || !isOwn(adapter) || numbers.has(placeOf(adapter))) continue
       const number = freeNumber(subnet, taken)

@@ -2,6 +2,8 @@ import type { ClusterPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
 import type { OverlayConfig } from '../nat.rules.ts'
+import type { RoutingPort } from '../routers/router.port.ts'
+import type { PlannedRouter } from '../routers/routing.plan.ts'
 import { type Candidate, type Group, groupsOf } from '../security/membership.rules.ts'
 import { type Policy, planPolicy, type Surroundings, type VmAdapter } from '../security/policy.rules.ts'
 import { policyStore } from '../security/policy.store.ts'
@@ -12,10 +14,9 @@ import {
   addressAt,
   GATEWAY_NUMBER,
   numberAt,
-  numbersOf,
-  placeOf,
   planAssignments,
   tunnelKeyOf,
+  withPorts,
 } from './overlay.rules.ts'
 import { overlayStore } from './overlay.store.ts'
 import type { OverlayNetwork } from './ovn.render.ts'
@@ -46,6 +47,10 @@ export interface OverlayService extends Service {
   leasedTo(adapter: Adapter): string[]
   /** Whether a VM is in a security group, as of the last `sync`. */
   isFiltered(vm: Candidate): boolean
+  /** As of the last `sync`; undefined before the first. */
+  routers(): readonly PlannedRouter[] | undefined
+  /** Whether one router has all these networks. */
+  isRouted(...networkIds: string[]): boolean
   /** Calls `listener` after a `sync` that has found changed members in security groups. */
   onMembersChange(listener: () => void): void
   /** Resolves when the changes that are known have been applied, or have failed. */
@@ -58,7 +63,7 @@ export interface OverlayService extends Service {
   look(): Promise<void>
   /** Waits a short time until those of these adapters that go through OVN are connected. Never rejects. */
   awaitConnected(adapters: readonly { id: string; networkId: string }[]): Promise<void>
-  /** Throws `in_use` for the address of the gateway, and for one that is assigned to another adapter. */
+  /** Throws `in_use` for the address of the gateway or a load balancer, and for one that is assigned to another adapter. */
   checkAddresses(adapter: Pick<Adapter, 'networkId' | 'mac' | 'addresses'>): void
   /** Throws when a new network would have the same tunnel key as another. */
   checkKey(networkId: string): Promise<void>
@@ -67,6 +72,7 @@ export interface OverlayService extends Service {
 export interface OverlayParts {
   readonly driver: OverlayDriver
   readonly cluster: () => Pick<ClusterPort, 'get'>
+  readonly routing: () => RoutingPort | undefined
   networks(): Promise<readonly OverlayRecord[]>
   /** All networks that this host has. */
   allNetworks(): Promise<Surroundings['networks']>
@@ -84,7 +90,7 @@ const CONNECT_MS = 5_000
  */
 export function createOverlayService(
   core: Core,
-  { driver, cluster, networks, allNetworks, natLeases, requireGuard }: OverlayParts,
+  { driver, cluster, routing, networks, allNetworks, natLeases, requireGuard }: OverlayParts,
   checkEveryMs: number,
 ): OverlayService {
   const store = overlayStore(core.store)
@@ -96,6 +102,8 @@ export function createOverlayService(
   let hasFailed = false
   let groups: readonly Group[] = []
   let policy: Policy | undefined
+  let routers: readonly PlannedRouter[] | undefined
+  let reserved: Awaited<ReturnType<RoutingPort['reserved']>> = []
   /** Ids of the adapters in security groups, on all hosts. */
   let filtered = new Set<string>()
   let members = ''
@@ -111,7 +119,8 @@ export function createOverlayService(
     const current = await store.assignments()
     const { adapters, areAll } = await store.adapters()
     const subnets = records.map(({ id, config }) => ({ id, subnet: config.subnet }))
-    const plan = planAssignments(subnets, adapters, current, core.owns)
+    reserved = (await routing()?.reserved()) ?? []
+    const plan = planAssignments(subnets, adapters, current, core.owns, reserved)
     full = plan.full
     try {
       for (const each of plan.assign) await store.assign(each)
@@ -129,16 +138,7 @@ export function createOverlayService(
     const records = await networks()
     if (records.length === 0 && (await store.assignments()).length === 0) return { current: [] }
     const { adapters, assignments } = await assign(records)
-    const numbers = numbersOf(assignments)
-    const current = records.map(({ id, config }) => {
-      const own = adapters.filter(({ networkId }) => networkId === id)
-      const ports = own.flatMap(adapter => {
-        const number = numbers.get(placeOf(adapter))
-        return number === undefined ? [] : [{ ...adapter, number }]
-      })
-      return { id, config, ports }
-    })
-    return { current, adapters }
+    return { current: withPorts(records, adapters, assignments), adapters }
   }
 
   const readPolicy = async (known: readonly VmAdapter[] | undefined) => {
@@ -171,8 +171,9 @@ export function createOverlayService(
         addresses.set(mac, [...(addresses.get(mac) ?? []), addressAt(config.subnet, number)])
     }
     policy = await readPolicy(adapters)
+    routers = (await routing()?.plan(current)) ?? []
     if (current.length > 0) await requireGuard()
-    await driver.apply({ hostId: core.hostId, networks: current, peers, policy, isHere }, isCheck)
+    await driver.apply({ hostId: core.hostId, networks: current, peers, policy, routers, isHere }, isCheck)
   }
 
   /** One sync at a time. Calls that arrive during one share the next. */
@@ -233,6 +234,7 @@ export function createOverlayService(
 
     async start() {
       for (const records of [store, policies]) await records.follow(syncSoon, { signal: ended.signal, log: core.log })
+      routing()?.onChange(syncSoon)
       // After the first attempt, before which nothing runs. `close` does not wait for a check that hangs.
       void sync()
         .catch(() => {})
@@ -247,6 +249,9 @@ export function createOverlayService(
     idle,
     leasedTo,
     isFiltered: vm => groupsOf(groups, vm).length > 0,
+    routers: () => routers,
+    isRouted: (...ids) =>
+      routers?.some(router => ids.every(id => router.networks.some(each => each.id === id))) ?? false,
     onMembersChange: listener => void memberListeners.push(listener),
     carries: networkId => policy?.segments.some(({ id }) => id === networkId) ?? false,
     leasesChanged() {
@@ -286,7 +291,9 @@ export function createOverlayService(
       for (const address of declared) {
         const number = numberAt(network.config.subnet, address)
         const other = network.ports.find(port => port.number === number && port.mac !== mac)
-        const owner = number === GATEWAY_NUMBER ? 'the gateway' : other?.vmName
+        const balancer = reserved.find(each => each.address === address)
+        const user = balancer ? `the load balancer ${balancer.name}` : other?.vmName
+        const owner = number === GATEWAY_NUMBER ? 'the gateway' : user
         if (owner !== undefined)
           throw new ApiError('in_use', `The address ${address} belongs to ${owner}. Choose another.`)
       }
@@ -294,7 +301,7 @@ export function createOverlayService(
 
     async checkKey(networkId) {
       const key = tunnelKeyOf(networkId)
-      if ((await networks()).some(({ id }) => id !== networkId && tunnelKeyOf(id) === key))
+      if ([...(await networks()), ...(routers ?? [])].some(({ id }) => id !== networkId && tunnelKeyOf(id) === key))
         throw new ApiError('unavailable', 'The network could not be created. Try again.')
     },
   }

@@ -7,9 +7,11 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import { type FollowOptions, openRecords } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
+import { overlayNetworkKind } from '../network.kind.ts'
 import type { VmAdapter } from '../security/policy.rules.ts'
 import type { OverlayPeer } from './overlay.driver.ts'
-import type { Assignment } from './overlay.rules.ts'
+import { type Assignment, withPorts } from './overlay.rules.ts'
+import type { OverlayNetwork } from './ovn.render.ts'
 
 /** The ids are `<network>-<number>`, with five digits, so that the records of a network are sorted. */
 const addressRecord = defineRecord({
@@ -77,6 +79,11 @@ export function overlayStore(store: Store) {
         })),
       )
       return { adapters, areAll }
+    },
+
+    async networks(): Promise<OverlayNetwork[]> {
+      const records = await readKind(store, overlayNetworkKind).list()
+      return withPorts(records, (await this.adapters()).adapters, await this.assignments())
     },
 
     /** The other hosts of the cluster, except witnesses. */

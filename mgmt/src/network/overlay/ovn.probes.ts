@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { awaitRow, type Transact } from '../../system/network/ovsdb.ts'
 
 /** What OVN and Open vSwitch report in their databases about the work that they have done. */
@@ -33,4 +34,12 @@ export async function tunnelError(ovs: Transact): Promise<string | undefined> {
     { op: 'select', table: 'Interface', where: [['type', '==', 'geneve']], columns: ['error'] },
   ])
   return rows.map(({ error }) => error).find(error => typeof error === 'string')
+}
+
+const Texts = z.tuple([z.literal('map'), z.array(z.tuple([z.string(), z.string()]))])
+
+/** OVN's name for this host, which Open vSwitch has chosen at random. */
+export async function chassisName(ovs: Transact): Promise<string> {
+  const [[row] = []] = await ovs(SWITCH, [{ op: 'select', table: SWITCH, where: [], columns: ['external_ids'] }])
+  return z.string().parse(new Map(Texts.parse(row?.external_ids)[1]).get('system-id'))
 }

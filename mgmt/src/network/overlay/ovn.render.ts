@@ -1,10 +1,12 @@
 import { gatewayOf, type OverlayConfig } from '../nat.rules.ts'
 import { bridgeMac } from '../network.rules.ts'
+import type { Candidate } from '../security/membership.rules.ts'
 import { type Adapter, addressAt, GATEWAY_NUMBER, GUEST_MTU, meshAddressOf, tunnelKeyOf } from './overlay.rules.ts'
 import type { CurrentRows, Row } from './ovsdb.plan.ts'
+import { switchPort, switchWith } from './rows.render.ts'
 
 /** A network adapter with its address. */
-export interface OverlayPort extends Adapter {
+export interface OverlayPort extends Adapter, Candidate {
   /** Counts from the beginning of the subnet. */
   readonly number: number
 }
@@ -38,29 +40,30 @@ const dhcpRow = ({ id, config }: OverlayNetwork): Row => {
   return { table: 'DHCP_Options', key: `dhcp ${id}`, columns: { cidr: config.subnet, options: { map: options } } }
 }
 
-const dnsRow = ({ id, config, ports }: OverlayNetwork): Row => {
-  const records = ports.flatMap(({ vmName, number }) => {
-    const name = vmName.toLowerCase()
-    const address = addressAt(config.subnet, number)
-    return HOST_NAME.test(name) ? [name, `${name}.${DOMAIN}`].map(each => [each, address] as const) : []
-  })
-  return { table: 'DNS', key: `dns ${id}`, columns: { records: { map: Object.fromEntries(records) } } }
+interface Named {
+  readonly name: string
+  readonly address: string
 }
 
-/** Port names are ids of adapters, which the interfaces of VMs have too; that of a gateway is the id of its network. */
-function portRows({ id, config, ports }: OverlayNetwork, isHere: (hostId: string) => boolean): Row[] {
-  const gateway: Row = {
-    table: 'Logical_Switch_Port',
-    key: `port ${id}`,
-    columns: {
-      name: id,
-      // On every host, with the same address: each is the gateway of its own VMs.
-      type: 'localport',
-      addresses: [`${bridgeMac(id)} ${gatewayOf(config)}`],
-      options: { map: { 'requested-tnl-key': String(GATEWAY_NUMBER) } },
-    },
-  }
-  const adapters = ports.map((port): Row => {
+export const namesOf = ({ config, ports }: OverlayNetwork): Named[] =>
+  ports.map(({ vmName, number }) => ({ name: vmName, address: addressAt(config.subnet, number) }))
+
+/** Of equal names, the last one counts. */
+function dnsRow(networkId: string, names: readonly Named[]): Row {
+  const records = names.flatMap(({ name: written, address }) => {
+    const name = written.toLowerCase()
+    if (!HOST_NAME.test(name)) return []
+    const reverse = `${address.split('.').reverse().join('.')}.in-addr.arpa`
+    return Object.entries({ [name]: address, [`${name}.${DOMAIN}`]: address, [reverse]: `${name}.${DOMAIN}` })
+  })
+  // OVN then responds to AAAA queries for these names too, instead of passing them on to outside servers.
+  const options = { map: { 'ovn-owned': 'true' } }
+  return { table: 'DNS', key: `dns ${networkId}`, columns: { records: { map: Object.fromEntries(records) }, options } }
+}
+
+/** Port names are ids of adapters, which the interfaces of VMs have too. Those on other hosts are remote ports. */
+export function adapterRows({ id, config, ports }: OverlayNetwork, isHere: (hostId: string) => boolean): Row[] {
+  return ports.map((port): Row => {
     const place = `${port.mac} ${addressAt(config.subnet, port.number)}`
     const key = { 'requested-tnl-key': String(port.number) }
     const isLocal = isHere(port.hostId)
@@ -78,25 +81,28 @@ function portRows({ id, config, ports }: OverlayNetwork, isHere: (hostId: string
       },
     }
   })
-  return [gateway, ...adapters]
 }
 
-/** The networks as this host has them in OVN: adapters of VMs on other hosts are remote ports. */
+/** The switch of a network with `attached`, and its DHCP and DNS. `foreign` are the names beyond it that VMs can resolve. */
+export function networkRows(network: OverlayNetwork, attached: readonly Row[], foreign: readonly Named[] = []): Row[] {
+  const dns = dnsRow(network.id, [...foreign, ...namesOf(network)])
+  const columns = {
+    dns_records: [{ ref: dns.key }],
+    other_config: { map: { 'requested-tnl-key': String(tunnelKeyOf(network.id)) } },
+  }
+  return [switchWith(network.id, attached, columns), dhcpRow(network), dns]
+}
+
+/** Networks without a router, as this host has them in OVN. */
 export function renderNorthbound(networks: readonly OverlayNetwork[], isHere: (hostId: string) => boolean): Row[] {
   return networks.flatMap(network => {
-    const ports = portRows(network, isHere)
-    const columns = {
-      name: network.id,
-      ports: ports.map(({ key }) => ({ ref: key })),
-      dns_records: [{ ref: `dns ${network.id}` }],
-      other_config: { map: { 'requested-tnl-key': String(tunnelKeyOf(network.id)) } },
-    }
-    return [
-      { table: 'Logical_Switch', key: `switch ${network.id}`, columns },
-      ...ports,
-      dhcpRow(network),
-      dnsRow(network),
-    ]
+    const { id, config } = network
+    // On every host, with the same address: each is the gateway of its own VMs.
+    const gateway = switchPort(id, 'localport', `${bridgeMac(id)} ${gatewayOf(config)}`, {
+      'requested-tnl-key': String(GATEWAY_NUMBER),
+    })
+    const ports = [gateway, ...adapterRows(network, isHere)]
+    return [...networkRows(network, ports), ...ports]
   })
 }
 

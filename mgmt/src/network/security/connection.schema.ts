@@ -19,6 +19,8 @@ export const OpenConnections = z
       destination: Address,
       sourcePort: Port,
       port: Port,
+      /** Where a load balancer has sent it. */
+      backend: z.object({ address: z.ipv4(), port: Port }).optional(),
     }),
   )
   .max(MAX_CONNECTIONS)

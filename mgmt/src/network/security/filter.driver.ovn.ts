@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { interfaceNames } from '../../system/network/ip.ts'
 import * as ovs from '../../system/network/ovs.ts'
-import { trackedConnections } from '../../system/network/ovs-conntrack.ts'
+import { BALANCED, trackedConnections } from '../../system/network/ovs-conntrack.ts'
 import { readPorts } from '../../system/network/ovs-ports.ts'
 import { databasesAt, type OvsdbRow } from '../../system/network/ovsdb.ts'
 import { journalBackwards } from '../../system/systemd/journalctl.ts'
@@ -90,6 +90,13 @@ export const createOvnFilter = (): FilterDriver => ({
   async adopt(adapterId, connections) {
     const zone = await zoneOf(adapterId)
     if (zone === undefined) throw new Error('the network adapter has no port in OVN')
-    await ovs.sendFrames(INTEGRATION_BRIDGE, connections.flatMap(framesOf), `ct(commit,zone=${zone})`)
+    const byTranslation = Map.groupBy(connections, ({ backend }) =>
+      backend ? `,nat(dst=${backend.address}:${backend.port}),exec(set_field:${BALANCED}->ct_mark)` : '',
+    )
+    await Promise.all(
+      [...byTranslation].map(([translation, own]) =>
+        ovs.sendFrames(INTEGRATION_BRIDGE, own.flatMap(framesOf), `ct(commit,zone=${zone}${translation})`),
+      ),
+    )
   },
 })

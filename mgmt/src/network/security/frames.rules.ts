@@ -45,7 +45,7 @@ function frameOf(connection: Connection): Buffer {
 
 /** One packet in the direction in which the connection was opened, and its reply. */
 export function framesOf(connection: Connection): Buffer[] {
-  const { protocol, source, destination, sourcePort, port } = connection
-  const reply = { protocol, source: destination, destination: source, sourcePort: port, port: sourcePort }
+  const { protocol, source, destination, sourcePort, port, backend = { address: destination, port } } = connection
+  const reply = { protocol, source: backend.address, destination: source, sourcePort: backend.port, port: sourcePort }
   return [frameOf(connection), frameOf(reply)]
 }

@@ -62,7 +62,9 @@ function aclRows({ id, mode, rules }: PolicyGroup, side: TrafficDirection): Row[
   const acl = (priority: number, matches: readonly string[], action: string, name?: string, log = false): Row => {
     const match = [`${port} == @${portGroupOf(id)}`, ...matches].join(' && ')
     const logging = { log, meter: log ? ['log'] : [], severity: log ? ['info'] : [] }
-    const columns = { direction, priority, match, action, name: name === undefined ? [] : [name], ...logging }
+    // So that outbound rules see the backend of a load balancer, whose groups they can name.
+    const options = { map: side === 'outbound' ? { 'apply-after-lb': 'true' } : {} }
+    const columns = { direction, priority, match, action, options, name: name === undefined ? [] : [name], ...logging }
     return { table: 'ACL', key: `acl ${priority} ${match}`, columns }
   }
   const allowed = rules
@@ -140,7 +142,3 @@ export function renderPolicy({ groups, segments }: Policy, overlays: readonly Ro
   })
   return [...switches, ...METER, ...groups.flatMap(addressSetRows), ...rules]
 }
-
-/** The value of `ovn-bridge-mappings`. */
-export const bridgeMappings = (segments: readonly Segment[]): string =>
-  [...new Set(segments.map(({ bridge }) => `${bridge}:${bridge}`))].join()

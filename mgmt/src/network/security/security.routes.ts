@@ -107,14 +107,14 @@ export function securityRoutes(security: SecurityService): Routes {
         },
         config,
       },
-      async request => {
-        const { fromAdapter, toAdapter, fromAddress, toAddress } = request.query
-        const adapters = await security.adapters()
-        const isEnd = ({ id, addresses }: NetworkAdapter) =>
-          id === fromAdapter || id === toAdapter || addresses.some(each => each === fromAddress || each === toAddress)
-        const queries = adapters.filter(isEnd).map(({ id }) => `id=${id}`)
-        return await security.trace(await withState(request, adapters, queries), request.query)
-      },
+      request =>
+        security.trace(request.query, (all, ids) =>
+          withState(
+            request,
+            all,
+            ids.map(id => `id=${id}`),
+          ),
+        ),
     )
   }
 }

@@ -4,6 +4,7 @@ import type { GuestPort } from '../../vms/vm.port.ts'
 import type { NetworkService } from '../network.service.ts'
 import { networkRecords } from '../network.store.ts'
 import { overlayStore } from '../overlay/overlay.store.ts'
+import type { RoutingPort } from '../routers/router.port.ts'
 import { aclsOf } from './acl.rules.ts'
 import type { NetworkAdapter } from './adapter.schema.ts'
 import { MAX_CONNECTIONS } from './connection.schema.ts'
@@ -14,7 +15,7 @@ import { policyStore } from './policy.store.ts'
 import type { ConnectionPort } from './security.port.ts'
 import type { SecurityHits, SecurityLogEntry } from './security-group.schema.ts'
 import { filterStatusOf } from './status.rules.ts'
-import { trace } from './trace.rules.ts'
+import { trace, tracedAdapters } from './trace.rules.ts'
 import type { NetworkTrace, NetworkTraceQuery } from './trace.schema.ts'
 
 /** What security groups do on this host. */
@@ -23,15 +24,18 @@ export interface SecurityService extends ConnectionPort {
   adapters(): Promise<NetworkAdapter[]>
   hits(groupId: string): Promise<SecurityHits[]>
   log(groupId: string, limit: number): Promise<SecurityLogEntry[]>
-  /** `adapters` have the state that their hosts report. */
-  trace(adapters: readonly NetworkAdapter[], query: NetworkTraceQuery): Promise<NetworkTrace>
+  /** `withState` gives adapters the state that the hosts of `ids` report. */
+  trace(
+    query: NetworkTraceQuery,
+    withState: (all: NetworkAdapter[], ids: string[]) => Promise<NetworkAdapter[]>,
+  ): Promise<NetworkTrace>
 }
 
 export function createSecurityService(
   core: Core,
   driver: FilterDriver,
   networks: Pick<NetworkService, 'ovn' | 'view' | 'list' | 'infrastructure'>,
-  ports: { readonly guests: Pick<GuestPort, 'running'> },
+  ports: { readonly guests: Pick<GuestPort, 'running'>; readonly routing: RoutingPort },
 ): SecurityService {
   const [policies, vms, records] = [policyStore(core.store), overlayStore(core.store), networkRecords(core)]
 
@@ -95,7 +99,7 @@ export function createSecurityService(
       })
     },
 
-    async trace(adapters, query) {
+    async trace(query, withState) {
       const problems = new Map((await networks.list()).map(each => [each.id, networks.view(each).state.problem]))
       const all = (await records.list()).map(({ id, name, config }) => ({
         id,
@@ -104,7 +108,9 @@ export function createSecurityService(
         problem: problems.get(id) ?? null,
       }))
       const [groups, infrastructure] = [await policies.groups(), networks.infrastructure()]
-      return trace({ adapters, networks: all, groups, infrastructure }, query)
+      const [adapters, routers] = [await this.adapters(), await ports.routing.plan()]
+      const scene = { adapters, networks: all, groups, infrastructure, routers }
+      return trace({ ...scene, adapters: await withState(adapters, tracedAdapters(scene, query)) }, query)
     },
 
     async connectionsOf(adapterIds) {

@@ -1,5 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { NetworkConfig } from '../network.schema.ts'
+import { arrivalOf, departureOf, type Hop } from '../routers/path.rules.ts'
+import type { PlannedRouter } from '../routers/routing.plan.ts'
 import { isSameVlans } from '../vlan.rules.ts'
 import type { NetworkAdapter } from './adapter.schema.ts'
 import { isInCidr, versionOf } from './address.rules.ts'
@@ -21,6 +23,7 @@ export interface Scene {
   readonly adapters: readonly NetworkAdapter[]
   readonly networks: readonly TracedNetwork[]
   readonly groups: readonly Group[]
+  readonly routers: readonly PlannedRouter[]
   /** Addresses of the hosts of a cluster and of its storage servers, which guests behind a host do not reach. */
   readonly infrastructure: { readonly members: readonly string[]; readonly storage: readonly string[] }
 }
@@ -79,24 +82,35 @@ function isSameSegment(from: End, to: End): boolean {
   return subnet !== undefined && other !== undefined && isInCidr(other, subnet)
 }
 
-/** `isTranslated`: the destination sees the address of the source's host. */
-function pathOf(
-  scene: Scene,
-  from: End,
-  to: End,
-  port: number | undefined,
-): [NetworkTraceStep, isTranslated?: boolean] {
+const sideOf = ({ network, address }: End) => ({ networkId: network?.id, address })
+const hopStep = ({ title, verdict, text }: Hop) => step(title, verdict, text)
+
+const translatedTo = (address: string | undefined): Peer => ({
+  address,
+  groupIds: [],
+  hint: `Behind its ${address === undefined ? 'host' : 'router'}, the source is not recognised as a member.`,
+})
+
+/** `translated` is the source as the destination sees it, when that is its host or its router. */
+function pathOf(scene: Scene, from: End, to: End, port: number | undefined): [NetworkTraceStep, translated?: Peer] {
   const title = 'Network'
   const unwell = [from, to].find(({ network }) => network?.problem)?.network
+  const doubt = ({ name, problem }: TracedNetwork) => step(title, 'unknown', `${name} has a problem: ${problem}`)
   if (isSameSegment(from, to)) {
-    if (unwell !== undefined) return [step(title, 'unknown', `${unwell.name} has a problem: ${unwell.problem}`)]
+    if (unwell !== undefined) return [doubt(unwell)]
     const isPhysical = from.network?.config.type === 'bridged' && from.adapter?.hostId !== to.adapter?.hostId
     const note = isPhysical ? ' Their hosts are connected by your switches, which must carry it.' : ''
     return [step(title, 'passes', `Both ends are in ${(from.network ?? to.network)?.name}.${note}`)]
   }
   const closed = (name?: string) =>
     step(title, 'blocked', `${name} is private: it takes no connections from other networks.`)
+  const routed = departureOf(scene.routers, sideOf(from), sideOf(to))
+  if (routed !== undefined && routed.source === undefined) {
+    const isDoubtful = unwell !== undefined && routed.verdict === 'passes'
+    return [isDoubtful ? doubt(unwell) : hopStep(routed)]
+  }
   if (subnetOf(to) !== undefined) return [closed(to.network?.name)]
+  if (routed !== undefined) return [hopStep(routed), translatedTo(routed.source)]
   if (subnetOf(from) === undefined)
     return [step(title, 'passes', 'It crosses your physical network, whose routers and firewalls are not checked.')]
 
@@ -110,7 +124,7 @@ function pathOf(
   if (scene.infrastructure.members.includes(address)) return [refused('the hosts of the cluster')]
   if (scene.infrastructure.storage.includes(address) && port !== DNS_PORT) return [refused('storage servers')]
   const text = `It leaves ${from.network?.name} with the address of the host. Your routers and firewalls are not checked.`
-  return [step(title, 'passes', text), true]
+  return [step(title, 'passes', text), translatedTo(undefined)]
 }
 
 function peerOf({ adapters, networks }: Scene, { adapter, address }: End, seenBy: NetworkAdapter): Peer {
@@ -128,33 +142,43 @@ function peerOf({ adapters, networks }: Scene, { adapter, address }: End, seenBy
   }
 }
 
-const TRANSLATED: Peer = {
-  address: undefined,
-  groupIds: [],
-  hint: 'Behind its host, the source is not recognised as a member.',
+/** `asked` is the destination in the query, and `to` the one that a router translates it to. */
+function endsOf(scene: Scene, query: NetworkTraceQuery) {
+  const packet = { protocol: query.protocol, port: query.protocol === 'icmp' ? undefined : query.port }
+  if (packet.protocol !== 'icmp' && packet.port === undefined) throw invalid('port', 'Enter a port.')
+  const [from, asked] = [endOf(scene, 'from', query), endOf(scene, 'to', query)]
+  const arrival = asked.adapter ? undefined : arrivalOf(scene.routers, sideOf(from), asked.address ?? '', packet)
+  if (from.adapter === asked.adapter && arrival === undefined)
+    throw invalid('toAdapter', from.adapter ? 'Choose two different ends.' : 'At least one end must be a VM.')
+  if (from.address && asked.address && versionOf(from.address) !== versionOf(asked.address))
+    throw invalid('toAddress', 'Use IPv4 or IPv6 for both ends.')
+  const target = arrival?.target
+  const to = target ? endOf(scene, 'to', { ...query, toAdapter: target.adapterId, toAddress: target.address }) : asked
+  return { packet, from, asked, arrival, to }
+}
+
+/** The ids of the adapters whose state a trace depends on. */
+export function tracedAdapters(scene: Scene, query: NetworkTraceQuery): string[] {
+  const { from, to } = endsOf(scene, query)
+  return [from, to].flatMap(({ adapter }) => adapter?.id ?? [])
 }
 
 export function trace(scene: Scene, query: NetworkTraceQuery): NetworkTrace {
-  const { protocol } = query
-  const port = protocol === 'icmp' ? undefined : query.port
-  if (protocol !== 'icmp' && port === undefined) throw invalid('port', 'Enter a port.')
-  const [from, to] = [endOf(scene, 'from', query), endOf(scene, 'to', query)]
-  if (from.adapter === to.adapter)
-    throw invalid('toAdapter', from.adapter ? 'Choose two different ends.' : 'At least one end must be a VM.')
-  if (from.address && to.address && versionOf(from.address) !== versionOf(to.address))
-    throw invalid('toAddress', 'Use IPv4 or IPv6 for both ends.')
-
-  const [path, isTranslated] = pathOf(scene, from, to, port)
-  const common = { packet: { protocol, port }, groups: scene.groups }
+  const { packet, from, asked, arrival, to } = endsOf(scene, query)
+  const { groups } = scene
+  const delivered = { ...packet, port: arrival?.targetPort ?? packet.port }
+  const [path, translated] = arrival?.isDirect ? [] : pathOf(scene, from, asked, packet.port)
   const steps: NetworkTraceStep[] = []
   if (from.adapter !== undefined) {
-    const peer = peerOf(scene, to, from.adapter)
-    steps.push(adapterStep(from.adapter, from), filterStep(from.adapter, 'outbound', { ...common, peer }))
+    const [end, sent] = arrival?.isDirect ? [to, delivered] : [asked, packet]
+    const peer = peerOf(scene, end, from.adapter)
+    steps.push(adapterStep(from.adapter, from), filterStep(from.adapter, 'outbound', { groups, packet: sent, peer }))
   }
-  steps.push(path)
+  if (path !== undefined) steps.push(path)
+  if (arrival !== undefined) steps.push(hopStep(arrival))
   if (to.adapter !== undefined) {
-    const peer = isTranslated ? TRANSLATED : peerOf(scene, from, to.adapter)
-    steps.push(filterStep(to.adapter, 'inbound', { ...common, peer }), adapterStep(to.adapter, to))
+    const peer = translated ?? peerOf(scene, from, to.adapter)
+    steps.push(filterStep(to.adapter, 'inbound', { groups, packet: delivered, peer }), adapterStep(to.adapter, to))
   }
   const has = (verdict: NetworkTrace['verdict']) => steps.some(each => each.verdict === verdict)
   return { verdict: has('blocked') ? 'blocked' : has('unknown') ? 'unknown' : 'passes', steps }

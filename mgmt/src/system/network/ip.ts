@@ -41,6 +41,11 @@ export async function setOnlyAddress(name: string, cidr: string): Promise<void> 
   for (const other of others) await exec('ip', ['-4', 'address', 'delete', other.cidr, 'dev', name])
 }
 
+/** Empties the ARP cache of an interface. */
+export async function flushNeighbours(name: string): Promise<void> {
+  await exec('ip', ['-4', 'neighbour', 'flush', 'dev', name])
+}
+
 export async function isForwarding(): Promise<boolean> {
   return (await readFile(FORWARDING, 'utf8')).trim() === '1'
 }

@@ -16,20 +16,26 @@ export interface TrackedConnection {
   destination: string
   sourcePort: number
   port: number
+  backend?: { address: string; port: number }
 }
 
 const LINE = /^(tcp|udp),orig=\(src=([\da-f.:]+),dst=([\da-f.:]+),sport=(\d+),dport=(\d+)\)/
 /** OVN sets this bit of the mark when a rule no longer allows a connection. */
 const BLOCKED = 1
+/** And this one when a load balancer has translated it. */
+export const BALANCED = 2
+const REPLY = /,reply=\(src=([\d.]+),dst=[\d.]+,sport=(\d+)/
 
 /** The open connections in the output of `dpctl/dump-conntrack`. */
 export const parseConnections = (dump: string): TrackedConnection[] =>
   dump.split('\n').flatMap(line => {
     const [, protocol, source = '', destination = '', sourcePort, port] = LINE.exec(line) ?? []
-    const isBlocked = (Number(/,mark=(\d+)/.exec(line)?.[1] ?? 0) & BLOCKED) !== 0
+    const mark = Number(/,mark=(\d+)/.exec(line)?.[1] ?? 0)
     const isOpen = protocol === 'udp' || (protocol === 'tcp' && line.includes('state=ESTABLISHED'))
-    if (!isOpen || isBlocked) return []
-    return [{ protocol, source, destination, sourcePort: Number(sourcePort), port: Number(port) }]
+    if (!isOpen || (mark & BLOCKED) !== 0) return []
+    const [, address, backendPort] = ((mark & BALANCED) !== 0 && REPLY.exec(line)) || []
+    const balanced = address !== undefined && { backend: { address, port: Number(backendPort) } }
+    return [{ protocol, source, destination, sourcePort: Number(sourcePort), port: Number(port), ...balanced }]
   })
 
 export async function trackedConnections(zone: number): Promise<TrackedConnection[]> {

@@ -53,6 +53,10 @@ export async function addFlows(bridge: string, flows: readonly string[]): Promis
   await exec('ovs-ofctl', [WAIT, 'add-flows', bridge, '-'], { input: `${flows.join('\n')}\n` })
 }
 
+export async function deleteFlows(bridge: string): Promise<void> {
+  await exec('ovs-ofctl', [WAIT, 'del-flows', bridge])
+}
+
 /** Removes a bridge with its ports; does nothing when it does not exist. */
 export async function deleteBridge(name: string): Promise<void> {
   await exec('ovs-vsctl', [WAIT, '--if-exists', 'del-br', name])

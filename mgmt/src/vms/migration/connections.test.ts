@@ -23,7 +23,7 @@ describe('the connections of a migrating VM', () => {
     const [source, target] = duplexPair()
     const memory = new PassThrough()
     let open = [to(22)]
-    const context = { security: { isFiltered: () => true, connectionsOf: async () => open } } as unknown as VmContext
+    const context = { security: { isTracked: () => true, connectionsOf: async () => open } } as unknown as VmContext
     const received = receiveConnections(VM, target)
     sendConnections(context, VM, source, memory)
     await expect.poll(received).toEqual([to(22)])

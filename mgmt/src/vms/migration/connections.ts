@@ -5,8 +5,8 @@ import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 /**
- * Security groups let replies pass only on the host that has seen the connection begin. So the source host sends the
- * connections of a member along, as lines in the session of the migration.
+ * Security groups let replies pass, and load balancers translate them, only on the host that has seen the connection
+ * begin. So the source host sends the connections of the VM along, as lines in the session of the migration.
  */
 
 /**
@@ -14,7 +14,7 @@ import type { StoredVm } from '../vm.store.ts'
  * ports, with which the connections are forgotten.
  */
 export function sendConnections({ security }: VmContext, vm: StoredVm, session: Duplex, memory: Duplex): void {
-  if (!security.isFiltered(vm)) return
+  if (!security.isTracked(vm)) return
   const send = async () => {
     const connections = await security.connectionsOf(vm.config.nics.map(({ id }) => id))
     if (connections.length > 0 && session.writable) session.write(`${JSON.stringify(connections)}\n`)

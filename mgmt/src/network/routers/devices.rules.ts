@@ -1,0 +1,15 @@
+import { bridgeMac } from '../network.rules.ts'
+
+/** Names and addresses of the parts of a router, which every host derives from its id. Pure. */
+
+/** The switch between the parts of a router, and their numbers in it. No network can have link-local addresses. */
+export const TRANSIT = { subnet: '169.254.100.0/24', router: 1, gateway: 2, firstHostPort: 10 } as const
+
+/** Locally administered, and apart from those of networks. */
+const FIRST_BYTES = { router: '06', gateway: '0a', uplink: '0e' }
+export const macOf = (routerId: string, part: keyof typeof FIRST_BYTES): string =>
+  FIRST_BYTES[part] + bridgeMac(routerId).slice(2)
+
+/** The bridge between a router's gateway and its uplink, which only forwards on the host with the lease. */
+export const gateOf = (routerId: string): string => `lqr${routerId.slice(-10)}`
+export const isGate = (name: string): boolean => /^lqr[0-9a-f]{10}$/.test(name)

@@ -1,0 +1,81 @@
+import { addressAt, GUEST_MTU } from '../../overlay/overlay.rules.ts'
+import type { Row } from '../../overlay/ovsdb.plan.ts'
+import {
+  inboundAcl,
+  link,
+  PRIORITY,
+  route,
+  routerWith,
+  setOf,
+  switchPort,
+  switchWith,
+} from '../../overlay/rows.render.ts'
+import { gateOf, macOf, TRANSIT } from '../devices.rules.ts'
+import { externalAddressOf, networkWith, type PlannedRouter, type PlannedUplink, subnetsOf } from '../routing.plan.ts'
+
+/** The host that the rows are for. */
+export interface Place {
+  /** OVN's name for it. */
+  readonly chassis: string
+  isHere(hostId: string): boolean
+}
+
+/** Without the ACLs, any neighbour could send to private addresses through the gateway, or pose as a VM. */
+function uplinkRows(router: PlannedRouter, uplink: PlannedUplink): Row[] {
+  const { id, networks, floatingIps, loadBalancers } = router
+  const name = `${id}-uplink`
+  const offered = [...floatingIps.filter(({ target }) => target), ...loadBalancers]
+    .map(({ address }) => address)
+    .filter(address => !networkWith(networks, address))
+  const own = setOf([externalAddressOf(uplink), ...offered])
+  const rows = [
+    switchPort(`${id}-physical`, 'localnet', 'unknown', { network_name: gateOf(id) }),
+    ...link({
+      name,
+      mac: macOf(id, 'uplink'),
+      cidr: uplink.address,
+      // Announces all its addresses, by which the switches learn of a failover.
+      switchOptions: { 'nat-addresses': 'router' },
+      refused: [`ip4.src == ${setOf([TRANSIT.subnet, ...subnetsOf(router)])}`],
+    }),
+    inboundAcl(name, PRIORITY.open, `outport == "${name}" && ip4.dst == ${own}`, 'allow'),
+    inboundAcl(name, PRIORITY.closed, `outport == "${name}" && ip4`, 'drop'),
+  ]
+  return [switchWith(name, rows), ...rows]
+}
+
+function natRows(router: PlannedRouter, uplink: PlannedUplink): Row[] {
+  const nat = (type: string, external: string, internal: string): Row => ({
+    table: 'NAT',
+    key: `nat ${router.id} ${external} ${internal}`,
+    columns: { type, external_ip: external, logical_ip: internal },
+  })
+  return [
+    ...subnetsOf(router).map(subnet => nat('snat', externalAddressOf(uplink), subnet)),
+    ...router.floatingIps.flatMap(({ address, target }) =>
+      target ? nat('dnat_and_snat', address, target.address) : [],
+    ),
+  ]
+}
+
+/** The part of a router that translates addresses. It exists on one host; the others only have a remote port for it. */
+export function gatewayRows(router: PlannedRouter, balancers: readonly Row[], { chassis, isHere }: Place) {
+  const { id, uplink } = router
+  if (uplink?.hostId === undefined) return { onTransit: [], others: [] }
+  const [name, mac, address] = [`${id}-gateway`, macOf(id, 'gateway'), addressAt(TRANSIT.subnet, TRANSIT.gateway)]
+  const switchOptions = { 'requested-tnl-key': String(TRANSIT.gateway) }
+  if (!isHere(uplink.hostId)) {
+    const options = { ...switchOptions, 'requested-chassis': uplink.hostId }
+    return { onTransit: [switchPort(`${name}-remote`, 'remote', `${mac} ${address}`, options)], others: [] }
+  }
+  const routerOptions = { gateway_mtu: String(GUEST_MTU) }
+  const onTransit = link({ name, mac, cidr: `${address}/24`, switchOptions, routerOptions })
+  const rows = [
+    ...uplinkRows(router, uplink),
+    ...natRows(router, uplink),
+    route(name, '0.0.0.0/0', uplink.gateway),
+    ...router.uplinkRoutes.map(({ destination, nextHop }) => route(name, destination, nextHop)),
+    ...subnetsOf(router).map(subnet => route(name, subnet, addressAt(TRANSIT.subnet, TRANSIT.router))),
+  ]
+  return { onTransit, others: [routerWith(name, [...onTransit, ...rows, ...balancers], { chassis }), ...rows] }
+}

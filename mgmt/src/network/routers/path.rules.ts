@@ -1,0 +1,110 @@
+import { isInCidr, versionOf } from '../security/address.rules.ts'
+import type { NetworkTraceStep } from '../security/trace.schema.ts'
+import type { Packet } from '../security/verdict.rules.ts'
+import {
+  type Endpoint,
+  externalAddressOf,
+  networkWith,
+  type PlannedRouter,
+  servingOf,
+  subnetsOf,
+} from './routing.plan.ts'
+
+/** What routers do with a new connection, for traces. Pure. */
+
+export interface Side {
+  readonly networkId: string | undefined
+  readonly address: string | undefined
+}
+
+export interface Hop extends Pick<NetworkTraceStep, 'title' | 'verdict' | 'text'> {
+  /** The address that the source has from here on, if the router translates it. */
+  readonly source?: string | undefined
+}
+
+/** A connection to an address of a router. */
+export interface Arrival extends Hop {
+  readonly target?: Endpoint | undefined
+  readonly targetPort?: number
+  /** It is translated at the adapter of its source, and takes no uplink. */
+  readonly isDirect?: boolean
+}
+
+const hop = ({ name }: PlannedRouter, verdict: Hop['verdict'], text: string): Hop => ({
+  title: `Router ${name}`,
+  verdict,
+  text,
+})
+const uplinkDown = (router: PlannedRouter) => hop(router, 'blocked', 'No host carries its uplink.')
+
+const isBehind = (router: PlannedRouter, { networkId, address = '' }: Side) =>
+  networkId === undefined
+    ? subnetsOf(router).some(subnet => isInCidr(address, subnet))
+    : router.networks.some(({ id }) => id === networkId)
+
+/** Undefined when no router decides: the source has none, or leaves through its host. */
+export function departureOf(routers: readonly PlannedRouter[], from: Side, to: Side): Hop | undefined {
+  const router = routers.find(each => isBehind(each, from))
+  if (router === undefined) return undefined
+  const { address = '' } = to
+  if (versionOf(address) === 6) return hop(router, 'blocked', 'It does not route IPv6.')
+  const matches = ({ destination }: { destination: string }) => address !== '' && isInCidr(address, destination)
+  const route = router.routes.find(matches)
+  if (route?.target)
+    return hop(
+      router,
+      'passes',
+      `Its route to ${route.destination} leads to ${route.target.vmName}, which is not checked.`,
+    )
+  if (route) return hop(router, 'blocked', `No VM has ${route.nextHop}, the next hop to ${route.destination}.`)
+  if (isBehind(router, to)) return hop(router, 'passes', 'It connects the networks of both ends.')
+  const { uplink, floatingIps, uplinkRoutes } = router
+  if (uplink === undefined) return undefined
+  if (!uplink.isUp) return uplinkDown(router)
+  const floating = floatingIps.find(({ target }) => target && target.address === from.address)
+  const source = floating?.address ?? externalAddressOf(uplink)
+  const via = uplinkRoutes.find(matches)?.nextHop
+  const text = `It leaves by the uplink as ${source}${via ? `, via ${via}` : ''}. Your routers and firewalls are not checked.`
+  return { ...hop(router, 'passes', text), source }
+}
+
+function translationOf(router: PlannedRouter, address: string, { protocol, port }: Packet): Arrival | undefined {
+  const leads = (what: string, target: Endpoint | undefined, note = ''): Arrival =>
+    target === undefined
+      ? hop(router, 'blocked', `${what} leads to no VM.`)
+      : { ...hop(router, 'passes', `${what} leads to ${target.vmName}${note}.`), target }
+  const floating = router.floatingIps.find(each => each.address === address)
+  if (floating) return leads(`The floating IP ${address}`, floating.target)
+
+  const isWanted = (each: Packet) => each.protocol === protocol && each.port === port
+  const balancers = router.loadBalancers.filter(each => each.address === address)
+  const balancer = balancers.find(isWanted)
+  if (balancer) {
+    const [{ name, targetPort }, [first, ...others]] = [balancer, servingOf(balancer)]
+    if (first?.healthy === false) return hop(router, 'unknown', `No backend of the load balancer ${name} is healthy.`)
+    const more = others.length > 0 ? `, as one of ${others.length + 1} healthy backends` : ''
+    return { ...leads(`The load balancer ${name}`, first, ` on port ${targetPort}${more}`), targetPort }
+  }
+  const isOwn = router.uplink !== undefined && externalAddressOf(router.uplink) === address
+  const forward = isOwn ? router.portForwards.find(isWanted) : undefined
+  if (forward) {
+    const { target, targetPort } = forward
+    return { ...leads('A port forward', target, ` on port ${targetPort}`), targetPort }
+  }
+  if (isOwn && protocol === 'icmp') return hop(router, 'passes', 'It responds to pings itself.')
+  if (!isOwn && balancers.length === 0) return undefined
+  const service = [protocol.toUpperCase(), port].filter(Boolean).join(' ')
+  return hop(router, 'blocked', `${address} has no port forward or load balancer for ${service}.`)
+}
+
+/** Undefined unless `address` is a router's: its own, a floating one, or that of a load balancer. */
+export function arrivalOf(routers: readonly PlannedRouter[], from: Side, address: string, packet: Packet) {
+  return routers.flatMap((router): Arrival | [] => {
+    const arrival = translationOf(router, address, packet)
+    if (arrival === undefined) return []
+    const isInternal = networkWith(router.networks, address) !== undefined
+    if (isBehind(router, from) && (isInternal || arrival.targetPort)) return { ...arrival, isDirect: true }
+    if (isInternal) return hop(router, 'blocked', `${address} can only be reached from its networks.`)
+    return router.uplink?.isUp ? arrival : uplinkDown(router)
+  })[0]
+}

@@ -1,0 +1,137 @@
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { routerProblems } from '../../alerts/router.rules.ts'
+import { testApp } from '../../testing/app.ts'
+
+const uplink = { networkId: 'dmz', address: '203.0.113.10/24', gateway: '203.0.113.1' }
+const balancer = { name: 'api', address: '10.90.2.3', port: 80, tags: ['app'] }
+const patient = { timeout: 30_000 }
+
+describe('the API of routers', () => {
+  let app: Awaited<ReturnType<typeof testApp>>
+  let headers: Record<string, string>
+
+  const send = (method: 'GET' | 'POST' | 'PATCH' | 'DELETE', path: string, payload?: object) =>
+    app.send(method, `/api/v1/${path}`, headers, payload).then(response => response.body && response.json())
+  const run = async (...request: Parameters<typeof send>) =>
+    expect(await app.deps.core.tasks.wait((await send(...request)).taskId)).toMatchObject({ status: 'succeeded' })
+  const createVm = async (name: string, networkId: string, address: string) => {
+    await run('POST', 'vms', { name, tags: [name], nics: [{ networkId }], disks: [], start: true })
+    const addresses = async () => (await send('GET', `network-adapters?vmId=${name}`)).items[0].addresses
+    await vi.waitFor(async () => expect(await addresses()).toEqual([address]), patient)
+  }
+  const state = async () => (await send('GET', 'routers/edge')).state
+
+  beforeAll(async () => {
+    app = await testApp()
+    headers = { ...(await app.token('administrator')), 'if-match': '*' }
+    await send('POST', 'networks', { name: 'dmz', config: { type: 'bridged', vlan: 30 } })
+    for (const [index, name] of ['front', 'back', 'lab', 'empty'].entries())
+      await send('POST', 'networks', { name, config: { type: 'overlay', subnet: `10.90.${index + 1}.0/24` } })
+    await createVm('web', 'front', '10.90.1.2')
+    await createVm('app', 'back', '10.90.2.2')
+    await createVm('lone', 'lab', '10.90.3.2')
+    const other = { name: 'other', networkIds: ['lab', 'empty'], uplink: { ...uplink, address: '203.0.113.20/24' } }
+    await send('POST', 'routers', other)
+  })
+  afterAll(async () => await app.close())
+
+  it('takes names and common notations, and its own config back', async () => {
+    const { config } = await send('POST', 'routers', {
+      name: 'edge',
+      networkIds: ['front', 'back'],
+      uplink: { ...uplink, address: ' 203.0.113.10/255.255.255.0' },
+      floatingIps: [{ address: '203.0.113.11/24', vmId: 'web' }],
+      portForwards: [{ port: 22, vmId: 'app' }],
+      routes: [{ destination: '172.16.3.4/16', nextHop: '10.90.2.2' }],
+      loadBalancers: [balancer],
+    })
+    expect(config).toMatchObject({
+      uplink: { address: '203.0.113.10/24' },
+      floatingIps: [{ address: '203.0.113.11' }],
+      portForwards: [{ protocol: 'tcp', targetPort: 22 }],
+      routes: [{ destination: '172.16.0.0/16' }],
+    })
+    for (const body of [config, {}]) expect((await send('PATCH', 'routers/edge', body)).config).toEqual(config)
+    const backends = [{ vmName: 'app', healthy: true }]
+    await expect.poll(state, patient).toMatchObject({ status: 'active', activeHostId: app.deps.core.hostId, backends })
+  })
+
+  it.each([
+    [{ networkIds: ['dmz'] }, '"dmz" is not an overlay network'],
+    [{ networkIds: ['lab'] }, 'already connected to the router "other"'],
+    [{ uplink: null }, 'need an uplink'],
+    [{ uplink: { ...uplink, networkId: 'lab' } }, 'Choose a bridged network'],
+    [{ uplink: { ...uplink, address: '203.0.113.10' } }, 'with its prefix length'],
+    [{ uplink: { ...uplink, address: 'router/24' } }, 'with its prefix length'],
+    [{ uplink: { ...uplink, address: '10.90.0.9/16' } }, 'overlaps with 10.90.1.0/24 of the network "front"'],
+    [{ uplink: { ...uplink, address: '203.0.113.20/24' } }, 'belongs to the router "other"'],
+    [{ uplink: { ...uplink, gateway: '198.51.100.1' } }, 'Enter a gateway in 203.0.113.0/24'],
+    [{ floatingIps: [{ address: '203.0.113.10' }] }, 'belongs to the router itself'],
+    [{ floatingIps: [{ address: '203.0.113.255' }] }, 'not a host address in 203.0.113.0/24'],
+    [{ floatingIps: [12, 13].map(end => ({ address: `203.0.113.${end}`, vmId: 'app' })) }, 'already has a floating IP'],
+    [{ portForwards: [{ port: 80, vmId: 'lone' }] }, "in one of the router's networks"],
+    [{ routes: [{ destination: '10.90.1.128/25', nextHop: '10.90.2.2' }] }, 'overlaps with 10.90.1.0/24'],
+    [{ routes: [{ destination: '0.0.0.0/0', nextHop: '10.90.2.2' }] }, 'The default route'],
+    [{ routes: [{ destination: '172.16.0.0/16', nextHop: '10.90.2.9' }] }, 'exactly one VM'],
+    [{ loadBalancers: [{ ...balancer, address: '10.90.1.2' }] }, 'belongs to the VM "web"'],
+    [{ loadBalancers: [{ ...balancer, address: '203.0.113.11' }] }, 'cannot share the address'],
+    [{ loadBalancers: [{ ...balancer, address: '203.0.113.10', port: 22 }] }, 'TCP port 22 of 203.0.113.10 already'],
+    [{ loadBalancers: [{ ...balancer, check: { type: 'http', path: '/a b' } }] }, 'enter a path'],
+  ])('refuses %j', async (change, reason) => {
+    expect((await send('PATCH', 'routers/edge', change)).message).toContain(reason)
+  })
+
+  it('lets only routes through the uplink contain other subnets, and the most specific one decides', async () => {
+    const routes = [
+      { destination: '10.0.0.0/8', nextHop: '10.90.3.2' },
+      { destination: '10.5.0.0/16', nextHop: '203.0.113.2' },
+    ]
+    expect((await send('PATCH', 'routers/other', { routes })).message).toContain('overlaps')
+    const outside = routes.map((route, index) => ({ ...route, nextHop: `203.0.113.${index + 2}` }))
+    await send('PATCH', 'routers/other', { routes: outside })
+    await expect.poll(async () => (await send('GET', 'routers/other')).state.status, patient).toBe('active')
+    const { steps } = await send('GET', 'network-trace?fromAddress=10.90.3.2&toAddress=10.5.0.1&port=22')
+    expect(steps.at(-1).text).toContain('via 203.0.113.3')
+  })
+
+  it('protects its networks, and the address of a load balancer', async () => {
+    const refusals = [
+      await send('DELETE', 'networks/empty'),
+      await send('DELETE', 'networks/dmz'),
+      await send('PATCH', 'networks/empty', { config: { type: 'overlay', subnet: '10.91.0.0/24' } }),
+      await send('PATCH', 'networks/dmz', { config: { type: 'bridged', trunk: 'all' } }),
+    ]
+    for (const { message } of refusals) expect(message).toContain('the router "other"')
+    await createVm('db', 'back', '10.90.2.4')
+  })
+
+  it('lets a network use a DNS server in another one of its router', async () => {
+    const use = (server: string) =>
+      send('PATCH', 'networks/front', { config: { type: 'overlay', subnet: '10.90.1.0/24', dnsServers: [server] } })
+    expect((await use('10.90.2.2')).config.dnsServers).toEqual(['10.90.2.2'])
+    expect((await use('10.90.3.2')).message).toContain('cannot be reached')
+  })
+
+  it.each([
+    ['10.90.1.2', '10.90.2.2', 22, 'passes', 'connects the networks of both ends'],
+    ['10.90.1.2', '10.90.3.2', 22, 'blocked', 'lab is private'],
+    ['10.90.1.2', '198.51.100.7', 22, 'passes', 'as 203.0.113.11'],
+    ['10.90.1.2', '172.16.0.1', 22, 'passes', 'route to 172.16.0.0/16 leads to app'],
+    ['10.90.1.2', '10.90.2.3', 80, 'passes', 'load balancer api leads to app'],
+    ['10.90.3.2', '10.90.2.3', 80, 'blocked', 'only be reached from its networks'],
+    ['10.90.3.2', '203.0.113.11', 22, 'passes', 'floating IP 203.0.113.11 leads to web'],
+    ['198.51.100.7', '203.0.113.10', 23, 'blocked', 'no port forward or load balancer for TCP 23'],
+  ])('traces %s to %s:%i', async (from, to, port, verdict, text) => {
+    const trace = await send('GET', `network-trace?fromAddress=${from}&toAddress=${to}&port=${port}`)
+    expect([trace.verdict, JSON.stringify(trace.steps)]).toEqual([verdict, expect.stringContaining(text)])
+  })
+
+  it('is degraded, with an alert, by a stopped backend and by a deleted VM, and can still be changed', async () => {
+    await run('POST', 'vms/app/actions/stop', {})
+    await expect.poll(async () => (await state()).problem, patient).toContain('No backend of the load balancer "api"')
+    await run('DELETE', 'vms/app')
+    expect(routerProblems(await send('PATCH', 'routers/edge', { loadBalancers: [] }))).toMatchObject([
+      { title: 'Router edge is degraded', message: expect.stringContaining('forward of TCP port 22 leads to a VM') },
+    ])
+  })
+})

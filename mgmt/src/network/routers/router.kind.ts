@@ -1,0 +1,20 @@
+import { defineKind } from '../../core/kinds/declarations.ts'
+import { RouterConfig } from './router.schema.ts'
+
+export const routerKind = defineKind({
+  name: 'routers',
+  noun: 'router',
+  // A host that left with a copy would use the same external addresses as the cluster.
+  scope: 'cluster',
+  since: 2,
+  config: RouterConfig,
+  permissions: { read: 'networks:read', write: 'networks:write' },
+  references: {
+    networkIds: { to: 'networks', ids: config => [...config.networkIds, config.uplink?.networkId] },
+    vmId: {
+      to: 'vms',
+      ids: config => [...config.floatingIps, ...config.portForwards].map(({ vmId }) => vmId),
+      weak: true,
+    },
+  },
+})

@@ -1,0 +1,135 @@
+import { gatewayOf } from '../nat.rules.ts'
+import { bridgeMac } from '../network.rules.ts'
+import { addressAt, GATEWAY_NUMBER, tunnelKeyOf } from '../overlay/overlay.rules.ts'
+import { adapterRows, namesOf, networkRows, type OverlayNetwork } from '../overlay/ovn.render.ts'
+import type { Row } from '../overlay/ovsdb.plan.ts'
+import { link, route, routerWith, setOf, switchPort, switchWith } from '../overlay/rows.render.ts'
+import { isInCidr } from '../security/address.rules.ts'
+import { balancerRows, checkAcls } from './balancers/balancer.render.ts'
+import { macOf, TRANSIT } from './devices.rules.ts'
+import { gatewayRows, type Place } from './gateway/gateway.render.ts'
+import { endpointsOf, ownerOf, type PlannedRouter, subnetsOf } from './routing.plan.ts'
+
+/**
+ * A router and its networks as rows of OVN's northbound database (ADR 80):
+ *
+ *     networks ── router, on every host ── transit switch ─┬─ gateway, on one host ── gate ── uplink
+ *                                                          └─ the host's interface of each network
+ */
+
+export const ROUTER_TABLES = [
+  'Logical_Router',
+  'Logical_Router_Port',
+  'Logical_Router_Static_Route',
+  'Logical_Router_Policy',
+  'NAT',
+  'Load_Balancer',
+] as const
+
+const transitAddress = (number: number) => addressAt(TRANSIT.subnet, number)
+
+/** The host keeps the gateway address of each network, to serve DNS and to check backends. */
+const hostRows = ({ id, networks }: PlannedRouter): Row[] =>
+  networks.flatMap((network, index) => {
+    const number = TRANSIT.firstHostPort + index
+    const place = `${bridgeMac(network.id)} ${transitAddress(number)}`
+    return [
+      switchPort(network.id, 'localport', place, { 'requested-tnl-key': String(number) }),
+      route(id, gatewayOf(network.config), transitAddress(number)),
+    ]
+  })
+
+/** Without an uplink, traffic leaves through the host, as it does without a router. */
+function hostExitRows(router: PlannedRouter): Row[] {
+  const policy = (priority: number, match: string, action: string, nexthops: string[] = []): Row => ({
+    table: 'Logical_Router_Policy',
+    key: `policy ${router.id} ${match}`,
+    columns: { priority, match, action, nexthops },
+  })
+  return [
+    policy(2, `ip4.dst == ${setOf(subnetsOf(router))}`, 'allow'),
+    ...router.networks.map(({ config }, index) =>
+      policy(1, `ip4.src == ${config.subnet}`, 'reroute', [transitAddress(TRANSIT.firstHostPort + index)]),
+    ),
+  ]
+}
+
+/** Declared addresses need routes: the reply to an ARP request goes to the router on the VM's host, whichever has asked. */
+function routeRows({ id, networks, routes }: PlannedRouter): Row[] {
+  const endpoints = endpointsOf(networks)
+  return [
+    route(id, '0.0.0.0/0', transitAddress(TRANSIT.gateway)),
+    ...routes.map(({ destination, target }) => route(id, destination, target?.address ?? 'discard')),
+    ...endpoints.flatMap(({ declared, subnet, address }) =>
+      [...new Set(declared)]
+        .filter(each => isInCidr(each, subnet) && ownerOf(endpoints, each))
+        .map(each => route(id, each, address)),
+    ),
+  ]
+}
+
+/**
+ * The router takes over the MAC address of the gateway, so that running guests notice nothing. OVN requires it to have an
+ * IP address of its own there, which is that of the subnet: no guest can have it.
+ */
+function networkLink({ id, networks, loadBalancers }: PlannedRouter, { id: networkId, config }: OverlayNetwork): Row[] {
+  const balancers = loadBalancers.map(({ address }) => address).filter(each => isInCidr(each, config.subnet))
+  return link({
+    name: `${id}-${networkId}`,
+    mac: bridgeMac(networkId),
+    cidr: config.subnet,
+    switchOptions: {
+      'requested-tnl-key': String(GATEWAY_NUMBER),
+      arp_proxy: [gatewayOf(config), ...new Set(balancers)].join(' '),
+    },
+    refused: [`ip4.dst == ${setOf(['169.254.0.0/16', ...networks.map(each => addressAt(each.config.subnet, 0))])}`],
+  })
+}
+
+/** The next hop of a route may use the addresses that it forwards for. */
+const withForwarded = ({ routes }: PlannedRouter, network: OverlayNetwork): OverlayNetwork => ({
+  ...network,
+  ports: network.ports.map(port => {
+    const forwarded = routes.filter(({ target }) => target?.adapterId === port.id).map(each => each.destination)
+    return { ...port, addresses: [...(port.addresses ?? []), ...forwarded] }
+  }),
+})
+
+export function renderRouter(router: PlannedRouter, place: Place): Row[] {
+  const { id, networks, uplink } = router
+  const { internal, external } = balancerRows(router)
+  const balancers = [...internal, ...external]
+  const names = [...router.loadBalancers, ...networks.flatMap(namesOf)]
+  const inside = networks.flatMap(network => {
+    const rows = [
+      ...networkLink(router, network),
+      ...adapterRows(withForwarded(router, network), place.isHere),
+      ...checkAcls(router, network),
+    ]
+    return [...networkRows(network, [...rows, ...balancers], names), ...rows]
+  })
+  const transit = [
+    ...link({
+      name: `${id}-transit`,
+      mac: macOf(id, 'router'),
+      cidr: `${transitAddress(TRANSIT.router)}/24`,
+      // The host takes its guests for neighbours.
+      switchOptions: {
+        'requested-tnl-key': String(TRANSIT.router),
+        arp_proxy: networks.map(({ config }) => config.subnet).join(' '),
+      },
+    }),
+    ...hostRows(router),
+  ]
+  const own = [...inside, ...transit, ...routeRows(router), ...(uplink ? [] : hostExitRows(router))]
+  const gateway = gatewayRows(router, external, place)
+  const key = { other_config: { map: { 'requested-tnl-key': String(tunnelKeyOf(id)) } } }
+  return [
+    routerWith(id, own),
+    switchWith(`${id}-transit`, [...transit, ...gateway.onTransit], key),
+    ...own,
+    ...balancers,
+    ...gateway.onTransit,
+    ...gateway.others,
+  ]
+}

@@ -1,0 +1,60 @@
+import type { ClusterPort } from '../../cluster/cluster.port.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { createResourceService } from '../../core/kinds/resource.service.ts'
+import type { NetworkService } from '../network.service.ts'
+import { networkRecords } from '../network.store.ts'
+import { tunnelKeyOf } from '../overlay/overlay.rules.ts'
+import { overlayStore } from '../overlay/overlay.store.ts'
+import { TIMES } from './gateway/election.rules.ts'
+import { routerKind } from './router.kind.ts'
+import type { Router } from './router.schema.ts'
+import type { RoutingService } from './routing.service.ts'
+import { stateOf } from './state.rules.ts'
+import { checkRouter } from './validation.rules.ts'
+
+/** Each one with an uplink is a bridge on every host, and a process every two seconds on one of them. */
+const LIMIT = { max: 32, advice: 'Delete one, or connect more networks to each.' }
+
+/** The records of routers. Each host applies them when it sees them change. */
+export function createRouterService(
+  core: Core,
+  routing: Pick<RoutingService, 'planner'>,
+  networks: Pick<NetworkService, 'list' | 'view'>,
+  ports: { readonly cluster: Pick<ClusterPort, 'get'> },
+) {
+  const [records, overlay] = [networkRecords(core), overlayStore(core.store)]
+  return createResourceService(core, routerKind, {
+    limit: LIMIT,
+
+    async check(next, before) {
+      const routers = (await readKind(core.store, routerKind).list()).filter(({ id }) => id !== next.id)
+      const overlays = await overlay.networks()
+      if (before === undefined && [...routers, ...overlays].some(({ id }) => tunnelKeyOf(id) === tunnelKeyOf(next.id)))
+        throw new ApiError('unavailable', 'The router could not be created. Try again.')
+      checkRouter(next.config, before?.config, {
+        routers,
+        overlays,
+        networks: (await records.list()).map(({ id, name, config }) => ({ id, name, config: config.network })),
+        adapters: (await overlay.adapters()).adapters,
+        hosts: (await ports.cluster.get()).members.map(host => ({ ...host, isWitness: host.role === 'witness' })),
+      })
+      return routers
+    },
+
+    async view(routers): Promise<Router[]> {
+      const plan = await routing.planner()
+      const unwell = (await networks.list()).map(networks.view).filter(({ state }) => state.problem !== null)
+      return routers.map(({ revision: _, ...router }) => {
+        const { networkIds, uplink } = router.config
+        const network = unwell.find(({ id }) => networkIds.includes(id) || id === uplink?.networkId)
+        const state = stateOf(plan(router), {
+          isNew: Date.now() - Date.parse(router.updatedAt) < TIMES.takeOverMs,
+          networkProblem: network && `Network "${network.name}": ${network.state.problem}`,
+        })
+        return { ...router, state }
+      })
+    },
+  })
+}

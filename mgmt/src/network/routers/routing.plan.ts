@@ -1,0 +1,135 @@
+import { parseSubnet } from '../../core/lib/ipv4.ts'
+import { bridgeOfUplink } from '../network.rules.ts'
+import type { NetworkConfig } from '../network.schema.ts'
+import { addressAt } from '../overlay/overlay.rules.ts'
+import type { OverlayNetwork } from '../overlay/ovn.render.ts'
+import { isInCidr } from '../security/address.rules.ts'
+import { isMember } from '../security/membership.rules.ts'
+import type { LoadBalancer, RouterConfig, RouterUplink } from './router.schema.ts'
+
+/** Routers with their VMs and tags resolved to addresses: the input of rendering, state and traces. Pure. */
+
+export interface RouterRecord {
+  readonly id: string
+  readonly name: string
+  readonly config: RouterConfig
+}
+
+/** A network adapter behind a router. */
+export interface Endpoint {
+  readonly adapterId: string
+  readonly vmId: string
+  readonly vmName: string
+  readonly hostId: string
+  readonly tags: readonly string[]
+  readonly subnet: string
+  readonly address: string
+  /** The further addresses that are declared for it. */
+  readonly declared: readonly string[]
+}
+
+export type Backend = Endpoint & { readonly healthy: boolean }
+export type PlannedBalancer = LoadBalancer & { readonly backends: readonly Backend[] }
+/** `target` is undefined while no such VM is in the router's networks. */
+type Resolved<K extends 'floatingIps' | 'portForwards' | 'routes'> = readonly (RouterConfig[K][number] & {
+  readonly target: Endpoint | undefined
+})[]
+
+export interface PlannedUplink extends RouterUplink {
+  readonly bridge: string
+  readonly vlan: number | null
+  /** The host that the gateway is assigned to. */
+  readonly hostId: string | undefined
+  /** That host reports that it forwards traffic. */
+  readonly isUp: boolean
+}
+
+export interface PlannedRouter {
+  readonly id: string
+  readonly name: string
+  readonly networks: readonly OverlayNetwork[]
+  readonly uplink: PlannedUplink | undefined
+  readonly floatingIps: Resolved<'floatingIps'>
+  readonly portForwards: Resolved<'portForwards'>
+  /** Those through VMs. */
+  readonly routes: Resolved<'routes'>
+  /** The most specific first. */
+  readonly uplinkRoutes: RouterConfig['routes']
+  readonly loadBalancers: readonly PlannedBalancer[]
+}
+
+export interface Situation {
+  readonly overlays: readonly OverlayNetwork[]
+  readonly configs: ReadonlyMap<string, NetworkConfig>
+  readonly managementBridge: string
+  gatewayOf(routerId: string): Pick<PlannedUplink, 'hostId' | 'isUp'>
+  /** By `backendKey`. */
+  readonly healthy: ReadonlySet<string>
+}
+
+export const backendKey = (balancer: { id: string }, { address }: Endpoint): string => `${balancer.id} ${address}`
+
+export const externalAddressOf = ({ address }: Pick<RouterUplink, 'address'>): string => address.replace(/\/.*/, '')
+
+export const networkWith = <N extends { config: { subnet: string } }>(networks: readonly N[], address: string) =>
+  networks.find(({ config }) => isInCidr(address, config.subnet))
+
+export const endpointsOf = (networks: readonly OverlayNetwork[]): Endpoint[] =>
+  networks.flatMap(({ config: { subnet }, ports }) =>
+    ports.map(({ id, vmId, vmName, hostId, tags, number, addresses = [] }) => {
+      const address = addressAt(subnet, number)
+      return { adapterId: id, vmId, vmName, hostId, tags, subnet, address, declared: addresses }
+    }),
+  )
+
+/** Undefined also for an address that several adapters declare: which of them has it now is not known. */
+export function ownerOf(endpoints: readonly Endpoint[], address: string): Endpoint | undefined {
+  const [owner, another] = endpoints.filter(each => each.address === address || each.declared.includes(address))
+  return another === undefined ? owner : undefined
+}
+
+/** When no backend is healthy, the check is as likely to be wrong as all of them, and trying them loses nothing. */
+export function servingOf({ backends }: PlannedBalancer): readonly Backend[] {
+  const healthy = backends.filter(each => each.healthy)
+  return healthy.length > 0 ? healthy : backends
+}
+
+function planUplink({ id, config: { uplink } }: RouterRecord, situation: Situation): PlannedUplink | undefined {
+  const network = uplink && situation.configs.get(uplink.networkId)
+  if (uplink === null || network?.type !== 'bridged') return undefined
+  const bridge = bridgeOfUplink(network.uplink, situation.managementBridge)
+  return { ...uplink, bridge, vlan: network.vlan, ...situation.gatewayOf(id) }
+}
+
+export function planRouter(record: RouterRecord, situation: Situation): PlannedRouter {
+  const { id, name, config } = record
+  const networks = config.networkIds.flatMap(each => situation.overlays.find(network => network.id === each) ?? [])
+  const endpoints = endpointsOf(networks)
+  const vms = new Map<string | null, Endpoint>()
+  for (const each of endpoints) if (!vms.has(each.vmId)) vms.set(each.vmId, each)
+  const { inside = [], outside = [] } = Object.groupBy(config.routes, ({ nextHop }) =>
+    networkWith(networks, nextHop) ? 'inside' : 'outside',
+  )
+  return {
+    id,
+    name,
+    networks,
+    uplink: planUplink(record, situation),
+    floatingIps: config.floatingIps.map(each => ({ ...each, target: vms.get(each.vmId) })),
+    portForwards: config.portForwards.map(each => ({ ...each, target: vms.get(each.vmId) })),
+    routes: inside.map(each => ({ ...each, target: ownerOf(endpoints, each.nextHop) })),
+    uplinkRoutes: outside.sort((a, b) => parseSubnet(b.destination).prefix - parseSubnet(a.destination).prefix),
+    loadBalancers: config.loadBalancers.map(balancer => ({
+      ...balancer,
+      backends: [...vms.values()]
+        .filter(vm => isMember({ vmIds: [], tags: balancer.tags }, vm))
+        .map(vm => ({ ...vm, healthy: situation.healthy.has(backendKey(balancer, vm)) })),
+    })),
+  }
+}
+
+/** The subnets behind a router. */
+export const subnetsOf = ({ networks, routes }: PlannedRouter): string[] => [
+  ...networks.map(({ config }) => config.subnet),
+  ...routes.flatMap(({ destination, target }) => (target ? destination : [])),
+]

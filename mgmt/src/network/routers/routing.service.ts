@@ -1,0 +1,144 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Core, Service } from '../../core/api/ports.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import type { MaintenancePort } from '../../host/maintenance/maintenance.port.ts'
+import type { GuestPort } from '../../vms/vm.port.ts'
+import type { NetworkService } from '../network.service.ts'
+import { networkRecords } from '../network.store.ts'
+import { overlayStore } from '../overlay/overlay.store.ts'
+import { CHECK_MS, createBackendMonitor } from './balancers/backend-monitor.ts'
+import { TIMES } from './gateway/election.rules.ts'
+import { createKeeper } from './gateway/keeper.ts'
+import { leaseStore } from './gateway/lease.store.ts'
+import { createLeaseWatch } from './gateway/lease-watch.ts'
+import type { RouterDriver } from './router.driver.ts'
+import { routerKind } from './router.kind.ts'
+import type { RoutingPort } from './router.port.ts'
+import { type Endpoint, type PlannedRouter, planRouter, type RouterRecord } from './routing.plan.ts'
+
+export interface RoutingService extends Service, RoutingPort {
+  /** Resolves with a function that plans any router as things are now. */
+  planner(): Promise<(router: RouterRecord) => PlannedRouter>
+}
+
+export interface RoutingParts {
+  readonly driver: RouterDriver
+  readonly networks: Pick<NetworkService, 'list' | 'view' | 'ovn'>
+  readonly managementBridge: string
+}
+
+/** What this host does for routers in the background: gateways and health checks. Without routers, it does nothing. */
+export function createRoutingService(
+  core: Core,
+  { driver, networks, managementBridge }: RoutingParts,
+  ports: { readonly maintenance: MaintenancePort; readonly guests: Pick<GuestPort, 'running'> },
+): RoutingService {
+  const [routers, leases, records] = [readKind(core.store, routerKind), leaseStore(core.store), networkRecords(core)]
+  const watch = createLeaseWatch(leases, core.hostId)
+  const monitor = createBackendMonitor(driver)
+  const ended = new AbortController()
+  const listeners: (() => void)[] = []
+  let wake = Promise.withResolvers<void>()
+  let loops: Promise<unknown> = Promise.resolve()
+
+  const changed = () => {
+    wake.resolve()
+    wake = Promise.withResolvers()
+    if (!ended.signal.aborted) for (const listener of listeners) listener()
+  }
+
+  const usableNetworks = async () => {
+    if (ports.maintenance.whyNoVms(core.hostId) !== undefined || networks.ovn.policyTrouble() !== undefined) return []
+    const wanted = new Set((await routers.list()).map(({ config }) => config.uplink?.networkId))
+    const uplinks = (await networks.list()).filter(({ id }) => wanted.has(id))
+    return uplinks.filter(each => networks.view(each).state.status !== 'down').map(({ id }) => id)
+  }
+  const findings = async () => ({ networkIds: await usableNetworks(), healthy: monitor.healthy() })
+  const keeper = createKeeper(core, { driver, leases, watch, findings })
+  const keepGateways = () => keeper.turn(async () => ({ routers: await routers.list(), ids: await routers.ids() }))
+
+  const checkBackends = async () => {
+    const balancers = networks.ovn.routers()?.flatMap(({ loadBalancers }) => loadBalancers)
+    if (balancers === undefined) return
+    const hostIds = new Set(balancers.flatMap(({ backends }) => backends.filter(core.owns).map(each => each.hostId)))
+    // While libvirt does not respond, the checks alone decide.
+    const running = await Promise.all([...hostIds].map(id => ports.guests.running(id))).then(
+      all => new Set(all.flat().flatMap(({ id, isPaused }) => (isPaused ? [] : id))),
+      () => undefined,
+    )
+    await monitor.check(balancers, (backend: Endpoint) => core.owns(backend) && (running?.has(backend.vmId) ?? true))
+  }
+
+  let healthy = ''
+  const followBackends = async () => {
+    const before = healthy
+    healthy = [...watch.healthy()].sort().join()
+    if (healthy !== before) changed()
+  }
+
+  /** Runs `work` once more after the last router is gone, and then waits for a change. */
+  const repeat = async (what: string, everyMs: number, work: () => Promise<void>) => {
+    let failure = ''
+    while (!ended.signal.aborted) {
+      const { promise: woken } = wake
+      const due = delay(everyMs, undefined, { signal: ended.signal, ref: false }).catch(() => {})
+      try {
+        const isIdle = (await routers.ids()).length === 0
+        await work()
+        failure = ''
+        if (isIdle) await woken
+      } catch (error) {
+        if (String(error) !== failure) core.log.warn({ err: error }, what)
+        failure = String(error)
+      }
+      await due
+    }
+  }
+
+  const planner = async (known?: Parameters<RoutingPort['plan']>[0]) => {
+    const claims = new Map((await leases.claims.listReadable()).map(({ id, value }) => [id, value]))
+    const situation = {
+      overlays: known ?? (await overlayStore(core.store).networks()),
+      configs: new Map((await records.list()).map(({ id, config }) => [id, config.network])),
+      managementBridge,
+      healthy: watch.healthy(),
+      gatewayOf(routerId: string) {
+        const claim = claims.get(routerId)
+        if (claim === undefined) return { hostId: undefined, isUp: false }
+        const { hostId, isPermanent } = claim
+        const isOpen = watch.reportOf(hostId)?.value.routerIds.includes(routerId) ?? false
+        return { hostId, isUp: isOpen && (isPermanent || watch.silenceOf(hostId) < TIMES.openMs) }
+      },
+    }
+    return (router: RouterRecord) => planRouter(router, situation)
+  }
+
+  return {
+    async start() {
+      const options = { signal: ended.signal, log: core.log }
+      await watch.start(options)
+      monitor.resume(watch.reportOf(core.hostId)?.value.healthy ?? [])
+      for (const followed of [routers, leases.claims]) await followed.follow(changed, options)
+      loops = Promise.all([
+        repeat('the lease on the gateways of routers cannot be renewed', TIMES.tickMs, keepGateways),
+        repeat('backends cannot be checked', CHECK_MS, checkBackends),
+        repeat('the health of backends cannot be read', TIMES.tickMs, followBackends),
+      ])
+    },
+
+    /** Gates stay open until their time is up, which is long enough for a restart. */
+    async close() {
+      ended.abort()
+      changed()
+      await loops
+    },
+
+    planner,
+    async plan(known) {
+      const all = await routers.list()
+      return all.length === 0 ? [] : all.map(await planner(known)).filter(router => router.networks.length > 0)
+    },
+    reserved: async () => (await routers.list()).flatMap(({ config }) => config.loadBalancers),
+    onChange: listener => void listeners.push(listener),
+  }
+}

@@ -1,0 +1,47 @@
+import type { Router } from './router.schema.ts'
+import type { PlannedBalancer, PlannedRouter } from './routing.plan.ts'
+
+/** What the API says about a router. Pure. */
+
+export interface Circumstances {
+  /** It was created or changed a moment ago. */
+  readonly isNew: boolean
+  /** What is wrong with one of its networks. */
+  readonly networkProblem: string | undefined
+}
+
+const NO_GATEWAY =
+  'No host carries its uplink, so its VMs only reach each other. It needs a host that has quorum, ' +
+  "is not in maintenance mode, and has the uplink's network."
+
+function balancerProblem({ name, backends }: PlannedBalancer): string[] {
+  if (backends.length === 0)
+    return [`The load balancer "${name}" has no backends. Give one of its tags to VMs in the router's networks.`]
+  const failing = backends.filter(({ healthy }) => !healthy)
+  if (failing.length === 0) return []
+  if (failing.length === backends.length)
+    return [`No backend of the load balancer "${name}" is healthy. Check its VMs, port and health check.`]
+  const others = failing.length > 1 ? ` and ${failing.length - 1} more` : ''
+  return [`The load balancer "${name}" leaves out ${failing[0]?.vmName}${others}: not running, or not healthy.`]
+}
+
+function targetProblems({ floatingIps, portForwards, routes }: PlannedRouter): string[] {
+  const isLost = ({ target }: { target: unknown }) => target === undefined
+  return [
+    ...floatingIps.filter(each => isLost(each) && each.vmId !== null).map(each => `floating IP ${each.address}`),
+    ...portForwards.filter(isLost).map(({ protocol, port }) => `forward of ${protocol.toUpperCase()} port ${port}`),
+    ...routes.filter(isLost).map(({ destination }) => `route to ${destination}`),
+  ].map(what => `The ${what} leads to a VM that is no longer in the router's networks. Edit or delete it.`)
+}
+
+export function stateOf(router: PlannedRouter, { isNew, networkProblem }: Circumstances): Router['state'] {
+  const { uplink, loadBalancers } = router
+  const backends = loadBalancers.flatMap(({ id, backends: own }) =>
+    own.map(({ vmId, vmName, address, healthy }) => ({ loadBalancerId: id, vmId, vmName, address, healthy })),
+  )
+  if (uplink?.isUp === false)
+    return { status: isNew ? 'starting' : 'down', problem: isNew ? null : NO_GATEWAY, activeHostId: null, backends }
+  const problems = [networkProblem ?? [], targetProblems(router), loadBalancers.flatMap(balancerProblem)].flat()
+  const problem = problems.slice(0, 3).join(' ') || null
+  return { status: problem === null ? 'active' : 'degraded', problem, activeHostId: uplink?.hostId ?? null, backends }
+}

@@ -1,0 +1,99 @@
+import { expect } from 'vitest'
+import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
+import type { Network } from '../../mgmt/src/network/network.schema.ts'
+import type { Router } from '../../mgmt/src/network/routers/router.schema.ts'
+import type { NetworkTrace } from '../../mgmt/src/network/security/trace.schema.ts'
+import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import { GUESTS } from '../lib/paths.ts'
+import { uploadImage } from '../lib/upload.ts'
+import { HOST_NAME, StageContext } from './context.ts'
+import { probesOf } from './probes.ts'
+import { BRAVO, BUSY_MS, type ThreeHosts } from './three-hosts.ts'
+
+/** In the network of the hosts, beyond its range for DHCP. The first host is the client from outside. */
+export const OUTSIDE = {
+  gateway: '10.0.2.2',
+  client: '10.0.2.15',
+  router: '10.0.2.200',
+  floating: '10.0.2.201',
+  balancer: '10.0.2.202',
+}
+/** The first addresses that their networks assign. */
+export const [WEB, APP] = ['10.90.1.2', '10.90.2.2']
+export const ROUTER_PATH = '/api/v1/routers/edge'
+export const IS_FULL = process.env.FULL === '1'
+export const LONG = { timeout: 1_800_000 }
+
+export const eventually = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: BUSY_MS, interval: 200 })
+
+/**
+ * The guest `web` in the network `front` on the first host, and `app` in `back` on the second. Each says its name on port
+ * 22, and serves /tmp/www on port 8080, where /cgi-bin/peer is the address of the client.
+ */
+export function routedSite(hosts: ThreeHosts) {
+  const context = new StageContext()
+  const probes = probesOf(context)
+  const hostIds = new Map<string, string>()
+  const vms = new Map<string, Vm>()
+  const vmOf = (name: string) => vms.get(name) ?? expect.fail(`${name} did not start`)
+  const inGuest = async (name: string, line: string) => (await probes.inGuest({ vm: vmOf(name) }, line)).trim()
+  const outside = async (line: string, seconds = 2) => {
+    const limit = hosts.first.accelerator === 'container' ? seconds : 5 * seconds
+    return (await hosts.first.sh(`timeout ${limit} bash -c '${line}' 2>/dev/null`)).output.trim()
+  }
+
+  return {
+    context,
+    vmOf,
+    inGuest,
+    outside,
+    hostId: (name: string) => hostIds.get(name),
+
+    async build() {
+      Object.assign(context, { machine: hosts.first, api: hosts.api, taskMs: BUSY_MS })
+      for (const { id, name } of await hosts.list<Host>('hosts')) hostIds.set(name, id)
+      const { id: cdromImageId } = await uploadImage(hosts.api, { name: 'routed', kind: 'iso', path: GUESTS.iso })
+      for (const [name, host, network, subnet] of [
+        ['web', HOST_NAME, 'front', '10.90.1.0/24'],
+        ['app', BRAVO.name, 'back', '10.90.2.0/24'],
+      ] as const) {
+        const body = { name: network, config: { type: 'overlay', subnet } }
+        const created = await hosts.api.call<Network>('POST', '/api/v1/networks', { body, timeoutMs: BUSY_MS })
+        const nics = [{ networkId: created.body.id, model: 'virtio' as const }]
+        const vm = { name, hostId: hostIds.get(host) ?? '', memoryMiB: 128, disks: [], tags: ['pool'], nics }
+        vms.set(name, await context.createVm({ ...vm, cdromImageId, start: true }))
+      }
+      for (const [name, vm] of vms) {
+        expect(await probes.leasedAddress({ vm })).toBe(name === 'web' ? WEB : APP)
+        const script = `printf '#!/bin/sh\\necho; echo $REMOTE_ADDR' >cgi-bin/peer; chmod +x cgi-bin/peer`
+        await inGuest(name, `mkdir -p /tmp/www/cgi-bin; cd /tmp/www; ${script}; echo ${name} >name; touch health`)
+        await inGuest(name, `httpd -p 0.0.0.0:8080 -h /tmp/www; nc -ll -p 22 -e echo ${name} & true`)
+      }
+    },
+
+    change: (config: object) => hosts.api.change<Router>('PATCH', ROUTER_PATH, config),
+    state: async () => (await hosts.api.get<Router>(ROUTER_PATH)).state,
+    pings: async (name: string, target: string) =>
+      (await inGuest(name, `ping -c 1 -W 2 ${target}`)).includes('1 packets received'),
+    /** What a port says to a guest. */
+    dial: (name: string, address: string, port: number) => inGuest(name, `nc -w 2 ${address} ${port} </dev/null 2>&-`),
+    dialFromOutside: (address: string, port: number) => outside(`cat </dev/tcp/${address}/${port}`),
+    getFromOutside: (address: string, port: number, path: string) =>
+      outside(`exec 3<>/dev/tcp/${address}/${port}; printf "GET ${path} HTTP/1.0\\r\\n\\r\\n" >&3; tail -n 1 <&3`),
+
+    async verdict(from: string, to: string, port: number) {
+      const path = `/api/v1/network-trace?fromAddress=${from}&toAddress=${to}&port=${port}`
+      return (await hosts.api.get<NetworkTrace>(path)).verdict
+    },
+
+    /** Logs how long `work` takes. Only an idle machine can be held to the goal, so that is left to `FULL=1`. */
+    async timed(what: string, goalMs: number, work: () => Promise<unknown>) {
+      const began = performance.now()
+      await work()
+      const ms = Math.round(performance.now() - began)
+      console.log(`${what}: ${ms} ms`)
+      if (IS_FULL && hosts.first.accelerator === 'container') expect(ms, what).toBeLessThanOrEqual(goalMs)
+    },
+  }
+}
+export type RoutedSite = ReturnType<typeof routedSite>
