@@ -135,6 +135,14 @@ const pages = [
     lazyRouteComponent(() => import('./pages/networks/TopologyPage.tsx'), 'TopologyPage'),
   ),
   page(
+    '/routers',
+    lazyRouteComponent(() => import('./pages/routers/RoutersPage.tsx'), 'RoutersPage'),
+  ),
+  page(
+    '/routers/$id',
+    lazyRouteComponent(() => import('./pages/routers/RouterPage.tsx'), 'RouterPage'),
+  ),
+  page(
     '/security-groups',
     lazyRouteComponent(() => import('./pages/security-groups/SecurityGroupsPage.tsx'), 'SecurityGroupsPage'),
   ),

@@ -24,6 +24,8 @@ export const paths = {
   networks: () => '/networks',
   network: (id: string) => `/networks/${encodeURIComponent(id)}`,
   networkTopology: () => '/networks/topology',
+  routers: () => '/routers',
+  router: (id: string) => `/routers/${encodeURIComponent(id)}`,
   securityGroups: () => '/security-groups',
   securityGroup: (id: string) => `/security-groups/${encodeURIComponent(id)}`,
   networkTrace: (adapterId?: string) => `/network-trace${adapterId ? `?from=${encodeURIComponent(adapterId)}` : ''}`,
@@ -59,6 +61,8 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
       return paths.cluster()
     case 'networks':
       return paths.network(ref.id)
+    case 'routers':
+      return paths.router(ref.id)
     case 'security-groups':
       return paths.securityGroup(ref.id)
     case 'images':

@@ -5,9 +5,10 @@ import { useState } from 'react'
 import { useDenied } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
+import { routerQueries } from '../../api/router-queries.ts'
 import type { Network } from '../../api/types.ts'
 import { Ago } from '../../components/Ago.tsx'
-import { useNavigateTo } from '../../components/Link.tsx'
+import { TextLink, useNavigateTo } from '../../components/Link.tsx'
 import { usePage } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
@@ -74,6 +75,7 @@ function Actions({ network }: { network: Tagged<Network> }) {
 
 function NetworkView({ network }: { network: Tagged<Network> }) {
   const { config, state } = network
+  const router = useQuery(routerQueries.all()).data?.find(each => each.config.networkIds.includes(network.id))
   return (
     <>
       <PageHeader
@@ -102,6 +104,9 @@ function NetworkView({ network }: { network: Tagged<Network> }) {
               config.type === 'bridged' ? { label: 'Uplink', value: config.uplink ?? 'Management uplink' } : null,
               { label: 'Bridge', value: <span className="font-mono text-xs">{state.bridge}</span> },
               { label: 'Gateway', value: state.gateway },
+              router
+                ? { label: 'Router', value: <TextLink href={paths.router(router.id)}>{router.name}</TextLink> }
+                : null,
               config.type === 'nat' ? { label: 'DHCP range', value: rangeOf(network) ?? 'Off' } : null,
               config.type !== 'bridged'
                 ? {

@@ -3,6 +3,7 @@ import { SearchX } from 'lucide-react'
 import { useMemo, useState } from 'react'
 import { hostNetworks } from '../../api/host-network-queries.ts'
 import { queries } from '../../api/queries.ts'
+import { routerQueries } from '../../api/router-queries.ts'
 import { securityQueries } from '../../api/security-queries.ts'
 import type { Network, SecurityGroup, Vm } from '../../api/types.ts'
 import { usePage, useSearchParam } from '../../components/page.ts'
@@ -24,6 +25,7 @@ function Picture({ networks, vms, groups }: Props) {
   const [wanted, setGroup] = useSearchParam('group', ALL_VMS)
   const hosts = useQuery(queries.hosts()).data ?? []
   const overview = useQuery(hostNetworks()).data
+  const routers = useQuery(routerQueries.all()).data
   const options = [
     { value: ALL_VMS, label: 'All VMs' },
     { value: UNFILTERED, label: 'VMs in no security group' },
@@ -32,8 +34,12 @@ function Picture({ networks, vms, groups }: Props) {
   const group = options.some(({ value }) => value === wanted) ? wanted : ALL_VMS
   const uplinks = overview?.config.uplinks
   const trees = useMemo(
-    () => topologyOf({ uplinks: uplinks?.map(({ name }) => name) ?? [], networks, vms, groups }, { text, group }),
-    [uplinks, networks, vms, groups, text, group],
+    () =>
+      topologyOf(
+        { uplinks: uplinks?.map(({ name }) => name) ?? [], networks, vms, groups, routers: routers ?? [] },
+        { text, group },
+      ),
+    [uplinks, networks, vms, groups, routers, text, group],
   )
   return (
     <div className="flex flex-col gap-5 border-t p-5">
@@ -57,7 +63,7 @@ function Picture({ networks, vms, groups }: Props) {
   )
 }
 
-/** Uplinks, networks and VMs of the whole cluster, with their status and security groups. */
+/** Uplinks, routers, networks and VMs of the whole cluster, with their status and security groups. */
 export function TopologyPage() {
   usePage('Topology', [{ label: 'Networks', href: paths.networks() }])
   const networksQuery = useQuery(queries.networks())
@@ -65,7 +71,7 @@ export function TopologyPage() {
   const groupsQuery = useQuery(securityQueries.groups())
   return (
     <>
-      <PageHeader title="Topology" description="A network with a dotted line reaches its uplink through NAT." />
+      <PageHeader title="Topology" description="A dotted line reaches its uplink through NAT on the hosts." />
       <QueryState query={networksQuery} what="the networks">
         {networks => (
           <QueryState query={vmsQuery} what="the VMs">

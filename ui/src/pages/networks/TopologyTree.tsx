@@ -1,15 +1,16 @@
-import { Cable, Network as NetworkIcon, Shield, ShieldCheck } from 'lucide-react'
+import { Cable, Network as NetworkIcon, Router as RouterIcon, Shield, ShieldCheck } from 'lucide-react'
 import type { ReactNode } from 'react'
-import type { Host, HostNetworkOverview, Network, Vm } from '../../api/types.ts'
+import type { Host, HostNetworkOverview, Network, Router, Vm } from '../../api/types.ts'
 import { Link, TextLink } from '../../components/Link.tsx'
 import type { Tone } from '../../ui/Badge.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { cx } from '../../util/cx.ts'
 import { paths } from '../../util/paths.ts'
 import { MANAGEMENT_UPLINK, managementSummaryOf, summaryOf } from '../host-networks/host-network-view.ts'
+import { externalAddress, ROUTER_STATUS, serviceText } from '../routers/router-view.ts'
 import { stateView } from '../vms/vm-state.ts'
 import { STATUS_VIEWS, segmentOf, TYPE_LABELS } from './network-view.ts'
-import type { NetworkNode, UplinkNode, VmNode } from './topology.ts'
+import type { NetworkNode, RouterNode, UplinkNode, VmNode } from './topology.ts'
 
 /** For each network. The rest is in the list of VMs. */
 const SHOWN = 11
@@ -62,73 +63,105 @@ function VmBox({ vm, groups, isConnected }: VmNode<Vm>) {
   )
 }
 
-function NetworkBranch({ network, vms, hosts }: NetworkNode<Network, Vm> & { hosts: readonly Host[] }) {
-  const { id, name, config, state } = network
-  const host = hosts.length > 1 ? hosts.find(each => each.id === state.hostId) : undefined
+function Branch({ isDotted, children }: { isDotted: boolean; children: ReactNode }) {
   return (
-    <li className="group relative flex items-start pb-3 last:pb-0">
+    <li className="relative flex items-start pb-3 before:absolute before:h-full before:border-l-2 before:border-line-strong last:pb-0 last:before:h-5 lg:first:before:top-5 lg:only:before:hidden">
       <span
         aria-hidden
-        className="absolute h-full border-l-2 border-line-strong group-last:h-5 lg:group-first:top-5 lg:group-only:hidden"
+        className={cx('mt-5 w-5 shrink-0 border-t-2 border-line-strong', isDotted && 'border-dotted')}
       />
-      <span
-        aria-hidden
-        className={cx('mt-5 w-5 shrink-0 border-t-2 border-line-strong', config.type !== 'bridged' && 'border-dotted')}
-      />
-      <div className="flex min-w-0 flex-1 gap-y-2 max-lg:flex-col lg:items-start">
-        <Box
-          icon={<NetworkIcon aria-hidden />}
-          name={name}
-          href={paths.network(id)}
-          status={STATUS_VIEWS[state.status]}
-        >
-          <p>{[TYPE_LABELS[config.type], segmentOf(network), host?.name].filter(Boolean).join(' · ')}</p>
-          {state.problem && <p>{state.problem}</p>}
-        </Box>
-        {vms.length > 0 && (
-          <>
-            <Line />
-            <ul
-              aria-label={`VMs in ${name}`}
-              className="grid min-w-0 flex-1 grid-cols-[repeat(auto-fill,minmax(10rem,1fr))] gap-1.5 rounded-md border p-1.5"
-            >
-              {vms.slice(0, SHOWN).map(node => (
-                <VmBox key={node.vm.id} {...node} />
-              ))}
-              {vms.length > SHOWN && (
-                <li className="self-center px-2">
-                  <TextLink href={paths.vmsBy('network', id)}>and {vms.length - SHOWN} more</TextLink>
-                </li>
-              )}
-            </ul>
-          </>
-        )}
-      </div>
+      <div className="flex min-w-0 flex-1 max-lg:flex-col lg:items-start">{children}</div>
     </li>
   )
 }
 
-type Props = UplinkNode<Network, Vm> & { hosts: readonly Host[]; links: HostNetworkOverview['hosts'] | undefined }
+const Branches = ({ label, children }: { label: string; children: ReactNode }) => (
+  <>
+    <Line />
+    <span aria-hidden className="ml-3 h-3 border-l-2 border-line-strong lg:hidden" />
+    <ul aria-label={label} className="min-w-0 flex-1 max-lg:ml-3">
+      {children}
+    </ul>
+  </>
+)
 
-/** An uplink with its networks and their VMs, as nested lists that are drawn as a tree. */
-export function TopologyTree({ name, networks, hosts, links }: Props) {
+type Hosts = { hosts: readonly Host[] }
+
+function NetworkBranch({ network, vms, hosts, isRouted }: NetworkNode<Network, Vm> & Hosts & { isRouted?: boolean }) {
+  const { id, name, config, state } = network
+  const host = hosts.length > 1 ? hosts.find(each => each.id === state.hostId) : undefined
+  return (
+    <Branch isDotted={config.type !== 'bridged' && !isRouted}>
+      <Box icon={<NetworkIcon aria-hidden />} name={name} href={paths.network(id)} status={STATUS_VIEWS[state.status]}>
+        <p>{[TYPE_LABELS[config.type], segmentOf(network), host?.name].filter(Boolean).join(' · ')}</p>
+        {state.problem && <p>{state.problem}</p>}
+      </Box>
+      {vms.length > 0 && (
+        <>
+          <Line />
+          <ul
+            aria-label={`VMs in ${name}`}
+            className="grid min-w-44 flex-1 grid-cols-[repeat(auto-fill,minmax(10rem,1fr))] gap-1.5 rounded-md border p-1.5 max-lg:mt-2"
+          >
+            {vms.slice(0, SHOWN).map(node => (
+              <VmBox key={node.vm.id} {...node} />
+            ))}
+            {vms.length > SHOWN && (
+              <li className="self-center px-2">
+                <TextLink href={paths.vmsBy('network', id)}>and {vms.length - SHOWN} more</TextLink>
+              </li>
+            )}
+          </ul>
+        </>
+      )}
+    </Branch>
+  )
+}
+
+function RouterBranch({ router, via, networks, hosts }: RouterNode<Network, Vm, Router> & Hosts) {
+  const { id, name, config, state } = router
+  const host = hosts.length > 1 ? hosts.find(each => each.id === state.activeHostId) : undefined
+  return (
+    <Branch isDotted={via === undefined}>
+      <Box icon={<RouterIcon aria-hidden />} name={name} href={paths.router(id)} status={ROUTER_STATUS[state.status]}>
+        <p>{['Router', via && `${externalAddress(router)} in ${via.name}`, host?.name].filter(Boolean).join(' · ')}</p>
+        {config.loadBalancers.map(balancer => (
+          <p key={balancer.id}>
+            {balancer.name}: {serviceText(balancer.address, balancer)}
+          </p>
+        ))}
+        {state.problem && <p>{state.problem}</p>}
+      </Box>
+      <Branches label={`Networks behind ${name}`}>
+        {networks.map(node => (
+          <NetworkBranch key={node.network.id} {...node} hosts={hosts} isRouted />
+        ))}
+      </Branches>
+    </Branch>
+  )
+}
+
+type Props = UplinkNode<Network, Vm, Router> & Hosts & { links: HostNetworkOverview['hosts'] | undefined }
+
+/** An uplink with its routers, networks and their VMs, as nested lists that are drawn as a tree. */
+export function TopologyTree({ name, networks, routers, hosts, links }: Props) {
+  const isUsed = networks.length + routers.length > 0
   const title = name ?? MANAGEMENT_UPLINK
   const status = links && (name === null ? managementSummaryOf(links) : summaryOf(links, 'uplinks', name))
   return (
-    <section aria-label={title} className="flex max-lg:flex-col lg:items-start">
+    <section aria-label={title} className="flex max-lg:flex-col lg:items-start lg:overflow-x-auto">
       <Box icon={<Cable aria-hidden />} name={title} href={paths.hostNetworks()} status={status}>
-        {networks.length === 0 && <p>No VM network uses it</p>}
+        {!isUsed && <p>No VM network uses it</p>}
       </Box>
-      {networks.length > 0 && (
-        <>
-          <Line />
-          <span aria-hidden className="ml-3 h-3 border-l-2 border-line-strong lg:hidden" />
-          <ul aria-label={`Networks on ${title}`} className="min-w-0 flex-1 max-lg:ml-3">
-            {networks.map(node => (
-              <NetworkBranch key={node.network.id} {...node} hosts={hosts} />
-            ))}
-          </ul>
-        </>
+      {isUsed && (
+        <Branches label={`Networks on ${title}`}>
+          {networks.map(node => (
+            <NetworkBranch key={node.network.id} {...node} hosts={hosts} />
+          ))}
+          {routers.map(node => (
+            <RouterBranch key={node.router.id} {...node} hosts={hosts} />
+          ))}
+        </Branches>
       )}
     </section>
   )

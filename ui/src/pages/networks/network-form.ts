@@ -33,9 +33,12 @@ export type NetworkDraft = {
 }
 export type NetworkIssues = Partial<Record<keyof NetworkDraft, string>>
 
+/** Whether a router leads to an overlay network is left to the service to check. */
 const subnetsOf = (networks: readonly Network[]): UsedSubnet[] =>
   networks.flatMap(({ name, config }) =>
-    config.type !== 'bridged' ? [{ subnet: config.subnet, by: `the network "${name}"` }] : [],
+    config.type !== 'bridged'
+      ? [{ subnet: config.subnet, by: `the network "${name}"`, isRouted: config.type === 'overlay' }]
+      : [],
   )
 
 /** Initial form values for a new or existing network. */

@@ -15,6 +15,7 @@ const ALL = {
     network('nat', { type: 'nat' }),
   ],
   vms: [vm('web', ['front'], 'dmz', 'lan', 'lan'), vm('db', [], 'lan')],
+  routers: [],
   groups: [
     {
       id: 'front',
@@ -37,6 +38,14 @@ describe('the topology', () => {
 
   it('keeps a network whose uplink is not listed', () => {
     expect(drawn({}, { ...ALL, uplinks: [] })).toContain('fast: dmz(web)')
+  })
+
+  it('has a routed network behind its router, at the uplink of that', () => {
+    const networks = [...ALL.networks, network('shop', { type: 'overlay' })]
+    const routers = [{ id: 'edge', name: 'edge', config: { networkIds: ['shop'], uplink: { networkId: 'dmz' } } }]
+    expect(topologyOf({ ...ALL, networks, routers }, { text: 'shop', group: ALL_VMS })).toMatchObject([
+      { name: 'Fast', networks: [], routers: [{ via: { name: 'dmz' }, networks: [{ network: { name: 'shop' } }] }] },
+    ])
   })
 
   it.each([

@@ -2,10 +2,11 @@ import { isSameName } from '../../../../mgmt/src/network/host-networks/host-netw
 import { type Group, groupsOf } from '../../../../mgmt/src/network/security/membership.rules.ts'
 import { byName } from '../../util/sort.ts'
 
-/** Uplinks, the networks that they carry, and the VMs in each, as a tree. Pure. */
+/** Uplinks, the routers and networks that they carry, and the VMs in each, as a tree. Pure. */
 
 type Named = { id: string; name: string }
 type NetworkLike = Named & { config: { type: string; uplink?: string | undefined } }
+type RouterLike = Named & { config: { networkIds: string[]; uplink: { networkId: string } | null } }
 type VmLike = Named & { config: { tags: string[]; nics: { networkId: string; connected?: boolean | undefined }[] } }
 
 export interface VmNode<V> {
@@ -20,9 +21,18 @@ export interface NetworkNode<N, V> {
   vms: VmNode<V>[]
 }
 
-export interface UplinkNode<N, V> {
+export interface RouterNode<N, V, R> {
+  router: R
+  /** The bridged network of its uplink. */
+  via: N | undefined
+  networks: NetworkNode<N, V>[]
+}
+
+export interface UplinkNode<N, V, R> {
   /** Null for the management uplink, which also carries the outbound traffic of NAT and overlay networks. */
   name: string | null
+  routers: RouterNode<N, V, R>[]
+  /** Those without a router. */
   networks: NetworkNode<N, V>[]
 }
 
@@ -40,10 +50,16 @@ const isIn = (groups: readonly Group[], chosen: string) =>
   chosen === ALL_VMS || (chosen === UNFILTERED ? groups.length === 0 : groups.some(({ id }) => id === chosen))
 
 /** A choice leaves out the branches that have nothing of it. */
-export function topologyOf<N extends NetworkLike, V extends VmLike>(
-  all: { uplinks: readonly string[]; networks: readonly N[]; vms: readonly V[]; groups: readonly Group[] },
+export function topologyOf<N extends NetworkLike, V extends VmLike, R extends RouterLike>(
+  all: {
+    uplinks: readonly string[]
+    networks: readonly N[]
+    vms: readonly V[]
+    groups: readonly Group[]
+    routers: readonly R[]
+  },
   choice: Choice,
-): UplinkNode<N, V>[] {
+): UplinkNode<N, V, R>[] {
   const text = choice.text.trim().toLowerCase()
   const isNamed = ({ name }: Named) => name.toLowerCase().includes(text)
   const nodes = new Map(all.networks.map(network => [network.id, { network, vms: [] as VmNode<V>[] }]))
@@ -59,10 +75,23 @@ export function topologyOf<N extends NetworkLike, V extends VmLike>(
   const shown = [...nodes.values()].filter(
     ({ network, vms }) => vms.length > 0 || (choice.group === ALL_VMS && isNamed(network)),
   )
+  const routers = all.routers
+    .toSorted(byName)
+    .map(router => ({
+      router,
+      via: all.networks.find(({ id }) => id === router.config.uplink?.networkId),
+      networks: shown.filter(({ network }) => router.config.networkIds.includes(network.id)),
+    }))
+    .filter(({ networks }) => networks.length > 0)
+  const direct = shown.filter(node => !routers.some(({ networks }) => networks.includes(node)))
   // Also those that only networks name: the list of uplinks may be missing.
   const names = [null, ...all.uplinks, ...all.networks.flatMap(({ config }) => config.uplink ?? [])]
   return names
     .filter((name, index) => index === names.findIndex(other => isSameName(other, name)))
-    .map(name => ({ name, networks: shown.filter(({ network }) => isSameName(network.config.uplink, name)) }))
-    .filter(({ networks }) => networks.length > 0 || (text === '' && choice.group === ALL_VMS))
+    .map(name => ({
+      name,
+      routers: routers.filter(({ via }) => isSameName(via?.config.uplink, name)),
+      networks: direct.filter(({ network }) => isSameName(network.config.uplink, name)),
+    }))
+    .filter(tree => tree.networks.length + tree.routers.length > 0 || (text === '' && choice.group === ALL_VMS))
 }

@@ -1,0 +1,92 @@
+import { describe, expect, it } from 'vitest'
+import { taskDone } from '../lib/tasks.ts'
+import { fixture } from './fixture.ts'
+
+describe('a router', () => {
+  const at = fixture({ setUp: true })
+  const press = (name: string) => at.visitor.page.getByRole('button', { name, exact: true }).first().click()
+  const dialog = () => at.visitor.page.getByRole('dialog')
+  const field = (label: string) => dialog().getByLabel(label, { exact: true })
+  const fill = async (values: Record<string, string>) => {
+    for (const [label, value] of Object.entries(values)) await field(label).fill(value)
+  }
+  const submit = async (name: string) => {
+    await press(name)
+    await dialog().waitFor({ state: 'hidden' })
+  }
+  const chooseVm = async (name: string) => {
+    await dialog().getByRole('combobox', { name: 'Virtual machine' }).fill(name)
+    await at.visitor.page.getByRole('option', { name }).click()
+  }
+  const row = (name: RegExp) => at.visitor.page.getByRole('row', { name })
+
+  it('is created with its networks and an uplink', async () => {
+    for (const [index, tier] of ['front', 'back'].entries()) {
+      await at.api.post('/api/v1/networks', { name: tier, config: { type: 'overlay', subnet: `10.90.${index}.0/24` } })
+      const vm = { name: `shop-${tier}`, tags: ['shop'], disks: [], nics: [{ networkId: tier }], start: index === 0 }
+      await taskDone(at.api, await at.api.post('/api/v1/vms', vm))
+    }
+    await at.visitor.page.goto('/routers')
+    await press('Create router')
+    for (const name of ['front', 'back']) await dialog().getByRole('checkbox', { name }).check()
+    await field('Uplink network').selectOption({ label: 'uplink (No VLAN)' })
+    await fill({ Name: 'edge', 'External address': '203.0.113.10/24', Gateway: '203.0.113.1' })
+    await at.visitor.screenshot('e2e create a router')
+    await submit('Create')
+    await at.visitor.page.getByRole('heading', { name: 'edge' }).waitFor()
+  })
+
+  it('gets a load balancer, a floating address, a forward and a route', async () => {
+    await press('Add load balancer')
+    await fill({ Name: 'www', Port: '80', 'Backend tags': 'shop' })
+    await at.visitor.page.keyboard.press('Enter')
+    await field('Health check').selectOption('HTTP request')
+    await dialog().getByText('currently 2').waitFor()
+    await at.visitor.screenshot('e2e add a load balancer')
+    await submit('Add')
+    await row(/^www TCP 203.0.113.10:80 /).waitFor()
+
+    await press('Add floating IP')
+    await fill({ Address: '203.0.113.1' })
+    await chooseVm('shop-front')
+    await press('Add')
+    await dialog().getByText('203.0.113.1 belongs to the gateway').first().waitFor()
+    expect(await field('Address').getAttribute('aria-invalid')).toBe('true')
+    await fill({ Address: '203.0.113.11' })
+    await submit('Add')
+    await row(/^203.0.113.11 shop-front/).waitFor()
+
+    await press('Add port forward')
+    await fill({ Port: '2222', 'Target port': '22' })
+    await chooseVm('shop-back')
+    await submit('Add')
+    await row(/^TCP 203.0.113.10:2222 shop-back 22/).waitFor()
+
+    await press('Add static route')
+    await fill({ Destination: '172.16.0.0/255.255.0.0', 'Next hop': '203.0.113.2' })
+    await submit('Add')
+    await row(/^172.16.0.0\/16 203.0.113.2/).waitFor()
+    await row(/GET \/ shop-front Healthy shop-back Unhealthy/).waitFor()
+    await at.visitor.screenshot('e2e a router')
+    expect(await at.visitor.findingsInBothThemes()).toEqual([])
+  })
+
+  it('has entries that can be changed and deleted', async () => {
+    await press('Edit 203.0.113.11')
+    await chooseVm('shop-back')
+    await submit('Save')
+    await row(/^203.0.113.11 shop-back/).waitFor()
+    await press('Delete 172.16.0.0/16')
+    await at.visitor.page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click()
+    await at.visitor.page.getByText('A static route sends').waitFor()
+  })
+
+  it('is in the topology, between its uplink and its networks', async () => {
+    const { page } = at.visitor
+    await page.goto('/networks/topology')
+    await page.getByLabel('Find a VM or network').fill('shop')
+    await page.getByRole('list', { name: 'Networks behind edge' }).getByRole('link', { name: 'shop-back' }).waitFor()
+    await page.getByText('www: TCP 203.0.113.10:80').waitFor()
+    await at.visitor.screenshot('e2e a router in the topology')
+  })
+})

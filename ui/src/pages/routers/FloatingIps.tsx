@@ -1,0 +1,46 @@
+import { useState } from 'react'
+import type { Tagged } from '../../api/client.ts'
+import type { Router } from '../../api/types.ts'
+import { FormDialog } from '../../components/FormDialog.tsx'
+import { Field } from '../../ui/Field.tsx'
+import { Input } from '../../ui/Input.tsx'
+import { EntryCard } from './EntryCard.tsx'
+import { type EntryProps, useEntryForm } from './entries.ts'
+import { VmChoice, VmLink } from './RoutedVms.tsx'
+import { uplinkSubnet } from './router-view.ts'
+
+function FloatingIpDialog(props: EntryProps<'floatingIps'>) {
+  const { router, entry } = props
+  const [address, setAddress] = useState(entry?.address ?? '')
+  const [vmId, setVmId] = useState(entry?.vmId ?? null)
+  const { dialog, errorOf } = useEntryForm('floatingIps', props, { address, vmId })
+  return (
+    <FormDialog {...dialog} reason={address.trim() ? null : 'Enter an address'}>
+      <Field label="Address" required hint={`A free address in ${uplinkSubnet(router)}.`} error={errorOf('address')}>
+        <Input mono value={address} onChange={event => setAddress(event.target.value)} />
+      </Field>
+      <Field
+        label="Virtual machine"
+        hint="All its ports become reachable, unless it is in a security group. Without a VM, the address is only reserved."
+        error={errorOf('vmId')}
+      >
+        <VmChoice router={router} value={vmId} onChange={setVmId} />
+      </Field>
+    </FormDialog>
+  )
+}
+
+export const FloatingIps = ({ router }: { router: Tagged<Router> }) => (
+  <EntryCard
+    router={router}
+    list="floatingIps"
+    title="Floating IP addresses"
+    addLabel="Add floating IP"
+    empty="A floating IP gives one VM an external address of its own, which you can move to another VM."
+    needsUplink
+    head={['Address', 'Virtual machine']}
+    nameOf={({ address }) => address}
+    cellsOf={({ vmId }) => [<VmLink key="vm" vmId={vmId} />]}
+    Dialog={FloatingIpDialog}
+  />
+)

@@ -1,0 +1,29 @@
+import { useQuery } from '@tanstack/react-query'
+import { queries } from '../../api/queries.ts'
+import type { Router } from '../../api/types.ts'
+import { TextLink } from '../../components/Link.tsx'
+import { Combobox } from '../../ui/Combobox.tsx'
+import { paths } from '../../util/paths.ts'
+import { byName } from '../../util/sort.ts'
+
+/** The VMs with a network adapter in one of the router's networks. */
+export const useRoutedVms = ({ config: { networkIds } }: Router) =>
+  (useQuery(queries.vms()).data ?? [])
+    .filter(({ config }) => config.nics.some(({ networkId }) => networkIds.includes(networkId)))
+    .sort(byName)
+
+type Props = { router: Router; value: string | null; onChange: (vmId: string | null) => void }
+
+export function VmChoice({ router, ...choice }: Props) {
+  const items = useRoutedVms(router).map(({ id, name }) => ({ value: id, label: name }))
+  return (
+    <Combobox items={items} {...choice} placeholder="Choose a VM" emptyText="No such VM in the router's networks." />
+  )
+}
+
+export function VmLink({ vmId }: { vmId: string | null }) {
+  const vms = useQuery(queries.vms()).data
+  const vm = vms?.find(({ id }) => id === vmId)
+  if (vm) return <TextLink href={paths.vm(vm.id)}>{vm.name}</TextLink>
+  return <span className="text-ink-2">{vmId === null ? 'Not assigned' : vms && 'Deleted VM'}</span>
+}

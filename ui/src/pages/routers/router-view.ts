@@ -1,0 +1,11 @@
+import { formatSubnet, parseSubnet } from '../../../../mgmt/src/core/lib/ipv4.ts'
+import type { Router } from '../../api/types.ts'
+import { STATUS_VIEWS } from '../networks/network-view.ts'
+
+export const ROUTER_STATUS = { ...STATUS_VIEWS, starting: { tone: 'info', label: 'Starting' } } as const
+
+export const externalAddress = ({ config }: Router) => config.uplink?.address.split('/')[0]
+export const uplinkSubnet = ({ config }: Router) => config.uplink && formatSubnet(parseSubnet(config.uplink.address))
+
+export const serviceText = (address: string | undefined, { protocol, port }: { protocol: string; port: number }) =>
+  `${protocol.toUpperCase()} ${address}:${port}`
