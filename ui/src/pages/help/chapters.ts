@@ -42,7 +42,10 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
     pages: [
       'networks',
       'overlay-networks',
+      'routers',
+      'load-balancers',
       'security-groups',
+      'three-tier-application',
       'host-network',
       'host-networks',
       'cluster-networks',
