@@ -27,7 +27,9 @@ async function setUp() {
   await begin()
   return {
     ...t,
-    ...{ space, driver, begin },
+    space,
+    driver,
+    begin,
     changes: () => tracking.changes(where, { from: checkpoint }, signal),
     drop: () => tracking.keep(volumeId, []),
     leftBySweep: () => tracking.sweep().then(() => [...snapshots].map(({ path }) => path)),
