@@ -79,6 +79,15 @@ export async function migrate(
   })
 }
 
+/** Sets an element in the metadata of a running domain only. It migrates with the domain. */
+export async function setLiveMetadata(
+  virsh: Virsh,
+  domain: string,
+  { uri, key, xml }: Record<'uri' | 'key' | 'xml', string>,
+): Promise<void> {
+  await virsh.alone('metadata', [domain, '--live', '--uri', uri, '--key', key, '--set', xml], { timeoutMs: SHORT_MS })
+}
+
 /** The domain is off or gone, or has no job. */
 const hasNone = (error: unknown): boolean =>
   isNotFound(error) || isNotRunning(error) || (error instanceof VirshError && /no job is active/.test(error.reason))

@@ -11,6 +11,7 @@ import { layoutIn } from './layout.ts'
 import { optionsIn } from './options.ts'
 import { pathOf } from './source.ts'
 import { alias, aliasOf, type Boot, type Disk, type Hardware, type Nic, ownMetadata } from './spec.ts'
+import { startTimeIn } from './start-time.ts'
 import { vlanIn } from './vlan.ts'
 
 /** A libvirt domain in the terms of this service. Tolerant: any tool may have created it, in any way. */
@@ -21,6 +22,8 @@ export interface Domain {
   managed: boolean
   hardware: Hardware
   layout: Layout | undefined
+  /** When the guest was started, if a live migration has recorded that. */
+  startedAt: number | undefined
   /** Socket of its screen, if it is running and has one. */
   vncSocket: string | null
   /** Socket of its first serial port. */
@@ -173,6 +176,7 @@ export function parseDomain(xml: string): Domain {
     managed: ownMetadata(root) !== undefined,
     hardware: hardwareIn(root),
     layout: layoutIn(root),
+    startedAt: startTimeIn(root),
     vncSocket: attribute(vncListen, 'socket') ?? attribute(vnc, 'socket') ?? null,
     serialSocket: attribute(find(serial, 'source'), 'path') ?? null,
   }

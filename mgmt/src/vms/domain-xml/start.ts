@@ -7,6 +7,7 @@ import { useHugePages } from './huge-pages.ts'
 import { withMemoryHotplug } from './memory-hotplug.ts'
 import { setNesting } from './nesting.ts'
 import { alias, aliasOf } from './spec.ts'
+import { removeStartTime } from './start-time.ts'
 
 const ourDisks = (root: El): El[] =>
   elements(find(root, 'devices'), 'disk').filter(disk => aliasOf(disk).startsWith(alias.disk('')))
@@ -32,6 +33,9 @@ export const upToDate = (xml: string): string =>
 
 /** The definition for a VM that continues from saved memory; see `keepingClusters`. */
 export const withKeptClusters = (xml: string): string => edited(xml, root => ourDisks(root).forEach(keepingClusters))
+
+/** A revert begins a new run, even if the saved one had been migrated. */
+export const withoutStartTime = (xml: string): string => edited(xml, removeStartTime)
 
 /** The definition for one run of the VM. */
 export const forOneRun = (xml: string): string =>

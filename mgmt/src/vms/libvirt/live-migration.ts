@@ -3,14 +3,16 @@ import { ApiError } from '../../core/api/errors.ts'
 import { joinStreams } from '../../core/lib/join-streams.ts'
 import { paced } from '../../core/lib/pace.ts'
 import { removeTree } from '../../system/files/files.ts'
+import { startedAt } from '../../system/libvirt/libvirt-files.ts'
 import { listenOn, makeForQemu } from '../../system/libvirt/unix-sockets.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
-import { abortMigration, migrate, migrationJob } from '../../system/libvirt/virsh-migrate.ts'
+import { abortMigration, migrate, migrationJob, setLiveMetadata } from '../../system/libvirt/virsh-migrate.ts'
 import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
 import { connectConsole } from '../console/socket.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
 import { withFiles, withMedia } from '../domain-xml/patch.ts'
 import { alias, files, uniqueName } from '../domain-xml/spec.ts'
+import { startTimeMetadata } from '../domain-xml/start-time.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
 import type { MoveChannel, RunningMoves } from '../vm.driver.ts'
 import { asApiError } from './messages.ts'
@@ -98,8 +100,11 @@ export function runningMoves(virsh: Virsh): RunningMoves {
       try {
         const xml = (await virsh.findXml(id, 'live')) ?? '<domain/>'
         const differences = differencesOf(xml, { copies, media })
+        const domain = parseDomain(xml)
+        const since = domain.startedAt === undefined ? await startedAt(domain.name) : null
+        if (since !== null) await setLiveMetadata(virsh, id, startTimeMetadata(since))
         void follow(id, task, () => isOver)
-        await migrate(virsh, id, sockets, { differences, name: name === parseDomain(xml).name ? undefined : name })
+        await migrate(virsh, id, sockets, { differences, name: name === domain.name ? undefined : name })
       } catch (error) {
         task.signal.throwIfAborted()
         throw asApiError(error)

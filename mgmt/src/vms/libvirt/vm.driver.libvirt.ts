@@ -348,14 +348,15 @@ class LibvirtDriver implements VmDriver {
     const domain = this.#inactive.parse(id, xml.inactive)
     this.#ids.set(domain.name, id)
     const on = isActive(stats)
-    const live = on ? this.#live.parse(id, xml.live).hardware : null
+    const running = on ? this.#live.parse(id, xml.live) : undefined
+    const live = running?.hardware ?? null
     // It may have been stopped since.
     const pausedFor = hasIoError(stats) ? ioErrorOf(await this.#virsh.diskErrors(id).catch(() => '')) : undefined
     return {
       id,
       name: domain.name,
       power: powerOf(stats),
-      startedAt: on ? await startedAt(domain.name) : null,
+      startedAt: running ? (running.startedAt ?? (await startedAt(domain.name))) : null,
       managed: domain.managed,
       hardware: domain.hardware,
       live,
