@@ -260,6 +260,9 @@ export const VmClone = z.strictObject({
   hostId: Id.optional().meta({
     description: 'host for the clones; that of the original when absent. Another one needs a pool that it uses',
   }),
+  spread: z.boolean().optional().meta({
+    description: 'distribute the clones evenly over all suitable hosts, instead of `hostId`; needs a shared pool',
+  }),
   addresses: z
     .union([z.literal('dhcp'), z.array(AddressWithPrefix).min(1).max(LIMITS.clones)])
     .optional()

@@ -25,9 +25,12 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
     const context = new StageContext()
     let nfs: NfsExport
     let vm: Vm
+    /** No migration changes it. */
+    let startedAt: string
     const ids = new Map<string, string>()
     const idOf = (name: string) => ids.get(name) ?? expect.fail(`there is no host "${name}"`)
     const now = async () => await hosts.api.get<Vm>(`/api/v1/vms/${vm.id}`)
+    const startTime = async () => (await now()).state.startedAt ?? expect.fail('it is not running')
     const power = async (machine: Machine) =>
       (await machine.sh(`virsh -q domstate ${vm.id} 2>/dev/null || echo gone`)).output.trim()
     const migrate = (name: string, more: object = {}) =>
@@ -84,6 +87,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
         name === BRAVO.name ? [hosts.machineOf(BRAVO), hosts.first] : [hosts.first, hosts.machineOf(BRAVO)]
       await until(`it belongs to ${name}`, async () => (await now()).state.hostName === name, soon)
       expect([await power(here), await power(there)]).toEqual(['running', 'gone'])
+      await expect.poll(async () => (await now()).state.startedAt, { timeout: BUSY_MS }).toBe(startedAt)
     }
 
     beforeAll(async () => {
@@ -101,6 +105,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       vm = await context.createVm({ name: 'mover', hostId: idOf(HOST_NAME), memoryMiB: 128, disks, start: true })
       using serial = await guestConsole(context, vm)
       await serial.command(`write ${NOTE}`, /stored/, BUSY_MS)
+      startedAt = await startTime()
     }, 2_400_000)
     afterAll(async () => await nfs?.stop())
 
@@ -151,8 +156,28 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       1_800_000,
     )
 
+    it('has clones that are spread over both hosts', async () => {
+      const wanted = { name: 'spread', count: 2, spread: true, start: true }
+      await taskDone(hosts.api, await hosts.api.post(`/api/v1/vms/${vm.id}/actions/clone`, wanted), BUSY_MS)
+      for (const [name, machine] of [
+        ['spread-1', hosts.machineOf(BRAVO)],
+        ['spread-2', hosts.first],
+      ] as const) {
+        const isStarted = async () => {
+          const { state } = await hosts.api.get<Vm>(`/api/v1/vms/${name}`)
+          return state.power === 'running' && state.taskId === null
+        }
+        await until(`${name} has started`, isStarted, soon)
+        expect((await machine.sh(`virsh -q domstate ${name}`)).output.trim()).toBe('running')
+        await context.act(name, 'stop')
+        await taskDone(hosts.api, await hosts.api.change('DELETE', `/api/v1/vms/${name}?deleteVolumes=true`), BUSY_MS)
+      }
+    }, 1_800_000)
+
     it('moves with a disk that only its host has, and to which its guest writes', async () => {
       await context.act(vm.id, 'stop')
+      // Otherwise its next run would inherit the uptime.
+      expect((await hosts.machineOf(BRAVO).sh(`virsh dumpxml ${vm.id}`)).output).not.toContain('lqxrun')
       const { id: imageId } = await context.image('mover')
       const disks = [{ sizeGiB: 1, imageId, bus: 'virtio' as const }]
       vm = await context.createVm({ name: 'writer', hostId: idOf(HOST_NAME), memoryMiB: 128, disks, start: true })
@@ -164,6 +189,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
         const [, blocks] = await serial.command(countBlocks, BLOCKS, BUSY_MS)
         before = Number(blocks)
       }
+      startedAt = await startTime()
       const { log } = await taskDone(hosts.api, await migrate(BRAVO.name, await ownPool(BRAVO.name)), BUSY_MS)
       console.log(log.map(({ at, message }) => `  ${at.slice(11, 23)} ${message}`).join('\n'))
       await expectOn(BRAVO.name)

@@ -5057,6 +5057,8 @@ export type VmClone = {
   poolId?: string | undefined
   /** host for the clones; that of the original when absent. Another one needs a pool that it uses */
   hostId?: string | undefined
+  /** distribute the clones evenly over all suitable hosts, instead of `hostId`; needs a shared pool */
+  spread?: boolean | undefined
   /** needed when the VM got a fixed IP address by cloud-init: one for each clone, or `dhcp` */
   addresses?: 'dhcp' | string[] | undefined
   /** the same for the second adapter and those after it; all use DHCP when `addresses` says so */

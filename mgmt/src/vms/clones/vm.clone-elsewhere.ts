@@ -1,50 +1,71 @@
 import type { PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import { poolKind } from '../../storage/storage.kind.ts'
 import type { MigrationService } from '../migration/index.ts'
+import { startForUser } from '../power/vm.power.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmClone } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
+import { type CloneTarget, cannotSpread, NEEDS_SHARED_POOL, spreadClones } from './spread.ts'
 import { cloneVm } from './vm.clone.ts'
 
 /**
- * Clones a VM, optionally to another host: this host has the disks, so the clones are created here, then migrated.
- * Throws `illegal_state` before anything is changed when the other host cannot run them.
+ * Clones a VM, optionally to other hosts: this host has the disks, so the clones are created here, then migrated.
+ * Throws `illegal_state` before anything is changed when the other hosts cannot run them.
  */
 export async function cloneTo(
   context: VmContext,
   parts: {
     snapshots: SnapshotService
-    placement: Pick<PlacementPort, 'otherHost'>
-    migration: Pick<MigrationService, 'migrate'>
+    placement: Pick<PlacementPort, 'otherHost' | 'otherHosts'>
+    migration: Pick<MigrationService, 'migrate' | 'startElsewhere'>
   },
   original: StoredVm,
-  { hostId = original.hostId, ...wanted }: VmClone,
+  { hostId, spread = false, ...wanted }: VmClone,
   by: Requestor,
 ): Promise<{ task: Task; vmId: string }> {
   const { snapshots, placement, migration } = parts
-  if (hostId === original.hostId) return await cloneVm(context, snapshots, original, wanted, by)
+  if (spread && hostId !== undefined)
+    throw new ApiError('invalid_request', 'Specify either a host or spread, not both.', {
+      details: { hostId: 'not with spread' },
+    })
+  if (!spread && (hostId ?? original.hostId) === original.hostId)
+    return await cloneVm(context, snapshots, original, wanted, by)
   const { snapshotId, poolId, start } = wanted
   const config = snapshotId === undefined ? original.config : snapshots.stateOf(original.id, snapshotId).vm
   const clone = { name: wanted.name, hostId: original.hostId, config }
-  const { name: hostName, isItsPool } = await placement.otherHost(clone, { hostId, poolId }, [])
+  if (spread && poolId !== undefined) {
+    await context.checks.pool(poolId)
+    if (!(await readKind(context.core.store, poolKind).get(poolId))?.config.shared)
+      throw cannotSpread(NEEDS_SHARED_POOL)
+  }
+  const chosen = spread ? undefined : await placement.otherHost(clone, { hostId, poolId }, [])
+  const targets: CloneTarget[] = chosen
+    ? Array(wanted.count).fill(chosen)
+    : await spreadClones(placement, clone, wanted)
   // This host cannot write to a local pool of the other one: the migration copies the disks there.
-  const here = { ...wanted, start: false, poolId: isItsPool ? undefined : poolId }
+  const here = { ...wanted, start: false, poolId: chosen?.isItsPool ? undefined : poolId }
   return await cloneVm(context, snapshots, original, here, by, async (clones, task) => {
     const problems: string[] = []
-    for (const { id, name } of clones) {
+    for (const [index, { id, name }] of clones.entries()) {
       task.signal.throwIfAborted()
-      task.log(`Migrating ${name} to ${hostName}`)
+      const target = targets[index]
+      if (target === undefined && !start) continue
+      task.log(target ? `Migrating ${name} to ${target.name}` : `Starting ${name}`)
+      const failed = `"${name}" was cloned, but could not be ${target ? `migrated to ${target.name}` : 'started'}`
       try {
-        const move = await migration.migrate(id, { hostId, poolId, start }, by)
-        const { error } = await context.core.tasks.wait(move.id)
-        if (error !== null)
-          problems.push(`"${name}" was cloned, but could not be migrated to ${hostName}: ${error.message}`)
+        const next = target
+          ? await migration.migrate(id, { hostId: target.id, poolId, start }, by)
+          : await startForUser(context, context.require(id), by, migration.startElsewhere)
+        const { error } = await context.core.tasks.wait(next.id)
+        if (error !== null) problems.push(`${failed}: ${error.message}`)
       } catch (error) {
         if (!(error instanceof ApiError)) throw error
-        problems.push(`"${name}" was cloned, but could not be migrated to ${hostName}: ${error.message}`)
+        problems.push(`${failed}: ${error.message}`)
       }
     }
     if (problems.length > 0) throw new ApiError('illegal_state', problems.join(' '))

@@ -55,7 +55,7 @@ export async function cloneVm(
   context: VmContext,
   snapshots: SnapshotService,
   original: StoredVm,
-  wanted: Omit<VmClone, 'hostId'>,
+  wanted: Omit<VmClone, 'hostId' | 'spread'>,
   by: Requestor,
   onReady?: (clones: readonly StoredVm[], task: TaskContext) => Promise<void>,
 ): Promise<{ task: Task; vmId: string }> {

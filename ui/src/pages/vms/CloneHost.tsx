@@ -4,6 +4,9 @@ import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { useHasOtherHosts } from './move/useMove.ts'
 
+/** In place of the id of a host. */
+export const SPREAD = 'spread'
+
 type Props = { original: Vm; hostId: string; onChange: (hostId: string) => void }
 
 /** The host for the clones of a VM, in a cluster. */
@@ -15,12 +18,17 @@ export function CloneHost({ original, hostId, onChange }: Props) {
     label: id === original.state.hostId ? `${name} (same as source)` : name,
     disabled: state.status !== 'online' || state.maintenance !== 'off',
   }))
+  const hints = {
+    [original.state.hostId]: '',
+    [SPREAD]: 'The hosts take the clones in turn. Needs a shared pool.',
+  }
   return (
-    <Field
-      label="Host"
-      hint={hostId === original.state.hostId ? undefined : 'Needs a pool that this host can access: shared or local.'}
-    >
-      <Select options={options} value={hostId} onChange={onChange} />
+    <Field label="Host" hint={hints[hostId] ?? 'Needs a pool that this host can access: shared or local.'}>
+      <Select
+        options={[...options, { value: SPREAD, label: 'Spread over all hosts' }]}
+        value={hostId}
+        onChange={onChange}
+      />
     </Field>
   )
 }

@@ -16,7 +16,7 @@ import { UnencryptedNotice, volumeIdsOf } from '../pools/UnencryptedNotice.tsx'
 import { poolOption } from '../volumes/PoolField.tsx'
 import { accessIssues, accessOf, CloneAccess } from './CloneAccess.tsx'
 import { addressProblem, addressRequest, CloneAddresses } from './CloneAddresses.tsx'
-import { CloneHost } from './CloneHost.tsx'
+import { CloneHost, SPREAD } from './CloneHost.tsx'
 import type { AccessDraft } from './cloud-init/AccessFields.tsx'
 import { wholeNumber } from './create/draft.ts'
 import { vmApi } from './vm-api.ts'
@@ -40,7 +40,11 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
   const [poolId, setPoolId] = useState('')
   const [hostId, setHostId] = useState(vm.state.hostId)
   const isElsewhere = hostId !== vm.state.hostId
-  const pools = poolsOfHosts(useQuery(queries.pools()).data ?? [], [hostId])
+  const allPools = useQuery(queries.pools()).data ?? []
+  const pools =
+    hostId === SPREAD
+      ? poolsOfHosts(allPools, [vm.state.hostId]).filter(({ config }) => config.shared)
+      : poolsOfHosts(allPools, [hostId])
   const [start, setStart] = useState(false)
   const [addresses, setAddresses] = useState<string[]>([])
   const { cloudInit } = vm.config
@@ -67,7 +71,7 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
         start,
         ...(snapshot && { snapshotId: snapshot.id }),
         ...(kind === 'full' && poolId !== '' && { poolId }),
-        ...(isElsewhere && { hostId }),
+        ...(isElsewhere && (hostId === SPREAD ? { spread: true } : { hostId })),
         ...addressRequest(cloudInit, addresses, number ?? 1),
         ...(byAgent && { customise }),
         ...(hasAccess && { access: accessOf(cloudInit, access) }),
