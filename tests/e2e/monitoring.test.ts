@@ -115,6 +115,29 @@ it.each([
   expect(await configOf(name)).toMatchObject(changed)
 })
 
+it('the list of VMs shows the chosen columns, sorts by them, and remembers them', async () => {
+  const { page } = at.visitor
+  const header = (name: string) => page.getByRole('columnheader', { name, exact: true })
+  await page.goto('/vms')
+  await button('Columns').press('Enter')
+  for (const name of ['Used memory', 'Disk IOPS', 'Addresses'])
+    await page.getByRole('menuitemcheckbox', { name }).press('Space')
+  await header('Addresses').waitFor({ state: 'detached' })
+  await page.reload()
+  await page.getByRole('row', { name: /web-1 .*iB [\d.]+ .iB [\d.]+\/s/ }).waitFor()
+  expect(await header('Addresses').count()).toBe(0)
+  await button('Disk IOPS').dblclick()
+  await header('Disk IOPS').and(page.locator('[aria-sort=descending]')).waitFor()
+  const cells = page.getByRole('cell', { name: /^[\d.]+\/s$/ })
+  await cells.nth(1).waitFor()
+  const figures = (await cells.allInnerTexts()).map(Number.parseFloat)
+  expect(figures).toEqual(figures.toSorted((a, b) => b - a))
+  await button('Columns').click()
+  await page.getByRole('menuitem', { name: 'Reset columns' }).click()
+  await header('Addresses').waitFor()
+  expect(await header('Disk IOPS').count()).toBe(0)
+})
+
 it('finds no bottleneck afterwards', async () => {
   await at.visitor.page.goto(`/vms/${ids['db-1']}`)
   await card('Bottlenecks').getByText('No bottleneck found for db-1.').waitFor()

@@ -10,7 +10,8 @@ import {
 } from 'react'
 import { Button } from '../ui/Button.tsx'
 import { Skeleton } from '../ui/Skeleton.tsx'
-import { type Column, type Sort, tracksOf } from './columns.ts'
+import { type Chooser, ColumnChooser } from './ColumnChooser.tsx'
+import { type Column, minWidthOf, type Sort, tracksOf } from './columns.ts'
 import { TableHead } from './TableHead.tsx'
 import { TableRow } from './TableRow.tsx'
 import { BulkBar, FilterBox } from './Toolbar.tsx'
@@ -38,6 +39,8 @@ type Props<T extends object> = {
   bulkActions?: (selected: T[], clear: () => void) => ReactNode
   /** Content right of the filter. */
   toolbar?: ReactNode
+  /** Lets the user show and hide columns. */
+  chooser?: Chooser
   /** Shown instead of an empty table. */
   empty?: ReactNode
   initialSort?: Sort
@@ -61,10 +64,10 @@ const isIn = ({ target }: SyntheticEvent, selector: string): boolean =>
 
 /** Table for long lists: sorting, filtering, selection, keyboard navigation, and virtual rows. */
 export function DataTable<T extends object>(props: Props<T>) {
-  const { label, rows, getRowId, rowLabel, onOpen, bulkActions, toolbar, empty, initialSort } = props
+  const { label, rows, getRowId, rowLabel, onOpen, bulkActions, toolbar, chooser, empty, initialSort } = props
   const [query, setQuery] = useState(props.initialFilter ?? '')
   const [scroller, setScroller] = useState<HTMLElement | null>(null)
-  const columns = useColumnsThatFit(props.columns, scroller)
+  const columns = useColumnsThatFit(props.columns, scroller, chooser?.choice)
   const { shown, sort, sortBy } = useRows({ columns: props.columns, rows: rows ?? NO_ROWS, query, initialSort })
   const selection = useSelection(shown, getRowId)
   const { selected } = selection
@@ -121,6 +124,8 @@ export function DataTable<T extends object>(props: Props<T>) {
   const items = virtual.getVirtualItems()
   const before = items[0]?.start ?? 0
   const after = virtual.getTotalSize() - (items.at(-1)?.end ?? 0)
+  const tracks = [...(selectable ? [CHECKBOX] : []), ...columns]
+  const minWidth = columns.some(({ id }) => chooser?.choice[id]) ? minWidthOf(tracks) : undefined
   const isAll = shown.length > 0 && selected.length === shown.length
   return (
     <div className="flex min-h-0 flex-1 flex-col">
@@ -135,6 +140,7 @@ export function DataTable<T extends object>(props: Props<T>) {
             <span className="num text-xs text-ink-3 max-sm:hidden" role="status">
               {rows && (query ? `${shown.length} of ${rows.length}` : rows.length)}
             </span>
+            {chooser && <ColumnChooser all={props.columns} shown={columns} {...chooser} />}
             {toolbar && <div className="ml-auto flex items-center gap-2 max-sm:w-full">{toolbar}</div>}
           </>
         )}
@@ -144,7 +150,7 @@ export function DataTable<T extends object>(props: Props<T>) {
           aria-label={label}
           aria-rowcount={shown.length + 1}
           className="block"
-          style={{ '--columns': tracksOf([...(selectable ? [CHECKBOX] : []), ...columns]) } as CSSProperties}
+          style={{ '--columns': tracksOf(tracks), minWidth } as CSSProperties}
         >
           <TableHead
             label={label}

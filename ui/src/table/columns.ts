@@ -18,6 +18,8 @@ export type Column<Row> = {
   align?: 'left' | 'right'
   /** Omitted when the table is narrower than 32, 40, 48, 60 or 74 rem. */
   from?: keyof typeof MIN_REM
+  /** Hidden until the user chooses it. */
+  optional?: boolean
   /**
    * The content is never wider than the column, or truncates itself. Other cells are clipped, which takes a fifth
    * of the time of scrolling. Right-aligned columns, which contain numbers and buttons, always fit.
@@ -27,10 +29,23 @@ export type Column<Row> = {
   search?: boolean
 }
 
-/** The columns that fit into a table; its width differs from the window's. */
-export function columnsFor<Row>(columns: readonly Column<Row>[], rem: number): readonly Column<Row>[] {
-  return columns.filter(({ from }) => from === undefined || rem >= MIN_REM[from])
+/** The columns that the user has shown or hidden, by id. */
+export type ColumnChoice = Readonly<Record<string, boolean>>
+
+/** The columns that are chosen, or fit into a table; its width differs from the window's. */
+export function columnsFor<Row>(
+  columns: readonly Column<Row>[],
+  rem: number,
+  choice: ColumnChoice = {},
+): readonly Column<Row>[] {
+  return columns.filter(
+    ({ id, from, optional }) => choice[id] ?? (!optional && (from === undefined || rem >= MIN_REM[from])),
+  )
 }
+
+/** The width below which a table scrolls sideways, so that chosen columns do not crowd out the names. */
+export const minWidthOf = (columns: readonly Pick<Column<never>, 'width'>[]): string =>
+  `calc(${columns.map(({ width }) => width ?? '13rem').join(' + ')})`
 
 /** The widths as tracks of a CSS grid. */
 export const tracksOf = (columns: readonly Pick<Column<never>, 'width'>[]): string =>

@@ -1,10 +1,11 @@
 import { useLayoutEffect, useMemo, useState } from 'react'
-import { type Column, columnsFor } from './columns.ts'
+import { type Column, type ColumnChoice, columnsFor } from './columns.ts'
 
 /** The columns that fit into `scroller`, the element around the table. Others are not rendered at all. */
 export function useColumnsThatFit<T>(
   columns: readonly Column<T>[],
   scroller: HTMLElement | null,
+  choice?: ColumnChoice,
 ): readonly Column<T>[] {
   const [rem, setRem] = useState(0)
   useLayoutEffect(() => {
@@ -16,5 +17,5 @@ export function useColumnsThatFit<T>(
     observer.observe(scroller)
     return () => observer.disconnect()
   }, [scroller])
-  return useMemo(() => columnsFor(columns, rem), [columns, rem])
+  return useMemo(() => columnsFor(columns, rem, choice), [columns, rem, choice])
 }

@@ -5,24 +5,25 @@ import { useActions } from '../../actions/useActions.ts'
 import { VM_ACTIONS } from '../../actions/vm-actions.ts'
 import type { Vm } from '../../api/types.ts'
 import { useNavigateTo } from '../../components/Link.tsx'
-import type { Column } from '../../table/columns.ts'
 import { DataTable } from '../../table/DataTable.tsx'
 import { EmptyState } from '../../ui/EmptyState.tsx'
 import { TablePanel } from '../../ui/Tabs.tsx'
 import { paths } from '../../util/paths.ts'
 import { putDragged } from './folders/drag.ts'
-import { VM_COLUMNS } from './vm-columns.tsx'
+import { useVmColumns } from './useVmColumns.ts'
 
-type Props = { vms: readonly Vm[] | undefined; empty: ReactNode; toolbar?: ReactNode; columns?: readonly Column<Vm>[] }
+type Props = { vms: readonly Vm[] | undefined; empty: ReactNode; toolbar?: ReactNode }
 
 /** A list of VMs with their actions. */
-export function VmTable({ vms, empty, toolbar, columns = VM_COLUMNS }: Props) {
+export function VmTable({ vms, empty, toolbar }: Props) {
+  const { columns, chooser } = useVmColumns()
   const go = useNavigateTo()
   const { openMenu } = useActions()
   return (
     <DataTable<Vm>
       label="Virtual machines"
       columns={columns}
+      chooser={chooser}
       rows={vms}
       getRowId={vm => vm.id}
       rowLabel={vm => vm.name}

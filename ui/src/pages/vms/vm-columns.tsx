@@ -1,14 +1,14 @@
 import { ShieldCheck, ShieldOff, TriangleAlert } from 'lucide-react'
 import { RowActions } from '../../actions/ActionMenu.tsx'
 import { mainVmAction, VM_ACTIONS } from '../../actions/vm-actions.ts'
-import type { Vm } from '../../api/types.ts'
+import type { Vm, VmLoad } from '../../api/types.ts'
 import { useNow } from '../../components/Ago.tsx'
 import { Link } from '../../components/Link.tsx'
 import type { Column } from '../../table/columns.ts'
 import { Badge } from '../../ui/Badge.tsx'
 import { paths } from '../../util/paths.ts'
 import { formatDuration } from '../../util/time.ts'
-import { formatMiB, formatPercent } from '../../util/units.ts'
+import { formatMiB, formatMilliseconds, formatOperations, formatPercent, formatRate } from '../../util/units.ts'
 import { UsageBar } from './UsageBar.tsx'
 import { VmStatus } from './VmStatus.tsx'
 import { isOn, stateView, uptimeSeconds } from './vm-state.ts'
@@ -75,8 +75,19 @@ function Tags({ vm }: { vm: Vm }) {
   )
 }
 
-/** The columns of the list of VMs. */
-export const VM_COLUMNS: readonly Column<Vm>[] = [
+/** Averages of the last minute, which the list of VMs does not contain. */
+export const LOAD_COLUMNS = [
+  { id: 'cpuWaitPercent', header: 'CPU wait', format: formatPercent },
+  { id: 'diskOpsPerSecond', header: 'Disk IOPS', format: formatOperations },
+  { id: 'diskBytesPerSecond', header: 'Disk I/O', format: formatRate },
+  { id: 'diskLatencyMs', header: 'Disk latency', format: formatMilliseconds },
+  { id: 'netBytesPerSecond', header: 'Network I/O', format: formatRate },
+] as const
+
+const FIGURE = { width: '7.5rem', align: 'right', search: false, optional: true } as const
+
+/** The columns of the list of VMs. `loads` are by the id of the VM. */
+export const vmColumns = (loads: ReadonlyMap<string, VmLoad>): readonly Column<Vm>[] => [
   { id: 'name', header: 'Name', fits: true, value: vm => vm.name, cell: vm => <NameCell vm={vm} /> },
   {
     id: 'state',
@@ -122,6 +133,17 @@ export const VM_COLUMNS: readonly Column<Vm>[] = [
     value: vm => vm.config.memoryMiB,
     cell: vm => formatMiB(vm.config.memoryMiB),
   },
+  {
+    ...FIGURE,
+    id: 'memoryUsed',
+    header: 'Used memory',
+    value: vm => vm.state.memoryUsedMiB,
+    cell: vm => formatMiB(vm.state.memoryUsedMiB),
+  },
+  ...LOAD_COLUMNS.map(({ id, header, format }) => {
+    const value = (vm: Vm) => (isOn(vm) ? loads.get(vm.id)?.[id] : null)
+    return { ...FIGURE, id, header, value, cell: (vm: Vm) => format(value(vm)) }
+  }),
   {
     id: 'addresses',
     header: 'Addresses',
