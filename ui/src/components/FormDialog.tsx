@@ -20,7 +20,7 @@ export type FormDialogProps = Omit<ModalProps, 'open' | 'footer'> & {
   /** Further buttons, at the left. */
   secondary?: ReactNode
   /** Label of the other button: Close when the dialog stays open after its action; null for none. */
-  cancel?: 'Cancel' | 'Close' | null
+  cancel?: 'Cancel' | 'Close' | 'Stop' | null
   /** Turns off the browser's own checks, for a form that shows better ones. */
   noValidate?: boolean
 }

@@ -1,10 +1,10 @@
-import { type FormEvent, useEffect, useId, useState } from 'react'
+import { useEffect, useState } from 'react'
 import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { TextArea } from '../../ui/Input.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { ProgressBar } from '../../ui/ProgressBar.tsx'
 import { Select } from '../../ui/Select.tsx'
+import { FormDialog } from '../FormDialog.tsx'
 import { type Keyboard, pressStroke, strokesOf } from './key-strokes.ts'
 import { KEYBOARDS, type KeyboardName } from './keyboards.ts'
 
@@ -28,7 +28,6 @@ type Props = {
 export function TypeTextDialog({ keyboard: keysOf, onCopy, whyNoCopy, onClose }: Props) {
   const [text, setText] = useState('')
   const [done, setDone] = useState<number | null>(null)
-  const formId = useId()
   const [keyboard, setKeyboard] = useState(rememberedKeyboard)
   const { strokes, unknown } = strokesOf(text, keyboard)
 
@@ -54,10 +53,6 @@ export function TypeTextDialog({ keyboard: keysOf, onCopy, whyNoCopy, onClose }:
     return () => clearTimeout(timer)
   }, [done])
 
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (strokes.length > 0 && unknown.length === 0) setDone(0)
-  }
   const reason =
     strokes.length === 0 ? 'There is no text to type' : unknown.length > 0 ? 'Some characters cannot be typed' : null
   const error =
@@ -66,54 +61,44 @@ export function TypeTextDialog({ keyboard: keysOf, onCopy, whyNoCopy, onClose }:
         'Remove it from the text.'
       : undefined
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title="Type text into the VM"
       description="Sent as keystrokes, so it works without a clipboard in the guest."
-      footer={
-        <>
-          <Button onClick={onClose}>{done === null ? 'Cancel' : 'Stop'}</Button>
-          {onCopy && (
-            <Button
-              disabledReason={whyNoCopy ?? (text === '' ? 'There is no text to copy' : null)}
-              onClick={() => {
-                onCopy(text)
-                onClose()
-              }}
-            >
-              Copy to guest clipboard
-            </Button>
-          )}
-          <Button type="submit" form={formId} variant="primary" busy={done !== null} disabledReason={reason}>
-            Type text
+      action="Type text"
+      cancel={done === null ? 'Cancel' : 'Stop'}
+      reason={reason}
+      submit={{ isPending: done !== null, error: null }}
+      onSubmit={() => setDone(0)}
+      secondary={
+        onCopy && (
+          <Button
+            disabledReason={whyNoCopy ?? (text === '' ? 'There is no text to copy' : null)}
+            onClick={() => {
+              onCopy(text)
+              onClose()
+            }}
+          >
+            Copy to guest clipboard
           </Button>
-        </>
+        )
       }
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-3">
-        <Field label="Text" error={error} hint={`${strokes.length} keystrokes`}>
-          <TextArea
-            mono
-            rows={6}
-            value={text}
-            readOnly={done !== null}
-            onChange={event => setText(event.target.value)}
-          />
-        </Field>
-        <Field label="Guest keyboard layout">
-          <Select
-            options={LAYOUTS}
-            value={keyboard}
-            disabled={done !== null}
-            onChange={name => {
-              setKeyboard(name)
-              localStorage.setItem(STORAGE_KEY, name)
-            }}
-          />
-        </Field>
-        {done !== null && <ProgressBar label="Typing" value={done / strokes.length} />}
-      </form>
-    </Modal>
+      <Field label="Text" error={error} hint={`${strokes.length} keystrokes`}>
+        <TextArea mono rows={6} value={text} readOnly={done !== null} onChange={event => setText(event.target.value)} />
+      </Field>
+      <Field label="Guest keyboard layout">
+        <Select
+          options={LAYOUTS}
+          value={keyboard}
+          disabled={done !== null}
+          onChange={name => {
+            setKeyboard(name)
+            localStorage.setItem(STORAGE_KEY, name)
+          }}
+        />
+      </Field>
+      {done !== null && <ProgressBar label="Typing" value={done / strokes.length} />}
+    </FormDialog>
   )
 }

@@ -5,11 +5,10 @@ import { api } from '../../api/client.ts'
 import { toFailure } from '../../api/errors.ts'
 import { vmRecoveryPreview } from '../../api/failover-queries.ts'
 import type { Cluster, ClusterMember, VmRecoveryPreview } from '../../api/types.ts'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { TypedPhrase } from '../../ui/TypedPhrase.tsx'
@@ -47,6 +46,7 @@ export function RecoverVmsDialog({ cluster, member, onClose }: Props) {
       }),
     refresh: [['members'], ['tasks'], ['vms']],
     onSuccess: onClose,
+    quiet: true,
   })
   const whyNot = () => {
     if (data === undefined || isPlaceholderData) return 'The preview is not available yet'
@@ -55,70 +55,58 @@ export function RecoverVmsDialog({ cluster, member, onClose }: Props) {
   }
   const hosts = cluster.members.filter(runsVms).filter(({ status }) => status === 'online')
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title={`Recover the VMs of ${name}`}
       description={`Virtual machines and templates with disks in shared pools are assigned to other hosts. When ${name} returns, it discards its own copies.`}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            variant={isRisky ? 'danger' : 'primary'}
-            busy={recover.isPending}
-            disabledReason={whyNot()}
-            onClick={() => recover.mutate()}
-          >
-            {chosen.length === 0 ? 'Recover' : `Recover ${plural(chosen.length, 'VM')}`}
-          </Button>
-        </>
-      }
+      action={chosen.length === 0 ? 'Recover' : `Recover ${plural(chosen.length, 'VM')}`}
+      danger={isRisky}
+      reason={whyNot()}
+      submit={recover}
     >
-      <div className="flex flex-col gap-4">
-        <Field label="New host">
-          <Select
-            options={[
-              { value: AUTOMATIC, label: 'Automatic' },
-              ...hosts.map(host => ({ value: host.id, label: host.name })),
-            ]}
-            value={target}
-            onChange={setTarget}
-          />
-        </Field>
-        {error && (
-          <Notice tone="bad" title="The preview failed">
-            {toFailure(error).message}
+      <Field label="New host">
+        <Select
+          options={[
+            { value: AUTOMATIC, label: 'Automatic' },
+            ...hosts.map(host => ({ value: host.id, label: host.name })),
+          ]}
+          value={target}
+          onChange={setTarget}
+        />
+      </Field>
+      {error && (
+        <Notice tone="bad" title="The preview failed">
+          {toFailure(error).message}
+        </Notice>
+      )}
+      {data === undefined && !error && <p role="status">Checking which virtual machines can be recovered…</p>}
+      {data?.problem && <Notice tone="warn">{data.problem}</Notice>}
+      {data?.vms.length === 0 && <p role="status">{name} has no virtual machines or templates.</p>}
+      {data !== undefined && data.vms.length > 0 && (
+        <ul aria-label={`Virtual machines of ${name}`} className="flex flex-col gap-2">
+          {data.vms.map(vm => (
+            <li key={vm.id}>
+              <Checkbox
+                label={vm.name}
+                hint={outcomeOf(vm)}
+                checked={isChosen(vm)}
+                disabled={vm.reason !== null}
+                onChange={checked => setChoices({ ...choices, [vm.id]: checked })}
+              />
+            </li>
+          ))}
+        </ul>
+      )}
+      {(isRisky || start) && <Checkbox label="Start the VMs that were running" checked={start} onChange={setStart} />}
+      {isRisky && (
+        <>
+          <Notice tone="warn" title={`Make sure that ${name} is powered off`}>
+            If it has only lost its network, its unprotected VMs are still running. Starting one of them a second time
+            corrupts its disks.
           </Notice>
-        )}
-        {data === undefined && !error && <p role="status">Checking which virtual machines can be recovered…</p>}
-        {data?.problem && <Notice tone="warn">{data.problem}</Notice>}
-        {data?.vms.length === 0 && <p role="status">{name} has no virtual machines or templates.</p>}
-        {data !== undefined && data.vms.length > 0 && (
-          <ul aria-label={`Virtual machines of ${name}`} className="flex flex-col gap-2">
-            {data.vms.map(vm => (
-              <li key={vm.id}>
-                <Checkbox
-                  label={vm.name}
-                  hint={outcomeOf(vm)}
-                  checked={isChosen(vm)}
-                  disabled={vm.reason !== null}
-                  onChange={checked => setChoices({ ...choices, [vm.id]: checked })}
-                />
-              </li>
-            ))}
-          </ul>
-        )}
-        {(isRisky || start) && <Checkbox label="Start the VMs that were running" checked={start} onChange={setStart} />}
-        {isRisky && (
-          <>
-            <Notice tone="warn" title={`Make sure that ${name} is powered off`}>
-              If it has only lost its network, its unprotected VMs are still running. Starting one of them a second time
-              corrupts its disks.
-            </Notice>
-            <TypedPhrase ref={null} phrase={name} typed={typed} onChange={setTyped} />
-          </>
-        )}
-      </div>
-    </Modal>
+          <TypedPhrase ref={null} phrase={name} typed={typed} onChange={setTyped} />
+        </>
+      )}
+    </FormDialog>
   )
 }

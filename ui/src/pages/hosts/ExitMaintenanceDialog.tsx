@@ -1,9 +1,8 @@
 import { useState } from 'react'
 import type { Host, HostMaintenancePreview } from '../../api/types.ts'
+import { FormDialog } from '../../components/FormDialog.tsx'
 import { Names } from '../../plan/PlanView.tsx'
-import { Button } from '../../ui/Button.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
-import { Modal } from '../../ui/Modal.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { plural } from '../../util/units.ts'
 
@@ -22,40 +21,31 @@ export function ExitMaintenanceDialog({ host, evacuated, onClose, onExit }: Prop
   const returning = evacuated.filter(({ reason }) => reason === null)
   const staying = evacuated.filter(({ reason }) => reason !== null)
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title={`Exit maintenance mode on ${host.name}?`}
       description="Virtual machines that were shut down for the maintenance start again."
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button variant="primary" onClick={() => onExit(wantsReturn)}>
-            Exit maintenance mode
-          </Button>
-        </>
-      }
+      action="Exit maintenance mode"
+      onSubmit={() => onExit(wantsReturn)}
     >
-      <div className="flex flex-col gap-3">
-        <Checkbox
-          checked={wantsReturn}
-          onChange={setReturn}
-          label="Migrate evacuated VMs back"
-          hint={`${plural(returning.length, 'VM')}. Running VMs are live migrated; none is shut down.`}
-        />
-        {wantsReturn && <Names items={returning} />}
-        {wantsReturn && staying.length > 0 && (
-          <Notice tone="info">
-            <ul aria-label="VMs that do not return" className="flex flex-col gap-1">
-              {staying.map(({ id, name, hostName, reason }) => (
-                <li key={id}>
-                  <span className="font-medium text-ink">{`${name} stays on ${hostName}.`}</span> {reason}
-                </li>
-              ))}
-            </ul>
-          </Notice>
-        )}
-      </div>
-    </Modal>
+      <Checkbox
+        checked={wantsReturn}
+        onChange={setReturn}
+        label="Migrate evacuated VMs back"
+        hint={`${plural(returning.length, 'VM')}. Running VMs are live migrated; none is shut down.`}
+      />
+      {wantsReturn && <Names items={returning} />}
+      {wantsReturn && staying.length > 0 && (
+        <Notice tone="info">
+          <ul aria-label="VMs that do not return" className="flex flex-col gap-1">
+            {staying.map(({ id, name, hostName, reason }) => (
+              <li key={id}>
+                <span className="font-medium text-ink">{`${name} stays on ${hostName}.`}</span> {reason}
+              </li>
+            ))}
+          </ul>
+        </Notice>
+      )}
+    </FormDialog>
   )
 }

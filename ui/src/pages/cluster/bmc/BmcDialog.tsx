@@ -1,14 +1,13 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import type { Bmc, BmcTest, ClusterMember } from '../../../api/types.ts'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { CopyText } from '../../../ui/CopyText.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
@@ -73,7 +72,6 @@ type Props = { member: ClusterMember; saved: Bmc | undefined; onClose: () => voi
 
 /** Saving begins with a test, which may ask to confirm the certificate or the identity. */
 export function BmcDialog({ member: { id, name }, saved, onClose }: Props) {
-  const formId = useId()
   const [form, setForm] = useState(() => formOf(saved))
   const action = useAction({
     title: `Configure the BMC of ${name}`,
@@ -98,10 +96,6 @@ export function BmcDialog({ member: { id, name }, saved, onClose }: Props) {
   const result = action.data?.result
   const untrusted = result?.untrustedFingerprint ?? null
   const run = (isSaving: boolean) => action.mutate({ form, isSaving })
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (untrusted === null && !action.isPending) run(true)
-  }
   const trust = () => {
     change({ fingerprint: untrusted })
     action.mutate({ form: { ...form, fingerprint: untrusted }, isSaving: action.variables?.isSaving === true })
@@ -110,64 +104,50 @@ export function BmcDialog({ member: { id, name }, saved, onClose }: Props) {
   const errorOf = (field: keyof Form) => errors[`settings.${field}`] ?? errors[field]
   const isBusy = (isSaving: boolean) => action.isPending && action.variables.isSaving === isSaving
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title={`BMC of ${name}`}
       description="The other hosts must be able to reach it. Testing and saving do not change the power state."
-      footer={
+      action="Save"
+      reason={untrusted === null ? null : 'Verify and trust the certificate first'}
+      submit={{ isPending: isBusy(true), error: action.error }}
+      onSubmit={() => !action.isPending && run(true)}
+      secondary={
         <>
-          <Button onClick={onClose}>Cancel</Button>
           <Button busy={isBusy(false)} onClick={() => run(false)}>
             Test
           </Button>
-          {untrusted === null ? (
-            <Button key="save" type="submit" form={formId} variant="primary" busy={isBusy(true)}>
-              Save
-            </Button>
-          ) : (
-            <Button key="trust" variant="primary" onClick={trust}>
+          {untrusted !== null && (
+            <Button variant="primary" onClick={trust}>
               Trust certificate
             </Button>
           )}
         </>
       }
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        <RadioCards
-          label="Protocol"
-          cards={CARDS}
-          value={form.protocol}
-          onChange={protocol => changeBmc({ protocol })}
-        />
-        <Field label="Address" hint="A name or an IP address, optionally with a port." error={errorOf('address')}>
-          <Input value={form.address} onChange={event => changeBmc({ address: event.target.value })} />
+      <RadioCards label="Protocol" cards={CARDS} value={form.protocol} onChange={protocol => changeBmc({ protocol })} />
+      <Field label="Address" hint="A name or an IP address, optionally with a port." error={errorOf('address')}>
+        <Input value={form.address} onChange={event => changeBmc({ address: event.target.value })} />
+      </Field>
+      <div className="grid gap-4 sm:grid-cols-2">
+        <Field label="User name" hint="It needs the role Operator." error={errorOf('user')}>
+          <Input autoComplete="off" value={form.user} onChange={event => changeAccess({ user: event.target.value })} />
         </Field>
-        <div className="grid gap-4 sm:grid-cols-2">
-          <Field label="User name" hint="It needs the role Operator." error={errorOf('user')}>
-            <Input
-              autoComplete="off"
-              value={form.user}
-              onChange={event => changeAccess({ user: event.target.value })}
-            />
-          </Field>
-          <Field label="Password" hint={saved && 'Leave it empty to keep the current one.'} error={errorOf('password')}>
-            <Input
-              type="password"
-              autoComplete="new-password"
-              value={form.password}
-              onChange={event => changeAccess({ password: event.target.value })}
-            />
-          </Field>
-        </div>
-        <Switch
-          label="Power the host on again after fencing"
-          checked={form.powerOn}
-          onChange={powerOn => change({ powerOn })}
-        />
-        {result && <Result result={result} name={name} form={form} change={change} />}
-        <FormError error={action.error} />
-      </form>
-    </Modal>
+        <Field label="Password" hint={saved && 'Leave it empty to keep the current one.'} error={errorOf('password')}>
+          <Input
+            type="password"
+            autoComplete="new-password"
+            value={form.password}
+            onChange={event => changeAccess({ password: event.target.value })}
+          />
+        </Field>
+      </div>
+      <Switch
+        label="Power the host on again after fencing"
+        checked={form.powerOn}
+        onChange={powerOn => change({ powerOn })}
+      />
+      {result && <Result result={result} name={name} form={form} change={change} />}
+    </FormDialog>
   )
 }

@@ -1,18 +1,16 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useRef, useState } from 'react'
+import { useRef, useState } from 'react'
 import { useDenied } from '../../../api/can.ts'
-import { api, getTagged, type Tagged } from '../../../api/client.ts'
+import { api, getTagged } from '../../../api/client.ts'
 import { fieldErrors, toFailure } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Forward, ForwardConfig, Host } from '../../../api/types.ts'
 import { Ago } from '../../../components/Ago.tsx'
-import { FormError } from '../../../components/FormError.tsx'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input, TextArea } from '../../../ui/Input.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { PropertiesTable } from '../../../ui/PropertiesTable.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'
@@ -61,24 +59,12 @@ function errorOf(error: unknown, name: string): string | undefined {
   return typeof own === 'string' ? own : fieldErrors(error)[name]
 }
 
-type FormProps = {
-  forward: Tagged<Forward>
-  formId: string
-  save: (config: ForwardConfig, then: { onSuccess: (saved: Forward) => void }) => void
-  error: unknown
-}
+type FieldsProps = { config: ForwardConfig; onChange: (config: ForwardConfig) => void; error: unknown }
 
-function Form({ forward, formId, save, error }: FormProps) {
-  const [config, setConfig] = useState(forward.config)
-  const change = (values: Partial<ForwardConfig>) => setConfig({ ...config, ...values })
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    // The service splits `server:port` into two fields.
-    const onSuccess = (saved: Forward) => setConfig(saved.config)
-    save({ ...config, ca: config.ca?.trim() ? config.ca : null }, { onSuccess })
-  }
+function Fields({ config, onChange, error }: FieldsProps) {
+  const change = (values: Partial<ForwardConfig>) => onChange({ ...config, ...values })
   return (
-    <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
+    <>
       <Switch
         label="Forward the logs of this host"
         checked={config.enabled}
@@ -116,16 +102,16 @@ function Form({ forward, formId, save, error }: FormProps) {
       >
         <TextArea mono rows={5} value={config.ca ?? ''} onChange={event => change({ ca: event.target.value })} />
       </Field>
-      <FormError error={error} />
-    </form>
+    </>
   )
 }
 
 /** Settings and state of log forwarding. */
 export function ForwardDialog({ host, onClose }: { host: Host; onClose: () => void }) {
   const denied = useDenied('settings:write')
-  const formId = useId()
   const forward = useQuery(queries.forward(host.id))
+  const [config, setConfig] = useState<ForwardConfig>()
+  if (config === undefined && forward.data) setConfig(forward.data.config)
   // ETag of the displayed values, so that changes by others are not overwritten.
   const seen = useRef<string | undefined>(undefined)
   if (seen.current === undefined) seen.current = forward.data?.etag
@@ -143,31 +129,29 @@ export function ForwardDialog({ host, onClose }: { host: Host; onClose: () => vo
       return saved
     },
     done: 'Settings saved',
+    // The service splits `server:port` into two fields.
+    onSuccess: saved => setConfig(saved.config),
     refresh: [['hosts', 'one', host.id, 'forward']],
   })
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
       title="Forward logs"
       description="Syslog over TLS (RFC 5425). Resumes where it stopped after an interruption."
-      footer={
-        <>
-          <Button onClick={onClose}>Close</Button>
-          <Button type="submit" form={formId} variant="primary" busy={save.isPending} disabledReason={denied}>
-            Save
-          </Button>
-        </>
-      }
+      action="Save"
+      cancel="Close"
+      reason={denied}
+      submit={save}
+      onSubmit={() => config && save.mutate({ ...config, ca: config.ca?.trim() ? config.ca : null })}
     >
       <QueryState query={forward} what="log forwarding">
         {data => (
           <div className="flex flex-col gap-4">
             <State state={data.state} />
-            <Form forward={data} formId={formId} save={save.mutate} error={save.error} />
+            <Fields config={config ?? data.config} onChange={setConfig} error={save.error} />
           </div>
         )}
       </QueryState>
-    </Modal>
+    </FormDialog>
   )
 }

@@ -1,8 +1,9 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useId, useState } from 'react'
+import { useState } from 'react'
 import { contentLabel, contentOfFile } from '../../../api/file-content.ts'
 import { queries } from '../../../api/queries.ts'
 import { nameFromFile } from '../../../api/upload-plan.ts'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { Button } from '../../../ui/Button.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
@@ -63,7 +64,6 @@ function hintOf({ file, continues, label }: Row): string {
 function Names({ initial, refused, taken, onClose }: NamesProps) {
   const [rows, setRows] = useState(initial)
   const [poolId, setPoolId] = useState<string | null>(null)
-  const formId = useId()
   const problemOf = (row: Row) => {
     if (row.continues) return undefined
     const duplicate = rows.some(other => other !== row && other.name.toLowerCase() === row.name.toLowerCase())
@@ -72,49 +72,41 @@ function Names({ initial, refused, taken, onClose }: NamesProps) {
   const problem = rows.map(problemOf).find(Boolean) ?? null
   const rename = (index: number, name: string) =>
     setRows(current => current.map((row, at) => (at === index ? { ...row, name } : row)))
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (problem !== null) return
+  const submit = () => {
     startUploads(rows.map(row => ({ ...row, poolId })))
     onClose()
   }
-  const isEmpty = rows.length === 0
+  const refusals = refused.map(({ file, reason }) => (
+    <Notice key={fingerprint(file)} tone="bad" title={`${file.name} cannot be uploaded`}>
+      {reason}
+    </Notice>
+  ))
+  if (rows.length === 0)
+    return (
+      <Modal open onClose={onClose} title="Nothing to upload" footer={<Button onClick={onClose}>Close</Button>}>
+        <div className="flex flex-col gap-4">{refusals}</div>
+      </Modal>
+    )
   return (
-    <Modal
-      open
+    <FormDialog
       onClose={onClose}
-      title={isEmpty ? 'Nothing to upload' : `Upload ${plural(rows.length, 'image')}`}
-      description={
-        isEmpty ? undefined : 'An upload continues while you use other pages, as long as this window is open.'
-      }
-      footer={
-        <>
-          <Button onClick={onClose}>{isEmpty ? 'Close' : 'Cancel'}</Button>
-          {!isEmpty && (
-            <Button type="submit" form={formId} variant="primary" disabledReason={problem}>
-              Upload
-            </Button>
-          )}
-        </>
-      }
+      title={`Upload ${plural(rows.length, 'image')}`}
+      description="An upload continues while you use other pages, as long as this window is open."
+      action="Upload"
+      reason={problem}
+      onSubmit={submit}
     >
-      <form id={formId} onSubmit={submit} className="flex flex-col gap-4">
-        {refused.map(({ file, reason }) => (
-          <Notice key={fingerprint(file)} tone="bad" title={`${file.name} cannot be uploaded`}>
-            {reason}
-          </Notice>
-        ))}
-        {rows.map((row, index) => (
-          <Field key={fingerprint(row.file)} label="Name" error={problemOf(row)} hint={hintOf(row)}>
-            <Input
-              value={row.name}
-              readOnly={row.continues !== undefined}
-              onChange={event => rename(index, event.target.value)}
-            />
-          </Field>
-        ))}
-        <PoolField content="images" value={poolId} onChange={setPoolId} />
-      </form>
-    </Modal>
+      {refusals}
+      {rows.map((row, index) => (
+        <Field key={fingerprint(row.file)} label="Name" error={problemOf(row)} hint={hintOf(row)}>
+          <Input
+            value={row.name}
+            readOnly={row.continues !== undefined}
+            onChange={event => rename(index, event.target.value)}
+          />
+        </Field>
+      ))}
+      <PoolField content="images" value={poolId} onChange={setPoolId} />
+    </FormDialog>
   )
 }

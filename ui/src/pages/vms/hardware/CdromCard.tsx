@@ -6,12 +6,12 @@ import { useDenied } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Vm } from '../../../api/types.ts'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { Combobox } from '../../../ui/Combobox.tsx'
 import { Field } from '../../../ui/Field.tsx'
-import { Modal } from '../../../ui/Modal.tsx'
 import { formatBytes } from '../../../util/units.ts'
 import { changedText, vmApi } from '../vm-api.ts'
 
@@ -29,7 +29,12 @@ export function CdromCard({ vm }: { vm: Tagged<Vm> }) {
       changedText(changed, { cdromImageId }, cdromImageId === null ? 'CD/DVD ejected' : 'CD/DVD inserted'),
     refresh: [['vms'], ['images'], ['tasks']],
     onSuccess: () => setChoosing(false),
+    quiet: choosing,
   })
+  const choose = () => {
+    change.reset()
+    setChoosing(true)
+  }
   const reason = denied ?? whyNot('changeMedia', vm) ?? null
   return (
     <Card
@@ -46,7 +51,7 @@ export function CdromCard({ vm }: { vm: Tagged<Vm> }) {
               Eject
             </Button>
           )}
-          <Button icon={<Disc3 />} disabledReason={reason} onClick={() => setChoosing(true)}>
+          <Button icon={<Disc3 />} disabledReason={reason} onClick={choose}>
             {inserted === null ? 'Insert' : 'Change'}
           </Button>
         </>
@@ -63,7 +68,7 @@ export function CdromCard({ vm }: { vm: Tagged<Vm> }) {
       {choosing && (
         <ChooseIso
           isos={(images ?? []).filter(each => each.state.kind === 'iso' && each.id !== inserted)}
-          busy={change.isPending}
+          submit={change}
           onClose={() => setChoosing(false)}
           onChoose={imageId => change.mutate(imageId)}
         />
@@ -74,28 +79,23 @@ export function CdromCard({ vm }: { vm: Tagged<Vm> }) {
 
 type ChooseProps = {
   isos: readonly { id: string; name: string; state: { sizeBytes: number } }[]
-  busy: boolean
+  submit: { isPending: boolean; error: unknown }
   onClose: () => void
   onChoose: (imageId: string) => void
 }
 
-function ChooseIso({ isos, busy, onClose, onChoose }: ChooseProps) {
+function ChooseIso({ isos, submit, onClose, onChoose }: ChooseProps) {
   const [chosen, setChosen] = useState<string | null>(null)
   const reason = chosen === null ? (isos.length === 0 ? 'Upload an ISO first' : 'Choose an image first') : null
   return (
-    <Modal
-      open
+    <FormDialog
       size="sm"
       onClose={onClose}
-      title="Insert a CD/DVD"
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button variant="primary" busy={busy} disabledReason={reason} onClick={() => chosen && onChoose(chosen)}>
-            Insert
-          </Button>
-        </>
-      }
+      title="Insert CD/DVD"
+      action="Insert"
+      reason={reason}
+      submit={submit}
+      onSubmit={() => chosen && onChoose(chosen)}
     >
       <Field label="ISO image">
         <Combobox
@@ -106,6 +106,6 @@ function ChooseIso({ isos, busy, onClose, onChoose }: ChooseProps) {
           emptyText="No other ISO. Upload one under Images."
         />
       </Field>
-    </Modal>
+    </FormDialog>
   )
 }
