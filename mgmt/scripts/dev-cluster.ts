@@ -66,7 +66,7 @@ async function codeOf({ port, codeFile }: DevHost, signal: AbortSignal): Promise
 
 /** The API of a host, as its administrator. */
 function apiOf(port: number, login: Reply, signal: AbortSignal) {
-  const headers = { cookie: login.cookie, 'x-csrf-token': login.body.csrfToken ?? '' }
+  const headers = { cookie: login.cookie, 'x-csrf-token': login.body.csrfToken ?? '', 'if-match': '*' }
   async function call<T = Reply['body']>(method: string, path: string, body?: object): Promise<T> {
     const reply = await ask(port, method, path, headers, body)
     if (reply.status >= 400) throw new Error(`${method} ${path}: ${reply.body.message}`, { cause: reply.body.code })

@@ -103,6 +103,14 @@ export async function fillDevCluster(api: DevApi): Promise<void> {
     }),
   )
 
+  await add('/vms', {
+    name: 'debian-13',
+    folderId: named(folders, 'Platform')?.id,
+    disks: [{ sizeGiB: 20, poolId: pool.id }],
+    nics: [{ networkId: named(networks, 'servers')?.id }],
+  })
+  await api.until(() => api.call('PATCH', '/vms/debian-13', { template: true }))
+
   const databases = (await list('/vms')).filter(({ name }) => name.startsWith('db-')).map(({ id }) => id)
   await add('/cluster/placement-rules', { name: 'databases', type: 'apart', vmIds: databases })
   await add('/vms/erp/snapshots', { name: 'Before the upgrade' })

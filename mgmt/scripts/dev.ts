@@ -12,6 +12,7 @@ import { simExportDirectory } from '../src/storage/types/nfs/pool.type.sim.ts'
 import { exec, start } from '../src/system/exec.ts'
 import { type DevHost, devHosts, formDevCluster, PASSWORD } from './dev-cluster.ts'
 import { fillDevCluster, NFS } from './dev-demo.ts'
+import { addDevHistory } from './dev-history.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const SERVICE_PORT = 9443
@@ -86,6 +87,7 @@ async function runCluster(tools: string): Promise<void> {
     const filled = join(STATE, 'demo-is-complete')
     if (api !== undefined && isDemo && !existsSync(filled)) {
       await fillDevCluster(api)
+      await addDevHistory(api, STATE)
       await writeFile(filled, '')
     }
     say(`${NAMES.join(', ')} are a cluster. Log in as admin with the password "${PASSWORD}".`)
