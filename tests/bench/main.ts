@@ -12,6 +12,7 @@ import { benchFailover, benchFencing } from './failover.ts'
 import { type Figure, HEADER, row } from './goals.ts'
 import { benchLifecycle } from './lifecycle.ts'
 import { benchManyVms } from './many-vms.ts'
+import { benchMap } from './map.ts'
 import { benchMigrations } from './migrations.ts'
 import { benchNotifications } from './notifications.ts'
 import { benchOperations } from './operations.ts'
@@ -29,6 +30,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   api: benchApi,
   cluster: benchCluster,
   ui: benchUi,
+  map: benchMap,
   vms: benchManyVms,
   notifications: benchNotifications,
   store: benchStore,

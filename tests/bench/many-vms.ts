@@ -3,6 +3,7 @@ import { openBrowser, Visitor } from '../lib/browser.ts'
 import { PASSWORD, SimService } from '../lib/service.ts'
 import { type Figure, figure } from './goals.ts'
 import { cpuTimes, quantile } from './load.ts'
+import { processorTime } from './page-time.ts'
 import { withVms } from './stored-vms.ts'
 
 const [LISTED, SNAPSHOTS_EACH] = [2_500, 20]
@@ -59,16 +60,6 @@ const filterBy = async (page: Page, text: string) =>
     }
     return performance.now() - begin
   })()`)
-
-/** Milliseconds of processor time that the page has used so far, which other work on the computer hardly changes. */
-async function processorTime(page: Page): Promise<() => Promise<number>> {
-  const session = await page.context().newCDPSession(page)
-  await session.send('Performance.enable', { timeDomain: 'threadTicks' })
-  return async () => {
-    const { metrics } = await session.send('Performance.getMetrics')
-    return (metrics.find(({ name }) => name === 'TaskDuration')?.value ?? Number.NaN) * 1000
-  }
-}
 
 /** Frames and seconds while the table is scrolled by some rows in each frame. */
 const scroll = async (page: Page) =>

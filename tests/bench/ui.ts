@@ -1,5 +1,6 @@
 import { openBrowser, Visitor } from '../lib/browser.ts'
 import { PASSWORD, SimService } from '../lib/service.ts'
+import { until } from '../lib/wait.ts'
 import { type Figure, figure } from './goals.ts'
 
 const MEBIBYTE = 1024 * 1024
@@ -20,23 +21,29 @@ export async function benchUi(): Promise<Figure[]> {
     session.on('Network.loadingFinished', event => {
       bytes += event.encodedDataLength
     })
+    const open = new Set<unknown>()
+    // The stream of events never ends.
+    page.on('request', request => request.url().includes('/api/v1/events') || open.add(request))
+    page.on('requestfinished', request => open.delete(request))
+    page.on('requestfailed', request => open.delete(request))
     await session.send('Network.enable')
     const started = performance.now()
     await page.goto('/')
-    await page.getByRole('heading', { name: 'Dashboard' }).waitFor()
+    await page.locator('.map-tile').first().waitFor()
     const took = performance.now() - started
-    await page.waitForLoadState('load')
+    await page.evaluate('document.fonts.ready.then(() => {})')
+    await until('everything has loaded', () => open.size === 0)
     return [
       figure(
         {
           key: 'uiTransferMiB',
           what: 'initial transfer of the UI',
-          goal: '≤ 1 MB',
+          goal: '≤ 0.5 MiB',
           unit: 'MiB',
-          note: `dashboard after ${(took / 1000).toFixed(1)} s, empty cache`,
+          note: `code, fonts and data of the dashboard with 40 VMs, empty cache; its map after ${(took / 1000).toFixed(1)} s`,
         },
         bytes / MEBIBYTE,
-        { atMost: 1_000_000 / MEBIBYTE },
+        { atMost: 0.5 },
       ),
     ]
   } finally {

@@ -30,6 +30,8 @@ export interface SimOptions {
   seed?: number
   /** With it, the service manages one host of this name, which can form a cluster with others. Without it, three. */
   host?: string
+  /** The names of the hosts that it manages, instead of those three. */
+  hosts?: readonly string[]
   /** Announces itself and finds others. For one test file only: hosts of the same name have the same id. */
   discovery?: boolean
   /** The address that it listens on. */
@@ -117,7 +119,7 @@ export class SimService {
         chaos: options.chaosPercent ?? 0,
         live: options.live ?? false,
         rebootMs: options.rebootMs ?? 1_000,
-        ...(options.host && { hosts: [options.host] }),
+        hosts: options.host ? [options.host] : options.hosts,
       },
     }
     const settingsOf = (release: Release | undefined) => {
