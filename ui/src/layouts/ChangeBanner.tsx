@@ -7,6 +7,7 @@ import type { Change } from '../api/types.ts'
 import { useNow } from '../components/Ago.tsx'
 import { useAction } from '../components/useAction.ts'
 import { Button } from '../ui/Button.tsx'
+import { originOf } from '../util/paths.ts'
 
 const LABELS: Partial<Record<Change['status'], string>> = {
   applying: 'is being applied…',
@@ -41,11 +42,7 @@ function OpenChange({ change, readAt }: { change: Change; readAt: number }) {
             {' '}
             Confirm it from{' '}
             {elsewhere.map(address => (
-              <a
-                key={address}
-                className="underline"
-                href={`https://${address.includes(':') ? `[${address}]` : address}`}
-              >
+              <a key={address} className="underline" href={originOf(address)}>
                 {address}
               </a>
             ))}

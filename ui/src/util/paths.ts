@@ -92,3 +92,6 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
 export function safeNext(next: unknown): string {
   return typeof next === 'string' && /^\/(?![/\\])/.test(next) && !next.startsWith('/login') ? next : '/'
 }
+
+/** The UI of the host with this name or IP address. */
+export const originOf = (address: string) => `https://${address.includes(':') ? `[${address}]` : address}`

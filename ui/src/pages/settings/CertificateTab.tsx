@@ -15,6 +15,7 @@ import { Notice } from '../../ui/Notice.tsx'
 import { PropertiesTable } from '../../ui/PropertiesTable.tsx'
 import { formatDateTime } from '../../util/time.ts'
 import { AcmeCard } from './AcmeCard.tsx'
+import { OtherCertificates } from './OtherCertificates.tsx'
 import { ReplaceCertificate } from './ReplaceCertificate.tsx'
 
 const SOON_MS = 30 * 86_400_000
@@ -78,6 +79,7 @@ export function CertificateTab() {
   }
   return (
     <div className="flex max-w-180 flex-col gap-4 px-5 py-4">
+      <OtherCertificates />
       <Card
         title={`TLS certificate of ${hostName}`}
         actions={

@@ -12,9 +12,10 @@ import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { CopyText } from '../../ui/CopyText.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
+import { originOf } from '../../util/paths.ts'
 import { SsoForm } from './SsoForm.tsx'
 
-const urlOf = (address: string) => `https://${address.includes(':') ? `[${address}]` : address}/login`
+const urlOf = (address: string) => `${originOf(address)}/login`
 
 /** The provider only sends browsers back to addresses that it knows. */
 function RedirectAddresses() {
