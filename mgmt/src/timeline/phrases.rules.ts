@@ -152,7 +152,10 @@ export function phraseOfTitle(title: string): string {
 }
 
 const words = (name: string) =>
-  name.replaceAll(/[.-]/g, ' ').replace(/\b(vm|tpm|usb)(s?)\b/g, (_, short, plural) => short.toUpperCase() + plural)
+  name
+    .replace('placement-rule', 'affinity-rule')
+    .replaceAll(/[.-]/g, ' ')
+    .replace(/\b(vm|tpm|usb)(s?)\b/g, (_, short, plural) => short.toUpperCase() + plural)
 
 /** Updates that users think of as actions of their own. */
 function phraseOfUpdate([change, ...others]: readonly FieldChange[]): string | undefined {
@@ -171,7 +174,7 @@ function derived(action: string, name: string | undefined): string {
   const thing = name === undefined ? `the ${isOfHost ? 'host' : words(noun)}` : '{}'
   if (part.length > 0) return `${verb} the ${part.join(' ')} of ${thing}`
   if (name === undefined)
-    return verb === 'create' ? `create ${/^[aeio]/.test(noun) ? 'an' : 'a'} ${words(noun)}` : `${verb} ${thing}`
+    return verb === 'create' ? `create ${/^[aeio]/.test(words(noun)) ? 'an' : 'a'} ${words(noun)}` : `${verb} ${thing}`
   // Their names speak for themselves.
   const isPlain = isOfHost || noun === 'host' || (noun === 'vm' && verb !== 'create' && verb !== 'delete')
   return isPlain ? `${verb} {}` : `${verb} the ${words(noun)} {}`

@@ -12,5 +12,10 @@ export const HELP_TOPICS: Readonly<Record<string, string>> = {
   hosts: 'maintenance',
   'host-networks': 'host-networks',
   pools: 'storage-pools',
+  'security-groups': 'security-groups',
+  'network-trace': 'security-groups',
+  tasks: 'timeline',
+  timeline: 'timeline',
+  audit: 'timeline',
   settings: 'accounts',
 }

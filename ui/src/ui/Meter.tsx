@@ -19,9 +19,9 @@ export function Meter({ label, value, detail, warnAt = 0.8, badAt = 0.92 }: Prop
   const fill = share >= badAt ? 'bg-bad' : share >= warnAt ? 'bg-warn' : 'bg-accent'
   return (
     <div className="flex min-w-0 flex-col gap-1.5">
-      <div className="flex items-baseline justify-between gap-3">
+      <div className="flex items-baseline justify-between gap-1">
         <span className="text-ink-2">{label}</span>
-        <span className="num font-medium">{percent} %</span>
+        <span className="num font-medium whitespace-nowrap">{percent} %</span>
       </div>
       <meter className="sr-only" aria-label={label} min={0} max={100} value={percent} />
       <div aria-hidden className="h-1.5 overflow-hidden rounded-full bg-active">

@@ -45,7 +45,7 @@ function Form({ host, current }: { host: Host; current: Tagged<GuestShutdown> })
       <Field
         label="Shutdown timeout"
         error={isValid ? undefined : 'Use whole seconds, from 10 to 600'}
-        hint="Whenever the host powers off or reboots, its virtual machines have this long to shut down before they are forced off. Choose a time within the runtime of your UPS."
+        hint="Whenever the host powers off or reboots, its virtual machines have this long to shut down before they are stopped. Choose a time within the runtime of your UPS."
       >
         <Input inputMode="numeric" suffix="s" value={text} onChange={event => setText(event.target.value)} />
       </Field>

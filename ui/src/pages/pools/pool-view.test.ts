@@ -63,3 +63,12 @@ it('recovers volumes on request where another installation could use the pool to
   expect([pool({ type: 'nfs', shared: true }), pool(), own].map(canRecover)).toEqual([true, false, false])
   expect(whyNotRecover(pool({ shared: true }, { status: 'offline' }))).toMatch('offline')
 })
+
+it('does not report a host that is still connecting as offline', () => {
+  const online = { hostId: 'a', status: 'online', problem: null } as const
+  const offline = { hostId: 'b', status: 'offline', problem: 'No route.' } as const
+  const connecting = pool({}, { hosts: [online, { ...offline, connecting: true }] })
+  expect(poolView(connecting)).toMatchObject({ tone: 'info', label: 'Connecting' })
+  expect(offlineHosts(connecting, new Map())).toEqual([])
+  expect(poolView(pool({}, { hosts: [online, offline] })).label).toBe('Partly offline')
+})

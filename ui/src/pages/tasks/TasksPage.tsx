@@ -50,6 +50,7 @@ const columns: readonly Column<Task>[] = [
   {
     id: 'created',
     header: 'Started',
+    from: 'sm',
     width: '8rem',
     align: 'right',
     search: false,

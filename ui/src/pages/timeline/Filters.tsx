@@ -11,7 +11,7 @@ import { PROBLEMS, STATUSES } from './labels.ts'
 import { inUtc, PERIODS } from './periods.ts'
 
 const TYPING_MS = 250
-const WIDTH = 'w-36 max-sm:grow'
+const WIDTH = 'w-32 max-sm:grow'
 
 function Choice({ name, label, options }: { name: string; label: string; options: readonly Option[] }) {
   const [value, setValue] = useSearchParam(name, 'all')

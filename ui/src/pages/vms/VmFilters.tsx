@@ -58,7 +58,7 @@ export function VmFilters({ vms, with: { filter, ...set }, canClear, tree, scree
   const pools = (useQuery(queries.pools()).data ?? []).filter(({ state }) => state.content.includes('volumes'))
   const any = (label: string) => ({ value: '', label })
   return (
-    <div className="flex flex-wrap items-center gap-2 max-sm:grid max-sm:w-full max-sm:auto-cols-fr max-sm:grid-flow-col">
+    <div className="flex flex-wrap items-center gap-2 max-sm:grid max-sm:w-full max-sm:grid-cols-2">
       {folders.length > 0 && (
         <Select
           aria-label="Folder"

@@ -100,12 +100,9 @@ export function BootSection({ form }: { form: VmCreateForm }) {
           </Field>
         )}
         <UploadList />
-        <Field
-          label="Guest OS"
-          hint="Sets the hardware clock and selects devices that the OS has drivers for."
-          className="max-w-50"
-        >
+        <Field label="Guest OS" hint="Sets the hardware clock and selects devices that the OS has drivers for.">
           <Select
+            className="max-w-50"
             options={GUEST_TYPES}
             value={draft.guestType}
             onChange={guestType => dispatch({ type: 'guest', guestType, typed: true })}
