@@ -74,6 +74,7 @@ describe('a new host', () => {
     const { page } = at.visitor
     await page.goto('/networks')
     await page.getByRole('heading', { name: 'Log in' }).waitFor()
+    expect(await page.getByText('Your session has ended').count()).toBe(0)
     await page.getByLabel('Password').fill(PASSWORD)
     await page.keyboard.press('Enter')
     await page.getByRole('heading', { name: 'Networks' }).waitFor()

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Network } from '../../mgmt/src/network/network.schema.ts'
+import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { actOnRow, searchInBrowser } from '../lib/flows.ts'
 import { SimService } from '../lib/service.ts'
@@ -190,6 +191,56 @@ it('a snapshot is taken with its preset name, and deleted in the list of all', a
   await row.getByRole('button', { name: /^Delete/ }).click()
   await page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click()
   await page.getByRole('link', { name: /^Snapshot \d{4}-/ }).waitFor({ state: 'detached' })
+})
+
+it('an NFS pool is created for all hosts, without an alert', async () => {
+  const { page } = at.visitor
+  await page.goto('/pools')
+  await page.getByRole('button', { name: 'Create pool' }).click()
+  const dialog = page.getByRole('dialog')
+  await dialog.getByLabel('Host', { exact: true }).waitFor()
+  await dialog.getByRole('radio', { name: /^NFS/ }).check()
+  await dialog.getByLabel('Host', { exact: true }).waitFor({ state: 'detached' })
+  await dialog.getByRole('textbox', { name: /^Server/ }).fill('nas.example')
+  await dialog.getByLabel('Exported directory').fill('/srv/vms')
+  await dialog.getByRole('textbox', { name: /^Name/ }).fill('nas')
+  await dialog.getByRole('button', { name: 'Create pool' }).click()
+  await page.getByRole('row', { name: /^nas Online NFS All/ }).waitFor()
+  expect(JSON.stringify(await at.api.get('/api/v1/alerts'))).not.toMatch(/\bnas\b/)
+})
+
+it('clones are spread over the hosts, which needs a shared pool', async () => {
+  const { page } = at.visitor
+  const isShared = ({ state }: Pool) => state.hosts?.filter(({ status }) => status === 'online').length === 2
+  await until('both hosts use the pool', async () =>
+    (await at.api.get<{ items: Pool[] }>('/api/v1/pools')).items.some(isShared),
+  )
+  await page.goto('/vms')
+  await page.getByRole('button', { name: 'Create VMs build-01' }).click()
+  const dialog = page.getByRole('dialog')
+  await dialog.getByLabel('Name', { exact: true }).fill('node')
+  await dialog.getByLabel('Number of clones').fill('2')
+  await dialog.getByLabel('Host', { exact: true }).selectOption('Spread over all hosts')
+  await dialog.getByRole('button', { name: 'Clone', exact: true }).click()
+  await dialog.getByText('Create full clones in a shared pool.').waitFor()
+  await dialog.getByRole('radio', { name: /^Full clone/ }).check()
+  await dialog.getByLabel('Pool', { exact: true }).selectOption({ index: 1 })
+  await dialog.getByRole('button', { name: 'Clone', exact: true }).click()
+  await page.getByRole('row', { name: /node-2 .*bravo/ }).waitFor()
+  expect((await find('node-1'))?.state.hostName).toBe('alpha')
+  const { items } = await at.api.get<{ items: { title: string }[] }>('/api/v1/tasks')
+  expect(items.map(({ title }) => title)).toContain('Create 2 clones of build-01')
+})
+
+it('the certificate page leads to the other host, and Help to the topic of the open page', async () => {
+  const { page } = at.visitor
+  await page.goto('/settings?tab=certificate')
+  const [address] = (await at.hostNamed('bravo')).state.addresses
+  expect(await link('bravo').getAttribute('href')).toBe(`https://${address}/settings?tab=certificate`)
+  await page.getByRole('link', { name: 'Audit', exact: true }).click()
+  await page.getByRole('heading', { level: 1, name: 'Audit' }).waitFor()
+  await page.getByRole('link', { name: 'Help', exact: true }).click()
+  await page.waitForURL('**/help/timeline')
 })
 
 it('the tabs of the cluster and the pages of objects fit a phone', async () => {

@@ -1,13 +1,35 @@
+import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { openBrowser, Visitor } from '../../lib/browser.ts'
+import { searchInBrowser } from '../../lib/flows.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { HOST_NAME, PASSWORD, StageContext } from '../context.ts'
 import { BRAVO, BUSY_MS, type ThreeHosts } from '../three-hosts.ts'
+
+const tileOn = (page: Page, host: string) =>
+  page.getByRole('region', { name: `Host ${host}` }).getByRole('link', { name: /^tied:/ })
+
+/** The map, the timeline and the tree all show the migration. */
+async function findOnBravo(page: Page): Promise<void> {
+  await tileOn(page, BRAVO.name).click({ button: 'right' })
+  await page.getByRole('menuitem', { name: 'Take snapshot…' }).waitFor()
+  await page.goto('/timeline')
+  await page
+    .getByRole('row', { name: /admin .*migrated tied.*Succeeded/ })
+    .first()
+    .waitFor()
+  await page.goto('/vms?tree=host')
+  const tree = page.getByRole('navigation', { name: 'Inventory' })
+  await tree.getByRole('button', { name: `Virtual machines of ${BRAVO.name}` }).click()
+  await tree.getByRole('link', { name: 'tied' }).click()
+  await page.getByRole('list', { name: 'Path of disk 1' }).getByRole('link').nth(1).click()
+  await page.getByRole('heading', { name: 'Capacity' }).waitFor()
+}
 
 /** A user removes the obstacles of a migration in its dialog. Leaves only an image. */
 export function migrationObstaclesStage(hosts: ThreeHosts): void {
@@ -29,9 +51,9 @@ export function migrationObstaclesStage(hosts: ThreeHosts): void {
     const { page } = visitor
     const click = (name: string) => page.getByRole('button', { name, exact: true }).click({ timeout: BUSY_MS })
     await visitor.login(PASSWORD)
-    await page.goto('/vms')
-    await click('Actions for tied')
-    await page.getByRole('menuitem', { name: /^Migrate/ }).click()
+    await tileOn(page, HOST_NAME).waitFor()
+    await searchInBrowser(page, `migrate tied to ${BRAVO.name}`)
+    await page.getByRole('option', { name: `Migrate tied to ${BRAVO.name}`, exact: true }).click()
     await page.getByText('tied (warm)').waitFor()
     await click('Delete snapshot…')
     await page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click()
@@ -48,6 +70,7 @@ export function migrationObstaclesStage(hosts: ThreeHosts): void {
     const migration = tasks.find(({ kind }) => kind === 'vm.migrate') ?? expect.fail('no migration has succeeded')
     const { log } = await taskDone(hosts.api, { taskId: migration.id })
     expect(log.map(({ message }) => message).join('\n')).toContain('Live migrating')
+    await findOnBravo(page)
     await context.act(vm.id, 'stop')
     await taskDone(hosts.api, await hosts.api.change('DELETE', `${path}?deleteVolumes=true`), BUSY_MS)
   })

@@ -5,8 +5,9 @@ import type { HeatMap } from '../../../mgmt/src/insights/heat-map.schema.ts'
 import type { VmLoad } from '../../../mgmt/src/insights/load.schema.ts'
 import type { DiskLimits } from '../../../mgmt/src/vms/hardware/hardware.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import { openBrowser, Visitor } from '../../lib/browser.ts'
 import { GUESTS } from '../../lib/paths.ts'
-import { GUEST_MS, HOST_NAME, type StageContext } from '../context.ts'
+import { GUEST_MS, HOST_NAME, PASSWORD, type StageContext } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
 import { guestImage } from '../guest-images.ts'
 
@@ -57,6 +58,27 @@ export function slowVmsStage(context: StageContext): void {
         remedies: [{ action: 'edit-disk-limits', vmId: slow.id, diskId: slow.config.disks[0]?.id }],
         limits: [{ name: 'Disk 1', limit: '5 IOPS' }],
       })
+    })
+
+    it('is explained two clicks from the map, where its remedy changes the limit', async () => {
+      await using browser = await openBrowser()
+      const visitor = await Visitor.open(browser, context.machine.url)
+      const { page } = visitor
+      const region = (name: string) => page.getByRole('region', { name, exact: true })
+      await visitor.login(PASSWORD)
+      await region('Map')
+        .getByRole('link', { name: /^slow: At its disk limit/ })
+        .waitFor()
+      await page.getByRole('link', { name: 'Monitoring', exact: true }).click()
+      await region('Slow VMs').getByRole('link', { name: 'slow', exact: true }).click()
+      await page.getByText('slow is at the limit of 5 IOPS').waitFor()
+      await page.getByRole('button', { name: 'Change disk limit' }).click()
+      await page.getByRole('dialog').getByLabel('Operations', { exact: true }).fill('6')
+      await page.getByRole('button', { name: 'Save', exact: true }).click()
+      await expect
+        .poll(() => context.run(`virsh blkdeviotune ${slow.id} vda`), { timeout: GUEST_MS, interval: 1000 })
+        .toMatch(/total_iops_sec\s*: 6\b/)
+      expect(visitor.problems).toEqual([])
     })
 
     it('is starved of CPU by a neighbour', async () => {
