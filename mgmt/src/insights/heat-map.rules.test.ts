@@ -17,3 +17,9 @@ it('averages each step, and leaves gaps', () => {
   expect(rowOf(subject, metrics, 'cpuPercent', grid)).toMatchObject({ average: 30, values: [15, null, 45] })
   expect(rowOf(subject, metrics, 'cpuWaitPercent', grid)).toBeUndefined()
 })
+
+it('fills all five minutes of an archived average, but not the outage after it', () => {
+  const metrics = { timestamps: [300, 725, 730], series: { cpuPercent: [10, 20, 40] } }
+  const row = rowOf({ id: 'a', name: 'a' }, metrics, 'cpuPercent', { start: 300, stepSeconds: 60, steps: 8 })
+  expect(row?.values).toEqual([10, 10, 10, 10, 10, null, null, 30])
+})

@@ -31,7 +31,10 @@ export function rowOf(
 ): HeatMapRow | undefined {
   const slots = new Slots(steps, 1)
   timestamps.forEach((time, at) => {
-    slots.add(Math.floor((time - start) / stepSeconds), 0, series[metric]?.[at] ?? Number.NaN)
+    // From before a restart or migration, there are only archived averages. Each covers several steps.
+    const isArchived = time % ARCHIVED_STEP === 0 && (timestamps[at + 1] ?? time) - time >= ARCHIVED_STEP
+    for (let offset = 0; offset < (isArchived ? ARCHIVED_STEP : 1); offset += stepSeconds)
+      slots.add(Math.floor((time + offset - start) / stepSeconds), 0, series[metric]?.[at] ?? Number.NaN)
   })
   const short = (value: number) => Number(value.toPrecision(3))
   const values = [...slots.averages()].map(value => (Number.isNaN(value) ? null : short(value)))
