@@ -7,6 +7,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import type { Locator, Page } from 'playwright-core'
 import { PASSWORD } from '../mgmt/scripts/dev-cluster.ts'
+import { FINE_SECONDS } from '../mgmt/src/core/metrics/history.ts'
 import { openBrowser, Visitor } from './lib/browser.ts'
 import { inRepo } from './lib/paths.ts'
 import { until } from './lib/wait.ts'
@@ -76,7 +77,8 @@ async function demo({ context }: Visitor): Promise<string> {
   if (id === undefined) throw new Error('This is not the demo. Stop make dev, and delete build/dev.')
   const isFilled = async () => {
     const { timestamps } = await get(`/vms/${id}/metrics?seconds=900`)
-    return timestamps.at(-1) - timestamps[0] >= MINUTES * 60
+    // The invented past is too coarse for a chart of ten minutes.
+    return timestamps.length * FINE_SECONDS >= MINUTES * 60
   }
   await until('the charts are filled', isFilled, patiently)
   return id
@@ -88,7 +90,7 @@ const dev = (await responds())
 const ended = dev && once(dev, 'exit')
 try {
   await using browser = await openBrowser()
-  const visitor = await Visitor.open(browser, UI, { viewport: { width: 1280, height: 760 } })
+  const visitor = await Visitor.open(browser, UI, { viewport: { width: 1280, height: 820 } })
   const { page } = visitor
   // Vite compiles a page when it is first opened.
   page.setDefaultTimeout(UI === DEV ? 300_000 : 40_000)
