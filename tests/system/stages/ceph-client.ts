@@ -56,7 +56,11 @@ export function cephClientStage(context: StageContext): void {
         await context.api.call('POST', `${await hostPath(context)}/extensions`, options)
       }
       server = await CephServer.start(await machineDirectory('ceph-server'), extension)
-      key = server.createPool('vms', 'limiquantix')
+      server.run('ceph', 'osd', 'pool', 'create', 'vms')
+      server.run('rbd', 'pool', 'init', 'vms')
+      // As the manual says.
+      const caps = ['mon', 'profile rbd', 'osd', 'profile rbd pool=vms', 'mgr', 'profile rbd pool=vms']
+      key = server.run('ceph', 'auth', 'get-or-create-key', 'client.limiquantix', ...caps)
     }, 900_000)
     afterAll(async () => {
       serial?.close()
