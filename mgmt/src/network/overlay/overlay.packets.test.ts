@@ -223,6 +223,15 @@ describe.runIf(possible)('packets of overlay networks', () => {
     expect(stdout).toContain('10.201.8.3')
   })
 
+  it('addresses of VMs are resolved, and queries for their IPv6 addresses do not leave the network', async () => {
+    expect((await inside(guests.web, 'busybox', 'nslookup', '10.201.8.3', '10.201.8.1')).stdout).toContain(
+      'db.internal',
+    )
+    // There is no other DNS server here that could refuse it.
+    const refused = await inside(guests.web, 'sh', '-c', 'busybox nslookup -type=aaaa db.internal 10.201.8.1 || true')
+    expect(refused.stdout).toContain('REFUSED')
+  })
+
   it('a guest cannot use the address of another one', async () => {
     await exec('ip', ['-n', guests.web, 'address', 'add', '10.201.8.9/24', 'dev', 'eth0'])
     const from = (address: string) =>
