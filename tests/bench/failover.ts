@@ -1,9 +1,9 @@
-import { execFileSync, spawn } from 'node:child_process'
-import { readFileSync, rmSync } from 'node:fs'
+import { spawn } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 import { text } from 'node:stream/consumers'
 import { inRepo } from '../lib/paths.ts'
 import { type Figure, figure } from './goals.ts'
+import { measureInLab } from './in-lab.ts'
 import { quantile } from './load.ts'
 
 const SEEDS = Number(process.env.SEEDS ?? 10_000)
@@ -47,10 +47,7 @@ export async function benchFencing(): Promise<Figure[]> {
 
 /** Three hosts in containers. Needs root. */
 export async function benchFailover(): Promise<Figure[]> {
-  rmSync(RESULT, { force: true })
-  const args = ['run', '--config', inRepo('tests/bench/failover.config.ts')]
-  execFileSync(inRepo('node_modules/.bin/vitest'), args, { cwd: inRepo('.'), stdio: ['ignore', 2, 2] })
-  const { seconds, bmcSeconds, guardMiB }: Failovers = JSON.parse(readFileSync(RESULT, 'utf8'))
+  const { seconds, bmcSeconds, guardMiB } = measureInLab<Failovers>('failover', RESULT)
   const sorted = seconds.toSorted((a, b) => a - b)
   const time = {
     key: 'failover.watchdog',

@@ -4,7 +4,7 @@ import { labPool } from '../containers/lab/pool.ts'
 /** Hosts in containers need a lab, and Vitest to start it. */
 export default defineConfig({
   test: {
-    include: ['tests/bench/failover.lab.ts'],
+    include: ['tests/bench/*.lab.ts'],
     globalSetup: ['tests/containers/lab/setup.ts'],
     pool: labPool,
     testTimeout: 7_200_000,

@@ -14,6 +14,7 @@ import { benchLifecycle } from './lifecycle.ts'
 import { benchManyVms } from './many-vms.ts'
 import { benchMap } from './map.ts'
 import { benchMigrations } from './migrations.ts'
+import { benchNetworks } from './networks.ts'
 import { benchNotifications } from './notifications.ts'
 import { benchOperations } from './operations.ts'
 import { benchPairs } from './pairs.ts'
@@ -44,6 +45,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   lifecycle: benchLifecycle,
   fencing: benchFencing,
   failover: benchFailover,
+  networks: benchNetworks,
 }
 
 const { values } = parseArgs({ options: { only: { type: 'string' } } })

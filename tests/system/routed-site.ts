@@ -18,6 +18,7 @@ export const OUTSIDE = {
   floating: '10.0.2.201',
   balancer: '10.0.2.202',
 }
+export const UPLINK = { networkId: 'uplink', address: `${OUTSIDE.router}/24`, gateway: OUTSIDE.gateway }
 /** The first addresses that their networks assign. */
 export const [WEB, APP] = ['10.90.1.2', '10.90.2.2']
 export const ROUTER_PATH = '/api/v1/routers/edge'
@@ -25,6 +26,14 @@ export const IS_FULL = process.env.FULL === '1'
 export const LONG = { timeout: 1_800_000 }
 
 export const eventually = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: BUSY_MS, interval: 200 })
+
+export const TRIES = 12
+export const repeated = (line: string) => `for i in $(seq ${TRIES}); do ${line} || echo failed; done`
+export const distinct = (output: string) => [...new Set(output.split(/\s+/))].sort()
+
+/** Prints the last line of the response. */
+const httpGet = (address: string, port: number, path: string) =>
+  `exec 3<>/dev/tcp/${address}/${port} && printf "GET ${path} HTTP/1.0\\r\\n\\r\\n" >&3 && tail -n 1 <&3`
 
 /**
  * The guest `web` in the network `front` on the first host, and `app` in `back` on the second. Each says its name on port
@@ -41,6 +50,7 @@ export function routedSite(hosts: ThreeHosts) {
     const limit = hosts.first.accelerator === 'container' ? seconds : 5 * seconds
     return (await hosts.first.sh(`timeout ${limit} bash -c '${line}' 2>/dev/null`)).output.trim()
   }
+  const state = async () => (await hosts.api.get<Router>(ROUTER_PATH)).state
 
   return {
     context,
@@ -72,14 +82,21 @@ export function routedSite(hosts: ThreeHosts) {
     },
 
     change: (config: object) => hosts.api.change<Router>('PATCH', ROUTER_PATH, config),
-    state: async () => (await hosts.api.get<Router>(ROUTER_PATH)).state,
+    state,
+    untilActiveOn: (host: string) => eventually(async () => (await state()).activeHostId).toBe(hostIds.get(host)),
     pings: async (name: string, target: string) =>
       (await inGuest(name, `ping -c 1 -W 2 ${target}`)).includes('1 packets received'),
     /** What a port says to a guest. */
     dial: (name: string, address: string, port: number) => inGuest(name, `nc -w 2 ${address} ${port} </dev/null 2>&-`),
     dialFromOutside: (address: string, port: number) => outside(`cat </dev/tcp/${address}/${port}`),
-    getFromOutside: (address: string, port: number, path: string) =>
-      outside(`exec 3<>/dev/tcp/${address}/${port}; printf "GET ${path} HTTP/1.0\\r\\n\\r\\n" >&3; tail -n 1 <&3`),
+    getFromOutside: (address: string, port: number, path: string) => outside(httpGet(address, port, path)),
+    isReachable: async () => (await hosts.first.sh(`ping -c 1 -W 0.3 ${OUTSIDE.floating}`)).code === 0,
+
+    /** Who responds to a series of requests to the external load balancer; nobody unless the series ends in time. */
+    async responders() {
+      const series = repeated(`(${httpGet(OUTSIDE.balancer, 80, '/name')})`)
+      return distinct(await outside(`all=$(${series}); echo $all`, 10))
+    },
 
     async verdict(from: string, to: string, port: number) {
       const path = `/api/v1/network-trace?fromAddress=${from}&toAddress=${to}&port=${port}`

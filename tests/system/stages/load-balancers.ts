@@ -1,26 +1,31 @@
 import { describe, expect, it } from 'vitest'
 import type { Router } from '../../../mgmt/src/network/routers/router.schema.ts'
 import { taskDone } from '../../lib/tasks.ts'
-import { eventually, IS_FULL, LONG, OUTSIDE, ROUTER_PATH, type RoutedSite, WEB } from '../routed-site.ts'
+import {
+  distinct,
+  eventually,
+  IS_FULL,
+  LONG,
+  OUTSIDE,
+  ROUTER_PATH,
+  type RoutedSite,
+  repeated,
+  TRIES,
+  WEB,
+} from '../routed-site.ts'
 import { BRAVO, BUSY_MS, type ThreeHosts } from '../three-hosts.ts'
 
 const LEFT_OUT_MS = 5_000
 /** In the network of `web`. */
 const INTERNAL = '10.90.1.100'
 const BOTH = ['app', 'web']
-const TRIES = 12
 
 /** Load balancers of the router of `site`, with both guests as their backends. */
 export function loadBalancersStage(hosts: ThreeHosts, site: RoutedSite): void {
   describe('with load balancers', () => {
-    const { inGuest, outside, change, state } = site
+    const { inGuest, outside, change, state, responders } = site
     const pool = { tags: ['Pool'], address: OUTSIDE.balancer }
     const http = { ...pool, name: 'www', port: 80, targetPort: 8080, check: { type: 'http', path: '/health' } }
-    const distinct = (output: string) => [...new Set(output.split(/\s+/))].sort()
-    const repeated = (line: string) => `for i in $(seq ${TRIES}); do ${line} || echo failed; done`
-    const request = `exec 3<>/dev/tcp/${OUTSIDE.balancer}/80 && printf "GET /name HTTP/1.0\\r\\n\\r\\n" >&3 && tail -n 1 <&3`
-    /** Who responds to a series of requests. It is empty when the series does not end in time. */
-    const responders = async () => distinct(await outside(`all=$(${repeated(`(${request})`)}); echo $all`, 10))
     const healthyOf = async (name: string) => {
       const router = await hosts.api.get<Router>(ROUTER_PATH)
       const id = router.config.loadBalancers.find(each => each.name === name)?.id

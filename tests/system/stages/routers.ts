@@ -4,24 +4,21 @@ import { gateOf } from '../../../mgmt/src/network/routers/devices.rules.ts'
 import type { Router } from '../../../mgmt/src/network/routers/router.schema.ts'
 import { HOST_NAME } from '../context.ts'
 import type { Machine } from '../machine.ts'
-import { APP, eventually, IS_FULL, LONG, OUTSIDE, ROUTER_PATH, routedSite, WEB } from '../routed-site.ts'
+import { APP, eventually, IS_FULL, LONG, OUTSIDE, ROUTER_PATH, routedSite, UPLINK, WEB } from '../routed-site.ts'
 import { BRAVO, BUSY_MS, type ThreeHosts } from '../three-hosts.ts'
 import { loadBalancersStage } from './load-balancers.ts'
 
 const FAILOVER_MS = 15_000
-const UPLINK = { networkId: 'uplink', address: `${OUTSIDE.router}/24`, gateway: OUTSIDE.gateway }
 
 /** A router between two overlay networks, with a guest in each on two hosts. Its uplink is the network of the hosts. */
 export function routersStage(hosts: ThreeHosts): void {
   describe('a router', () => {
     const site = routedSite(hosts)
-    const { context, inGuest, pings, dial, dialFromOutside, getFromOutside, change, state, verdict } = site
+    const { context, inGuest, pings, dial, dialFromOutside, getFromOutside, change, untilActiveOn, verdict } = site
     const bravo = () => hosts.machineOf(BRAVO)
     let gate: string
     const isOpenOn = async (host: Machine) => (await host.sh(`ovs-ofctl dump-flows ${gate}`)).output.includes('NORMAL')
-    const untilActiveOn = (host: string) => eventually(async () => (await state()).activeHostId).toBe(site.hostId(host))
-    const untilReachable = () =>
-      eventually(async () => (await hosts.first.sh(`ping -c 1 -W 0.3 ${OUTSIDE.floating}`)).code).toBe(0)
+    const untilReachable = () => eventually(site.isReachable).toBe(true)
     /** The host's DNS server responds to this itself, and OVN does not. */
     const untilHostServesDns = () =>
       eventually(() => inGuest('web', 'nslookup 192.168.99.99 10.90.1.1')).toContain('NXDOMAIN')

@@ -1,0 +1,60 @@
+import { inRepo } from '../lib/paths.ts'
+import { type Figure, figure } from './goals.ts'
+import { measureInLab } from './in-lab.ts'
+
+export const RESULT = inRepo('build/bench-networks.json')
+
+/** What `networks.lab.ts` has measured. Times are in seconds. */
+export interface NetworkResults {
+  idleMB: number
+  loadedMB: number
+  rules: number[]
+  backends: number[]
+  failovers: number[]
+  /** Samples with two open gates. */
+  overlaps: number
+  /** Pings, by what happened meanwhile. */
+  lost: Record<string, number>
+  /** The load average of this computer. */
+  load: number
+}
+
+const atMost = (key: string, what: string, value: number, limit: number, unit: string, note: string) =>
+  figure({ key: `networks.${key}`, what, goal: limit ? `≤ ${limit} ${unit}` : 'none', unit, note }, value, {
+    atMost: limit,
+  })
+
+function networkFigures({ idleMB, loadedMB, overlaps, lost, load, ...times }: NetworkResults): Figure[] {
+  const slowest = (key: keyof typeof times, what: string, limit: number, method: string) => {
+    const note = `slowest of ${times[key].length}, fastest ${Math.min(...times[key]).toFixed(1)} s; ${method}; load average ${load.toFixed(0)}`
+    return atMost(key, what, Math.max(...times[key]), limit, 's', note)
+  }
+  const total = Object.values(lost).reduce((sum, count) => sum + count, 0)
+  const causes = Object.entries(lost).map(([what, count]) => `${what} ${count}`)
+  return [
+    slowest('rules', 'A changed rule applies', 2, 'until guests on two hosts accept a connection'),
+    atMost(
+      'lost',
+      'Packets lost by changes of rules and by restarts',
+      total,
+      0,
+      '',
+      `20 pings a second: ${causes.join(', ')}`,
+    ),
+    slowest('failovers', 'Failover of a gateway', 15, 'from a pulled cable until a floating IP responds'),
+    atMost(
+      'overlaps',
+      'Two gateways at once',
+      overlaps,
+      0,
+      '',
+      'the switches of all hosts are polled during each failover',
+    ),
+    slowest('backends', 'A dead backend is left out', 5, 'HTTP check, until 12 requests in a row have avoided it'),
+    atMost('memory', 'Memory of OVN and Open vSwitch', loadedMB, 500, 'MB', 'PSS on the host with 100 adapters'),
+    atMost('idle', 'Memory of OVN without groups or overlays', idleMB, 40, 'MB', 'PSS of its units'),
+  ]
+}
+
+/** Three hosts in containers, with 1,000 adapters and 200 security groups. Needs root. */
+export const benchNetworks = async (): Promise<Figure[]> => networkFigures(measureInLab('networks', RESULT))
