@@ -123,6 +123,23 @@ describe('the gateway of a router', () => {
     expect([site.active(), [...alpha.watch.healthy()]]).toEqual([[], [alpha.id, bravo.id]])
   })
 
+  it('is not handed over by a commit that arrives after its host has opened it again', async () => {
+    await using site = cluster()
+    const [alpha, bravo] = [await site.add(), await site.add()]
+    await site.pass(1_000)
+    alpha.mode = 'late'
+    site.config.preferredHostId = bravo.id
+    await site.pass(TIMES.tickMs)
+    expect(site.active()).toEqual([])
+    alpha.mode = 'well'
+    site.config.preferredHostId = null
+    await site.pass(TIMES.tickMs)
+    alpha.mode = 'hanging'
+    await site.deliverLate()
+    await site.pass(1_000)
+    expect(site.active()).toEqual([alpha.id])
+  })
+
   it('is never on two hosts, whatever fails and however late commits arrive', async () => {
     await using site = cluster()
     const hosts = [await site.add(), await site.add(), await site.add()]
@@ -133,7 +150,9 @@ describe('the gateway of a router', () => {
       return items[seed % items.length] as T
     }
     for (let round = 0; round < 120; round++) {
-      choose(hosts).mode = choose(['well', 'well', ...MODES])
+      // Mostly the active host fails, while the others can take over.
+      for (const host of hosts)
+        host.mode = choose(site.active().includes(host.id) ? MODES : ['well', 'well', choose(MODES)])
       site.config.preferredHostId = choose([null, ...hosts.map(({ id }) => id)])
       await site.pass(choose([250, 250, 2_000, 11_000]))
       if (choose([true, false])) await site.deliverLate()
