@@ -60,6 +60,14 @@ export class CephServer {
     return execFileSync('nsenter', [...where, ...command], { encoding: 'utf8', stdio: 'pipe', timeout: 60_000 }).trim()
   }
 
+  /** With a user, as the manual says. Returns the user's key. */
+  createPool(pool: string, user: string): string {
+    this.run('ceph', 'osd', 'pool', 'create', pool)
+    this.run('rbd', 'pool', 'init', pool)
+    const caps = ['mon', 'profile rbd', 'osd', `profile rbd pool=${pool}`, 'mgr', `profile rbd pool=${pool}`]
+    return this.run('ceph', 'auth', 'get-or-create-key', `client.${user}`, ...caps)
+  }
+
   private signal(signal: NodeJS.Signals): void {
     if (this.child.pid !== undefined && this.child.exitCode === null) process.kill(-this.child.pid, signal)
   }

@@ -56,11 +56,7 @@ export function cephClientStage(context: StageContext): void {
         await context.api.call('POST', `${await hostPath(context)}/extensions`, options)
       }
       server = await CephServer.start(await machineDirectory('ceph-server'), extension)
-      server.run('ceph', 'osd', 'pool', 'create', 'vms')
-      server.run('rbd', 'pool', 'init', 'vms')
-      // As the manual says.
-      const caps = ['mon', 'profile rbd', 'osd', 'profile rbd pool=vms', 'mgr', 'profile rbd pool=vms']
-      key = server.run('ceph', 'auth', 'get-or-create-key', 'client.limiquantix', ...caps)
+      key = server.createPool('vms', 'limiquantix')
     }, 900_000)
     afterAll(async () => {
       serial?.close()

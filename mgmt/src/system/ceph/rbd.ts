@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { ExecError, exec } from '../exec.ts'
+import { ExecError, type ExecOptions, exec } from '../exec.ts'
 import { linkTarget, listNames } from '../files/files.ts'
 import { runOutside } from '../systemd/run-outside.ts'
 
@@ -16,6 +16,7 @@ export interface RbdImage {
   name: string
   sizeBytes: number
   allocatedBytes: number
+  snapshots: string[]
 }
 
 /** Ceph's tools exit when no monitor responds; when disks are missing, they wait for them. */
@@ -23,6 +24,7 @@ const READ_MS = 30_000
 const CHANGE_MS = 120_000
 /** A large image takes long, because it is deleted in pieces. */
 const REMOVE_MS = 3600_000
+const DIFF = { ms: 1800_000, maxOutput: 64 * 1024 ** 2 }
 
 export const access = ({ configFile, user }: Pick<RbdPool, 'configFile' | 'user'>) => [
   '--conf',
@@ -31,8 +33,8 @@ export const access = ({ configFile, user }: Pick<RbdPool, 'configFile' | 'user'
   user,
 ]
 
-async function rbd(at: RbdPool, args: readonly string[], timeoutMs: number): Promise<string> {
-  return (await exec('rbd', [...args, ...access(at), '--pool', at.pool], { timeoutMs })).stdout
+async function rbd(at: RbdPool, args: readonly string[], timeoutMs: number, options?: ExecOptions): Promise<string> {
+  return (await exec('rbd', [...args, ...access(at), '--pool', at.pool], { ...options, timeoutMs })).stdout
 }
 
 const DEVICES = '/dev/rbd'
@@ -40,16 +42,25 @@ const DEVICES = '/dev/rbd'
 export const devicePath = (pool: string, image: string): string => `${DEVICES}/${pool}/${image}`
 
 const Usage = z.object({
-  images: z.array(z.object({ name: z.string(), provisioned_size: z.number(), used_size: z.number() })),
+  images: z.array(
+    z.object({
+      name: z.string(),
+      snapshot: z.string().optional(),
+      provisioned_size: z.number(),
+      used_size: z.number(),
+    }),
+  ),
 })
 
 export async function listImages(at: RbdPool): Promise<RbdImage[]> {
   const { images } = Usage.parse(JSON.parse(await rbd(at, ['du', '--format', 'json'], READ_MS)))
-  return images.map(image => ({
-    name: image.name,
-    sizeBytes: image.provisioned_size,
-    allocatedBytes: image.used_size,
-  }))
+  // Each snapshot has an entry of its own, and an entry counts only what was written since the one before.
+  return [...Map.groupBy(images, ({ name }) => name)].map(([name, entries]) => {
+    const sizeBytes = entries.find(({ snapshot }) => snapshot === undefined)?.provisioned_size ?? 0
+    const usedBytes = entries.reduce((sum, entry) => sum + entry.used_size, 0)
+    const snapshots = entries.flatMap(({ snapshot }) => snapshot ?? [])
+    return { name, sizeBytes, allocatedBytes: Math.min(usedBytes, sizeBytes), snapshots }
+  })
 }
 
 export const createImage = (at: RbdPool, image: string, sizeBytes: number): Promise<string> =>
@@ -61,6 +72,25 @@ export const growImage = (at: RbdPool, image: string, sizeBytes: number): Promis
 
 export const removeImage = (at: RbdPool, image: string): Promise<string> =>
   rbd(at, ['remove', '--image', image, '--no-progress'], REMOVE_MS)
+
+export const createSnapshot = (at: RbdPool, image: string, name: string): Promise<string> =>
+  rbd(at, ['snap', 'create', '--image', image, '--snap', name, '--no-progress'], CHANGE_MS)
+
+export const removeSnapshot = (at: RbdPool, image: string, name: string): Promise<string> =>
+  rbd(at, ['snap', 'remove', '--image', image, '--snap', name, '--no-progress'], CHANGE_MS)
+
+const Ranges = z.array(z.object({ offset: z.number(), length: z.number() }))
+
+/** What was written or discarded between two snapshots; without `to`, until now. */
+export async function diff(
+  at: RbdPool,
+  image: string,
+  { from, to }: { from: string; to?: string | undefined },
+  signal: AbortSignal,
+) {
+  const args = ['diff', '--image', image, '--from-snap', from, ...(to ? ['--snap', to] : []), '--format', 'json']
+  return Ranges.parse(JSON.parse(await rbd(at, args, DIFF.ms, { maxOutput: DIFF.maxOutput, signal })))
+}
 
 /** For access to the kernel, which also loads its driver the first time. */
 const KERNEL = { capabilities: ['CAP_SYS_ADMIN', 'CAP_SYS_MODULE'], network: true, timeoutMs: CHANGE_MS }

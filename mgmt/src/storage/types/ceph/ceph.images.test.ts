@@ -16,7 +16,7 @@ vi.mock('../../../system/ceph/heads.ts', () => ({
 }))
 vi.mock('../../../system/ceph/rbd.ts', () => ({
   devicePath: (name: string, image: string) => `/dev/rbd/${name}/${image}`,
-  listImages: async () => pool.names.map(name => ({ name, sizeBytes: 8192, allocatedBytes: 10 })),
+  listImages: async () => pool.names.map(name => ({ name, sizeBytes: 8192, allocatedBytes: 10, snapshots: [] })),
   connectImage: async (_at: unknown, name: string) => void pool.connected.push(name),
   disconnectImage: async () => {},
   async removeImage(_at: unknown, name: string) {

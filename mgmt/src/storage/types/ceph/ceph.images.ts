@@ -2,10 +2,12 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../../core/api/errors.ts'
 import { readHeads } from '../../../system/ceph/heads.ts'
 import * as rbd from '../../../system/ceph/rbd.ts'
+import { sync } from '../../../system/files/files.ts'
+import { isCheckpoint } from '../../../vms/backup/driver/tracking.rules.ts'
 import { inspectFile } from '../../content/content.rules.ts'
 import { runInspection } from '../../content/inspection.ts'
 import { baseOf, type ReadAt } from '../../driver/volume.files.ts'
-import type { DiskFile, Space } from '../../storage.driver.ts'
+import type { DiskFile, Space, TrackingDriver } from '../../storage.driver.ts'
 import { nameOf, partOf } from '../lvm-thin/lvm-thin.rules.ts'
 import { type Age, type Found, poolFull, type Volumes } from '../lvm-thin/lvm-thin.volumes.ts'
 
@@ -141,8 +143,32 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>): Volumes 
     }
   }
 
+  const tracking: TrackingDriver = {
+    list: async () =>
+      (await images()).flatMap(({ name, snapshots }) => {
+        const volumeId = partOf(name)?.volumeId
+        if (volumeId === undefined) return []
+        return snapshots.filter(isCheckpoint).map(checkpoint => ({ volumeId, checkpoint, path: pathOf(name) }))
+      }),
+    async take({ path }, checkpoint) {
+      await sync(path)
+      await changing(rbd.createSnapshot(at, nameIn(path), checkpoint))
+    },
+    async compare({ path }, span, signal) {
+      if (span.to === undefined) await sync(path)
+      return await rbd.diff(at, nameIn(path), span, signal)
+    },
+    remove: ({ path, checkpoint }) =>
+      changing(
+        rbd.removeSnapshot(at, nameIn(path), checkpoint).catch(error => {
+          if (!rbd.isMissing(error)) throw error
+        }),
+      ),
+  }
+
   return {
     space,
+    tracking,
     find,
     list,
     fileOf: part => ({ path: pathOf(nameOf(part)), format: part.format }),
@@ -189,6 +215,7 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>): Volumes 
     async remove({ path }) {
       const name = nameIn(path)
       await changing(rbd.disconnectImage(at, name))
+      for (const snapshot of await tracking.list()) if (snapshot.path === path) await tracking.remove(snapshot)
       await changing(removeWhenFree(name))
     },
 
