@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import type { Disk } from './disks.ts'
 
 /**
  * Disks of storage systems appear once per path, and multipathd combines these into one device, which has to be used
@@ -36,3 +37,13 @@ export function namesWhenJoined(names: ReadonlyMap<string, string[]>): Map<strin
   }
   return all
 }
+
+/**
+ * lsblk reports a remote namespace like a local one. Of its links, only that with its WWID identifies it: model and
+ * serial number are those of the subsystem, and namespace numbers are reused.
+ */
+export const asNvmeOverTcp = (disk: Disk): Disk => ({
+  ...disk,
+  transport: 'nvme-tcp',
+  links: disk.links.filter(link => /\/nvme-(eui|nvme|uuid)\./.test(link)),
+})

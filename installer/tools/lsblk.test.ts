@@ -11,6 +11,7 @@ const machine = (...unknown: string[]): DiskSources => ({
   list: async () => PRINTED,
   names: async () => new Map(),
   volumeGroups: async () => new Map([['mDO3Wf-LLIp-mtnL-JuqR-tOvl-pkb8-H3rx8Y', 'data']]),
+  remoteNamespaces: async () => [],
 })
 
 it('a disk that udev does not finish probing is left out, and does not block the others', async () => {
@@ -30,4 +31,12 @@ it('asks LVM to which volume group a disk belongs', async () => {
   expect((await inspectDisks(machine())).disks.find(({ path }) => path === '/dev/sda')?.partOf).toEqual([
     'LVM2_member data',
   ])
+})
+
+it('a remote NVMe namespace has its own transport, and only the link with its WWID', async () => {
+  const path = '/dev/nvme0n1'
+  const links = ['nvme-Array_1234', 'nvme-Array_1234_1', 'nvme-eui.01'].map(name => `/dev/disk/by-id/${name}`)
+  const names = async () => new Map([[path, links]])
+  const { disks } = await inspectDisks({ ...machine(), names, remoteNamespaces: async () => [path] })
+  expect(disks.filter(({ transport }) => transport === 'nvme-tcp')).toMatchObject([{ path, links: [links[2]] }])
 })

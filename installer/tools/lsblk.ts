@@ -1,9 +1,10 @@
+import { tcpControllers } from '../../mgmt/src/system/disks/nvme.sysfs.ts'
 import { areKnown, settled } from '../../mgmt/src/system/disks/udevadm.ts'
 import { exec } from '../../mgmt/src/system/exec.ts'
 import { type Disk, LSBLK_COLUMNS, type Partition, parseDisks, type VolumeGroups } from '../disks.ts'
 import { partitionOf } from '../existing-installation.ts'
 import { ARRAY } from '../layout.ts'
-import { joinPaths, namesWhenJoined } from '../multipath-disks.ts'
+import { asNvmeOverTcp, joinPaths, namesWhenJoined } from '../multipath-disks.ts'
 import type { PartitionRef } from '../plan.steps.ts'
 import { diskNames } from './disk-names.ts'
 import { readVolumeGroups } from './lvm.ts'
@@ -16,6 +17,8 @@ export interface DiskSources {
   list(): Promise<string>
   names(): Promise<Map<string, string[]>>
   volumeGroups(): Promise<VolumeGroups>
+  /** Paths of the disks that are connected by NVMe/TCP. */
+  remoteNamespaces(): Promise<string[]>
 }
 
 const machine: DiskSources = {
@@ -23,6 +26,7 @@ const machine: DiskSources = {
   areKnown,
   names: diskNames,
   volumeGroups: readVolumeGroups,
+  remoteNamespaces: async () => (await tcpControllers()).flatMap(({ namespaces }) => namespaces),
   list: async () => (await exec('lsblk', ['--json', '--bytes', '--output', LSBLK_COLUMNS])).stdout,
 }
 
@@ -41,11 +45,14 @@ export async function inspectDisks(sources = machine): Promise<{ disks: Disk[]; 
   const known = (await sources.settled()) ? undefined : await knownDisks(sources)
   const [json, names] = [await sources.list(), await sources.names()]
   const isKnown = ({ path }: Disk) => known?.has(path) ?? true
-  const all = parseDisks(json, names)
+  const remote = await sources.remoteNamespaces()
+  const parse = (groups?: VolumeGroups) =>
+    parseDisks(json, names, groups).map(disk => (remote.includes(disk.path) ? asNvmeOverTcp(disk) : disk))
+  const all = parse()
   const unread = all.filter(disk => !isKnown(disk)).map(({ path }) => path)
   const disks = all.filter(isKnown)
   if (!disks.some(({ memberOf }) => memberOf.includes('lvm'))) return { disks, unread }
-  return { disks: parseDisks(json, names, await sources.volumeGroups()).filter(isKnown), unread }
+  return { disks: parse(await sources.volumeGroups()).filter(isKnown), unread }
 }
 
 /** The same for storing data: a disk with several paths is the multipath device. */

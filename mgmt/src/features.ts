@@ -22,6 +22,7 @@ import { maintenanceFeature } from './host/maintenance/index.ts'
 import { managementFeature } from './host/management/index.ts'
 import { mirrorFeature } from './host/mirror/index.ts'
 import { networkBootFeature } from './host/network-boot/index.ts'
+import { nvmeFeature } from './host/nvme/index.ts'
 import type { HostDriver } from './host/overview/host.driver.ts'
 import { hostsFeature } from './host/overview/index.ts'
 import { securityFeature } from './host/security/index.ts'
@@ -159,6 +160,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
   const changes = await changesFeature(context, ports, executors)
   const proxy = proxyFeature(context)
   const storage = storageFeature(context, ports)
+  const disks = disksFeature(context, ports)
   const networks = networksFeature(context, ports)
   /** In the order in which they start. */
   const features = {
@@ -182,6 +184,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     extensions: await extensionsFeature(context, ports),
     // Pools may be on their disks.
     iscsi: iscsiFeature(context, ports),
+    nvme: nvmeFeature(context, ports, disks.service.list),
     storageAdapters: storageAdaptersFeature(context, ports),
     storage,
     networks,
@@ -196,7 +199,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     networkBoot: networkBootFeature(context, ports, hashPassword),
     mirror: mirrorFeature(context, ports),
     certificate: certificateFeature(context, ports),
-    disks: disksFeature(context, ports),
+    disks,
     guestShutdown: guestShutdownFeature(context, ports),
     installation: installationFeature(context, ports),
     keyboard: keyboardFeature(context, ports),

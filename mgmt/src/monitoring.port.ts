@@ -10,6 +10,7 @@ import type { VM_SERIES } from './core/metrics/series.rules.ts'
 import type { Task } from './core/tasks/task.schema.ts'
 import type { InventoryDisk } from './host/hardware/inventory.schema.ts'
 import type { HostMirror } from './host/mirror/mirror.schema.ts'
+import type { HostNvme } from './host/nvme/nvme.schema.ts'
 import type { Host } from './host/overview/host.schema.ts'
 import type { TimeState } from './host/time/time.schema.ts'
 import type { HostUpdate } from './host/updates/update.schema.ts'
@@ -77,6 +78,7 @@ export interface MonitoringPort {
   disksOfPool(poolId: string): Promise<CephCluster>
   diskHealth(hostId: string): Promise<InventoryDisk[]>
   mirror(hostId: string): Promise<HostMirror>
+  nvme(hostId: string): Promise<HostNvme>
   time(hostId: string): Promise<TimeState>
   update(hostId: string): Promise<HostUpdate>
   /** Why this host cannot fence itself, while high availability is enabled. */

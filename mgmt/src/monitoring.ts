@@ -26,6 +26,7 @@ export const monitoringPort = (
     | 'hardware'
     | 'mirror'
     | 'notifications'
+    | 'nvme'
     | 'time'
     | 'updates'
     | 'certificate'
@@ -60,6 +61,7 @@ export const monitoringPort = (
   disksOfPool: async poolId => await features().storage.service.poolClusters.get(poolId),
   diskHealth: async hostId => (await features().hardware.service.get(hostId)).disks,
   mirror: async hostId => await features().mirror.service.get(hostId),
+  nvme: hostId => features().nvme.service.get(hostId),
   time: async hostId => (await features().time.service.get(hostId)).time.state,
   update: async hostId => await features().updates.service.get(hostId),
   async bmcs() {

@@ -259,6 +259,30 @@ describe('storage pools', () => {
     await page.getByText('10.0.1.5:3260').waitFor()
   })
 
+  it('add, edit and remove an NVMe subsystem', async () => {
+    const { page } = at.visitor
+    const click = (name: string) => page.getByRole('button', { name, exact: true }).click()
+    const table = page.getByRole('region', { name: 'NVMe subsystems' })
+    await click('Add subsystem…')
+    await page.getByLabel('Storage system').fill('array.example')
+    await at.visitor.screenshot('e2e NVMe discovery')
+    await click('Discover')
+    await click('Add')
+    await table.getByText('Connected', { exact: true }).nth(2).waitFor()
+    await click('Edit flash')
+    await page.getByLabel('Portals').fill('192.0.2.10, array.example')
+    await click('Save')
+    await page.getByText('not a host name').first().waitFor()
+    expect(await at.visitor.accessibilityFindings()).toEqual([])
+    await page.getByLabel('Portals').fill('192.0.2.10, 192.0.2.11:4421')
+    await click('Save')
+    await table.getByText('192.0.2.11:4421 is not responding').nth(2).scrollIntoViewIfNeeded()
+    await at.visitor.screenshot('e2e NVMe subsystems')
+    await click('Remove flash')
+    await click('Remove')
+    await page.getByText('No subsystems.').waitFor()
+  })
+
   it('take over the disk of another host after it was released', async () => {
     const { page } = at.visitor
     await page.goto('/pools')

@@ -12,6 +12,7 @@ import { channelProblems } from './notification.rules.ts'
 import * as problems from './problems.rules.ts'
 import { routerProblems } from './router.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
+import { nvmeProblems } from './storage-paths.rules.ts'
 
 /** A source of problems, which is polled. */
 export interface Source {
@@ -104,6 +105,7 @@ export function ownSources(
       look: () => problems.hostNetworkProblems(host, port.hostNetworks(host.id)),
     },
     paths: { kinds: ['service'], every: 0, look: () => pathProblems(host, port.hostNetworks(host.id)?.paths ?? []) },
+    nvme: { kinds: ['service'], every: MINUTE / 4, look: async () => nvmeProblems(host, await port.nvme(host.id)) },
     certificate: {
       kinds: ['certificate'],
       every: 5 * MINUTE,

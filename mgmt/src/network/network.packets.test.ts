@@ -177,7 +177,7 @@ describe.runIf(possible)('packets of NAT networks', () => {
       await address(out, 'eth1', `${ASIDE}/24`)
       const input = renderGuard({ members: [MEMBER], storage: [STORAGE] })
       await exec('ip', ['netns', 'exec', host, 'nft', '-f', '-'], { input })
-      const servers = `for (const port of [53, 631, 2049, 3260])
+      const servers = `for (const port of [53, 631, 2049, 4420, 3260])
         require('node:net').createServer(s => s.on('error', () => {}).end()).listen(port)`
       stays(out, process.execPath, '-e', servers)
       await vi.waitFor(async () => expect(await connects(PRINTER, 3260, host)).toBe(true), { timeout: 30_000 })
@@ -195,6 +195,7 @@ describe.runIf(possible)('packets of NAT networks', () => {
       ['a storage server', STORAGE, 631],
       ['NFS at any address', PRINTER, 2049],
       ['iSCSI at any address', PRINTER, 3260],
+      ['NVMe/TCP at any address', PRINTER, 4420],
       ['another network of the host', ASIDE, 631],
     ])('only the host reaches %s', async (_, to, port) => {
       expect(await connects(to, port, host)).toBe(true)

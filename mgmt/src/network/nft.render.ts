@@ -30,8 +30,8 @@ const SMALLER_SEGMENTS = 'tcp flags & (syn | rst) == syn tcp option maxseg size 
 /** The guest is told at once, instead of waiting for a timeout. */
 export const REFUSE = 'reject with icmpx admin-prohibited'
 
-/** NFS and iSCSI servers grant access by address, on each of their own addresses. */
-const STORAGE_PORTS = '{ 2049, 3260 }'
+/** NFS, iSCSI and NVMe/TCP servers grant access by address or name, on each of their own addresses. */
+const STORAGE_PORTS = '{ 2049, 3260, 4420 }'
 
 const forward = ({ bridge, config }: Nat, uplink: string): string[] => [
   // Limits TCP segments to the uplink's MTU, for paths that block the ICMP messages about it.

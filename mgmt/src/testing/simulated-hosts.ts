@@ -57,7 +57,7 @@ export async function simulatedHost(
   if (!isNew && app.deps.setupCode() !== undefined) await app.logIn()
   let authorization = ''
   const api: SimulatedHost['api'] = async (method, path, body) => {
-    const response = await app.send(method, `/api/v1${path}`, { authorization }, body)
+    const response = await app.send(method, `/api/v1${path}`, { authorization, 'if-match': '*' }, body)
     if (response.statusCode === 401) {
       const token = { name: `test-${newId()}`, role: 'administrator' as const, expiresInDays: null }
       authorization = `Bearer ${(await app.deps.tokens.create(token)).secret}`

@@ -51,6 +51,7 @@ const PHRASES: Readonly<Record<string, string>> = {
   'host.connect-iscsi': 'connect {} to an iSCSI target',
   'host.disconnect-iscsi': 'disconnect {} from an iSCSI target',
   'host.discover-iscsi': 'discover iSCSI targets from {}',
+  'host.discover-nvme': 'discover NVMe subsystems from {}',
   'host.enter-maintenance': 'enter maintenance mode on {}',
   'host.exit-maintenance': 'exit maintenance mode on {}',
   'host.forward-logs': 'change the log forwarding of {}',

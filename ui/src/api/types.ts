@@ -2087,6 +2087,22 @@ export type HostNic = {
   addresses: string[]
 }
 
+export type HostNvme = {
+  /** NQN of this host, which storage systems must allow */
+  hostNqn: string
+  subsystems: Array<{
+    /** degraded: some portals are not connected; unknown: the host is not responding */
+    status: 'connecting' | 'connected' | 'degraded' | 'disconnected' | 'unknown'
+    /** Its namespaces, each once regardless of the number of paths */
+    disks: string[]
+    /** Why a portal is not connected */
+    problem: string | null
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+  }>
+}
+
 export type HostPath = {
   /** Resource identifier (UUID) */
   hostId: string
@@ -3292,6 +3308,67 @@ export type NotificationChannelUpdate = {
   url?: string | null | undefined
   /** SMTP password, signing secret of a webhook, PagerDuty integration key or ntfy access token */
   secret?: string | undefined
+}
+
+export type NvmeDiscovery = {
+  items: Array<{
+    nqn: string
+    portals: string[]
+  }>
+}
+
+export type NvmeDiscoveryRequest = {
+  /** Name or address of the discovery service. Without a port, 8009 and 4420 are tried */
+  address: string
+}
+
+export type NvmeSubsystem = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: NvmeSubsystemConfig
+  state: {
+    hosts: Array<{
+      /** degraded: some portals are not connected; unknown: the host is not responding */
+      status: 'connecting' | 'connected' | 'degraded' | 'disconnected' | 'unknown'
+      /** Its namespaces, each once regardless of the number of paths */
+      disks: string[]
+      /** Why a portal is not connected */
+      problem: string | null
+      /** Resource identifier (UUID) */
+      hostId: string
+      hostName: string
+    }>
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type NvmeSubsystemConfig = {
+  /** NVMe qualified name of the subsystem */
+  nqn: string
+  /** Each is a path to the same namespaces */
+  portals: string[]
+}
+
+export type NvmeSubsystemCreate = {
+  /** NVMe qualified name of the subsystem */
+  nqn: string
+  /** Each is a path to the same namespaces */
+  portals: string[]
+  name: string
+}
+
+export type NvmeSubsystemList = {
+  items: NvmeSubsystem[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type NvmeSubsystemUpdate = {
+  name?: string | undefined
+  /** Each is a path to the same namespaces */
+  portals?: string[] | undefined
 }
 
 export type Obstacle = {
@@ -6538,6 +6615,14 @@ export interface Operations {
       }
       response: MachineList
     }
+    '/hosts/{id}/nvme': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostNvme
+    }
     '/hosts/{id}/restart-check': {
       request: {
         params: {
@@ -6801,6 +6886,25 @@ export interface Operations {
         }
       }
       response: NotificationChannel
+      etag: true
+    }
+    '/nvme-subsystems': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: NvmeSubsystemList
+    }
+    '/nvme-subsystems/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: NvmeSubsystem
       etag: true
     }
     '/openapi.json': {
@@ -7747,6 +7851,15 @@ export interface Operations {
       }
       response: AssignedMachines
     }
+    '/hosts/{id}/nvme/actions/discover': {
+      request: {
+        params: {
+          id: string
+        }
+        body: NvmeDiscoveryRequest
+      }
+      response: NvmeDiscovery
+    }
     '/hosts/{id}/pools/{poolId}/actions/add-disks': {
       request: {
         params: {
@@ -7979,6 +8092,14 @@ export interface Operations {
         idempotencyKey?: string
       }
       response: ChannelTestResult
+    }
+    '/nvme-subsystems': {
+      request: {
+        body: NvmeSubsystemCreate
+        idempotencyKey?: string
+      }
+      response: NvmeSubsystem
+      etag: true
     }
     '/pools': {
       request: {
@@ -8897,6 +9018,17 @@ export interface Operations {
       response: NotificationChannel
       etag: true
     }
+    '/nvme-subsystems/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: NvmeSubsystemUpdate
+        ifMatch: string
+      }
+      response: NvmeSubsystem
+      etag: true
+    }
     '/pools/{id}': {
       request: {
         params: {
@@ -9182,6 +9314,15 @@ export interface Operations {
       response: undefined
     }
     '/notification-channels/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/nvme-subsystems/{id}': {
       request: {
         params: {
           id: string

@@ -21,6 +21,7 @@ const TOPICS = [
   'security-groups',
   'pools',
   'iscsi',
+  'nvme-subsystems',
   'time',
   'proxy',
   'high-availability',

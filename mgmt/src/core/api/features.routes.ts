@@ -25,6 +25,7 @@ const FEATURES: Readonly<Record<string, number>> = {
   'iscsi-nonstandard-names': 2,
   'names-as-ids': 2,
   routers: 2,
+  'nvme-tcp': 2,
   'security-groups': 2,
   'task-wait': 2,
   'vm-config-round-trip': 2,

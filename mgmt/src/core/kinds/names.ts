@@ -7,7 +7,7 @@ import { kindsNamed } from './registry.ts'
 import { hasNameKeys, namespaceOf } from './scope.rules.ts'
 import { asItIs, type Write } from './transaction.ts'
 
-export const withArticle = (noun: string): string => `${/^[aeiou]/i.test(noun) ? 'an' : 'a'} ${noun}`
+export const withArticle = (noun: string): string => `${/^([aeiou]|NVMe)/i.test(noun) ? 'an' : 'a'} ${noun}`
 
 export const nameTaken = ({ noun }: Pick<Collection, 'noun'>, name: string) =>
   new ApiError('name_taken', `There is already ${withArticle(noun)} named "${name}". Choose another name.`, {

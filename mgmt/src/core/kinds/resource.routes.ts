@@ -19,6 +19,8 @@ export interface ResourceApi<C, Item> {
   item: z.ZodType<Item>
   create: z.ZodType<CreateBody<C>>
   update: z.ZodType<UpdateBody<C>>
+  /** Throws `in_use` for a use that no reference records. */
+  checkDeletion?(resource: Resource<C>): Promise<void>
   summaries?: Partial<Record<Operation, string>>
 }
 
@@ -119,9 +121,10 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
         config: { permission: write, audit: `${singular}.delete`, servedBy },
       },
       async (request, reply) => {
-        const { id, revision } = await store.require(request.params.id)
-        requireIfMatch(request, revision)
-        await store.delete(id, revision)
+        const resource = await store.require(request.params.id)
+        requireIfMatch(request, resource.revision)
+        await spec.checkDeletion?.(resource)
+        await store.delete(resource.id, resource.revision)
         return reply.code(204).send(null)
       },
     )

@@ -76,6 +76,11 @@ export function createSimDisks(): SimDisks {
       sizeBytes: 5 * TB,
       transport: 'iscsi',
     }),
+    disk('/dev/nvme4n1', 'nvme-eui.0000000000000001', {
+      model: 'Simulated flash',
+      serial: 'NS1',
+      transport: 'nvme-tcp',
+    }),
     disk('/dev/mapper/36001405000000002', CLAIMED, {
       model: 'Simulated array',
       serial: 'CLAIMED',

@@ -23,7 +23,7 @@ export interface PoolOnDisks {
 }
 
 /** Several hosts can be connected to the same disk, for example to those of a SAS storage system. */
-const SHARED: readonly string[] = ['iscsi', 'fc', 'fcoe', 'sas']
+const SHARED: readonly string[] = ['iscsi', 'nvme-tcp', 'fc', 'fcoe', 'sas']
 
 export const isSeenByOthers = ({ transport }: Disk): boolean => SHARED.includes(transport ?? '')
 

@@ -17,6 +17,7 @@ const DATA = [
   'hardware',
   'disks',
   'iscsi',
+  'nvme-subsystems',
   'time',
   'keyboard',
   'extensions',

@@ -10,6 +10,7 @@ import {
   otherSharedTargetRecord,
   sharedTargetRecord,
 } from '../../host/iscsi/iscsi.kind.ts'
+import { nvmeSubsystemKind } from '../../host/nvme/nvme.kind.ts'
 import { poolKind } from '../../storage/storage.kind.ts'
 import { CephSource } from '../../storage/types/ceph/source.schema.ts'
 import { NfsSource } from '../../storage/types/nfs/source.schema.ts'
@@ -25,6 +26,7 @@ const hostsIn = (text: string): string[] =>
 export function infrastructureRecords({ store, hostStore }: Pick<Core, 'store' | 'hostStore'>) {
   const members = openRecords(store, memberRecord)
   const pools = readKind(store, poolKind)
+  const subsystems = readKind(store, nvmeSubsystemKind)
   const targets = [
     openRecords(store, sharedTargetRecord),
     openRecords(store, otherSharedTargetRecord),
@@ -39,10 +41,11 @@ export function infrastructureRecords({ store, hostStore }: Pick<Core, 'store' |
       )
       for (const records of targets)
         servers.push(...(await records.listReadable()).flatMap(({ value }) => value.portals))
+      servers.push(...(await subsystems.list()).flatMap(({ config }) => config.portals))
       return servers.flatMap(hostsIn)
     },
     async follow(changed: () => void, options: FollowOptions) {
-      for (const records of [members, pools, ...targets]) await records.follow(changed, options)
+      for (const records of [members, pools, subsystems, ...targets]) await records.follow(changed, options)
     },
   }
 }

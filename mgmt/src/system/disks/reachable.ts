@@ -1,5 +1,6 @@
 import { readdir, readFile, realpath } from 'node:fs/promises'
 import { basename, join } from 'node:path'
+import { controllersOf } from './nvme.sysfs.ts'
 
 /**
  * Whether any path to a disk works, according to the kernel. Reading this never waits for the disk, as every tool would
@@ -11,8 +12,14 @@ export async function isReachable(device: string, blocks = '/sys/class/block'): 
   if (path === undefined) return true
   const name = basename(path)
   const paths = await readdir(join(blocks, name, 'slaves')).catch(() => [])
-  const states = (paths.length > 0 ? paths : [name]).map(
-    async disk => await readFile(join(blocks, disk, 'device/state'), 'utf8').catch(() => 'running'),
-  )
+  const devices = (paths.length > 0 ? paths : [name]).map(async disk => {
+    const device = join(blocks, disk, 'device')
+    // The kernel joins the paths of an NVMe namespace itself, and only their controllers have a state.
+    const controllers = await controllersOf(device)
+    return controllers.length > 0 ? controllers.map(each => join(device, each)) : [device]
+  })
+  const states = (await Promise.all(devices))
+    .flat()
+    .map(device => readFile(join(device, 'state'), 'utf8').catch(() => 'running'))
   return (await Promise.all(states)).some(state => /^(running|live)$/.test(state.trim()))
 }

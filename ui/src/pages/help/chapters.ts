@@ -31,6 +31,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'local-pools',
       'nfs',
       'iscsi',
+      'nvme-tcp',
       'fibre-channel',
       'shared-disk',
       'ceph',

@@ -22,8 +22,8 @@ function BlankDisk({ hostId, onChange }: Pick<SourceFieldsProps, 'hostId' | 'onC
         if (usable.length === 0)
           return (
             <Notice tone="info" title="This host sees no blank shared disk">
-              Connect all hosts to an iSCSI target, rescan their storage adapters, or erase a disk that is no longer
-              needed: <TextLink href={paths.host(hostId, 'disks')}>Disks of the host</TextLink>
+              Connect all hosts to an iSCSI target or NVMe subsystem, rescan their storage adapters, or erase a disk
+              that is no longer needed: <TextLink href={paths.host(hostId, 'disks')}>Disks of the host</TextLink>
             </Notice>
           )
         return (

@@ -43,7 +43,7 @@ export const POOL_FORMS: readonly PoolForm[] = [
   {
     type: 'shared-disk',
     label: 'Shared disk',
-    description: 'A SAN disk (iSCSI, Fibre Channel, SAS), shared by all hosts, for volumes.',
+    description: 'A SAN disk (iSCSI, NVMe/TCP, Fibre Channel, SAS), shared by all hosts, for volumes.',
     missing: 'Choose a disk, or an existing volume group.',
     Fields: SharedDiskFields,
   },

@@ -158,7 +158,7 @@ export function refuseLocal(disk: Disk): void {
   if (isSeenByOthers(disk)) return
   throw new ApiError(
     'invalid_request',
-    `${disk.path} is a local disk. Choose a SAN disk (iSCSI, Fibre Channel, SAS), or the pool type Disk or LVM-thin.`,
+    `${disk.path} is a local disk. Choose a SAN disk (iSCSI, NVMe/TCP, Fibre Channel, SAS), or the pool type Disk or LVM-thin.`,
     { details: { 'source.disk': 'is not a SAN disk' } },
   )
 }

@@ -15,6 +15,7 @@ import { StateBadge } from '../../../ui/StateBadge.tsx'
 import { paths } from '../../../util/paths.ts'
 import { formatBytes } from '../../../util/units.ts'
 import { IscsiCard } from '../iscsi/IscsiCard.tsx'
+import { NvmeCard } from '../nvme/NvmeCard.tsx'
 import { AdaptersCard } from './AdaptersCard.tsx'
 import { describeUse, eraseWarning, whyNotWipe } from './disk-view.ts'
 
@@ -91,6 +92,7 @@ export function DisksTab({ host }: { host: Host }) {
       </Card>
       <AdaptersCard host={host} />
       <IscsiCard host={host} />
+      <NvmeCard host={host} />
     </div>
   )
 }

@@ -3,7 +3,7 @@ import type { HostDisk } from '../../../api/types.ts'
 /** Whether a pool can be created on it. */
 export const isBlankDisk = ({ contents, usedBy }: HostDisk): boolean => contents === null && usedBy === null
 
-const STORAGE_SYSTEMS: readonly string[] = ['iscsi', 'fc', 'fcoe', 'sas']
+const STORAGE_SYSTEMS: readonly string[] = ['iscsi', 'nvme-tcp', 'fc', 'fcoe', 'sas']
 /** Whether several hosts can be connected to it. */
 export const isOfStorageSystem = ({ transport }: HostDisk): boolean => STORAGE_SYSTEMS.includes(transport ?? '')
 
