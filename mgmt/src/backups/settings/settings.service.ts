@@ -18,6 +18,7 @@ const TOPICS = [
   'hosts',
   'host-networks',
   'networks',
+  'routers',
   'security-groups',
   'pools',
   'iscsi',
