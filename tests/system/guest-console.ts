@@ -19,7 +19,10 @@ const QUESTIONS = ['info status', 'info registers', 'info irq', 'info lapic'] as
 export async function guestConsole(context: StageContext, vm: Pick<Vm, 'id' | 'name'>): Promise<ConsoleClient> {
   const serial = await ConsoleClient.open(context.api, vm.id, 'serial')
   try {
-    if (context.machine.accelerator !== 'TCG') await serial.prompt(GUEST_MS)
+    if (context.machine.accelerator !== 'TCG')
+      await serial.prompt(GUEST_MS).catch(async (cause: unknown) => {
+        throw new Error(`${vm.name} does not respond: ${await evidence(context, vm, serial)}`, { cause })
+      })
     else
       await serial.prompt(EMULATED_GUEST_MS).catch(async () => {
         const seen = await evidence(context, vm, serial)
@@ -48,6 +51,6 @@ async function evidence(context: StageContext, vm: Pick<Vm, 'id' | 'name'>, seri
   const path = saveArtifact(`silent-${vm.name}.txt`, `${serial.text}\n${answers.join('\n')}\n`)
   const places = answers.join('\n').match(/RIP=\w+|HLT=\d/g) ?? []
   const line = `${places.join(' ')}, its console ends with ${JSON.stringify(serial.text.slice(-80))}`
-  console.warn(`the guest of ${vm.name} is silent and is reset: ${line}; see ${path}`)
+  console.warn(`the guest of ${vm.name} is silent: ${line}; see ${path}`)
   return line
 }
