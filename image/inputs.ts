@@ -12,6 +12,7 @@ const INPUTS = [
   'mgmt/openapi.json',
   'mgmt/docs/*.md',
   'mgmt/docs/images/*',
+  'automation/**',
   'installer/**',
   'pxe/**',
   'ui/*',

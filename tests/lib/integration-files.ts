@@ -3,7 +3,7 @@ import { inRepo } from './paths.ts'
 
 /** Tests that are beside the file that they test. */
 export const BESIDE_SOURCES = [
-  '{mgmt,ui,kernel-config,image,installer,pxe}/**/*.test.{ts,tsx}',
+  '{mgmt,ui,automation,kernel-config,image,installer,pxe}/**/*.test.{ts,tsx}',
   'tests/{lib,powercut}/**/*.test.ts',
 ]
 

@@ -39,7 +39,7 @@ it('every link inside the repository has a target', () => {
 
 it('every file that the build and the test configuration name exists', () => {
   const callers = repoFiles().filter(path => /^(Makefile|package\.json|vitest\.config\.ts|\.ci\/|scripts\/)/.test(path))
-  const names = /(?<![\w/.$}-])(?:\.\/)?((?:tests|mgmt|image|pxe|installer|scripts)\/[\w/.-]+\.(?:ts|sh))\b/g
+  const names = /(?<![\w/.$}-])(?:\.\/)?((?:tests|mgmt|automation|image|pxe|installer|scripts)\/[\w/.-]+\.(?:ts|sh))\b/g
   const named = someOf(callers, 'callers').flatMap(path =>
     [...textOf(path).matchAll(names)].map(([, file = '']) => ({ path, file })),
   )
