@@ -1,4 +1,5 @@
 import { ApiError } from '../core/api/errors.ts'
+import type { Role } from '../core/api/permissions.ts'
 import { admitsWithoutGroups, type ExternalUser, type GroupRoles, noRole, roleOfGroups } from './external.rules.ts'
 import { asUserName, substituteNames } from './external-name.ts'
 import { isReserved, MAX_USERS } from './user.rules.ts'
@@ -78,4 +79,11 @@ export async function admit(
     }
   }
   throw new ApiError('etag_mismatch', 'Your account is being changed. Try again.')
+}
+
+/** Ends the sessions of the users of a provider who have one of these roles. */
+export async function endSessionsOf(users: UserStore, issuer: string, roles: readonly Role[]): Promise<void> {
+  for (const [name, { external, role }] of users.list()) {
+    if (external?.issuer === issuer && roles.includes(role)) await users.change(name, { accessId: newAccessId() })
+  }
 }

@@ -57,6 +57,32 @@ export function roleOfGroups(groups: readonly string[], rules: GroupRoles): Role
 export const admitsWithoutGroups = ({ groups, otherwise }: GroupRoles): boolean =>
   otherwise !== null && !groups.some(({ role }) => isRestriction(role, otherwise))
 
+/** The rules that `others` does not contain. */
+const missingIn = (others: GroupRoles['groups'], rules: GroupRoles['groups']) =>
+  rules.filter(
+    ({ group, role }) => !others.some(each => each.role === role && groupKey(each.group) === groupKey(group)),
+  )
+
+/**
+ * The roles that a user of a provider may no longer have after a change of its settings. The groups of users are not
+ * stored, so only their next login can tell. `origin` names the settings that determine where users and groups come from.
+ */
+export function rolesAtRisk<Config extends GroupRoles & { enabled: boolean }>(
+  current: Config,
+  next: Config,
+  origin: readonly (keyof Config)[],
+): readonly Role[] {
+  const isSameSource = origin.every(key => String(current[key]) === String(next[key]))
+  // Sessions from before it was turned off are refused only as long as it is off.
+  if (!current.enabled || !isSameSource) return ROLES
+  const lost = missingIn(next.groups, current.groups).map(({ role }) => role)
+  const { otherwise } = current
+  // The role of a group takes precedence, also when it may do less.
+  const isLess = ({ role }: { role: Role }) => isRestriction(role, otherwise)
+  const isOtherwiseLost = next.otherwise !== otherwise || missingIn(current.groups, next.groups).some(isLess)
+  return ROLES.filter(role => lost.includes(role) || (isOtherwiseLost && role === otherwise))
+}
+
 const SHOWN_GROUPS = 10
 
 /** Why someone without a role cannot log in, with what an administrator needs to change that. */

@@ -1,11 +1,11 @@
 import type { FastifyRequest } from 'fastify'
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { PUBLIC_BODY } from '../../core/api/public-body.ts'
 import { Session } from '../auth.schema.ts'
 import type { AuthService } from '../auth.service.ts'
 import { cookieOf } from '../authenticate.ts'
 import { noteLogin } from '../note-login.ts'
+import { settingsRoutes } from '../settings.routes.ts'
 import { SsoCallback, SsoRedirect, SsoSettings, SsoUpdate } from './sso.schema.ts'
 import type { SsoService } from './sso.service.ts'
 
@@ -65,42 +65,14 @@ export const ssoRoutes =
       },
     )
 
-    api.get(
-      '/settings/single-sign-on',
-      {
-        config: { permission: 'settings:read' },
-        schema: {
-          operationId: 'getSingleSignOnSettings',
-          summary: 'Get the single sign-on settings',
-          tags: ['settings'],
-          response: { 200: SsoSettings },
-        },
+    settingsRoutes(api, {
+      path: 'single-sign-on',
+      operation: 'SingleSignOnSettings',
+      summaries: {
+        get: 'Get the single sign-on settings',
+        put: 'Change the single sign-on settings; verifies the provider before enabling it',
       },
-      async (_, reply) => {
-        const { settings, revision } = await sso.settings()
-        reply.header('etag', etagOf(revision))
-        return settings
-      },
-    )
-
-    api.put(
-      '/settings/single-sign-on',
-      {
-        config: { permission: 'settings:write', audit: 'settings.single-sign-on' },
-        schema: {
-          operationId: 'setSingleSignOnSettings',
-          summary: 'Change the single sign-on settings; verifies the provider before enabling it',
-          tags: ['settings'],
-          body: SsoUpdate,
-          response: { 200: SsoSettings },
-        },
-      },
-      async (request, reply) => {
-        const { revision } = await sso.settings()
-        requireIfMatch(request, revision)
-        const changed = await sso.change(request.body, revision)
-        reply.header('etag', etagOf((await sso.settings()).revision))
-        return changed
-      },
-    )
+      schemas: { settings: SsoSettings, update: SsoUpdate },
+      service: sso,
+    })
   }

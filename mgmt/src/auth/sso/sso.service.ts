@@ -1,10 +1,10 @@
 import { createHmac } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
-import { checkCaCertificates } from '../../core/lib/certificates.ts'
 import { randomSecret } from '../../core/lib/secrets.ts'
-import { admit } from '../admission.ts'
+import { admit, endSessionsOf } from '../admission.ts'
+import { checkCa } from '../check-ca.ts'
 import type { Throttle } from '../throttle.ts'
-import { newAccessId, type UserStore } from '../user.store.ts'
+import type { UserStore } from '../user.store.ts'
 import { userFrom } from './claims.rules.ts'
 import type { LoginSecrets, ProviderClient } from './provider.client.ts'
 import { rolesInDoubt } from './sso.rules.ts'
@@ -32,23 +32,6 @@ export function createSsoService(store: SsoStore, users: UserStore, provider: Pr
     if (config.enabled) return config
     throw new ApiError('illegal_state', 'Single sign-on is off. Log in with your password.')
   }
-  const checkCa = (ca: string | null) => {
-    try {
-      if (ca !== null) checkCaCertificates(ca)
-    } catch (error) {
-      const message = error instanceof Error ? error.message : String(error)
-      throw new ApiError('invalid_request', `The CA certificate cannot be used: ${message}.`, {
-        details: { issues: [{ in: 'body', path: 'ca', message }] },
-      })
-    }
-  }
-  const endSessionsInDoubt = async (current: SsoConfig, next: SsoConfig) => {
-    const roles = rolesInDoubt(current, next)
-    for (const [name, { external, role }] of users.list()) {
-      if (external?.issuer === next.issuer && roles.includes(role))
-        await users.change(name, { accessId: newAccessId() })
-    }
-  }
 
   return {
     /** Name of the provider, for the login page; null when single sign-on is off. */
@@ -69,11 +52,9 @@ export function createSsoService(store: SsoStore, users: UserStore, provider: Pr
       if (next.enabled) {
         await provider.check(next)
         // First: a crash in between must not leave a session that the new settings do not allow.
-        await endSessionsInDoubt(current, next)
+        await endSessionsOf(users, next.issuer, rolesInDoubt(current, next))
       }
-      if (!(await store.put(next, revision))) {
-        throw new ApiError('etag_mismatch', 'The settings were changed by someone else. Reload the page and try again.')
-      }
+      await store.put(next, revision)
       return viewOf(next)
     },
 
