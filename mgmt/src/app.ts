@@ -1,6 +1,6 @@
 import websocket from '@fastify/websocket'
 import type { FastifyInstance } from 'fastify'
-import { auditRoutes, authenticate, sessionRoutes, ssoRoutes, tokenRoutes, userRoutes } from './auth/index.ts'
+import { auditRoutes, authenticate } from './auth/index.ts'
 import { featureRoutes } from './core/api/features.routes.ts'
 import type { Api, Routes } from './core/api/http.ts'
 import { eventRoutes } from './core/events/index.ts'
@@ -59,7 +59,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
     identify: ({ raw, headers }) => {
       const member = forwardedBy(raw)
       if (member !== undefined) return { principal: member.principal, alive: member.isOpen }
-      return authenticate({ headers, connection: connectionOf(raw) }, deps.sessions, deps.tokens)
+      return authenticate({ headers, connection: connectionOf(raw) }, deps.sessions, deps.tokens, deps.auth.mustEnrol)
     },
     setupDone: deps.auth.setupDone,
     allowedOrigins: config.allowedOrigins,
@@ -90,10 +90,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   const routes: Routes[] = [
     featureRoutes(deps.version, deps.core.level),
     openApiRoutes(),
-    sessionRoutes(deps.auth),
-    tokenRoutes(deps.tokens, core.events),
-    userRoutes(deps.users, core.events),
-    ssoRoutes(deps.sso, deps.auth),
+    ...deps.authRoutes,
     auditRoutes(deps.audit, core.hostId),
     taskRoutes(core.tasks),
     eventRoutes(core.events, { hold: peers.hold }),

@@ -5,29 +5,20 @@ import type { Logger } from 'pino'
 import {
   type AuditStore,
   type AuthService,
-  accountStore,
   auditStore,
-  createAuthService,
-  createLogins,
-  createOpenIdClient,
-  createSsoService,
   createThrottle,
-  createUserService,
   installerSeed,
   newSetupCode,
+  openAuth,
   type SessionStore,
-  type SsoService,
-  sessionStore,
   setupCodeFile,
-  ssoStore,
   type TokenStore,
-  tokenStore,
   type UserService,
-  userStore,
 } from './auth/index.ts'
 import type { SetupPort } from './auth/setup.port.ts'
 import { followRoles, openLevels, openLocalMember, voterOf } from './cluster/index.ts'
 import type { Config } from './config.ts'
+import type { Routes } from './core/api/http.ts'
 import type { Core } from './core/api/ports.ts'
 import { createEventHub, type NumberedEventHub } from './core/events/index.ts'
 import { checkStore } from './core/kinds/raw-records.ts'
@@ -60,7 +51,7 @@ export interface Deps {
   features: Features
   auth: AuthService
   users: UserService
-  sso: SsoService
+  authRoutes: Routes[]
   sessions: SessionStore
   tokens: TokenStore
   audit: AuditStore<RequestDetails>
@@ -141,31 +132,20 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   const features = await createFeatures(context, hostDriver)
   const all: Feature[] = Object.values(features)
 
-  const accounts = accountStore(store)
-  const seed = await installerSeed(join(config.stateDir, 'seed.json'), log)
-  await accounts.follow(log, closing.signal)
-  const users = userStore(store)
-  await users.follow(log, closing.signal)
-  const ssoSettings = ssoStore(store)
-  await ssoSettings.follow(log, closing.signal)
-  const logins = createLogins(accounts, users, ({ issuer }) => {
-    const { enabled, issuer: current } = ssoSettings.current()
-    return enabled && current === issuer
-  })
-  const sso = createSsoService(ssoSettings, users, createOpenIdClient(), createThrottle())
-  const sessions = sessionStore(hostDb, Date.now, logins.accessId)
-  await seed.applyPassword(accounts, sessions)
-  setupCode = (await accounts.exists()) ? undefined : await codeFile.readOrCreate()
-  const tokens = tokenStore(store, hostDb)
-  await tokens.follow(log, closing.signal)
-  const auth = createAuthService(accounts, logins, sessions, throttle, {
+  const { accounts, auth, users, sessions, tokens, routes } = await openAuth({
+    core,
+    hostDb,
+    throttle,
+    signal: closing.signal,
     version,
     hostName,
     setHostName: name => features.hosts.service.setHostName(name),
     setupCode: setup.code,
-    singleSignOn: sso.providerName,
     setupDone,
   })
+  const seed = await installerSeed(join(config.stateDir, 'seed.json'), log)
+  await seed.applyPassword(accounts, sessions)
+  setupCode = (await accounts.exists()) ? undefined : await codeFile.readOrCreate()
 
   const background = Object.fromEntries(all.flatMap(({ background = {} }) => Object.entries(background)))
   const services = startServices(background, log)
@@ -188,8 +168,8 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     hostDb,
     features,
     auth,
-    users: createUserService(users, logins),
-    sso,
+    users,
+    authRoutes: routes,
     sessions,
     tokens,
     audit: auditStore(hostDb, Date.now, {}, features.timeline.service.record),

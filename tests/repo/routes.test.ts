@@ -49,7 +49,7 @@ describe('every route', () => {
   it('has a schema for its response, and a summary of one line', () => {
     const bare = routes.filter(route => {
       const schema = route.options.schema
-      const answers = Object.keys(schema?.response ?? {}).some(code => code.startsWith('2'))
+      const answers = Object.keys(schema?.response ?? {}).some(code => /^[23]/.test(code))
       return schema?.summary === undefined || !(answers || isBytes(route))
     })
     expect(namesOf(bare)).toEqual([])
@@ -95,22 +95,34 @@ describe('in a cluster', () => {
       'DELETE /api/v1/users/:name',
       'PATCH /api/v1/users/:name',
       'POST /api/v1/account/actions/change-password',
+      'POST /api/v1/account/two-factor/actions/add-passkey',
+      'POST /api/v1/account/two-factor/actions/add-totp',
+      'POST /api/v1/account/two-factor/actions/begin-passkey',
+      'POST /api/v1/account/two-factor/actions/begin-totp',
+      'POST /api/v1/account/two-factor/actions/remove-factor',
+      'POST /api/v1/account/two-factor/actions/replace-recovery-codes',
       'POST /api/v1/alerts/:id/actions/acknowledge',
       'POST /api/v1/audit/actions/verify',
       'POST /api/v1/session',
+      'POST /api/v1/session/saml',
+      'POST /api/v1/session/saml/acs',
       'POST /api/v1/session/single-sign-on',
       'POST /api/v1/setup',
       'POST /api/v1/setup/actions/join',
       'POST /api/v1/tokens',
       'POST /api/v1/users',
       'POST /api/v1/users/:name/actions/reset-password',
+      'POST /api/v1/users/:name/actions/reset-two-factor',
       // It opens a port here.
       'POST /api/v1/vms/:id/console/viewer',
       'PUT /api/v1/account/ssh-keys',
       'PUT /api/v1/settings/audit-retention',
       'PUT /api/v1/settings/downloads',
+      'PUT /api/v1/settings/ldap',
       'PUT /api/v1/settings/proxy',
+      'PUT /api/v1/settings/saml',
       'PUT /api/v1/settings/single-sign-on',
+      'PUT /api/v1/settings/two-factor',
     ])
   })
 })
@@ -120,6 +132,7 @@ describe('without a login', () => {
     expect(namesOf(routes.filter(({ options }) => options.config?.permission === 'public'))).toEqual([
       'GET /api/v1',
       'GET /api/v1/openapi.json',
+      'GET /api/v1/session/saml',
       'GET /api/v1/session/single-sign-on',
       'GET /api/v1/setup',
       'GET /healthz',
@@ -130,6 +143,8 @@ describe('without a login', () => {
       'POST /api/v1/cluster/pairing/overview',
       'POST /api/v1/cluster/pairing/plan',
       'POST /api/v1/session',
+      'POST /api/v1/session/saml',
+      'POST /api/v1/session/saml/acs',
       'POST /api/v1/session/single-sign-on',
       'POST /api/v1/setup',
       'POST /api/v1/setup/actions/join',

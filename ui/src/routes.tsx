@@ -36,7 +36,8 @@ type Opened = { location: { href: string }; matches: readonly { routeId: string 
 async function requireSession({ location, matches }: Opened): Promise<void> {
   for (const { routeId } of matches) loadCode(routeId)
   try {
-    await queryClient.ensureQueryData(queries.session())
+    const { mustEnrol } = await queryClient.ensureQueryData(queries.session())
+    if (mustEnrol) throw redirect({ href: paths.login(location.href) })
   } catch (error) {
     if (!(error instanceof ApiFailure) || error.code === 'network') throw error
     const { required } = await queryClient.fetchQuery(queries.setup())

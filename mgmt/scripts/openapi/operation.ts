@@ -62,7 +62,7 @@ function resultsOf({ options }: Route, components: Components, name: string): Re
   }
   return mapValues(response as Record<string, z.ZodType>, (body, status) => ({
     description: STATUS_CODES[status] ?? status,
-    ...(status !== '204' && {
+    ...(!['204', '303'].includes(status) && {
       content: { [JSON_TYPE]: { schema: components.body(body, 'output', `${name}Response`) } },
     }),
   }))

@@ -64,7 +64,7 @@ function operationType({ parameters = [], requestBody, responses }: Operation): 
     ...header('If-Match', 'ifMatch'),
     ...header('Idempotency-Key', 'idempotencyKey'),
   ]
-  const results = Object.entries(responses).flatMap(([status, result]) => (Number(status) < 300 ? [result] : []))
+  const results = Object.entries(responses).flatMap(([status, result]) => (Number(status) < 400 ? [result] : []))
   const types = new Set(results.map(({ content }) => (content ? bodyType(content) : 'undefined')))
   return block([
     `request: ${request.length === 0 ? 'unknown' : block(request)}`,

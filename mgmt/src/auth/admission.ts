@@ -3,13 +3,13 @@ import type { Role } from '../core/api/permissions.ts'
 import { admitsWithoutGroups, type ExternalUser, type GroupRoles, noRole, roleOfGroups } from './external.rules.ts'
 import { asUserName, substituteNames } from './external-name.ts'
 import { isReserved, MAX_USERS } from './user.rules.ts'
-import { newAccessId, type StoredUser, type UserStore } from './user.store.ts'
+import { type External, newAccessId, type StoredUser, type UserStore } from './user.store.ts'
 
 /** Attempts to write the record when it is changed concurrently. */
 const ATTEMPTS = 5
 
 interface Admission {
-  source: 'single-sign-on'
+  source: External['source']
   rules: GroupRoles
   /** Where an administrator changes the rules. */
   settings: string
@@ -56,7 +56,8 @@ export async function admit(
   if (user.whyGroupsUnknown !== undefined && !admitsWithoutGroups(rules))
     throw new ApiError('forbidden', `Your role cannot be determined. ${user.whyGroupsUnknown}`)
   const role = roleOfGroups(user.groups, rules)
-  const isSame = ({ external }: StoredUser) => external?.issuer === issuer && external.subject === subject
+  const isSame = ({ external }: StoredUser) =>
+    external?.source === source && external.issuer === issuer && external.subject === subject
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const known = users.list().find(([, each]) => isSame(each))?.[0]
     const current = known === undefined ? undefined : await users.read(known)

@@ -3,6 +3,7 @@ import { Id, ListQuery, listOf, Timestamp } from '../core/api/common.schema.ts'
 import { ROLES } from '../core/api/permissions.ts'
 import { ConfirmWithin } from '../host/changes/change.schema.ts'
 import { SshKeys } from '../vms/cloud-init/cloud-init.schema.ts'
+import { PasskeyAssertion } from './two-factor/passkey.schema.ts'
 import { ADMINISTRATOR } from './user.rules.ts'
 
 export const Role = z.enum(ROLES)
@@ -11,7 +12,7 @@ export const Role = z.enum(ROLES)
 export const Password = z.string().min(12, 'use 12 characters or more').max(256)
 
 /** A password to verify. Longer, because each character may decompose into several. */
-const TypedPassword = z.string().max(1024)
+export const TypedPassword = z.string().max(1024)
 
 /** RFC 1123 label or dotted name, as `hostname(7)` allows. */
 export const HostName = z
@@ -25,6 +26,7 @@ export const SetupStatus = z.strictObject({
   hostName: z.string(),
   version: z.string(),
   singleSignOn: z.string().nullable().meta({ description: 'Name of the single sign-on provider' }),
+  saml: z.string().nullable().meta({ description: 'Name of the SAML provider' }),
 })
 export type SetupStatus = z.infer<typeof SetupStatus>
 
@@ -33,8 +35,10 @@ export type SetupRequest = z.infer<typeof SetupRequest>
 
 /** Optional for clients that were written when there was only one user. */
 export const LoginRequest = z.strictObject({
-  username: z.string().max(64).default(ADMINISTRATOR),
+  username: z.string().max(256).default(ADMINISTRATOR),
   password: TypedPassword,
+  code: z.string().max(64).optional().meta({ description: 'From an authenticator app, or a recovery code' }),
+  passkey: PasskeyAssertion.optional(),
 })
 export type LoginRequest = z.infer<typeof LoginRequest>
 
@@ -44,11 +48,26 @@ export const Session = z.strictObject({
   role: Role,
   csrfToken: z.string(),
   hasPassword: z.boolean().meta({ description: 'False for users authenticated by an external provider' }),
+  mustEnrol: z.boolean().meta({ description: 'The session can only be used to set up a second factor' }),
   expiresAt: Timestamp,
   hostName: z.string(),
   version: z.string(),
 })
 export type Session = z.infer<typeof Session>
+
+export const ActiveSession = z.strictObject({
+  id: z.string(),
+  hostId: Id,
+  username: z.string(),
+  address: z.string().nullable().meta({ description: 'From which the user logged in' }),
+  userAgent: z.string().nullable(),
+  createdAt: Timestamp,
+  lastSeenAt: Timestamp,
+  current: z.boolean().meta({ description: 'The session of this request' }),
+})
+export type ActiveSession = z.infer<typeof ActiveSession>
+export const ActiveSessionList = listOf(ActiveSession)
+export const SessionParams = z.strictObject({ id: Id, sessionId: z.string().max(64) })
 
 export const ChangePasswordRequest = z.strictObject({ currentPassword: TypedPassword, newPassword: Password })
 export type ChangePasswordRequest = z.infer<typeof ChangePasswordRequest>

@@ -1,5 +1,7 @@
 import { pino } from 'pino'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { createEventHub } from '../core/events/index.ts'
+import { levelOf } from '../core/level/level.ts'
 import { newId } from '../core/lib/id.ts'
 import { hashSecret } from '../core/lib/secrets.ts'
 import type { SqlDatabase } from '../core/store/database.ts'
@@ -7,20 +9,16 @@ import { openHostDatabase } from '../core/store/host-database.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import type { Store } from '../core/store/store.ts'
 import { recordKey } from '../testing/keys.ts'
-import { accountStore } from './account.ts'
-import { createAuthService } from './auth.service.ts'
 import { cookieOf } from './authenticate.ts'
-import { createLogins } from './logins.ts'
-import { SESSION_COOKIE, sessionStore } from './sessions.ts'
+import { openAuth } from './index.ts'
+import { SESSION_COOKIE } from './sessions.ts'
 import { createThrottle } from './throttle.ts'
-import { hashOfToken, tokenStore } from './tokens.ts'
+import { hashOfToken } from './tokens.ts'
 import { ADMINISTRATOR } from './user.rules.ts'
-import { createUserService } from './user.service.ts'
-import { userStore } from './user.store.ts'
 
 const OLD = 'the password until now'
 const NEW = 'the password from now on'
-const ADDRESS = '192.0.2.1'
+const CLIENT = { address: '192.0.2.1', userAgent: '', origin: 'https://alpha' }
 const log = pino({ level: 'silent' })
 let store: Store
 let hostDb: SqlDatabase
@@ -35,25 +33,27 @@ afterEach(async () => {
 })
 
 /** The parts of a host that control access. */
-async function host(db: SqlDatabase, signal: AbortSignal) {
-  const accounts = accountStore(store)
-  await accounts.follow(log, signal)
-  const tokens = tokenStore(store, db)
-  await tokens.follow(log, signal)
-  const known = userStore(store)
-  await known.follow(log, signal)
-  const logins = createLogins(accounts, known)
-  const sessions = sessionStore(db, Date.now, logins.accessId)
-  const auth = createAuthService(accounts, logins, sessions, createThrottle(), {
+const host = (db: SqlDatabase, signal: AbortSignal) =>
+  openAuth({
+    core: {
+      store,
+      log,
+      hostId: newId(),
+      events: createEventHub(),
+      level: levelOf(
+        () => 2,
+        () => [],
+      ),
+    },
+    hostDb: db,
+    throttle: createThrottle(),
+    signal,
     version: '1.0.0',
     hostName: () => 'alpha',
     setHostName: async () => {},
     setupCode: () => undefined,
-    singleSignOn: () => null,
     setupDone: async () => {},
   })
-  return { accounts, tokens, auth, users: createUserService(known, logins) }
-}
 const cookieIn = (login: { cookie: string }) => cookieOf(login.cookie, SESSION_COOKIE)
 
 it('ends sessions and tokens on all hosts at once', async () => {
@@ -63,14 +63,14 @@ it('ends sessions and tokens on all hosts at once', async () => {
   await a.accounts.create(OLD)
   const b = await host(otherDb, ended.signal)
   const credentials = { username: ADMINISTRATOR, password: OLD }
-  const there = cookieIn(await b.auth.login(credentials, ADDRESS))
+  const there = cookieIn(await b.auth.login(credentials, CLIENT))
   expect(b.auth.session(there).username).toBe(ADMINISTRATOR)
 
-  const here = cookieIn(await a.auth.changePassword(ADMINISTRATOR, { currentPassword: OLD, newPassword: NEW }, ADDRESS))
+  const here = cookieIn(await a.auth.changePassword(ADMINISTRATOR, { currentPassword: OLD, newPassword: NEW }, CLIENT))
   await expect.poll(() => b.accounts.passwordSetAt()).toBe(a.accounts.passwordSetAt())
   expect(() => b.auth.session(there)).toThrow(expect.objectContaining({ code: 'unauthenticated' }))
   expect(a.auth.session(here).username).toBe(ADMINISTRATOR)
-  await expect(b.auth.login(credentials, ADDRESS)).rejects.toMatchObject({ code: 'unauthenticated' })
+  await expect(b.auth.login(credentials, CLIENT)).rejects.toMatchObject({ code: 'unauthenticated' })
   // Also on a host that was off while the password was changed.
   const later = await host(otherDb, ended.signal)
   expect(() => later.auth.session(there)).toThrow()
@@ -93,7 +93,7 @@ it('takes away the access of a user on all hosts at once', async () => {
   await a.users.create({ name: 'ada', fullName: '', role: 'operator', password: OLD })
   await expect.poll(() => b.users.list().length).toBe(2)
   const credentials = { username: 'ada', password: OLD }
-  const login = async () => cookieIn(await b.auth.login(credentials, ADDRESS))
+  const login = async () => cookieIn(await b.auth.login(credentials, CLIENT))
   const session = await login()
   expect(b.auth.session(session)).toMatchObject({ username: 'ada', role: 'operator' })
 
@@ -125,7 +125,7 @@ it('hides the sessions of other users from versions that only know the administr
   await accounts.create(OLD)
   await users.create({ name: 'ada', fullName: '', role: 'viewer', password: OLD })
   const [ofAdmin, ofAda] = await Promise.all(
-    [ADMINISTRATOR, 'ada'].map(async username => cookieIn(await auth.login({ username, password: OLD }, ADDRESS))),
+    [ADMINISTRATOR, 'ada'].map(async username => cookieIn(await auth.login({ username, password: OLD }, CLIENT))),
   )
   // They look for the hash of the whole cookie.
   const found = (cookie = '') =>
@@ -146,8 +146,8 @@ it('deletes the sessions of admin on all hosts when its password is reset', asyn
   await a.accounts.create(OLD)
   const b = await host(otherDb, ended.signal)
   const credentials = { username: ADMINISTRATOR, password: OLD }
-  const session = cookieIn(await a.auth.login(credentials, ADDRESS))
-  await b.auth.login(credentials, ADDRESS)
+  const session = cookieIn(await a.auth.login(credentials, CLIENT))
+  await b.auth.login(credentials, CLIENT)
   // Like a session that the first version began.
   hostDb.exec('UPDATE session SET password_set_at = NULL')
   await a.accounts.rememberSshKeys([])
@@ -166,13 +166,13 @@ it('delays wrong passwords for one user, although another one logs in from the s
   const { accounts, users, auth } = await host(hostDb, ended.signal)
   await accounts.create(OLD)
   await users.create({ name: 'ada', fullName: '', role: 'viewer', password: NEW })
-  const wrong = () => auth.login({ username: ADMINISTRATOR, password: NEW }, ADDRESS)
+  const wrong = () => auth.login({ username: ADMINISTRATOR, password: NEW }, CLIENT)
   for (let index = 0; index < 6; index++) {
-    await auth.login({ username: 'ada', password: NEW }, ADDRESS)
+    await auth.login({ username: 'ada', password: NEW }, CLIENT)
     await expect(wrong()).rejects.toMatchObject({ code: 'unauthenticated' })
   }
   await expect(wrong()).rejects.toMatchObject({ code: 'rate_limited' })
-  expect((await auth.login({ username: 'ada', password: NEW }, ADDRESS)).session.username).toBe('ada')
+  expect((await auth.login({ username: 'ada', password: NEW }, CLIENT)).session.username).toBe('ada')
   ended.abort()
 })
 
@@ -193,11 +193,11 @@ it('refuses a password that was changed while it was being checked', async () =>
     await auth.resetPassword(NEW)
     return true
   })
-  await expect(auth.login({ username: ADMINISTRATOR, password: OLD }, ADDRESS)).rejects.toMatchObject({
+  await expect(auth.login({ username: ADMINISTRATOR, password: OLD }, CLIENT)).rejects.toMatchObject({
     code: 'unauthenticated',
   })
   await expect(
-    auth.changePassword(ADMINISTRATOR, { currentPassword: OLD, newPassword: OLD }, ADDRESS),
+    auth.changePassword(ADMINISTRATOR, { currentPassword: OLD, newPassword: OLD }, CLIENT),
   ).rejects.toMatchObject({
     code: 'forbidden',
   })

@@ -2,17 +2,18 @@ import { ApiError } from '../core/api/errors.ts'
 import type { AccountStore } from './account.ts'
 import type { ChangePasswordRequest, LoginRequest, Session, SetupRequest, SetupStatus } from './auth.schema.ts'
 import type { Logins } from './logins.ts'
-import { type LiveSession, SESSION_COOKIE, type SessionStore } from './sessions.ts'
+import { type Client, type LiveSession, SESSION_COOKIE, type SessionStore } from './sessions.ts'
 import { sameSetupCode } from './setup-code.ts'
 import type { Throttle } from './throttle.ts'
-import { ADMINISTRATOR, plainName } from './user.rules.ts'
+import type { SecondFactorCheck } from './two-factor/check.service.ts'
+import { ADMINISTRATOR, accountOf } from './user.rules.ts'
 
 export interface AuthPorts {
   version: string
   hostName(): string
   setHostName(name: string): Promise<void>
-  /** Name of the single sign-on provider. */
-  singleSignOn(): string | null
+  /** Names of the identity providers that are turned on. */
+  providers(): Pick<SetupStatus, 'singleSignOn' | 'saml'>
   /** The code on the console; undefined when setup is done. */
   setupCode(): string | undefined
   /** Called once, after the administrator's account was created. */
@@ -38,6 +39,7 @@ export function createAuthService(
   logins: Logins,
   sessions: SessionStore,
   throttle: Throttle,
+  secondFactor: SecondFactorCheck,
   ports: AuthPorts,
 ) {
   const view = (live: LiveSession): Session => ({
@@ -45,6 +47,7 @@ export function createAuthService(
     role: live.role,
     csrfToken: live.csrfToken,
     hasPassword: logins.hasPassword(live.username),
+    mustEnrol: secondFactor.mustEnrol(live.username),
     expiresAt: new Date(live.expiresAt).toISOString(),
     hostName: ports.hostName(),
     version: ports.version,
@@ -52,53 +55,68 @@ export function createAuthService(
   const endAll = () => sessions.endAllOf(ADMINISTRATOR)
   // The first version neither stores nor checks the password that a session began with.
   accounts.onNewPassword(endAll)
-  /** False also when another password was set while this one was being verified. */
-  const isPassword = async (username: string, password: string, address: string): Promise<boolean> => {
-    const before = logins.accessId(username)
-    const right = await throttle.attempt(address, () => logins.verify(username, password), false, username)
-    return right && logins.accessId(username) === before
+  const confirmPassword = async (username: string, password: string, { address }: Client): Promise<void> => {
+    if (!(await throttle.attempt(address, () => logins.verify(username, password), false, username)))
+      throw new ApiError('forbidden', 'The current password is wrong.')
   }
-  const begin = (username: string): Login => {
+  const begin = (username: string, client: Client): Login => {
     const role = logins.roleOf(username)
     if (role === undefined) throw new ApiError('forbidden', 'This user is disabled. Ask an administrator.')
-    const { token, session } = sessions.create(username, role)
+    const { token, session } = sessions.create(username, role, client)
     return { session: view(session), cookie: sessionCookie(token, session.expiresAt) }
+  }
+  const restart = (username: string, client: Client): Login => {
+    sessions.endAllOf(username)
+    return begin(username, client)
   }
 
   return {
     setupDone: (): Promise<boolean> => accounts.exists(),
     /** For a user who has been identified. Throws `forbidden` when the user is disabled. */
     begin,
+    /** The same, after ending the other sessions of the user. */
+    restart,
+    /** Before a user changes how they log in. Throws `forbidden`, `rate_limited`. */
+    confirmPassword,
+    mustEnrol: secondFactor.mustEnrol,
     sshKeys: logins.sshKeys,
     rememberSshKeys: logins.rememberSshKeys,
 
     async setupStatus(): Promise<SetupStatus> {
-      const { hostName, version, singleSignOn } = ports
-      return { required: !(await accounts.exists()), hostName: hostName(), version, singleSignOn: singleSignOn() }
+      const { hostName, version, providers } = ports
+      return { required: !(await accounts.exists()), hostName: hostName(), version, ...providers() }
     },
 
     /** Creates the administrator's account and logs in. Throws `illegal_state`, `forbidden`, `rate_limited`. */
-    async setup({ setupCode, password, hostName }: SetupRequest, address: string): Promise<Login> {
+    async setup({ setupCode, password, hostName }: SetupRequest, client: Client): Promise<Login> {
       if (await accounts.exists()) throw new ApiError('illegal_state', 'This host is already set up. Log in instead.')
       const code = ports.setupCode()
       const isRight = async () => code !== undefined && sameSetupCode(setupCode, code)
-      const right = await throttle.attempt(address, isRight, true)
+      const right = await throttle.attempt(client.address, isRight, true)
       if (!right) {
         throw new ApiError('forbidden', "The setup code is wrong. It is shown on the host's screen and serial console.")
       }
       await accounts.create(password)
       await ports.setupDone()
       await ports.setHostName(hostName)
-      return begin(ADMINISTRATOR)
+      return begin(ADMINISTRATOR, client)
     },
 
-    /** Throws `unauthenticated`, `setup_required`, `rate_limited`, `forbidden` for a user who is disabled. */
-    async login(request: LoginRequest, address: string): Promise<Login> {
-      const [username, password] = [plainName(request.username), request.password]
+    /** Throws `unauthenticated`, `second_factor_required`, `setup_required`, `rate_limited`, `forbidden` (no access). */
+    async login({ username, password, ...proof }: LoginRequest, client: Client): Promise<Login> {
       if (!(await accounts.exists())) throw new ApiError('setup_required', 'Set up this host first.')
-      if (!(await isPassword(username, password, address)))
-        throw new ApiError('unauthenticated', 'The user name or the password is wrong.')
-      return begin(username)
+      let name: string | undefined
+      const isRight = async () => {
+        name = await logins.identify(username, password)
+        return name !== undefined
+      }
+      await throttle.attempt(client.address, isRight, false, accountOf(username))
+      if (name === undefined) throw new ApiError('unauthenticated', 'The user name or the password is wrong.')
+      const before = logins.accessId(name)
+      await secondFactor.require(name, proof, client.origin)
+      if (logins.accessId(name) !== before)
+        throw new ApiError('unauthenticated', 'Your account was changed during this login. Log in again.')
+      return begin(name, client)
     },
 
     /** The session that belongs to a cookie. Throws `unauthenticated`. */
@@ -115,12 +133,13 @@ export function createAuthService(
     /** For accounts that are replaced by those of a cluster. */
     endSessions: endAll,
 
-    /** Sets the password without asking for the current one, for the console menu. Ends all sessions. */
+    /** For the console menu: sets the password without the current one, removes second factors, and ends all sessions. */
     async resetPassword(password: string): Promise<void> {
       if (!(await accounts.exists())) throw new ApiError('setup_required', 'Set up this host in the browser first.')
       // Before and after: a crash in between must not leave a session that outlives the old password.
       endAll()
       await accounts.changePassword(password)
+      await secondFactor.reset(ADMINISTRATOR)
       endAll()
     },
 
@@ -128,15 +147,13 @@ export function createAuthService(
      * Ends all sessions of the user and starts a new one. Throws `forbidden` for a wrong current password,
      * `rate_limited`.
      */
-    async changePassword(username: string, body: ChangePasswordRequest, address: string): Promise<Login> {
+    async changePassword(username: string, body: ChangePasswordRequest, client: Client): Promise<Login> {
       if (!logins.hasPassword(username)) {
         throw new ApiError('illegal_state', 'Your password is managed by your identity provider. Change it there.')
       }
-      if (!(await isPassword(username, body.currentPassword, address)))
-        throw new ApiError('forbidden', 'The current password is wrong.')
+      await confirmPassword(username, body.currentPassword, client)
       await logins.changePassword(username, body.newPassword)
-      sessions.endAllOf(username)
-      return begin(username)
+      return restart(username, client)
     },
   }
 }

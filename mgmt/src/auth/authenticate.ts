@@ -32,6 +32,7 @@ export function authenticate(
   { headers, connection }: { headers: Pick<FastifyRequest['headers'], 'authorization' | 'cookie'>; connection: object },
   sessions: SessionStore,
   tokens: TokenStore,
+  mustEnrol: (username: string) => boolean,
 ): Identity | undefined {
   if (headers.authorization !== undefined) {
     const hash = tokenHash(headers.authorization, connection)
@@ -46,6 +47,7 @@ export function authenticate(
   return {
     principal: { id: session.username, name: session.username, role: session.role, via: 'session' },
     csrfToken: session.csrfToken,
-    alive: () => sessions.find(cookie) !== undefined,
+    mustEnrol: mustEnrol(session.username),
+    alive: () => sessions.find(cookie) !== undefined && !mustEnrol(session.username),
   }
 }

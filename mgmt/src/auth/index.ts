@@ -1,20 +1,84 @@
-export { accountStore } from './account.ts'
+import type { Routes } from '../core/api/http.ts'
+import type { Core } from '../core/api/ports.ts'
+import type { SqlDatabase } from '../core/store/database.ts'
+import { accountStore } from './account.ts'
+import { type AuthPorts, createAuthService } from './auth.service.ts'
+import { onServer } from './ldap/connection.ts'
+import { ldapRoutes } from './ldap/ldap.routes.ts'
+import { createLdapService, ldapStore } from './ldap/ldap.service.ts'
+import { createLogins } from './logins.ts'
+import { samlRoutes } from './saml/saml.routes.ts'
+import { createSamlService, samlStore } from './saml/saml.service.ts'
+import { sessionRoutes } from './session.routes.ts'
+import { sessionListRoutes } from './session-list.routes.ts'
+import { sessionStore } from './sessions.ts'
+import { createOpenIdClient } from './sso/provider.client.openid.ts'
+import { ssoRoutes } from './sso/sso.routes.ts'
+import { createSsoService } from './sso/sso.service.ts'
+import { ssoStore } from './sso/sso.store.ts'
+import { createThrottle, type Throttle } from './throttle.ts'
+import { tokenRoutes } from './token.routes.ts'
+import { tokenStore } from './tokens.ts'
+import { createSecondFactorCheck } from './two-factor/check.service.ts'
+import { createEnrolmentService } from './two-factor/enrolment.service.ts'
+import { factorsStore, policyStore } from './two-factor/factors.store.ts'
+import { twoFactorRoutes } from './two-factor/two-factor.routes.ts'
+import { userRoutes } from './user.routes.ts'
+import { createUserService } from './user.service.ts'
+import { type External, userStore } from './user.store.ts'
+
 export { auditRoutes } from './audit.routes.ts'
 export { type AuditStore, auditStore } from './audit.ts'
-export { type AuthPorts, type AuthService, createAuthService } from './auth.service.ts'
+export type { AuthService } from './auth.service.ts'
 export { authenticate } from './authenticate.ts'
-export { type InstallerSeed, installerSeed } from './installer-seed.ts'
-export { createLogins } from './logins.ts'
-export { sessionRoutes } from './session.routes.ts'
-export { type SessionStore, sessionStore } from './sessions.ts'
+export { installerSeed } from './installer-seed.ts'
+export type { SessionStore } from './sessions.ts'
 export { newSetupCode, setupCodeFile } from './setup-code.ts'
-export { createOpenIdClient } from './sso/provider.client.openid.ts'
-export { ssoRoutes } from './sso/sso.routes.ts'
-export { createSsoService, type SsoService } from './sso/sso.service.ts'
-export { ssoStore } from './sso/sso.store.ts'
-export { createThrottle } from './throttle.ts'
-export { tokenRoutes } from './token.routes.ts'
-export { type TokenStore, tokenStore } from './tokens.ts'
-export { userRoutes } from './user.routes.ts'
-export { createUserService, type UserService } from './user.service.ts'
-export { userStore } from './user.store.ts'
+export type { TokenStore } from './tokens.ts'
+export type { UserService } from './user.service.ts'
+export { createThrottle }
+
+interface Context extends Omit<AuthPorts, 'providers'> {
+  core: Pick<Core, 'store' | 'level' | 'events' | 'log' | 'hostId'>
+  hostDb: SqlDatabase
+  throttle: Throttle
+  /** Ends following the store. */
+  signal: AbortSignal
+}
+
+/** Users, tokens and all ways to log in, connected. */
+export async function openAuth({ core, hostDb, throttle, signal, ...ports }: Context) {
+  const { store, level, events, log } = core
+  const [accounts, known, tokens] = [accountStore(store), userStore(store), tokenStore(store, hostDb)]
+  const [factors, policy] = [factorsStore(store), policyStore(store)]
+  const providers = { 'single-sign-on': ssoStore(store), saml: samlStore(store), ldap: ldapStore(store) }
+  for (const each of [accounts, known, tokens, factors, policy, ...Object.values(providers)])
+    await each.follow(log, signal)
+
+  const sso = createSsoService(providers['single-sign-on'], known, createOpenIdClient(), createThrottle())
+  const saml = createSamlService(providers.saml, known, level)
+  const ldap = createLdapService(providers.ldap, known, onServer, core)
+  const isTrusted = ({ source, issuer }: External) =>
+    providers[source].current().enabled && (source === 'ldap' || providers[source].current().issuer === issuer)
+  const logins = createLogins(accounts, known, { isTrusted, enrolmentOf: factors.enrolmentOf, directory: ldap })
+  const sessions = sessionStore(hostDb, Date.now, logins.accessId)
+  const secondFactor = createSecondFactorCheck(factors, policy, logins)
+  const { isRequired } = secondFactor
+  const enrolment = createEnrolmentService({ factors, policy, logins, isRequired, level, hostName: ports.hostName })
+  const users = createUserService(known, logins, factors)
+  const auth = createAuthService(accounts, logins, sessions, throttle, secondFactor, {
+    ...ports,
+    providers: () => ({ singleSignOn: sso.providerName(), saml: saml.providerName() }),
+  })
+  const routes: Routes[] = [
+    sessionRoutes(auth),
+    tokenRoutes(tokens, events),
+    userRoutes(users, events),
+    ssoRoutes(sso, auth),
+    samlRoutes(saml, auth),
+    ldapRoutes(ldap),
+    twoFactorRoutes(enrolment, auth),
+    sessionListRoutes(sessions, core.hostId),
+  ]
+  return { accounts, auth, users, sessions, tokens, routes }
+}

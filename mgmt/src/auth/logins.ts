@@ -1,8 +1,20 @@
 import type { Role } from '../core/api/permissions.ts'
 import type { AccountStore } from './account.ts'
 import { hashPassword, verifyPassword } from './password.ts'
-import { ADMINISTRATOR } from './user.rules.ts'
+import { ADMINISTRATOR, plainName } from './user.rules.ts'
 import { type External, newAccessId, type UserStore } from './user.store.ts'
+
+export interface LoginPorts {
+  /** False once an identity provider is turned off: the sessions of its users end. */
+  isTrusted(external: External): boolean
+  /** Changes when the user gets a first second factor, or loses all of them to a reset. */
+  enrolmentOf(name: string): string | undefined
+  directory: {
+    /** The name that the user has here; undefined for wrong credentials, and without a directory. */
+    logIn(typed: string, password: string): Promise<string | undefined>
+    verify(subject: string, password: string): Promise<boolean>
+  }
+}
 
 /**
  * What `admin` and added users have in common. The record of `admin` keeps the format of the first version, which had
@@ -11,16 +23,30 @@ import { type External, newAccessId, type UserStore } from './user.store.ts'
 export function createLogins(
   accounts: AccountStore,
   users: UserStore,
-  /** False once an identity provider is turned off: the sessions of its users end. */
-  isTrusted: (external: External) => boolean = () => true,
+  { isTrusted, enrolmentOf, directory }: LoginPorts,
 ) {
+  const ownAccessId = (name: string): string | undefined => {
+    if (name === ADMINISTRATOR) return accounts.passwordSetAt()
+    const user = users.find(name)
+    return user?.external === undefined || isTrusted(user.external) ? user?.accessId : undefined
+  }
+  /** False also when another password was set while this one was being verified. An unknown name takes as long. */
+  const isLocalPassword = async (name: string, password: string): Promise<boolean> => {
+    const before = ownAccessId(name)
+    const hash = name === ADMINISTRATOR ? null : (users.find(name)?.passwordHash ?? null)
+    const isRight = await (hash === null ? accounts.verify(name, password) : verifyPassword(password, hash))
+    return isRight && ownAccessId(name) === before
+  }
+
   return {
     /** Identifies what the user may do: sessions that began with another value have ended. */
     accessId(name: string): string | undefined {
-      if (name === ADMINISTRATOR) return accounts.passwordSetAt()
-      const user = users.find(name)
-      return user?.external === undefined || isTrusted(user.external) ? user?.accessId : undefined
+      const [own, enrolment] = [ownAccessId(name), enrolmentOf(name)]
+      return own === undefined || enrolment === undefined ? own : `${own}/${enrolment}`
     },
+
+    /** False for users who log in on the page of a provider, which is responsible for their second factor too. */
+    entersPassword: (name: string): boolean => [undefined, 'ldap'].includes(users.find(name)?.external?.source),
 
     /** False for users authenticated by an external provider. */
     hasPassword: (name: string): boolean => users.find(name)?.external === undefined,
@@ -32,10 +58,20 @@ export function createLogins(
       return user?.disabled === false ? user.role : undefined
     },
 
-    /** Also true for a user who is disabled. An unknown name takes as long as a known one. */
+    /** The name of the user with these credentials, even if disabled. Passwords of local users never leave the host. */
+    async identify(typed: string, password: string): Promise<string | undefined> {
+      const name = plainName(typed)
+      if (await isLocalPassword(name, password)) return name
+      const isLocal = name === ADMINISTRATOR || Boolean(users.find(name)?.passwordHash)
+      return isLocal ? undefined : await directory.logIn(typed.trim(), password)
+    },
+
+    /** For a user who is logged in. */
     async verify(name: string, password: string): Promise<boolean> {
-      const hash = name === ADMINISTRATOR ? null : (users.find(name)?.passwordHash ?? null)
-      return await (hash === null ? accounts.verify(name, password) : verifyPassword(password, hash))
+      const external = users.find(name)?.external
+      return await (external?.source === 'ldap'
+        ? directory.verify(external.subject, password)
+        : isLocalPassword(name, password))
     },
 
     async changePassword(name: string, password: string): Promise<void> {

@@ -1,6 +1,4 @@
-import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { ApiError } from '../core/api/errors.ts'
 import type { Routes } from '../core/api/http.ts'
 import { PUBLIC_BODY } from '../core/api/public-body.ts'
 import {
@@ -13,17 +11,7 @@ import {
   SetupStatus,
 } from './auth.schema.ts'
 import { type AuthService, ENDED_COOKIE } from './auth.service.ts'
-import { cookieOf } from './authenticate.ts'
-import { noteLogin } from './note-login.ts'
-import { SESSION_COOKIE } from './sessions.ts'
-
-const tokenOf = (request: FastifyRequest) => cookieOf(request.headers.cookie, SESSION_COOKIE)
-
-/** The user of a session. API tokens have no account. */
-function userOf(request: FastifyRequest): string {
-  if (request.principal?.via === 'session') return request.principal.name
-  throw new ApiError('forbidden', 'This requires a user session; an API token cannot be used.')
-}
+import { clientOf, noteLogin, tokenOf, userOf } from './caller.ts'
 
 const tags = ['auth']
 
@@ -58,7 +46,7 @@ export const sessionRoutes =
         },
       },
       async (request, reply) => {
-        const { session, cookie } = await auth.setup(request.body, request.ip)
+        const { session, cookie } = await auth.setup(request.body, clientOf(request))
         reply.header('set-cookie', cookie)
         return session
       },
@@ -69,10 +57,18 @@ export const sessionRoutes =
       {
         ...PUBLIC_BODY,
         config: { permission: 'public', audit: 'session.create', idempotent: false },
-        schema: { operationId: 'logIn', summary: 'Log in', tags, body: LoginRequest, response: { 200: Session } },
+        schema: {
+          operationId: 'logIn',
+          summary: 'Log in',
+          description:
+            'If the user has a second factor, the error `second_factor_required` asks for the same request with `code` or `passkey`.',
+          tags,
+          body: LoginRequest,
+          response: { 200: Session },
+        },
       },
       async (request, reply) => {
-        const { session, cookie } = await auth.login(request.body, request.ip)
+        const { session, cookie } = await auth.login(request.body, clientOf(request))
         noteLogin(request, session)
         reply.header('set-cookie', cookie)
         return session
@@ -82,7 +78,7 @@ export const sessionRoutes =
     api.get(
       '/session',
       {
-        config: { permission: 'self' },
+        config: { permission: 'self', beforeEnrolment: true },
         schema: { operationId: 'getSession', summary: 'Get the current session', tags, response: { 200: Session } },
       },
       request => {
@@ -94,7 +90,7 @@ export const sessionRoutes =
     api.delete(
       '/session',
       {
-        config: { permission: 'self', audit: 'session.delete' },
+        config: { permission: 'self', audit: 'session.delete', beforeEnrolment: true },
         schema: { operationId: 'logOut', summary: 'Log out', tags, response: { 204: z.undefined() } },
       },
       (request, reply) => {
@@ -151,7 +147,7 @@ export const sessionRoutes =
         },
       },
       async (request, reply) => {
-        const { session, cookie } = await auth.changePassword(userOf(request), request.body, request.ip)
+        const { session, cookie } = await auth.changePassword(userOf(request), request.body, clientOf(request))
         reply.header('set-cookie', cookie)
         return session
       },

@@ -30,12 +30,19 @@ const change = async (name: string, body: object, by: object = admin) => {
 it('users log in with their role, and change their own password', async () => {
   const created = await create({ name: ' Ada@Example.org ', fullName: 'Ada Lovelace' })
   expect([created.statusCode, created.headers.location]).toEqual([201, '/api/v1/users/ada%40example.org'])
-  const user = { name: 'ada@example.org', fullName: 'Ada Lovelace', role: 'operator', disabled: false, source: 'local' }
+  const user = {
+    name: 'ada@example.org',
+    fullName: 'Ada Lovelace',
+    role: 'operator',
+    disabled: false,
+    source: 'local',
+    twoFactor: false,
+  }
   expect(created.json()).toEqual(user)
   const { items } = (await t.send('GET', '/api/v1/users', admin)).json()
   expect(items).toEqual([
     user,
-    { name: 'admin', fullName: '', role: 'administrator', disabled: false, source: 'local' },
+    { name: 'admin', fullName: '', role: 'administrator', disabled: false, source: 'local', twoFactor: false },
   ])
 
   const ada = await logInAs('ADA@example.org')

@@ -129,4 +129,23 @@ export const userRoutes =
         return reply.code(204).send()
       },
     )
+
+    api.post(
+      '/users/:name/actions/reset-two-factor',
+      {
+        config: { permission: 'settings:write', audit: 'user.reset-two-factor' },
+        schema: {
+          operationId: 'resetUserTwoFactor',
+          summary: 'Remove the second factors of a user; ends the sessions of the user',
+          tags,
+          params: UserParams,
+          response: { 204: z.undefined() },
+        },
+      },
+      async (request, reply) => {
+        await users.resetTwoFactor(request.params.name, request.principal)
+        changed()
+        return reply.code(204).send()
+      },
+    )
   }

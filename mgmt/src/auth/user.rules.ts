@@ -14,4 +14,13 @@ export const NAME_PATTERN = /^[a-z0-9][a-z0-9._@+-]*$/
 /** User names are compared in lower case, as most directories do. */
 export const plainName = (typed: string): string => typed.trim().toLowerCase()
 
+/** Active Directory also takes `DOMAIN\name`. */
+export const withoutDomain = (typed: string): string => typed.replace(/^[^\\]+\\(?=.)/, '')
+
+/** Failed logins count together for the spellings that a directory takes for one account. */
+export const accountOf = (typed: string): string => plainName(withoutDomain(typed).normalize('NFKC'))
+
 export const isReserved = (name: string): boolean => name === ADMINISTRATOR || RESERVED.has(name)
+
+/** Services that identify users. `single-sign-on` is OpenID Connect. */
+export const EXTERNAL_SOURCES = ['single-sign-on', 'saml', 'ldap'] as const

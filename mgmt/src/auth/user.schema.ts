@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { listOf } from '../core/api/common.schema.ts'
 import { Password, Role } from './auth.schema.ts'
-import { MAX_NAME_LENGTH, NAME_PATTERN, plainName } from './user.rules.ts'
+import { EXTERNAL_SOURCES, MAX_NAME_LENGTH, NAME_PATTERN, plainName } from './user.rules.ts'
 
 /** Also an e-mail address, which many directories use as the name. */
 export const UserName = z
@@ -20,8 +20,9 @@ export const User = z.strictObject({
   role: Role,
   disabled: z.boolean(),
   source: z
-    .enum(['local', 'single-sign-on'])
+    .enum(['local', ...EXTERNAL_SOURCES])
     .meta({ description: 'Where the user is authenticated. An external provider also determines the name and role.' }),
+  twoFactor: z.boolean().meta({ description: 'The user has an authenticator app or a passkey' }),
 })
 export type User = z.infer<typeof User>
 export const UserList = listOf(User)

@@ -2,19 +2,13 @@ import { ApiError } from '../core/api/errors.ts'
 import type { Principal } from '../core/api/http.ts'
 import type { Logins } from './logins.ts'
 import { hashPassword } from './password.ts'
+import type { FactorsStore } from './two-factor/factors.store.ts'
 import { ADMINISTRATOR, isReserved, MAX_USERS } from './user.rules.ts'
 import type { User, UserCreate, UserUpdate } from './user.schema.ts'
 import { newAccessId, type StoredUser, type UserStore } from './user.store.ts'
 
-const ADMIN: User = { name: ADMINISTRATOR, fullName: '', role: 'administrator', disabled: false, source: 'local' }
-
-const viewOf = (name: string, { fullName, role, disabled, external }: StoredUser): User => ({
-  name,
-  fullName,
-  role,
-  disabled,
-  source: external?.source ?? 'local',
-})
+const ADMIN = { fullName: '', role: 'administrator', disabled: false } as const
+type Shown = Pick<StoredUser, keyof typeof ADMIN | 'external'>
 
 const changedMeanwhile = () =>
   new ApiError('etag_mismatch', 'This user was changed by someone else. Reload the page and try again.')
@@ -26,7 +20,15 @@ function refuseOwn(name: string, by: Principal | undefined): void {
 }
 
 /** Lets administrators manage the users of the host, or of the whole cluster. */
-export function createUserService(users: UserStore, logins: Logins) {
+export function createUserService(users: UserStore, logins: Logins, factors: FactorsStore) {
+  const viewOf = (name: string, { fullName, role, disabled, external }: Shown): User => ({
+    name,
+    fullName,
+    role,
+    disabled,
+    source: external?.source ?? 'local',
+    twoFactor: factors.isEnrolled(name),
+  })
   const require = async (name: string) => {
     if (name === ADMINISTRATOR) {
       const text = `The user "${ADMINISTRATOR}" is the built-in administrator. Only its password can be changed.`
@@ -38,11 +40,11 @@ export function createUserService(users: UserStore, logins: Logins) {
   }
 
   return {
-    list: (): User[] => [ADMIN, ...users.list().map(([name, user]) => viewOf(name, user))],
+    list: (): User[] => [viewOf(ADMINISTRATOR, ADMIN), ...users.list().map(([name, user]) => viewOf(name, user))],
 
     /** With the revision for `If-Match`. */
     async get(name: string): Promise<{ user: User; revision: number }> {
-      if (name === ADMINISTRATOR) return { user: ADMIN, revision: 0 }
+      if (name === ADMINISTRATOR) return { user: viewOf(name, ADMIN), revision: 0 }
       const { user, revision } = await require(name)
       return { user: viewOf(name, user), revision }
     },
@@ -87,6 +89,14 @@ export function createUserService(users: UserStore, logins: Logins) {
       await require(name)
       refuseOwn(name, by)
       if (!(await users.delete(name, revision))) throw changedMeanwhile()
+    },
+
+    /** For a user who has lost all second factors. Ends the sessions of the user. */
+    async resetTwoFactor(name: string, by: Principal | undefined): Promise<void> {
+      if (name !== ADMINISTRATOR) await require(name)
+      if (by?.via === 'session' && by.name === name)
+        throw new ApiError('illegal_state', 'Manage your own second factors under Settings → Account.')
+      await factors.reset(name)
     },
 
     /** For a user who has forgotten the password. Ends the sessions of the user. */

@@ -3,9 +3,12 @@ import { z } from 'zod'
 import { ApiError } from '../core/api/errors.ts'
 import { defineCollection, defineRecord } from '../core/kinds/declarations.ts'
 import { openRecords } from '../core/kinds/record-store.ts'
+import { transact } from '../core/kinds/transaction.ts'
 import { newId } from '../core/lib/id.ts'
 import type { Store } from '../core/store/store.ts'
 import { Role } from './auth.schema.ts'
+import { factorsRecord } from './two-factor/factors.store.ts'
+import { EXTERNAL_SOURCES } from './user.rules.ts'
 
 const Stored = z.strictObject({
   format: z.literal(1),
@@ -17,7 +20,7 @@ const Stored = z.strictObject({
   /** Changes with the password, the role and `disabled`. Sessions that began with another value have ended. */
   accessId: z.string(),
   sshKeys: z.array(z.string()).optional(),
-  external: z.strictObject({ source: z.literal('single-sign-on'), issuer: z.string(), subject: z.string() }).optional(),
+  external: z.strictObject({ source: z.enum(EXTERNAL_SOURCES), issuer: z.string(), subject: z.string() }).optional(),
   /** The name is not the one that the other service has for this user, so it may be that of another user there. */
   hasSubstituteName: z.boolean().optional(),
 })
@@ -89,7 +92,9 @@ export function userStore(store: Store) {
 
     /** False when the user was changed since `revision`. */
     async delete(name: string, revision: number): Promise<boolean> {
-      const ok = await records.delete(name, revision)
+      // A later user of this name must not inherit the second factors.
+      const steps = [records.deleting(name, revision), openRecords(store, factorsRecord).deleting(name)]
+      const ok = (await transact(store, steps)) !== undefined
       if (ok) users.delete(name)
       return ok
     },

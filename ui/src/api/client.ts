@@ -81,7 +81,7 @@ async function send(method: Method, path: string, options: AnyOptions = {}): Pro
   })
   if (response.ok) return response
   const failure = await failureOf(response)
-  if (failure.code === 'unauthenticated') onUnauthenticated()
+  if (failure.code === 'unauthenticated' || failure.code === 'second_factor_required') onUnauthenticated()
   throw failure
 }
 

@@ -80,6 +80,26 @@ export type AcmeUpdate = {
   } | null | undefined
 }
 
+export type ActiveSession = {
+  id: string
+  /** Resource identifier (UUID) */
+  hostId: string
+  username: string
+  /** From which the user logged in */
+  address: string | null
+  userAgent: string | null
+  createdAt: string
+  lastSeenAt: string
+  /** The session of this request */
+  current: boolean
+}
+
+export type ActiveSessionList = {
+  items: ActiveSession[]
+  total: number
+  nextPage?: string | undefined
+}
+
 export type AdapterDisk = {
   /** /dev/mapper/WWID with multipathing */
   path: string
@@ -1310,7 +1330,7 @@ export type EnrolKeys = {
 }
 
 export type ErrorBody = {
-  code: 'invalid_request' | 'unauthenticated' | 'setup_required' | 'forbidden' | 'csrf_failed' | 'not_found' | 'method_not_allowed' | 'name_taken' | 'illegal_state' | 'in_use' | 'offset_mismatch' | 'new_connection_required' | 'etag_mismatch' | 'too_large' | 'unsupported_media_type' | 'verification_failed' | 'locked' | 'precondition_required' | 'rate_limited' | 'internal' | 'unavailable' | 'no_space'
+  code: 'invalid_request' | 'unauthenticated' | 'setup_required' | 'forbidden' | 'csrf_failed' | 'not_found' | 'method_not_allowed' | 'name_taken' | 'illegal_state' | 'in_use' | 'offset_mismatch' | 'new_connection_required' | 'etag_mismatch' | 'too_large' | 'unsupported_media_type' | 'verification_failed' | 'locked' | 'precondition_required' | 'rate_limited' | 'internal' | 'unavailable' | 'no_space' | 'second_factor_required'
   /** What went wrong and what to do about it */
   message: string
   requestId: string
@@ -1334,6 +1354,17 @@ export type ExportList = {
 }
 
 export type ExtensionName = 'ceph'
+
+export type FactorAdded = {
+  session: Session
+  /** Only with the first factor, and shown only once */
+  recoveryCodes: string[]
+}
+
+export type FactorRemoval = {
+  password: string
+  factor: string
+}
 
 export type FailoverCapacity = {
   config: FailoverCapacityConfig
@@ -2702,6 +2733,64 @@ export type LastUpdate = {
   reason: string | null
 }
 
+export type LdapSettings = {
+  enabled: boolean
+  /** Users are found by sAMAccountName and userPrincipalName, or by uid */
+  type: 'active-directory' | 'ldap'
+  /** Tried in this order. `ldap://` uses StartTLS. */
+  servers: string[]
+  /** CA certificates (PEM) for the servers; null: public CAs */
+  ca: string | null
+  /** Account that searches the directory; empty for anonymous searches */
+  bindDn: string
+  /** Users are searched below it */
+  baseDn: string
+  /** Groups are searched below it; empty: below `baseDn` */
+  groupBaseDn: string
+  /** A user in several of these groups gets the most privileged role */
+  groups: Array<{
+    group: string
+    role: 'administrator' | 'operator' | 'viewer'
+  }>
+  /** Role of users who are in none of these groups; null: they cannot log in */
+  otherwise: 'administrator' | 'operator' | 'viewer' | null
+  hasBindPassword: boolean
+}
+
+export type LdapUpdate = {
+  enabled: boolean
+  /** Users are found by sAMAccountName and userPrincipalName, or by uid */
+  type: 'active-directory' | 'ldap'
+  /** Tried in this order. `ldap://` uses StartTLS. */
+  servers: string[]
+  /** CA certificates (PEM) for the servers; null: public CAs */
+  ca?: string | null | undefined
+  /** Account that searches the directory; empty for anonymous searches */
+  bindDn?: string | undefined
+  /** Users are searched below it */
+  baseDn: string
+  /** Groups are searched below it; empty: below `baseDn` */
+  groupBaseDn?: string | undefined
+  /** A user in several of these groups gets the most privileged role */
+  groups?: Array<{
+    group: string
+    role: 'administrator' | 'operator' | 'viewer'
+  }> | undefined
+  /** Role of users who are in none of these groups; null: they cannot log in */
+  otherwise?: 'administrator' | 'operator' | 'viewer' | null | undefined
+  /** Never returned; null keeps the stored one unless a server is added, or the CA or the account changes */
+  bindPassword?: string | null | undefined
+}
+
+export type LdapUser = {
+  dn: string
+  fullName: string
+  /** DNs, nested groups included */
+  groups: string[]
+  /** Null: the user cannot log in */
+  role: Role | null
+}
+
 export type Lease = {
   mac: string
   address: string
@@ -2796,6 +2885,9 @@ export type LogSources = {
 export type LoginRequest = {
   username?: string | undefined
   password: string
+  /** From an authenticator app, or a recovery code */
+  code?: string | undefined
+  passkey?: PasskeyAssertion | undefined
 }
 
 export type LvmThinSource = {
@@ -3439,11 +3531,38 @@ export type PairingToken = {
   token: string
 }
 
+export type PasskeyAssertion = {
+  id: string
+  clientDataJSON: string
+  authenticatorData: string
+  signature: string
+}
+
+export type PasskeyAttestation = {
+  id: string
+  clientDataJSON: string
+  attestationObject: string
+}
+
+export type PasskeyConfirmation = {
+  name: string
+  passkey: PasskeyAttestation
+}
+
+export type PasskeyEnrolment = {
+  /** PublicKeyCredentialCreationOptionsJSON of WebAuthn */
+  options: Record<string, unknown>
+}
+
 export type PassphraseChange = {
   /** passphrase of an encrypted pool; never stored */
   passphrase: string
   /** passphrase of an encrypted pool; never stored */
   newPassphrase: string
+}
+
+export type PasswordConfirmation = {
+  password: string
 }
 
 export type PasswordReset = {
@@ -3831,6 +3950,11 @@ export type Recommendation = {
   reason: string
 }
 
+export type RecoveryCodes = {
+  /** Shown only once */
+  recoveryCodes: string[]
+}
+
 export type RecoveryKey = {
   /** Shown once, and not stored */
   recoveryKey: string
@@ -4119,6 +4243,46 @@ export type S3BackupLocation = {
   asOf?: string | undefined
 }
 
+export type SamlSettings = {
+  enabled: boolean
+  /** Name of the provider, for the login page */
+  name: string
+  /** Identifies this installation at the provider */
+  entityId: string
+  /** Metadata (XML) of the identity provider */
+  metadata: string
+  /** Attribute that lists the groups of a user */
+  groupsAttribute: string
+  /** A user in several of these groups gets the most privileged role */
+  groups: Array<{
+    group: string
+    role: 'administrator' | 'operator' | 'viewer'
+  }>
+  /** Role of users who are in none of these groups; null: they cannot log in */
+  otherwise: 'administrator' | 'operator' | 'viewer' | null
+  /** Entity ID of the provider, from its metadata */
+  issuer: string
+}
+
+export type SamlUpdate = {
+  enabled: boolean
+  /** Name of the provider, for the login page */
+  name: string
+  /** Identifies this installation at the provider */
+  entityId?: string | undefined
+  /** Metadata (XML) of the identity provider */
+  metadata: string
+  /** Attribute that lists the groups of a user */
+  groupsAttribute?: string | undefined
+  /** A user in several of these groups gets the most privileged role */
+  groups?: Array<{
+    group: string
+    role: 'administrator' | 'operator' | 'viewer'
+  }> | undefined
+  /** Role of users who are in none of these groups; null: they cannot log in */
+  otherwise?: 'administrator' | 'operator' | 'viewer' | null | undefined
+}
+
 export type Schedule = {
   every: 'once' | 'hour' | 'day' | 'week'
   /** date of a one-time schedule, such as 2026-12-31 */
@@ -4139,6 +4303,15 @@ export type ScheduleInput = {
   /** hours and minutes; an hourly schedule uses only the minutes */
   time?: string | undefined
   timeZone?: string | undefined
+}
+
+export type SecondFactor = {
+  id: string
+  type: 'totp' | 'passkey'
+  name: string
+  /** DNS name at which a passkey works */
+  site: string | null
+  createdAt: string
 }
 
 export type SecurityGroup = {
@@ -4290,6 +4463,8 @@ export type Session = {
   csrfToken: string
   /** False for users authenticated by an external provider */
   hasPassword: boolean
+  /** The session can only be used to set up a second factor */
+  mustEnrol: boolean
   expiresAt: string
   hostName: string
   version: string
@@ -4323,6 +4498,8 @@ export type SetupStatus = {
   version: string
   /** Name of the single sign-on provider */
   singleSignOn: string | null
+  /** Name of the SAML provider */
+  saml: string | null
 }
 
 export type Severity = 'info' | 'warning' | 'critical'
@@ -4941,8 +5118,32 @@ export type TimelineKind = 'task' | 'failover' | 'alert' | 'audit'
 /** of a task or request; for an alert its severity when it was raised, or resolved */
 export type TimelineStatus = 'running' | 'succeeded' | 'failed' | 'cancelled' | 'refused' | 'critical' | 'warning' | 'info' | 'resolved'
 
+export type TotpConfirmation = {
+  code: string
+}
+
+export type TotpEnrolment = {
+  /** In base32 */
+  secret: string
+  /** For a QR code */
+  uri: string
+}
+
 /** as seen from the VM */
 export type TrafficDirection = 'inbound' | 'outbound'
+
+export type TwoFactorSettings = {
+  /** Applies to local and LDAP users; not to API tokens or single sign-on */
+  requiredFor: 'none' | 'administrators' | 'everyone'
+}
+
+export type TwoFactorStatus = {
+  /** False for users of single sign-on */
+  available: boolean
+  required: boolean
+  factors: SecondFactor[]
+  recoveryCodesLeft: number
+}
 
 export type UnassignedMachineAction = 'wait' | 'install' | 'disk'
 
@@ -5061,7 +5262,9 @@ export type User = {
   role: Role
   disabled: boolean
   /** Where the user is authenticated. An external provider also determines the name and role. */
-  source: 'local' | 'single-sign-on'
+  source: 'local' | 'single-sign-on' | 'saml' | 'ldap'
+  /** The user has an authenticator app or a passkey */
+  twoFactor: boolean
 }
 
 export type UserCreate = {
@@ -5947,6 +6150,10 @@ export interface Operations {
     '/account/ssh-keys': {
       request: unknown
       response: AccountSshKeys
+    }
+    '/account/two-factor': {
+      request: unknown
+      response: TwoFactorStatus
     }
     '/alert-rules': {
       request: {
@@ -7019,9 +7226,22 @@ export interface Operations {
       request: unknown
       response: Session
     }
+    '/session/saml': {
+      request: unknown
+      response: SsoRedirect
+    }
     '/session/single-sign-on': {
       request: unknown
       response: SsoRedirect
+    }
+    '/sessions': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: ActiveSessionList
     }
     '/settings/audit-retention': {
       request: unknown
@@ -7033,14 +7253,37 @@ export interface Operations {
       response: DownloadSettings
       etag: true
     }
+    '/settings/ldap': {
+      request: unknown
+      response: LdapSettings
+      etag: true
+    }
+    '/settings/ldap/user': {
+      request: {
+        query: {
+          username: string
+        }
+      }
+      response: LdapUser
+    }
     '/settings/proxy': {
       request: unknown
       response: ProxySettings
       etag: true
     }
+    '/settings/saml': {
+      request: unknown
+      response: SamlSettings
+      etag: true
+    }
     '/settings/single-sign-on': {
       request: unknown
       response: SsoSettings
+      etag: true
+    }
+    '/settings/two-factor': {
+      request: unknown
+      response: TwoFactorSettings
       etag: true
     }
     '/setup': {
@@ -7346,6 +7589,42 @@ export interface Operations {
         body: ChangePasswordRequest
       }
       response: Session
+    }
+    '/account/two-factor/actions/add-passkey': {
+      request: {
+        body: PasskeyConfirmation
+      }
+      response: FactorAdded
+    }
+    '/account/two-factor/actions/add-totp': {
+      request: {
+        body: TotpConfirmation
+      }
+      response: FactorAdded
+    }
+    '/account/two-factor/actions/begin-passkey': {
+      request: {
+        body: PasswordConfirmation
+      }
+      response: PasskeyEnrolment
+    }
+    '/account/two-factor/actions/begin-totp': {
+      request: {
+        body: PasswordConfirmation
+      }
+      response: TotpEnrolment
+    }
+    '/account/two-factor/actions/remove-factor': {
+      request: {
+        body: FactorRemoval
+      }
+      response: undefined
+    }
+    '/account/two-factor/actions/replace-recovery-codes': {
+      request: {
+        body: PasswordConfirmation
+      }
+      response: RecoveryCodes
     }
     '/alert-rules': {
       request: {
@@ -8216,6 +8495,16 @@ export interface Operations {
       }
       response: Session
     }
+    '/session/saml': {
+      request: unknown
+      response: Session
+    }
+    '/session/saml/acs': {
+      request: {
+        body: Blob
+      }
+      response: undefined
+    }
     '/session/single-sign-on': {
       request: {
         body: SsoCallback
@@ -8343,6 +8632,15 @@ export interface Operations {
           name: string
         }
         body: PasswordReset
+      }
+      response: undefined
+    }
+    '/users/{name}/actions/reset-two-factor': {
+      request: {
+        params: {
+          name: string
+        }
+        idempotencyKey?: string
       }
       response: undefined
     }
@@ -8826,6 +9124,14 @@ export interface Operations {
       }
       response: DownloadSettings
     }
+    '/settings/ldap': {
+      request: {
+        body: LdapUpdate
+        ifMatch: string
+      }
+      response: LdapSettings
+      etag: true
+    }
     '/settings/proxy': {
       request: {
         body: ProxyUpdate
@@ -8833,12 +9139,28 @@ export interface Operations {
       }
       response: ProxySettings
     }
+    '/settings/saml': {
+      request: {
+        body: SamlUpdate
+        ifMatch: string
+      }
+      response: SamlSettings
+      etag: true
+    }
     '/settings/single-sign-on': {
       request: {
         body: SsoUpdate
         ifMatch: string
       }
       response: SsoSettings
+      etag: true
+    }
+    '/settings/two-factor': {
+      request: {
+        body: TwoFactorSettings
+        ifMatch: string
+      }
+      response: TwoFactorSettings
       etag: true
     }
     '/vms/{id}/guest/file': {
@@ -9274,6 +9596,15 @@ export interface Operations {
         params: {
           id: string
           mac: string
+        }
+      }
+      response: undefined
+    }
+    '/hosts/{id}/sessions/{sessionId}': {
+      request: {
+        params: {
+          id: string
+          sessionId: string
         }
       }
       response: undefined

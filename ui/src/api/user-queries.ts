@@ -1,5 +1,15 @@
-import { readAll, readTagged } from './query.ts'
+import { read, readAll, readTagged } from './query.ts'
 
 export const users = () => readAll(['settings', 'one', 'users'], '/users')
 
 export const singleSignOn = () => readTagged(['settings', 'one', 'single-sign-on'], '/settings/single-sign-on')
+
+export const samlSettings = () => readTagged(['settings', 'one', 'saml'], '/settings/saml')
+
+export const ldapSettings = () => readTagged(['settings', 'one', 'ldap'], '/settings/ldap')
+
+export const twoFactorSettings = () => readTagged(['settings', 'one', 'two-factor'], '/settings/two-factor')
+
+export const twoFactorStatus = () => read(['account', 'two-factor'], '/account/two-factor')
+
+export const sessions = () => readAll(['account', 'sessions'], '/sessions')

@@ -6,10 +6,13 @@ const KEY = 'limiquantix.next'
  */
 const arrivedWith = window.location.search
 
+/** The host redirects with this query when it has received the response of a SAML provider. */
+export const FROM_SAML = '?from=saml'
+
 /** The query of the redirect from the single sign-on provider; undefined when the page was not opened that way. */
 export function returnedQuery(): string | undefined {
   const query = new URLSearchParams(arrivedWith)
-  const isReturn = query.has('state') && (query.has('code') || query.has('error'))
+  const isReturn = arrivedWith === FROM_SAML || (query.has('state') && (query.has('code') || query.has('error')))
   return isReturn && window.location.pathname === '/login' ? arrivedWith : undefined
 }
 

@@ -74,6 +74,7 @@ it('logs in whom the provider knows, with the role of their groups', async () =>
     role: 'operator',
     disabled: false,
     source: 'single-sign-on',
+    twoFactor: false,
   })
   const audit = (await t.send('GET', '/api/v1/audit', admin)).json().items[0]
   expect(audit).toMatchObject({ who: 'ada', action: 'session.create', outcome: 'ok' })

@@ -1,10 +1,9 @@
-import type { FastifyRequest } from 'fastify'
 import type { Routes } from '../../core/api/http.ts'
 import { PUBLIC_BODY } from '../../core/api/public-body.ts'
 import { Session } from '../auth.schema.ts'
 import type { AuthService } from '../auth.service.ts'
 import { cookieOf } from '../authenticate.ts'
-import { noteLogin } from '../note-login.ts'
+import { clientOf, noteLogin, originOf } from '../caller.ts'
 import { settingsRoutes } from '../settings.routes.ts'
 import { SsoCallback, SsoRedirect, SsoSettings, SsoUpdate } from './sso.schema.ts'
 import type { SsoService } from './sso.service.ts'
@@ -15,9 +14,6 @@ const MAX_AGE_S = 900
 
 const cookie = (value: string, maxAge: number) =>
   `${COOKIE}=${value}; Path=/; Secure; HttpOnly; SameSite=Strict; Max-Age=${maxAge}`
-
-/** The address under which the browser knows this host. */
-const originOf = ({ host }: FastifyRequest): string => `https://${host}`
 
 export const ssoRoutes =
   (sso: SsoService, auth: AuthService): Routes =>
@@ -58,7 +54,7 @@ export const ssoRoutes =
         const secret = cookieOf(request.headers.cookie, COOKIE)
         const { query } = request.body
         const name = await sso.complete({ query, secret, origin: originOf(request) }, request.ip)
-        const login = auth.begin(name)
+        const login = auth.begin(name, clientOf(request))
         noteLogin(request, login.session)
         reply.header('set-cookie', [login.cookie, cookie('', 0)])
         return login.session

@@ -22,6 +22,7 @@ export const ERROR_STATUS = {
   internal: 500,
   unavailable: 503,
   no_space: 507,
+  second_factor_required: 401,
 } as const
 
 export type ErrorCode = keyof typeof ERROR_STATUS

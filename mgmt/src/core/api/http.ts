@@ -23,6 +23,10 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** Required on every route; a test checks it. Verified before the body is read. */
     permission?: Permission
+    /** Open to a user who has yet to set up the second factor that is required. */
+    beforeEnrolment?: true
+    /** A public route to which pages of other sites post forms. */
+    crossSite?: true
     /** Action in the audit log, for example `vm.start`; required on every route that changes something. */
     audit?: string
     /**

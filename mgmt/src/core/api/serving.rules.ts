@@ -25,6 +25,7 @@ const ANY = new Set([
   'events',
   'openapi.json',
   'session',
+  'sessions',
   'settings',
   'setup',
 ])

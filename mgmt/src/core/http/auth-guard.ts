@@ -11,6 +11,8 @@ export interface Identity {
   principal: Principal
   /** Expected value of `X-CSRF-Token`; only for sessions. */
   csrfToken?: string
+  /** The user has yet to set up the second factor that is required. */
+  mustEnrol?: boolean
   /** False once the session or token has expired or was revoked. */
   alive: () => boolean
 }
@@ -60,7 +62,8 @@ export function guardRoutes(app: FastifyInstance, { identify, setupDone, allowed
 
   /** Throws when the request is not allowed; returns false when that depends on whether the host is set up. */
   const check = (request: FastifyRequest): boolean => {
-    const permission = request.routeOptions.config.permission
+    const { config } = request.routeOptions
+    const { permission } = config
     // Only the 404 handler has no route and no permission.
     if (permission === undefined) return true
     // On other routes the plugin would open and close the connection, and log the whole URL.
@@ -70,7 +73,7 @@ export function guardRoutes(app: FastifyInstance, { identify, setupDone, allowed
     const isWebSocket = request.method === 'GET' && request.headers.upgrade !== undefined
     const isSafe = SAFE_METHODS.has(request.method) && !isWebSocket
     if (permission === 'public') {
-      if (!isSafe && !ownOrigin(request, allowedOrigins)) throw crossSite(request)
+      if (!isSafe && !config.crossSite && !ownOrigin(request, allowedOrigins)) throw crossSite(request)
       return true
     }
 
@@ -99,6 +102,11 @@ export function guardRoutes(app: FastifyInstance, { identify, setupDone, allowed
         )
       }
     }
+    if (identity.mustEnrol && !config.beforeEnrolment)
+      throw new ApiError(
+        'second_factor_required',
+        'Two-factor authentication is required. Set it up in the web UI first.',
+      )
     if (!may(principal.role, permission)) {
       throw new ApiError('forbidden', `Your role (${principal.role}) lacks the required permission (${permission}).`, {
         details: { permission },

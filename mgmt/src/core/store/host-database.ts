@@ -52,6 +52,10 @@ export const HOST_MIGRATIONS: readonly Migration[] = [
       ALTER TABLE audit ADD COLUMN chained INTEGER NOT NULL DEFAULT 0;
       CREATE INDEX audit_chained ON audit (chained, id);
     `,
+  `
+      ALTER TABLE session ADD COLUMN address TEXT;
+      ALTER TABLE session ADD COLUMN user_agent TEXT;
+    `,
 ]
 
 export function openHostDatabase(path: string): SqlDatabase {

@@ -61,7 +61,7 @@ const resetPassword: Step = async (terminal, ports) => {
   if (chosen === undefined) return
   const revoke = yes(await terminal.line('Revoke all API tokens too? [y/N] '))
   await ports.resetPassword(chosen, revoke)
-  terminal.write('The password is set. All sessions were logged out.\n')
+  terminal.write('The password is set. All sessions were logged out.\nAny second factors of admin were removed.\n')
 }
 
 const changeNetwork: Step = async (terminal, ports) => {

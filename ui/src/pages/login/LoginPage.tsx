@@ -8,7 +8,7 @@ import { Redirect } from '../../components/Link.tsx'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { useAction } from '../../components/useAction.ts'
 import { useStore } from '../../stores/create-store.ts'
-import { rememberedNext, returnedQuery } from '../../stores/initial-query.ts'
+import { FROM_SAML, rememberedNext, returnedQuery } from '../../stores/initial-query.ts'
 import { lastUser, rememberUser } from '../../stores/last-user.ts'
 import { sessionEndedStore } from '../../stores/panels.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -18,7 +18,9 @@ import { Notice } from '../../ui/Notice.tsx'
 import { Spinner } from '../../ui/Spinner.tsx'
 import { paths, safeNext } from '../../util/paths.ts'
 import { AuthFrame } from './AuthFrame.tsx'
+import { EnrolPage } from './EnrolPage.tsx'
 import { pendingReturn } from './pending-return.ts'
+import { offerIn, SecondFactorForm } from './SecondFactorForm.tsx'
 import { SingleSignOn } from './SingleSignOn.tsx'
 
 const pending = pendingReturn(returnedQuery)
@@ -28,7 +30,9 @@ function useReturn(query: string | undefined, accept: (session: Session) => void
   return useQuery({
     queryKey: ['single-sign-on', query],
     queryFn: async () => {
-      const session = await api('POST', '/session/single-sign-on', { body: { query: query ?? '' } })
+      const session = await (query === FROM_SAML
+        ? api('POST', '/session/saml')
+        : api('POST', '/session/single-sign-on', { body: { query: query ?? '' } }))
       accept(session)
       return session.username
     },
@@ -58,21 +62,40 @@ export function LoginPage() {
   }
   const [query] = useState(pending.query)
   const returned = useReturn(query, accept)
+  const loggedIn = (session: Session) => {
+    rememberUser(session.username)
+    setPassword('')
+    accept(session)
+  }
   const login = useAction({
     title: 'Log in',
     quiet: true,
     run: () => api('POST', '/session', { body: { username, password } }),
-    onSuccess: session => {
-      rememberUser(session.username)
-      accept(session)
-    },
+    onSuccess: loggedIn,
   })
+  const [isEnrolling, setEnrolling] = useState(false)
+  // The page stays until the user has saved the recovery codes, although the session is complete before that.
+  if (session.data?.mustEnrol && !isEnrolling) setEnrolling(true)
+  if (isEnrolling) return <EnrolPage host={setup?.hostName} onDone={() => setEnrolling(false)} />
   if (session.data) return <Redirect href={safeNext(query === undefined ? next : rememberedNext())} />
   if (setup?.required) return <Redirect href={paths.setup()} />
   if (session.isPending) return null
   const submit = (event: FormEvent) => {
     event.preventDefault()
     login.mutate()
+  }
+  const offer = offerIn(login.error)
+  if (offer) {
+    return (
+      <AuthFrame title="Two-factor authentication" text={`Confirm that you are ${username}.`} host={setup?.hostName}>
+        <SecondFactorForm
+          offer={offer}
+          credentials={{ username, password }}
+          onSuccess={loggedIn}
+          onBack={login.reset}
+        />
+      </AuthFrame>
+    )
   }
   if (returned.isFetching) {
     return (
@@ -117,7 +140,8 @@ export function LoginPage() {
           Log in
         </Button>
       </form>
-      {setup?.singleSignOn && <SingleSignOn provider={setup.singleSignOn} next={next} />}
+      {setup?.singleSignOn && <SingleSignOn provider={setup.singleSignOn} path="/session/single-sign-on" next={next} />}
+      {setup?.saml && <SingleSignOn provider={setup.saml} path="/session/saml" next={next} />}
     </AuthFrame>
   )
 }

@@ -4,12 +4,14 @@ import { useAction } from '../../components/useAction.ts'
 import { rememberNext } from '../../stores/initial-query.ts'
 import { Button } from '../../ui/Button.tsx'
 
+type Props = { provider: string; path: '/session/single-sign-on' | '/session/saml'; next: string }
+
 /** Redirects to the provider's login page, which redirects back to ours. */
-export function SingleSignOn({ provider, next }: { provider: string; next: string }) {
+export function SingleSignOn({ provider, path, next }: Props) {
   const begin = useAction({
     title: 'Log in',
     quiet: true,
-    run: () => api('GET', '/session/single-sign-on'),
+    run: () => api('GET', path),
     onSuccess: ({ url }) => {
       rememberNext(next)
       window.location.assign(url)

@@ -16,6 +16,7 @@ import { PropertiesTable } from '../../ui/PropertiesTable.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { NewPassword } from '../login/NewPassword.tsx'
 import { MIN_LENGTH } from '../login/password-rules.ts'
+import { TwoFactorCard } from './TwoFactorCard.tsx'
 
 function ChangePassword() {
   const client = useQueryClient()
@@ -100,6 +101,7 @@ export function AccountTab() {
           <ChangePassword />
         </Card>
       )}
+      <TwoFactorCard />
       <Card title="Appearance">
         <div className="py-1">
           <RadioCards label="Theme of this browser" cards={THEMES} value={theme} onChange={setTheme} columns={3} />

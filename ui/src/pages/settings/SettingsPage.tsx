@@ -7,7 +7,10 @@ import { AccountTab } from './AccountTab.tsx'
 import { CertificateTab } from './CertificateTab.tsx'
 import { DownloadsTab } from './DownloadsTab.tsx'
 import { PrometheusTab } from './PrometheusTab.tsx'
-import { SsoTab } from './SsoTab.tsx'
+import { LdapTab } from './providers/LdapTab.tsx'
+import { SamlTab } from './providers/SamlTab.tsx'
+import { SsoTab } from './providers/SsoTab.tsx'
+import { SessionsTab } from './SessionsTab.tsx'
 import { TokensTab } from './TokensTab.tsx'
 import { UsersTab } from './UsersTab.tsx'
 
@@ -17,10 +20,13 @@ export function SettingsPage() {
   const readable = may(useSession()?.role, 'settings:read')
   const tabs = [
     { id: 'account', label: 'Account', content: <AccountTab /> },
+    { id: 'sessions', label: 'Sessions', content: <SessionsTab /> },
     ...(readable
       ? [
           { id: 'users', label: 'Users', content: <UsersTab /> },
           { id: 'single-sign-on', label: 'Single sign-on', content: <SsoTab /> },
+          { id: 'saml', label: 'SAML', content: <SamlTab /> },
+          { id: 'ldap', label: 'LDAP', content: <LdapTab /> },
           { id: 'tokens', label: 'API tokens', content: <TokensTab /> },
           { id: 'certificate', label: 'Certificate', content: <CertificateTab /> },
           { id: 'downloads', label: 'Downloads', content: <DownloadsTab /> },

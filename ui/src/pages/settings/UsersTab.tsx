@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { KeyRound, Pencil, Plus, Trash2 } from 'lucide-react'
+import { KeyRound, Pencil, Plus, ShieldOff, Trash2 } from 'lucide-react'
 import { useState } from 'react'
 import { ADMINISTRATOR } from '../../../../mgmt/src/auth/user.rules.ts'
 import { useDenied, useSession } from '../../api/can.ts'
@@ -17,13 +17,31 @@ import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { CreateUser } from './CreateUser.tsx'
 import { EditUser } from './EditUser.tsx'
 import { ResetPassword } from './ResetPassword.tsx'
+import { TwoFactorPolicy } from './TwoFactorPolicy.tsx'
 
 const SOURCES: Record<User['source'], string> = {
   local: 'password',
   'single-sign-on': 'single sign-on',
+  saml: 'SAML',
+  ldap: 'LDAP',
 }
 
 type Open = { dialog: 'edit' | 'password'; user: User }
+
+function ResetTwoFactor({ name, denied }: { name: string; denied: string | null }) {
+  const title = `Remove the second factors of ${name}`
+  const reset = useAction({
+    title,
+    run: () => api('POST', '/users/{name}/actions/reset-two-factor', { params: { name } }),
+    done: `${name} no longer has a second factor`,
+    refresh: [users().queryKey],
+  })
+  const askToConfirm = async () => {
+    const message = 'All sessions of this user end. The password is then enough to log in and add a new factor.'
+    if (await confirm({ title: `${title}?`, message, action: 'Remove' })) reset.mutate()
+  }
+  return <IconButton label={title} icon={<ShieldOff />} disabledReason={denied} onClick={() => void askToConfirm()} />
+}
 
 function UserActions({ user, onOpen }: { user: User; onOpen: (open: Open) => void }) {
   const denied = useDenied('settings:write')
@@ -46,6 +64,7 @@ function UserActions({ user, onOpen }: { user: User; onOpen: (open: Open) => voi
   const always = user.name === ADMINISTRATOR ? 'This is the built-in administrator.' : null
   return (
     <div className="flex justify-end gap-1">
+      {user.twoFactor && !isOwn && <ResetTwoFactor name={user.name} denied={denied} />}
       <IconButton
         label={`Edit ${user.name}`}
         icon={<Pencil />}
@@ -80,7 +99,7 @@ export function UsersTab() {
     </Button>
   )
   return (
-    <div className="max-w-220 px-5 py-4">
+    <div className="flex max-w-220 flex-col gap-4 px-5 py-4">
       <QueryState query={all} what="the users">
         {items => (
           <Card title="Users" padded={false} actions={create}>
@@ -96,7 +115,7 @@ export function UsersTab() {
                   </span>,
                   user.fullName || '–',
                   user.role,
-                  SOURCES[user.source],
+                  `${SOURCES[user.source]}${user.twoFactor ? ' and second factor' : ''}`,
                   user.disabled ? (
                     <Badge key="access" tone="warn">
                       disabled
@@ -111,6 +130,7 @@ export function UsersTab() {
           </Card>
         )}
       </QueryState>
+      <TwoFactorPolicy />
       {creating && <CreateUser onClose={() => setCreating(false)} />}
       {open?.dialog === 'edit' && <EditUser user={open.user} onClose={() => setOpen(null)} />}
       {open?.dialog === 'password' && <ResetPassword user={open.user} onClose={() => setOpen(null)} />}

@@ -1,12 +1,12 @@
 import { Plus, Trash2 } from 'lucide-react'
-import type { GroupRoles as Rules } from '../../../../mgmt/src/auth/external.rules.ts'
-import type { Role } from '../../api/types.ts'
-import { Button } from '../../ui/Button.tsx'
-import { Field } from '../../ui/Field.tsx'
-import { IconButton } from '../../ui/IconButton.tsx'
-import { Input } from '../../ui/Input.tsx'
-import { Select } from '../../ui/Select.tsx'
-import { ROLES } from './roles.ts'
+import type { GroupRoles as Rules } from '../../../../../mgmt/src/auth/external.rules.ts'
+import type { Role } from '../../../api/types.ts'
+import { Button } from '../../../ui/Button.tsx'
+import { Field } from '../../../ui/Field.tsx'
+import { IconButton } from '../../../ui/IconButton.tsx'
+import { Input } from '../../../ui/Input.tsx'
+import { Select } from '../../../ui/Select.tsx'
+import { ROLES } from '../roles.ts'
 
 /** A row of the form; the id only tells rows apart. */
 export type GroupRow = Rules['groups'][number] & { id: number }

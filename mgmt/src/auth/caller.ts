@@ -1,0 +1,28 @@
+import type { FastifyRequest } from 'fastify'
+import { ApiError } from '../core/api/errors.ts'
+import type { Session } from './auth.schema.ts'
+import { cookieOf } from './authenticate.ts'
+import { type Client, SESSION_COOKIE, sessionIdOf } from './sessions.ts'
+
+/** The address under which the browser knows this host. */
+export const originOf = ({ host }: FastifyRequest): string => `https://${host}`
+
+export const clientOf = (request: FastifyRequest): Client => ({
+  address: request.ip,
+  userAgent: request.headers['user-agent'] ?? '',
+  origin: originOf(request),
+})
+
+export const tokenOf = (request: FastifyRequest) => cookieOf(request.headers.cookie, SESSION_COOKIE)
+export const sessionIdIn = (request: FastifyRequest): string => sessionIdOf(tokenOf(request) ?? '')
+
+/** The user of a session. API tokens have no account. */
+export function userOf(request: FastifyRequest): string {
+  if (request.principal?.via === 'session') return request.principal.name
+  throw new ApiError('forbidden', 'This requires a user session; an API token cannot be used.')
+}
+
+/** Names the user of a new session in the audit log. */
+export function noteLogin(request: FastifyRequest, { username, role }: Session): void {
+  request.principal = { id: username, name: username, role, via: 'session' }
+}

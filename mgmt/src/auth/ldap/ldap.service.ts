@@ -1,0 +1,157 @@
+import type { Logger } from 'pino'
+import { ApiError } from '../../core/api/errors.ts'
+import { invalidField } from '../../core/api/invalid-field.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import type { Level } from '../../core/level/level.ts'
+import type { Store } from '../../core/store/store.ts'
+import { admit, endSessionsOf } from '../admission.ts'
+import { checkCa } from '../check-ca.ts'
+import { type GroupRoles, roleOfGroups, rolesAtRisk } from '../external.rules.ts'
+import { type SettingsStore, settingsStore } from '../settings.store.ts'
+import type { UserStore } from '../user.store.ts'
+import type { Directory, Group, OnServer } from './directory.ts'
+import {
+  type LdapConfig,
+  LdapRecord,
+  type LdapSettings,
+  type LdapUpdate,
+  type LdapUser,
+  NO_LDAP,
+} from './ldap.schema.ts'
+
+/** The ids of entries are globally unique, so users keep their records when the servers are replaced. */
+const ISSUER = 'ldap'
+const ORIGIN = ['type', 'servers', 'baseDn', 'groupBaseDn'] as const
+
+const ldapRecord = defineRecord({ key: 'settings/ldap', schema: LdapRecord, scope: 'installation' })
+export const ldapStore = (store: Store) => settingsStore(store, ldapRecord, NO_LDAP)
+
+const viewOf = ({ bindPassword, ...config }: LdapConfig): LdapSettings => ({
+  ...config,
+  hasBindPassword: bindPassword !== null,
+})
+
+/** DNs are often written with a space after each comma. */
+const plainDn = (dn: string) => (dn.includes('=') ? dn.replace(/(?<!\\), +/g, ',') : dn)
+const rulesOf = ({ groups, otherwise }: GroupRoles): GroupRoles => ({
+  groups: groups.map(({ group, role }) => ({ group: plainDn(group), role })),
+  otherwise,
+})
+/** A rule names a group or its DN. A group whose name looks like the DN of another must not get its role. */
+const aliasesOf = (groups: Group[]): string[] => [
+  ...groups.map(({ name }) => name).filter(name => !name.includes('=')),
+  ...groups.map(({ dn }) => plainDn(dn)),
+]
+
+/** Another server must not get the stored password. */
+const keepsPassword = (current: LdapConfig, { servers, ca, bindDn }: Omit<LdapConfig, 'bindPassword'>) =>
+  bindDn === current.bindDn && ca === current.ca && servers.every(server => current.servers.includes(server))
+
+/** Every server has to work, or a mistake in the second would only show when the first fails. */
+async function checkServers(onServer: OnServer, config: LdapConfig): Promise<void> {
+  if (config.bindDn !== '' && config.bindPassword === null)
+    throw invalidField('bindPassword', 'Enter the password of the bind account.')
+  for (const server of config.servers) {
+    await onServer(server, config, async directory => {
+      for (const field of ['baseDn', 'groupBaseDn'] as const) {
+        if (config[field] !== '' && !(await directory.exists(config[field])))
+          throw invalidField(field, `${config[field]} does not exist on ${server}, or the bind account cannot read it.`)
+      }
+    }).catch((error: ApiError) => {
+      throw error.code === 'unavailable' ? new ApiError('verification_failed', error.message, { cause: error }) : error
+    })
+  }
+}
+
+/** Logs users in with their password in an LDAP directory. */
+export function createLdapService(
+  store: SettingsStore<LdapConfig>,
+  users: UserStore,
+  onServer: OnServer,
+  { level, log }: { level: Level; log: Logger },
+) {
+  /** Runs `work` on the first server that works. */
+  async function onAnyServer<T>(config: LdapConfig, work: (directory: Directory) => Promise<T>): Promise<T> {
+    const reasons: string[] = []
+    for (const server of config.servers) {
+      try {
+        return await onServer(server, config, work)
+      } catch (error) {
+        if (!(error instanceof ApiError && error.code === 'unavailable')) throw error
+        reasons.push(error.message)
+      }
+    }
+    throw new ApiError('unavailable', reasons.join(' '))
+  }
+  /** Callers who are not logged in learn nothing about the servers. */
+  const unreachable = (err: unknown): never => {
+    log.warn({ err }, 'the LDAP directory cannot be used')
+    throw new ApiError(
+      'unavailable',
+      'The directory is not available. Log in as a local user, and look up your name under Settings → LDAP.',
+    )
+  }
+
+  return {
+    async settings(): Promise<{ settings: LdapSettings; revision: number }> {
+      const { config, revision } = await store.get()
+      return { settings: viewOf(config), revision }
+    },
+
+    async change({ bindPassword, ...update }: LdapUpdate, revision: number): Promise<LdapSettings> {
+      level.require(2, 'LDAP')
+      const { config: current } = await store.get()
+      const kept = keepsPassword(current, update) ? current.bindPassword : null
+      const next: LdapConfig = { ...update, bindPassword: bindPassword === '' ? null : (bindPassword ?? kept) }
+      checkCa(next.ca)
+      if (next.enabled) {
+        await checkServers(onServer, next)
+        // First: a crash in between must not leave a session that the new settings do not allow.
+        await endSessionsOf(users, ISSUER, rolesAtRisk(current, next, ORIGIN))
+      }
+      await store.put(next, revision)
+      return viewOf(next)
+    },
+
+    /** What a login of this user would result in. */
+    async lookUp(typed: string): Promise<LdapUser> {
+      const config = store.current()
+      if (!config.enabled) throw new ApiError('illegal_state', 'LDAP is off. Save its settings first.')
+      return await onAnyServer(config, async directory => {
+        const user = await directory.userNamed(typed)
+        if (user === undefined)
+          throw new ApiError('not_found', `No user below ${config.baseDn} is named "${typed}", or several are.`)
+        const groups = await directory.groupsOf(user)
+        const role = roleOfGroups(aliasesOf(groups), rulesOf(config)) ?? null
+        return { dn: user.dn, fullName: user.fullName, groups: groups.map(({ dn }) => dn), role }
+      })
+    },
+
+    async logIn(typed: string, password: string): Promise<string | undefined> {
+      const config = store.current()
+      if (!config.enabled || typed === '') return undefined
+      const user = await onAnyServer(config, async directory => {
+        const found = await directory.userNamed(typed)
+        if (found === undefined) return undefined
+        // Before the bind, because users often cannot read groups themselves.
+        const groups = aliasesOf(await directory.groupsOf(found))
+        return (await directory.binds(found.dn, password)) ? { ...found, issuer: ISSUER, groups } : undefined
+      }).catch(unreachable)
+      if (user === undefined) return undefined
+      const latest = store.current()
+      if (!latest.enabled || rolesAtRisk(config, latest, ORIGIN).length > 0)
+        throw new ApiError('forbidden', 'The LDAP settings were changed during this login. Log in again.')
+      return await admit(users, user, { source: 'ldap', rules: rulesOf(latest), settings: 'Settings → LDAP' })
+    },
+
+    async verify(subject: string, password: string): Promise<boolean> {
+      const config = store.current()
+      return await onAnyServer(config, async directory => {
+        const user = await directory.userWithSubject(subject)
+        return user !== undefined && (await directory.binds(user.dn, password))
+      }).catch(unreachable)
+    },
+  }
+}
+
+export type LdapService = ReturnType<typeof createLdapService>

@@ -1,0 +1,98 @@
+import type { FastifyRequest } from 'fastify'
+import { z } from 'zod'
+import type { Routes } from '../../core/api/http.ts'
+import { PUBLIC_BODY, publicBody } from '../../core/api/public-body.ts'
+import { Session } from '../auth.schema.ts'
+import type { AuthService } from '../auth.service.ts'
+import { cookieOf } from '../authenticate.ts'
+import { clientOf, noteLogin, originOf } from '../caller.ts'
+import { settingsRoutes } from '../settings.routes.ts'
+import { SsoRedirect } from '../sso/sso.schema.ts'
+import { SamlSettings, SamlUpdate } from './saml.schema.ts'
+import type { SamlService } from './saml.service.ts'
+
+const COOKIE = '__Host-lqx-saml'
+/** Enough for a login with a second factor. */
+const MAX_AGE_S = 900
+/** Enough for several hundred groups. */
+const MAX_RESPONSE_BYTES = 96 * 1024
+const FORM = 'application/x-www-form-urlencoded'
+const tags = ['auth']
+
+/** It has to accompany the form that the provider's page posts. */
+const cookie = (value: string, maxAge: number) =>
+  `${COOKIE}=${value}; Path=/; Secure; HttpOnly; SameSite=None; Max-Age=${maxAge}`
+const secretOf = ({ headers }: FastifyRequest) => cookieOf(headers.cookie, COOKIE) ?? ''
+
+export const samlRoutes =
+  (saml: SamlService, auth: AuthService): Routes =>
+  api => {
+    api.addContentTypeParser(FORM, { parseAs: 'string' }, (_request, body, done) => done(null, body))
+
+    api.get(
+      '/session/saml',
+      {
+        config: { permission: 'public' },
+        schema: {
+          operationId: 'startSamlLogin',
+          summary: 'Get the login page of the SAML provider',
+          tags,
+          response: { 200: SsoRedirect },
+        },
+      },
+      async (request, reply) => {
+        const { url, secret } = await saml.begin(originOf(request))
+        reply.header('set-cookie', cookie(secret, MAX_AGE_S))
+        return { url }
+      },
+    )
+
+    api.post(
+      '/session/saml/acs',
+      {
+        ...publicBody(MAX_RESPONSE_BYTES),
+        config: { permission: 'public', crossSite: true, audit: 'session.saml-response', idempotent: false },
+        schema: {
+          operationId: 'receiveSamlResponse',
+          summary: 'Receive the response of the SAML provider, and redirect to the login page',
+          tags,
+          consumes: [FORM],
+          response: { 303: z.undefined() },
+        },
+      },
+      async (request, reply) => {
+        const response = typeof request.body === 'string' && new URLSearchParams(request.body).get('SAMLResponse')
+        const secret = secretOf(request)
+        if (response && secret !== '') await saml.receive(response, secret, clientOf(request))
+        return reply.redirect('/login?from=saml', 303)
+      },
+    )
+
+    api.post(
+      '/session/saml',
+      {
+        ...PUBLIC_BODY,
+        config: { permission: 'public', audit: 'session.create', idempotent: false },
+        schema: {
+          operationId: 'completeSamlLogin',
+          summary: 'Complete a login after the response of the SAML provider',
+          tags,
+          response: { 200: Session },
+        },
+      },
+      async (request, reply) => {
+        const login = auth.begin(await saml.complete(secretOf(request)), clientOf(request))
+        noteLogin(request, login.session)
+        reply.header('set-cookie', [login.cookie, cookie('', 0)])
+        return login.session
+      },
+    )
+
+    settingsRoutes(api, {
+      path: 'saml',
+      operation: 'SamlSettings',
+      summaries: { get: 'Get the SAML settings', put: 'Change the SAML settings' },
+      schemas: { settings: SamlSettings, update: SamlUpdate },
+      service: saml,
+    })
+  }

@@ -1,0 +1,30 @@
+import { Download } from 'lucide-react'
+import { Button } from '../../ui/Button.tsx'
+import { saveFile } from '../../util/save-file.ts'
+import { FormDialog } from '../FormDialog.tsx'
+
+export function RecoveryCodes({ codes, onClose }: { codes: readonly string[]; onClose: () => void }) {
+  const download = () => saveFile(new Blob([`${codes.join('\n')}\n`]), 'limiquantix-recovery-codes.txt')
+  return (
+    <FormDialog
+      size="sm"
+      title="Recovery codes"
+      description="Each code replaces your second factor for one login. They are shown only once."
+      action="I have saved them"
+      cancel={null}
+      secondary={
+        <Button icon={<Download />} onClick={download}>
+          Download
+        </Button>
+      }
+      onSubmit={onClose}
+      onClose={onClose}
+    >
+      <ul className="grid gap-1 font-mono sm:grid-cols-2">
+        {codes.map(code => (
+          <li key={code}>{code}</li>
+        ))}
+      </ul>
+    </FormDialog>
+  )
+}

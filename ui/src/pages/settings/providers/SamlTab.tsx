@@ -1,0 +1,67 @@
+import { useQuery } from '@tanstack/react-query'
+import { api } from '../../../api/client.ts'
+import type { SamlSettings } from '../../../api/types.ts'
+import { samlSettings } from '../../../api/user-queries.ts'
+import { QueryState } from '../../../components/QueryState.tsx'
+import { Field } from '../../../ui/Field.tsx'
+import { Input, TextArea } from '../../../ui/Input.tsx'
+import { ProviderCard, type ProviderForm } from './ProviderCard.tsx'
+import { ReturnAddresses } from './ReturnAddresses.tsx'
+
+const fieldsOf = ({ issuer: _, ...fields }: SamlSettings) => fields
+type Fields = ReturnType<typeof fieldsOf>
+
+const put = (body: Fields, ifMatch: string) => api('PUT', '/settings/saml', { body, ifMatch })
+
+function SamlFields({ fields, change, errors }: ProviderForm<Fields>) {
+  return (
+    <>
+      <Field label="Name" error={errors.name} hint="Shown on the login page, for example “Entra ID”.">
+        <Input value={fields.name} onChange={event => change({ name: event.target.value })} />
+      </Field>
+      <Field
+        label="Entity ID"
+        error={errors.entityId}
+        hint="Identifies this installation. Enter the same value at the provider."
+      >
+        <Input value={fields.entityId} onChange={event => change({ entityId: event.target.value })} />
+      </Field>
+      <Field label="Metadata of the provider (XML)" error={errors.metadata} required>
+        <TextArea
+          mono
+          rows={5}
+          spellCheck={false}
+          value={fields.metadata}
+          onChange={event => change({ metadata: event.target.value })}
+        />
+      </Field>
+      <input
+        type="file"
+        accept=".xml"
+        aria-label="Load the metadata from a file"
+        className="text-ink-2 file:mr-2 file:rounded file:border file:px-2 file:py-1"
+        onChange={event => void event.target.files?.[0]?.text().then(metadata => change({ metadata }))}
+      />
+      <Field label="Groups attribute" error={errors.groupsAttribute}>
+        <Input value={fields.groupsAttribute} onChange={event => change({ groupsAttribute: event.target.value })} />
+      </Field>
+    </>
+  )
+}
+
+/** Lets users log in with a SAML 2.0 provider. */
+export function SamlTab() {
+  const query = useQuery(samlSettings())
+  return (
+    <div className="flex max-w-180 flex-col gap-4 px-5 py-4">
+      <ReturnAddresses title="Assertion consumer service URLs" noun="URL" path="/api/v1/session/saml/acs" />
+      <QueryState query={query} what="the SAML settings">
+        {({ etag, ...settings }) => (
+          <ProviderCard title="SAML provider" noun="SAML" path="saml" stored={fieldsOf(settings)} etag={etag} put={put}>
+            {form => <SamlFields {...form} />}
+          </ProviderCard>
+        )}
+      </QueryState>
+    </div>
+  )
+}
