@@ -3,6 +3,9 @@ import type { Session } from '../../mgmt/src/auth/auth.schema.ts'
 import { OidcProvider } from '../lib/oidc-provider.ts'
 import type { StageContext } from '../system/context.ts'
 import { onContainer } from './lab/suite.ts'
+import { ldapStage } from './logins/ldap.ts'
+import { samlStage } from './logins/saml.ts'
+import { twoFactorStage } from './logins/two-factor.ts'
 
 const SSO = '/api/v1/session/single-sign-on'
 /** Where hosts reach the loopback interface of the test. */
@@ -59,4 +62,9 @@ function passwords(context: StageContext): void {
   })
 }
 
-onContainer({ title: 'accounts', name: 'accounts', stages: [singleSignOn, passwords] })
+onContainer({
+  title: 'accounts',
+  name: 'accounts',
+  browser: true,
+  stages: [singleSignOn, passwords, ldapStage, samlStage, twoFactorStage],
+})

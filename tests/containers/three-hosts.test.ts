@@ -14,6 +14,7 @@ import { BRAVO, BUSY_MS, CHARLIE, soon } from '../system/three-hosts.ts'
 import { killed, tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 import { timelineChecks } from './lab/timeline.ts'
+import { loginChecks } from './logins/across-hosts.ts'
 
 /** Nothing but the image, and what an operator types. The last tests lose hosts for good. */
 onContainers('three hosts', { name: 'three-hosts' }, hosts => {
@@ -39,6 +40,9 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
   const timeline = timelineChecks(hosts)
   it('a change on one host is copied to another, and the audit log is verified', timeline.expectChangeCopied)
 
+  const logins = loginChecks(hosts)
+  it('a second factor applies on all hosts, and a session is ended from another', logins.expectSharedFactorsAndSessions)
+
   acrossHostsStage(hosts)
   prometheusStage(hosts)
   newAddressStage(hosts)
@@ -53,6 +57,7 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
     await until('it notices', isReadOnly, soon)
     const token = { name: 'refused', role: 'viewer' }
     expect((await api.call('POST', '/api/v1/tokens', { body: token })).status).toBe(503)
+    await logins.expectLoginWithoutQuorum()
     await timeline.expectEntriesOfLostHost()
     await notifications.expectLossesReported()
     await continueAtConsole(hosts.first.terminal(), (await hosts.cluster()).name)

@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { unpacked } from '../../../mgmt/src/testing/debian-tools.ts'
+import { fetchIdentityServers } from '../../lib/identity/chroot.ts'
 import { fetchIpmiSimulator } from '../../lib/ipmi-server.ts'
 import { fetchS3Server } from '../../lib/s3-server.ts'
 import { buildGuest } from '../../system/guest-images.ts'
@@ -31,6 +32,7 @@ export async function setup(): Promise<() => void> {
   // Without micromamba, only the tests that start this server fail.
   await fetchS3Server().catch((error: Error) => process.stderr.write(`${error.message}\n`))
   fetchStrace()
+  await fetchIdentityServers()
   await unpacked('prometheus.sh')
   await buildGuest('cloud')
   await buildGuest('file-systems')
