@@ -70,7 +70,19 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
   },
   {
     title: 'Administration',
-    pages: ['accounts', 'single-sign-on', 'maintenance', 'updates', 'upgrade-notes', 'time', 'console', 'api'],
+    pages: [
+      'accounts',
+      'two-factor',
+      'single-sign-on',
+      'saml',
+      'ldap',
+      'maintenance',
+      'updates',
+      'upgrade-notes',
+      'time',
+      'console',
+      'api',
+    ],
   },
   {
     title: 'Monitoring',
