@@ -20,6 +20,7 @@ import { benchOperations } from './operations.ts'
 import { benchPairs } from './pairs.ts'
 import { writeRows } from './readme.ts'
 import { benchStore } from './store.ts'
+import { benchTerraform } from './terraform.ts'
 import { benchUi } from './ui.ts'
 import { benchWrites } from './writes.ts'
 
@@ -33,6 +34,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   ui: benchUi,
   map: benchMap,
   vms: benchManyVms,
+  terraform: benchTerraform,
   notifications: benchNotifications,
   store: benchStore,
   appliance: benchAppliance,

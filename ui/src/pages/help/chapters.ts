@@ -82,6 +82,8 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'time',
       'console',
       'api',
+      'terraform',
+      'ansible',
     ],
   },
   {

@@ -1,0 +1,149 @@
+import { hash, X509Certificate } from 'node:crypto'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { ApiClient } from '../../tests/lib/api.ts'
+import { Ansible } from '../../tests/lib/automation/ansible.ts'
+import { lossyProxy } from '../../tests/lib/automation/lossy-proxy.ts'
+import { accessTo, exampleOf } from '../../tests/lib/automation/workspace.ts'
+import { inRepo } from '../../tests/lib/paths.ts'
+import { SimService } from '../../tests/lib/service.ts'
+import type { Vm } from '../../ui/src/api/types.ts'
+
+let service: SimService
+let api: ApiClient
+let ansible: Ansible
+
+beforeAll(async () => {
+  service = await SimService.start({ seed: 1 })
+  api = await service.setUp()
+  ansible = await Ansible.open(await accessTo(api))
+}, 600_000)
+afterAll(async () => {
+  ansible?.[Symbol.dispose]()
+  await service?.stop()
+})
+
+const vm = (name: string) => api.get<Vm>(`/api/v1/vms/${name}`)
+const exists = async (path: string) => (await api.call('GET', `/api/v1/${path}`)).status === 200
+/** Whether it has changed something, or why it has failed. */
+const run = (name: string, options: object) =>
+  ansible.module(name, options).then(result => result.msg ?? result.changed)
+
+it('the Python code is formatted, linted and typed', async () => {
+  const config = join(import.meta.dirname, 'pyproject.toml')
+  const sources = [join(import.meta.dirname, 'collection'), inRepo('tests/lib/automation')]
+  await ansible.run('ruff', ['format', '--diff', '--no-cache', '--config', config, ...sources])
+  await ansible.run('ruff', ['check', '--no-cache', '--config', config, ...sources])
+  const { output } = await ansible.run('mypy', ['--config-file', config, ...sources], { MYPYPATH: inRepo('.') })
+  expect(output).toContain('no issues')
+})
+
+it('ansible-doc describes the modules', async () => {
+  const { stdout } = await ansible.run('ansible-doc', [
+    '--json',
+    ...['vm', 'api', 'setup_host'].map(name => `limiquantix.core.${name}`),
+  ])
+  const pages = JSON.parse(stdout)
+  expect(Object.keys(pages)).toHaveLength(3)
+  expect(pages['limiquantix.core.vm'].doc.options).toMatchObject({
+    api_url: {},
+    disks: { suboptions: { size_gib: { type: 'int' } } },
+  })
+})
+
+it('a play in check mode shows the difference, and creates nothing', async () => {
+  const playbook = ansible.write('database.yml', exampleOf('ansible', 'database.yml'))
+  expect((await ansible.play([playbook, '--check', '--diff'])).output).toContain('+ "memory_mib": 512')
+  expect(await exists('vms/db')).toBe(false)
+})
+
+it('changes only what a task names', async () => {
+  const name = 'partial'
+  const disks = ['a', 'b', 'c'].map(each => ({ name: each, size_gib: 1 }))
+  expect(await run('vm', { name, memory_mib: 512, cpu_priority: 'high', disks, cloud_init: { user: 'ops' } })).toBe(
+    true,
+  )
+  const [a, b, c] = (await vm(name)).config.disks
+  const task = {
+    name,
+    power: 'off',
+    reset: ['cpu_priority'],
+    cloud_init: { packages: ['htop'] },
+    disks: [
+      { name: 'c', size_gib: 4 },
+      { name: 'a', state: 'absent' },
+      { name: 'b', state: 'detached' },
+    ],
+    nics: [{ network_id: 'nat', mac: '52:54:00:AA:BB:CC' }],
+  }
+  const { diff } = await ansible.module('vm', { ...task, _ansible_check_mode: true })
+  expect(diff?.after).toMatchObject({ memory_mib: 512, disks: [{ name: 'c', size_gib: 4 }] })
+  expect([await run('vm', task), await run('vm', task)]).toEqual([true, false])
+  expect(await vm(name)).toMatchObject({
+    config: {
+      memoryMiB: 512,
+      cpuPriority: 'normal',
+      disks: [{ id: c?.id, sizeGiB: 4 }],
+      cloudInit: { user: 'ops', packages: ['htop'] },
+    },
+    state: { power: 'off' },
+  })
+  expect([await exists(`volumes/${a?.volumeId}`), await exists(`volumes/${b?.volumeId}`)]).toEqual([false, true])
+  expect(await run('vm', { name, disks: [{ name: 'c', size_gib: 1 }] })).toContain('cannot be reduced')
+})
+
+it('clones, renames and restarts a VM, and does not stop a protected one', async () => {
+  await run('vm', { name: 'source', template: true, cpus: 3, disks: [{ size_gib: 1 }], cloud_init: { user: 'ops' } })
+  const task = { name: 'copy', clone: { vm_id: 'source' }, protected: true, disks: [{ name: 'root', size_gib: 2 }] }
+  expect([await run('vm', task), await run('vm', task)]).toEqual([true, false])
+  const { id, state } = await vm('copy')
+  const password = { id, name: 'renamed', cloud_init: { password: 'a new one' }, restart_if_required: true }
+  await run('vm', password)
+  expect((await vm('renamed')).config.cloudInit?.hasPassword).toBe(false)
+  expect(await run('vm', { ...password, update_secrets: 'always' })).toBe(true)
+  expect(await run('vm', { name: 'renamed', state: 'absent' })).toContain('is protected')
+  const after = await vm(id)
+  expect(after).toMatchObject({
+    config: { cpus: 3, disks: [{ sizeGiB: 2 }], cloudInit: { hasPassword: true } },
+    state: { power: 'running' },
+  })
+  expect(after.state.startedAt).not.toBe(state.startedAt)
+})
+
+it('takes an NFS export in one piece', async () => {
+  const task = { name: 'nas', source: { type: 'nfs', server: 'nas.example:/srv/vms' } }
+  expect([await run('pool', task), await run('pool', task)]).toEqual([true, false])
+})
+
+it('replaces a token whose secret was in a lost response', async () => {
+  using proxy = await lossyProxy(api)
+  const access = { api_url: proxy.env.LQX_URL, api_fingerprint: proxy.env.LQX_FINGERPRINT }
+  const { token } = await ansible.module('token', { ...access, name: 'lost', role: 'administrator' })
+  expect(await api.as((token as { secret: string }).secret).get('/api/v1/tokens?exactName=lost')).toMatchObject({
+    total: 1,
+  })
+})
+
+it('trusts only the pinned certificate or key, and says what a task lacks', async () => {
+  const key = new X509Certificate(api.pinned.ca).publicKey.export({ type: 'spki', format: 'der' })
+  expect(await run('host_info', { api_fingerprint: `sha256//${hash('sha256', key, 'base64')}` })).toBe(false)
+  expect(await run('host_info', { api_fingerprint: 'ab'.repeat(32) })).toContain('has another fingerprint')
+  expect(await run('host_info', { api_fingerprint: '' })).toContain('is not trusted')
+  expect(await run('user', { name: 'ada' })).toContain('also specify: role, password')
+})
+
+it('the inventory has addresses, and never evaluates a description', async () => {
+  await run('vm', { name: 'listed', tags: ['Web shop'], nics: [{ network_id: 'nat' }], wait_for_address: true })
+  expect(await run('api', { method: 'PATCH', path: '/vms/listed', body: { description: '{{ 6 * 7 }}' } })).toBe(true)
+  const file = ansible.write(
+    'limiquantix.yml',
+    'plugin: limiquantix.core.vms\ncompose: {note: lqx_config.description}\n',
+  )
+  const { tag_web_shop, _meta } = await ansible.inventory(file)
+  expect(tag_web_shop.hosts).toEqual(['listed'])
+  expect(_meta.hostvars.listed).toMatchObject({
+    ansible_host: (await vm('listed')).state.addresses[0],
+    note: '{{ 6 * 7 }}',
+  })
+  expect(_meta.hostvars).not.toHaveProperty('source')
+})

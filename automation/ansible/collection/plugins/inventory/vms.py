@@ -1,0 +1,72 @@
+from __future__ import annotations
+
+import ipaddress
+import re
+from typing import Any
+
+from ansible.errors import AnsibleParserError
+from ansible.plugins.inventory import BaseInventoryPlugin, Constructable
+from ansible.utils.unsafe_proxy import wrap_var
+
+from ..module_utils.api import Api
+from ..module_utils.model import Failure, Values
+
+DOCUMENTATION = """
+name: vms
+short_description: The VMs of a LimiQuantix cluster
+description:
+  - The name of the inventory file must end with C(limiquantix.yml) or C(limiquantix.yaml).
+  - Each VM is in the groups C(power_STATE), C(host_NAME), C(folder_NAME) and C(tag_NAME). Templates are left out.
+extends_documentation_fragment: [constructed, limiquantix.core.connection]
+options:
+  plugin: {description: This plugin., required: true, choices: [limiquantix.core.vms]}
+  api_url: {description: The address of any host., required: true, env: [{name: LQX_URL}]}
+  api_token: {description: An API token., env: [{name: LQX_TOKEN}]}
+  api_ca_file: {description: The certificate of the host or its CA., type: path, env: [{name: LQX_CA_FILE}]}
+  api_fingerprint: {description: The SHA-256 fingerprint of its certificate., env: [{name: LQX_FINGERPRINT}]}
+  subnets:
+    description: C(ansible_host) is the address of the VM in the first of these subnets in which it has one.
+    type: list
+    elements: str
+    default: [0.0.0.0/0, "::/0"]
+"""
+
+
+class InventoryModule(BaseInventoryPlugin, Constructable):
+    NAME = "limiquantix.core.vms"
+
+    def verify_file(self, path: str) -> bool:
+        return bool(super().verify_file(path)) and path.endswith(("limiquantix.yml", "limiquantix.yaml"))
+
+    def parse(self, inventory: Any, loader: Any, path: str, cache: bool = True) -> None:
+        super().parse(inventory, loader, path, cache)
+        self._read_config_data(path)
+        try:
+            with Api(lambda name: self.templar.template(self.get_option(name))).authenticated() as api:
+                folders = {folder["id"]: folder["name"] for folder in api.pages("/folders")}
+                for vm in api.pages("/vms"):
+                    if not vm["config"].get("template"):
+                        self._add(vm, folders.get(vm["config"].get("folderId")))
+        except (Failure, ValueError) as error:
+            raise AnsibleParserError(str(error)) from error
+
+    def _address(self, addresses: list[str]) -> str | None:
+        subnets = [ipaddress.ip_network(each, strict=False) for each in self.get_option("subnets")]
+        return next((each for subnet in subnets for each in addresses if ipaddress.ip_address(each) in subnet), None)
+
+    def _add(self, vm: Values, folder: str | None) -> None:
+        config, state = vm["config"], vm["state"]
+        name = self.inventory.add_host(vm["name"])
+        # Descriptions and what guests report must never be evaluated as templates.
+        facts = wrap_var({"lqx_id": vm["id"], "lqx_config": config, "lqx_state": state})
+        if address := self._address(state["addresses"]):
+            facts["ansible_host"] = wrap_var(address)
+        for key, value in facts.items():
+            self.inventory.set_variable(name, key, value)
+        groups = [f"power_{state['power']}", f"host_{state['hostName']}", *(f"tag_{tag}" for tag in config["tags"])]
+        for group in [*groups, *([f"folder_{folder}"] if folder else [])]:
+            self.inventory.add_host(name, self.inventory.add_group(re.sub(r"\W", "_", group.lower())))
+        strict = self.get_option("strict")
+        self._set_composite_vars(self.get_option("compose"), facts, name, strict)
+        self._add_host_to_composed_groups(self.get_option("groups"), facts, name, strict)
+        self._add_host_to_keyed_groups(self.get_option("keyed_groups"), facts, name, strict)

@@ -1,0 +1,70 @@
+import { type Field, isAbsent, isValues, type Setting, type Values, valuesOf } from '../../resources/model.ts'
+import { leafAt, mapLeaves, same, UNKNOWN } from './compare.ts'
+
+/** What the provider keeps beside the state of a resource. */
+export interface Memory {
+  /**
+   * By path, the host's form of each value that the state has in the user's form: an id for a name, `80,443` for
+   * `80, 443`. While the host reports that form, the value has not changed.
+   */
+  hostForms: Values
+  /** The paths that the configuration set when it was last applied. Removing one resets its value. */
+  configured: string[]
+  /** The volumes that were created with a VM, which are the only ones that are deleted with it. */
+  volumes: string[]
+  /** The keys of settings whose values an import could not find out. */
+  unreported: string[]
+}
+
+export const memoryOf = (json?: string): Memory => ({
+  hostForms: {},
+  configured: [],
+  volumes: [],
+  unreported: [],
+  ...JSON.parse(json || '{}'),
+})
+
+export function configuredPaths(value: unknown, prefix = ''): string[] {
+  if (!isValues(value) && !(Array.isArray(value) && value.some(isValues))) return []
+  return Object.entries(value).flatMap(([key, inner]) =>
+    isAbsent(inner) ? [] : [prefix + key, ...configuredPaths(inner, `${prefix}${key}.`)],
+  )
+}
+
+export const inHostForm = (fields: Field[], state: Values, { hostForms }: Memory): Values =>
+  mapLeaves(fields, state, (_, value, path) => (path in hostForms ? hostForms[path] : value))
+
+/** The state for what the host reports now. */
+export function refreshed(fields: Setting[], prior: Values, actual: Values, memory: Memory) {
+  const hostForms: Values = {}
+  const state = mapLeaves(fields, { ...prior, ...actual }, (field, value, path) => {
+    const before = leafAt(prior, path)
+    if (field.computed || isAbsent(before)) return value
+    if (same(field, value, before)) return before
+    if (!(path in memory.hostForms) || !same(field, value, memory.hostForms[path])) return value
+    hostForms[path] = value ?? null
+    return before
+  })
+  return { state, memory: { ...memory, hostForms } }
+}
+
+/** A plan with its unknown values filled in. */
+export function completed(planned: unknown, actual: unknown): unknown {
+  if (planned === UNKNOWN) return actual ?? null
+  if (Array.isArray(planned)) return planned.map((item, index) => completed(item, leafAt(actual, `${index}`)))
+  if (!isValues(planned)) return planned
+  return Object.fromEntries(Object.entries(planned).map(([key, each]) => [key, completed(each, valuesOf(actual)[key])]))
+}
+
+/** The host's forms after the settings `written` were applied. A difference in any other setting is drift. */
+export function learnedForms(written: Setting[], config: Values, actual: Values, memory: Memory): Values {
+  const isKept = ([path]: [string, unknown]) => !written.some(({ key }) => key === path.split('.')[0])
+  const forms = Object.fromEntries(Object.entries(memory.hostForms).filter(isKept))
+  const reported = written.filter(({ key }) => key in actual)
+  mapLeaves(reported, config, (field, value, path) => {
+    const hasOneForm = field.type === 'boolean' || (field.limits?.choices && !field.list)
+    const stored = leafAt(actual, path) ?? null
+    if (!isAbsent(value) && !hasOneForm && !same(field, value, stored)) forms[path] = stored
+  })
+  return forms
+}

@@ -1,0 +1,196 @@
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import document from '../../mgmt/openapi.json' with { type: 'json' }
+import type { ApiClient } from '../../tests/lib/api.ts'
+import { lossyProxy } from '../../tests/lib/automation/lossy-proxy.ts'
+import { APPLY, PLAN, TOFU, Tofu } from '../../tests/lib/automation/tofu.ts'
+import { accessTo } from '../../tests/lib/automation/workspace.ts'
+import { SimService } from '../../tests/lib/service.ts'
+import { until } from '../../tests/lib/wait.ts'
+import type { Vm } from '../../ui/src/api/types.ts'
+import { terraformSnippet } from './snippet.ts'
+
+let service: SimService
+let api: ApiClient
+let tofu: Tofu
+
+beforeAll(async () => {
+  service = await SimService.start({ seed: 1 })
+  api = await service.setUp()
+  tofu = await Tofu.open(await accessTo(api))
+}, 600_000)
+beforeEach(() => tofu.forget())
+afterAll(async () => {
+  tofu?.[Symbol.dispose]()
+  await service?.stop()
+})
+
+const block = (type: string, name: string, ...lines: string[]) =>
+  `resource "limiquantix_${type}" "${name}" {\n${[`name = "${name}"`, ...lines].join('\n')}\n}\n`
+const configure = (...blocks: string[]) => tofu.write('main.tf', blocks.join(''))
+const vm = (name: string) => api.get<Vm>(`/api/v1/vms/${name}`)
+const ids = async (path: string) => (await api.get<{ items: Vm[] }>(`/api/v1/${path}`)).items.map(({ id }) => id).sort()
+
+describe('the provider', { timeout: 300_000 }, () => {
+  it('adds, grows and removes the right devices, and only deletes its own volumes', async () => {
+    const volume = block('volume', 'precious', 'size_bytes = 1073741824')
+    const attached = '{ volume_id = limiquantix_volume.precious.id }'
+    const volumes = await ids('volumes')
+    configure(
+      volume,
+      block(
+        'vm',
+        'devices',
+        `disks = [{ name = "a", size_gib = 1 }, { name = "b", size_gib = 1, limits = { iops = 100 } }, ${attached}]`,
+        'nics = [{ name = "front", network_id = "nat", mac = "52:54:00:AA:BB:CC", connected = false }]',
+      ),
+    )
+    await tofu.apply()
+    const [a, b, precious] = (await vm('devices')).config.disks
+    configure(
+      volume,
+      block(
+        'vm',
+        'devices',
+        `disks = [{ name = "c", size_gib = 2 }, { name = "b", size_gib = 3, pool_id = "shared" }, ${attached}]`,
+        'nics = [{ name = "back", network_id = "nat" }, { name = "front", network_id = "uplink" }]',
+      ),
+    )
+    expect(await tofu.apply()).toContain('The disk a of devices will be deleted with its data')
+    const { disks, nics } = (await vm('devices')).config
+    expect(disks).toMatchObject([{ id: b?.id, sizeGiB: 3 }, { id: precious?.id }, { name: 'c' }])
+    expect(disks[0]?.limits?.iops ?? 0).toBe(0)
+    expect(disks[0]?.poolId).not.toBe(b?.poolId)
+    expect(nics).toMatchObject([{ mac: '52:54:00:aa:bb:cc', connected: true }, { name: 'back' }])
+    expect(await ids('volumes')).not.toContain(a?.volumeId)
+    expect(await tofu.plan()).toContain('No changes.')
+    configure(volume)
+    await tofu.apply()
+    expect(await ids('volumes')).toEqual([...volumes, precious?.volumeId].sort())
+  })
+
+  it('undoes drift, resets removed arguments, restarts on request, and refuses a stale plan', async () => {
+    configure(block('vm', 'drift', 'cpu_priority = "high"', 'protected = true', 'cloud_init = {}'))
+    await tofu.apply()
+    expect(await tofu.failure([...APPLY, '-destroy'])).toContain('drift is protected')
+    const { state } = await vm('drift')
+    expect(state.power).toBe('running')
+    await api.change('PATCH', '/api/v1/vms/drift', { description: 'by hand' })
+    configure(
+      block('vm', 'drift', 'cloud_init = { password_wo = "new" }', 'secrets_version = 2', 'restart_if_required = true'),
+    )
+    await tofu.run(TOFU, [...PLAN, '-out=saved'])
+    await api.change('PATCH', '/api/v1/vms/drift', { description: 'again' })
+    expect(await tofu.failure([...APPLY, 'saved'])).toContain('description was changed on the host')
+    await tofu.apply()
+    const after = await vm('drift')
+    expect(after.config).toMatchObject({
+      description: '',
+      cpuPriority: 'normal',
+      protected: false,
+      cloudInit: { hasPassword: true },
+    })
+    expect(after.state.power).toBe('running')
+    expect(after.state.startedAt).not.toBe(state.startedAt)
+  })
+
+  it('gives a clone the settings of its source, apart from those that are configured', async () => {
+    const network = (host: number) => `network = { addresses = ["192.0.2.${host}/24"] }`
+    configure(
+      block(
+        'vm',
+        'source',
+        'template = true',
+        'cpus = 3',
+        'disks = [{ size_gib = 1 }]',
+        'nics = [{ network_id = "nat" }]',
+        `cloud_init = { user = "ops", ${network(1)} }`,
+      ),
+      block(
+        'vm',
+        'copy',
+        'clone = { vm_id = limiquantix_vm.source.id }',
+        'disks = [{ name = "root", size_gib = 5 }]',
+        `cloud_init = { ${network(2)} }`,
+        'wait_for_address = true',
+      ),
+      'output "addresses" { value = length(limiquantix_vm.copy.state.addresses) }',
+    )
+    await tofu.apply()
+    const cloudInit = { user: 'ops', hostName: 'copy', network: { addresses: ['192.0.2.2/24'] } }
+    expect((await vm('copy')).config).toMatchObject({ cpus: 3, disks: [{ name: 'root', sizeGiB: 5 }], cloudInit })
+    expect(tofu.output('addresses')).toBeGreaterThan(0)
+    expect(await tofu.plan()).toContain('No changes.')
+  })
+
+  it('reports mistakes in the plan', async () => {
+    configure(block('vm', 'wrong', 'disks = [{ size_gib = 0 }]'))
+    expect(await tofu.failure(PLAN)).toContain('disks[0].size_gib must be at least 1.')
+    configure(block('vm', 'wrong', 'cpus = 3', 'pinned_cpus = "900-902"'))
+    expect(await tofu.failure(PLAN)).toContain('The host refuses these settings')
+  })
+
+  it('creates everything once when responses are lost', async () => {
+    using proxy = await lossyProxy(api)
+    configure(
+      block('vm', 'lost', 'disks = [{ size_gib = 1 }]'),
+      block('folder', 'lost'),
+      block('token', 'lost', 'role = "viewer"'),
+      block('user', 'lost', 'role = "viewer"', 'password_wo = "a long password"'),
+    )
+    await tofu.apply(proxy.env)
+    for (const kind of ['vm', 'folder', 'token'])
+      expect(await ids(`${kind}s?exactName=lost`)).toEqual([tofu.instances(kind)[0]?.attributes.id])
+    await api.as(String(tofu.instances('token')[0]?.attributes.secret)).get('/api/v1/vms')
+    await tofu.destroy(proxy.env)
+    expect(await ids('vms?exactName=lost')).toEqual([])
+    expect(proxy.lost.size).toBeGreaterThan(8)
+  })
+
+  it('has every VM in the state after an interruption', async () => {
+    configure(
+      'resource "limiquantix_vm" "many" {\ncount = 60\nname = format("many-%d", count.index)\nmemory_mib = 256\ndisks = [{ size_gib = 1 }]\n}',
+    )
+    const { child, ended } = tofu.start(TOFU, APPLY)
+    await until('some exist', async () => (await ids('vms?name=many')).length > 12, {
+      deadlineMs: 200_000,
+      everyMs: 50,
+    })
+    child.kill('SIGINT')
+    expect((await ended).status).toBe(1)
+    expect(
+      tofu
+        .instances('vm')
+        .map(each => each.attributes.id)
+        .sort(),
+    ).toEqual(await ids('vms?name=many'))
+  })
+
+  it('applies a snippet with its text unchanged, never adopts by name, and generates a configuration', async () => {
+    const description = ['"Grüße"\\b\n', '$', '{1} $$', '{2} %{ if }'].join('')
+    const body = {
+      name: '1.web',
+      description,
+      disks: [{ sizeGiB: 9, imageId: 'debian-13-cloud' }],
+      nics: [{ networkId: 'nat' }],
+      cloudInit: { password: 'hidden' },
+    }
+    const snippet = terraformSnippet(document, { method: 'POST', path: '/api/v1/vms', body }) ?? ''
+    expect(snippet).not.toContain('hidden')
+    configure(snippet)
+    const env = { TF_VAR__1_web_cloud_init_password: 'hidden' }
+    await tofu.apply(env)
+    const { id, config } = await vm('1.web')
+    expect(config).toMatchObject({
+      description,
+      disks: [{ sourceImageId: expect.any(String) }],
+      cloudInit: { hasPassword: true },
+    })
+    tofu.forget()
+    expect(await tofu.failure(APPLY, env)).toContain(`import it with the id ${id}`)
+    await api.change('PATCH', `/api/v1/vms/${id}`, { description: '' })
+    configure('import {\nprovider = limiquantix\nto = limiquantix_vm.found\nid = "1.web"\n}')
+    expect((await tofu.run(TOFU, [...PLAN, '-generate-config-out=found.tf'])).output).toContain(
+      '1 to import, 0 to add, 0 to change',
+    )
+  })
+})
