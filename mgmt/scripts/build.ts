@@ -7,6 +7,7 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
+import { bundleLqx } from '../../automation/cli/bundle.ts'
 import manifest from '../package.json' with { type: 'json' }
 import { exec } from '../src/system/exec.ts'
 import { compressedDocument, escapeToAscii } from './bundling.ts'
@@ -80,7 +81,14 @@ await copyFile(addon, join(out, 'better_sqlite3.node'))
 const main = await bundle('scripts/executable.main.ts', 'main.cjs', { head: '', foot: '' })
 const guard = await bundle('src/cluster/failover/guard/guard.main.ts', 'guard.cjs', WRAPPER)
 const backupWorker = await bundle('src/backups/engine/worker/worker.main.ts', 'backup-worker.cjs', WRAPPER)
-const path = await executable(main, await bundle('src/main.ts', 'limiquantixd.cjs', WRAPPER), { guard, backupWorker })
+const lqx = join(out, 'lqx.cjs')
+await writeFile(lqx, WRAPPER.head + (await bundleLqx(root)) + WRAPPER.foot)
+await escapeToAscii(lqx)
+const path = await executable(main, await bundle('src/main.ts', 'limiquantixd.cjs', WRAPPER), {
+  guard,
+  backupWorker,
+  lqx,
+})
 await writeFile(join(out, 'version'), `${version}\n`)
 const { stdout, stderr } = await exec(path, ['version'])
 const reported = stdout.trim()

@@ -6,5 +6,8 @@ const scriptOf = (name: string) => Buffer.from(getRawAsset(name)).toString('lati
 
 if (process.argv[2] === 'guard') launch(scriptOf('guard'))
 else if (process.argv[2] === 'backup-worker') launch(scriptOf('backupWorker'))
-else if (launch(scriptOf('script'), Buffer.from(getRawAsset('compiled'))).cachedDataRejected === true)
+else if (process.argv[2] === 'lqx') {
+  process.argv.splice(2, 1)
+  launch(scriptOf('lqx'))
+} else if (launch(scriptOf('script'), Buffer.from(getRawAsset('compiled'))).cachedDataRejected === true)
   process.emitWarning('what was compiled before does not fit, and is compiled again')

@@ -8,6 +8,7 @@ import { benchAppliance } from './appliance.ts'
 import { benchBackups } from './backups.ts'
 import { benchCeph } from './ceph.ts'
 import { benchCluster } from './cluster.ts'
+import { benchCommandLine } from './command-line.ts'
 import { benchFailover, benchFencing } from './failover.ts'
 import { type Figure, HEADER, row } from './goals.ts'
 import { benchLifecycle } from './lifecycle.ts'
@@ -31,6 +32,7 @@ import { benchWrites } from './writes.ts'
 const PARTS: Record<string, () => Promise<Figure[]>> = {
   api: benchApi,
   cluster: benchCluster,
+  lqx: benchCommandLine,
   ui: benchUi,
   map: benchMap,
   vms: benchManyVms,

@@ -37,14 +37,20 @@ const pack = (script: string) =>
 async function packSources(): Promise<void> {
   refresh(
     SERVICE,
-    await inputsHash(ROOT, ['mgmt/{src,scripts}/**', 'mgmt/openapi.json', 'installer/**', 'pxe/**']),
+    await inputsHash(ROOT, [
+      'mgmt/{src,scripts}/**',
+      'mgmt/openapi.json',
+      'automation/{cli,client,commands}/**',
+      'installer/**',
+      'pxe/**',
+    ]),
     into => {
       pack('build:service')
       mkdirSync(join(into, 'usr/lib/limiquantix'), { recursive: true })
       copyFileSync(inRepo('build/service/limiquantixd'), join(into, 'usr/lib/limiquantix/limiquantixd'))
     },
   )
-  refresh(UI, await inputsHash(ROOT, ['ui/*', 'ui/{src,public}/**']), into => {
+  refresh(UI, await inputsHash(ROOT, ['ui/*', 'ui/{src,public}/**', 'automation/**']), into => {
     pack('build:ui')
     mkdirSync(join(into, 'usr/share/limiquantix'), { recursive: true })
     execFileSync('cp', ['-R', inRepo('build/ui'), join(into, 'usr/share/limiquantix/ui')])

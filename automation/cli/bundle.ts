@@ -1,0 +1,37 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { build } from 'esbuild'
+import { deriveCommands } from '../commands/derive.ts'
+
+const LIBRARIES = ['commander', 'ws']
+
+/** `lqx` as one script without dependencies, for Node.js 20 or later. `root` is the checkout. */
+export async function bundleLqx(root: string, modules = join(root, 'node_modules')): Promise<string> {
+  const readJson = (path: string) => JSON.parse(readFileSync(join(root, path), 'utf8'))
+  const specs = deriveCommands(readJson('mgmt/openapi.json'))
+  const groupOf = ({ words }: (typeof specs)[number]) => words?.[0] ?? ''
+  const groups = [...new Set(specs.map(groupOf))].map(group => [
+    group,
+    JSON.stringify(specs.filter(spec => groupOf(spec) === group)),
+  ])
+  const { outputFiles } = await build({
+    entryPoints: [join(root, 'automation/cli/main.ts')],
+    nodePaths: [modules],
+    define: {
+      LQX_BUILD: JSON.stringify({ version: readJson('package.json').version, groups: Object.fromEntries(groups) }),
+    },
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    format: 'cjs',
+    // The executable of a host can only load Node's modules with `require`.
+    supported: { 'dynamic-import': false },
+    external: ['bufferutil', 'utf-8-validate'],
+    minify: true,
+    write: false,
+  })
+  const notices = LIBRARIES.map(name => `/* ${name}\n\n${readFileSync(join(modules, name, 'LICENSE'), 'utf8')}*/\n`)
+  return [outputFiles[0]?.text, ...notices].join('\n')
+}
+
+export const SHEBANG = '#!/usr/bin/env node\n'

@@ -1,0 +1,156 @@
+import { type Command, Option } from 'commander'
+import { hasCode } from '../client/errors.ts'
+import { type CommandSpec, nameFieldOf } from '../commands/derive.ts'
+import { isValues, keepCurrent, UsageError, type Values, valueAt } from '../commands/values.ts'
+import { printEvents } from './events.ts'
+import { report } from './exit.ts'
+import { download, fileBody } from './files.ts'
+import { table } from './format.ts'
+import { COLUMNS, DEFAULT_LIMITS } from './listings.ts'
+import { addFields, BODY_OPTION, collect, readBody, readFields, requireFields, unset, wholeNumber } from './options.ts'
+import { Session, segment } from './session.ts'
+import { confirm, say } from './terminal.ts'
+
+interface Call {
+  spec: CommandSpec
+  path: string
+  query: Values
+  body: Values | undefined
+}
+
+/** Completes the body with the options that are written by hand. */
+export type Refine = (session: Session, body: Values) => Promise<void>
+
+const POWER_AFTER: Record<string, string> = { startVm: 'running', stopVm: 'off', shutdownVm: 'off' }
+
+async function read(session: Session, { spec, path, query }: Call): Promise<unknown> {
+  if (spec.pageSize) {
+    const max = Number(session.options.limit) || Number.POSITIVE_INFINITY
+    return session.client.list(path, { query: { ...query, limit: Math.min(max, spec.pageSize) }, max })
+  }
+  const result = await session.client.get<Values>(path, { query })
+  return spec.id.startsWith('list') ? (result.items ?? result) : result
+}
+
+/** Adds the current values that the options would reset, and returns the ETag to send. */
+async function merge({ client, options }: Session, { spec, path, query, body }: Call): Promise<string | undefined> {
+  const replaces = spec.method === 'PUT' || (spec.method === 'PATCH' && Object.values(body ?? {}).some(isValues))
+  if (!body || !replaces || options.body !== undefined) return undefined
+  try {
+    const current = await client.request('GET', path, { query: { hostId: query.hostId } })
+    keepCurrent(spec.method, spec.fields, body, current.body)
+    return current.etag
+  } catch (error) {
+    if (!hasCode(error, 'not_found', 'method_not_allowed')) throw error
+  }
+  // A disk or network adapter can only be read as a part of its VM. This also reports an unknown VM or host.
+  const [, owner, list = '', name = ''] = /^(\/(?:vms|hosts)\/[^/]+)(?:\/(disks|nics)\/(.+))?/.exec(path) ?? []
+  const devices = (valueAt(owner && (await client.get(owner)), ['config', list]) ?? []) as Values[]
+  const device = devices.find(each => [each.id, String(each.name).toLowerCase()].includes(name.toLowerCase()))
+  keepCurrent(spec.method, spec.fields, body, device)
+  return undefined
+}
+
+async function change(session: Session, call: Call, subject: string): Promise<void> {
+  const { spec, path, query, body } = call
+  const { client, options } = session
+  // Earlier releases ignore the parameter, and would make the change.
+  if (query.dryRun && !(await client.get<{ features: string[] }>('/')).features.includes('dry-run')) {
+    throw new UsageError('This host does not support --dry-run. Update it first.')
+  }
+  const etag = (await merge(session, call)) ?? '*'
+  if (body) await requireFields(spec.fields, body)
+  const content = spec.sends === 'file' ? await fileBody(String(options.file)) : { body }
+  const request = { query, once: spec.once, ...(spec.needsEtag && { etag }), ...content }
+  const { status, body: result } = await client.request<Values | undefined>(spec.method, path, request)
+  if (status === 202 && typeof result?.taskId === 'string') return session.finish({ ...result, taskId: result.taskId })
+  const isEcho = (spec.method !== 'POST' || result?.config !== undefined) && !query.dryRun
+  if (options.json || !isEcho) session.show(result)
+  if (status === 202 && result?.confirmWithinSeconds) {
+    say(
+      `This change reverts unless you confirm it within ${result.confirmWithinSeconds} s: lqx change confirm ${result.id}`,
+    )
+  } else if (isEcho || result === undefined) say(`${subject}: done`)
+  if (valueAt(result, ['state', 'restartRequired'])) say('Some changes take effect when the VM is rebooted.')
+}
+
+async function perform(session: Session, call: Call, subject: string): Promise<void> {
+  const { spec, path, query, body } = call
+  const columns = COLUMNS[spec.id]
+  if (spec.returns === 'events')
+    return printEvents(session, path, query, item => table([item], columns?.split(',') ?? [], false))
+  if (spec.returns === 'file') {
+    const response = await session.client.stream(spec.method, path, { query, body, once: spec.once })
+    return download(response, session.options.output as string | undefined)
+  }
+  if (spec.method === 'GET') return session.show(await read(session, call), columns)
+  await change(session, call, subject).catch(error => {
+    const wanted = POWER_AFTER[spec.id]
+    if (!wanted || !hasCode(error, 'illegal_state') || error.details.power !== wanted) throw error
+    say(`${subject}: already ${wanted}`)
+  })
+}
+
+async function bodyOf(spec: CommandSpec, options: Values, name: string | undefined): Promise<Values> {
+  const body = await readFields(
+    spec.fields,
+    options,
+    typeof options.body === 'string' ? await readBody(options.body) : {},
+  )
+  for (const flag of (options.unset ?? []) as string[]) unset(spec.fields, flag, body)
+  if (name !== undefined) body.name = name
+  if (/^P(UT|ATCH)/.test(spec.method) && Object.keys(body).length === 0)
+    throw new UsageError('Specify what to change. --help lists the options.')
+  return body
+}
+
+async function run(command: Command, spec: CommandSpec, refine?: Refine): Promise<void> {
+  const session = new Session(command)
+  const { options } = session
+  const given: (string | string[])[] = command.processedArgs.slice(0, spec.parameters.length)
+  const name: string | undefined = command.processedArgs[spec.parameters.length]
+  const query = await readFields(spec.query, options)
+  await requireFields(spec.query, query)
+  const body = spec.sends === 'json' ? await bodyOf(spec, options, name) : undefined
+  if (body && spec.method === 'POST') await requireFields(spec.fields, body)
+  if (body) await refine?.(session, body)
+  if (spec.destroys && !options.yes) {
+    const also = spec.id === 'deleteVm' && query.deleteVolumes !== false ? ' and its disks' : ''
+    await confirm(`${spec.summary}${also}: ${given.flat().join(', ') || 'continue'}?`, 'Add --yes to confirm.')
+  }
+  const targets = [given.at(-1) ?? ''].flat()
+  for (const target of targets) {
+    const values = [...given.slice(0, -1).flat(), target]
+    const subject = [...(spec.words ?? []), ...values, name].filter(Boolean).join(' ')
+    const path = spec.path.replace(/\{\w+\}/g, () => segment(values.shift() ?? ''))
+    const call = { spec, path, query, body: structuredClone(body) }
+    await perform(session, call, subject).catch(error => report(error, targets.length > 1 ? target : undefined))
+  }
+}
+
+/** Gives a command the arguments, options and action of an operation. */
+export function derive(command: Command, spec: CommandSpec, refine?: Refine): void {
+  const { parameters, method } = spec
+  const hasName = nameFieldOf(spec) !== undefined
+  const takesSeveral = method !== 'GET' && !hasName && spec.returns === 'json'
+  command.summary(spec.summary).description([spec.summary, spec.description].filter(Boolean).join('\n\n'))
+  for (const [at, name] of parameters.entries())
+    command.argument(`<${name}${takesSeveral && at === parameters.length - 1 ? '...' : ''}>`)
+  if (hasName) command.argument('[name]')
+  addFields(command, spec.fields, method === 'POST')
+  addFields(command, spec.query)
+  command.options.find(option => hasName && option.long === '--name')?.hideHelp()
+  if (spec.sends === 'json')
+    command
+      .option('--unset <option>', 'send null for an option, which resets or removes it', collect)
+      .option(...BODY_OPTION)
+  if (spec.sends === 'file') command.requiredOption('--file <file>', 'the file to send')
+  if (spec.returns === 'file') command.option('-o, --output <file>', 'write to a file instead of standard output')
+  if (spec.pageSize)
+    command.option('--limit <number>', 'list at most this many; 0 for all', wholeNumber, DEFAULT_LIMITS[spec.id])
+  if (method !== 'GET') {
+    command.option('--no-wait', 'if this starts a task, print its id instead of waiting')
+    command.addOption(new Option('-y, --yes', 'do not ask for confirmation').hideHelp(!spec.destroys))
+  } else if (spec.returns === 'json') command.option('-c, --columns <fields>', 'the fields to print, such as name,id')
+  command.action(() => run(command, spec, refine))
+}

@@ -1,0 +1,58 @@
+/** The first page of the help: headings, and what each command is for. Groups that are not listed come last. */
+export const SECTIONS: Record<string, Record<string, string>> = {
+  'Getting started:': {
+    login: 'Log in to a host or cluster',
+    logout: 'Remove a context, and the token that login created',
+    context: 'Switch between hosts and clusters',
+    completion: 'Print the completion script for a shell',
+    api: 'Send any request to the API',
+  },
+  'Virtual machines:': {
+    vm: 'Create, run and change virtual machines',
+    snapshot: 'Snapshots of all VMs',
+    folder: 'Folders of VMs',
+    export: 'Exported VMs and volumes',
+  },
+  'Storage:': {
+    image: 'ISOs and disk images',
+    'cloud-image': 'Distributions that a host can download',
+    upload: 'Unfinished uploads and downloads',
+    volume: 'Virtual disks',
+    pool: 'Storage pools',
+    'nvme-subsystem': 'NVMe/TCP subsystems',
+  },
+  'Networks:': {
+    network: 'Networks for VMs',
+    'network-adapter': 'Network adapters of all VMs',
+    router: 'Routers of overlay networks',
+    'security-group': 'Firewall rules for VMs',
+  },
+  'Backups:': {
+    backup: 'List, browse and restore backups',
+    'backup-job': 'Backup schedules',
+    'backup-target': 'Where backups are stored',
+    'file-restore': 'Single files from backups',
+    'standby-vm': 'Standby VMs at another site',
+  },
+  'Hosts:': {
+    host: 'Hardware, settings, maintenance and updates',
+    cluster: 'Members, high availability and placement',
+    change: 'Confirm or revert pending changes',
+    certificate: 'The TLS certificate of a host',
+    setup: 'Set up a new host',
+    installation: 'Install a live system to disk',
+    settings: 'Proxy, single sign-on and other settings',
+  },
+  'Monitoring:': {
+    task: 'Running and past tasks',
+    events: 'Print changes and tasks as they happen',
+    alert: 'Active and resolved alerts',
+    'alert-rule': 'Thresholds that raise alerts',
+    silence: 'Periods without notifications',
+    'notification-channel': 'Where alerts are sent',
+    monitoring: 'Load and forecasts',
+    metrics: 'Metrics, rules and dashboards for Prometheus',
+    audit: 'The audit log',
+  },
+  'Accounts:': { user: 'Users', token: 'API tokens', session: 'Logins to the UI' },
+}

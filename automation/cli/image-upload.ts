@@ -1,0 +1,58 @@
+import { basename } from 'node:path'
+import type { Command } from 'commander'
+import type { Upload } from '../../ui/src/api/types.ts'
+import { nameFromFile } from '../../ui/src/api/upload-plan.ts'
+import { failure } from '../client/errors.ts'
+import { sendFile, sha256Of } from '../client/upload.ts'
+import { sizeOf } from './files.ts'
+import { formatBytes } from './format.ts'
+import { Session } from './session.ts'
+import { say, transfer } from './terminal.ts'
+
+interface Options {
+  name?: string
+  pool?: string
+  description?: string
+  resume?: true
+}
+
+async function uploadFor({ client }: Session, file: string, options: Options): Promise<Upload> {
+  const { name = nameFromFile(basename(file)), pool: poolId, description } = options
+  const sizeBytes = await sizeOf(file)
+  const unfinished = (await client.list<Upload>('/uploads')).find(
+    each => each.name === name && each.sizeBytes === sizeBytes && !each.download,
+  )
+  if (unfinished) {
+    // Name and size do not prove that it is the same file.
+    if (!options.resume)
+      throw failure(
+        'name_taken',
+        `An upload of ${name} is unfinished. Add --resume, or run "lqx upload cancel ${unfinished.id}".`,
+      )
+    say(`Resuming at ${formatBytes(unfinished.offset)}.`)
+    return unfinished
+  }
+  const sha256 = await sha256Of(file, { onBytes: transfer('Calculating the checksum', sizeBytes) })
+  const kind = /\.iso$/i.test(file) ? 'iso' : 'disk'
+  return client.change('POST', '/uploads', { body: { name, kind, sizeBytes, sha256, poolId, description } })
+}
+
+export function uploadCommand(command: Command): void {
+  command
+    .description('Upload an ISO or a disk image')
+    .argument('<file>')
+    .option('--name <text>', 'by default, the name of the file without its extension')
+    .option('--pool <name>', 'by default, the local storage of the host')
+    .option('--description <text>')
+    .option('--resume', 'continue an interrupted upload of the same file')
+    .action(async (file: string, options: Options) => {
+      const session = new Session(command)
+      const upload = await uploadFor(session, file, options)
+      await sendFile(session.client, upload, file, { onBytes: transfer('Uploading', upload.sizeBytes, upload.offset) })
+      const accepted = await session.client.request<{ taskId: string }>(
+        'POST',
+        `/uploads/${upload.id}/actions/complete`,
+      )
+      await session.finish(accepted.body)
+    })
+}

@@ -1,0 +1,22 @@
+/** The default columns of a list, by operation. Those of other lists are guessed. */
+export const COLUMNS: Record<string, string> = {
+  listVms: 'name,power,cpus,memoryMiB,hostName,addresses,tags',
+  listHosts: 'name,status,version,cpu.threads,memoryBytes,vms.running,addresses',
+  listPools: 'name,type,status,capacityBytes,usedBytes,availableBytes,shared',
+  listVolumes: 'name,sizeBytes,allocatedBytes,format,attachedTo',
+  listImages: 'name,kind,format,sizeBytes,virtualSizeBytes',
+  listCloudImages: 'name,title',
+  listTasks: 'id,status,createdAt,requestor,title',
+  listAlerts: 'id,severity,raisedAt,resource,title',
+  listAuditRecords: 'at,who,action,outcome,target',
+  listLogEntries: 'at,identifier,message',
+  followLogEntries: 'at,identifier,message',
+}
+
+/** Histories are long, so only their first entries are listed by default. */
+export const DEFAULT_LIMITS: Record<string, number> = {
+  listTasks: 50,
+  listAuditRecords: 100,
+  listLogEntries: 200,
+  getTimeline: 100,
+}

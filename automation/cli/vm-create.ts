@@ -1,0 +1,76 @@
+import type { Command } from 'commander'
+import type { CloudImage, Image } from '../../ui/src/api/types.ts'
+import { hasCode } from '../client/errors.ts'
+import type { CommandSpec } from '../commands/derive.ts'
+import { UNITS } from '../commands/fields.ts'
+import { parseObject, setAt, UsageError, type Values } from '../commands/values.ts'
+import { derive } from './derived.ts'
+import { collect } from './options.ts'
+import { type Session, segment } from './session.ts'
+import { readText, say } from './terminal.ts'
+
+const DEFAULT_DISK_GIB = 20
+
+/** A cloud image of the catalog is downloaded on its first use. */
+async function imageNamed(session: Session, name: string): Promise<Image> {
+  const { client, options } = session
+  const path = `/images/${segment(name)}`
+  try {
+    return await client.get(path)
+  } catch (error) {
+    if (!hasCode(error, 'not_found') || options['dry-run']) throw error
+    const offered = (await client.list<CloudImage>('/cloud-images')).find(each => each.name === name)
+    if (!offered) throw error
+    say(`The host downloads ${offered.title} first.`)
+    const body = { name, url: offered.url, checksumUrl: offered.checksumUrl }
+    await session.follow(
+      (await client.request<{ taskId: string }>('POST', '/images/actions/import', { body })).body.taskId,
+    )
+    return client.get(path)
+  }
+}
+
+async function publicKeys(files: string[]): Promise<string[]> {
+  const text = (await Promise.all(files.map(readText))).join('\n')
+  if (text.includes('PRIVATE KEY')) throw new UsageError('--ssh-key needs the public key: the file that ends in .pub.')
+  return text.split(/\r?\n/).filter(line => /^\s*[^#\s]/.test(line))
+}
+
+async function useImage(session: Session, name: string, body: Values): Promise<void> {
+  const { id, state } = await imageNamed(session, name)
+  const [first, ...others] = (body.disks ?? []) as Values[]
+  const sizeGiB = Math.max(DEFAULT_DISK_GIB, Math.ceil(state.virtualSizeBytes / UNITS.GiB))
+  body.disks = [
+    { ...(!first?.volumeId && { sizeGiB }), ...(state.kind !== 'iso' && { imageId: id }), ...first },
+    ...others,
+  ]
+  if (state.kind === 'iso') body.cdromImageId = id
+  if (body.nics !== undefined) return
+  const networks = await session.client.list<{ id: string; name: string }>('/networks')
+  body.nics = networks.filter(each => each.name === 'nat').map(each => ({ networkId: each.id }))
+}
+
+/** The derived command, with short forms for what most VMs need. */
+export function createVmCommand(command: Command, spec: CommandSpec): void {
+  command
+    .option(
+      '--image <name>',
+      `disk image, ISO or cloud image; implies a disk of ${DEFAULT_DISK_GIB}G and the network "nat"`,
+    )
+    .option('--disk <size>', 'such as 20G or 100G,pool=fast, with the keys of --disks (repeatable)', collect)
+    .option('--network <name>', 'such as lan or lan,model=e1000e, with the keys of --nics (repeatable)', collect)
+    .option('--ssh-key <file>', 'public key that cloud-init installs (repeatable)', collect)
+  derive(command, spec, async (session, body) => {
+    const given = command.opts<{ image?: string; disk?: string[]; network?: string[]; sshKey?: string[] }>()
+    for (const [flag, list, main] of [
+      ['disk', 'disks', 'size'],
+      ['network', 'nics', 'network'],
+    ] as const) {
+      const field = spec.fields.find(each => each.flag === list)
+      const devices = field && given[flag]?.map(text => parseObject({ ...field, flag }, text, main))
+      if (devices) body[list] = [...devices, ...((body[list] ?? []) as Values[])]
+    }
+    if (given.sshKey) setAt(body, ['cloudInit', 'sshKeys'], await publicKeys(given.sshKey))
+    if (given.image !== undefined) await useImage(session, given.image, body)
+  })
+}

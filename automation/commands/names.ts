@@ -1,0 +1,69 @@
+import { BASE, type Operation } from './openapi.ts'
+
+/** Used between hosts, by browsers, or by commands that are written by hand. `lqx api` reaches them. */
+const WITHOUT_COMMAND =
+  /Pair(ing|ed)|^receive|Console$|^(copyRecords|listHeldRecords|checkChains|compareChain|appendUpload|followEvents|runGuestCommand|getOpenApiDocument)$/
+
+/** These need the session of a browser. */
+const FOR_BROWSERS = /^\/api\/v1\/(session|account)(\/|$)/
+
+/** Where the path gives a poor or ambiguous name. */
+const NAMES: Record<string, string> = {
+  getApiInfo: 'info',
+  getTimeline: 'timeline',
+  traceConnection: 'network trace',
+  exportAuditLog: 'audit export',
+  followLogEntries: 'host log follow',
+  previewJoin: 'cluster preview-join',
+  continueWithoutQuorum: 'cluster force-quorum',
+  planInstallation: 'installation plan',
+  setUpHost: 'setup run',
+  uploadCertificate: 'certificate upload',
+  getVmScreenshot: 'vm screenshot',
+  getVmDiagnosis: 'vm diagnose',
+  createVmViewerFile: 'vm viewer-file',
+  getBackup: 'backup show',
+  restoreBackup: 'backup restore',
+  browseBackup: 'backup browse',
+  bootTestBackup: 'backup boot-test',
+  getBootTestScreenshot: 'backup screenshot',
+  endSession: 'session end',
+  readGuestFile: 'vm guest file read',
+  writeGuestFile: 'vm guest file write',
+}
+
+const singular = (word: string) => word.replace(/ies$/, 'y').replace(/s$/, '')
+
+export const isListing = ({ operationId }: Operation) => operationId.startsWith('list')
+
+/** The paths that name several things: those that are listed, or are followed by an id. */
+export const collectionsOf = (operations: Operation[]): Set<string> =>
+  new Set(
+    operations.flatMap(each => [
+      ...(isListing(each) ? [each.path] : []),
+      ...[...each.path.matchAll(/(?<!settings)\/\{/g)].map(({ index }) => each.path.slice(0, index)),
+    ]),
+  )
+
+function verbOf(operation: Operation): string[] {
+  const { method, path, operationId } = operation
+  if (path.includes('/actions/')) return []
+  if (method === 'GET') return [path.endsWith('/content') ? 'download' : isListing(operation) ? 'list' : 'show']
+  return [{ PATCH: 'edit', PUT: 'set' }[method] ?? operationId.replace(/[A-Z].*/, '')]
+}
+
+/** `POST /vms/{id}/snapshots/{snapshotId}/actions/revert` is `vm snapshot revert`. */
+export function wordsOf(operation: Operation, collections: Set<string>): string[] | undefined {
+  const { path, operationId, deprecated } = operation
+  if (deprecated || !path.startsWith(BASE) || FOR_BROWSERS.test(path) || WITHOUT_COMMAND.test(operationId))
+    return undefined
+  const nouns = path
+    .split('/')
+    .map((part, at, parts) => (collections.has(parts.slice(0, at + 1).join('/')) ? singular(part) : part))
+  const named = nouns.slice(BASE.split('/').length).filter(part => !/^(\{|actions$|content$)/.test(part))
+  return NAMES[operationId]?.split(' ') ?? [...named, ...verbOf(operation)]
+}
+
+/** Names a parameter after the segment before it: `/vms/{id}` has a `vm`. */
+export const parametersOf = (path: string): string[] =>
+  [...path.matchAll(/([^/]+)\/\{/g)].map(([, segment = '']) => singular(segment))
