@@ -11,6 +11,7 @@ import type {
   TaggedPath,
   UrlParts,
 } from './operations.ts'
+import { intercept } from './recording.ts'
 
 /** The options of any operation. */
 type AnyOptions = {
@@ -64,6 +65,8 @@ export const apiUrl = <P extends Path<'GET'>>(path: P, ...[parts]: Last<UrlParts
 
 async function send(method: Method, path: string, options: AnyOptions = {}): Promise<Response> {
   const { body } = options
+  const intercepted = intercept({ method, path: urlOf(path, options), body })
+  if (intercepted) return intercepted
   const isFile = body instanceof Blob
   const headers: Record<string, string> = { Accept: 'application/json', ...(method === 'GET' ? {} : csrfHeaders()) }
   if (body !== undefined) headers['Content-Type'] = isFile ? 'application/octet-stream' : 'application/json'

@@ -1,6 +1,7 @@
 import { type FormEvent, type ReactNode, useEffect, useId } from 'react'
 import { Button } from '../ui/Button.tsx'
 import { Modal, type ModalProps } from '../ui/Modal.tsx'
+import { CopyAs } from './copy-as/CopyAs.tsx'
 import { FormError } from './FormError.tsx'
 import { revealFirstError } from './focus.ts'
 
@@ -23,6 +24,8 @@ export type FormDialogProps = Omit<ModalProps, 'open' | 'footer'> & {
   cancel?: 'Cancel' | 'Close' | 'Stop' | null
   /** Turns off the browser's own checks, for a form that shows better ones. */
   noValidate?: boolean
+  /** For Copy as: makes the requests, if submitting does more than that. Null if a script could not send them. */
+  requests?: (() => unknown) | null | undefined
 }
 
 /** The frame of every form in a dialog. Its error stays beside the buttons, because the fields may be scrolled. */
@@ -34,6 +37,7 @@ export function FormDialog(props: FormDialogProps & Submission) {
     secondary,
     cancel = 'Cancel',
     noValidate,
+    requests,
     submit,
     onSubmit,
     children,
@@ -58,7 +62,10 @@ export function FormDialog(props: FormDialogProps & Submission) {
       <div className="max-h-40 w-full overflow-y-auto empty:hidden">
         <FormError error={error} />
       </div>
-      <div className="mr-auto flex flex-wrap gap-2 empty:hidden">{secondary}</div>
+      <div className="mr-auto flex flex-wrap gap-2 empty:hidden">
+        {secondary}
+        {requests !== null && (requests ?? submit) && <CopyAs form={formId} reason={reason} requests={requests} />}
+      </div>
       {cancel && (
         <Button disabledReason={modal.locked ? 'This cannot be interrupted' : null} onClick={modal.onClose}>
           {cancel}

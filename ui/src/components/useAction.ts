@@ -1,5 +1,7 @@
 import { type QueryKey, useMutation, useQueryClient } from '@tanstack/react-query'
+import { useCallback, useRef } from 'react'
 import { toFailure } from '../api/errors.ts'
+import { isRecording, recordAction } from '../api/recording.ts'
 import { showToast } from '../stores/toast.ts'
 
 type Options<In, Out> = {
@@ -25,7 +27,7 @@ export function reportFailure(title: string, error: unknown): void {
 export function useAction<In = void, Out = unknown>(options: Options<In, Out>) {
   const client = useQueryClient()
   const { title, run, done, refresh = [], onSuccess, quiet = false } = options
-  return useMutation({
+  const mutation = useMutation({
     mutationFn: run,
     onSuccess: (result, input) => {
       for (const queryKey of refresh) void client.invalidateQueries({ queryKey })
@@ -36,4 +38,13 @@ export function useAction<In = void, Out = unknown>(options: Options<In, Out>) {
       if (!quiet) reportFailure(typeof title === 'function' ? title(input) : title, error)
     },
   })
+  const latestRun = useRef(run)
+  latestRun.current = run
+  const start = mutation.mutate
+  // A mutation would begin after the recording has ended, and stay pending.
+  const mutate = useCallback<typeof start>(
+    (...args) => (isRecording() ? recordAction(() => latestRun.current(args[0] as In)) : start(...args)),
+    [start],
+  )
+  return { ...mutation, mutate }
 }

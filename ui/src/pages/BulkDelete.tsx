@@ -34,7 +34,11 @@ export function BulkDelete({ noun, message, names, skipped, typed = false, onClo
       action="Delete"
       reason={reason}
       danger
-      onSubmit={onDelete}
+      requests={onDelete}
+      onSubmit={() => {
+        onClose()
+        onDelete()
+      }}
     >
       <NameList names={names} />
       <SkippedNotice count={skipped} noun={noun} />

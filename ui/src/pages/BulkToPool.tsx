@@ -34,7 +34,11 @@ export function BulkToPool({ action, noun, description, names, skipped, pools, v
       description={description}
       action={action}
       reason={reason}
-      onSubmit={() => onChoose(poolId)}
+      requests={() => onChoose(poolId)}
+      onSubmit={() => {
+        onClose()
+        onChoose(poolId)
+      }}
     >
       <NameList names={names} />
       <SkippedNotice count={skipped} noun={noun} />

@@ -1,4 +1,5 @@
 import { toFailure } from '../api/errors.ts'
+import { isRecording } from '../api/recording.ts'
 import type { TaskAccepted } from '../api/types.ts'
 import type { PlanItem, PlanStep } from './plan.ts'
 
@@ -12,6 +13,8 @@ export async function startEach<T extends { id: string }>(
   items: readonly T[],
   start: (item: T) => Promise<TaskAccepted>,
 ): Promise<ReadonlyMap<string, Outcome>> {
+  // A recorded request never completes, so the loop would only reach the first.
+  if (isRecording()) await Promise.all(items.map(start))
   const outcomes = new Map<string, Outcome>()
   const errors: unknown[] = []
   for (const item of items) {

@@ -1,6 +1,7 @@
 import { Check, Copy } from 'lucide-react'
-import { Fragment, type ReactNode, useEffect, useRef, useState } from 'react'
+import { Fragment, type ReactNode } from 'react'
 import { cx } from '../util/cx.ts'
+import { useCopy } from './useCopy.ts'
 
 type Props = {
   text: string
@@ -27,22 +28,7 @@ function breakable(text: string): ReactNode {
 
 /** A monospaced value that is copied on click. */
 export function CopyText({ text, label, shown, wrap = false, evident = false }: Props) {
-  const value = useRef<HTMLSpanElement>(null)
-  const [copied, setCopied] = useState(false)
-  useEffect(() => {
-    if (!copied) return
-    const timer = setTimeout(() => setCopied(false), 1600)
-    return () => clearTimeout(timer)
-  }, [copied])
-  const copy = async () => {
-    try {
-      await navigator.clipboard.writeText(text)
-      setCopied(true)
-    } catch {
-      // Clipboard access may be denied; the selected text can then be copied manually.
-      if (value.current) getSelection()?.selectAllChildren(value.current)
-    }
-  }
+  const { value, copied, copy } = useCopy(text)
   return (
     <button
       type="button"

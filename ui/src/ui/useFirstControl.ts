@@ -12,7 +12,7 @@ export function useFirstControl() {
   const initialFocus = (openedBy: string): HTMLElement | true => {
     if (openedBy === 'touch') return true
     const field = body.current?.querySelector<HTMLElement>(FIELD)
-    return field ?? footer.current?.querySelector<HTMLElement>('button') ?? true
+    return field ?? footer.current?.querySelector<HTMLElement>('button:not([data-auxiliary])') ?? true
   }
   return { body, footer, initialFocus }
 }

@@ -62,6 +62,7 @@ export function TypeTextDialog({ keyboard: keysOf, onCopy, whyNoCopy, onClose }:
       : undefined
   return (
     <FormDialog
+      requests={null}
       onClose={onClose}
       title="Type text into the VM"
       description="Sent as keystrokes, so it works without a clipboard in the guest."

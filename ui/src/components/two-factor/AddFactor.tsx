@@ -39,6 +39,7 @@ function AddApp({ onSuccess, ...dialog }: DialogProps) {
   }
   return (
     <FormDialog
+      requests={null}
       size="sm"
       {...dialog}
       description="Scan the QR code with the app, or enter the setup key."

@@ -19,7 +19,7 @@ export function PasswordDialog<Result>({ run, onSuccess, children, ...dialog }: 
   const [password, setPassword] = useState('')
   const submit = useAction({ title: dialog.title, quiet: true, run: () => run(password), onSuccess })
   return (
-    <FormDialog size="sm" {...dialog} submit={submit}>
+    <FormDialog requests={null} size="sm" {...dialog} submit={submit}>
       {children}
       <Field label="Your password">
         <Input

@@ -12,6 +12,7 @@ type Props = Pick<ModalProps, 'title' | 'description' | 'size' | 'onClose' | 'ch
   danger?: boolean
   error: unknown
   onSubmit: () => void
+  requests?: () => unknown
 }
 
 /** The shared frame, for forms that combine the progress and errors of several requests. */

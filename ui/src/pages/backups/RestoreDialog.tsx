@@ -107,6 +107,7 @@ function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { save
 
   return (
     <FormDialog
+      requests={restore.mutate}
       title={title}
       description={`Backup of ${formatDateTime(backup.time)}: ${plural(saved.cpus, 'CPU')}, ${formatMiB(saved.memoryMiB)} of memory`}
       action="Restore"

@@ -4,6 +4,7 @@ import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { migrationSettings } from '../../api/placement-queries.ts'
 import type { Cluster, MigrationSettings } from '../../api/types.ts'
+import { CopyAs } from '../../components/copy-as/CopyAs.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
@@ -73,9 +74,12 @@ export function MigrationCard({ cluster }: { cluster: Cluster }) {
             </Field>
           ))}
         </div>
-        <Button type="submit" busy={save.isPending} disabledReason={reason}>
-          Save limits
-        </Button>
+        <div className="flex flex-wrap gap-2">
+          <Button type="submit" busy={save.isPending} disabledReason={reason}>
+            Save limits
+          </Button>
+          <CopyAs reason={reason} />
+        </div>
       </form>
     </Card>
   )

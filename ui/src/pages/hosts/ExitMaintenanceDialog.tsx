@@ -1,4 +1,5 @@
 import { useState } from 'react'
+import { api } from '../../api/client.ts'
 import type { Host, HostMaintenancePreview } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { Names } from '../../plan/PlanView.tsx'
@@ -22,6 +23,12 @@ export function ExitMaintenanceDialog({ host, evacuated, onClose, onExit }: Prop
   const staying = evacuated.filter(({ reason }) => reason !== null)
   return (
     <FormDialog
+      requests={() =>
+        api('POST', '/hosts/{id}/actions/exit-maintenance', {
+          params: { id: host.id },
+          query: { returnVms: wantsReturn },
+        })
+      }
       onClose={onClose}
       title={`Exit maintenance mode on ${host.name}?`}
       description="Virtual machines that were shut down for the maintenance start again."

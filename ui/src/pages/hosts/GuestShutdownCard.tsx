@@ -4,6 +4,7 @@ import { useDenied } from '../../api/can.ts'
 import { api, getTagged, type Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import type { GuestShutdown, Host } from '../../api/types.ts'
+import { CopyAs } from '../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../components/FormError.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
@@ -50,10 +51,11 @@ function Form({ host, current }: { host: Host; current: Tagged<GuestShutdown> })
         <Input inputMode="numeric" suffix="s" value={text} onChange={event => setText(event.target.value)} />
       </Field>
       <FormError error={save.error} />
-      <div>
+      <div className="flex flex-wrap gap-2">
         <Button type="submit" busy={save.isPending} disabledReason={reason}>
           Save
         </Button>
+        <CopyAs reason={reason} />
       </div>
     </form>
   )

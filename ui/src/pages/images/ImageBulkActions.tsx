@@ -61,10 +61,7 @@ export function ImageBulkActions({ selected, clear }: { selected: Image[]; clear
           skipped={0}
           pools={pools.filter(({ id }) => selected.some(image => !poolsOf(image).includes(id)))}
           onClose={close}
-          onChoose={poolId => {
-            close()
-            copy.mutate(poolId)
-          }}
+          onChoose={poolId => copy.mutate(poolId)}
         />
       )}
       {asked === 'delete' && (
@@ -74,10 +71,7 @@ export function ImageBulkActions({ selected, clear }: { selected: Image[]; clear
           names={deletable.able.map(({ name }) => name)}
           skipped={deletable.skipped}
           onClose={close}
-          onDelete={() => {
-            close()
-            remove.mutate()
-          }}
+          onDelete={() => remove.mutate()}
         />
       )}
     </>

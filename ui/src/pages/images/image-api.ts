@@ -1,13 +1,11 @@
-import { api, getTagged } from '../../api/client.ts'
+import { api } from '../../api/client.ts'
 import type { Image, ImageImport, Upload } from '../../api/types.ts'
 
 /** Changes to images. All throw `ApiFailure`. */
 export const imageApi = {
   /** Reads the newest ETag first, because the form contains everything that can be changed. */
-  update: async (id: string, body: { name?: string; description?: string }) => {
-    const { etag } = await getTagged('/images/{id}', { params: { id } })
-    return api('PATCH', '/images/{id}', { params: { id }, body, ifMatch: etag })
-  },
+  update: (id: string, body: { name?: string; description?: string }) =>
+    api('PATCH', '/images/{id}', { params: { id }, body, ifMatch: '*' }),
   /** The host downloads it. */
   import: (body: ImageImport, idempotencyKey: string) =>
     api('POST', '/images/actions/import', { body, idempotencyKey }),

@@ -1,14 +1,11 @@
-import { api, getTagged } from '../../api/client.ts'
+import { api } from '../../api/client.ts'
 import type { CephCluster, CephHostRemoval, Pool, PoolCreate, PoolUpdate } from '../../api/types.ts'
 
 /** Changes to pools. All throw `ApiFailure`. */
 export const poolApi = {
   create: (body: PoolCreate, idempotencyKey: string) => api('POST', '/pools', { body, idempotencyKey }),
   /** Reads the newest ETag first: the fields do not depend on each other. */
-  update: async (id: string, body: PoolUpdate) => {
-    const { etag } = await getTagged('/pools/{id}', { params: { id } })
-    return api('PATCH', '/pools/{id}', { params: { id }, body, ifMatch: etag })
-  },
+  update: (id: string, body: PoolUpdate) => api('PATCH', '/pools/{id}', { params: { id }, body, ifMatch: '*' }),
   /**
    * `hostId` is the host that has the disks: any host can serve a shared pool, and would otherwise look for them
    * locally.

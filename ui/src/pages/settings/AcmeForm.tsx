@@ -1,6 +1,7 @@
 import { type FormEvent, useState } from 'react'
 import { fieldErrors } from '../../api/errors.ts'
 import type { AcmeConfig, AcmeUpdate } from '../../api/types.ts'
+import { CopyAs } from '../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../components/FormError.tsx'
 import { Button } from '../../ui/Button.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
@@ -118,10 +119,11 @@ export function AcmeForm({ config, save, error, busy, denied }: Props) {
         {errors.termsAgreed && <p className="text-xs text-bad">{errors.termsAgreed}</p>}
       </div>
       <FormError error={error} />
-      <div>
+      <div className="flex flex-wrap gap-2">
         <Button type="submit" busy={busy} disabledReason={denied}>
           {config.enabled ? 'Save the settings' : 'Save and turn on'}
         </Button>
+        <CopyAs reason={denied} requests={() => save(updateOf(fields))} />
       </div>
     </form>
   )

@@ -6,6 +6,7 @@ import { api, type Tagged } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
 import { readTagged } from '../../api/query.ts'
 import type { ProxySettings, ProxyUpdate } from '../../api/types.ts'
+import { CopyAs } from '../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../components/FormError.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
@@ -88,10 +89,11 @@ function ProxyForm({ current }: { current: Tagged<ProxySettings> }) {
         </>
       )}
       {Object.keys(errors).length === 0 && <FormError error={save.error} />}
-      <div>
+      <div className="flex flex-wrap gap-2">
         <Button type="submit" variant="primary" busy={save.isPending} disabledReason={denied}>
           Save
         </Button>
+        <CopyAs reason={denied} />
       </div>
     </form>
   )

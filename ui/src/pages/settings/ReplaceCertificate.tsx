@@ -3,6 +3,7 @@ import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
 import type { Certificate } from '../../api/types.ts'
+import { CopyAs } from '../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -70,10 +71,11 @@ export function ReplaceCertificate({ current }: { current: Certificate }) {
         </Field>
         <ConfirmWithin value={seconds} onChange={setSeconds} />
         <FormError error={replace.error} />
-        <div>
+        <div className="flex flex-wrap gap-2">
           <Button type="submit" busy={replace.isPending} disabledReason={reason}>
             Apply certificate
           </Button>
+          <CopyAs reason={reason} />
         </div>
       </form>
     </Card>

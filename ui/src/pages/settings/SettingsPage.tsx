@@ -4,6 +4,7 @@ import { usePage, useSearchParam } from '../../components/page.ts'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { AccountTab } from './AccountTab.tsx'
+import { AutomationTab } from './automation/AutomationTab.tsx'
 import { CertificateTab } from './CertificateTab.tsx'
 import { DownloadsTab } from './DownloadsTab.tsx'
 import { PrometheusTab } from './PrometheusTab.tsx'
@@ -33,6 +34,7 @@ export function SettingsPage() {
           { id: 'prometheus', label: 'Prometheus', content: <PrometheusTab /> },
         ]
       : []),
+    { id: 'automation', label: 'Automation', content: <AutomationTab /> },
   ]
   return (
     <>

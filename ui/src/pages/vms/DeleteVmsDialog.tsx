@@ -5,6 +5,7 @@ import { Checkbox } from '../../ui/Checkbox.tsx'
 import { TypedPhrase } from '../../ui/TypedPhrase.tsx'
 import { plural } from '../../util/units.ts'
 import { NameList, SkippedNotice } from './NameList.tsx'
+import { vmApi } from './vm-api.ts'
 
 type Props = {
   vms: readonly Vm[]
@@ -32,6 +33,7 @@ export function DeleteVmsDialog({ vms, skipped = 0, onClose, onDelete }: Props) 
   const disks = vms.reduce((sum, vm) => sum + vm.config.disks.length, 0)
   return (
     <FormDialog
+      requests={() => vms.map(vm => vmApi.delete(vm.id, withDisks))}
       role="alertdialog"
       size="sm"
       onClose={onClose}

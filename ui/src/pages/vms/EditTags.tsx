@@ -6,7 +6,8 @@ import { Field } from '../../ui/Field.tsx'
 import { plural } from '../../util/units.ts'
 import { NameList } from './NameList.tsx'
 import { TagInput } from './TagInput.tsx'
-import { countTags, type TagChange } from './tags.ts'
+import { changedTags, countTags, type TagChange } from './tags.ts'
+import { vmApi } from './vm-api.ts'
 
 type Props = { vms: readonly Vm[]; onClose: () => void; onSave: (change: TagChange) => void }
 
@@ -18,6 +19,7 @@ export function EditTags({ vms, onClose, onSave }: Props) {
   const reason = add.length + remove.length === 0 ? 'Add a tag, or select one to remove' : null
   return (
     <FormDialog
+      requests={() => vms.map(vm => vmApi.update(vm.id, { tags: changedTags(vm.config.tags, { add, remove }) }, '*'))}
       size="sm"
       onClose={onClose}
       title={`Edit the tags of ${vms.length === 1 ? vms[0]?.name : plural(vms.length, 'VM')}`}

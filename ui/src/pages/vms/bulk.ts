@@ -1,4 +1,5 @@
 import { toFailure } from '../../api/errors.ts'
+import { isRecording } from '../../api/recording.ts'
 import { showToast } from '../../stores/toast.ts'
 import { plural } from '../../util/units.ts'
 
@@ -25,7 +26,8 @@ export async function inBulk<T extends { name: string }>(
       }
     }
   }
-  await Promise.all(Array.from({ length: Math.min(atOnce, items.length) }, worker))
+  // A recorded request never completes, so each needs a worker of its own.
+  await Promise.all(Array.from({ length: isRecording() ? items.length : Math.min(atOnce, items.length) }, worker))
   return result
 }
 

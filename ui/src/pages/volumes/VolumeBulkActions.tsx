@@ -69,10 +69,7 @@ export function VolumeBulkActions({ selected, clear }: { selected: Volume[]; cle
           volumeIds={movable.able.map(({ id }) => id)}
           pools={poolsForAll(movable.able, pools)}
           onClose={close}
-          onChoose={poolId => {
-            close()
-            move.mutate(poolId)
-          }}
+          onChoose={poolId => move.mutate(poolId)}
         />
       )}
       {asked === 'delete' && (
@@ -83,10 +80,7 @@ export function VolumeBulkActions({ selected, clear }: { selected: Volume[]; cle
           skipped={deletable.skipped}
           typed
           onClose={close}
-          onDelete={() => {
-            close()
-            remove.mutate()
-          }}
+          onDelete={() => remove.mutate()}
         />
       )}
     </>

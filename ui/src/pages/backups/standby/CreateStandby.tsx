@@ -46,15 +46,13 @@ export function CreateStandby({ targets, standbys, onClose }: Props) {
   const networks = [...found].map(([from, networkId]) => ({ from, networkId }))
   const disks = vms.length === 1 ? (vms[0]?.disks ?? []) : []
 
-  const create = useAction({
-    title: 'Create standby VMs',
-    quiet: true,
-    async run() {
-      const names = takenNames(standbys)
-      for (const vm of vms) {
-        const name = freeName(vm.name, names)
-        names.add(name.toLowerCase())
-        await api('POST', '/standby-vms', {
+  const creations = () => {
+    const names = takenNames(standbys)
+    return vms.map(vm => {
+      const name = freeName(vm.name, names)
+      names.add(name.toLowerCase())
+      return () =>
+        api('POST', '/standby-vms', {
           query: { hostId },
           body: {
             ...draft,
@@ -65,7 +63,13 @@ export function CreateStandby({ targets, standbys, onClose }: Props) {
             diskMappings: draft.diskMappings.filter(({ id }) => disks.some(disk => disk.id === id)),
           },
         })
-      }
+    })
+  }
+  const create = useAction({
+    title: 'Create standby VMs',
+    quiet: true,
+    async run() {
+      for (const send of creations()) await send()
     },
     refresh: STANDBY_KEYS,
     onSuccess: onClose,
@@ -75,6 +79,7 @@ export function CreateStandby({ targets, standbys, onClose }: Props) {
 
   return (
     <FormDialog
+      requests={() => creations().map(send => send())}
       title="Create standby VMs"
       description="Each gets a copy of the newest backup now, and the changes of every later one."
       action="Create"

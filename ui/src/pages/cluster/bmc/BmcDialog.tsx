@@ -105,6 +105,7 @@ export function BmcDialog({ member: { id, name }, saved, onClose }: Props) {
   const isBusy = (isSaving: boolean) => action.isPending && action.variables.isSaving === isSaving
   return (
     <FormDialog
+      requests={() => api('PUT', '/cluster/members/{id}/bmc', { params: { id }, body: settingsOf(form) })}
       onClose={onClose}
       title={`BMC of ${name}`}
       description="The other hosts must be able to reach it. Testing and saving do not change the power state."

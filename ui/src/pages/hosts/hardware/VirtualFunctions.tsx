@@ -3,6 +3,7 @@ import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Host, Inventory } from '../../../api/types.ts'
+import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
@@ -49,6 +50,7 @@ function Row({ host, device }: { host: Host; device: Device }) {
         <Button type="submit" busy={save.isPending} disabledReason={reason}>
           Save
         </Button>
+        <CopyAs reason={reason} />
       </form>
     </li>
   )

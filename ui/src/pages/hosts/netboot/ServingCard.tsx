@@ -3,6 +3,7 @@ import { useDenied } from '../../../api/can.ts'
 import { api, getTagged, type Tagged } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import type { Host, NetworkBoot, PxeConfig } from '../../../api/types.ts'
+import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
@@ -112,10 +113,11 @@ export function ServingCard({ host, boot }: { host: Host; boot: Tagged<NetworkBo
           />
         </Field>
         <FormError error={save.error} />
-        <div>
+        <div className="flex flex-wrap gap-2">
           <Button type="submit" variant="primary" busy={save.isPending} disabledReason={reason}>
             Save
           </Button>
+          <CopyAs reason={reason} requests={() => save.mutate(config)} />
         </div>
       </form>
     </Card>

@@ -3,6 +3,7 @@ import { useDenied } from '../../../api/can.ts'
 import { api, type Tagged } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import type { Firewall, Host } from '../../../api/types.ts'
+import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -58,10 +59,11 @@ export function FirewallForm({ host, firewall, busy }: { host: Host; firewall: T
       </Field>
       <ConfirmWithin value={seconds} onChange={setSeconds} />
       <FormError error={attempt.error} />
-      <div>
+      <div className="flex flex-wrap gap-2">
         <Button type="submit" busy={attempt.isPending} disabledReason={reason}>
           Apply firewall
         </Button>
+        <CopyAs reason={reason} />
       </div>
     </form>
   )

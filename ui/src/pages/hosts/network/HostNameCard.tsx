@@ -1,8 +1,9 @@
 import { type FormEvent, useState } from 'react'
 import { useDenied } from '../../../api/can.ts'
-import { api, getTagged } from '../../../api/client.ts'
+import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import type { Host } from '../../../api/types.ts'
+import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -18,10 +19,9 @@ export function HostNameCard({ host, busy }: { host: Host; busy: boolean }) {
   const [seconds, setSeconds] = useState('120')
   const rename = useAction({
     title: `Rename ${host.name}`,
-    run: async () => {
-      const { etag } = await getTagged('/hosts/{id}', { params: { id: host.id } })
+    run: () => {
       const body = { hostName, confirmWithinSeconds: Number(seconds) }
-      return await api('PATCH', '/hosts/{id}', { params: { id: host.id }, body, ifMatch: etag })
+      return api('PATCH', '/hosts/{id}', { params: { id: host.id }, body, ifMatch: '*' })
     },
     refresh: [['hosts']],
     quiet: true,
@@ -41,10 +41,11 @@ export function HostNameCard({ host, busy }: { host: Host; busy: boolean }) {
         </Field>
         <ConfirmWithin value={seconds} onChange={setSeconds} />
         <FormError error={rename.error} />
-        <div>
+        <div className="flex flex-wrap gap-2">
           <Button type="submit" busy={rename.isPending} disabledReason={reason}>
             Apply name
           </Button>
+          <CopyAs reason={reason} />
         </div>
       </form>
     </Card>

@@ -6,6 +6,7 @@ import { fieldErrors } from '../../../api/errors.ts'
 import { isOpenChange } from '../../../api/pending-change.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Change, Host, ManagementNetwork } from '../../../api/types.ts'
+import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
 import { Link } from '../../../components/Link.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
@@ -70,10 +71,11 @@ function Management({ host, network, busy }: { host: Host; network: Tagged<Manag
       </Notice>
       <ConfirmWithin value={seconds} onChange={setSeconds} />
       <FormError error={attempt.error} />
-      <div>
+      <div className="flex flex-wrap gap-2">
         <Button type="submit" variant="primary" busy={attempt.isPending} disabledReason={reason}>
           Apply network
         </Button>
+        <CopyAs reason={reason} />
       </div>
     </form>
   )

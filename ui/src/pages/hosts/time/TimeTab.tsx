@@ -6,6 +6,7 @@ import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Host, HostTime } from '../../../api/types.ts'
 import { Ago, useNow } from '../../../components/Ago.tsx'
+import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { useAction } from '../../../components/useAction.ts'
@@ -94,10 +95,11 @@ function Settings({ host, time, zones }: { host: Host; time: Tagged<HostTime>; z
           <TextArea mono rows={4} value={servers} onChange={event => setServers(event.target.value)} />
         </Field>
         <FormError error={save.error} />
-        <div>
+        <div className="flex flex-wrap gap-2">
           <Button type="submit" variant="primary" busy={save.isPending} disabledReason={reason}>
             Save
           </Button>
+          <CopyAs reason={reason} />
         </div>
       </form>
     </Card>

@@ -6,6 +6,7 @@ import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import { isOpen, TASK_TONES, taskShare } from '../../../api/task-state.ts'
 import type { Host, HostUpdate, TaskAccepted } from '../../../api/types.ts'
+import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
 import { CancelTask } from '../../../components/TaskRow.tsx'
 import { useAction } from '../../../components/useAction.ts'
@@ -63,10 +64,11 @@ function FromAddress({ host, denied }: { host: Host; denied: string | null }) {
         <Input value={url} placeholder="https://" onChange={event => setUrl(event.target.value)} />
       </Field>
       <FormError error={fetchIt.error} />
-      <div>
+      <div className="flex flex-wrap gap-2">
         <Button type="submit" icon={<Link2 />} busy={fetchIt.isPending} disabledReason={reason}>
           Download
         </Button>
+        <CopyAs reason={reason} />
       </div>
       {taskId && <Progress taskId={taskId} label="Downloading the update" />}
     </form>

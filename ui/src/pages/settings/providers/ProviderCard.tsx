@@ -4,6 +4,7 @@ import { useDenied } from '../../../api/can.ts'
 import { getTagged } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
+import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
@@ -87,10 +88,11 @@ export function ProviderCard<Fields extends Rules & { enabled: boolean }>({
         {children({ fields, errors, change: values => setFields(current => ({ ...current, ...values })) })}
         <GroupRoles {...roles} error={groupsError} onChange={values => setRoles({ ...roles, ...values })} />
         <FormError error={save.error} />
-        <div>
+        <div className="flex flex-wrap gap-2">
           <Button type="submit" variant="primary" busy={save.isPending} disabledReason={denied}>
             {stored.enabled ? 'Save the settings' : 'Save and turn on'}
           </Button>
+          <CopyAs reason={denied} />
         </div>
       </form>
     </Card>

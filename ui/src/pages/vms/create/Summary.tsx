@@ -1,4 +1,5 @@
 import { Play } from 'lucide-react'
+import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
@@ -76,6 +77,7 @@ export function Summary({ form, onCreateOnly }: { form: VmCreateForm; onCreateOn
         <Button size="lg" busy={form.busy} onClick={onCreateOnly}>
           Create only
         </Button>
+        <CopyAs />
       </div>
     </div>
   )

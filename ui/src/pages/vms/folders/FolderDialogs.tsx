@@ -55,8 +55,10 @@ export function ChooseFolder(props: {
   moving?: Folder
   onClose: () => void
   onChoose: (folderId: string | null) => void
+  /** For Copy as, if `onChoose` does more than make requests. */
+  requests?: (folderId: string | null) => unknown
 }) {
-  const { actions, title, from, moving, onClose, onChoose } = props
+  const { actions, title, from, moving, onClose, onChoose, requests = onChoose } = props
   const [chosen, setChosen] = useState(from ?? '')
   const innerFolders = moving ? withDescendants(actions.folders, moving.id) : undefined
   const items = folderChoices(actions.folders, moving ? 'Top level' : 'No folder').filter(
@@ -67,6 +69,7 @@ export function ChooseFolder(props: {
       size="sm"
       title={title}
       action="Move"
+      requests={() => requests(chosen || null)}
       reason={from !== undefined && chosen === (from ?? '') ? 'Choose another folder' : null}
       onClose={onClose}
       onSubmit={() => {

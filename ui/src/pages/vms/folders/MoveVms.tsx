@@ -1,5 +1,6 @@
 import type { Vm } from '../../../api/types.ts'
 import { plural } from '../../../util/units.ts'
+import { vmApi } from '../vm-api.ts'
 import { ChooseFolder } from './FolderDialogs.tsx'
 import { useFolderActions } from './useFolders.ts'
 
@@ -14,6 +15,7 @@ export function MoveVms({ vms, onClose }: { vms: readonly Vm[]; onClose: () => v
       title={`Move ${vms.length === 1 && first ? first.name : plural(vms.length, 'VM')} to a folder`}
       from={vms.every(vm => (vm.config.folderId ?? null) === from) ? from : undefined}
       onClose={onClose}
+      requests={folderId => vms.map(vm => vmApi.update(vm.id, { folderId }, '*'))}
       onChoose={folderId => actions.moveVms.mutate({ vms, folderId })}
     />
   )

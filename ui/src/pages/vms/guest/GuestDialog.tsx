@@ -15,6 +15,7 @@ type Props = GuestDialogProps & {
   /** Why it cannot be submitted yet. */
   reason: string | null
   onSubmit: () => void
+  requests?: null
   children: ReactNode
 }
 

@@ -30,6 +30,7 @@ export function ReadFile({ vm, onClose }: GuestDialogProps) {
       busy={read.isPending}
       error={read.error}
       reason={path.trim() === '' ? 'Enter the path of the file' : null}
+      requests={null}
       onSubmit={() => read.mutate()}
     >
       <Field label="Path in the guest" hint="16 MiB at most.">
@@ -61,6 +62,7 @@ export function WriteFile({ vm, onClose }: GuestDialogProps) {
       busy={write.isPending}
       error={write.error}
       reason={reason}
+      requests={null}
       onSubmit={() => file && write.mutate(file)}
     >
       <Field label="File" error={isLarge && 'It is larger than 16 MiB. Copy it over the network.'}>

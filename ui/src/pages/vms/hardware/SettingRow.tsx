@@ -4,6 +4,7 @@ import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
 import type { Vm, VmUpdate } from '../../../api/types.ts'
+import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -79,6 +80,7 @@ function Editor<D>({ vm, label, draft: initial, fields, change, onClose }: RowPr
         >
           Save
         </Button>
+        <CopyAs reason={typeof wanted === 'string' ? wanted : null} />
         <Button onClick={onClose}>Cancel</Button>
       </span>
     </form>

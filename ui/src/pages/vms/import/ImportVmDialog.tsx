@@ -79,6 +79,7 @@ export function ImportVmDialog({ exported, onClose }: Props) {
     exported.descriptor.files?.some(each => /\.mf$/i.test(each)) ?? exported.descriptor.ovf !== undefined
   return (
     <FormDialog
+      requests={'url' in file ? undefined : null}
       onClose={onClose}
       size="lg"
       title="Import VM"

@@ -26,6 +26,7 @@ export function ImportVmFromUrl({ onFound, onClose }: { onFound: (found: Exporte
   const reason = /^https?:\/\/./i.test(url) ? null : 'Enter a URL that begins with https:// or http://'
   return (
     <FormDialog
+      requests={null}
       onClose={onClose}
       title="Import VM from URL"
       description="The host downloads the file. You can close this window once the download has started."

@@ -5,7 +5,8 @@ import { plural } from '../../../util/units.ts'
 import { NameList, SkippedNotice } from '../NameList.tsx'
 import { isOn } from '../vm-state.ts'
 import { SnapshotFields } from './SnapshotFields.tsx'
-import { newSnapshot } from './snapshot-draft.ts'
+import { snapshotApi } from './snapshot-api.ts'
+import { newSnapshot, requestOf } from './snapshot-draft.ts'
 
 type Props = {
   vms: readonly Vm[]
@@ -20,6 +21,7 @@ export function TakeSnapshots({ vms, skipped, onClose, onTake }: Props) {
   const reason = draft.name.trim() === '' ? 'Enter a name first' : null
   return (
     <FormDialog
+      requests={() => vms.map(vm => snapshotApi.take(vm.id, requestOf(draft)))}
       size="sm"
       onClose={onClose}
       title={`Take a snapshot of ${plural(vms.length, 'VM')}`}

@@ -7,6 +7,7 @@ import type { Tagged } from '../../../api/client.ts'
 import { fieldErrors, toFailure } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Vm } from '../../../api/types.ts'
+import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -90,6 +91,7 @@ function Editor({ base, now, onReload }: Props) {
         <Button type="submit" variant="primary" busy={save.isPending} disabledReason={reason}>
           Save changes
         </Button>
+        <CopyAs reason={reason} />
         {!untouched && <Button onClick={() => setDraft(settingsOf(base))}>Discard</Button>}
       </div>
     </form>

@@ -1,0 +1,65 @@
+import { Download } from 'lucide-react'
+import { quote } from '../../../../../automation/commands/snippets.ts'
+import { TextLink } from '../../../components/Link.tsx'
+import { buttonClass } from '../../../ui/Button.tsx'
+import { Card } from '../../../ui/Card.tsx'
+import { CodeBlock } from '../../../ui/CodeBlock.tsx'
+import { paths } from '../../../util/paths.ts'
+import { ApiReference } from './ApiReference.tsx'
+
+const toolsAt = ({ origin, host }: Location) => [
+  {
+    title: 'Command line',
+    page: 'command-line',
+    file: 'lqx.tgz',
+    text: 'lqx is on every host. On a workstation, it needs Node.js 20 or later.',
+    code: `npm install -g ./lqx.tgz\nlqx login ${quote(host)}`,
+  },
+  {
+    title: 'Terraform and OpenTofu',
+    page: 'terraform',
+    text: 'This host serves the provider. Add its mirror to ~/.terraformrc or ~/.tofurc, and trust its certificate.',
+    code: `provider_installation {
+  network_mirror {
+    url     = "${origin}/terraform/mirror/"
+    include = ["limiquantix.internal/*/*"]
+  }
+  direct { exclude = ["limiquantix.internal/*/*"] }
+}`,
+  },
+  {
+    title: 'Ansible',
+    page: 'ansible',
+    file: 'limiquantix-core.tar.gz',
+    text: 'The collection has modules, a dynamic inventory and example playbooks.',
+    code: 'ansible-galaxy collection install ./limiquantix-core.tar.gz',
+  },
+]
+
+export function AutomationTab() {
+  return (
+    <div className="flex max-w-4xl flex-col gap-4 p-5">
+      {toolsAt(location).map(({ title, page, file, text, code }) => (
+        <Card
+          key={page}
+          title={title}
+          actions={
+            file && (
+              <a href={`/downloads/${file}`} download className={buttonClass('default', 'sm')}>
+                <Download aria-hidden />
+                Download {file}
+              </a>
+            )
+          }
+        >
+          <p className="mb-3 text-pretty text-ink-2">{text}</p>
+          <CodeBlock label={`setup for ${title}`} text={code} />
+          <p className="mt-3">
+            <TextLink href={paths.help(page)}>Manual: {title}</TextLink>
+          </p>
+        </Card>
+      ))}
+      <ApiReference />
+    </div>
+  )
+}
