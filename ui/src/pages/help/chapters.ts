@@ -81,11 +81,9 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'upgrade-notes',
       'time',
       'console',
-      'api',
-      'terraform',
-      'ansible',
     ],
   },
+  { title: 'Automation', pages: ['command-line', 'automation', 'api', 'terraform', 'ansible'] },
   {
     title: 'Monitoring',
     pages: [
