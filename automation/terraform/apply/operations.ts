@@ -26,9 +26,11 @@ export interface Operations {
 
 export const isGiven = (value: unknown): boolean => !isAbsent(value) && value !== UNKNOWN
 
-async function awaitCreation(api: Api, name: unknown): Promise<void> {
+async function awaitCreation({ api, address }: Job, name: unknown): Promise<void> {
   for (const task of itemsOf((await api.find('/tasks?limit=200'))?.items)) {
-    const isRelated = itemsOf(task.targets).some(target => name === undefined || target.name === name)
+    const isRelated = itemsOf(task.targets).some(
+      target => name === undefined || target.name === name || target.id === address.parent,
+    )
     if (task.endedAt === null && isRelated) await api.ended(String(task.id))
   }
 }
@@ -47,7 +49,7 @@ export async function post(job: Job, path: string, body: Values): Promise<void> 
     if (hasCode(error, 'name_taken') && before.length > 0)
       throw new Error(`${error.message} To manage the existing one, import it with the id ${before[0]}.`)
     if (!mayHaveArrived(error)) throw error
-    await awaitCreation(api, body.name)
+    await awaitCreation(job, body.name)
     await lookFor()
     if (address.id && issued.length === 0) return undefined
     // Its secret was in the response.

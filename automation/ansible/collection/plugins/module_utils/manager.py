@@ -117,7 +117,8 @@ class Manager:
     def await_creation(self) -> None:
         name = self.wanted.get("name")
         for task in self.api.get("/tasks?limit=200")["items"]:
-            if not task["endedAt"] and any(name in (None, target["name"]) for target in task["targets"]):
+            is_related = any(name in (None, each["name"]) or each["id"] == self.parent for each in task["targets"])
+            if is_related and not task["endedAt"]:
                 self.api.ended(task["id"])
 
     def create(self) -> str:
