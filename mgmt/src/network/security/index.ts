@@ -14,9 +14,9 @@ export function securityGroupsFeature(
   ports: Ports,
   networks: NetworkService,
 ): Feature<SecurityService> {
-  const groups = createSecurityGroupService(core)
+  const { checkDeletion, ...groups } = createSecurityGroupService(core)
   const service = createSecurityService(core, sim ? createSimFilter() : createOvnFilter(), networks, ports)
-  const api = { item: SecurityGroup, create: SecurityGroupCreate, update: SecurityGroupUpdate }
+  const api = { item: SecurityGroup, create: SecurityGroupCreate, update: SecurityGroupUpdate, checkDeletion }
   return {
     service,
     routes: [resourceRoutes(groups, api), securityRoutes(service)],

@@ -44,14 +44,13 @@ export function createSecurityGroupService(core: Core) {
   })
 
   /** Deleting a group would silently open its members. */
-  const remove: typeof service.store.delete = async (id, ...more) => {
-    const { name, config } = await service.store.require(id)
+  const checkDeletion = async ({ name, config }: Resource<SecurityGroupConfig>) => {
     const members = membersIn(await vms.list(), config)
-    if (members.length === 0) return await service.store.delete(id, ...more)
+    if (members.length === 0) return
     const others = members.length > 1 ? ` and ${members.length - 1} more` : ''
     const usedBy = members.map(vm => ({ kind: 'vms', id: vm.id, name: vm.name }))
     const message = `"${name}" still has members: "${members[0]?.name}"${others}. Remove its VMs and tags first.`
     throw new ApiError('in_use', message, { details: { usedBy } })
   }
-  return { ...service, store: { ...service.store, delete: remove } }
+  return { ...service, checkDeletion }
 }
