@@ -1,6 +1,20 @@
+import { createPrivateKey, createPublicKey } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
+import type { Vpn } from '../../mgmt/src/network/routers/vpn/vpn.schema.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { fixture } from './fixture.ts'
+
+/** What precedes an X25519 key in PKCS #8 (RFC 8410). */
+const PKCS8 = Buffer.from('302e020100300506032b656e04220420', 'hex')
+function publicKeyOf(privateKey: string): string {
+  const key = createPrivateKey({
+    key: Buffer.concat([PKCS8, Buffer.from(privateKey, 'base64')]),
+    format: 'der',
+    type: 'pkcs8',
+  })
+  return createPublicKey(key).export({ format: 'der', type: 'spki' }).subarray(-32).toString('base64')
+}
 
 describe('a router', () => {
   const at = fixture({ setUp: true })
@@ -81,12 +95,43 @@ describe('a router', () => {
     await at.visitor.page.getByText('A static route sends').waitFor()
   })
 
+  it('gets a VPN with a user, whose configuration has the matching key, and a site', async () => {
+    await press('Create VPN')
+    await fill({ Name: 'office', 'Public address': 'vpn.example.com' })
+    await submit('Create')
+    await press('Add user')
+    await fill({ Name: 'ana-laptop' })
+    await press('Add')
+    await dialog().getByRole('img', { name: 'QR code' }).waitFor()
+    await at.visitor.screenshot('e2e the configuration of a VPN user')
+    const [download] = await Promise.all([at.visitor.page.waitForEvent('download'), press('Download')])
+    const profile = await readFile(await download.path(), 'utf8')
+    const { config, state } = await at.api.get<Vpn>('/api/v1/vpns/office')
+    expect(download.suggestedFilename()).toBe('office.conf')
+    expect(publicKeyOf(/PrivateKey = (.*)/.exec(profile)?.[1] ?? '')).toBe(config.peers[0]?.publicKey)
+    expect(profile).toContain(`PublicKey = ${state.publicKey}\nEndpoint = vpn.example.com:51820`)
+    await submit('Done')
+    await row(/^ana-laptop Not connected 10.250.0.2/).waitFor()
+
+    await press('Add site')
+    await fill({ Name: 'branch', Subnets: '10.90.0.0/16', Endpoint: '198.51.100.7' })
+    await press('Add')
+    await dialog().getByText('overlaps with 10.90.0.0/24').first().waitFor()
+    expect(await field('Subnets').getAttribute('aria-invalid')).toBe('true')
+    await fill({ Subnets: '192.168.70.0/24' })
+    await press('Add')
+    await submit('Done')
+    await row(/^branch Connected 10.250.0.3/).scrollIntoViewIfNeeded()
+    await at.visitor.screenshot('e2e a VPN')
+  })
+
   it('is in the topology, between its uplink and its networks', async () => {
     const { page } = at.visitor
     await page.goto('/networks/topology')
     await page.getByLabel('Find a VM or network').fill('shop')
     await page.getByRole('list', { name: 'Networks behind edge' }).getByRole('link', { name: 'shop-back' }).waitFor()
     await page.getByText('www: TCP 203.0.113.10:80').waitFor()
+    await page.getByText('Peers connected: 1 of 2').waitFor()
     await at.visitor.screenshot('e2e a router in the topology')
   })
 })

@@ -32,7 +32,7 @@ export const repeated = (line: string) => `for i in $(seq ${TRIES}); do ${line} 
 export const distinct = (output: string) => [...new Set(output.split(/\s+/))].sort()
 
 /** Prints the last line of the response. */
-const httpGet = (address: string, port: number, path: string) =>
+export const httpGet = (address: string, port: number, path: string) =>
   `exec 3<>/dev/tcp/${address}/${port} && printf "GET ${path} HTTP/1.0\\r\\n\\r\\n" >&3 && tail -n 1 <&3`
 
 /**

@@ -20,6 +20,9 @@ const [SERVICE, UI] = [join(SOURCES, 'service'), join(SOURCES, 'ui')]
 /** Directories that are laid over each other, the topmost first. */
 export const LAYERS = QUICK ? [SERVICE, UI, inRepo('rootfs-overlay'), UNPACKED] : [UNPACKED]
 
+/** For a stand-in. It is fetched beforehand, because a lab has no way out. */
+const WIREGUARD_GO = join(SOURCES, 'wireguard-go')
+
 /** Has `make` fill a directory, unless that was made from the same `sources`. */
 function refresh(directory: string, sources: string, make: (into: string) => void): void {
   const [stamp, next] = [`${directory}.stamp`, `${directory}.new`]
@@ -63,4 +66,10 @@ export async function prepareRoot(): Promise<void> {
   else if (QUICK) throw new Error('QUICK=1 needs an image to begin with; run make image')
   else await ensureImage()
   refresh(UNPACKED, readFileSync(IMAGE_STAMP, 'utf8'), unpackImage)
+  refresh(WIREGUARD_GO, readFileSync(IMAGE_STAMP, 'utf8'), into =>
+    copyFileSync(
+      execFileSync(inRepo('scripts/wireguard-go.sh'), { encoding: 'utf8' }).trim(),
+      join(into, 'wireguard-go'),
+    ),
+  )
 }

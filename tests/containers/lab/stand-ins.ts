@@ -141,16 +141,19 @@ export const STAND_INS: readonly StandIn[] = [
     },
   },
   {
-    what: 'No WireGuard: the mesh is a second cable, unencrypted, which is pulled together with the first.',
+    what: 'No WireGuard: the mesh is a second cable, unencrypted, which is pulled together with the first. VPNs use wireguard-go.',
     coveredBy: ['overlay'],
     files: {
-      'usr/sbin/wg': script(''),
+      'usr/sbin/wg': script('[ "$2" = lqx-mesh ] || exec /usr/bin/wg "$@"'),
+      [`${UNITS}/limiquantix-vpn@.service.d/lab.conf`]: '[Service]\nPrivateDevices=no\nReadWritePaths=/run/wireguard\n',
+      'etc/tmpfiles.d/lab-wireguard.conf': 'd /run/wireguard 0700\n',
       // Tunnels in user space have to begin at a bridge of Open vSwitch.
       'usr/sbin/ip': script(`
         case $* in
-        'link add dev '*' type wireguard')
+        'link add dev lqx-mesh type wireguard')
           /usr/bin/ip link set mesh0 up
           exec ovs-vsctl --may-exist add-br "$4" -- --may-exist add-port "$4" mesh0 ;;
+        'link add dev '*' type wireguard') exec /lab/repository/build/containers/wireguard-go/wireguard-go "$4" ;;
         'link delete dev lqx-mesh') exec ovs-vsctl del-br "$4" ;;
         esac
         exec /usr/bin/ip "$@"`),

@@ -9,3 +9,9 @@ export const routerQueries = {
   one: (id: string) =>
     queryOptions({ ...readTagged(['routers', 'one', id], '/routers/{id}', { params: { id } }), refetchInterval }),
 }
+
+export const vpnQueries = {
+  all: () => queryOptions({ ...readAll(['vpns', 'list'], '/vpns'), refetchInterval }),
+  one: (id: string) =>
+    queryOptions({ ...readTagged(['vpns', 'one', id], '/vpns/{id}', { params: { id } }), refetchInterval }),
+}

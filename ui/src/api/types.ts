@@ -6135,6 +6135,111 @@ export type VolumeUpdate = {
   sizeBytes?: number | undefined
 }
 
+export type Vpn = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: VpnConfig
+  state: {
+    status: 'active' | 'starting' | 'degraded' | 'down'
+    problem: string | null
+    /** `PublicKey` in the configuration of a peer */
+    publicKey: string
+    /** `Endpoint` in the configuration of a peer */
+    endpoint: string
+    /** `AllowedIPs` in the configuration of a peer */
+    allowedIps: string[]
+    connections: Array<{
+      /** Resource identifier (UUID) */
+      peerId: string
+      connected: boolean
+      lastHandshakeAt: string | null
+    }>
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type VpnConfig = {
+  description: string
+  /** a router with an uplink */
+  routerId: string
+  /** a UDP port of the router's external address */
+  port: number
+  /** for the addresses of peers; the first is the VPN's own */
+  subnet: string
+  /** what peers connect to, with an optional port; null for the router's external address */
+  publicAddress: string | null
+  peers: VpnPeer[]
+}
+
+export type VpnCreate = {
+  description?: string | undefined
+  /** a router with an uplink */
+  routerId: string
+  /** a UDP port of the router's external address */
+  port?: number | undefined
+  /** for the addresses of peers; the first is the VPN's own */
+  subnet: string
+  /** what peers connect to, with an optional port; null for the router's external address */
+  publicAddress?: string | null | undefined
+  peers?: Array<{
+    /** Resource identifier (UUID) */
+    id?: string | undefined
+    name: string
+    publicKey: string
+    /** in the VPN's subnet; by default the first free one */
+    address?: string | undefined
+    /** the subnets of a site; none for a user */
+    subnets?: string[] | undefined
+    /** its IPv4 address and UDP port; null to wait until it connects */
+    endpoint?: string | null | undefined
+  }> | undefined
+  name: string
+}
+
+export type VpnList = {
+  items: Vpn[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type VpnPeer = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  publicKey: string
+  /** in the VPN's subnet; by default the first free one */
+  address: string
+  /** the subnets of a site; none for a user */
+  subnets: string[]
+  /** its IPv4 address and UDP port; null to wait until it connects */
+  endpoint: string | null
+}
+
+export type VpnUpdate = {
+  description?: string | undefined
+  /** a UDP port of the router's external address */
+  port?: number | undefined
+  /** for the addresses of peers; the first is the VPN's own */
+  subnet?: string | undefined
+  /** what peers connect to, with an optional port; null for the router's external address */
+  publicAddress?: string | null | undefined
+  peers?: Array<{
+    /** Resource identifier (UUID) */
+    id?: string | undefined
+    name: string
+    publicKey: string
+    /** in the VPN's subnet; by default the first free one */
+    address?: string | undefined
+    /** the subnets of a site; none for a user */
+    subnets?: string[] | undefined
+    /** its IPv4 address and UDP port; null to wait until it connects */
+    endpoint?: string | null | undefined
+  }> | undefined
+  name?: string | undefined
+}
+
 export type Watchdog = 'reset' | 'poweroff' | 'pause' | 'none'
 
 export type Weekday = 'sunday' | 'monday' | 'tuesday' | 'wednesday' | 'thursday' | 'friday' | 'saturday'
@@ -7582,6 +7687,25 @@ export interface Operations {
       }
       response: VolumeMovePreview
     }
+    '/vpns': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: VpnList
+    }
+    '/vpns/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Vpn
+      etag: true
+    }
   }
   POST: {
     '/account/actions/change-password': {
@@ -8959,6 +9083,14 @@ export interface Operations {
       }
       response: TaskAccepted
     }
+    '/vpns': {
+      request: {
+        body: VpnCreate
+        idempotencyKey?: string
+      }
+      response: Vpn
+      etag: true
+    }
   }
   PUT: {
     '/account/ssh-keys': {
@@ -9482,6 +9614,17 @@ export interface Operations {
       response: Volume
       etag: true
     }
+    '/vpns/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VpnUpdate
+        ifMatch: string
+      }
+      response: Vpn
+      etag: true
+    }
   }
   DELETE: {
     '/alert-rules/{id}': {
@@ -9799,6 +9942,15 @@ export interface Operations {
         ifMatch: string
       }
       response: TaskAccepted
+    }
+    '/vpns/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
     }
   }
 }

@@ -19,6 +19,7 @@ const TOPICS = [
   'host-networks',
   'networks',
   'routers',
+  'vpns',
   'security-groups',
   'pools',
   'iscsi',

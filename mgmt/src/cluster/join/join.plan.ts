@@ -153,7 +153,9 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
     .filter(({ id }) => !merged.has(id))
     .map(record => ({ ...record, value: replaceIn(rename(record), replacements) }))
   for (const router of host.records.filter(({ kind }) => kind === routerKind.name))
-    changes.push(`The router "${nameOf(router)}" is deleted, with its load balancers. Create it again in the cluster.`)
+    changes.push(
+      `The router "${nameOf(router)}" is deleted, with its load balancers and VPN. Create it again in the cluster.`,
+    )
   if (host.records.some(({ kind, id }) => kind === 'settings' && id === 'administrator'))
     changes.push('The accounts and API tokens of this host are removed. You log in with the accounts of the cluster.')
   return { records, hostName, changes, obstacles }

@@ -29,6 +29,7 @@ const FEATURES: Readonly<Record<string, number>> = {
   'two-factor': 2,
   'names-as-ids': 2,
   routers: 2,
+  vpns: 2,
   'nvme-tcp': 2,
   'security-groups': 2,
   'task-wait': 2,

@@ -11,14 +11,14 @@ import type { CreateBody, ResourceService, UpdateBody } from './resource.service
 
 type Operation = 'list' | 'create' | 'get' | 'update' | 'delete'
 
-export interface ResourceApi<C, Item> {
+export interface ResourceApi<C, Item, Input = C> {
   /** Below `/api/v1`; by default the name of the kind, which resources with an owner must use. */
   path?: string
   /** The section of the API reference; by default one of its own. */
   tag?: string
   item: z.ZodType<Item>
-  create: z.ZodType<CreateBody<C>>
-  update: z.ZodType<UpdateBody<C>>
+  create: z.ZodType<CreateBody<Input>>
+  update: z.ZodType<UpdateBody<Input>>
   /** Throws `in_use` for a use that no reference records. */
   checkDeletion?(resource: Resource<C>): Promise<void>
   summaries?: Partial<Record<Operation, string>>
@@ -27,9 +27,9 @@ export interface ResourceApi<C, Item> {
 const pascalCase = (name: string) => name.replaceAll(/(?:^|-)(.)/g, (_, letter: string) => letter.toUpperCase())
 
 /** List, create, get, update and delete. A resource with an owner is served by that host. */
-export function resourceRoutes<C, R extends Resource<C>, Item extends { id: string }>(
-  service: ResourceService<C, R, Item>,
-  spec: ResourceApi<C, Item>,
+export function resourceRoutes<C, R extends Resource<C>, Item extends { id: string }, Input = C>(
+  service: ResourceService<C, R, Item, Input>,
+  spec: ResourceApi<C, Item, NoInfer<Input>>,
 ): Routes {
   const { kind, store } = service
   const { read, write } = kind.permissions
@@ -75,7 +75,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
       },
       async (request, reply) => {
         const { hostId } = kind.isOwned ? HostChoice.parse(request.query) : {}
-        const created = await service.create(request.body as CreateBody<C>, hostId)
+        const created = await service.create(request.body as CreateBody<Input>, hostId)
         reply.code(201).header('location', `/api/v1${path}/${created.id}`).header('etag', etagOf(created.revision))
         return await view(created)
       },
@@ -108,7 +108,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
       async (request, reply) => {
         const before = await store.require(request.params.id)
         requireIfMatch(request, before.revision)
-        const changed = await service.update(before, request.body as UpdateBody<C>)
+        const changed = await service.update(before, request.body as UpdateBody<Input>)
         reply.header('etag', etagOf(changed.revision))
         return await view(changed)
       },

@@ -17,15 +17,16 @@ export interface ResourceRules<C, R, Item> extends Pick<KindStoreOptions<C, R>, 
   view(resources: R[]): Item[] | Promise<Item[]>
 }
 
-export interface ResourceService<C, R, Item> {
+/** `Input` is the config in requests, if the service completes it. */
+export interface ResourceService<C, R, Item, Input = C> {
   readonly kind: Kind<C>
   readonly store: KindStore<C, R>
   view(resources: R[]): Promise<Item[]>
   /** Those of this host, and those that belong to none. */
   list(): Promise<R[]>
-  create(body: CreateBody<C>, hostId?: string): Promise<R>
+  create(body: CreateBody<Input>, hostId?: string): Promise<R>
   /** `before` is the resource as the client saw it. */
-  update(before: R, body: UpdateBody<C>): Promise<R>
+  update(before: R, body: UpdateBody<Input>): Promise<R>
 }
 
 export type ResourceCore = Pick<Core, 'store' | 'events' | 'level' | 'log' | 'owns' | 'hostId'>

@@ -25,6 +25,7 @@ const DATA = [
   'backup-targets',
   'backup-jobs',
   'routers',
+  'vpns',
   'host-networks',
   'networks',
   'security-groups',

@@ -8,21 +8,34 @@ import type { RoutingPort } from './router.port.ts'
 import { Router } from './router.schema.ts'
 import { createRouterService } from './router.service.ts'
 import { createRoutingService } from './routing.service.ts'
+import { createSimVpns } from './vpn/vpn.driver.sim.ts'
+import { createWireguardVpns } from './vpn/vpn.driver.wireguard.ts'
+import { Vpn, VpnCreate, VpnUpdate } from './vpn/vpn.schema.ts'
+import { createVpnService } from './vpn/vpn.service.ts'
 
-/** Routers and their load balancers. `networks` writes them to OVN, together with the overlay networks. */
+/** Routers with their load balancers and VPNs. `networks` writes them to OVN, together with the overlay networks. */
 export function routersFeature(
   { core, config, sim }: FeatureContext,
   ports: Ports,
   networks: NetworkService,
 ): Feature<RoutingPort & { list(): Promise<Router[]> }> {
   const driver = sim ? createSimRouters() : createOvsRouters()
-  const routing = createRoutingService(core, { driver, networks, managementBridge: config.uplinkBridge }, ports)
+  const vpnDriver = sim ? createSimVpns() : createWireguardVpns(config.runDir)
+  const routing = createRoutingService(
+    core,
+    { driver, vpnDriver, networks, managementBridge: config.uplinkBridge },
+    ports,
+  )
   const routers = createRouterService(core, routing, networks, ports)
+  const vpns = createVpnService(core, routing, vpnDriver)
   const list = async () => await routers.view(await routers.list())
   return {
     service: { ...routing, list },
-    routes: [resourceRoutes(routers, { item: Router, create: RouterCreate, update: RouterUpdate })],
+    routes: [
+      resourceRoutes(routers, { item: Router, create: RouterCreate, update: RouterUpdate }),
+      resourceRoutes(vpns, { item: Vpn, create: VpnCreate, update: VpnUpdate }),
+    ],
     background: { routers: routing },
-    supportData: { routers: list },
+    supportData: { routers: list, vpns: async () => await vpns.view(await vpns.list()) },
   }
 }

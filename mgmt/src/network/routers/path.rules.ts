@@ -9,6 +9,7 @@ import {
   servingOf,
   subnetsOf,
 } from './routing.plan.ts'
+import { tunnelledBy } from './vpn/vpn.plan.ts'
 
 /** What routers do with a new connection, for traces. Pure. */
 
@@ -42,10 +43,25 @@ const isBehind = (router: PlannedRouter, { networkId, address = '' }: Side) =>
     ? subnetsOf(router).some(subnet => isInCidr(address, subnet))
     : router.networks.some(({ id }) => id === networkId)
 
+/** Undefined unless this side is reached through the router's VPN. */
+function vpnHop(router: PlannedRouter, { networkId, address }: Side): Hop | undefined {
+  const { vpn, uplink } = router
+  const has = (subnet: string) => networkId === undefined && address !== undefined && isInCidr(address, subnet)
+  if (vpn === undefined || !tunnelledBy(vpn).some(has)) return undefined
+  if (!uplink?.isUp) return uplinkDown(router)
+  const title = `VPN ${vpn.name}`
+  const peer = vpn.peers.find(each => [each.address, ...each.subnets].some(has))
+  if (peer === undefined) return { title, verdict: 'blocked', text: `No peer has the address ${address}.` }
+  if (!peer.connected) return { title, verdict: 'blocked', text: `${peer.name} is not connected.` }
+  return { title, verdict: 'passes', text: `${peer.name} is connected. Its own routes and firewall are not checked.` }
+}
+
 /** Undefined when no router decides: the source has none, or leaves through its host. */
 export function departureOf(routers: readonly PlannedRouter[], from: Side, to: Side): Hop | undefined {
   const router = routers.find(each => isBehind(each, from))
-  if (router === undefined) return undefined
+  if (router === undefined) return routers.flatMap(each => (isBehind(each, to) && vpnHop(each, from)) || [])[0]
+  const tunnel = vpnHop(router, to)
+  if (tunnel) return tunnel
   const { address = '' } = to
   if (versionOf(address) === 6) return hop(router, 'blocked', 'It does not route IPv6.')
   const matches = ({ destination }: { destination: string }) => address !== '' && isInCidr(address, destination)
@@ -104,6 +120,8 @@ export function arrivalOf(routers: readonly PlannedRouter[], from: Side, address
     if (arrival === undefined) return []
     const isInternal = networkWith(router.networks, address) !== undefined
     if (isBehind(router, from) && (isInternal || arrival.targetPort)) return { ...arrival, isDirect: true }
+    const tunnel = isInternal && vpnHop(router, from)
+    if (tunnel) return tunnel.verdict === 'passes' ? { ...arrival, isDirect: true } : tunnel
     if (isInternal) return hop(router, 'blocked', `${address} can only be reached from its networks.`)
     return router.uplink?.isUp ? arrival : uplinkDown(router)
   })[0]

@@ -17,7 +17,7 @@ const withTargetPort = <T extends { port: number; targetPort?: number | undefine
   ...entry,
   targetPort: entry.targetPort ?? entry.port,
 })
-const entries = <T extends { id?: string | undefined }>(entry: z.ZodType<T>) =>
+export const entries = <T extends { id?: string | undefined }>(entry: z.ZodType<T>) =>
   z
     .array(entry)
     .max(MAX_ENTRIES)

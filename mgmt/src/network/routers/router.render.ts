@@ -6,14 +6,16 @@ import type { Row } from '../overlay/ovsdb.plan.ts'
 import { link, route, routerWith, setOf, switchPort, switchWith } from '../overlay/rows.render.ts'
 import { isInCidr } from '../security/address.rules.ts'
 import { balancerRows, checkAcls } from './balancers/balancer.render.ts'
-import { macOf, TRANSIT } from './devices.rules.ts'
+import { macOf, TRANSIT, transitAddress } from './devices.rules.ts'
 import { gatewayRows, type Place } from './gateway/gateway.render.ts'
 import { endpointsOf, ownerOf, type PlannedRouter, subnetsOf } from './routing.plan.ts'
+import { vpnRows } from './vpn/vpn.render.ts'
 
 /**
  * A router and its networks as rows of OVN's northbound database (ADR 80):
  *
  *     networks ── router, on every host ── transit switch ─┬─ gateway, on one host ── gate ── uplink
+ *                                                          ├─ VPN endpoint, on the same host
  *                                                          └─ the host's interface of each network
  */
 
@@ -25,8 +27,6 @@ export const ROUTER_TABLES = [
   'NAT',
   'Load_Balancer',
 ] as const
-
-const transitAddress = (number: number) => addressAt(TRANSIT.subnet, number)
 
 /** The host keeps the gateway address of each network, to serve DNS and to check backends. */
 const hostRows = ({ id, networks }: PlannedRouter): Row[] =>
@@ -120,13 +120,14 @@ export function renderRouter(router: PlannedRouter, place: Place): Row[] {
       },
     }),
     ...hostRows(router),
+    ...vpnRows(router, place.isHere),
   ]
   const own = [...inside, ...transit, ...routeRows(router), ...(uplink ? [] : hostExitRows(router))]
   const gateway = gatewayRows(router, external, place)
   const key = { other_config: { map: { 'requested-tnl-key': String(tunnelKeyOf(id)) } } }
   return [
     routerWith(id, own),
-    switchWith(`${id}-transit`, [...transit, ...gateway.onTransit], key),
+    switchWith(`${id}-transit`, [...transit, ...gateway.onTransit, ...(router.vpn ? internal : [])], key),
     ...own,
     ...balancers,
     ...gateway.onTransit,

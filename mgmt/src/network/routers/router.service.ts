@@ -3,6 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
+import { overlayNetworkKind } from '../network.kind.ts'
 import type { NetworkService } from '../network.service.ts'
 import { networkRecords } from '../network.store.ts'
 import { tunnelKeyOf } from '../overlay/overlay.rules.ts'
@@ -13,6 +14,8 @@ import type { Router } from './router.schema.ts'
 import type { RoutingService } from './routing.service.ts'
 import { stateOf } from './state.rules.ts'
 import { checkRouter } from './validation.rules.ts'
+import { vpnKind } from './vpn/vpn.kind.ts'
+import { checkVpnOnRouter } from './vpn/vpn.rules.ts'
 
 /** Each one with an uplink is a bridge on every host, and a process every two seconds on one of them. */
 const LIMIT = { max: 32, advice: 'Delete one, or connect more networks to each.' }
@@ -40,6 +43,8 @@ export function createRouterService(
         adapters: (await overlay.adapters()).adapters,
         hosts: (await ports.cluster.get()).members.map(host => ({ ...host, isWitness: host.role === 'witness' })),
       })
+      const vpn = (await readKind(core.store, vpnKind).list()).find(({ config }) => config.routerId === next.id)
+      if (vpn) checkVpnOnRouter(vpn, next.config, await readKind(core.store, overlayNetworkKind).list())
       return routers
     },
 

@@ -6,6 +6,7 @@ import type { OverlayNetwork } from '../overlay/ovn.render.ts'
 import { isInCidr } from '../security/address.rules.ts'
 import { isMember } from '../security/membership.rules.ts'
 import type { LoadBalancer, RouterConfig, RouterUplink } from './router.schema.ts'
+import type { PlannedVpn } from './vpn/vpn.plan.ts'
 
 /** Routers with their VMs and tags resolved to addresses: the input of rendering, state and traces. Pure. */
 
@@ -56,6 +57,7 @@ export interface PlannedRouter {
   /** The most specific first. */
   readonly uplinkRoutes: RouterConfig['routes']
   readonly loadBalancers: readonly PlannedBalancer[]
+  readonly vpn: PlannedVpn | undefined
 }
 
 export interface Situation {
@@ -63,6 +65,7 @@ export interface Situation {
   readonly configs: ReadonlyMap<string, NetworkConfig>
   readonly managementBridge: string
   gatewayOf(routerId: string): Pick<PlannedUplink, 'hostId' | 'isUp'>
+  vpnOf(routerId: string): PlannedVpn | undefined
   /** By `backendKey`. */
   readonly healthy: ReadonlySet<string>
 }
@@ -115,6 +118,7 @@ export function planRouter(record: RouterRecord, situation: Situation): PlannedR
     name,
     networks,
     uplink: planUplink(record, situation),
+    vpn: situation.vpnOf(id),
     floatingIps: config.floatingIps.map(each => ({ ...each, target: vms.get(each.vmId) })),
     portForwards: config.portForwards.map(each => ({ ...each, target: vms.get(each.vmId) })),
     routes: inside.map(each => ({ ...each, target: ownerOf(endpoints, each.nextHop) })),

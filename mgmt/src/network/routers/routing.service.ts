@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Core, Service } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
 import type { MaintenancePort } from '../../host/maintenance/maintenance.port.ts'
 import type { GuestPort } from '../../vms/vm.port.ts'
 import type { NetworkService } from '../network.service.ts'
@@ -15,6 +16,10 @@ import type { RouterDriver } from './router.driver.ts'
 import { routerKind } from './router.kind.ts'
 import type { RoutingPort } from './router.port.ts'
 import { type Endpoint, type PlannedRouter, planRouter, type RouterRecord } from './routing.plan.ts'
+import { createEndpointKeeper, ENDPOINTS_MS } from './vpn/endpoints.ts'
+import type { VpnDriver } from './vpn/vpn.driver.ts'
+import { vpnKind, vpnReportRecord } from './vpn/vpn.kind.ts'
+import { planVpn } from './vpn/vpn.plan.ts'
 
 export interface RoutingService extends Service, RoutingPort {
   /** Resolves with a function that plans any router as things are now. */
@@ -23,17 +28,19 @@ export interface RoutingService extends Service, RoutingPort {
 
 export interface RoutingParts {
   readonly driver: RouterDriver
+  readonly vpnDriver: VpnDriver
   readonly networks: Pick<NetworkService, 'list' | 'view' | 'ovn'>
   readonly managementBridge: string
 }
 
-/** What this host does for routers in the background: gateways and health checks. Without routers, it does nothing. */
+/** What this host does for routers in the background: gateways, VPNs and health checks. Without routers, it does nothing. */
 export function createRoutingService(
   core: Core,
-  { driver, networks, managementBridge }: RoutingParts,
+  { driver, vpnDriver, networks, managementBridge }: RoutingParts,
   ports: { readonly maintenance: MaintenancePort; readonly guests: Pick<GuestPort, 'running'> },
 ): RoutingService {
   const [routers, leases, records] = [readKind(core.store, routerKind), leaseStore(core.store), networkRecords(core)]
+  const [vpns, vpnReports] = [readKind(core.store, vpnKind), openRecords(core.store, vpnReportRecord)]
   const watch = createLeaseWatch(leases, core.hostId)
   const monitor = createBackendMonitor(driver)
   const ended = new AbortController()
@@ -97,11 +104,17 @@ export function createRoutingService(
 
   const planner = async (known?: Parameters<RoutingPort['plan']>[0]) => {
     const claims = new Map((await leases.claims.listReadable()).map(({ id, value }) => [id, value]))
+    const [allVpns, reports] = [await vpns.list(), await vpnReports.listReadable()]
     const situation = {
       overlays: known ?? (await overlayStore(core.store).networks()),
       configs: new Map((await records.list()).map(({ id, config }) => [id, config.network])),
       managementBridge,
       healthy: watch.healthy(),
+      vpnOf(routerId: string) {
+        const vpn = allVpns.find(({ config }) => config.routerId === routerId)
+        const report = reports.find(({ id, value }) => id === vpn?.id && value.hostId === claims.get(routerId)?.hostId)
+        return vpn && planVpn(vpn, report?.value, Date.now())
+      },
       gatewayOf(routerId: string) {
         const claim = claims.get(routerId)
         if (claim === undefined) return { hostId: undefined, isUp: false }
@@ -118,11 +131,12 @@ export function createRoutingService(
       const options = { signal: ended.signal, log: core.log }
       await watch.start(options)
       monitor.resume(watch.reportOf(core.hostId)?.value.healthy ?? [])
-      for (const followed of [routers, leases.claims]) await followed.follow(changed, options)
+      for (const followed of [routers, vpns, leases.claims]) await followed.follow(changed, options)
       loops = Promise.all([
         repeat('the lease on the gateways of routers cannot be renewed', TIMES.tickMs, keepGateways),
         repeat('backends cannot be checked', CHECK_MS, checkBackends),
         repeat('the health of backends cannot be read', TIMES.tickMs, followBackends),
+        repeat('VPNs cannot be set up', ENDPOINTS_MS, createEndpointKeeper(core, vpnDriver, leases)),
       ])
     },
 

@@ -1,5 +1,6 @@
 import type { Router } from './router.schema.ts'
 import type { PlannedBalancer, PlannedRouter } from './routing.plan.ts'
+import { vpnProblem } from './vpn/state.rules.ts'
 
 /** What the API says about a router. Pure. */
 
@@ -35,13 +36,18 @@ function targetProblems({ floatingIps, portForwards, routes }: PlannedRouter): s
 }
 
 export function stateOf(router: PlannedRouter, { isNew, networkProblem }: Circumstances): Router['state'] {
-  const { uplink, loadBalancers } = router
+  const { uplink, loadBalancers, vpn } = router
   const backends = loadBalancers.flatMap(({ id, backends: own }) =>
     own.map(({ vmId, vmName, address, healthy }) => ({ loadBalancerId: id, vmId, vmName, address, healthy })),
   )
   if (uplink?.isUp === false)
     return { status: isNew ? 'starting' : 'down', problem: isNew ? null : NO_GATEWAY, activeHostId: null, backends }
-  const problems = [networkProblem ?? [], targetProblems(router), loadBalancers.flatMap(balancerProblem)].flat()
+  const problems = [
+    networkProblem ?? [],
+    (vpn && vpnProblem(vpn)) ?? [],
+    targetProblems(router),
+    loadBalancers.flatMap(balancerProblem),
+  ].flat()
   const problem = problems.slice(0, 3).join(' ') || null
   return { status: problem === null ? 'active' : 'degraded', problem, activeHostId: uplink?.hostId ?? null, backends }
 }

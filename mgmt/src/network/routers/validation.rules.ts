@@ -19,25 +19,25 @@ export interface Inventory {
   readonly hosts: readonly { id: string; name: string; addresses: readonly string[]; isWitness: boolean }[]
 }
 
-interface Connected {
+export interface Connected {
   readonly subnet: string
   readonly by: string
 }
 
 const refusal = (code: 'invalid_request' | 'in_use') => (path: string, message: string) =>
   new ApiError(code, message, { details: { issues: [{ in: 'body', path, message }] } })
-const [invalid, inUse] = [refusal('invalid_request'), refusal('in_use')]
+export const [invalid, inUse] = [refusal('invalid_request'), refusal('in_use')]
 
 /** Not the address of the subnet itself, nor its broadcast address. */
-function isHostIn(cidr: string, address: string): boolean {
+export function isHostIn(cidr: string, address: string): boolean {
   const { first, last } = parseSubnet(cidr)
   return first < parseAddress(address) && parseAddress(address) < last
 }
 const subnetOf = (cidr: string) => formatSubnet(parseSubnet(cidr))
 
-function refuseOverlap(path: string, subnet: string, others: readonly Connected[]): void {
+export function refuseOverlap(path: string, subnet: string, others: readonly Connected[], what = subnet): void {
   const other = others.find(each => overlap(parseSubnet(each.subnet), parseSubnet(subnet)))
-  if (other) throw invalid(path, `${subnet} overlaps with ${other.subnet} of ${other.by}.`)
+  if (other) throw invalid(path, `${what} overlaps with ${other.subnet} of ${other.by}.`)
 }
 
 /** Returns the subnets that the router is connected to. */

@@ -39,6 +39,10 @@ export const renderWireguard = (privateKey: string, port: number, peers: readonl
     '',
   ].join('\n')
 
+/** From `wg show NAME latest-handshakes`: seconds since 1970 by public key, without peers that never had one. */
+export const parseHandshakes = (text: string): Record<string, number> =>
+  Object.fromEntries([...text.matchAll(/^(\S+)\t([1-9]\d*)$/gm)].map(([, key, seconds]) => [key, Number(seconds)]))
+
 /** Creates and activates an interface with one IPv6 address, and applies a configuration file. */
 export async function ensureWireguard(name: string, cidr: string, mtu: number, file: string): Promise<void> {
   if (!(await exists(name))) await exec('ip', ['link', 'add', 'dev', name, 'type', 'wireguard'])

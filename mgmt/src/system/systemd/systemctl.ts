@@ -24,6 +24,10 @@ export async function restartUnit(unit: string, timeoutMs?: number): Promise<voi
   await exec('systemctl', ['restart', unit], timeoutMs === undefined ? {} : { timeoutMs })
 }
 
+export async function reloadUnit(unit: string): Promise<void> {
+  await exec('systemctl', ['reload', unit])
+}
+
 /** Stops a unit and resets its failed state; does nothing when it is not running. */
 export async function stopUnit(unit: string, timeoutMs?: number): Promise<void> {
   await exec('systemctl', ['stop', unit], timeoutMs === undefined ? {} : { timeoutMs })

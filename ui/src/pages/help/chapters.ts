@@ -45,6 +45,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'overlay-networks',
       'routers',
       'load-balancers',
+      'vpn',
       'security-groups',
       'three-tier-application',
       'host-network',

@@ -1,5 +1,7 @@
-import { Cable, Network as NetworkIcon, Router as RouterIcon, Shield, ShieldCheck } from 'lucide-react'
+import { useQuery } from '@tanstack/react-query'
+import { Cable, KeyRound, Network as NetworkIcon, Router as RouterIcon, Shield, ShieldCheck } from 'lucide-react'
 import type { ReactNode } from 'react'
+import { vpnQueries } from '../../api/router-queries.ts'
 import type { Host, HostNetworkOverview, Network, Router, Vm } from '../../api/types.ts'
 import { Link, TextLink } from '../../components/Link.tsx'
 import type { Tone } from '../../ui/Badge.tsx'
@@ -118,6 +120,33 @@ function NetworkBranch({ network, vms, hosts, isRouted }: NetworkNode<Network, V
   )
 }
 
+function VpnBranch({ routerId }: { routerId: string }) {
+  const vpn = useQuery(vpnQueries.all()).data?.find(({ config }) => config.routerId === routerId)
+  if (vpn === undefined) return null
+  const { name, config, state } = vpn
+  const sites = config.peers.filter(({ subnets }) => subnets.length > 0)
+  return (
+    <Branch isDotted={false}>
+      <Box
+        icon={<KeyRound aria-hidden />}
+        name={name}
+        href={paths.router(routerId)}
+        status={ROUTER_STATUS[state.status]}
+      >
+        <p>VPN · {config.subnet}</p>
+        <p>
+          Peers connected: {state.connections.filter(each => each.connected).length} of {config.peers.length}
+        </p>
+        {sites.map(site => (
+          <p key={site.id}>
+            {site.name}: {site.subnets.join(', ')}
+          </p>
+        ))}
+      </Box>
+    </Branch>
+  )
+}
+
 function RouterBranch({ router, via, networks, hosts }: RouterNode<Network, Vm, Router> & Hosts) {
   const { id, name, config, state } = router
   const host = hosts.length > 1 ? hosts.find(each => each.id === state.activeHostId) : undefined
@@ -136,6 +165,7 @@ function RouterBranch({ router, via, networks, hosts }: RouterNode<Network, Vm, 
         {networks.map(node => (
           <NetworkBranch key={node.network.id} {...node} hosts={hosts} isRouted />
         ))}
+        <VpnBranch routerId={id} />
       </Branches>
     </Branch>
   )

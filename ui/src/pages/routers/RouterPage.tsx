@@ -27,6 +27,7 @@ import { RouterDialog } from './RouterDialog.tsx'
 import { routerApi } from './router-api.ts'
 import { ROUTER_STATUS } from './router-view.ts'
 import { StaticRoutes } from './StaticRoutes.tsx'
+import { VpnCards } from './vpn/VpnCards.tsx'
 
 type Props = { router: Tagged<Router> }
 
@@ -121,12 +122,13 @@ function RouterView({ router }: Props) {
         <FloatingIps router={router} />
         <PortForwards router={router} />
         <StaticRoutes router={router} />
+        <VpnCards router={router} />
       </div>
     </>
   )
 }
 
-/** A router with its load balancers, addresses, forwards and routes. */
+/** A router with its load balancers, addresses, forwards, routes and VPN. */
 export function RouterPage() {
   const { id } = useParams({ strict: false })
   const query = useQuery(routerQueries.one(id ?? ''))

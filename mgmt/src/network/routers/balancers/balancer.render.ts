@@ -7,7 +7,10 @@ import { type Endpoint, externalAddressOf, networkWith, type PlannedRouter, serv
 
 type Service = Pick<LoadBalancer, 'address' | 'protocol' | 'port' | 'targetPort'>
 
-function balancerRow({ address, protocol, port, targetPort }: Service, backends: readonly Endpoint[]): Row {
+export function balancerRow(
+  { address, protocol, port, targetPort }: Service,
+  backends: readonly Pick<Endpoint, 'address'>[],
+): Row {
   const vip = `${address}:${port}`
   return {
     table: 'Load_Balancer',

@@ -1,4 +1,4 @@
-import { addressAt, GUEST_MTU } from '../../overlay/overlay.rules.ts'
+import { GUEST_MTU } from '../../overlay/overlay.rules.ts'
 import type { Row } from '../../overlay/ovsdb.plan.ts'
 import {
   inboundAcl,
@@ -10,8 +10,10 @@ import {
   switchPort,
   switchWith,
 } from '../../overlay/rows.render.ts'
-import { gateOf, macOf, TRANSIT } from '../devices.rules.ts'
+import { balancerRow } from '../balancers/balancer.render.ts'
+import { gateOf, macOf, TRANSIT, transitAddress } from '../devices.rules.ts'
 import { externalAddressOf, networkWith, type PlannedRouter, type PlannedUplink, subnetsOf } from '../routing.plan.ts'
+import { tunnelledBy } from '../vpn/vpn.plan.ts'
 
 /** The host that the rows are for. */
 export interface Place {
@@ -36,7 +38,7 @@ function uplinkRows(router: PlannedRouter, uplink: PlannedUplink): Row[] {
       cidr: uplink.address,
       // Announces all its addresses, by which the switches learn of a failover.
       switchOptions: { 'nat-addresses': 'router' },
-      refused: [`ip4.src == ${setOf([TRANSIT.subnet, ...subnetsOf(router)])}`],
+      refused: [`ip4.src == ${setOf([TRANSIT.subnet, ...subnetsOf(router), ...tunnelledBy(router.vpn)])}`],
     }),
     inboundAcl(name, PRIORITY.open, `outport == "${name}" && ip4.dst == ${own}`, 'allow'),
     inboundAcl(name, PRIORITY.closed, `outport == "${name}" && ip4`, 'drop'),
@@ -50,8 +52,14 @@ function natRows(router: PlannedRouter, uplink: PlannedUplink): Row[] {
     key: `nat ${router.id} ${external} ${internal}`,
     columns: { type, external_ip: external, logical_ip: internal },
   })
+  const [own, endpoint] = [externalAddressOf(uplink), transitAddress(TRANSIT.vpn)]
+  const forVpn = (port: number) => [
+    nat('snat', own, endpoint),
+    balancerRow({ address: own, protocol: 'udp', port, targetPort: port }, [{ address: endpoint }]),
+  ]
   return [
-    ...subnetsOf(router).map(subnet => nat('snat', externalAddressOf(uplink), subnet)),
+    ...(router.vpn ? forVpn(router.vpn.port) : []),
+    ...subnetsOf(router).map(subnet => nat('snat', own, subnet)),
     ...router.floatingIps.flatMap(({ address, target }) =>
       target ? nat('dnat_and_snat', address, target.address) : [],
     ),
@@ -62,7 +70,7 @@ function natRows(router: PlannedRouter, uplink: PlannedUplink): Row[] {
 export function gatewayRows(router: PlannedRouter, balancers: readonly Row[], { chassis, isHere }: Place) {
   const { id, uplink } = router
   if (uplink?.hostId === undefined) return { onTransit: [], others: [] }
-  const [name, mac, address] = [`${id}-gateway`, macOf(id, 'gateway'), addressAt(TRANSIT.subnet, TRANSIT.gateway)]
+  const [name, mac, address] = [`${id}-gateway`, macOf(id, 'gateway'), transitAddress(TRANSIT.gateway)]
   const switchOptions = { 'requested-tnl-key': String(TRANSIT.gateway) }
   if (!isHere(uplink.hostId)) {
     const options = { ...switchOptions, 'requested-chassis': uplink.hostId }
@@ -75,7 +83,7 @@ export function gatewayRows(router: PlannedRouter, balancers: readonly Row[], { 
     ...natRows(router, uplink),
     route(name, '0.0.0.0/0', uplink.gateway),
     ...router.uplinkRoutes.map(({ destination, nextHop }) => route(name, destination, nextHop)),
-    ...subnetsOf(router).map(subnet => route(name, subnet, addressAt(TRANSIT.subnet, TRANSIT.router))),
+    ...subnetsOf(router).map(subnet => route(name, subnet, transitAddress(TRANSIT.router))),
   ]
   return { onTransit, others: [routerWith(name, [...onTransit, ...rows, ...balancers], { chassis }), ...rows] }
 }

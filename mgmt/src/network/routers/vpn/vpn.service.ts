@@ -1,0 +1,51 @@
+import type { Core } from '../../../core/api/ports.ts'
+import { readKind } from '../../../core/kinds/kind-reader.ts'
+import { openRecords } from '../../../core/kinds/record-store.ts'
+import { createResourceService, type ResourceService } from '../../../core/kinds/resource.service.ts'
+import { overlayNetworkKind } from '../../network.kind.ts'
+import { routerKind } from '../router.kind.ts'
+import type { RoutingPort } from '../router.port.ts'
+import { inUse, invalid } from '../validation.rules.ts'
+import { viewOf } from './state.rules.ts'
+import type { VpnDriver } from './vpn.driver.ts'
+import { type StoredVpn, vpnKind, vpnReportRecord } from './vpn.kind.ts'
+import { checkVpn, checkVpnOnRouter, withAddresses } from './vpn.rules.ts'
+import type { Vpn, VpnCreate } from './vpn.schema.ts'
+
+/** The records of VPNs. The active host of each router applies them. */
+export function createVpnService(
+  core: Core,
+  routing: Pick<RoutingPort, 'plan'>,
+  driver: Pick<VpnDriver, 'newKeys'>,
+): ResourceService<StoredVpn['config'], StoredVpn, Vpn, VpnCreate> {
+  const service = createResourceService(core, vpnKind, {
+    async check(next) {
+      const { routerId } = next.config
+      const router = await readKind(core.store, routerKind).get(routerId)
+      if (router === undefined) throw invalid('routerId', `There is no router with the id ${routerId}.`)
+      const others = (await readKind(core.store, vpnKind).list()).filter(({ id }) => id !== next.id)
+      const rival = others.find(({ config }) => config.routerId === routerId)
+      if (rival) throw inUse('routerId', `"${router.name}" already has the VPN "${rival.name}". Add peers to that one.`)
+      checkVpnOnRouter(next, router.config, await readKind(core.store, overlayNetworkKind).list())
+      checkVpn(next.config)
+      return others
+    },
+
+    async view(vpns) {
+      const [routers, reports] = [await routing.plan(), await openRecords(core.store, vpnReportRecord).listReadable()]
+      return vpns.map(vpn => {
+        const router = routers.find(({ id }) => id === vpn.config.routerId)
+        return viewOf(vpn, router, reports.find(({ id }) => id === vpn.id)?.value)
+      })
+    },
+  })
+
+  return {
+    ...service,
+    create: body => service.create({ ...body, peers: withAddresses(body.subnet, body.peers), keys: driver.newKeys() }),
+    update(before, body) {
+      const { subnet = before.config.subnet, peers = before.config.peers } = body
+      return service.update(before, { ...body, peers: withAddresses(subnet, peers, before.config.peers) })
+    },
+  }
+}

@@ -1,0 +1,49 @@
+import { Download } from 'lucide-react'
+import { profileOf } from '../../../../../mgmt/src/network/routers/vpn/profile.rules.ts'
+import type { Vpn, VpnPeer } from '../../../api/types.ts'
+import { Button } from '../../../ui/Button.tsx'
+import { Modal } from '../../../ui/Modal.tsx'
+import { QrCode } from '../../../ui/QrCode.tsx'
+import { saveFile } from '../../../util/save-file.ts'
+
+/** The private key is only known right after it was generated. */
+export type Profile = { peer: VpnPeer; privateKey?: string | undefined }
+
+/** A denser code cannot be scanned from a screen. */
+const MAX_QR_LENGTH = 1_000
+/** WireGuard names its interface after the file. */
+const fileNameOf = ({ name }: Vpn) => `${name.replaceAll(/[^\w.-]/g, '-').slice(0, 15)}.conf`
+
+export function ProfileDialog({ vpn, peer, privateKey, onClose }: Profile & { vpn: Vpn; onClose: () => void }) {
+  const text = profileOf(vpn.state, peer, privateKey)
+  const description = privateKey
+    ? 'Import it into WireGuard now. Its private key is not stored, and cannot be shown again.'
+    : "Fill in the peer's private key. If that is lost, edit the peer and clear its public key."
+  const download = () => saveFile(new Blob([text], { type: 'application/octet-stream' }), fileNameOf(vpn))
+  const footer = (
+    <>
+      <Button onClick={onClose}>Done</Button>
+      <Button variant="primary" icon={<Download />} onClick={download}>
+        Download
+      </Button>
+    </>
+  )
+  return (
+    <Modal
+      open
+      size="lg"
+      locked={!!privateKey}
+      title={`Configuration of ${peer.name}`}
+      description={description}
+      footer={footer}
+      onClose={onClose}
+    >
+      <div className="flex gap-4 max-sm:flex-col">
+        <pre className="min-w-0 flex-1 rounded-sm bg-sunken p-3 font-mono text-xs whitespace-pre-wrap wrap-anywhere">
+          {text}
+        </pre>
+        {privateKey && text.length <= MAX_QR_LENGTH && <QrCode text={text} label="QR code of the configuration" />}
+      </div>
+    </Modal>
+  )
+}
