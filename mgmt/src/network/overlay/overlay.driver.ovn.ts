@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -17,7 +18,7 @@ import type { OverlayDriver, OverlayPeer, OverlayState } from './overlay.driver.
 import { GUEST_MTU, INTEGRATION_BRIDGE, MESH, MESH_MTU, MESH_PORT, meshAddressOf } from './overlay.rules.ts'
 import { awaitFlows, chassisName, settles, tunnelError } from './ovn.probes.ts'
 import { NORTHBOUND_TABLES, planChassis, renderNorthbound } from './ovn.render.ts'
-import { planRows } from './ovsdb.plan.ts'
+import { type KnownRows, knownRowsOf, planRows } from './ovsdb.plan.ts'
 
 export interface OvnOptions {
   /** For the key of this host. */
@@ -53,8 +54,22 @@ function bridgeMappings({ policy, routers = [] }: OverlayState): string {
   return [...bridges].map(bridge => `${bridge}:${bridge}`).join()
 }
 
-/** Reconciles both OVN databases with `state`. Each is changed in one transaction. */
-export async function writeDatabases(transact: Transact, state: OverlayState, chassis = state.hostId): Promise<void> {
+/** The northbound database after a write. `identity` differs when it has been created anew. */
+export interface Northbound {
+  readonly identity: string
+  readonly rows: KnownRows
+}
+
+/**
+ * Reconciles both OVN databases with `state`. Each is changed in one transaction. The result of the `last` call spares
+ * reading all rows, but then changes by others are not repaired.
+ */
+export async function writeDatabases(
+  transact: Transact,
+  state: OverlayState,
+  chassis = state.hostId,
+  last?: Northbound,
+): Promise<Northbound> {
   const { networks, peers, policy, routers = [], isHere } = state
   const read = async (database: string, tables: readonly string[]) => {
     const rows = await transact(
@@ -76,7 +91,12 @@ export async function writeDatabases(transact: Transact, state: OverlayState, ch
     ...routers.flatMap(router => renderRouter(router, { chassis, isHere })),
   ]
   const rows = [...overlays, ...(policy === undefined ? [] : renderPolicy(policy, overlays))]
-  await write(north, planRows(await read(north, [...NORTHBOUND_TABLES, ...POLICY_TABLES, ...ROUTER_TABLES]), rows))
+  const identity = String((await read(north, ['NB_Global'])).get('NB_Global')?.[0]?._uuid ?? randomUUID())
+  const tables = [...NORTHBOUND_TABLES, ...POLICY_TABLES, ...ROUTER_TABLES]
+  const known = last?.identity === identity ? last.rows : knownRowsOf(await read(north, tables))
+  const { operations, after } = planRows(known, rows, randomUUID)
+  await write(north, operations)
+  return { identity, rows: after }
 }
 
 async function findFailure(): Promise<string | null> {
@@ -102,6 +122,7 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
   let mappings = ''
   /** The last state that was written to the databases. */
   let written = ''
+  let northbound: Northbound | undefined
   /** The id of the router of each network that has one. */
   let routed = new Map<string, string | undefined>()
 
@@ -153,6 +174,8 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
       'ovn-encap-ip': meshAddressOf(hostId),
       // Otherwise it creates no tunnels to hosts that have other databases.
       'ovn-is-interconn': 'true',
+      // Otherwise it fetches its rows in rounds, and may replace the flows after a restart before it has them all.
+      'ovn-monitor-all': 'true',
       'ovn-ofctrl-wait-before-clear': String(KEEP_FLOWS_MS),
     })
     await ovs.ensureControlledBridge(INTEGRATION_BRIDGE, BRIDGE_MTU)
@@ -217,7 +240,13 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
       if (isFull || bridges !== mappings) await ovs.setExternalIds({ 'ovn-bridge-mappings': bridges })
       mappings = bridges
       const text = JSON.stringify(state)
-      if (isFull || text !== written) await writeDatabases(databases, state, await chassisName(switchDatabase))
+      if (isFull || text !== written)
+        northbound = await writeDatabases(
+          databases,
+          state,
+          await chassisName(switchDatabase),
+          isFull ? undefined : northbound,
+        )
       written = text
       await ovs.transact(gates.removals)
       // After the databases are filled: with empty ones it would remove the flows of running VMs.

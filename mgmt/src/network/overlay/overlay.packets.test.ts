@@ -8,7 +8,7 @@ import { exec } from '../../system/exec.ts'
 import { awaitRow, databasesAt } from '../../system/network/ovsdb.ts'
 import type { OverlayConfig } from '../nat.rules.ts'
 import { bridgeMac, bridgeOf } from '../network.rules.ts'
-import { writeDatabases } from './overlay.driver.ovn.ts'
+import { type Northbound, writeDatabases } from './overlay.driver.ovn.ts'
 import type { OverlayState } from './overlay.driver.ts'
 import { GUEST_MTU, meshAddressOf } from './overlay.rules.ts'
 import { awaitFlows, settles } from './ovn.probes.ts'
@@ -71,8 +71,13 @@ describe.runIf(possible)('packets of overlay networks', () => {
     peers: hosts.filter(each => each !== host).map(({ id }) => ({ hostId: id, publicKey: '', address: '' })),
     isHere: id => id === host.id,
   })
+  const written = new Map<Host, Northbound>()
   const write = async () => {
-    for (const host of hosts) await writeDatabases(databasesAt(join(host.dir, 'ovn.sock')), stateOf(host))
+    for (const host of hosts)
+      written.set(
+        host,
+        await writeDatabases(databasesAt(join(host.dir, 'ovn.sock')), stateOf(host), host.id, written.get(host)),
+      )
   }
 
   const startHost = async (host: Host) => {
@@ -172,6 +177,18 @@ describe.runIf(possible)('packets of overlay networks', () => {
       return client(database, operations)
     }, stateOf(one))
     expect(changes).toEqual([])
+  })
+
+  it('reads the rows again only when the database is another than at the last write', async () => {
+    const client = databasesAt(join(one.dir, 'ovn.sock'))
+    const requests = async (last: Northbound) => {
+      const spy = vi.fn(client)
+      await writeDatabases(spy, stateOf(one), one.id, last)
+      return JSON.stringify(spy.mock.calls)
+    }
+    const last = await writeDatabases(client, stateOf(one))
+    expect(await requests(last)).not.toContain('Logical_Switch')
+    expect(await requests({ ...last, identity: 'another' })).toContain('Logical_Switch')
   })
 
   it(

@@ -38,37 +38,62 @@ const keyOf = ({ external_ids: ids }: CurrentRow): string | undefined => {
   return Array.isArray(found) ? String(found[1]) : undefined
 }
 
-/** The operations of one transaction; none when the database is as wanted. Rows without a key of ours are not touched. */
-export function planRows(current: CurrentRows, wanted: readonly Row[]): object[] {
-  const known = new Map<string, CurrentRow>()
-  const surplus: object[] = []
-  const keys = new Set(wanted.map(({ table, key }) => `${table} ${key}`))
+interface KnownRow {
+  readonly table: string
+  readonly uuid: string
+  /** In OVSDB's notation. */
+  readonly row: CurrentRow
+  /** The columns that it was planned from, as JSON; undefined if it was read. */
+  readonly source?: string
+}
+/** Our rows in a database, by table and key. */
+export type KnownRows = ReadonlyMap<string, KnownRow>
+
+/** Rows without a key of ours are left out, and so never touched. A duplicate gets a name that is never wanted. */
+export function knownRowsOf(current: CurrentRows): KnownRows {
+  const known = new Map<string, KnownRow>()
   for (const [table, rows] of current) {
     for (const row of rows) {
       const key = keyOf(row)
-      if (key === undefined) continue
-      const name = `${table} ${key}`
-      if (keys.has(name) && !known.has(name)) known.set(name, row)
-      else surplus.push({ op: 'delete', table, where: [['_uuid', '==', row._uuid]] })
+      if (key === undefined || !Array.isArray(row._uuid)) continue
+      const [name, uuid] = [`${table} ${key}`, String(row._uuid[1])]
+      known.set(known.has(name) ? uuid : name, { table, uuid, row })
     }
   }
-  const ids = new Map(
-    wanted.map(({ table, key }, index) => [key, known.get(`${table} ${key}`)?._uuid ?? ['named-uuid', `row${index}`]]),
+  return known
+}
+
+/** The operations of one transaction, none when the database is as wanted, and its rows afterwards. */
+export function planRows(known: KnownRows, wanted: readonly Row[], newUuid: () => string) {
+  const rows = new Map(
+    wanted.map(row => [row.key, { ...row, uuid: known.get(`${row.table} ${row.key}`)?.uuid ?? newUuid() }]),
   )
-  const encodeAtom = (atom: Atom): unknown => (isReference(atom) ? ids.get(atom.ref) : atom)
+  const encodeAtom = (atom: Atom): unknown => (isReference(atom) ? ['uuid', rows.get(atom.ref)?.uuid] : atom)
   const encode = (column: Column): unknown => {
     if (Array.isArray(column)) return ['set', column.map(encodeAtom)]
     if (typeof column === 'object' && 'map' in column) return ['map', Object.entries(column.map)]
     return encodeAtom(column as Atom)
   }
-  const changes = wanted.flatMap(({ table, key, columns }, index): object[] => {
+  const at = ({ table, uuid }: KnownRow) => ({ table, where: [['_uuid', '==', ['uuid', uuid]]] })
+  const operations: object[] = []
+  const after = new Map<string, KnownRow>()
+  for (const { table, key, columns, uuid } of rows.values()) {
+    const [name, source] = [`${table} ${key}`, JSON.stringify(columns)]
+    const now = known.get(name)
+    if (now?.source === source) {
+      after.set(name, now)
+      continue
+    }
     const all = { ...columns, external_ids: { map: { [KEY]: key } } }
-    const row = Object.fromEntries(Object.entries(all).map(([name, column]) => [name, encode(column)]))
-    const now = known.get(`${table} ${key}`)
-    if (now === undefined) return [{ op: 'insert', table, 'uuid-name': `row${index}`, row }]
-    const changed = Object.entries(row).filter(([name, value]) => canonical(now[name]) !== canonical(value))
-    if (changed.length === 0) return []
-    return [{ op: 'update', table, where: [['_uuid', '==', now._uuid]], row: Object.fromEntries(changed) }]
-  })
-  return [...changes, ...surplus]
+    const row = Object.fromEntries(Object.entries(all).map(([column, value]) => [column, encode(value)]))
+    after.set(name, { table, uuid, row, source })
+    if (now === undefined) {
+      operations.push({ op: 'insert', table, uuid, row })
+      continue
+    }
+    const changed = Object.entries(row).filter(([column, value]) => canonical(now.row[column]) !== canonical(value))
+    if (changed.length > 0) operations.push({ op: 'update', ...at(now), row: Object.fromEntries(changed) })
+  }
+  for (const [name, row] of known) if (!after.has(name)) operations.push({ op: 'delete', ...at(row) })
+  return { operations, after }
 }
