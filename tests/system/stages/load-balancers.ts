@@ -20,19 +20,20 @@ const LEFT_OUT_MS = 5_000
 const INTERNAL = '10.90.1.100'
 const BOTH = ['app', 'web']
 
+const pool = { tags: ['Pool'], address: OUTSIDE.balancer }
+const http = { ...pool, name: 'www', port: 80, targetPort: 8080, check: { type: 'http', path: '/health' } }
+
+const healthyIn = (hosts: ThreeHosts) => async (name: string) => {
+  const router = await hosts.api.get<Router>(ROUTER_PATH)
+  const id = router.config.loadBalancers.find(each => each.name === name)?.id
+  return router.state.backends.flatMap(each => (each.loadBalancerId === id && each.healthy ? each.vmName : [])).sort()
+}
+
 /** Load balancers of the router of `site`, with both guests as their backends. */
 export function loadBalancersStage(hosts: ThreeHosts, site: RoutedSite): void {
   describe('with load balancers', () => {
     const { inGuest, outside, change, state, responders } = site
-    const pool = { tags: ['Pool'], address: OUTSIDE.balancer }
-    const http = { ...pool, name: 'www', port: 80, targetPort: 8080, check: { type: 'http', path: '/health' } }
-    const healthyOf = async (name: string) => {
-      const router = await hosts.api.get<Router>(ROUTER_PATH)
-      const id = router.config.loadBalancers.find(each => each.name === name)?.id
-      return router.state.backends
-        .flatMap(each => (each.loadBalancerId === id && each.healthy ? each.vmName : []))
-        .sort()
-    }
+    const healthyOf = healthyIn(hosts)
 
     it('spreads TCP connections from outside, and from a backend in the subnet of the address', LONG, async () => {
       await change({ loadBalancers: [http, { ...pool, name: 'api', address: INTERNAL, port: 90, targetPort: 8080 }] })
@@ -88,6 +89,14 @@ export function loadBalancersStage(hosts: ThreeHosts, site: RoutedSite): void {
       await change({ loadBalancers: [{ ...udp, name: 'dhcp', port: 67 }] })
       await eventually(() => healthyOf('dhcp')).toEqual(['app'])
     })
+  })
+}
+
+/** Migrates `web` to the second host. */
+export function filteredBalancerStage(hosts: ThreeHosts, site: RoutedSite): void {
+  describe('with a load balancer', () => {
+    const { inGuest, change } = site
+    const healthyOf = healthyIn(hosts)
 
     it('works with security groups that name the backends, also through a migration of the client', LONG, async () => {
       const group = (name: string, rules: object[]) =>

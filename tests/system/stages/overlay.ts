@@ -41,10 +41,7 @@ export function overlayStage(hosts: ThreeHosts): void {
     }
     const addressOf = async (vm: Vm) => (await inGuest(vm, 'addr', /addr=(10\.88\.0\.\d+)\s/))[1] ?? ''
     /** Containers have a cable in place of WireGuard. */
-    const meshBytes = async () =>
-      context.machine.accelerator === 'container'
-        ? Number(await context.run('cat /sys/class/net/mesh0/statistics/tx_bytes'))
-        : Number((await context.run(`wg show ${MESH} transfer`)).split(/\s+/)[2])
+    const meshBytes = async () => Number(await context.run('cat /sys/class/net/mesh0/statistics/tx_bytes'))
     /** Other problems may come first: each host reports what its last check has found. */
     const untilState = async (status: Network['state']['status'], problem?: RegExp) => {
       const isReached = async () => {

@@ -6,7 +6,7 @@ import { HOST_NAME } from '../context.ts'
 import type { Machine } from '../machine.ts'
 import { APP, eventually, IS_FULL, LONG, OUTSIDE, ROUTER_PATH, routedSite, UPLINK, WEB } from '../routed-site.ts'
 import { BRAVO, BUSY_MS, type ThreeHosts } from '../three-hosts.ts'
-import { loadBalancersStage } from './load-balancers.ts'
+import { filteredBalancerStage, loadBalancersStage } from './load-balancers.ts'
 import { vpnStage } from './vpn.ts'
 
 const FAILOVER_MS = 15_000
@@ -152,6 +152,7 @@ export function routersStage(hosts: ThreeHosts): void {
 
     vpnStage(hosts, site)
     loadBalancersStage(hosts, site)
+    filteredBalancerStage(hosts, site)
 
     // After the migration: in a container, a restarted switch checks TCP sequence numbers again (stand-ins.ts).
     if (IS_FULL)
