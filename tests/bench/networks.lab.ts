@@ -5,8 +5,10 @@ import { gateOf } from '../../mgmt/src/network/routers/devices.rules.ts'
 import type { Router } from '../../mgmt/src/network/routers/router.schema.ts'
 import type { ContainerHosts } from '../containers/lab/container-hosts.ts'
 import { onContainers } from '../containers/lab/suite.ts'
+import { taskDone } from '../lib/tasks.ts'
 import { HOST_NAME } from '../system/context.ts'
 import type { Machine } from '../system/machine.ts'
+import { probesOf } from '../system/probes.ts'
 import { eventually, OUTSIDE, type RoutedSite, routedSite, UPLINK } from '../system/routed-site.ts'
 import { BRAVO, BUSY_MS, CHARLIE } from '../system/three-hosts.ts'
 import { type NetworkResults, RESULT } from './networks.ts'
@@ -79,6 +81,7 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
     rules: [],
     backends: [],
     failovers: [],
+    pauses: { routed: [], plain: [] },
     overlaps: 0,
     lost: {},
     load: 0,
@@ -94,13 +97,31 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
     const wanted = isOpen ? 'open' : ''
     await eventually(() => Promise.all([OUTSIDE.floating, OUTSIDE.router].map(connects))).toEqual([wanted, wanted])
   }
-  const countLost = async (what: string, work: () => Promise<unknown>) => {
-    const ping = `echo $$ >/run/bench.pid; exec ping -n -i 0.05 -w 300 ${OUTSIDE.floating}`
+  const pingsDuring = async (address: string, interval: number, work: () => Promise<unknown>) => {
+    const ping = `echo $$ >/run/bench.pid; exec ping -D -n -i ${interval} -w 300 ${address}`
     const pinging = hosts.first.sh(ping, 2 * BUSY_MS)
     await work()
     await site.context.run('kill -INT $(cat /run/bench.pid)')
-    const replies = new Set([...(await pinging).output.matchAll(/icmp_seq=(\d+) ttl/g)].map(([, seq]) => Number(seq)))
+    return (await pinging).output
+  }
+  const countLost = async (what: string, work: () => Promise<unknown>) => {
+    const output = await pingsDuring(OUTSIDE.floating, 0.05, work)
+    const replies = new Set([...output.matchAll(/icmp_seq=(\d+) ttl/g)].map(([, seq]) => Number(seq)))
     results.lost[what] = Math.max(...replies) - replies.size
+  }
+
+  const pauseOf = async (vm: string, address: string, host: string) => {
+    const responds = () =>
+      eventually(async () => (await hosts.first.sh(`ping -c 3 -i 0.2 -w 2 ${address}`)).code).toBe(0)
+    await responds()
+    const output = await pingsDuring(address, 0.02, async () => {
+      await responds()
+      const move = { hostId: site.hostId(host), live: true }
+      await taskDone(hosts.api, await hosts.api.post(`/api/v1/vms/${vm}/actions/migrate`, move), BUSY_MS)
+      await responds()
+    })
+    const times = [...output.matchAll(/^\[([\d.]+)\].* ttl=/gm)].map(([, time]) => Number(time))
+    return Math.max(...times.map((time, index) => time - (times[index - 1] ?? time)))
   }
 
   it('has 1,000 adapters and 200 groups behind a router', async () => {
@@ -171,6 +192,25 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
       results.failovers.push(await secondsOf(() => eventually(isReachable).toBe(true)))
       await hosts.machineOf(CHARLIE).setLink(true)
       await hosts.allOnline()
+    }
+  })
+
+  it('migrates guests', async () => {
+    await untilActiveOn(CHARLIE.name)
+    const vm = await site.context.createVm({
+      name: 'plain',
+      hostId: site.hostId(HOST_NAME) ?? '',
+      memoryMiB: 128,
+      disks: [],
+      nics: [{ networkId: 'uplink', model: 'virtio' }],
+      cdromImageId: 'routed',
+      start: true,
+    })
+    const address = await probesOf(site.context).leasedAddress({ vm })
+    for (const round of range(ROUNDS)) {
+      const host = round % 2 ? HOST_NAME : BRAVO.name
+      results.pauses.plain.push(await pauseOf('plain', address, host))
+      results.pauses.routed.push(await pauseOf('web', OUTSIDE.floating, host))
     }
     writeFileSync(RESULT, JSON.stringify({ ...results, load: loadavg()[1] }))
   })

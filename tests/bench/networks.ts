@@ -11,6 +11,8 @@ export interface NetworkResults {
   rules: number[]
   backends: number[]
   failovers: number[]
+  /** The longest gap between replies in each migration: of a filtered, routed guest, and of a plain bridged one. */
+  pauses: { routed: number[]; plain: number[] }
   /** Samples with two open gates. */
   overlaps: number
   /** Pings, by what happened meanwhile. */
@@ -24,13 +26,15 @@ const atMost = (key: string, what: string, value: number, limit: number, unit: s
     atMost: limit,
   })
 
-function networkFigures({ idleMB, loadedMB, overlaps, lost, load, ...times }: NetworkResults): Figure[] {
+function networkFigures({ idleMB, loadedMB, overlaps, lost, load, pauses, ...times }: NetworkResults): Figure[] {
   const slowest = (key: keyof typeof times, what: string, limit: number, method: string) => {
     const note = `slowest of ${times[key].length}, fastest ${Math.min(...times[key]).toFixed(1)} s; ${method}; load average ${load.toFixed(0)}`
     return atMost(key, what, Math.max(...times[key]), limit, 's', note)
   }
   const total = Object.values(lost).reduce((sum, count) => sum + count, 0)
   const causes = Object.entries(lost).map(([what, count]) => `${what} ${count}`)
+  const medianMs = (all: number[]) => Math.round(1000 * (all.toSorted((a, b) => a - b)[all.length >> 1] ?? Number.NaN))
+  const [routed, plain] = [medianMs(pauses.routed), medianMs(pauses.plain)]
   return [
     slowest('rules', 'A changed rule applies', 2, 'until guests on two hosts accept a connection'),
     atMost(
@@ -40,6 +44,14 @@ function networkFigures({ idleMB, loadedMB, overlaps, lost, load, ...times }: Ne
       0,
       '',
       `20 pings a second: ${causes.join(', ')}`,
+    ),
+    atMost(
+      'pause',
+      'Added pause of a live migration',
+      routed - plain,
+      200,
+      'ms',
+      `gap in pings, median of ${pauses.routed.length}: ${routed} ms with a group behind a router, ${plain} ms bridged without one`,
     ),
     slowest('failovers', 'Failover of a gateway', 15, 'from a pulled cable until a floating IP responds'),
     atMost(
