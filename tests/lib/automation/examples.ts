@@ -50,9 +50,18 @@ export const examples = (facts: Partial<Facts> = {}): Record<string, Example> =>
   vm_snapshot_schedule: { values: { vm_id: 'web', every: 'week', keep: 3 }, change: { keep: 5 }, after: ['vm'] },
   affinity_rule: { values: { name: 'apart', type: 'apart', tags: ['a'] }, change: { enabled: false } },
   router: {
-    values: { name: 'edge', network_ids: ['inner'] },
+    values: {
+      name: 'edge',
+      network_ids: ['inner'],
+      uplink: { network_id: 'uplink', address: '203.0.113.10/24', gateway: '203.0.113.1' },
+    },
     change: { routes: [{ destination: '10.9.0.0/24', next_hop: '10.8.0.9' }] },
     after: ['vm'],
+  },
+  vpn: {
+    values: { name: 'office', router_id: 'edge', subnet: '10.250.0.0/24' },
+    change: { peers: [{ name: 'ana', public_key: Buffer.alloc(32, 1).toString('base64') }] },
+    after: ['router'],
   },
   security_group: {
     values: { name: 'web', vm_ids: ['web'], rules: [{ direction: 'inbound', protocol: 'tcp', ports: '80, 443' }] },
