@@ -26,6 +26,7 @@ export const SECTIONS: Record<string, Record<string, string>> = {
     'network-adapter': 'Network adapters of all VMs',
     router: 'Routers of overlay networks',
     'security-group': 'Firewall rules for VMs',
+    vpn: 'WireGuard VPNs of routers',
   },
   'Backups:': {
     backup: 'List, browse and restore backups',

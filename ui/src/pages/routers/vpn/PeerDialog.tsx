@@ -42,6 +42,8 @@ export function PeerDialog({ vpn, peer, isSite, onNewKey, onClose }: Props) {
       action={peer ? 'Save' : 'Add'}
       reason={name.trim() === '' ? 'Enter a name' : lacksSubnets}
       submit={submit}
+      // A generated private key would be lost.
+      requests={key.trim() === '' ? null : undefined}
       onClose={onClose}
     >
       <Field
