@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { unpacked } from '../../../mgmt/src/testing/debian-tools.ts'
+import { fetchAutomationTools } from '../../lib/automation/workspace.ts'
 import { fetchIdentityServers } from '../../lib/identity/chroot.ts'
 import { fetchIpmiSimulator } from '../../lib/ipmi-server.ts'
 import { fetchS3Server } from '../../lib/s3-server.ts'
@@ -29,8 +30,9 @@ export async function setup(): Promise<() => void> {
   await prepareRoot()
   buildGuests()
   fetchIpmiSimulator()
-  // Without micromamba, only the tests that start this server fail.
-  await fetchS3Server().catch((error: Error) => process.stderr.write(`${error.message}\n`))
+  // Without micromamba, only the tests that use these programs fail.
+  for (const fetch of [fetchS3Server, fetchAutomationTools])
+    await fetch().catch((error: Error) => process.stderr.write(`${error.message}\n`))
   fetchStrace()
   await fetchIdentityServers()
   await unpacked('prometheus.sh')
