@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto'
 import { PassThrough } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { createZstdDecompress } from 'node:zlib'
-import { free } from '../../../system/free-buffer.ts'
 import { failure } from '../failure.rules.ts'
-import type { BlobIndex, BlobType } from './blob-index.ts'
+import type { BlobIndex } from './blob-index.ts'
 import { asSealed, type Key, openBlob, type Sealed, unsealPieces } from './crypto.ts'
+import { PackReads } from './pack-reads.ts'
 import { type OpenRepository, packName } from './repository.ts'
 import { fileNameOf, type Member } from './snapshot.rules.ts'
 import { ChunkList, parseTree, type Tree } from './tree.ts'
@@ -36,17 +36,19 @@ export async function openTree(
 export class BlobReader {
   private readonly repository: OpenRepository
   private readonly index: BlobIndex
+  private readonly packs: PackReads
 
   constructor(repository: OpenRepository, index: BlobIndex) {
     this.repository = repository
     this.index = index
+    this.packs = new PackReads(repository.backend)
   }
 
   async chunk(list: ChunkList, chunk: number): Promise<Buffer> {
     const id = list.idAt(chunk)
-    for await (const { sealed, plainLength } of this.copiesOf(id, 'data')) {
-      const plain = openBlob(this.repository.key, id, sealed, plainLength)
-      free(...sealed)
+    for (const location of this.index.locate(id, 'data')) {
+      const open = (bytes: Buffer) => openBlob(this.repository.key, id, asSealed(bytes), location.plainLength)
+      const plain = await this.packs.read(packName(location.pack), location, open)
       if (plain?.length === list.lengthAt(chunk)) return plain
     }
     throw failure('damaged', `chunk ${id.slice(0, 8)}`)
@@ -56,17 +58,11 @@ export class BlobReader {
   async lists(treeId: string, members: Member[]): Promise<Map<string, ChunkList>> {
     const lists = members.map(member => ({ member, list: new ChunkList(member.sizeBytes, member.chunkBytes) }))
     const tree = new Map(lists.map(({ member, list }) => [fileNameOf(member), list]))
-    for await (const { sealed, plainLength } of this.copiesOf(treeId, 'tree')) {
-      if (await openTree(this.repository.key, treeId, sealed, plainLength, tree))
+    for (const location of this.index.locate(treeId, 'tree')) {
+      const bytes = await this.repository.backend.get(packName(location.pack), location)
+      if (bytes && (await openTree(this.repository.key, treeId, asSealed(bytes), location.plainLength, tree)))
         return new Map(lists.map(({ member, list }) => [member.name, list]))
     }
     throw failure('damaged', `tree ${treeId.slice(0, 8)}`)
-  }
-
-  private async *copiesOf(id: string, type: BlobType) {
-    for (const location of this.index.locate(id, type)) {
-      const bytes = await this.repository.backend.get(packName(location.pack), location)
-      if (bytes !== undefined) yield { sealed: asSealed(bytes), plainLength: location.plainLength }
-    }
   }
 }

@@ -1,4 +1,12 @@
-import crypto, { createCipheriv, createDecipheriv, createHash, randomBytes, timingSafeEqual } from 'node:crypto'
+import crypto, {
+  type Cipheriv,
+  hash,
+  createCipheriv,
+  createDecipheriv,
+  createHash,
+  randomBytes,
+  timingSafeEqual,
+} from 'node:crypto'
 import { promisify } from 'node:util'
 import { zstdCompress, zstdDecompressSync } from 'node:zlib'
 import { free } from '../../../system/free-buffer.ts'
@@ -19,10 +27,17 @@ interface Mac {
 const { createMac } = crypto as unknown as { createMac(algorithm: 'poly1305', key: Buffer): Mac }
 
 export const sha256 = (parts: Buffer[]): string =>
-  parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest('hex')
+  parts[0] && parts.length === 1
+    ? hash('sha256', parts[0])
+    : parts.reduce((sum, part) => sum.update(part), createHash('sha256')).digest('hex')
+
+/** Creating a cipher costs far more than its one block. ECB keeps no state between whole blocks. */
+const nonceCiphers = new WeakMap<Key, Cipheriv>()
 
 function tagOf(key: Key, iv: Buffer, ciphertext: Buffer[]): Buffer {
-  const nonce = createCipheriv('aes-128-ecb', key.subarray(32, 48), null).update(iv)
+  const cipher = nonceCiphers.get(key) ?? createCipheriv('aes-128-ecb', key.subarray(32, 48), null)
+  nonceCiphers.set(key, cipher)
+  const nonce = cipher.update(iv)
   const mac = createMac('poly1305', Buffer.concat([key.subarray(48), nonce]))
   return ciphertext.reduce((each, part) => each.update(part), mac).final()
 }
@@ -55,7 +70,8 @@ export const asSealed = (bytes: Buffer): Sealed => [
 /** Authenticates everything, then decrypts a piece at a time. Undefined when the key is wrong or the data damaged. */
 export function unsealPieces(key: Key, [iv, ...ciphertext]: Sealed, pieceBytes?: number) {
   const tag = ciphertext.pop()
-  if (tag?.length !== TAG_BYTES || !timingSafeEqual(tagOf(key, iv, ciphertext), tag)) return undefined
+  if (iv.length !== IV_BYTES || tag?.length !== TAG_BYTES) return undefined
+  if (!timingSafeEqual(tagOf(key, iv, ciphertext), tag)) return undefined
   const decipher = createDecipheriv('aes-256-ctr', key.subarray(0, 32), iv)
   return piecesOf(ciphertext, pieceBytes).map((piece): Buffer => decipher.update(piece))
 }
