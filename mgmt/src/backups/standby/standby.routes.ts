@@ -12,6 +12,7 @@ export function standbyRoutes(standbys: StandbyService): Routes {
     item: StandbyVm,
     create: StandbyVmCreate,
     update: StandbyVmUpdate,
+    remove: standbys.remove,
     summaries: { delete: 'Delete a standby VM with its disks' },
   })
   const common = { tags, params: IdParams, response: { 202: TaskAccepted } }

@@ -152,9 +152,9 @@ export function createStandbyService(context: BackupContext, targets: TargetServ
 
   return {
     stateOf,
+    remove,
     resources: {
       ...resources,
-      store: { ...store, delete: remove },
       async create(body, hostId) {
         await requireSource(body)
         return await resources.create(body, hostId)

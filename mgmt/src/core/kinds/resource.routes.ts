@@ -21,6 +21,8 @@ export interface ResourceApi<C, Item, Input = C> {
   update: z.ZodType<UpdateBody<Input>>
   /** Throws `in_use` for a use that no reference records. */
   checkDeletion?(resource: Resource<C>): Promise<void>
+  /** Replaces the deletion of the record, for a resource that has more to delete. */
+  remove?(id: string): Promise<void>
   summaries?: Partial<Record<Operation, string>>
 }
 
@@ -124,7 +126,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
         const resource = await store.require(request.params.id)
         requireIfMatch(request, resource.revision)
         await spec.checkDeletion?.(resource)
-        await store.delete(resource.id, resource.revision)
+        await (spec.remove ? spec.remove(resource.id) : store.delete(resource.id, resource.revision))
         return reply.code(204).send(null)
       },
     )
