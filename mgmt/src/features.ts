@@ -123,6 +123,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
         folders: vms.service.folders.store,
         affinityRules: cluster.service.affinityRules,
         networks: networks.service,
+        securityGroups: features.securityGroups.groups,
       }
     },
     get repositories() {

@@ -3994,7 +3994,7 @@ export type ResourceRef = {
 export type RestorableSetting = {
   /** Resource identifier (UUID) */
   id: string
-  kind: 'folders' | 'networks' | 'placement-rules' | 'backup-jobs'
+  kind: 'folders' | 'networks' | 'security-groups' | 'placement-rules' | 'backup-jobs'
   name: string
   /** only missing settings are restored; one that is present is never changed */
   status: 'missing' | 'present' | 'blocked'
@@ -4471,7 +4471,7 @@ export type Session = {
 }
 
 export type SettingsRestore = {
-  /** ids from the preview; all that are missing when absent. The folders that they need are included */
+  /** ids from the preview; all that are missing when absent. The folders and security groups that they need are included */
   items?: string[] | undefined
 }
 

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
+import { SecurityGroupCreate } from '../../network/security/security-group.schema.ts'
 import { BackupJobCreate } from '../jobs/job.schema.ts'
 import { type Present, planSettings, withNeeded } from './restore.rules.ts'
 
@@ -36,7 +37,16 @@ const report = {
   'backup-targets': [near, far].map(target => ({ ...target, state: { repositoryId: target.name } })),
   'backup-jobs': [job],
 }
-const BLANK: Present = { folders: [], networks: [], rules: [], jobs: [], hosts: [], targets: [], vmIds: new Set() }
+const BLANK: Present = {
+  folders: [],
+  networks: [],
+  groups: [],
+  rules: [],
+  jobs: [],
+  hosts: [],
+  targets: [],
+  vmIds: new Set(),
+}
 const plan = (present: Partial<Present>) => planSettings(report, { ...BLANK, ...present })
 const target = (repositoryId: string, readOnly = false) => ({ ...named('vault'), config: { repositoryId, readOnly } })
 
@@ -71,4 +81,19 @@ it('restores a job disabled and with its folders, on the copy with its retention
     { id: data.id },
     { creation: { id: job.id, config } },
   ])
+})
+
+it('restores a security group with the groups that it names, or points it to those of the same name', () => {
+  const [front, back, own] = [named('front'), named('back'), named('Back')]
+  const naming = (group: typeof front, securityGroupId: string) => {
+    const rules = [{ direction: 'inbound', peer: { type: 'group', securityGroupId } }]
+    const { name: _, ...config } = SecurityGroupCreate.parse({ name: group.name, vmIds: [web.id], rules })
+    return { ...group, config }
+  }
+  const saved = { 'security-groups': [naming(front, back.id), naming(back, front.id)] }
+  expect(withNeeded(planSettings(saved, BLANK), [front.id])).toMatchObject([front, back])
+  expect(planSettings(saved, { ...BLANK, groups: [own] })[0]).toMatchObject({
+    note: expect.stringContaining('add them before they start'),
+    creation: { config: { vmIds: [], rules: [{ peer: { securityGroupId: own.id } }] } },
+  })
 })

@@ -3,6 +3,7 @@ import { PlacementRuleConfig, RuleName } from '../../cluster/affinity/affinity.s
 import { Id, Name } from '../../core/api/common.schema.ts'
 import { tryParseStored } from '../../core/lib/parse-stored.ts'
 import { NetworkConfig } from '../../network/network.schema.ts'
+import { SecurityGroupConfig, type SecurityRule } from '../../network/security/security-group.schema.ts'
 import { type FolderNode, folderPath, withParents } from '../../vms/folders/folder.rules.ts'
 import { FolderName } from '../../vms/folders/folder.schema.ts'
 import { BackupJobConfig } from '../jobs/job.schema.ts'
@@ -18,6 +19,7 @@ type Named = { id: string; name: string }
 export interface Present {
   folders: readonly FolderNode[]
   networks: readonly Named[]
+  groups: readonly Named[]
   rules: readonly Named[]
   jobs: readonly Named[]
   hosts: readonly Named[]
@@ -29,6 +31,7 @@ export type Creation = Named &
   (
     | { kind: 'folders'; config: { parentId: string | null } }
     | { kind: 'networks'; config: NetworkConfig }
+    | { kind: 'security-groups'; config: SecurityGroupConfig }
     | { kind: 'placement-rules'; config: PlacementRuleConfig }
     | { kind: 'backup-jobs'; config: BackupJobConfig }
   )
@@ -46,6 +49,7 @@ const SavedNetwork = z.strictObject({
   name: Name,
   config: z.strictObject({ network: NetworkConfig, builtIn: z.boolean() }),
 })
+const SavedGroup = z.strictObject({ id: Id, name: Name, config: SecurityGroupConfig })
 const SavedRule = z.strictObject({ id: Id, name: RuleName, config: PlacementRuleConfig })
 const SavedJob = z.strictObject({ id: Id, name: BackupName, config: BackupJobConfig })
 const SavedTarget = z.object({ id: Id, name: z.string(), state: z.object({ repositoryId: z.string() }) })
@@ -112,6 +116,26 @@ function planFolders(report: Report, present: Present) {
 const leftOut = (count: number) =>
   count > 0 && (count === 1 ? 'A VM that is not here is left out.' : `${count} VMs that are not here are left out.`)
 
+/** The security group that a rule names. */
+export const peerGroupOf = ({ peer }: SecurityRule): string | null =>
+  peer.type === 'group' ? peer.securityGroupId : null
+
+/** Rules only allow, so leaving one out opens nothing. Leaving a member out does. */
+function planGroup({ id, name, config }: z.infer<typeof SavedGroup>, saved: readonly Named[], present: Present) {
+  const rules = config.rules.flatMap((rule): SecurityRule | [] => {
+    if (rule.peer.type !== 'group') return rule
+    const peer = saved.find(each => each.id === peerGroupOf(rule))
+    return peer ? { ...rule, peer: { type: 'group', securityGroupId: (findIn(present.groups, peer) ?? peer).id } } : []
+  })
+  const vmIds = config.vmIds.filter(each => present.vmIds.has(each))
+  const absent = leftOut(config.vmIds.length - vmIds.length)
+  return missing(
+    { kind: 'security-groups', id, name, config: { ...config, vmIds, rules } },
+    absent && `${absent} Restore its VMs first, or add them before they start.`,
+    rules.length < config.rules.length && 'Rules that name an unreadable group are left out.',
+  )
+}
+
 function planRule({ id, name, config }: z.infer<typeof SavedRule>, report: Report, present: Present) {
   const refuse = (note: string) => blocked('placement-rules', { id, name }, note)
   if (present.hosts.length < 2) return refuse('Affinity rules require a cluster. Add a host first.')
@@ -172,6 +196,7 @@ function planJob(saved: z.infer<typeof SavedJob>, report: Report, present: Prese
 /** In the order in which they have to be created. */
 export function planSettings(report: Report, present: Present): PlannedSetting[] {
   const folders = planFolders(report, present)
+  const groups = readable(report, 'security-groups', SavedGroup)
   const of = <T>(topic: string, schema: z.ZodType<T>, here: readonly Named[]) => ({
     entries: entriesOf(report, topic),
     schema,
@@ -182,6 +207,9 @@ export function planSettings(report: Report, present: Present): PlannedSetting[]
     ...planEach('networks', of('networks', SavedNetwork, present.networks), ({ id, name, config }) =>
       config.builtIn ? [] : missing({ kind: 'networks', id, name, config: config.network }),
     ),
+    ...planEach('security-groups', of('security-groups', SavedGroup, present.groups), group =>
+      planGroup(group, groups, present),
+    ),
     ...planEach('placement-rules', of('affinity-rules', SavedRule, present.rules), rule =>
       planRule(rule, report, present),
     ),
@@ -191,14 +219,16 @@ export function planSettings(report: Report, present: Present): PlannedSetting[]
   ]
 }
 
-function foldersOf({ creation }: PlannedSetting): (string | null)[] {
+function neededBy(creation: Creation | undefined): (string | null)[] {
+  if (creation?.kind === 'security-groups') return creation.config.rules.map(peerGroupOf)
   if (creation?.kind === 'folders') return [creation.config.parentId]
   return creation?.kind === 'backup-jobs' ? creation.config.folderIds : []
 }
 
-/** The chosen settings, with the missing folders that they refer to. */
+/** The chosen settings, with the missing folders and security groups that they refer to. */
 export function withNeeded(plan: readonly PlannedSetting[], ids: readonly string[]): PlannedSetting[] {
   const needed = new Set<string | null>(ids)
-  for (const item of plan.toReversed()) if (needed.has(item.id)) for (const id of foldersOf(item)) needed.add(id)
+  // The loop also visits what it adds.
+  for (const id of needed) for (const other of neededBy(plan.find(each => each.id === id)?.creation)) needed.add(other)
   return plan.filter(({ id }) => needed.has(id))
 }

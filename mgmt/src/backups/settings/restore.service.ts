@@ -8,7 +8,14 @@ import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { StoredTarget } from '../backup.kind.ts'
 import type { JobService } from '../jobs/job.service.ts'
-import { type Creation, type PlannedSetting, type Present, planSettings, withNeeded } from './restore.rules.ts'
+import {
+  type Creation,
+  type PlannedSetting,
+  type Present,
+  peerGroupOf,
+  planSettings,
+  withNeeded,
+} from './restore.rules.ts'
 import type { SettingsService } from './settings.service.ts'
 
 export type SettingsRestoreService = ReturnType<typeof createSettingsRestoreService>
@@ -25,6 +32,7 @@ export function createSettingsRestoreService(context: BackupContext, settings: S
         ...(await readKind(core.store, networkKind).list()),
         ...(await readKind(core.store, overlayNetworkKind).list()),
       ],
+      groups: await ports.restorers.securityGroups.list(),
       rules: await readKind(core.store, affinityRuleKind).list(),
       jobs: await store.jobs.list(),
       hosts: settings.hostNames(),
@@ -42,6 +50,10 @@ export function createSettingsRestoreService(context: BackupContext, settings: S
         return ports.restorers.folders.create({ id, name, config: creation.config })
       case 'networks':
         return ports.restorers.networks.create({ name, config: creation.config })
+      case 'security-groups': {
+        const rules = creation.config.rules.filter(rule => peerGroupOf(rule) === null)
+        return ports.restorers.securityGroups.create({ id, name, config: { ...creation.config, rules } })
+      }
       case 'placement-rules':
         return ports.restorers.affinityRules.create({ id, name, config: creation.config })
       case 'backup-jobs':
@@ -52,18 +64,28 @@ export function createSettingsRestoreService(context: BackupContext, settings: S
   /** One that fails does not stop the others, and a second run continues. */
   const createAll = async (items: readonly PlannedSetting[], task: TaskContext) => {
     const failures: string[] = []
+    const fail = (message: string) => {
+      failures.push(message)
+      task.log(message)
+    }
+    /** Groups may name each other, so they get those rules when all exist. */
+    const unlinked: Extract<Creation, { kind: 'security-groups' }>[] = []
     for (const [at, { kind, name, note, creation }] of items.entries()) {
-      task.signal.throwIfAborted()
+      if (unlinked.length === 0) task.signal.throwIfAborted()
       const what = `${collectionNamed(kind)?.noun} ${name}`
       try {
         if (creation !== undefined) await create(creation)
+        if (creation?.kind === 'security-groups' && creation.config.rules.some(peerGroupOf)) unlinked.push(creation)
         task.log(`Created the ${what}${note === null ? '' : `. ${note}`}`)
       } catch (error) {
-        failures.push(`The ${what} was not created: ${messageOf(context, error)}`)
-        task.log(failures.at(-1) ?? '')
+        fail(`The ${what} was not created: ${messageOf(context, error)}`)
       }
       task.progress(at + 1, items.length)
     }
+    for (const { id, name, config } of unlinked)
+      await ports.restorers.securityGroups.update(id, { config }).catch(error => {
+        fail(`The security group ${name} lacks its rules that name other groups: ${messageOf(context, error)}`)
+      })
     const more = failures.length > 1 ? ` The log names ${failures.length - 1} more.` : ''
     if (failures.length > 0) throw new ApiError('illegal_state', `${failures[0]}${more}`)
   }

@@ -19,7 +19,7 @@ export const SettingsReportParams = z.strictObject({ id: Id, reportId: BackupId 
 /** A setting in a report, and what restoring it would do now. */
 export const RestorableSetting = z.strictObject({
   id: Id,
-  kind: z.enum(['folders', 'networks', 'placement-rules', 'backup-jobs']),
+  kind: z.enum(['folders', 'networks', 'security-groups', 'placement-rules', 'backup-jobs']),
   name: z.string(),
   status: z.enum(['missing', 'present', 'blocked']).meta({
     description: 'only missing settings are restored; one that is present is never changed',
@@ -31,6 +31,7 @@ export const SettingsRestorePreview = z.strictObject({ items: z.array(Restorable
 
 export const SettingsRestore = z.strictObject({
   items: z.array(Id).min(1).max(5000).optional().meta({
-    description: 'ids from the preview; all that are missing when absent. The folders that they need are included',
+    description:
+      'ids from the preview; all that are missing when absent. The folders and security groups that they need are included',
   }),
 })

@@ -1,3 +1,4 @@
+import { alertRuleKind } from '../../alerts/custom/alert-rule.kind.ts'
 import { affinityRuleKind } from '../../cluster/affinity/affinity.kind.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
@@ -41,6 +42,7 @@ export function createSettingsService({ core, store, ports, engine, repositories
     const report: Record<string, unknown> = {
       folders: (await store.inventory()).folders,
       'host-names': hostNames(),
+      'alert-rules': await readKind(core.store, alertRuleKind).list(),
       'affinity-rules': await readKind(core.store, affinityRuleKind).list(),
     }
     for (const topic of TOPICS) {

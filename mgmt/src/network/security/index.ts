@@ -13,12 +13,13 @@ export function securityGroupsFeature(
   { core, sim }: FeatureContext,
   ports: Ports,
   networks: NetworkService,
-): Feature<SecurityService> {
+): Feature<SecurityService> & { groups: Ports['restorers']['securityGroups'] } {
   const { checkDeletion, ...groups } = createSecurityGroupService(core)
   const service = createSecurityService(core, sim ? createSimFilter() : createOvnFilter(), networks, ports)
   const api = { item: SecurityGroup, create: SecurityGroupCreate, update: SecurityGroupUpdate, checkDeletion }
   return {
     service,
+    groups: groups.store,
     routes: [resourceRoutes(groups, api), securityRoutes(service)],
     supportData: { 'security-groups': () => groups.list() },
   }

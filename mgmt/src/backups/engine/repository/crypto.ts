@@ -1,9 +1,9 @@
 import crypto, {
   type Cipheriv,
-  hash,
   createCipheriv,
   createDecipheriv,
   createHash,
+  hash,
   randomBytes,
   timingSafeEqual,
 } from 'node:crypto'
