@@ -19,6 +19,7 @@ export class ModelledVm {
   private readonly backups: BackupRequests
   private readonly vm: Vm
   private count = 0
+  private chunk = 0
 
   private constructor(backups: BackupRequests, vm: Vm) {
     this.backups = backups
@@ -64,6 +65,12 @@ export class ModelledVm {
     const byte = 1 + (this.count++ % 255)
     await this.io(`write -q -P ${byte} ${block * BLOCK} ${BLOCK}`, disk)
     this.disks[disk]?.fill(byte, block * BLOCK, (block + 1) * BLOCK)
+  }
+
+  /** To all disks, and each time into another chunk, so that no later write hides one that was missed. */
+  async writeElsewhere(): Promise<void> {
+    this.chunk++
+    for (const disk of this.disks.keys()) await this.write(4 * this.chunk, disk)
   }
 
   /** Fills the first disk with data that cannot be compressed. While it is off. */

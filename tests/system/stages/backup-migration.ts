@@ -16,15 +16,19 @@ export function backupMigrationStage(hosts: ThreeHosts): void {
     let sharedId: string
     let vm: ModelledVm
     let backup: Awaited<ReturnType<ModelledVm['backUp']>>
+    const write = () => vm.writeElsewhere()
     const idOf = async (name: string) => (await hosts.named<Host>('hosts', name)).id
-    const migrateAndBackUp = async (name: string, { copies }: { copies: boolean }) => {
+    const migrate = async (name: string, { copies }: { copies: boolean }) => {
       const hostId = await idOf(name)
       const local = (await hosts.list<Pool>('pools')).find(({ config }) => config.hostId === hostId && !config.shared)
-      await vm.write(4)
-      const to = { hostId, live: true, ...(copies && { poolId: local?.id }) }
+      await write()
+      const to = { hostId, live: vm.isOn, ...(copies && { poolId: local?.id }) }
       await backups.done(backups.post(`/vms/${vm.id}/actions/migrate`, to))
       context.machine = name === HOST_NAME ? hosts.first : hosts.machineOf(BRAVO)
-      await vm.write(8)
+      await write()
+    }
+    const migrateAndBackUp = async (...how: Parameters<typeof migrate>) => {
+      await migrate(...how)
       backup = await vm.backUp()
       return backup.read
     }
@@ -61,14 +65,32 @@ export function backupMigrationStage(hosts: ThreeHosts): void {
       expect(await migrateAndBackUp(HOST_NAME, { copies: true })).toBe('the changed')
     })
 
-    it('reads everything when its snapshots were copied', async () => {
-      await vm.write(12)
+    it('reads only the changes when its disk was copied twice while it was off', async () => {
+      await vm.power(false)
+      await migrate(BRAVO.name, { copies: true })
+      expect(await migrateAndBackUp(HOST_NAME, { copies: true })).toBe('the changed')
+      await vm.power(true)
+    })
+
+    it('reads only the changes when its snapshots were copied, live and while it was off', async () => {
+      await write()
       await vm.snapshot()
+      expect(await migrateAndBackUp(BRAVO.name, { copies: true })).toBe('the changed')
+      await write()
+      await vm.snapshot()
+      await vm.power(false)
+      expect(await migrateAndBackUp(HOST_NAME, { copies: true })).toBe('the changed')
+    })
+
+    it('reads everything when it had crashed before its disk was copied', async () => {
+      await vm.power(true)
+      await write()
+      await vm.kill()
       expect(await migrateAndBackUp(BRAVO.name, { copies: true })).toBe('all')
     })
 
     it('is restored on the other host, and in place through the other host', async () => {
-      await vm.write(16)
+      await write()
       await vm.power(false)
       await expectDisks(backups, await backups.restore(backup, { replaceVmId: vm.id }), backup.content)
       const [snapshot = ''] = vm.snapshots.keys()

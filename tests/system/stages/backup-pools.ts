@@ -15,12 +15,7 @@ export function backupPoolsStage(backups: BackupRequests, pool: BlockPool) {
   let poolIds: string[]
   let vm: ModelledVm
   let backup: Awaited<ReturnType<ModelledVm['backUp']>>
-  let block = 0
-  /** Each time into another chunk, so that no later write hides one that was missed. */
-  const write = async () => {
-    block += 4
-    for (const disk of [0, 1]) await vm.write(block, disk)
-  }
+  const write = () => vm.writeElsewhere()
   const expectRead = async (which: string) => {
     backup = await vm.backUp()
     expect(backup.read, backup.log).toBe(which)

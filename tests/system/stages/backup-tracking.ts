@@ -63,6 +63,24 @@ export function backupTrackingStage(backups: BackupRequests, poolIds: string[]):
       await expectRead('all')
     })
 
+    it('are not trusted when a running VM has merged them into a raw file', async () => {
+      const raw = await ModelledVm.create(backups, poolIds.slice(0, 1), { name: 'raw-below' })
+      await raw.convertToRaw(0)
+      await raw.power(true)
+      const first = await raw.snapshot()
+      await raw.backUp()
+      await raw.writeElsewhere()
+      const second = await raw.snapshot()
+      await raw.merge(first)
+      await raw.power(false)
+      expect((await raw.backUp()).read).toBe('all')
+      await raw.power(true)
+      await raw.writeElsewhere()
+      await raw.merge(second)
+      expect((await raw.backUp()).read).toBe('all')
+      await backups.removeVm(raw.id)
+    })
+
     if (process.env.FULL === '1')
       it('are tracked on SATA and SCSI, and across a snapshot with memory', async () => {
         const disks = (['sata', 'scsi'] as const).map(bus => ({ sizeGiB: 1, bus }))

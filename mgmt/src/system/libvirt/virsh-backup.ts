@@ -56,6 +56,21 @@ export async function addPersistentBitmap(virsh: Virsh, domain: string, node: st
 
 type BitmapRef = { node: string; name: string }
 
+/** A bitmap that records nothing, and ends with QEMU. */
+export async function addDisabledBitmap(virsh: Virsh, domain: string, bitmap: BitmapRef): Promise<void> {
+  await monitor(virsh, domain, 'block-dirty-bitmap-add', { ...bitmap, disabled: true })
+}
+
+/** Adds the bits of `bitmaps` to those of `into`. */
+export async function mergeOpenBitmaps(
+  virsh: Virsh,
+  domain: string,
+  into: BitmapRef,
+  bitmaps: BitmapRef[],
+): Promise<void> {
+  await monitor(virsh, domain, 'block-dirty-bitmap-merge', { node: into.node, target: into.name, bitmaps })
+}
+
 /**
  * Serves the scratch node of a backup job under another name, with a copy of bitmaps that libvirt does not accept. They
  * continue to record. The export ends with the job; the copy stays.
@@ -65,8 +80,8 @@ export async function exportWithBitmaps(
   domain: string,
   { node, name, bitmaps, copy }: { node: string; name: string; bitmaps: BitmapRef[]; copy: BitmapRef },
 ): Promise<void> {
-  await monitor(virsh, domain, 'block-dirty-bitmap-add', { ...copy, disabled: true })
-  await monitor(virsh, domain, 'block-dirty-bitmap-merge', { node: copy.node, target: copy.name, bitmaps })
+  await addDisabledBitmap(virsh, domain, copy)
+  await mergeOpenBitmaps(virsh, domain, copy, bitmaps)
   await monitor(virsh, domain, 'block-export-add', { type: 'nbd', id: name, name, 'node-name': node, bitmaps: [copy] })
 }
 

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Timestamp } from '../../core/api/common.schema.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
@@ -46,10 +47,14 @@ export function checkpointStore({ store }: Pick<Core, 'store'>) {
       await records.put(vmId, { checkpoints: [...others, checkpoint].slice(-MAX_CHECKPOINTS) })
     },
     async carry(vmId: string, name: string, disk: string, changes: string | null): Promise<void> {
-      const checkpoints = (await of(vmId)).map(each =>
+      const [record] = await records.listReadable(vmId)
+      if (!record?.value.checkpoints.some(each => each.name === name)) return
+      const checkpoints = record.value.checkpoints.map(each =>
         each.name === name ? { ...each, carried: { ...each.carried, [disk]: changes } } : each,
       )
-      await records.put(vmId, { checkpoints })
+      // After a live migration, both hosts write the record.
+      if ((await records.put(vmId, { checkpoints }, record.revision)) === undefined)
+        throw new ApiError('locked', 'Another host has just changed the backup state of this VM. Try again.')
     },
     /**
      * Makes the next backups read everything. Required before a backing file loses its bitmaps while its overlay keeps

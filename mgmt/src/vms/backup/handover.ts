@@ -18,17 +18,30 @@ export interface Handover {
 /** Keeps the record small. It is enough for some 50,000 scattered changes. */
 const MAX_CARRIED_LENGTH = 64 * 1024
 
+export type BeginTracking = (copy: FileInPool, checkpoint: string) => Promise<void>
+
+/** In a pool of this host. */
+export const beginTracking =
+  ({ driver, tools }: VmContext, vmId: string): BeginTracking =>
+  (copy, checkpoint) =>
+    storesBitmaps(copy)
+      ? driver.backups.trackCopy(vmId, copy.file, checkpoint)
+      : tools.storage.tracking.begin(copy, checkpoint)
+
 /** Each checkpoint begins anew in the copy, and its record carries what had changed until then. */
 export function handoverOf(
   context: VmContext,
   vm: StoredVm,
-  { volumeId, isLive }: { volumeId: string; isLive: boolean },
+  {
+    volumeId,
+    isLive,
+    track = beginTracking(context, vm.id),
+  }: { volumeId: string; isLive: boolean; track?: BeginTracking },
   task: Pick<TaskContext, 'log' | 'signal'>,
 ): Handover {
   const { tracking } = context.tools.storage
   const { backups: driver } = context.driver
   const store = checkpointStore(context.core)
-  const isTrackable = (where: FileInPool) => storesBitmaps(where) || tracking.supports(where)
   const begun: { old: VolumeDisk; checkpoint: Checkpoint; sizeBytes: number }[] = []
 
   const begin = async (copy: FileInPool) => {
@@ -37,15 +50,14 @@ export function handoverOf(
     if (attached === undefined || checkpoints.length === 0) return
     const old = await diskOf(context, attached)
     const isLeftToLibvirt = isLive && storesBitmaps(old) && storesBitmaps(copy)
-    if (isLeftToLibvirt || !isTrackable(old) || !isTrackable(copy)) return
+    if (isLeftToLibvirt || !(storesBitmaps(old) || tracking.supports(old))) return
     for (const checkpoint of checkpoints) {
       const [sizeBytes, earlier] = [checkpoint.sizes[old.name], checkpoint.carried?.[old.name]]
       const isKnown = storesBitmaps(old) ? earlier !== null : typeof earlier === 'string'
       if (sizeBytes === undefined || !isKnown) continue
       // First, because after a crash the copy would claim that nothing has changed.
       await store.carry(vm.id, checkpoint.name, old.name, null)
-      if (storesBitmaps(copy)) await driver.trackCopy(vm.id, copy.file, checkpoint.name)
-      else await tracking.begin(copy, checkpoint.name)
+      await track(copy, checkpoint.name)
       begun.push({ old, checkpoint, sizeBytes })
     }
   }

@@ -6,6 +6,9 @@ import { storageRecords } from '../../storage/storage.store.ts'
 import { testCore } from '../../testing/core.ts'
 import { testVmBackups } from '../../testing/vm-backups.ts'
 import { BY } from '../../testing/vms.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { beforeCopyingTop } from './layer-changes.ts'
 
 const BLOCK = 256 * 1024
 const block = (at: number): ByteRange[] => [{ offset: at * BLOCK, length: BLOCK }]
@@ -30,6 +33,7 @@ async function setUp() {
     t.ended(t.service.diskMoves.move(t.configOf(id).disks[0]?.volumeId ?? '', { poolId }, BY))
   return {
     ...t,
+    id,
     moveAway: () => moveTo(other.id),
     moveBack: () => moveTo(t.storage.localPoolId()),
     /** Backs it up, and returns the blocks that are read apart from those of a bitmap. */
@@ -59,6 +63,20 @@ describe('a move', () => {
     if (moves > 1) await t.moveBack()
     expect([await t.read(), await t.read()]).toEqual(['all', []])
   })
+})
+
+it.each([
+  ['has gathered all changes', async () => true, []],
+  ['finds a broken bitmap', async () => false, 'all'],
+  ['fails', () => Promise.reject(new Error('no monitor')), 'all'],
+])('a migration layer by layer is trusted or not when QEMU %s', async (_, gatherChanges, read) => {
+  await using t = await setUp()
+  await t.read()
+  t.driver.backups.gatherChanges = gatherChanges
+  const vm = { id: t.id, config: t.configOf(t.id) } as StoredVm
+  const context = { core: t.core, driver: t.driver, tools: { storage: t.storage } } as unknown as VmContext
+  await beforeCopyingTop(context, vm, vm.config.disks[0]?.volumeId ?? '')
+  expect([await t.read(), await t.read()]).toEqual([read, []])
 })
 
 describe('with snapshots of its pool, a backup', () => {

@@ -88,9 +88,9 @@ export function encode(migration: Migration): StoredMigration {
  * What the source host asks of the target host: to copy the images in the CD drives, to prepare for a running VM, to
  * resume it, to discard its copy. The connection of `receive` stays open during the migration: only then are channels
  * accepted. The reply to `unlocked` comes when the task that takes the VM over has ended, and `cleanup` deletes the
- * volumes of a failed migration at once; release 6e324a39 closes the connections of these two.
+ * volumes of a failed migration at once; release 6e324a39 closes the connections of these two, and of `track`.
  */
-const REQUESTS = ['images', 'receive', 'resume', 'drop', 'unlocked', 'cleanup'] as const
+const REQUESTS = ['images', 'receive', 'resume', 'drop', 'unlocked', 'cleanup', 'track'] as const
 export type PeerRequest = (typeof REQUESTS)[number]
 
 export const isRequest = (what: string): what is PeerRequest => REQUESTS.some(each => each === what)
@@ -110,6 +110,14 @@ const TargetMedia = z.object({
   name: z.string().optional(),
 })
 export type TargetMedia = z.infer<typeof TargetMedia>
+
+/** The line of JSON that follows the request `track`: the changes of this copy are to be tracked from now on. */
+export const TrackedCopy = z.object({
+  volumeId: Id,
+  file: DiskFile,
+  checkpoint: z.string().regex(/^lqx-backup-[0-9a-f-]+$/),
+})
+export type TrackedCopy = z.infer<typeof TrackedCopy>
 
 /** One line of JSON. */
 export const PeerReply = z.object({

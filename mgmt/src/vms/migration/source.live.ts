@@ -10,6 +10,7 @@ import type { DiskCopy, MoveChannel } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type PeerRequest, pathOf } from './compatibility.ts'
 import { sendConnections } from './connections.ts'
+import { type CopiedDisks, prepareTracking, type TrackingTransfer } from './disks/tracking.ts'
 import { readReply, request } from './link.ts'
 import type { InPhase } from './migration.plan.ts'
 import { migrationStore, ownerOf } from './migration.store.ts'
@@ -32,6 +33,7 @@ export interface LiveSource {
   sendImages(vmId: string, targetId: string, signal: AbortSignal): Promise<void>
   /** Resolves when the target host replies, or fails to. */
   tryRequest(vmId: string, targetId: string, what: PeerRequest): Promise<void>
+  prepareTracking(vm: StoredVm, disks: CopiedDisks, task: Task): Promise<TrackingTransfer>
   /** Resolves when the VM runs on the target host. Throws when it continues to run here. */
   send(vm: StoredVm, migration: InPhase<'sending'>, task: Task, pace: Pace): Promise<void>
   /**
@@ -110,6 +112,7 @@ export function createLiveSource(
 
   return {
     resolve,
+    prepareTracking: (...what) => prepareTracking(context, peers, ...what),
     tryRequest: (vmId, targetId, what) => tell(targetId, vmId, what).catch(() => {}),
 
     async sendImages(vmId, targetId, signal) {

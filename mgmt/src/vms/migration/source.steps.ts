@@ -24,7 +24,7 @@ const POLL_MS = 20
 
 export interface SourceTools {
   disks: Pick<DiskMoves, 'moveWithin' | 'transfer' | 'abortTransfer' | 'release'>
-  live: Pick<LiveSource, 'send' | 'sendImages' | 'tryRequest'>
+  live: Pick<LiveSource, 'send' | 'sendImages' | 'tryRequest' | 'prepareTracking'>
   recovery: Pick<Recovery, 'settle'>
   schedules: Pick<ScheduleService, 'get' | 'forget'>
   states: Pick<SnapshotStates, 'pack'>
@@ -69,6 +69,9 @@ function executors(context: VmContext, parts: SourceTools, { vm, target, task, b
     return { ...(schedule && { schedule }), ...(snapshots.length > 0 && { snapshots }) }
   }
 
+  const prepareTracking = (isLive: boolean) =>
+    parts.live.prepareTracking(vm, { targetId: target.id, copies, isLive }, task)
+
   return {
     async shutDown() {
       // Until another host owns the VM, it is started here again, whatever ends the migration.
@@ -107,6 +110,7 @@ function executors(context: VmContext, parts: SourceTools, { vm, target, task, b
 
     async migrateLive() {
       const hostState = await collectHostState()
+      await prepareTracking(true)
       task.signal.throwIfAborted()
       task.log(`Live migrating its memory${Object.keys(copies).length > 0 ? ' and disks' : ''}`)
       const sourceName = parts.hostName(hostId)
@@ -121,6 +125,9 @@ function executors(context: VmContext, parts: SourceTools, { vm, target, task, b
         ...(await collectHostState()),
         ...(await packFirmware({ driver, layers: tools.storage.layers }, id)),
       }
+      const tracking = await prepareTracking(false)
+      await tracking.begin()
+      await tracking.finish()
       task.signal.throwIfAborted()
       // Copying may have taken hours, and other tools start VMs too.
       if (!isOff(await context.observer.refresh(id)))

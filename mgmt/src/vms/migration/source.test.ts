@@ -113,6 +113,7 @@ async function host(store: Store = core.store) {
     schedules,
     states,
     live: {
+      prepareTracking: async () => ({ begin: async () => {}, finish: async () => {} }),
       send: () => expect.fail('it is off'),
       sendImages: () => expect.fail('its drive is empty'),
       tryRequest: async () => {},

@@ -8,6 +8,7 @@ import { isOff } from '../power/vm.power.ts'
 import type { VmContext } from '../vm.context.ts'
 import { isChannel, isRequest, type PeerRequest, parsePath, type TargetMedia } from './compatibility.ts'
 import { receiveConnections } from './connections.ts'
+import { trackReceived } from './disks/tracking.ts'
 import { reply, replyError } from './link.ts'
 import { incomingStore, migrationStore, ownerOf } from './migration.store.ts'
 
@@ -158,6 +159,7 @@ export function createLiveTarget(context: VmContext): LiveTarget {
       if (vm?.power === 'paused') await resumeGuest(vmId)
     },
     drop,
+    track: (...what) => trackReceived(context, ...what),
     async cleanup() {
       if (context.observer.known) await tools.storage.collectGarbage()
     },

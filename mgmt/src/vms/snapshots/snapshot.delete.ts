@@ -1,5 +1,6 @@
 import type { DiskFile } from '../../storage/storage.port.ts'
 import { checkpointStore } from '../backup/checkpoint.store.ts'
+import { beforeMergingIntoRaw } from '../backup/layer-changes.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
 import type { Move } from './snapshot.kind.ts'
@@ -91,6 +92,7 @@ async function mergeInto(
   task.log('Merging')
   if (isOpen) {
     await storage.layers.fit(volumeId, next, file)
+    if (file.format === 'raw') await beforeMergingIntoRaw(vms, vms.require(vmId), volumeId)
     await vms.driver.mergeDisk(vmId, { upper: next.path, lower: file.path, onMoved: move }, task)
   } else if (!isOver && layers.some(layer => sameFile(layer, next))) {
     // Unlike libvirt, qemu-img does not carry bitmaps over.

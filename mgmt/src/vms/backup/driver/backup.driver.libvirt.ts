@@ -32,6 +32,8 @@ interface Inspected extends BackupDisk {
   /** Its name in the domain, while QEMU has it open. */
   target: string | undefined
   top: bitmaps.TrackedLayer
+  /** Top first. */
+  chain: bitmaps.TrackedLayer[]
   /** The files with the changes since the earlier checkpoint; none when the whole disk has to be read. */
   changed: bitmaps.TrackedLayer[]
 }
@@ -84,7 +86,7 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
       if (top === undefined) throw new Error(`${disk.file.path} cannot be read`)
       const size = attached[at] || storesBitmaps(disk) ? since?.sizes[disk.name] : undefined
       const changed = since && size !== undefined ? layersWithChanges(chain, since.name, size) : []
-      all.push({ ...disk, target: attached[at]?.target, top, changed })
+      all.push({ ...disk, target: attached[at]?.target, top, chain, changed })
     }
     return all
   }
@@ -228,6 +230,23 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
       } finally {
         await release(vmId)
       }
+    },
+    async gatherChanges(vmId, disk, since) {
+      const [found] = (await inspect(vmId, [disk], since)).filter(isOpen)
+      const [top, ...below] = found?.changed.map(layer => ({ node: layer.name, name: since.name })) ?? []
+      if (top && below.length > 0) await jobs.mergeOpenBitmaps(virsh, vmId, top, below)
+      return top !== undefined
+    },
+    async abandonAboveRaw(vmId, disk) {
+      const [found] = (await inspect(vmId, [disk])).filter(isOpen)
+      const [raw, overlay] = found?.chain.toReversed() ?? []
+      if (raw === undefined || overlay === undefined) return []
+      const names = overlay.bitmaps.map(({ name }) => name).filter(isCheckpoint)
+      // libvirt would fail to store them in the raw file, and lose track of the merge. It skips those that are broken below.
+      for (const name of names)
+        if (!raw.bitmaps.some(each => each.name === name))
+          await jobs.addDisabledBitmap(virsh, vmId, { node: raw.name, name })
+      return names
     },
     async keepCheckpoints(vmId, disks, names) {
       for (const disk of await inspect(vmId, disks)) {

@@ -54,6 +54,8 @@ export function simBackups({ wait, isOn, start }: SimHost): BackupDriver {
     },
     trackCopy: async (_vmId, { path }, name) => void checkpoints.set(path, [...checkpointsIn(path), name]),
     storedChanges: async (_vmId, { file }, { name }) => (checkpointsIn(file.path).includes(name) ? [] : undefined),
+    gatherChanges: async (_vmId, { file }, { name }) => checkpointsIn(file.path).includes(name),
+    abandonAboveRaw: async (_vmId, { file }) => checkpointsIn(file.path),
     availableMemoryBytes: () => 64 * 1024 ** 3,
     link: async () => {},
     async startLinked(vmId) {

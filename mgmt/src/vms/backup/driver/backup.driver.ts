@@ -59,6 +59,10 @@ export interface BackupDriver {
     disk: BackupDisk,
     since: { name: string; sizeBytes: number },
   ): Promise<ByteRange[] | undefined>
+  /** Gives the top file of a running VM's disk all changes since a checkpoint. False when some may be missing. */
+  gatherChanges(vmId: string, disk: BackupDisk, since: NonNullable<CaptureRequest['since']>): Promise<boolean>
+  /** Lets a running VM merge the overlay of its raw file without the overlay's bitmaps. Returns their names. */
+  abandonAboveRaw(vmId: string, disk: BackupDisk): Promise<string[]>
   /** What the host could give another VM now. */
   availableMemoryBytes(): number
   /** Makes empty qcow2 files overlays of the NBD exports at `socket`. */

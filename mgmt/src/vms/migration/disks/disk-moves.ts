@@ -5,7 +5,6 @@ import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { MoveStatus, SentVolume, VolumeCopy, VolumeMovePort } from '../../../storage/migration/move.port.ts'
 import type { VolumeMove } from '../../../storage/storage.schema.ts'
-import { checkpointStore } from '../../backup/checkpoint.store.ts'
 import type { Mirror, VolumeUsers } from './volume-users.ts'
 
 /** Files that a move left are deleted within this time after their pool is back, or their VM is off. */
@@ -239,8 +238,6 @@ export function createDiskMoves(
 
     async transfer(id, { vmId, ...to }, task) {
       refuseSnapshots((await moves.status(id)).volume, to.snapshotFiles && vmId)
-      // Backing files are copied without their bitmaps.
-      if (to.snapshotFiles) await checkpointStore(core).forget(vmId)
       const { sent, growTo } = await moves.prepareTransfer(id, to, task)
       if (growTo !== undefined) await grow(id, growTo)
       return sent
