@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
-import { SecurityGroupCreate } from '../../network/security/security-group.schema.ts'
+import { SecurityGroupCreate } from '../../network/security/security-input.schema.ts'
 import { BackupJobCreate } from '../jobs/job.schema.ts'
 import { type Present, planSettings, withNeeded } from './restore.rules.ts'
 

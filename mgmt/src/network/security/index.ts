@@ -5,8 +5,9 @@ import { createOvnFilter } from './filter.driver.ovn.ts'
 import { createSimFilter } from './filter.driver.sim.ts'
 import { securityRoutes } from './security.routes.ts'
 import { createSecurityService, type SecurityService } from './security.service.ts'
-import { SecurityGroup, SecurityGroupCreate, SecurityGroupUpdate } from './security-group.schema.ts'
+import { SecurityGroup } from './security-group.schema.ts'
 import { createSecurityGroupService } from './security-group.service.ts'
+import { SecurityGroupCreate, SecurityGroupUpdate } from './security-input.schema.ts'
 
 /** The API of security groups. `networks` enforces them, together with the overlay networks. */
 export function securityGroupsFeature(

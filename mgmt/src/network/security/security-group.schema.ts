@@ -1,11 +1,9 @@
 import { z } from 'zod'
 import { Description, Id, listOf, Name, Timestamp } from '../../core/api/common.schema.ts'
-import { newId } from '../../core/lib/id.ts'
 import { TagsInput } from '../../vms/vm.schema.ts'
 import { normalCidr } from './address.rules.ts'
-import { parsePorts } from './ports.rules.ts'
 
-const MAX_RULES = 100
+export const MAX_RULES = 100
 const MAX_CIDRS = 100
 const MAX_VMS = 1000
 
@@ -39,31 +37,6 @@ export const SecurityRule = z.strictObject({
 })
 export type SecurityRule = z.infer<typeof SecurityRule>
 
-const RuleInput = SecurityRule.extend({
-  id: Id.optional().meta({ description: 'of an existing rule, which then keeps its hits and its log' }),
-  protocol: SecurityRule.shape.protocol.default('any'),
-  ports: z
-    .union([z.number().int(), z.string().max(1000)])
-    .nullable()
-    .default(null)
-    .meta(SecurityRule.shape.ports.meta() ?? {}),
-  peer: SecurityPeer.default({ type: 'any' }),
-  description: SecurityRule.shape.description.default(''),
-  log: SecurityRule.shape.log.default(false),
-}).transform(({ id = newId(), ports, ...rule }, context): SecurityRule => {
-  const parsed = parsePorts(ports)
-  if ('ports' in parsed && (parsed.ports === null || rule.protocol === 'tcp' || rule.protocol === 'udp'))
-    return { id, ...rule, ...parsed }
-  const message = 'problem' in parsed ? parsed.problem : 'Only TCP and UDP have ports.'
-  context.addIssue({ code: 'custom', path: ['ports'], message })
-  return z.NEVER
-})
-
-const RulesInput = z
-  .array(RuleInput)
-  .max(MAX_RULES)
-  .refine(rules => new Set(rules.map(({ id }) => id)).size === rules.length, 'two rules have the same id')
-
 const Mode = z.enum(['enforce', 'log']).meta({ description: '`log` blocks nothing, and logs what `enforce` would' })
 const VmIds = z.array(Id).max(MAX_VMS).meta({ description: 'VMs that are members' })
 const Tags = TagsInput.meta({ description: 'VMs with any of these tags are members too; case is ignored' })
@@ -87,19 +60,6 @@ export const SecurityGroup = z.strictObject({
   updatedAt: Timestamp,
 })
 export type SecurityGroup = z.infer<typeof SecurityGroup>
-
-export const SecurityGroupCreate = z.strictObject({
-  name: Name,
-  description: Description.default(''),
-  mode: Mode.default('enforce'),
-  vmIds: VmIds.default([]),
-  tags: Tags.default([]),
-  rules: RulesInput.default([]),
-})
-
-export const SecurityGroupUpdate = z
-  .strictObject({ name: Name, description: Description, mode: Mode, vmIds: VmIds, tags: Tags, rules: RulesInput })
-  .partial()
 
 const OfRule = {
   hostId: Id,

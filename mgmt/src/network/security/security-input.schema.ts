@@ -1,0 +1,47 @@
+import { z } from 'zod'
+import { Description, Id, Name } from '../../core/api/common.schema.ts'
+import { newId } from '../../core/lib/id.ts'
+import { parsePorts } from './ports.rules.ts'
+import { MAX_RULES, SecurityGroupConfig, SecurityPeer, SecurityRule } from './security-group.schema.ts'
+
+/** Requests for security groups. They generate ids, so pure rules cannot import them. */
+
+const { mode: Mode, vmIds: VmIds, tags: Tags } = SecurityGroupConfig.shape
+
+const RuleInput = SecurityRule.extend({
+  id: Id.optional().meta({ description: 'of an existing rule, which then keeps its hits and its log' }),
+  protocol: SecurityRule.shape.protocol.default('any'),
+  ports: z
+    .union([z.number().int(), z.string().max(1000)])
+    .nullable()
+    .default(null)
+    .meta(SecurityRule.shape.ports.meta() ?? {}),
+  peer: SecurityPeer.default({ type: 'any' }),
+  description: SecurityRule.shape.description.default(''),
+  log: SecurityRule.shape.log.default(false),
+}).transform(({ id = newId(), ports, ...rule }, context): SecurityRule => {
+  const parsed = parsePorts(ports)
+  if ('ports' in parsed && (parsed.ports === null || rule.protocol === 'tcp' || rule.protocol === 'udp'))
+    return { id, ...rule, ...parsed }
+  const message = 'problem' in parsed ? parsed.problem : 'Only TCP and UDP have ports.'
+  context.addIssue({ code: 'custom', path: ['ports'], message })
+  return z.NEVER
+})
+
+const RulesInput = z
+  .array(RuleInput)
+  .max(MAX_RULES)
+  .refine(rules => new Set(rules.map(({ id }) => id)).size === rules.length, 'two rules have the same id')
+
+export const SecurityGroupCreate = z.strictObject({
+  name: Name,
+  description: Description.default(''),
+  mode: Mode.default('enforce'),
+  vmIds: VmIds.default([]),
+  tags: Tags.default([]),
+  rules: RulesInput.default([]),
+})
+
+export const SecurityGroupUpdate = z
+  .strictObject({ name: Name, description: Description, mode: Mode, vmIds: VmIds, tags: Tags, rules: RulesInput })
+  .partial()
