@@ -27,6 +27,7 @@ const FEATURES: Readonly<Record<string, number>> = {
   routers: 2,
   'nvme-tcp': 2,
   'security-groups': 2,
+  'storage-fencing': 2,
   'task-wait': 2,
   'vm-config-round-trip': 2,
   'vm-device-names': 2,
