@@ -20,5 +20,5 @@ export const poolFences = (store: Store, types: PoolTypes): PoolFencePort => ({
 /** A reservation that outlasts its pool would keep others from using the disk. */
 export async function refuseWithFencing(store: Store, { id, name }: PoolRef): Promise<void> {
   if (await openRecords(store, poolFencingRecord).has(id))
-    throw new ApiError('in_use', `Disable storage fencing for "${name}" first, under Cluster → High availability.`)
+    throw new ApiError('in_use', `Disable storage fencing for "${name}" on the cluster page first.`)
 }

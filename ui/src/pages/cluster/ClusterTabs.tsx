@@ -27,6 +27,8 @@ export function ClusterTabs({ cluster }: { cluster: Cluster }) {
       <WitnessNotice cluster={cluster} />
       <MembersCard cluster={cluster} />
       <JoinCodeCard isAlone={cluster.id === null} />
+      {/* A reservation outlasts the other hosts. */}
+      {cluster.members.length <= 1 && <StorageFencingCard cluster={cluster} />}
     </Cards>
   )
   if (cluster.id === null) return summary
