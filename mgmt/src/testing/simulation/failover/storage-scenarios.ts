@@ -12,6 +12,21 @@ async function expectWatchdogWait(scene: Scene): Promise<void> {
   assert.equal(poolOf(scene).storage.revoked.size, 0)
 }
 
+/** The watchdog is slow enough for the service to notice that its key is gone. */
+async function returnWithHungGuard(scene: Scene, then = () => {}): Promise<void> {
+  const { host, vm } = scene
+  host.watchdogMs = 60_000
+  scene.killGuard(host, 500)
+  await scene.pass(10_000)
+  scene.cutOff()
+  scene.hang(host.guard, 120_000)
+  await untilElsewhere(scene, 30_000)
+  scene.connect(() => 0)
+  then()
+  await scene.until('its host is reset', () => host.resets.length > 0, 60_000)
+  assert.ok(poolOf(scene).storage.revoked.has(vm.key))
+}
+
 const SCENARIOS: Record<string, Scenario> = {
   'a host that is cut off has paused its VM when that runs elsewhere within 15 s, and regains its access': {
     async run(scene) {
@@ -32,16 +47,18 @@ const SCENARIOS: Record<string, Scenario> = {
       await untilElsewhere(scene, 15_000)
     },
   },
-  'a VM whose guard hangs cannot write, even if its host returns and fencing is disabled': {
+  'a VM whose guard hangs cannot write when its host returns': { run: scene => returnWithHungGuard(scene) },
+  'nor when fencing is disabled': { run: scene => returnWithHungGuard(scene, () => scene.setPoolFencing(false)) },
+  'a start that completes after the failover and the return of its host is killed': {
     async run(scene) {
+      const { host, vm } = scene
       scene.cutOff()
-      await scene.pass(4_500)
-      scene.hang(scene.host.guard, 60_000)
-      await scene.until('its key is revoked', () => poolOf(scene).storage.revoked.size > 0, 10_000)
+      await untilElsewhere(scene, 15_000)
       scene.connect(() => 0)
-      scene.setPoolFencing(false)
-      await scene.until('its host is reset', () => scene.host.resets.length > 0, 30_000)
-      assert.ok(poolOf(scene).storage.revoked.has(scene.vm.key))
+      await scene.pass(17_000)
+      host.startVm(vm.vmId, vm.key)
+      await scene.pass(60_000)
+      assert.equal(host.processOf(vm.vmId), undefined)
     },
   },
   'storage that does not confirm proves nothing': {
