@@ -140,6 +140,8 @@ export function storageFencingStage(hosts: ThreeHosts, extension: () => string):
         expect(await writes(hosts.first, vm)).toEqual(['accepted', 'accepted'])
         expect(await sh(bravo(), `ps -o stat= -p ${await processOf(bravo(), vm)}`)).toMatch(/^T/)
         expect(await sh(bravo(), `journalctl --boot --output=cat --unit=${GUARD}`)).toContain('is overdue')
+        // With a VM, the only voting host is too busy to keep the quorum.
+        await run(`vms/${vm.id}/actions/stop`)
       } finally {
         await sh(bravo(), RECONNECT)
       }
@@ -159,6 +161,7 @@ export function storageFencingStage(hosts: ThreeHosts, extension: () => string):
       await until('it is rejected', async () => (await writes(bravo(), bystander)).includes('rejected'), soon)
       await run(`vms/${bystander.id}/actions/start`)
       expect(await writes(bravo(), bystander)).toEqual(['accepted'])
+      await run(`vms/${bystander.id}/actions/stop`)
     })
 
     it('leaves no reservation when it is disabled', async () => {

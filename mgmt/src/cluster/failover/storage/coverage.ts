@@ -1,12 +1,12 @@
-import type { Condition } from '../../../core/store/store.ts'
+import type { Step } from '../../../core/kinds/transaction.ts'
 import type { StorageFencingContext } from './storage-fencing.context.ts'
 import { registrationId, storageFencingStore } from './storage-fencing.store.ts'
 
 export interface Coverage {
   /** The keys to revoke, by pool. */
   readonly keys: ReadonlyMap<string, readonly string[]>
-  /** They hold for as long as the host has no other keys. */
-  readonly conditions: readonly Condition[]
+  /** They fail if the host has other keys by now. They write its records again, which fails a change under way. */
+  readonly steps: readonly Step[]
 }
 
 /** What keeps these VMs of a host from writing. Undefined unless each has disks, and all of them can be fenced. */
@@ -26,7 +26,7 @@ export async function coverageOf(
   )
 
   const keys = new Map<string, string[]>()
-  const conditions: Condition[] = []
+  const steps: Step[] = []
   for (const [poolId, disks] of byPool) {
     const setting = enabled.find(({ id }) => id === poolId)
     const found = setting && (await registrations.get(registrationId(hostId, setting.id)))
@@ -38,7 +38,8 @@ export async function coverageOf(
       setting.id,
       used.map(({ key }) => key),
     )
-    conditions.push(settings.condition(setting.id, setting.revision), registrations.condition(found.id, found.revision))
+    steps.push(settings.unchanged(setting.id, setting.revision))
+    steps.push(registrations.putting(found.id, found.value, found.revision))
   }
-  return { keys, conditions }
+  return { keys, steps }
 }

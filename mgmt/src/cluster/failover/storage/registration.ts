@@ -12,8 +12,6 @@ import { registrationId, storageFencingStore } from './storage-fencing.store.ts'
 
 /** Shorter than a fenced host waits before it renews its lease, so that it knows by then that its key is gone. */
 const CHECK_MS = 20_000
-/** The guard renews the lease at any moment. */
-const ATTEMPTS = 5
 
 export const REGISTERING = 'Registering with the storage.'
 
@@ -29,18 +27,13 @@ function poolRegistration(context: StorageFencingContext, poolId: string) {
 
   /** Of this commit and the one that begins to fence this host, only one succeeds. */
   const publish = async (next: Registration) => {
-    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      const [lease, before] = [await leases.get(core.hostId), await registrations.get(id)]
-      if (lease?.value.revokedBy !== undefined)
-        throw new ApiError('unavailable', 'This host was fenced. It regains access to the pool within a minute.')
-      const steps = [
-        leases.unchanged(core.hostId, lease?.revision ?? 0),
-        settings.unchanged(poolId, next.settingRevision),
-        registrations.putting(id, next, before?.revision ?? 0),
-      ]
-      if ((await transact(core.store, steps)) !== undefined) return
-    }
-    throw new ApiError('unavailable', 'The fencing of this pool was changed in the meantime. Try again.')
+    // In this order: a later mark changes the record. The lease changes too often to be a condition on a busy host.
+    const revision = (await registrations.get(id))?.revision ?? 0
+    if ((await leases.get(core.hostId))?.value.revokedBy !== undefined)
+      throw new ApiError('unavailable', 'This host was fenced. It regains access to the pool within a minute.')
+    const steps = [settings.unchanged(poolId, next.settingRevision), registrations.putting(id, next, revision)]
+    if ((await transact(core.store, steps)) === undefined)
+      throw new ApiError('unavailable', 'The fencing of this pool was changed in the meantime. Try again.')
   }
 
   /** Resolves with what the reservation still waits for. */

@@ -89,7 +89,7 @@ export function createRevocation(context: StorageFencingContext) {
     const [coverage, target] = [await coverageOf(context, hostId, vmIds), findTarget()]
     if (coverage === undefined || target?.lease.turn !== turn) return
     const [lease, markedAt] = [{ ...target.lease, revokedBy: core.hostId }, context.observer().now]
-    const mark = [leases.putting(hostId, lease, target.revision), () => ({ conditions: coverage.conditions })]
+    const mark = [leases.putting(hostId, lease, target.revision), ...coverage.steps]
     if ((await transact(core.store, mark)) !== undefined) await fence(lease, coverage, markedAt)
   }
 

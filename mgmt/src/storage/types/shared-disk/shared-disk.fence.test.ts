@@ -55,6 +55,8 @@ it('does not reserve a disk that an unregistered host may be writing to', async 
 it('notices a single path without the key', async () => {
   lun.keys.delete('bravo2')
   expect([await alpha.isRegistered(), await bravo.isRegistered()]).toEqual([true, false])
+  lun.down = new Set(['bravo1', 'bravo2'])
+  await expect(bravo.isRegistered()).rejects.toThrow('not responding')
 })
 
 it('revokes a key through the remaining path, after which that host cannot fence another', async () => {

@@ -87,8 +87,9 @@ export function reservationFence(
       paths,
       async isRegistered() {
         // A path that does not respond cannot be registered either.
-        const found = await Promise.all((await paths()).map(path => pr.isRegistered(path, key).catch(() => true)))
-        return found.every(Boolean)
+        const found = await Promise.all((await paths()).map(path => pr.isRegistered(path, key).catch(explain)))
+        if (found.length > 0 && found.every(each => each instanceof Error)) throw found[0]
+        return !found.includes(false)
       },
       async register() {
         await requireNamed()
