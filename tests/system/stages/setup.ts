@@ -23,6 +23,9 @@ const PUBLIC = new Set([
   'POST /api/v1/session',
   'GET /api/v1/session/single-sign-on',
   'POST /api/v1/session/single-sign-on',
+  'GET /api/v1/session/saml',
+  'POST /api/v1/session/saml',
+  'POST /api/v1/session/saml/acs',
   'GET /api/v1/openapi.json',
   'GET /healthz',
 ])
