@@ -5,6 +5,7 @@ import { NetworkConfig, OverlayConfig } from './network.schema.ts'
 const common = {
   name: 'networks',
   noun: 'network',
+  inProjects: true,
   permissions: { read: 'networks:read', write: 'networks:write' },
   events: 'manual',
 } as const

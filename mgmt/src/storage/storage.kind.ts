@@ -100,10 +100,18 @@ export const volumeKind = defineKind({
   name: 'volumes',
   noun: 'volume',
   scope: 'owner',
+  inProjects: true,
   config: VolumeRecord,
 })
 
-export const imageKind = defineKind({ ...common, name: 'images', noun: 'image', scope: 'owner', config: ImageRecord })
+export const imageKind = defineKind({
+  ...common,
+  name: 'images',
+  noun: 'image',
+  scope: 'owner',
+  inProjects: true,
+  config: ImageRecord,
+})
 
 /** An upload is sent to one host, and other hosts cannot use it. */
 export const uploadKind = defineKind({
@@ -111,6 +119,7 @@ export const uploadKind = defineKind({
   name: 'uploads',
   noun: 'upload',
   scope: 'host',
+  inProjects: true,
   config: UploadRecord,
 })
 

@@ -7,6 +7,7 @@ export const vmKind = defineKind({
   abbreviation: 'VM',
   scope: 'owner',
   config: VmConfig,
+  inProjects: true,
   permissions: { read: 'vms:read', write: 'vms:write' },
   references: { folderId: { to: 'folders', ids: config => [config.folderId] } },
   events: 'manual',

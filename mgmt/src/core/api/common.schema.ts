@@ -53,6 +53,14 @@ export const NamedListQuery = ListQuery.extend({
   exactName: z.string().max(253).optional().meta({ description: 'the whole name; case is ignored' }),
 })
 
+export const ProjectListQuery = NamedListQuery.extend({ projectId: Id.optional() })
+
+/** The field of a resource that belongs to a project, and that of the request that creates it. */
+export const shownProject = { projectId: Id.optional().meta({ description: 'absent in the default project' }) }
+export const wantedProject = {
+  projectId: Id.optional().meta({ description: "by default the caller's only project, or the default project" }),
+}
+
 /** A page of a list. `nextPage` is absent on the last page; `total` counts all items that match the filters. */
 export const listOf = <T extends z.ZodType>(item: T) =>
   z.strictObject({ items: z.array(item), total: z.number().int(), nextPage: z.string().optional() })

@@ -69,6 +69,8 @@ export interface Resource<C> {
   readonly id: string
   readonly revision: number
   readonly name: string
+  /** Only for kinds that are `inProjects`; absent in the default project. */
+  readonly projectId?: string | undefined
   readonly config: C
   readonly createdAt: string
   readonly updatedAt: string
@@ -113,6 +115,10 @@ export interface KindOptions<C, S extends Scope>
   readonly nameSchema?: z.ZodType<string>
   /** Names are unique per kind and case-insensitive, unless they only have to be unique `within` a parent. */
   readonly uniqueNames?: false | { within(config: C): string | null }
+  /** Each belongs to a project, within which its name is unique. */
+  readonly inProjects?: boolean
+  /** Resources that always exist. They are not stored, and cannot be changed. */
+  readonly builtIn?: readonly Resource<NoInfer<C>>[]
   /** By field name. */
   readonly references?: Readonly<Record<string, Reference<C>>>
   /** Replaces the standard error for the deletion of a resource that `users` refer to. */
@@ -142,6 +148,17 @@ export interface Kind<C = unknown, S extends Scope = Scope> extends KindOptions<
   readonly schema: z.ZodType<Record<string, unknown>>
 }
 
+const EPOCH = new Date(0).toISOString()
+
+export const builtIn = <C>(id: string, name: string, config: C): Resource<C> => ({
+  id,
+  name,
+  config,
+  revision: 0,
+  createdAt: EPOCH,
+  updatedAt: EPOCH,
+})
+
 const SERVED_BY: Partial<Record<Scope, ServedBy>> = { owner: 'owner', host: 'holder' }
 
 export function defineKind<C, S extends Scope>(options: KindOptions<C, S>): Kind<C, S> {
@@ -155,6 +172,7 @@ export function defineKind<C, S extends Scope>(options: KindOptions<C, S>): Kind
     name: nameSchema,
     ...(options.flat && config instanceof z.ZodObject ? config.shape : { config }),
     ...(isOwned && { phase: Phase, hostId: Id, owner: ResourceRef.optional() }),
+    ...(options.inProjects && { projectId: Id.optional() }),
     createdAt: Timestamp,
     updatedAt: Timestamp,
   })

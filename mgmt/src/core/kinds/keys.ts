@@ -1,3 +1,4 @@
+import { DEFAULT_PROJECT_ID } from '../api/project-id.ts'
 import type { Entry, Store } from '../store/store.ts'
 import { type Declaration, declarationOf } from './registry.ts'
 
@@ -20,8 +21,13 @@ export const entriesOf = async (store: Store, declaration: Keyed, idPrefix = '')
 
 export const NAMES = `${ALL_RECORDS}names/`
 
+/** The prefix of the names of a kind in a project. Those of the default project are where earlier versions have them. */
+export const namesOf = (kind: string, projectId = DEFAULT_PROJECT_ID): string =>
+  projectId === DEFAULT_PROJECT_ID ? `${kind}/` : `${kind}/${projectId}/`
+
 /** Holds the id of the resource with this name. */
-export const nameKey = (kind: string, name: string): string => `${NAMES}${kind}/${name.toLowerCase()}`
+export const nameKey = (kind: string, name: string, projectId?: string): string =>
+  `${NAMES}${namesOf(kind, projectId)}${name.toLowerCase()}`
 
 /**
  * A commit can only require that single keys are unchanged, not a range. So whatever adds a name of a kind, or a

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { isSameProject } from '../api/project-id.ts'
 import { parseStored } from '../lib/parse-stored.ts'
 import { follow } from '../store/follow.ts'
 import type { Entry, Store } from '../store/store.ts'
@@ -25,14 +26,16 @@ export function codecOf<C, S extends Scope>(store: Store, kind: Kind<C, S>, inte
   type R = ResourceOf<C, S>
   // The envelope is built from the declaration, so the compiler cannot check these types.
   const cache = cacheOf(store, kind) as Map<string, R>
+  const builtIn = (kind.builtIn ?? []) as R[]
 
   /** Throws for a record that this version cannot read. */
   const decode = ({ key, value, revision }: Entry): R => {
     const id = idOf(kind, key)
     const known = cache.get(id)
     if (known?.revision === revision) return known
-    const { format: _, name, createdAt, updatedAt, ...rest } = parseStored(kind.schema, value)
-    const { config, ...ownership } = kind.flat ? { config: rest } : rest
+    const { format: _, name, projectId, createdAt, updatedAt, ...fields } = parseStored(kind.schema, value)
+    const { config, ...ownership } = kind.flat ? { config: fields } : fields
+    if (projectId !== undefined) Object.assign(ownership, { projectId })
     const record = { id, revision, name, config: intern(config as C), ...ownership, createdAt, updatedAt } as R
     cache.set(id, record)
     return record
@@ -43,6 +46,7 @@ export function codecOf<C, S extends Scope>(store: Store, kind: Kind<C, S>, inte
     encode({ id: _, revision: _revision, config, ...fields }: Resource<C>): Record<string, unknown> {
       return { format: 1, ...fields, ...(kind.flat ? config : { config }) }
     },
+    builtIn: (id: string) => builtIn.find(each => each.id === id),
     forget: (id: string) => void cache.delete(id),
     /** All resources in order of creation. `unreadable` is called for each that is left out, and may throw. */
     async list(unreadable: (entry: Entry, error: unknown) => void): Promise<R[]> {
@@ -58,7 +62,7 @@ export function codecOf<C, S extends Scope>(store: Store, kind: Kind<C, S>, inte
         const alive = new Set(records.map(record => record.id))
         for (const id of cache.keys()) if (!alive.has(id)) cache.delete(id)
       }
-      return records
+      return builtIn.length === 0 ? records : [...builtIn, ...records]
     },
   }
 }
@@ -84,7 +88,7 @@ export function readKind<C, S extends Scope>(store: Store, kind: Kind<C, S>): Ki
   return {
     async get(id) {
       const entry = await store.get(keyOf(kind, id))
-      if (entry === undefined) return codec.forget(id)
+      if (entry === undefined) return codec.builtIn(id) ?? codec.forget(id)
       try {
         return codec.decode(entry)
       } catch {
@@ -92,7 +96,7 @@ export function readKind<C, S extends Scope>(store: Store, kind: Kind<C, S>): Ki
       }
     },
     list: skipped => codec.list(() => skipped?.()),
-    has: async id => (await store.get(keyOf(kind, id))) !== undefined,
+    has: async id => codec.builtIn(id) !== undefined || (await store.get(keyOf(kind, id))) !== undefined,
     ids: async () => (await entriesOf(store, kind)).map(({ key }) => idOf(kind, key)),
     async header(id) {
       const entry = await store.get(keyOf(kind, id))
@@ -112,14 +116,17 @@ export function readKind<C, S extends Scope>(store: Store, kind: Kind<C, S>): Ki
 }
 
 /**
- * The ids of the resources of a collection that have this name, ignoring case. There can be several only if the names
+ * The ids of the resources of a collection that have this name in a project, ignoring case. There can be several only if the names
  * are not unique per kind, as with folders.
  */
-export async function idsByName(store: Store, collection: string, name: string): Promise<string[]> {
+export async function idsByName(store: Store, collection: string, name: string, projectId?: string): Promise<string[]> {
   const found = kindsNamed(collection).map(async kind => {
-    if (hasNameKeys(kind)) return z.string().safeParse((await store.get(nameKey(collection, name)))?.value).data ?? []
+    if (hasNameKeys(kind))
+      return z.string().safeParse((await store.get(nameKey(collection, name, projectId)))?.value).data ?? []
     const all = await readKind(store, kind).list()
-    return all.filter(each => each.name.toLowerCase() === name.toLowerCase()).map(({ id }) => id)
+    return all
+      .filter(each => each.name.toLowerCase() === name.toLowerCase() && isSameProject(each, { projectId }))
+      .map(({ id }) => id)
   })
   return (await Promise.all(found)).flat()
 }

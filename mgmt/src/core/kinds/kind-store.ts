@@ -1,6 +1,7 @@
 import type { Logger } from 'pino'
 import type { ResourceRef } from '../api/common.schema.ts'
-import { notFound } from '../api/errors.ts'
+import { ApiError, notFound } from '../api/errors.ts'
+import { inProjectOf } from '../api/project-id.ts'
 import type { EventHub } from '../events/event-hub.ts'
 import type { Level } from '../level/level.ts'
 import { newId } from '../lib/id.ts'
@@ -10,7 +11,8 @@ import type { Kind, Phase, Resource, ResourceOf, Scope, StoredRecord } from './d
 import { keyOf } from './keys.ts'
 import { codecOf, idsByName, type KindReader, readKind } from './kind-reader.ts'
 import { claimName, releaseName, withArticle } from './names.ts'
-import { addReferences, requireUnused } from './references.ts'
+import { addReferences, referTo, requireUnused } from './references.ts'
+import { kindsNamed } from './registry.ts'
 import { headerOf } from './scope.rules.ts'
 import { changedMeanwhile, joinWrites, type Step, transact, type Write } from './transaction.ts'
 import { isSameValue, withUnknownFields } from './unknown-fields.ts'
@@ -53,7 +55,7 @@ export interface KindStore<C, R = StoredRecord<C>> extends KindReader<R> {
   /** Throws `not_found`. */
   require(id: string): Promise<R>
   /** Undefined unless exactly one resource has this name. */
-  findByName(name: string): Promise<R | undefined>
+  findByName(name: string, projectId?: string): Promise<R | undefined>
   /** Throws `name_taken`, `invalid_request` for a reference to nothing, and `illegal_state` below the kind's level. */
   create(resource: NewResource<R>): Promise<R>
   /**
@@ -71,6 +73,8 @@ export interface KindStore<C, R = StoredRecord<C>> extends KindReader<R> {
   ): Promise<R>
   /** Releases its name; does nothing when it does not exist. Throws `etag_mismatch` and `in_use`. */
   delete(id: string, ifRevision?: number, options?: ChangeOptions): Promise<void>
+  /** The step of a transaction that gives `current` to another project. It fails when `current` has changed. */
+  transferring(current: R, projectId: string, config?: C): Step
 }
 
 export interface KindStoreOptions<C, R> {
@@ -124,7 +128,18 @@ export function openKind<C, S extends Scope>(
       return undefined
     }
   }
-  const get = async (id: string) => (await read(id))?.current
+  const get = async (id: string) => codec.builtIn(id) ?? (await read(id))?.current
+  const refuseBuiltIn = (id: string) => {
+    const name = codec.builtIn(id)?.name
+    if (name !== undefined)
+      throw new ApiError('illegal_state', `The built-in ${kind.noun} "${name}" cannot be changed.`)
+  }
+  /** What is created for another resource belongs to the project of that one. */
+  const projectFor = async ({ projectId, owner }: Partial<Fields>) => {
+    const [ownerKind] = kindsNamed(owner?.kind ?? '')
+    const header = owner && ownerKind?.inProjects && (await readKind(keeper.store, ownerKind).header(owner.id))
+    return inProjectOf(header || { projectId })
+  }
 
   const requireChangeable = ({ name, hostId, revision }: Fields, ifRevision?: number, options?: ChangeOptions) => {
     if (hostId !== undefined && !options?.ofAnyHost) assertOwn(keeper, { name, hostId })
@@ -137,10 +152,13 @@ export function openKind<C, S extends Scope>(
     const value = withUnknownFields(kind.schema, stored, codec.encode(next))
     const name = await claimName(store, kind, next, before)
     const others = (await check?.(next as R, before as R | undefined)) ?? []
+    const { projectId } = next
+    const isNewInProject = projectId !== undefined && projectId !== before?.projectId && kind.scope !== 'host'
     return joinWrites(
       { operations: [{ op: 'put', key: keyOf(kind, next.id), value }], reads: others.map(asRead) },
       name,
       await addReferences(store, kind, next.config, before?.config),
+      isNewInProject ? await referTo(store, 'projects', projectId, 'projectId') : {},
       next.phase === 'deleting' && before?.phase === 'ready' ? await requireUnused(store, kind, next) : {},
     )
   }
@@ -169,15 +187,17 @@ export function openKind<C, S extends Scope>(
       return resource
     },
 
-    async findByName(name) {
-      const [id, another] = await idsByName(store, kind.name, name)
+    async findByName(name, projectId) {
+      const [id, another] = await idsByName(store, kind.name, name, projectId)
       return id === undefined || another !== undefined ? undefined : await get(id)
     },
 
     async create(resource) {
       const now = new Date().toISOString()
+      const { projectId: _, ...fields } = resource
       const next = {
-        ...resource,
+        ...fields,
+        ...(kind.inProjects && (await projectFor(resource as Partial<Fields>))),
         id: resource.id ?? newId(),
         revision: 0,
         createdAt: now,
@@ -190,6 +210,7 @@ export function openKind<C, S extends Scope>(
     },
 
     async update(id, change, ifRevision, options) {
+      refuseBuiltIn(id)
       let result: Fields | undefined
       let isWritten = false
       const revision = await commit(async () => {
@@ -218,7 +239,17 @@ export function openKind<C, S extends Scope>(
       return { ...(result as R), revision } as R
     },
 
+    transferring:
+      (current, projectId, config = current.config) =>
+      async () => {
+        const { projectId: _, ...fields }: Fields = current
+        const next = { ...fields, config, ...inProjectOf({ projectId }), updatedAt: new Date().toISOString() }
+        const stored = (await read(current.id))?.stored
+        return joinWrites(await writing(next, current, stored), { conditions: [asRead(current)] })
+      },
+
     async delete(id, ifRevision, options) {
+      refuseBuiltIn(id)
       if ((await read(id)) === undefined) return
       await commit(async () => {
         const current: Fields | undefined = await get(id)

@@ -14,8 +14,8 @@ export const nameTaken = ({ noun }: Pick<Collection, 'noun'>, name: string) =>
     details: { name },
   })
 
-function qualifiedName<C>(kind: Kind<C>, { name, config }: Resource<C>): string | undefined {
-  const namespace = namespaceOf(kind, config)
+function qualifiedName<C>(kind: Kind<C>, { name, config, projectId }: Resource<C>): string | undefined {
+  const namespace = namespaceOf(kind, config, projectId)
   return namespace && namespace + name.toLowerCase()
 }
 
@@ -34,7 +34,7 @@ export async function claimName<C>(
   const { indexed = [], scanned = [] } = Object.groupBy(kindsNamed(kind.name), each =>
     hasNameKeys(each) ? 'indexed' : 'scanned',
   )
-  const [key, guard] = [nameKey(kind.name, next.name), guardKey('names', kind.name)]
+  const [key, guard] = [nameKey(kind.name, next.name, next.projectId), guardKey('names', kind.name)]
   // Before the records, so that a name that is added in between fails the commit.
   const reads = scanned.length > 0 ? [await asItIs(store, guard)] : []
   for (const other of scanned) {
@@ -57,5 +57,5 @@ export async function claimName<C>(
   }
 }
 
-export const releaseName = (kind: Kind, { name }: Resource<unknown>): Write =>
-  hasNameKeys(kind) ? { operations: [{ op: 'delete', key: nameKey(kind.name, name) }] } : {}
+export const releaseName = (kind: Kind, { name, projectId }: Resource<unknown>): Write =>
+  hasNameKeys(kind) ? { operations: [{ op: 'delete', key: nameKey(kind.name, name, projectId) }] } : {}

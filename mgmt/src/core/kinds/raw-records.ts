@@ -50,7 +50,9 @@ export const putsOf = (records: readonly RawRecord[]): Operation[] =>
   records.flatMap(record => {
     const { kind, id, value, isUnique } = record
     const put: Operation = { op: 'put', key: keyOfRecord(record), value }
-    return isUnique ? [put, { op: 'put', key: nameKey(kind, headerOf(value)?.name ?? id), value: id }] : [put]
+    if (!isUnique) return [put]
+    const { name = id, projectId } = headerOf(value) ?? {}
+    return [put, { op: 'put', key: nameKey(kind, name, projectId), value: id }]
   })
 
 /** Deletes records with their names. Names come first: after an interruption, one without its record would not be found. */

@@ -22,6 +22,18 @@ async function findTarget(store: Store, collection: string, id: string) {
   return undefined
 }
 
+/** The part of a commit for one new reference. Throws `invalid_request` when its target does not exist. */
+export async function referTo(store: Store, to: string, id: string, field: string): Promise<Write> {
+  if (kindsNamed(to).some(({ builtIn }) => builtIn?.some(each => each.id === id))) return {}
+  const target = await findTarget(store, to, id)
+  if (target === undefined)
+    throw new ApiError('invalid_request', `There is no ${nounOf(to)} with the id ${id}.`, { details: { field } })
+  return {
+    operations: [{ op: 'put', key: guardKey('references', to), value: {} }],
+    reads: [{ key: target.key, revision: target.revision }],
+  }
+}
+
 /** The part of a commit for the references that `next` adds. Throws `invalid_request` when a target does not exist. */
 export async function addReferences<C>(store: Store, kind: Kind<C>, next: C, before?: C): Promise<Write> {
   const writes: Write[] = []
@@ -30,14 +42,8 @@ export async function addReferences<C>(store: Store, kind: Kind<C>, next: C, bef
     const known = new Set(before === undefined ? [] : reference.ids(before))
     for (const id of new Set(reference.ids(next))) {
       if (id === null || id === undefined || known.has(id)) continue
-      const target = await findTarget(store, to, id)
-      if (target === undefined)
-        throw new ApiError('invalid_request', `There is no ${nounOf(to)} with the id ${id}.`, { details: { field } })
-      if (weak) continue
-      writes.push({
-        operations: [{ op: 'put', key: guardKey('references', to), value: {} }],
-        reads: [{ key: target.key, revision: target.revision }],
-      })
+      const write = await referTo(store, to, id, field)
+      if (!weak) writes.push(write)
     }
   }
   return joinWrites(...writes)
@@ -56,7 +62,7 @@ function inUse(name: string, users: readonly Referrer[]): ApiError {
 export async function requireUnused(store: Store, kind: Kind, { id, name }: Resource<unknown>): Promise<Write> {
   const referrers = allKinds().flatMap(other => {
     const fields = Object.values(other.references ?? {}).filter(({ to, weak }) => to === kind.name && !weak)
-    return fields.length === 0 ? [] : [{ other, fields }]
+    return fields.length > 0 || (other.inProjects && kind.name === 'projects') ? [{ other, fields }] : []
   })
   if (referrers.length === 0) return {}
   // Before the records, so that a reference that is added in between fails the commit.
@@ -64,7 +70,7 @@ export async function requireUnused(store: Store, kind: Kind, { id, name }: Reso
   const users: Referrer[] = []
   for (const { other, fields } of referrers) {
     for (const each of await readKind(store, other).list())
-      if (each.id !== id && fields.some(field => field.ids(each.config).includes(id)))
+      if (each.projectId === id || (each.id !== id && fields.some(field => field.ids(each.config).includes(id))))
         users.push({ kind: other.name, id: each.id, name: each.name })
   }
   if (users.length > 0) throw kind.inUse?.(name, users) ?? inUse(name, users)

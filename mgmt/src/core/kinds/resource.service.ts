@@ -1,5 +1,6 @@
 import { ApiError } from '../api/errors.ts'
 import type { Core } from '../api/ports.ts'
+import { type InProject, inProjectOf } from '../api/project-id.ts'
 import type { Kind, Resource, ResourceOf, Scope } from './declarations.ts'
 import { type KindStore, type KindStoreOptions, type NewResource, openKind } from './kind-store.ts'
 
@@ -49,10 +50,12 @@ export function createResourceService<C extends object, S extends PlainScope, It
     store,
     view: async resources => (resources.length === 0 ? [] : await view(resources)),
     list: async () => (await store.list()).filter(resource => !('hostId' in resource) || core.owns(resource)),
-    async create({ name, ...config }, hostId = core.hostId) {
+    async create({ name, ...fields }, hostId = core.hostId) {
+      const { projectId, ...others }: InProject = fields
+      const config = kind.inProjects ? others : fields
       const ownership = kind.isOwned && { phase: 'ready', hostId }
       // The compiler does not relate `isOwned` to the scope.
-      return await store.create({ name, config, ...ownership } as unknown as NewResource<R>)
+      return await store.create({ name, projectId, config, ...ownership } as unknown as NewResource<R>)
     },
     async update(before, { name, ...fields }) {
       const given = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
@@ -63,4 +66,11 @@ export function createResourceService<C extends object, S extends PlainScope, It
 
 /** The usual view: the stored resource without its revision. */
 export const asStored = <C>(resources: readonly Resource<C>[]) =>
-  resources.map(({ id, name, config, createdAt, updatedAt }) => ({ id, name, config, createdAt, updatedAt }))
+  resources.map(({ id, name, projectId, config, createdAt, updatedAt }) => ({
+    id,
+    name,
+    ...inProjectOf({ projectId }),
+    config,
+    createdAt,
+    updatedAt,
+  }))

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { tryParseStored } from '../lib/parse-stored.ts'
 import type { Kind, Scope } from './declarations.ts'
+import { namesOf } from './keys.ts'
 import type { Declaration } from './registry.ts'
 import { declarationOf, isKind } from './registry.ts'
 
@@ -22,7 +23,11 @@ type Located = Omit<RawRecord, 'isUnique'>
 export const pathOf = ({ kind, id }: Pick<RawRecord, 'kind' | 'id'>): string => `${kind}/${id}`
 
 /** The part of a resource that every version can read. */
-const Header = z.object({ name: z.string().default(''), hostId: z.string().optional() })
+const Header = z.object({
+  name: z.string().default(''),
+  hostId: z.string().optional(),
+  projectId: z.string().optional(),
+})
 export type Header = z.infer<typeof Header>
 
 export const headerOf = (value: unknown): Header | undefined => Header.safeParse(value).data
@@ -37,9 +42,9 @@ export function configOf<C>(kind: Kind<C>, value: unknown): C | undefined {
 export const hasNameKeys = (kind: Kind): boolean => kind.isOwned && kind.uniqueNames !== false
 
 /** The prefix of the names that a resource's name must differ from; undefined if names need not be unique. */
-export function namespaceOf<C>({ name, uniqueNames }: Kind<C>, config: C): string | undefined {
+export function namespaceOf<C>({ name, uniqueNames }: Kind<C>, config: C, projectId?: string): string | undefined {
   if (uniqueNames === false) return undefined
-  return uniqueNames === undefined ? `${name}/` : `${name}/${uniqueNames.within(config) ?? ''}/`
+  return namesOf(name, projectId) + (uniqueNames === undefined ? '' : `${uniqueNames.within(config) ?? ''}/`)
 }
 
 /** Undefined for a record that is not a resource, or whose kind only a newer version knows. */
@@ -84,8 +89,9 @@ export const isSharedValue = ({ sharedIf }: Kind<unknown>, value: unknown): bool
 
 /** The prefix of the names that a record's name must differ from; undefined if it need not be unique. */
 export function namespaceOfRecord(record: RawRecord): string | undefined {
-  if (record.isUnique) return `${record.kind}/`
+  const projectId = headerOf(record.value)?.projectId
+  if (record.isUnique) return namesOf(record.kind, projectId)
   const kind = kindOf(record)
   const config = kind === undefined || kind.isOwned ? undefined : configOf(kind, record.value)
-  return kind && config !== undefined ? namespaceOf(kind, config) : undefined
+  return kind && config !== undefined ? namespaceOf(kind, config, projectId) : undefined
 }

@@ -8,6 +8,7 @@ export const securityGroupKind = defineKind({
   // A host of level 1 would start the members without a filter.
   since: 2,
   config: SecurityGroupConfig,
+  inProjects: true,
   permissions: { read: 'networks:read', write: 'networks:write' },
   references: {
     vmIds: { to: 'vms', ids: config => config.vmIds, weak: true },

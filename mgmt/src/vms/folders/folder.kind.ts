@@ -9,6 +9,7 @@ export const folderKind = defineKind({
   nameSchema: FolderName,
   config: Folder.pick({ parentId: true }),
   flat: true,
+  inProjects: true,
   permissions: { read: 'vms:read', write: 'vms:write' },
   uniqueNames: { within: config => config.parentId },
   references: { parentId: { to: 'folders', ids: config => [config.parentId] } },
