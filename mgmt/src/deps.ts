@@ -16,7 +16,7 @@ import {
   type UserService,
 } from './auth/index.ts'
 import type { SetupPort } from './auth/setup.port.ts'
-import { followRoles, openLevels, openLocalMember, voterOf } from './cluster/index.ts'
+import { encryptedHostStore, followRoles, openLevels, openLocalMember, voterOf } from './cluster/index.ts'
 import type { Config } from './config.ts'
 import type { Routes } from './core/api/http.ts'
 import type { Core } from './core/api/ports.ts'
@@ -25,6 +25,7 @@ import { checkStore } from './core/kinds/raw-records.ts'
 import { startServices } from './core/lib/start-services.ts'
 import { version } from './core/lib/version.ts'
 import { openMetricsArchive } from './core/metrics/archive.ts'
+import { openHostKeyring } from './core/secrets/host-keyring.ts'
 import type { SqlDatabase } from './core/store/database.ts'
 import { type ExchangeableStore, exchangeableStore } from './core/store/exchangeable.ts'
 import { openHostDatabase } from './core/store/host-database.ts'
@@ -71,7 +72,8 @@ export interface Deps {
 /** Opens the databases and builds everything; nothing runs yet. */
 export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   await mkdir(config.stateDir, { recursive: true, mode: 0o700 })
-  const hostStore = openSqliteStore(join(config.stateDir, 'state.db'))
+  const hostKeyring = await openHostKeyring(join(config.stateDir, 'secrets.key'))
+  const hostStore = encryptedHostStore(openSqliteStore(join(config.stateDir, 'state.db')), hostKeyring)
   const store = exchangeableStore(hostStore)
   const hostDb = openHostDatabase(join(config.stateDir, 'host.db'))
   const metrics = openMetricsArchive(join(config.stateDir, 'metrics.db'), log)
@@ -124,6 +126,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     sim,
     hostName,
     local,
+    hostKeyring,
     levels,
     roles,
     setup,

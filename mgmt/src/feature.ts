@@ -13,6 +13,7 @@ import type { MemberPort } from './core/api/peers.ts'
 import type { Core, Service, SupportData } from './core/api/ports.ts'
 import type { WithoutHost } from './core/api/silent-host.ts'
 import type { NumberedEventHub } from './core/events/index.ts'
+import type { HostKeyring } from './core/secrets/host-keyring.ts'
 import type { SqlDatabase } from './core/store/database.ts'
 import type { ExchangeableStore } from './core/store/exchangeable.ts'
 import type { TaskRunner } from './core/tasks/index.ts'
@@ -49,6 +50,8 @@ export interface FeatureContext {
   readonly sim: Simulation | undefined
   /** This host's part in a cluster. */
   readonly local: LocalMember
+  /** Encrypts the secrets in `core.hostStore`. */
+  readonly hostKeyring: HostKeyring
   /** `core.level`, with what only the cluster and updates need. */
   readonly levels: Levels
   /** `core.roles`, with what only joining needs. */

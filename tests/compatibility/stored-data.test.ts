@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Cluster, JoinPlan } from '../../mgmt/src/cluster/cluster.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
+import { filesWith, SQLITE_FILES } from '../../mgmt/src/testing/files-with.ts'
 import type { Timeline } from '../../mgmt/src/timeline/timeline.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { ApiClient } from '../lib/api.ts'
@@ -89,6 +90,8 @@ async function expectPreviousToRead(api: ApiClient, { secrets, inventory, added 
   await expectAccess(api, secrets)
 }
 
+const showsSecret = ({ stateDir }: SimService) => filesWith('secret of the client', stateDir, SQLITE_FILES).length > 0
+
 describe.each(RELEASES)('a lone host that ran %s', release => {
   let service: SimService
   let stored: Inventory
@@ -136,7 +139,9 @@ describe.each(RELEASES)('a lone host that ran %s', release => {
       name: 'all-vlans',
       config: { type: 'bridged', description: '', trunk: 'all' },
     })
+    expect(showsSecret(service)).toBe(true)
     await api.post(CONFIRM)
+    await until('its secrets are encrypted', () => !showsSecret(service), SOON)
     expect(await info()).toMatchObject({ level: 2, features: expect.arrayContaining(['vm-identity']) })
     await expectLevel2ToWork(api, 'new-web')
   })
@@ -278,9 +283,11 @@ describe(`a cluster that ran ${PREVIOUS}`, () => {
       return current === 1 && obstacles.filter(({ needs }) => needs === 'confirmation').length === 2
     }
     await until('both await the confirmation', awaitsConfirmation, SOON)
+    expect([alpha, bravo].every(showsSecret)).toBe(true)
     expect((await api.post<Cluster>(CONFIRM)).level).toEqual({ current: 2, supported: 2, obstacles: [] })
     const other = await whenWhole(bravo)
     await until('the other member has the level', async () => (await levelOn(other)).current === 2, SOON)
+    await until('their secrets are encrypted', () => ![alpha, bravo].some(showsSecret), SOON)
   })
 
   it('then refuses a host of the release, whichever side asks', { timeout: LONG }, async () => {

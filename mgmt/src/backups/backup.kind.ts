@@ -22,6 +22,7 @@ export const targetKind = defineKind({
   name: 'backup-targets',
   noun: 'backup target',
   config: TargetRecord,
+  secrets: { 'config.passphrase': 'backup-passphrase', 'config.location.secretAccessKey': 's3-secret-key' },
   references: { poolId: { to: 'pools', ids: ({ location }) => (location.type === 'pool' ? [location.poolId] : []) } },
 })
 

@@ -30,9 +30,11 @@ import { previewPlacement } from './placement/placement.ts'
 import { reservedVms } from './placement/reservations.ts'
 import { noPortLimit, portLimit } from './port-limit.ts'
 import { roleRoutes } from './roles/role.routes.ts'
+import { encryptionUpkeep } from './trust/encryption-upkeep.ts'
 
 export { openLevels } from './level/levels.ts'
 export { openLocalMember } from './membership/local-member.ts'
+export { encryptedHostStore } from './records/encryption.ts'
 export { followRoles } from './roles/roles.ts'
 export { voterOf } from './voters/voter.ts'
 
@@ -173,6 +175,11 @@ export function clusterFeature(
       failoverCapacityRoutes(peers.failoverCapacity),
       placementRoutes(query => previewPlacement(query, core.store, peers.all())),
     ],
-    background: { cluster: service, 'hosts on the network': found, 'load balancing': balanced.service },
+    background: {
+      cluster: service,
+      'hosts on the network': found,
+      'load balancing': balanced.service,
+      'encryption of secrets': encryptionUpkeep(context.local, context.hostKeyring, levels),
+    },
   }
 }

@@ -10,6 +10,7 @@ export const channelKind = defineKind({
   since: 2,
   nameSchema: RuleName,
   config: ChannelConfig,
+  secrets: { 'config.url': 'notification-url', 'config.secret': 'notification-secret' },
   permissions: { read: 'settings:read', write: 'settings:write' },
 })
 export type Channel = Resource<ChannelConfig>

@@ -17,7 +17,12 @@ export interface ProxyService extends ProxyPort {
   change(wanted: ProxyUpdate, revision: number): Promise<ProxySettings>
 }
 
-const proxyRecord = defineRecord({ key: 'settings/proxy', schema: StoredProxy, scope: 'installation' })
+const proxyRecord = defineRecord({
+  key: 'settings/proxy',
+  schema: StoredProxy,
+  secrets: { password: 'proxy-password' },
+  scope: 'installation',
+})
 const NONE: StoredProxy = { url: null, user: '', password: '', exceptions: [], ca: null }
 
 const shown = ({ password, ...settings }: StoredProxy): ProxySettings => ({ ...settings, hasPassword: password !== '' })

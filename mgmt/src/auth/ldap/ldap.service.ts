@@ -23,7 +23,12 @@ import {
 const ISSUER = 'ldap'
 const ORIGIN = ['type', 'servers', 'baseDn', 'groupBaseDn'] as const
 
-const ldapRecord = defineRecord({ key: 'settings/ldap', schema: LdapRecord, scope: 'installation' })
+const ldapRecord = defineRecord({
+  key: 'settings/ldap',
+  schema: LdapRecord,
+  secrets: { bindPassword: 'ldap-password' },
+  scope: 'installation',
+})
 export const ldapStore = (store: Store) => settingsStore(store, ldapRecord, NO_LDAP)
 
 const viewOf = ({ bindPassword, ...config }: LdapConfig): LdapSettings => ({

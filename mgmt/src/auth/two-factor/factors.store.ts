@@ -37,7 +37,12 @@ const Factors = z.strictObject({
 })
 export type Factors = z.infer<typeof Factors>
 
-export const factorsRecord = defineRecord({ key: 'settings/second-factors-', schema: Factors, scope: 'installation' })
+export const factorsRecord = defineRecord({
+  key: 'settings/second-factors-',
+  schema: Factors,
+  secrets: { 'totp.secret': 'totp-secret' },
+  scope: 'installation',
+})
 const policyRecord = defineRecord({
   key: 'settings/two-factor',
   schema: TwoFactorSettings.extend({ format: z.literal(1) }),

@@ -11,6 +11,7 @@ import type { Store } from '../../core/store/store.ts'
 export const gossipRecord = defineRecord({
   key: 'settings/gossip',
   schema: z.strictObject({ key: z.base64().length(44) }),
+  secrets: { key: 'gossip-key' },
   scope: 'cluster',
 })
 

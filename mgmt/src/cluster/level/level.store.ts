@@ -21,7 +21,7 @@ export type LevelRecord = z.infer<typeof LevelRecord>
 /** Versions of level 1 store no level. */
 export const NO_RECORD: LevelRecord = { format: 1, level: FIRST_LEVEL, used: FIRST_LEVEL, admitted: [] }
 
-const level = defineRecord({ key: 'settings/level', schema: LevelRecord, scope: 'installation' })
+export const levelRecord = defineRecord({ key: 'settings/level', schema: LevelRecord, scope: 'installation' })
 
 /** In the host's own store, so that a rollback can be decided without quorum. */
 const confirmed = defineRecord({
@@ -30,7 +30,7 @@ const confirmed = defineRecord({
   scope: 'host',
 })
 
-export const levelStore = (store: Store) => openSingleton(store, level)
+export const levelStore = (store: Store) => openSingleton(store, levelRecord)
 export const confirmedStore = (hostStore: Store) => openSingleton(hostStore, confirmed)
 
 /** A new installation has neither older data nor a version to roll back to, so it starts at its own level. */

@@ -10,6 +10,7 @@ import type { Entry } from '../../core/store/store.ts'
 import { type Endpoint, etcdClient } from '../../system/etcd/client.ts'
 import { memberStatus } from '../../system/etcd/members.ts'
 import { gossipRecord } from '../gossip/gossip.store.ts'
+import { encryptedForCluster } from '../records/encryption.ts'
 import { writeCertificates } from './authority.ts'
 import type { LocalMember } from './local-member.ts'
 import { addressesFor, endpointsOf, peerOfMember } from './member.addresses.ts'
@@ -74,7 +75,7 @@ async function begin(local: LocalMember, self: Self, clusterId: string, generati
         : [entry]
     })
     const source = { entries: [...others, member], revision: firstRevision(revision), generation }
-    await fillCluster(endpoint, files, source)
+    await fillCluster(endpoint, files, await encryptedForCluster(source, local.keyring))
     const copy = local.openCopy(membership)
     try {
       await copy.synced(AbortSignal.timeout(SYNC_MS))

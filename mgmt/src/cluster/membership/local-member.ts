@@ -8,7 +8,9 @@ import type { ReplicatedStore } from '../../core/store/replicated/replicated.ts'
 import type { SqliteStore } from '../../core/store/sqlite.ts'
 import type { MemberRunner } from '../../system/etcd/member.config.ts'
 import { openClusterStore } from '../records/cluster.copy.ts'
+import { encryptedClusterStore, encryptedForCluster } from '../records/encryption.ts'
 import { keepOwnRecords } from '../records/own-store.ts'
+import { type ClusterKeyring, clusterKeyring } from '../trust/cluster-keyring.ts'
 import { memberKey } from './member.store.ts'
 import {
   DamagedMembershipError,
@@ -35,6 +37,7 @@ export interface LocalMemberOptions {
 /** This host's membership of a cluster, if it has one. */
 export interface LocalMember extends LocalMemberOptions {
   readonly current: { readonly membership: Membership; readonly store: ReplicatedStore } | undefined
+  readonly keyring: ClusterKeyring
   /** Whether this host runs a member of etcd; undefined until that was checked. */
   votes: boolean | undefined
   /** False once it has prepared the other hosts for its shutdown: it then leaves the voters and their records alone. */
@@ -59,6 +62,7 @@ export interface LocalMember extends LocalMemberOptions {
 /** Opens the store of the cluster when this host is a member. Needs neither the network nor quorum. */
 export async function openLocalMember(options: LocalMemberOptions): Promise<LocalMember> {
   const { files, hostId, store, voter, log } = options
+  const keyring = clusterKeyring(files)
   const listeners = new Set<() => void>()
   let current: LocalMember['current']
   const tell = () => {
@@ -67,7 +71,8 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
   const openCopy = (membership: Membership) => {
     // Joining removes the files of an earlier attempt itself.
     const isOwn = (key: string) => current?.store === copy && key === memberKey(hostId)
-    const copy: ReplicatedStore = openClusterStore(files, membership, { hostId, log, onWritable: tell, isOwn })
+    const stored = openClusterStore(files, membership, { hostId, log, onWritable: tell, isOwn })
+    const copy: ReplicatedStore = encryptedClusterStore(stored, keyring)
     return copy
   }
 
@@ -85,7 +90,8 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
   }
   const membership = await readOwn()
   if (membership !== undefined) {
-    if (await repairCopy(files.copy(membership.generation), () => readShared(options.hostStore)))
+    const known = async () => await encryptedForCluster(await readShared(options.hostStore), keyring)
+    if (await repairCopy(files.copy(membership.generation), known))
       log.error('the copy of the cluster was damaged or missing, and is recreated')
     const copy = openCopy(membership)
     // Before any information arrives from the others, which may have removed this host.
@@ -97,6 +103,7 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
   }
   return {
     ...options,
+    keyring,
     votes: undefined,
     mayLead: true,
     get current() {
@@ -116,6 +123,7 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
       await voter.stop()
       await voter.erase()
       for (const directory of [files.directory, files.damaged]) await rm(directory, { recursive: true, force: true })
+      keyring.reload()
     },
     end: async () => {
       if (!options.votesAlone) await voter.stop()

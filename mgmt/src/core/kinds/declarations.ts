@@ -3,6 +3,7 @@ import { Id, Name, ResourceRef, Timestamp } from '../api/common.schema.ts'
 import type { ApiError } from '../api/errors.ts'
 import type { Permission } from '../api/permissions.ts'
 import type { ServedBy } from '../api/serving.rules.ts'
+import type { SecretFields } from '../secrets/secret.schema.ts'
 import { register, registerCollection } from './registry.ts'
 
 /**
@@ -57,6 +58,7 @@ export interface RecordType<V = unknown> {
   identity?(value: V): string
   /** Only one host writes each record, so a write need not have seen the previous one in that host's copy of the store. */
   readonly hasOneWriter?: boolean
+  readonly secrets?: SecretFields
 }
 
 export const defineRecord = <V>(type: RecordType<V>): RecordType<V> => register(type)
@@ -137,6 +139,7 @@ export interface KindOptions<C, S extends Scope>
   readonly key?: string
   /** For formats that were released earlier: the fields of the config are stored beside the name. */
   readonly flat?: boolean
+  readonly secrets?: SecretFields
 }
 
 /** A kind of resource. Kinds with the same name form one collection with one namespace, described by the first. */

@@ -31,6 +31,7 @@ export function registerCollection(collection: Collection): Collection {
   return collection
 }
 
+export const allDeclarations = (): Declaration[] => [...declarations.values()]
 export const allKinds = (): Kind[] => [...declarations.values()].filter(isKind)
 export const kindsNamed = (name: string): readonly Kind[] => kindsByName.get(name) ?? []
 export const allCollections = (): Collection[] => [...collections.values()]

@@ -129,6 +129,14 @@ export function statements(db: SqlDatabase) {
       setMeta.run(to, 'compacted')
       forget.run(to)
     }),
+    scrubOnce(): void {
+      if (meta.get('scrubbed') !== undefined) return
+      setMeta.run(revision(), 'compacted')
+      forget.run(revision())
+      db.exec('VACUUM')
+      db.pragma('wal_checkpoint(TRUNCATE)')
+      db.exec("INSERT INTO meta (name, value) VALUES ('scrubbed', 1)")
+    },
     leases: () => leases.all(),
     addLease: (id: string, ttlSeconds: number) => void addLease.run(id, ttlSeconds),
     /** Deletes a lease and the entries that belong to it. */

@@ -11,6 +11,8 @@ import type { CommitResult, Store } from './store.ts'
 export interface SqliteStore extends Store {
   /** Makes all later revisions higher than this one, when the store takes over from another (`revisions.ts`). */
   advance(revision: number): void
+  /** Removes earlier values from the history, free pages and the log, when the file's secrets were first encrypted. */
+  scrubOnce(): void
 }
 
 export interface SqliteStoreOptions {
@@ -60,6 +62,7 @@ export function openSqliteStore(path: string, { keepRevisions = 10_000 }: Sqlite
     },
 
     watch,
+    scrubOnce: sql.scrubOnce,
 
     advance(revision) {
       commits.flush()

@@ -6,6 +6,7 @@ const Password = z.strictObject({
   password: z.string(),
   mutual: z.strictObject({ user: z.string(), password: z.string() }).optional(),
 })
+const PASSWORDS = { password: 'chap-password', 'mutual.password': 'mutual-chap-password' } as const
 
 export const secretsOf = ({ user: _, ...secrets }: IscsiLogin): z.infer<typeof Password> => secrets
 
@@ -19,7 +20,12 @@ export const otherHostTargetRecord = defineRecord({
   schema: TargetConfig,
   scope: 'host',
 })
-export const hostPasswordRecord = defineRecord({ key: 'settings/iscsi-password-', schema: Password, scope: 'host' })
+export const hostPasswordRecord = defineRecord({
+  key: 'settings/iscsi-password-',
+  schema: Password,
+  secrets: PASSWORDS,
+  scope: 'host',
+})
 
 /** The targets that all hosts connect to. A host that leaves the cluster stays connected. */
 export const sharedTargetRecord = defineRecord({
@@ -35,6 +41,7 @@ export const otherSharedTargetRecord = defineRecord({
 export const sharedPasswordRecord = defineRecord({
   key: 'settings/iscsi-secret-',
   schema: Password,
+  secrets: PASSWORDS,
   scope: 'installation',
 })
 

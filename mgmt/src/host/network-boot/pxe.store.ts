@@ -23,7 +23,12 @@ const StoredMachine = z.strictObject({
 export type StoredMachine = z.infer<typeof StoredMachine>
 
 const configRecord = defineRecord({ key: 'settings/network-boot-', schema: PxeConfig, scope: 'host' })
-const machineRecord = defineRecord({ key: 'settings/network-boot-machine-', schema: StoredMachine, scope: 'host' })
+const machineRecord = defineRecord({
+  key: 'settings/network-boot-machine-',
+  schema: StoredMachine,
+  secrets: { answers: 'answer-file' },
+  scope: 'host',
+})
 const machineId = (hostId: string, mac: string) => `${hostId}-${mac.replaceAll(':', '')}`
 
 /** Network boot settings of each host, and the machines to install. */

@@ -16,7 +16,12 @@ const Kept = z.strictObject({
   tpm: z.string().optional(),
   schedule: SnapshotSchedule.optional(),
 })
-const stateRecord = defineRecord({ key: 'settings/failover-state-', schema: Kept, scope: { follows: 'vms' } })
+const stateRecord = defineRecord({
+  key: 'settings/failover-state-',
+  schema: Kept,
+  secrets: { tpm: 'tpm-state' },
+  scope: { follows: 'vms' },
+})
 
 /** A guest decides how often its state changes, and must not flood the cluster store. The usual size is 10 KiB. */
 const BYTES_PER_SECOND = 2048

@@ -56,6 +56,7 @@ export function openReplicatedStore(options: ReplicatedStoreOptions): Replicated
     isRemoved,
     setEndpoints: connection.setEndpoints,
     watch,
+    scrubOnce: copy.scrubOnce,
 
     async get(key) {
       return copy.get(key)

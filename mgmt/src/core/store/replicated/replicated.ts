@@ -25,6 +25,8 @@ export interface ReplicatedStore extends Store {
    * Resolves when this host's copy has everything that was committed before the call. Rejects when `signal` is aborted.
    */
   synced(signal: AbortSignal): Promise<void>
+  /** As in `SqliteStore`, for this host's copy. */
+  scrubOnce(): void
   /** The voting members, nearest first. The store fails over to the next one when one does not respond. */
   setEndpoints(endpoints: readonly Endpoint[]): void
 }

@@ -13,6 +13,7 @@ export const vpnKind = defineKind({
   scope: 'cluster',
   since: 2,
   config: Stored,
+  secrets: { 'config.keys.privateKey': 'vpn-private-key' },
   permissions: { read: 'networks:read', write: 'networks:write' },
   references: { routerId: { to: 'routers', ids: config => [config.routerId] } },
 })

@@ -19,7 +19,12 @@ const Access = z.strictObject({
 export type CephAccess = z.infer<typeof Access>
 export type OwnAccess = CephAccess & { own: NonNullable<CephAccess['own']> }
 
-const accessRecord = defineRecord({ key: 'settings/ceph-', schema: Access, scope: { follows: 'pools' } })
+const accessRecord = defineRecord({
+  key: 'settings/ceph-',
+  schema: Access,
+  secrets: { key: 'ceph-key', 'own.adminKey': 'ceph-admin-key', 'own.monitorKey': 'ceph-monitor-key' },
+  scope: { follows: 'pools' },
+})
 
 /** Every host of a cluster reads them, since all use the pools. */
 export function cephStore(store: Store) {

@@ -1,0 +1,44 @@
+import type { Operation, Store } from '../store/store.ts'
+import type { Keyring } from './envelope.ts'
+import { declaredSecrets, decryptFields, encryptFields } from './fields.ts'
+
+/** Versions below this feature level cannot read encrypted secrets. */
+export const ENCRYPTION_LEVEL = 2
+
+const writesSecrets = ({ op, key }: Operation) => op === 'put' && declaredSecrets(key) !== undefined
+
+/**
+ * Encrypts the fields that are declared as `secrets` on their way into `inner`, and decrypts them on their way out.
+ * `level` is the lowest feature level of the versions that may still open it.
+ */
+export function encryptedStore<S extends Store>(inner: S, keyring: Keyring, level: () => Promise<number>): S {
+  const decrypted = <E extends { key: string; value?: unknown }>(entry: E): E =>
+    entry.value === undefined || declaredSecrets(entry.key) === undefined
+      ? entry
+      : { ...entry, value: decryptFields(entry.key, entry.value, keyring) }
+
+  const encrypted = async (operation: Operation): Promise<Operation> => {
+    if (operation.op !== 'put' || !writesSecrets(operation)) return operation
+    const { key, value } = operation
+    return { ...operation, value: await encryptFields(key, value, keyring, (await outer.get(key))?.value) }
+  }
+
+  const outer: Pick<Store, 'get' | 'list' | 'commit' | 'watch'> = {
+    async get(key) {
+      const entry = await inner.get(key)
+      return entry && decrypted(entry)
+    },
+    async list(prefix, options) {
+      const { entries, revision } = await inner.list(prefix, options)
+      return { entries: entries.map(decrypted), revision }
+    },
+    async commit(operations, conditions) {
+      const encrypts = operations.some(writesSecrets) && (await level()) >= ENCRYPTION_LEVEL
+      return await inner.commit(encrypts ? await Promise.all(operations.map(encrypted)) : operations, conditions)
+    },
+    async *watch(prefix, fromRevision, signal) {
+      for await (const change of inner.watch(prefix, fromRevision, signal)) yield decrypted(change)
+    },
+  }
+  return { ...inner, ...outer }
+}

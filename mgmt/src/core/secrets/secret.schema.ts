@@ -1,0 +1,28 @@
+import { z } from 'zod'
+
+export const SecretType = z.enum([
+  'acme-account-key',
+  'acme-hmac-key',
+  'answer-file',
+  'backup-passphrase',
+  'bmc-password',
+  'ceph-admin-key',
+  'ceph-key',
+  'ceph-monitor-key',
+  'chap-password',
+  'gossip-key',
+  'ldap-password',
+  'mutual-chap-password',
+  'notification-secret',
+  'notification-url',
+  'oidc-client-secret',
+  'proxy-password',
+  's3-secret-key',
+  'totp-secret',
+  'tpm-state',
+  'vpn-private-key',
+])
+export type SecretType = z.infer<typeof SecretType>
+
+/** The strings of a stored value that are encrypted, by their dotted paths: `config.passphrase`. */
+export type SecretFields = Readonly<Record<string, SecretType>>
