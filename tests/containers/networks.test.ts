@@ -87,6 +87,18 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
       expect(await run(one, 'nslookup -type=a two.internal 10.88.0.1')).toContain(SECOND_GUEST)
     })
 
+    it('says that a VM has no IPv6 address, and forwards other names of the domain', async () => {
+      const lookUp = (name: string) => `nslookup -debug -type=aaaa ${name} 10.88.0.1 2>&1`
+      for (const name of ['two.internal', 'two']) {
+        const response = await run(one, lookUp(name))
+        expect(response).toContain('completed in')
+        expect(response).not.toMatch(/REFUSED|NXDOMAIN|Name:/)
+      }
+      // The DNS server of the lab refuses everything.
+      for (const name of ['wiki.internal', 'wiki.two.internal'])
+        expect((await inGuest(one, lookUp(name))).output).toContain('REFUSED')
+    })
+
     it('keeps its flows while ovn-controller restarts', async () => {
       /** When the oldest flow was installed, or a little later. */
       const installedAt = async () => {

@@ -9,8 +9,12 @@ const MAX_LEASES = 8_192
 /** MTU that guests assume by default. */
 const ETHERNET_MTU = 1500
 
+export const dnsmasqUnit = (networkId: string) => `limiquantix-dhcp@${networkId}.service`
+
 export interface DnsmasqOptions {
   leaseFile: string
+  /** With the names of the VMs in an overlay network. */
+  nameFiles?: { hosts: string; servers: string }
   /** MTU of the uplink: larger packets of guests would be dropped there. */
   mtu: number
 }
@@ -42,6 +46,7 @@ function dhcpLines(config: NatConfig, dhcp: NonNullable<NatConfig['dhcp']>, { le
  */
 export function renderDnsmasq(spec: NetworkSpec, options: DnsmasqOptions): string | undefined {
   const { id, bridge } = spec
+  const { nameFiles } = options
   const config = natOf(spec.config)
   if (config === undefined || (config.dhcp === null && !servesDns(config))) return undefined
   return [
@@ -54,6 +59,7 @@ export function renderDnsmasq(spec: NetworkSpec, options: DnsmasqOptions): strin
     'no-hosts',
     'domain-needed',
     'bogus-priv',
+    ...(nameFiles ? [`addn-hosts=${nameFiles.hosts}`, `servers-file=${nameFiles.servers}`] : []),
     ...(config.dhcp === null ? [] : dhcpLines(config, config.dhcp, options)),
     'pid-file=',
     '',

@@ -10,10 +10,9 @@ export { createSimNetworks } from './network.driver.sim.ts'
 
 export function networksFeature({ core, config, sim }: FeatureContext, ports: Ports): Feature<NetworkService> {
   const { uplinkBridge, runDir, stateDir } = config
-  const driver =
-    sim?.networks ??
-    createOvsNetworks({ uplinkBridge, dhcpDir: join(runDir, 'dhcp'), leaseDir: join(stateDir, 'dhcp') })
-  const overlay = sim ? createSimOverlay() : createOvnOverlay({ stateDir, runDir })
+  const dhcpDir = join(runDir, 'dhcp')
+  const driver = sim?.networks ?? createOvsNetworks({ uplinkBridge, dhcpDir, leaseDir: join(stateDir, 'dhcp') })
+  const overlay = sim ? createSimOverlay() : createOvnOverlay({ stateDir, runDir, dhcpDir })
   const service = createNetworkService(core, { networks: driver, overlay }, ports)
   return {
     service,

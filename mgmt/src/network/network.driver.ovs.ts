@@ -6,7 +6,7 @@ import * as nft from '../system/network/nft.ts'
 import * as ovs from '../system/network/ovs.ts'
 import { ipv4AddressesOf } from '../system/network/reach.ts'
 import * as systemctl from '../system/systemd/systemctl.ts'
-import { renderDnsmasq } from './dnsmasq.render.ts'
+import { renderDnsmasq, dnsmasqUnit as unit } from './dnsmasq.render.ts'
 import { renderGuard, UPLINK_FLOWS } from './guard/guard.render.ts'
 import { isUplinkBridge } from './host-networks/devices.rules.ts'
 import { gatewayOf, type NatConfig, natOf } from './nat.rules.ts'
@@ -14,6 +14,7 @@ import type { NetworkDriver, NetworkSpec, ObservedNetwork } from './network.driv
 import { bridgeMac, bridgeOf, bridgeOfUplink, isOurBridge } from './network.rules.ts'
 import type { Lease } from './network.schema.ts'
 import { renderFilter, TABLE } from './nft.render.ts'
+import { nameFilesOf } from './overlay/names.render.ts'
 
 export interface OvsNetworkOptions {
   /** Created by a unit of the image; never changed here. */
@@ -42,7 +43,6 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
 
   const configFile = (id: string) => join(dhcpDir, `${id}.conf`)
   const leaseFile = (id: string) => join(leaseDir, `${id}.leases`)
-  const unit = (id: string) => `limiquantix-dhcp@${id}.service`
   const cidrOf = (config: NatConfig) => `${gatewayOf(config)}/${config.subnet.split('/')[1]}`
 
   const stopDhcp = async (id: string) => {
@@ -52,7 +52,11 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
   }
 
   const wantedDhcp = async (spec: NetworkSpec) =>
-    renderDnsmasq(spec, { leaseFile: leaseFile(spec.id), mtu: (await ip.mtuOf(uplinkBridge)) ?? Infinity })
+    renderDnsmasq(spec, {
+      leaseFile: leaseFile(spec.id),
+      mtu: (await ip.mtuOf(uplinkBridge)) ?? Infinity,
+      ...(spec.config.type === 'overlay' && { nameFiles: nameFilesOf(dhcpDir, spec.id) }),
+    })
 
   const applyDhcp = async (spec: NetworkSpec) => {
     const wanted = await wantedDhcp(spec)

@@ -43,6 +43,7 @@ export function routersStage(hosts: ThreeHosts): void {
       await inGuest('web', 'ip neigh flush dev eth0')
       await eventually(() => inGuest('web', 'nslookup -type=a app.internal 10.90.1.1')).toContain(`Address: ${APP}`)
       await eventually(() => inGuest('web', `nslookup ${APP} 10.90.1.1`)).toContain('name = app.internal')
+      expect(await inGuest('web', 'nslookup -type=aaaa app.internal 10.90.1.1 >/dev/null; echo $?')).toBe('0')
       await untilHostServesDns()
     })
 

@@ -12,12 +12,13 @@ import { ensureWireguard, newKeys, removeWireguard, renderWireguard } from '../.
 import * as systemctl from '../../system/systemd/systemctl.ts'
 import { bridgeMac, bridgeOf, isOurBridge } from '../network.rules.ts'
 import { gatesOf, planGates } from '../routers/gateway/gates.plan.ts'
-import { ROUTER_TABLES, renderRouter } from '../routers/router.render.ts'
+import { namesBehind, ROUTER_TABLES, renderRouter } from '../routers/router.render.ts'
 import { POLICY_TABLES, renderPolicy } from '../security/policy.render.ts'
+import { createNamePublisher } from './names.driver.dnsmasq.ts'
 import type { OverlayDriver, OverlayPeer, OverlayState } from './overlay.driver.ts'
 import { GUEST_MTU, INTEGRATION_BRIDGE, MESH, MESH_MTU, MESH_PORT, meshAddressOf } from './overlay.rules.ts'
 import { awaitFlows, chassisName, settles, tunnelError } from './ovn.probes.ts'
-import { NORTHBOUND_TABLES, planChassis, renderNorthbound } from './ovn.render.ts'
+import { NORTHBOUND_TABLES, namesOf, planChassis, renderNorthbound } from './ovn.render.ts'
 import { type KnownRows, knownRowsOf, planRows } from './ovsdb.plan.ts'
 
 export interface OvnOptions {
@@ -25,6 +26,8 @@ export interface OvnOptions {
   stateDir: string
   /** For generated files. */
   runDir: string
+  /** For the files that dnsmasq reads. */
+  dhcpDir: string
 }
 
 export const SOCKET = '/run/ovn/databases.sock'
@@ -47,6 +50,14 @@ const Keys = z.object({ privateKey: z.string(), publicKey: z.string() })
 
 const routerOf = ({ routers = [] }: OverlayState, networkId: string) =>
   routers.find(({ networks }) => networks.some(({ id }) => id === networkId))
+
+const namesByNetwork = (state: OverlayState) =>
+  new Map(
+    state.networks.map(network => {
+      const router = routerOf(state, network.id)
+      return [network.id, [...(router ? namesBehind(router) : []), ...namesOf(network)]]
+    }),
+  )
 
 /** The value of `ovn-bridge-mappings`. */
 function bridgeMappings({ policy, routers = [] }: OverlayState): string {
@@ -108,10 +119,11 @@ async function findFailure(): Promise<string | null> {
 }
 
 /** OVN with databases of its own on each host, and WireGuard between the hosts. */
-export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDriver {
+export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): OverlayDriver {
   const keyFile = join(stateDir, 'overlay-key.json')
   const meshDir = join(runDir, 'overlay')
   const meshFile = join(meshDir, 'wireguard.conf')
+  const publishNames = createNamePublisher(dhcpDir)
   /** Undefined until it is known: an earlier process of this service may have started it. */
   let isPresent: boolean | undefined
   /** The last `apply` has succeeded. */
@@ -223,7 +235,7 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
     async apply(state, isCheck) {
       if (state.networks.length === 0 && state.policy === undefined) {
         if (await runs()) await stop()
-        return
+        return await publishNames(new Map())
       }
       const isFull = isCheck || !isComplete
       isPresent = true
@@ -254,6 +266,7 @@ export function createOvnOverlay({ stateDir, runDir }: OvnOptions): OverlayDrive
       // Last, so that the VMs of this host reach each other without it.
       await connect(state.hostId, state.peers, isFull)
       await forgetNeighbours(state)
+      await publishNames(namesByNetwork(state))
       isComplete = true
     },
 

@@ -240,13 +240,15 @@ describe.runIf(possible)('packets of overlay networks', () => {
     expect(stdout).toContain('10.201.8.3')
   })
 
-  it('addresses of VMs are resolved, and queries for their IPv6 addresses do not leave the network', async () => {
+  it('addresses of VMs are resolved, and queries for their IPv6 addresses do not reach outside servers', async () => {
     expect((await inside(guests.web, 'busybox', 'nslookup', '10.201.8.3', '10.201.8.1')).stdout).toContain(
       'db.internal',
     )
+    network.config = { ...config, dnsServers: ['192.0.2.53'] }
+    await write()
     // There is no other DNS server here that could refuse it.
-    const refused = await inside(guests.web, 'sh', '-c', 'busybox nslookup -type=aaaa db.internal 10.201.8.1 || true')
-    expect(refused.stdout).toContain('REFUSED')
+    const query = 'busybox nslookup -type=aaaa -timeout=1 db.internal 10.201.8.1 || true'
+    await expect.poll(async () => (await inside(guests.web, 'sh', '-c', query)).stdout, patient).toContain('REFUSED')
   })
 
   it('a guest cannot use the address of another one', async () => {

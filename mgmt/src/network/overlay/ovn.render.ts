@@ -18,7 +18,7 @@ export interface OverlayNetwork {
 }
 
 /** The domain of the VMs' names; reserved for private networks. */
-const DOMAIN = 'internal'
+export const DOMAIN = 'internal'
 const LEASE_SECONDS = '43200'
 const HOST_NAME = /^[a-z0-9-]+(\.[a-z0-9-]+)*$/
 
@@ -40,7 +40,7 @@ const dhcpRow = ({ id, config }: OverlayNetwork): Row => {
   return { table: 'DHCP_Options', key: `dhcp ${id}`, columns: { cidr: config.subnet, options: { map: options } } }
 }
 
-interface Named {
+export interface Named {
   readonly name: string
   readonly address: string
 }
@@ -48,16 +48,20 @@ interface Named {
 export const namesOf = ({ config, ports }: OverlayNetwork): Named[] =>
   ports.map(({ vmName, number }) => ({ name: vmName, address: addressAt(config.subnet, number) }))
 
+/** Those that are valid in DNS, in lower case. */
+export const resolvable = (names: readonly Named[]): Named[] =>
+  names.map(({ name, address }) => ({ name: name.toLowerCase(), address })).filter(({ name }) => HOST_NAME.test(name))
+
 /** Of equal names, the last one counts. */
-function dnsRow(networkId: string, names: readonly Named[]): Row {
-  const records = names.flatMap(({ name: written, address }) => {
-    const name = written.toLowerCase()
-    if (!HOST_NAME.test(name)) return []
+function dnsRow({ id: networkId, config }: OverlayNetwork, names: readonly Named[]): Row {
+  const records = resolvable(names).flatMap(({ name, address }) => {
     const reverse = `${address.split('.').reverse().join('.')}.in-addr.arpa`
     return Object.entries({ [name]: address, [`${name}.${DOMAIN}`]: address, [reverse]: `${name}.${DOMAIN}` })
   })
-  // OVN then responds to AAAA queries for these names too, instead of passing them on to outside servers.
-  const options = { map: { 'ovn-owned': 'true' } }
+  // OVN refuses AAAA queries for names that it owns. That only serves to keep them from outside servers: the host has a
+  // better response (names.render.ts).
+  const asksOutside = config.dnsServers.some(server => server !== gatewayOf(config))
+  const options = { map: { 'ovn-owned': String(asksOutside) } }
   return { table: 'DNS', key: `dns ${networkId}`, columns: { records: { map: Object.fromEntries(records) }, options } }
 }
 
@@ -85,7 +89,7 @@ export function adapterRows({ id, config, ports }: OverlayNetwork, isHere: (host
 
 /** The switch of a network with `attached`, and its DHCP and DNS. `foreign` are the names beyond it that VMs can resolve. */
 export function networkRows(network: OverlayNetwork, attached: readonly Row[], foreign: readonly Named[] = []): Row[] {
-  const dns = dnsRow(network.id, [...foreign, ...namesOf(network)])
+  const dns = dnsRow(network, [...foreign, ...namesOf(network)])
   const columns = {
     dns_records: [{ ref: dns.key }],
     other_config: { map: { 'requested-tnl-key': String(tunnelKeyOf(network.id)) } },

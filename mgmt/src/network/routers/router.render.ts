@@ -95,11 +95,17 @@ const withForwarded = ({ routes }: PlannedRouter, network: OverlayNetwork): Over
   }),
 })
 
+/** What the VMs behind a router can resolve. */
+export const namesBehind = ({ loadBalancers, networks }: PlannedRouter) => [
+  ...loadBalancers,
+  ...networks.flatMap(namesOf),
+]
+
 export function renderRouter(router: PlannedRouter, place: Place): Row[] {
   const { id, networks, uplink } = router
   const { internal, external } = balancerRows(router)
   const balancers = [...internal, ...external]
-  const names = [...router.loadBalancers, ...networks.flatMap(namesOf)]
+  const names = namesBehind(router)
   const inside = networks.flatMap(network => {
     const rows = [
       ...networkLink(router, network),
