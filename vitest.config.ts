@@ -83,6 +83,8 @@ export default defineConfig({
       {
         test: {
           name: 'system',
+          // On a busy machine, an emulated host needs more than a minute for its setup.
+          env: { REQUEST_MS: '240000' },
           include: ['tests/system/**/*.test.ts'],
           globalSetup: ['tests/system/setup.ts'],
           setupFiles: ['tests/system/cleanup.ts'],

@@ -2,6 +2,9 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { pin } from './tls.ts'
 
+/** Only ends a request that hangs. Longer for emulated hosts (vitest.config.ts). */
+const REQUEST_MS = Number(process.env.REQUEST_MS ?? 60_000)
+
 export interface ApiResponse<T = unknown> {
   status: number
   headers: IncomingHttpHeaders
@@ -87,7 +90,7 @@ export class ApiClient {
           path,
           agent: this.pinned.agent,
           headers: { ...headers, ...options.headers },
-          signal: AbortSignal.timeout(options.timeoutMs ?? 60_000),
+          signal: AbortSignal.timeout(options.timeoutMs ?? REQUEST_MS),
         },
         response => {
           const chunks: Buffer[] = []
