@@ -59,13 +59,16 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
     identify: ({ raw, headers }) => {
       const member = forwardedBy(raw)
       if (member !== undefined) return { principal: member.principal, alive: member.isOpen }
-      return authenticate({ headers, connection: connectionOf(raw) }, deps.sessions, deps.tokens, deps.auth.mustEnrol)
+      const credentials = { headers, connection: connectionOf(raw) }
+      return authenticate(credentials, deps.sessions, deps.tokens, deps.auth.mustEnrol, deps.directory)
     },
+    admit: deps.access.guard.admit,
     setupDone: deps.auth.setupDone,
     allowedOrigins: config.allowedOrigins,
   })
   guardDryRuns(app, core.level)
   resolveNames(app, nameLookups(deps))
+  deps.access.guard.beforeForwarding(app)
   const holdings = {
     tasks: core.tasks.get,
     changes: changes.get,
@@ -77,6 +80,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   const own = { hosts: hosts.list, vms: vms.list, pools: storage.pools.list }
   peers.forward(app, { holdings, withoutHost, own })
   peers.serve({ ready: () => app.ready(), routing: (request, response) => app.routing(request, response), upgrades })
+  deps.access.guard.afterForwarding(app)
   registerIdempotency(app, deps.hostDb)
 
   deps.certificate.onChange(pair => {

@@ -2,6 +2,8 @@ import { mkdir } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { Logger } from 'pino'
+import { type Access, openAccess } from './access/index.ts'
+import type { Directory } from './auth/directory.port.ts'
 import {
   type AuditStore,
   type AuthService,
@@ -33,6 +35,7 @@ import { openSqliteStore } from './core/store/sqlite.ts'
 import { createTaskRunner, type TaskRunner } from './core/tasks/index.ts'
 import type { Feature, FeatureContext } from './feature.ts'
 import { createFeatures, type Features } from './features.ts'
+import { heldResources } from './held-resources.ts'
 import type { CertificateStore, Challenges } from './host/certificate/index.ts'
 import { createHealth, type Health } from './host/health/index.ts'
 import { createLinuxHostDriver } from './host/overview/index.ts'
@@ -52,6 +55,8 @@ export interface Deps {
   features: Features
   auth: AuthService
   users: UserService
+  directory: Directory
+  access: Access
   authRoutes: Routes[]
   sessions: SessionStore
   tokens: TokenStore
@@ -135,7 +140,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   const features = await createFeatures(context, hostDriver)
   const all: Feature[] = Object.values(features)
 
-  const { accounts, auth, users, sessions, tokens, routes } = await openAuth({
+  const { accounts, auth, users, sessions, tokens, directory, routes } = await openAuth({
     core,
     hostDb,
     throttle,
@@ -145,6 +150,14 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     setHostName: name => features.hosts.service.setHostName(name),
     setupCode: setup.code,
     setupDone,
+    permissionsOf: name => access.permissionsOf(name),
+    revokeGrants: name => access.revokeGrants(name),
+  })
+  const access: Access = await openAccess({
+    core,
+    directory,
+    signal: closing.signal,
+    held: heldResources(core, features),
   })
   const seed = await installerSeed(join(config.stateDir, 'seed.json'), log)
   await seed.applyPassword(accounts, sessions)
@@ -172,7 +185,9 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     features,
     auth,
     users,
-    authRoutes: routes,
+    directory,
+    access,
+    authRoutes: [...routes, ...access.routes],
     sessions,
     tokens,
     audit: auditStore(hostDb, Date.now, {}, features.timeline.service.record),

@@ -23,7 +23,7 @@ const among = (
 })
 
 /** How names in requests are found: in the shared store, except for the collections that are listed here. */
-export function nameLookups({ core, features, tokens }: Deps): (collection: string) => NameLookup {
+export function nameLookups({ core, features, tokens, access }: Deps): (collection: string) => NameLookup {
   const [vms, hosts, { peers }] = [features.vms.service, features.hosts.service, features.cluster.service]
   /** Disks, network adapters and snapshots belong to the VM in the path. */
   const vmIdOf = ({ params }: FastifyRequest) => (params as { id: string }).id
@@ -46,6 +46,7 @@ export function nameLookups({ core, features, tokens }: Deps): (collection: stri
   }
   return collection => {
     const { noun = collection, nameSchema = Name } = kindsNamed(collection)[0] ?? {}
-    return special[collection] ?? { noun, name: nameSchema, ids: name => idsByName(core.store, collection, name) }
+    const stored: NameLookup = { noun, name: nameSchema, ids: name => idsByName(core.store, collection, name) }
+    return access.withinProjects(collection, special[collection] ?? stored)
   }
 }

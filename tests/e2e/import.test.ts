@@ -74,7 +74,7 @@ describe('Import VM', () => {
     const dialog = await choose({ 'vm.ovf': descriptor })
     await dialog.getByRole('alert').filter({ hasText: 'disk.vmdk' }).waitFor()
     await dialog.getByRole('switch', { name: /Keep MAC addresses.*in use/ }).check()
-    await dialog.getByRole('alert').filter({ hasText: 'belongs to Buro' }).waitFor()
+    await dialog.getByRole('alert').filter({ hasText: 'belongs to "Buro' }).waitFor()
     expect(await dialog.getByRole('button', { name: 'Import', exact: true }).isDisabled()).toBe(true)
   })
 

@@ -13,6 +13,8 @@ import { operationOf } from './operation.ts'
 /** Generators group the operations of a tag into one class or module. */
 const TAGS = {
   alerts: 'Alerts, and metrics for Prometheus',
+  projects: 'Projects, what is shared with them, and transfers between them',
+  permissions: 'Roles, groups and grants',
   auth: 'Setup, sessions, users, API tokens and the audit log',
   backups: 'Backup targets and jobs, backups and restores',
   changes: 'Pending changes: settings that revert unless they are confirmed',

@@ -1,3 +1,4 @@
+import { listedFor } from '../core/api/access.ts'
 import { IdParams } from '../core/api/common.schema.ts'
 import type { Routes } from '../core/api/http.ts'
 import { paginate } from '../core/api/page.ts'
@@ -26,7 +27,7 @@ export const alertRoutes =
         const { present } = request.query
         const isWanted = ({ endedAt }: Alert) => present === undefined || (endedAt === null) === (present === 'true')
         return paginate(
-          service.list().filter(isWanted),
+          service.list().filter(isWanted).filter(listedFor(request)),
           request.query,
           ({ raisedAt, id }) => `${raisedAt} ${id}`,
           'descending',

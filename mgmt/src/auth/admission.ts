@@ -1,12 +1,22 @@
+import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../core/api/errors.ts'
 import type { Role } from '../core/api/permissions.ts'
-import { admitsWithoutGroups, type ExternalUser, type GroupRoles, noRole, roleOfGroups } from './external.rules.ts'
+import {
+  admitsWithoutGroups,
+  type ExternalUser,
+  type GroupRoles,
+  groupKey,
+  noRole,
+  roleOfGroups,
+} from './external.rules.ts'
 import { asUserName, substituteNames } from './external-name.ts'
 import { isReserved, MAX_USERS } from './user.rules.ts'
 import { type External, newAccessId, type StoredUser, type UserStore } from './user.store.ts'
 
 /** Attempts to write the record when it is changed concurrently. */
 const ATTEMPTS = 5
+/** More than Active Directory allows for one user. */
+const MAX_GROUPS = 2_048
 
 interface Admission {
   source: External['source']
@@ -56,6 +66,7 @@ export async function admit(
   if (user.whyGroupsUnknown !== undefined && !admitsWithoutGroups(rules))
     throw new ApiError('forbidden', `Your role cannot be determined. ${user.whyGroupsUnknown}`)
   const role = roleOfGroups(user.groups, rules)
+  const groups = [...new Set(user.groups.map(groupKey))].sort().slice(0, MAX_GROUPS)
   const isSame = ({ external }: StoredUser) =>
     external?.source === source && external.issuer === issuer && external.subject === subject
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -63,7 +74,7 @@ export async function admit(
     const current = known === undefined ? undefined : await users.read(known)
     if (role === undefined) {
       // Also ends the sessions from when the user still had a role.
-      if (known !== undefined) await users.change(known, { accessId: newAccessId() })
+      if (known !== undefined) await users.change(known, { accessId: newAccessId(), isSuspended: true })
       throw new ApiError('forbidden', noRole(user, settings))
     }
     const fullName = fullNameOf(user)
@@ -71,20 +82,23 @@ export async function admit(
       const { name, isSubstitute } = newName(users, user)
       const access = { role, disabled: false, passwordHash: null, accessId: newAccessId() }
       const origin = { external: { source, issuer, subject }, ...(isSubstitute && { hasSubstituteName: true }) }
-      if (await users.create(name, { fullName, ...access, ...origin })) return name
+      if (await users.create(name, { fullName, groups, ...access, ...origin })) return name
     } else if (current !== undefined && isSame(current.user)) {
-      const isUnchanged = current.user.role === role && current.user.fullName === fullName
-      if (isUnchanged) return known
+      const { isSuspended: _, ...kept } = current.user
+      const next = { ...kept, role, fullName, groups }
+      // Without a change, logging in needs no quorum.
+      if (isDeepStrictEqual(next, current.user)) return known
       const accessId = current.user.role === role ? current.user.accessId : newAccessId()
-      if (await users.put(known, { ...current.user, role, fullName, accessId }, current.revision)) return known
+      if (await users.put(known, { ...next, accessId }, current.revision)) return known
     }
   }
   throw new ApiError('etag_mismatch', 'Your account is being changed. Try again.')
 }
 
-/** Ends the sessions of the users of a provider who have one of these roles. */
+/** Ends the sessions, and suspends the tokens, of the users of a provider who have one of these roles. */
 export async function endSessionsOf(users: UserStore, issuer: string, roles: readonly Role[]): Promise<void> {
   for (const [name, { external, role }] of users.list()) {
-    if (external?.issuer === issuer && roles.includes(role)) await users.change(name, { accessId: newAccessId() })
+    if (external?.issuer === issuer && roles.includes(role))
+      await users.change(name, { accessId: newAccessId(), isSuspended: true })
   }
 }

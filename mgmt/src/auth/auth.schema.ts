@@ -1,10 +1,10 @@
 import { z } from 'zod'
 import { Id, ListQuery, listOf, Timestamp } from '../core/api/common.schema.ts'
-import { ROLES } from '../core/api/permissions.ts'
+import { PERMISSIONS, ROLES } from '../core/api/permissions.ts'
 import { ConfirmWithin } from '../host/changes/change.schema.ts'
 import { SshKeys } from '../vms/cloud-init/cloud-init.schema.ts'
 import { PasskeyAssertion } from './two-factor/passkey.schema.ts'
-import { ADMINISTRATOR } from './user.rules.ts'
+import { ADMINISTRATOR, plainName } from './user.rules.ts'
 
 export const Role = z.enum(ROLES)
 
@@ -46,6 +46,10 @@ export type LoginRequest = z.infer<typeof LoginRequest>
 export const Session = z.strictObject({
   username: z.string(),
   role: Role,
+  permissions: z.array(z.enum(PERMISSIONS)).meta({ description: 'What the user may do in the whole installation' }),
+  scopedPermissions: z
+    .array(z.enum(PERMISSIONS))
+    .meta({ description: 'What the user may do only in some projects, folders or VMs' }),
   csrfToken: z.string(),
   hasPassword: z.boolean().meta({ description: 'False for users authenticated by an external provider' }),
   mustEnrol: z.boolean().meta({ description: 'The session can only be used to set up a second factor' }),
@@ -80,6 +84,8 @@ export const ApiToken = z.strictObject({
   id: Id,
   name: z.string(),
   role: Role,
+  owner: z.string().meta({ description: 'The user whose permissions it never exceeds' }),
+  personal: z.boolean().optional().meta({ description: 'It has the permissions of its owner' }),
   createdAt: Timestamp,
   expiresAt: Timestamp.nullable(),
   lastUsedAt: Timestamp.nullable(),
@@ -89,7 +95,20 @@ export type ApiToken = z.infer<typeof ApiToken>
 export const ApiTokenCreate = z.strictObject({
   name: z.string().min(1).max(63),
   role: Role,
+  owner: z
+    .string()
+    .max(64)
+    .overwrite(plainName)
+    .optional()
+    .meta({
+      description: 'The user whose permissions it never exceeds; by default the owner of the calling token, or admin',
+    }),
   expiresInDays: z.number().int().min(1).max(3650).nullable().default(null),
+})
+
+export const PersonalTokenCreate = z.strictObject({
+  name: ApiTokenCreate.shape.name,
+  expiresInDays: z.number().int().min(1).max(365).default(90),
 })
 
 /** The only response that contains the secret: only its hash is stored. Sent as `Authorization: Bearer <secret>`. */

@@ -52,6 +52,8 @@ const host = (db: SqlDatabase, signal: AbortSignal) =>
     hostName: () => 'alpha',
     setHostName: async () => {},
     setupCode: () => undefined,
+    revokeGrants: async () => {},
+    permissionsOf: () => ({ permissions: [], scopedPermissions: [] }),
     setupDone: async () => {},
   })
 const cookieIn = (login: { cookie: string }) => cookieOf(login.cookie, SESSION_COOKIE)

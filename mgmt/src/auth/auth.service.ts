@@ -9,6 +9,7 @@ import type { SecondFactorCheck } from './two-factor/check.service.ts'
 import { ADMINISTRATOR, accountOf } from './user.rules.ts'
 
 export interface AuthPorts {
+  permissionsOf(username: string): Pick<Session, 'permissions' | 'scopedPermissions'>
   version: string
   hostName(): string
   setHostName(name: string): Promise<void>
@@ -45,6 +46,7 @@ export function createAuthService(
   const view = (live: LiveSession): Session => ({
     username: live.username,
     role: live.role,
+    ...ports.permissionsOf(live.username),
     csrfToken: live.csrfToken,
     hasPassword: logins.hasPassword(live.username),
     mustEnrol: secondFactor.mustEnrol(live.username),

@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import type { Principal } from '../core/api/http.ts'
 import type { Identity } from '../core/http/auth-guard.ts'
+import type { Directory } from './directory.port.ts'
 import { SESSION_COOKIE, type SessionStore } from './sessions.ts'
 import { hashOfToken, type TokenStore } from './tokens.ts'
 
@@ -33,13 +34,15 @@ export function authenticate(
   sessions: SessionStore,
   tokens: TokenStore,
   mustEnrol: (username: string) => boolean,
+  { roleOfToken }: Pick<Directory, 'roleOfToken'>,
 ): Identity | undefined {
   if (headers.authorization !== undefined) {
     const hash = tokenHash(headers.authorization, connection)
     const token = tokens.find(hash)
-    if (token === undefined) return undefined
-    const principal: Principal = { id: token.id, name: `token:${token.name}`, role: token.role, via: 'token' }
-    return { principal, alive: () => tokens.find(hash) !== undefined }
+    const role = token && roleOfToken(token.id)
+    if (token === undefined || role === undefined) return undefined
+    const principal: Principal = { id: token.id, name: `token:${token.name}`, role, via: 'token' }
+    return { principal, alive: () => tokens.find(hash) !== undefined && roleOfToken(token.id) === role }
   }
   const cookie = cookieOf(headers.cookie, SESSION_COOKIE)
   const session = cookie === undefined ? undefined : sessions.find(cookie)

@@ -64,8 +64,8 @@ const missingIn = (others: GroupRoles['groups'], rules: GroupRoles['groups']) =>
   )
 
 /**
- * The roles that a user of a provider may no longer have after a change of its settings. The groups of users are not
- * stored, so only their next login can tell. `origin` names the settings that determine where users and groups come from.
+ * The roles that a user of a provider may no longer have after a change of its settings. The groups of users may
+ * have changed, so only their next login can tell. `origin` names the settings that determine where users and groups come from.
  */
 export function rolesAtRisk<Config extends GroupRoles & { enabled: boolean }>(
   current: Config,

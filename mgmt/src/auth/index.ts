@@ -3,10 +3,12 @@ import type { Core } from '../core/api/ports.ts'
 import type { SqlDatabase } from '../core/store/database.ts'
 import { accountStore } from './account.ts'
 import { type AuthPorts, createAuthService } from './auth.service.ts'
+import { createDirectory } from './directory.ts'
 import { onServer } from './ldap/connection.ts'
 import { ldapRoutes } from './ldap/ldap.routes.ts'
 import { createLdapService, ldapStore } from './ldap/ldap.service.ts'
 import { createLogins } from './logins.ts'
+import { personalTokenRoutes } from './personal-token.routes.ts'
 import { samlRoutes } from './saml/saml.routes.ts'
 import { createSamlService, samlStore } from './saml/saml.service.ts'
 import { sessionRoutes } from './session.routes.ts'
@@ -42,12 +44,14 @@ interface Context extends Omit<AuthPorts, 'providers'> {
   core: Pick<Core, 'store' | 'level' | 'events' | 'log' | 'hostId'>
   hostDb: SqlDatabase
   throttle: Throttle
+  /** Deletes the grants and memberships of a user. */
+  revokeGrants(username: string): Promise<void>
   /** Ends following the store. */
   signal: AbortSignal
 }
 
 /** Users, tokens and all ways to log in, connected. */
-export async function openAuth({ core, hostDb, throttle, signal, ...ports }: Context) {
+export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, ...ports }: Context) {
   const { store, level, events, log } = core
   const [accounts, known, tokens] = [accountStore(store), userStore(store), tokenStore(store, hostDb)]
   const [factors, policy] = [factorsStore(store), policyStore(store)]
@@ -55,24 +59,37 @@ export async function openAuth({ core, hostDb, throttle, signal, ...ports }: Con
   for (const each of [accounts, known, tokens, factors, policy, ...Object.values(providers)])
     await each.follow(log, signal)
 
-  const sso = createSsoService(providers['single-sign-on'], known, createOpenIdClient(), createThrottle())
+  const sso = createSsoService(providers['single-sign-on'], known, createOpenIdClient(), createThrottle(), level)
   const saml = createSamlService(providers.saml, known, level)
   const ldap = createLdapService(providers.ldap, known, onServer, core)
   const isTrusted = ({ source, issuer }: External) =>
     providers[source].current().enabled && (source === 'ldap' || providers[source].current().issuer === issuer)
   const logins = createLogins(accounts, known, { isTrusted, enrolmentOf: factors.enrolmentOf, directory: ldap })
   const sessions = sessionStore(hostDb, Date.now, logins.accessId)
-  const secondFactor = createSecondFactorCheck(factors, policy, logins)
+  const secondFactor = createSecondFactorCheck(factors, policy, {
+    entersPassword: logins.entersPassword,
+    // Whoever can change the settings can become an administrator.
+    roleOf: name =>
+      ports.permissionsOf(name).permissions.includes('settings:write') ? 'administrator' : logins.roleOf(name),
+  })
   const { isRequired } = secondFactor
   const enrolment = createEnrolmentService({ factors, policy, logins, isRequired, level, hostName: ports.hostName })
-  const users = createUserService(known, logins, factors)
+  const users = createUserService(known, logins, factors, {
+    level,
+    async release(name) {
+      await revokeGrants(name)
+      for (const { id, owner } of tokens.list()) if (owner === name) await tokens.delete(id)
+    },
+  })
   const auth = createAuthService(accounts, logins, sessions, throttle, secondFactor, {
     ...ports,
     providers: () => ({ singleSignOn: sso.providerName(), saml: saml.providerName() }),
   })
+  const directory = createDirectory(known, logins, tokens)
   const routes: Routes[] = [
     sessionRoutes(auth),
-    tokenRoutes(tokens, events),
+    tokenRoutes(tokens, events, level, directory),
+    personalTokenRoutes(tokens, events, level),
     userRoutes(users, events),
     ssoRoutes(sso, auth),
     samlRoutes(saml, auth),
@@ -80,5 +97,5 @@ export async function openAuth({ core, hostDb, throttle, signal, ...ports }: Con
     twoFactorRoutes(enrolment, auth),
     sessionListRoutes(sessions, core.hostId),
   ]
-  return { accounts, auth, users, sessions, tokens, routes }
+  return { accounts, auth, users, sessions, tokens, directory, routes }
 }

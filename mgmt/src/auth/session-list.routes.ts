@@ -1,18 +1,19 @@
+import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
+import { callerMay } from '../core/api/access.ts'
 import { ListQuery } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
-import type { Principal, Routes } from '../core/api/http.ts'
+import type { Routes } from '../core/api/http.ts'
 import { pagesOfOtherHosts } from '../core/api/other-hosts.ts'
 import { paginate } from '../core/api/page.ts'
-import { may } from '../core/api/permissions.ts'
 import { type ActiveSession, ActiveSessionList, SessionParams } from './auth.schema.ts'
 import { sessionIdIn } from './caller.ts'
 import { MAX_SESSIONS, type SessionStore } from './sessions.ts'
 
 const tags = ['auth']
 
-const manages = (caller: Principal | undefined, { username }: { username: string }): boolean =>
-  may(caller?.role, 'settings:write') || (caller?.via === 'session' && caller.name === username)
+const manages = (request: FastifyRequest, { username }: { username: string }): boolean =>
+  callerMay(request, 'settings:write') || (request.principal?.via === 'session' && request.principal.name === username)
 
 /** Each host keeps its own sessions, so that logging in needs no quorum. */
 export const sessionListRoutes =
@@ -35,7 +36,7 @@ export const sessionListRoutes =
         const own = sessions.list().map(each => ({ ...each, hostId, current: each.id === currentId }))
         const others = await pagesOfOtherHosts<ActiveSession>(request, `sessions?limit=${MAX_SESSIONS}`)
         const visible = [...own, ...others.flatMap(({ items }) => items)]
-          .filter(each => manages(request.principal, each))
+          .filter(each => manages(request, each))
           .sort((a, b) => (a.id < b.id ? -1 : 1))
         return paginate(visible, request.query, ({ id }) => id)
       },
@@ -53,9 +54,10 @@ export const sessionListRoutes =
           response: { 204: z.undefined() },
         },
       },
-      ({ params, principal }, reply) => {
+      (request, reply) => {
+        const { params } = request
         const session = sessions.list().find(({ id }) => id === params.sessionId)
-        if (params.id !== hostId || session === undefined || !manages(principal, session))
+        if (params.id !== hostId || session === undefined || !manages(request, session))
           throw new ApiError('not_found', 'This host has no such session. It may have ended already.')
         sessions.endById(session.id)
         return reply.code(204).send()

@@ -1,15 +1,20 @@
 import { z } from 'zod'
 import { IdParams, NamedListQuery } from '../core/api/common.schema.ts'
+import { ApiError } from '../core/api/errors.ts'
 import type { Routes } from '../core/api/http.ts'
 import { paginate } from '../core/api/page.ts'
 import type { EventHub } from '../core/events/event-hub.ts'
+import type { Level } from '../core/level/level.ts'
 import { ApiTokenCreate, ApiTokenCreated, ApiTokenList } from './auth.schema.ts'
+import type { Directory } from './directory.port.ts'
+import { requireLevelFor } from './role-level.ts'
 import type { TokenStore } from './tokens.ts'
+import { ADMINISTRATOR } from './user.rules.ts'
 
 const tags = ['auth']
 
 export const tokenRoutes =
-  (tokens: TokenStore, events: EventHub): Routes =>
+  (tokens: TokenStore, events: EventHub, level: Level, directory: Directory): Routes =>
   api => {
     api.get(
       '/tokens',
@@ -40,7 +45,17 @@ export const tokenRoutes =
         },
       },
       async (request, reply) => {
-        const created = await tokens.create(request.body)
+        const { principal, body } = request
+        requireLevelFor(level, body.role)
+        // Not the calling user: scripts rely on tokens that outlive their creator.
+        const owner = body.owner ?? tokens.get(principal?.id ?? '')?.owner ?? ADMINISTRATOR
+        if (directory.roleOfUser(owner) === undefined)
+          throw new ApiError('invalid_request', `There is no active user named "${owner}".`, {
+            details: { field: 'owner' },
+          })
+        // A host of level 1 would ignore the owner.
+        if (owner !== ADMINISTRATOR) level.require(2, 'A token of another owner than admin')
+        const created = await tokens.create(body, owner === ADMINISTRATOR ? {} : { owner })
         events.resource('tokens', created.token.id, 'created')
         return reply.code(201).send(created)
       },

@@ -11,9 +11,11 @@ import { hexHashOf, randomSecret } from '../core/lib/secrets.ts'
 import type { SqlDatabase } from '../core/store/database.ts'
 import type { Store } from '../core/store/store.ts'
 import { type ApiToken, type ApiTokenCreate, Role as RoleSchema } from './auth.schema.ts'
+import { ADMINISTRATOR } from './user.rules.ts'
 
 const PREFIX = 'lqx_'
 const MAX_TOKENS = 1_000
+const MAX_PERSONAL_TOKENS = 20
 /** Precision of "last used". */
 const USED_EVERY_MS = 60_000
 
@@ -24,6 +26,10 @@ const Stored = z.strictObject({
   secretSha256: z.string(),
   createdAt: Timestamp,
   expiresAt: Timestamp.nullable(),
+  /** The user whose permissions it never exceeds. Absent for `admin`, who has all. */
+  owner: z.string().optional(),
+  /** It has the permissions of its owner. */
+  personal: z.boolean().optional(),
 })
 type Stored = z.infer<typeof Stored>
 
@@ -69,6 +75,8 @@ export function tokenStore(store: Store, db: SqlDatabase, now: () => number = Da
       id,
       name: stored.name,
       role: stored.role,
+      owner: stored.owner ?? ADMINISTRATOR,
+      ...(stored.personal && { personal: true }),
       createdAt: stored.createdAt,
       expiresAt: stored.expiresAt,
       lastUsedAt: used === undefined ? null : new Date(used).toISOString(),
@@ -82,15 +90,23 @@ export function tokenStore(store: Store, db: SqlDatabase, now: () => number = Da
       for (const { token, used_at } of readUse.all()) if (tokens.has(token)) lastUsed.set(token, used_at)
     },
 
+    get: (id: string): Pick<Stored, 'name' | 'role' | 'owner' | 'personal'> | undefined => tokens.get(id),
     list: (): ApiToken[] => [...tokens].map(([id, stored]) => toApi(id, stored)),
 
     /**
      * Only this response contains the secret. Names are unique, because tasks and the audit log identify the token by
      * its name.
      */
-    async create({ name, role, expiresInDays }: z.output<typeof ApiTokenCreate>) {
+    async create(
+      { name, role, expiresInDays }: z.output<typeof ApiTokenCreate>,
+      ownership: Pick<Stored, 'owner' | 'personal'> = {},
+    ) {
       if ([...tokens.values()].some(token => token.name === name)) throw nameTaken(collection, name)
-      if (tokens.size >= MAX_TOKENS)
+      const { owner, personal } = ownership
+      const alike = [...tokens.values()].filter(
+        each => each.personal === personal && (!personal || each.owner === owner),
+      )
+      if (alike.length >= (personal ? MAX_PERSONAL_TOKENS : MAX_TOKENS))
         throw new ApiError('illegal_state', 'The limit of API tokens has been reached. Delete unused ones.')
       const id = newId()
       const secret = `${PREFIX}${randomSecret()}`
@@ -98,6 +114,7 @@ export function tokenStore(store: Store, db: SqlDatabase, now: () => number = Da
         format: 1,
         name,
         role,
+        ...ownership,
         secretSha256: hexHashOf(secret),
         createdAt: new Date(now()).toISOString(),
         expiresAt: expiresInDays === null ? null : new Date(now() + expiresInDays * 86_400_000).toISOString(),

@@ -1,7 +1,9 @@
 import { ApiError } from '../core/api/errors.ts'
 import type { Principal } from '../core/api/http.ts'
+import type { Level } from '../core/level/level.ts'
 import type { Logins } from './logins.ts'
 import { hashPassword } from './password.ts'
+import { requireLevelFor } from './role-level.ts'
 import type { FactorsStore } from './two-factor/factors.store.ts'
 import { ADMINISTRATOR, isReserved, MAX_USERS } from './user.rules.ts'
 import type { User, UserCreate, UserUpdate } from './user.schema.ts'
@@ -19,8 +21,19 @@ function refuseOwn(name: string, by: Principal | undefined): void {
   throw new ApiError('illegal_state', 'You cannot remove your own access. Ask another administrator.')
 }
 
+interface UserPorts {
+  level: Level
+  /** Deletes the grants, memberships and tokens of a user, which a later user of that name must not inherit. */
+  release(name: string): Promise<void>
+}
+
 /** Lets administrators manage the users of the host, or of the whole cluster. */
-export function createUserService(users: UserStore, logins: Logins, factors: FactorsStore) {
+export function createUserService(
+  users: UserStore,
+  logins: Logins,
+  factors: FactorsStore,
+  { level, release }: UserPorts,
+) {
   const viewOf = (name: string, { fullName, role, disabled, external }: Shown): User => ({
     name,
     fullName,
@@ -59,6 +72,7 @@ export function createUserService(users: UserStore, logins: Logins, factors: Fac
           `The limit of ${MAX_USERS} users has been reached. Delete some that are no longer needed.`,
         )
       }
+      requireLevelFor(level, rest.role)
       const passwordHash = await hashPassword(password)
       const user = { ...rest, disabled: false, passwordHash, accessId: newAccessId() }
       if (!(await users.create(name, user))) throw taken()
@@ -71,6 +85,7 @@ export function createUserService(users: UserStore, logins: Logins, factors: Fac
       if (user.external !== undefined && (change.role ?? user.role) !== user.role) {
         throw new ApiError('illegal_state', 'The role of this user comes from their groups at the identity provider.')
       }
+      requireLevelFor(level, change.role)
       const next: StoredUser = {
         ...user,
         fullName: change.fullName ?? user.fullName,
@@ -88,6 +103,7 @@ export function createUserService(users: UserStore, logins: Logins, factors: Fac
     async delete(name: string, revision: number, by: Principal | undefined): Promise<void> {
       await require(name)
       refuseOwn(name, by)
+      await release(name)
       if (!(await users.delete(name, revision))) throw changedMeanwhile()
     },
 

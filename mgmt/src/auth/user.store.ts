@@ -21,6 +21,10 @@ const Stored = z.strictObject({
   accessId: z.string(),
   sshKeys: z.array(z.string()).optional(),
   external: z.strictObject({ source: z.enum(EXTERNAL_SOURCES), issuer: z.string(), subject: z.string() }).optional(),
+  /** At the other service, as of the last login, in the form of `groupKey`. */
+  groups: z.array(z.string()).optional(),
+  /** The user may have lost the role. Their tokens are suspended until their next login. */
+  isSuspended: z.boolean().optional(),
   /** The name is not the one that the other service has for this user, so it may be that of another user there. */
   hasSubstituteName: z.boolean().optional(),
 })

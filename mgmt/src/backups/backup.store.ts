@@ -76,7 +76,12 @@ export function backupStore(core: Core) {
 
     inventory: async (): Promise<Inventory> => ({
       vms: (await vms.list()).filter(({ phase }) => phase === 'ready'),
-      folders: (await readKind(store, folderKind).list()).map(({ id, name, config }) => ({ id, name, ...config })),
+      folders: (await readKind(store, folderKind).list()).map(({ id, name, projectId, config }) => ({
+        id,
+        name,
+        projectId,
+        ...config,
+      })),
       attempts: new Map((await attempts.listReadable()).map(({ id, value }) => [id, value.jobs])),
     }),
 

@@ -7,7 +7,7 @@ import { bootTestRoutes } from './boot-tests/boot-test.routes.ts'
 import { createBootTestService } from './boot-tests/boot-test.service.ts'
 import { screenshotsIn } from './boot-tests/screenshots.ts'
 import { backupRoutes } from './catalog/backup.routes.ts'
-import { createBackupService } from './catalog/backup.service.ts'
+import { type BackupService, createBackupService } from './catalog/backup.service.ts'
 import { createCatalog } from './catalog/catalog.ts'
 import { createBackupEngine } from './engine/index.ts'
 import { fileRoutes } from './files/file.routes.ts'
@@ -43,6 +43,7 @@ export interface Backups extends RepositoryPort {
   problems(): Promise<Problem[]>
   /** Starts the tasks that are due. */
   tick(): Promise<void>
+  findBackup: BackupService['require']
   readonly fileRestores: Pick<FileService, 'get'>
 }
 
@@ -96,7 +97,7 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
     scheduler.stop()
   }
   return {
-    service: { engine, open, problems, tick, fileRestores: files },
+    service: { engine, open, problems, tick, findBackup: backups.require, fileRestores: files },
     routes: [
       targetRoutes(targets, maintenance),
       jobRoutes(jobs),

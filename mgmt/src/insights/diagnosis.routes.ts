@@ -1,3 +1,4 @@
+import { listedFor } from '../core/api/access.ts'
 import { IdParams } from '../core/api/common.schema.ts'
 import type { Routes } from '../core/api/http.ts'
 import { pagesOfOtherHosts } from '../core/api/other-hosts.ts'
@@ -26,7 +27,7 @@ export const diagnosisRoutes =
         const query = new URLSearchParams({ ...(poolId && { poolId }), ...(slow && { slow }) })
         const others = await pagesOfOtherHosts<VmLoad>(request, `monitoring/vms?${query}`)
         const own = service.loads(poolId).filter(({ cause }) => slow === undefined || slow === String(cause !== null))
-        return { items: [...own, ...others.flatMap(({ items }) => items)] }
+        return { items: [...own, ...others.flatMap(({ items }) => items)].filter(listedFor(request)) }
       },
     )
 

@@ -1,5 +1,6 @@
 import { z } from 'zod'
-import { IdParams, ListQuery, NamedListQuery } from '../core/api/common.schema.ts'
+import { listedFor } from '../core/api/access.ts'
+import { IdParams, ListQuery, ProjectListQuery } from '../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
 import { fromOtherHosts } from '../core/api/other-hosts.ts'
@@ -20,15 +21,19 @@ export function networkRoutes(networks: NetworkService): Routes {
           operationId: 'listNetworks',
           tags,
           summary: 'List networks',
-          querystring: NamedListQuery,
+          querystring: ProjectListQuery,
           response: { 200: NetworkList },
         },
         config: { permission: 'networks:read' },
       },
       async request => {
         const others = await fromOtherHosts<Network>(request, 'networks')
-        return await paginateAll(await networks.list(), others, request.query, record =>
-          withOtherHosts(networks.view(record), others),
+        const isListed = listedFor(request)
+        return await paginateAll(
+          (await networks.list()).filter(isListed),
+          others.filter(isListed),
+          request.query,
+          record => withOtherHosts(networks.view(record), others),
         )
       },
     )

@@ -1,10 +1,10 @@
 import { z } from 'zod'
 import { NameServer4, UnicastMac } from '../core/api/address.schema.ts'
-import { Description, Id, listOf, Name, Timestamp } from '../core/api/common.schema.ts'
+import { Description, Id, listOf, Name, shownProject, Timestamp, wantedProject } from '../core/api/common.schema.ts'
 import { parseTrunk, parseVlan } from './vlan.rules.ts'
 
 const Ipv4 = z.ipv4()
-const Cidr4 = z.cidrv4()
+export const Cidr4 = z.cidrv4()
 
 /** VMs are connected to the physical network of an uplink, untagged, in a VLAN, or by a trunk. */
 export const BridgedConfig = z.strictObject({
@@ -74,6 +74,7 @@ const NetworkInput = z.discriminatedUnion('type', [
 export const Network = z.strictObject({
   id: Id,
   name: Name,
+  ...shownProject,
   config: NetworkConfig,
   state: z.strictObject({
     status: z.enum(['active', 'degraded', 'down']),
@@ -89,7 +90,7 @@ export const Network = z.strictObject({
   updatedAt: Timestamp,
 })
 export type Network = z.infer<typeof Network>
-export const NetworkCreate = z.strictObject({ name: Name, config: NetworkInput })
+export const NetworkCreate = z.strictObject({ name: Name, ...wantedProject, config: NetworkInput })
 export type NetworkCreate = z.infer<typeof NetworkCreate>
 export const NetworkUpdate = z.strictObject({ name: Name.optional(), config: NetworkInput.optional() })
 export type NetworkUpdate = z.infer<typeof NetworkUpdate>

@@ -1,6 +1,7 @@
 import type { ClusterPort } from '../cluster/cluster.port.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core, Service } from '../core/api/ports.ts'
+import { inProjectOf } from '../core/api/project-id.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
 import { newId } from '../core/lib/id.ts'
@@ -144,12 +145,11 @@ export function createNetworkService(
     else await records.delete(spec.id)
   }
 
-  const make = async (name: string, network: NetworkConfig, builtIn: boolean): Promise<StoredNetwork> => {
+  const make = async (name: string, network: NetworkConfig, builtIn: boolean, projectId?: string) => {
     checkConfig(network, await used(network.type))
-    const hostId = core.hostId
-    const id = newId()
+    const [id, hostId, config] = [newId(), core.hostId, { network, builtIn }]
     if (network.type === 'overlay') await overlay.checkKey(id)
-    const record = await records.create({ id, name, config: { network, builtIn }, phase: 'creating', hostId })
+    const record = await records.create({ id, name, projectId, config, phase: 'creating', hostId })
     try {
       if (network.type === 'overlay') await overlay.sync(true)
       await driver.filter([...(await readySpecs()), specOf(record)])
@@ -268,6 +268,7 @@ export function createNetworkService(
         builtIn,
         ...(network.type === 'nat' && { hostId: record.hostId }),
       },
+      ...inProjectOf(record),
       createdAt: record.createdAt,
       updatedAt: record.updatedAt,
     }
@@ -320,10 +321,10 @@ export function createNetworkService(
 
     view,
 
-    create: ({ name, config }) =>
+    create: ({ name, projectId, config }) =>
       inTurn(async () => {
         await requireSupported(config)
-        return await make(name, config, false)
+        return await make(name, config, false, projectId)
       }),
 
     update: (id, { name, config }, revision) =>

@@ -38,9 +38,9 @@ export function networkRecords(core: RecordKeeper & { readonly hostId: string })
     require: async id => (await getOverlay(id)) ?? (await others.require(id)),
     list: async () => [...(await others.list()), ...(await overlays.list()).map(asNetwork)],
     async create(record) {
-      const { id, name, config } = record
+      const { id, name, projectId, config } = record
       if (config.network.type !== 'overlay') return await others.create(record)
-      return asNetwork(await overlays.create({ ...(id && { id }), name, config: config.network }))
+      return asNetwork(await overlays.create({ ...(id && { id }), name, projectId, config: config.network }))
     },
     async update(id, change, ifRevision, options) {
       const overlay = await getOverlay(id)

@@ -1,5 +1,15 @@
 import { z } from 'zod'
-import { Description, Id, listOf, Name, NamedListQuery, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
+import {
+  Description,
+  Id,
+  listOf,
+  Name,
+  ProjectListQuery,
+  ResourceRef,
+  shownProject,
+  Timestamp,
+  wantedProject,
+} from '../core/api/common.schema.ts'
 import { Firmware } from '../vms/vm.schema.ts'
 import { NewPassphrase, Passphrase } from './encryption/encryption.schema.ts'
 import { POOL_TYPES, PoolSource, PoolSourceInput } from './types/source.schema.ts'
@@ -133,6 +143,7 @@ export type BootFirmware = z.infer<typeof Firmware>
 export const Image = z.strictObject({
   id: Id,
   name: Name,
+  ...shownProject,
   config: z.strictObject({ description: Description }),
   state: z.strictObject({
     poolId: Id,
@@ -159,6 +170,7 @@ export const ImageCopy = z.strictObject({ poolId: Id })
 export const Volume = z.strictObject({
   id: Id,
   name: Name,
+  ...shownProject,
   config: z.strictObject({
     poolId: Id,
     sizeBytes: z.number().int(),
@@ -191,6 +203,7 @@ export const PoolChoice = Id.optional().meta({ description: 'by default, the poo
 /** With `imageId`, it is a full copy of a disk image, enlarged to `sizeBytes`. */
 export const VolumeCreate = z.strictObject({
   name: Name,
+  ...wantedProject,
   poolId: PoolChoice,
   sizeBytes: z
     .number()
@@ -231,7 +244,7 @@ export const VolumeClone = z.strictObject({
   }),
 })
 export type VolumeClone = z.infer<typeof VolumeClone>
-export const VolumeListQuery = NamedListQuery.extend({
+export const VolumeListQuery = ProjectListQuery.extend({
   poolId: Id.optional(),
   attached: z.enum(['true', 'false']).optional(),
 })
@@ -242,6 +255,7 @@ const Sha256 = z.string().regex(/^[0-9a-f]{64}$/, 'use 64 lower-case hexadecimal
 /** Declares an upload; the bytes follow by PATCH, the end by `actions/complete`. */
 export const UploadCreate = z.strictObject({
   name: Name,
+  ...wantedProject,
   kind: ImageKind.default('disk').meta({
     description: 'the expected type; the actual type is detected from the content',
   }),
@@ -265,6 +279,7 @@ export type UploadCreate = z.infer<typeof UploadCreate>
 export const Upload = z.strictObject({
   id: Id,
   name: Name,
+  ...shownProject,
   kind: ImageKind,
   poolId: Id,
   sizeBytes: z.number().meta({ description: '0 while the size of a download is unknown' }),

@@ -19,12 +19,20 @@ export function storageOfUnreachableHost(
     volumes: async host =>
       (await records.volumes.list())
         .filter(({ hostId }) => hostId === host.id)
-        .map(({ id, name, config, phase, createdAt, updatedAt }): Volume => {
+        .map(({ id, name, projectId, config, phase, createdAt, updatedAt }): Volume => {
           const { poolId, sizeBytes, description, sourceImageId, file } = config
           const [attachedTo = null] = usage().usersOfVolume(id)
           const unknown = { allocatedBytes: 0, files: [], taskId: null, problem: host.problem }
           const state = { phase, format: file?.format ?? ('qcow2' as const), attachedTo, ...unknown }
-          return { id, name, config: { poolId, sizeBytes, description, sourceImageId }, state, createdAt, updatedAt }
+          return {
+            id,
+            name,
+            projectId,
+            config: { poolId, sizeBytes, description, sourceImageId },
+            state,
+            createdAt,
+            updatedAt,
+          }
         }),
 
     pools: async host =>

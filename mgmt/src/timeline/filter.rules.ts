@@ -1,4 +1,4 @@
-import { may, type Permission, type Role } from '../core/api/permissions.ts'
+import type { Permission } from '../core/api/permissions.ts'
 import { type TimelineEntry, TimelineKind, type TimelineQuery } from './timeline.schema.ts'
 
 /** How much routine a list shows. Each level includes those before it. */
@@ -41,8 +41,8 @@ const lower = (text: string) => text.replace(/[A-Z]+/g, letters => letters.toLow
 const wanted = (text: string | undefined) => lower(text?.trim() ?? '') || undefined
 const inUtc = (time: string | undefined) => time && new Date(time).toISOString()
 
-export const readableKinds = (kind: string | undefined, role: Role | undefined): TimelineKind[] =>
-  TimelineKind.options.filter(each => (listIn(kind)?.includes(each) ?? true) && may(role, PERMISSION[each]))
+export const readableKinds = (kind: string | undefined, may: (permission: Permission) => boolean): TimelineKind[] =>
+  TimelineKind.options.filter(each => (listIn(kind)?.includes(each) ?? true) && may(PERMISSION[each]))
 
 export function detailFor(kinds: readonly TimelineKind[], user: string | undefined): Detail {
   if (kinds.includes('task')) return DETAIL.events

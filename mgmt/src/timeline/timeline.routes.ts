@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream'
 import { accepted } from '../core/api/accepted.ts'
+import { callerMay } from '../core/api/access.ts'
 import { TaskAccepted } from '../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
@@ -28,7 +29,7 @@ export const timelineRoutes =
           response: { 200: Timeline },
         },
       },
-      async ({ query, principal }) => await timeline.list(query, principal?.role),
+      async request => await timeline.list(request.query, permission => callerMay(request, permission)),
     )
 
     api.get(

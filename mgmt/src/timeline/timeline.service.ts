@@ -2,7 +2,7 @@ import type { Alert } from '../alerts/alert.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import { decodePageToken, encodePageToken } from '../core/api/page.ts'
 import type { MemberPort } from '../core/api/peers.ts'
-import type { Role } from '../core/api/permissions.ts'
+import type { Permission } from '../core/api/permissions.ts'
 import { askHost } from './ask-host.ts'
 import { type HeldQuery, HeldRecords } from './chain.schema.ts'
 import { entriesOfAlert } from './entries.rules.ts'
@@ -55,9 +55,9 @@ export function createTimelineService({ hostId, peers, search, alerts }: Parts) 
   return {
     held,
 
-    /** Only the kinds that the role may read. */
-    async list(wanted: TimelineQuery, role: Role | undefined): Promise<Timeline> {
-      const kinds = readableKinds(wanted.kind, role)
+    /** Only the kinds that the caller may read. */
+    async list(wanted: TimelineQuery, may: (permission: Permission) => boolean): Promise<Timeline> {
+      const kinds = readableKinds(wanted.kind, may)
       if (kinds.length === 0) return { items: [], gaps: [] }
       const query = { ...wanted, kind: kinds.join(','), detail: detailFor(kinds, wanted.user) }
       const filter = filterOf(query, positionOf(query.pageToken))

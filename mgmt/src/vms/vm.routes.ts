@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { accepted } from '../core/api/accepted.ts'
+import { listedFor } from '../core/api/access.ts'
 import { DryRunQuery, Id, IdParams, Metrics, MetricsQuery, TaskAccepted } from '../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Api, Routes } from '../core/api/http.ts'
@@ -62,6 +63,7 @@ export function vmRoutes(service: VmService): Routes {
       },
       async request => {
         const { query } = request
+        const isListed = listedFor(request)
         const part = query.name?.toLowerCase()
         const folders = query.folderId === undefined ? undefined : await service.folders.withDescendants(query.folderId)
         const isWanted = (name: string, hostId: string, { folderId, tags }: Pick<VmConfig, 'folderId' | 'tags'>) =>
@@ -70,11 +72,13 @@ export function vmRoutes(service: VmService): Routes {
           (folders === undefined || folders.has(folderId ?? '')) &&
           (query.tag === undefined || query.tag.every(tag => tags.includes(tag)))
         const others = (await fromOtherHosts<Vm>(request, 'vms'))
+          .filter(isListed)
           .filter(vm => isWanted(vm.name, vm.state.hostId, vm.config))
           .filter(vm => query.power === undefined || vm.state.power === query.power)
         // Only the VMs of this page are described: that takes longest.
         const own = service
           .records()
+          .filter(isListed)
           .filter(({ name, hostId, config }) => isWanted(name, hostId, config))
           .filter(record => query.power === undefined || service.powerOf(record) === query.power)
         return await paginateAll(own, others, query, service.view)

@@ -1,5 +1,14 @@
 import { z } from 'zod'
-import { Description, Id, listOf, Name, NamedListQuery, Timestamp } from '../core/api/common.schema.ts'
+import {
+  Description,
+  Id,
+  listOf,
+  Name,
+  ProjectListQuery,
+  shownProject,
+  Timestamp,
+  wantedProject,
+} from '../core/api/common.schema.ts'
 import {
   AddressWithPrefix,
   CloudInit,
@@ -143,6 +152,7 @@ export type VmState = z.infer<typeof VmState>
 export const Vm = z.strictObject({
   id: Id,
   name: Name,
+  ...shownProject,
   config: VmShownConfig,
   state: VmState,
   createdAt: Timestamp,
@@ -152,6 +162,7 @@ export type Vm = z.infer<typeof Vm>
 
 export const VmCreate = z.strictObject({
   name: Name,
+  ...wantedProject,
   description: Description.default(''),
   guestType: GuestType.default('linux').meta({ description: 'sets the clock, and the defaults of disks and adapters' }),
   cpus: Cpus.default(2),
@@ -294,7 +305,7 @@ export const VmDeleteQuery = z.strictObject({
 const Repeatable = <T extends z.ZodArray>(list: T) =>
   z.preprocess(value => (typeof value === 'string' ? [value] : value), list)
 
-export const VmListQuery = NamedListQuery.extend({
+export const VmListQuery = ProjectListQuery.extend({
   name: z.string().max(63).optional().meta({ description: 'part of the name' }),
   power: PowerState.optional(),
   hostId: Id.optional(),

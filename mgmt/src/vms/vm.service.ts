@@ -331,8 +331,8 @@ export function createVmService(
     import: (wanted, by) => importVm(context, wanted, by),
     async importFrom({ url, checksum }, wanted, by) {
       requireLevelFor(core.level, { disks: [{ bus: wanted.diskBus }], nics: [{ model: wanted.nicModel }] })
-      const { name = (await previewImport(context, { ...wanted, url })).name, poolId } = wanted
-      const source = { name: `${name.slice(0, 59)}.ova`, url, checksum, poolId }
+      const { name = (await previewImport(context, { ...wanted, url })).name, poolId, projectId } = wanted
+      const source = { name: `${name.slice(0, 59)}.ova`, url, checksum, poolId, projectId }
       return await storage.archives.download(source, { ...wanted, name }, by)
     },
     previewImport: request => previewImport(context, request),

@@ -1,3 +1,4 @@
+import { inProjectOf } from '../core/api/project-id.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
 import type { Volume } from '../storage/storage.schema.ts'
 import { shownCloudInit } from './cloud-init/cloud-init.ts'
@@ -173,6 +174,7 @@ export function viewOf(record: StoredVm, around: ViewContext): Vm {
       restartRequired: around.observed?.restartRequired ?? false,
       pending: pendingOf(around.observed),
     },
+    ...inProjectOf(record),
     createdAt: record.createdAt,
     updatedAt: record.updatedAt,
   }

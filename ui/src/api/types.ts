@@ -1,5 +1,34 @@
 // Generated from mgmt/openapi.json by `npm run openapi`. Do not edit.
 
+export type AccessRole = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: AccessRoleConfig
+  createdAt: string
+  updatedAt: string
+  state: {
+    builtIn: boolean
+  }
+}
+
+export type AccessRoleConfig = {
+  description: string
+  permissions: Array<'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'hosts:read' | 'hosts:power' | 'tasks:write' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
+}
+
+export type AccessRoleCreate = {
+  description?: string | undefined
+  permissions: Array<'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'hosts:read' | 'hosts:power' | 'tasks:write' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
+  name: string
+}
+
+export type AccessRoleUpdate = {
+  description?: string | undefined
+  permissions?: Array<'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'hosts:read' | 'hosts:power' | 'tasks:write' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'> | undefined
+  name?: string | undefined
+}
+
 export type AccountSshKeys = {
   sshKeys: string[]
 }
@@ -270,6 +299,10 @@ export type ApiToken = {
   id: string
   name: string
   role: Role
+  /** The user whose permissions it never exceeds */
+  owner: string
+  /** It has the permissions of its owner */
+  personal?: boolean | undefined
   createdAt: string
   expiresAt: string | null
   lastUsedAt: string | null
@@ -278,6 +311,8 @@ export type ApiToken = {
 export type ApiTokenCreate = {
   name: string
   role: Role
+  /** The user whose permissions it never exceeds; by default the owner of the calling token, or admin */
+  owner?: string | undefined
   expiresInDays?: number | null | undefined
 }
 
@@ -383,6 +418,8 @@ export type Backup = {
   /** Resource identifier (UUID) */
   vmId: string
   vmName: string
+  /** absent in the default project */
+  projectId?: string | undefined
   time: string
   consistency: 'offline' | 'quiesced' | 'crash'
   /** of its disks */
@@ -447,6 +484,8 @@ export type BackupDetails = {
   /** Resource identifier (UUID) */
   vmId: string
   vmName: string
+  /** absent in the default project */
+  projectId?: string | undefined
   time: string
   consistency: 'offline' | 'quiesced' | 'crash'
   /** of its disks */
@@ -1310,6 +1349,26 @@ export type DownloadSettings = {
   allowPrivateAddresses: boolean
 }
 
+export type EffectiveAccess = {
+  subject: ResourceRef
+  permissions: Array<'public' | 'self' | 'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'projects:read' | 'hosts:read' | 'hosts:power' | 'tasks:read' | 'tasks:write' | 'events:read' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
+  reasons: Array<{
+    role: string
+    /** null for the installation */
+    scope: ResourceRef | null
+    /** null for the role of the user or token itself */
+    grantId: string | null
+    /** a group of the user, or the owner of a personal token */
+    through: ResourceRef | null
+  }>
+}
+
+export type EffectiveAccessList = {
+  items: EffectiveAccess[]
+  total: number
+  nextPage?: string | undefined
+}
+
 export type EmailSettings = {
   /** the default port is 587 for `starttls`, 465 for `tls` and 25 for `none` */
   server: string
@@ -1510,6 +1569,8 @@ export type Folder = {
   /** Resource identifier (UUID) */
   id: string
   name: string
+  /** absent in the default project */
+  projectId?: string | undefined
   /** parent folder; null at the top level */
   parentId: string | null
   createdAt: string
@@ -1518,6 +1579,8 @@ export type Folder = {
 
 export type FolderCreate = {
   name: string
+  /** by default the caller's only project, or the default project */
+  projectId?: string | undefined
   /** parent folder; null at the top level */
   parentId?: string | null | undefined
 }
@@ -1595,6 +1658,71 @@ export type FoundTargets = {
 }
 
 export type GetJoinCodeResponse = JoinCode | null
+
+export type Grant = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: GrantConfig
+  createdAt: string
+  updatedAt: string
+  state: {
+    subject: ResourceRef
+    role: string
+    /** null for the installation */
+    scope: ResourceRef | null
+  }
+}
+
+export type GrantConfig = {
+  /** Resource identifier (UUID) */
+  roleId: string
+  user?: string | undefined
+  /** Resource identifier (UUID) */
+  userGroupId?: string | undefined
+  /** Resource identifier (UUID) */
+  tokenId?: string | undefined
+  /** true instead of a project, folder or VM */
+  installation?: boolean | undefined
+  /** Resource identifier (UUID) */
+  projectId?: string | undefined
+  /** Resource identifier (UUID) */
+  folderId?: string | undefined
+  /** Resource identifier (UUID) */
+  vmId?: string | undefined
+}
+
+export type GrantCreate = {
+  /** id or name */
+  roleId: string
+  user?: string | undefined
+  /** id or name */
+  userGroupId?: string | undefined
+  /** id or name */
+  tokenId?: string | undefined
+  /** true instead of a project, folder or VM */
+  installation?: boolean | undefined
+  /** id or name */
+  projectId?: string | undefined
+  /** id or name */
+  folderId?: string | undefined
+  /** id or name */
+  vmId?: string | undefined
+  /** generated by default */
+  name?: string | undefined
+}
+
+export type GrantList = {
+  items: Grant[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type GrantUpdate = {
+  name?: string | undefined
+  /** id or name */
+  roleId?: string | undefined
+}
 
 export type Guest = {
   /** false when no guest agent responds; then nothing else is known */
@@ -2236,6 +2364,8 @@ export type Image = {
   /** Resource identifier (UUID) */
   id: string
   name: string
+  /** absent in the default project */
+  projectId?: string | undefined
   config: {
     description: string
   }
@@ -2268,6 +2398,8 @@ export type ImageCopy = {
 
 export type ImageImport = {
   name: string
+  /** by default the caller's only project, or the default project */
+  projectId?: string | undefined
   /** HTTPS or HTTP */
   url: string
   /** SHA-256 or SHA-512; by default, a checksum published next to the file is used */
@@ -2750,10 +2882,10 @@ export type LdapSettings = {
   /** A user in several of these groups gets the most privileged role */
   groups: Array<{
     group: string
-    role: 'administrator' | 'operator' | 'viewer'
+    role: 'administrator' | 'operator' | 'viewer' | 'none'
   }>
   /** Role of users who are in none of these groups; null: they cannot log in */
-  otherwise: 'administrator' | 'operator' | 'viewer' | null
+  otherwise: 'administrator' | 'operator' | 'viewer' | 'none' | null
   hasBindPassword: boolean
 }
 
@@ -2774,10 +2906,10 @@ export type LdapUpdate = {
   /** A user in several of these groups gets the most privileged role */
   groups?: Array<{
     group: string
-    role: 'administrator' | 'operator' | 'viewer'
+    role: 'administrator' | 'operator' | 'viewer' | 'none'
   }> | undefined
   /** Role of users who are in none of these groups; null: they cannot log in */
-  otherwise?: 'administrator' | 'operator' | 'viewer' | null | undefined
+  otherwise?: 'administrator' | 'operator' | 'viewer' | 'none' | null | undefined
   /** Never returned; null keeps the stored one unless a server is added, or the CA or the account changes */
   bindPassword?: string | null | undefined
 }
@@ -3098,6 +3230,8 @@ export type Network = {
   /** Resource identifier (UUID) */
   id: string
   name: string
+  /** absent in the default project */
+  projectId?: string | undefined
   config: NetworkConfig
   state: {
     status: 'active' | 'degraded' | 'down'
@@ -3151,6 +3285,8 @@ export type NetworkConfig = BridgedConfig | NatConfig | OverlayConfig
 
 export type NetworkCreate = {
   name: string
+  /** by default the caller's only project, or the default project */
+  projectId?: string | undefined
   config: {
     type: 'bridged'
     description?: string | undefined
@@ -3508,6 +3644,10 @@ export type OverlayConfig = {
   dnsServers: string[]
 }
 
+export type OwnPermissions = {
+  permissions: Array<'public' | 'self' | 'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'projects:read' | 'hosts:read' | 'hosts:power' | 'tasks:read' | 'tasks:write' | 'events:read' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
+}
+
 export type PairingRequest = {
   intent: 'add' | 'join'
   nonce: string
@@ -3599,6 +3739,11 @@ export type PendingChange = {
   now: string
   /** what it has after a restart */
   next: string
+}
+
+export type PersonalTokenCreate = {
+  name: string
+  expiresInDays?: number | undefined
 }
 
 export type PhysicalInterface = {
@@ -3850,6 +3995,64 @@ export type Processor = {
   maxMhz: number | null
 }
 
+export type Project = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: ProjectConfig
+  createdAt: string
+  updatedAt: string
+}
+
+export type ProjectConfig = {
+  description: string
+  /** in which members can create overlay networks; null: they cannot */
+  addressRange: string | null
+  /** pools that are shared with the project */
+  poolIds: string[]
+  /** networks of other projects that are shared with the project */
+  networkIds: string[]
+  /** images of other projects that are shared with the project */
+  imageIds: string[]
+}
+
+export type ProjectCreate = {
+  name: string
+  description?: string | undefined
+  /** in which members can create overlay networks; null: they cannot */
+  addressRange?: string | null | undefined
+  /** pools that are shared with the project */
+  poolIds?: string[] | undefined
+  /** networks of other projects that are shared with the project */
+  networkIds?: string[] | undefined
+  /** images of other projects that are shared with the project */
+  imageIds?: string[] | undefined
+}
+
+export type ProjectList = {
+  items: Project[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type ProjectTransfer = {
+  /** id or name */
+  projectId: string
+}
+
+export type ProjectUpdate = {
+  description?: string | undefined
+  /** in which members can create overlay networks; null: they cannot */
+  addressRange?: string | null | undefined
+  /** pools that are shared with the project */
+  poolIds?: string[] | undefined
+  /** networks of other projects that are shared with the project */
+  networkIds?: string[] | undefined
+  /** images of other projects that are shared with the project */
+  imageIds?: string[] | undefined
+  name?: string | undefined
+}
+
 /** `thin` allocates space as the guest writes; `thick` allocates all space up front */
 export type Provisioning = 'thin' | 'thick'
 
@@ -3994,7 +4197,7 @@ export type ResourceRef = {
 export type RestorableSetting = {
   /** Resource identifier (UUID) */
   id: string
-  kind: 'folders' | 'networks' | 'security-groups' | 'placement-rules' | 'backup-jobs'
+  kind: 'projects' | 'folders' | 'networks' | 'security-groups' | 'placement-rules' | 'backup-jobs'
   name: string
   /** only missing settings are restored; one that is present is never changed */
   status: 'missing' | 'present' | 'blocked'
@@ -4002,7 +4205,13 @@ export type RestorableSetting = {
   note: string | null
 }
 
-export type Role = 'administrator' | 'operator' | 'viewer'
+export type Role = 'administrator' | 'operator' | 'viewer' | 'none'
+
+export type RoleList = {
+  items: AccessRole[]
+  total: number
+  nextPage?: string | undefined
+}
 
 export type RollingCheck = {
   /** The version of the uploaded update */
@@ -4256,10 +4465,10 @@ export type SamlSettings = {
   /** A user in several of these groups gets the most privileged role */
   groups: Array<{
     group: string
-    role: 'administrator' | 'operator' | 'viewer'
+    role: 'administrator' | 'operator' | 'viewer' | 'none'
   }>
   /** Role of users who are in none of these groups; null: they cannot log in */
-  otherwise: 'administrator' | 'operator' | 'viewer' | null
+  otherwise: 'administrator' | 'operator' | 'viewer' | 'none' | null
   /** Entity ID of the provider, from its metadata */
   issuer: string
 }
@@ -4277,10 +4486,10 @@ export type SamlUpdate = {
   /** A user in several of these groups gets the most privileged role */
   groups?: Array<{
     group: string
-    role: 'administrator' | 'operator' | 'viewer'
+    role: 'administrator' | 'operator' | 'viewer' | 'none'
   }> | undefined
   /** Role of users who are in none of these groups; null: they cannot log in */
-  otherwise?: 'administrator' | 'operator' | 'viewer' | null | undefined
+  otherwise?: 'administrator' | 'operator' | 'viewer' | 'none' | null | undefined
 }
 
 export type Schedule = {
@@ -4318,6 +4527,8 @@ export type SecurityGroup = {
   /** Resource identifier (UUID) */
   id: string
   name: string
+  /** absent in the default project */
+  projectId?: string | undefined
   config: SecurityGroupConfig
   state: {
     /** number of VMs */
@@ -4340,6 +4551,8 @@ export type SecurityGroupConfig = {
 
 export type SecurityGroupCreate = {
   name: string
+  /** by default the caller's only project, or the default project */
+  projectId?: string | undefined
   description?: string | undefined
   /** `log` blocks nothing, and logs what `enforce` would */
   mode?: 'enforce' | 'log' | undefined
@@ -4460,6 +4673,10 @@ export type SecurityRule = {
 export type Session = {
   username: string
   role: Role
+  /** What the user may do in the whole installation */
+  permissions: Array<'public' | 'self' | 'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'projects:read' | 'hosts:read' | 'hosts:power' | 'tasks:read' | 'tasks:write' | 'events:read' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
+  /** What the user may do only in some projects, folders or VMs */
+  scopedPermissions: Array<'public' | 'self' | 'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'projects:read' | 'hosts:read' | 'hosts:power' | 'tasks:read' | 'tasks:write' | 'events:read' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
   csrfToken: string
   /** False for users authenticated by an external provider */
   hasPassword: boolean
@@ -4716,10 +4933,10 @@ export type SsoSettings = {
   /** A user in several of these groups gets the most privileged role */
   groups: Array<{
     group: string
-    role: 'administrator' | 'operator' | 'viewer'
+    role: 'administrator' | 'operator' | 'viewer' | 'none'
   }>
   /** Role of users who are in none of these groups; null: they cannot log in */
-  otherwise: 'administrator' | 'operator' | 'viewer' | null
+  otherwise: 'administrator' | 'operator' | 'viewer' | 'none' | null
   hasClientSecret: boolean
 }
 
@@ -4738,10 +4955,10 @@ export type SsoUpdate = {
   /** A user in several of these groups gets the most privileged role */
   groups?: Array<{
     group: string
-    role: 'administrator' | 'operator' | 'viewer'
+    role: 'administrator' | 'operator' | 'viewer' | 'none'
   }> | undefined
   /** Role of users who are in none of these groups; null: they cannot log in */
-  otherwise?: 'administrator' | 'operator' | 'viewer' | null | undefined
+  otherwise?: 'administrator' | 'operator' | 'viewer' | 'none' | null | undefined
   /** Never returned; null keeps the stored one while the issuer stays the same */
   clientSecret?: string | null | undefined
 }
@@ -5191,6 +5408,8 @@ export type Upload = {
   /** Resource identifier (UUID) */
   id: string
   name: string
+  /** absent in the default project */
+  projectId?: string | undefined
   kind: ImageKind
   /** Resource identifier (UUID) */
   poolId: string
@@ -5210,6 +5429,8 @@ export type Upload = {
 
 export type UploadCreate = {
   name: string
+  /** by default the caller's only project, or the default project */
+  projectId?: string | undefined
   /** the expected type; the actual type is detected from the content */
   kind?: ImageKind | undefined
   sizeBytes: number
@@ -5278,6 +5499,44 @@ export type UserData = {
   userData: string
 }
 
+export type UserGroup = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: UserGroupConfig
+  createdAt: string
+  updatedAt: string
+}
+
+export type UserGroupConfig = {
+  description: string
+  users: string[]
+  /** groups of the directory or identity provider, whose users are members too */
+  externalGroups: string[]
+}
+
+export type UserGroupCreate = {
+  name: string
+  description?: string | undefined
+  users?: string[] | undefined
+  /** groups of the directory or identity provider, whose users are members too */
+  externalGroups?: string[] | undefined
+}
+
+export type UserGroupList = {
+  items: UserGroup[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type UserGroupUpdate = {
+  description?: string | undefined
+  users?: string[] | undefined
+  /** groups of the directory or identity provider, whose users are members too */
+  externalGroups?: string[] | undefined
+  name?: string | undefined
+}
+
 export type UserList = {
   items: User[]
   total: number
@@ -5312,6 +5571,8 @@ export type Vm = {
   /** Resource identifier (UUID) */
   id: string
   name: string
+  /** absent in the default project */
+  projectId?: string | undefined
   config: VmConfig
   state: VmState
   createdAt: string
@@ -5427,6 +5688,8 @@ export type VmConfig = {
 
 export type VmCreate = {
   name: string
+  /** by default the caller's only project, or the default project */
+  projectId?: string | undefined
   description?: string | undefined
   /** sets the clock, and the defaults of disks and adapters */
   guestType?: GuestType | undefined
@@ -5589,6 +5852,8 @@ export type VmImportRequest = {
   keepMacAddresses?: boolean | undefined
   /** keep the BIOS UUID and the serial number */
   keepBiosUuid?: boolean | undefined
+  /** by default the caller's only project, or the default project */
+  projectId?: string | undefined
   /** a fully transferred upload that contains an OVA or a Proxmox backup */
   uploadId?: string | undefined
   /** pool for the disks; by default, the local pool of the host */
@@ -6056,6 +6321,8 @@ export type Volume = {
   /** Resource identifier (UUID) */
   id: string
   name: string
+  /** absent in the default project */
+  projectId?: string | undefined
   config: {
     /** Resource identifier (UUID) */
     poolId: string
@@ -6092,6 +6359,8 @@ export type VolumeClone = {
 
 export type VolumeCreate = {
   name: string
+  /** by default the caller's only project, or the default project */
+  projectId?: string | undefined
   /** by default, the pool "local" of the responding host */
   poolId?: string | undefined
   sizeBytes: number
@@ -6252,9 +6521,26 @@ export type WipeDisk = {
 /** By method, and by path below `/api/v1`. */
 export interface Operations {
   GET: {
+    '/account/permissions': {
+      request: {
+        query: {
+          resourceId: string
+        }
+      }
+      response: OwnPermissions
+    }
     '/account/ssh-keys': {
       request: unknown
       response: AccountSshKeys
+    }
+    '/account/tokens': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: ApiTokenList
     }
     '/account/two-factor': {
       request: unknown
@@ -6604,6 +6890,18 @@ export interface Operations {
       }
       response: ChainVerdict
     }
+    '/effective-access': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          projectId?: string | undefined
+          folderId?: string | undefined
+          vmId?: string | undefined
+        }
+      }
+      response: EffectiveAccessList
+    }
     '/events': {
       request: unknown
       response: Blob
@@ -6681,6 +6979,7 @@ export interface Operations {
           limit?: number | undefined
           pageToken?: string | undefined
           exactName?: string | undefined
+          projectId?: string | undefined
         }
       }
       response: FolderList
@@ -6692,6 +6991,25 @@ export interface Operations {
         }
       }
       response: Folder
+      etag: true
+    }
+    '/grants': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: GrantList
+    }
+    '/grants/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Grant
       etag: true
     }
     '/hosts': {
@@ -7034,6 +7352,7 @@ export interface Operations {
           limit?: number | undefined
           pageToken?: string | undefined
           exactName?: string | undefined
+          projectId?: string | undefined
         }
       }
       response: ImageList
@@ -7156,6 +7475,7 @@ export interface Operations {
           limit?: number | undefined
           pageToken?: string | undefined
           exactName?: string | undefined
+          projectId?: string | undefined
         }
       }
       response: NetworkList
@@ -7270,6 +7590,44 @@ export interface Operations {
       }
       response: OtherVolumeList
     }
+    '/projects': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: ProjectList
+    }
+    '/projects/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Project
+      etag: true
+    }
+    '/roles': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: RoleList
+    }
+    '/roles/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: AccessRole
+      etag: true
+    }
     '/routers': {
       request: {
         query?: {
@@ -7295,6 +7653,7 @@ export interface Operations {
           limit?: number | undefined
           pageToken?: string | undefined
           exactName?: string | undefined
+          projectId?: string | undefined
         }
       }
       response: SecurityGroupList
@@ -7499,6 +7858,7 @@ export interface Operations {
           limit?: number | undefined
           pageToken?: string | undefined
           exactName?: string | undefined
+          projectId?: string | undefined
         }
       }
       response: UploadList
@@ -7510,6 +7870,25 @@ export interface Operations {
         }
       }
       response: Upload
+    }
+    '/user-groups': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: UserGroupList
+    }
+    '/user-groups/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: UserGroup
+      etag: true
     }
     '/users': {
       request: {
@@ -7536,6 +7915,7 @@ export interface Operations {
           limit?: number | undefined
           pageToken?: string | undefined
           exactName?: string | undefined
+          projectId?: string | undefined
           name?: string | undefined
           power?: PowerState | undefined
           hostId?: string | undefined
@@ -7661,6 +8041,7 @@ export interface Operations {
           limit?: number | undefined
           pageToken?: string | undefined
           exactName?: string | undefined
+          projectId?: string | undefined
           poolId?: string | undefined
           attached?: boolean | undefined
         }
@@ -7713,6 +8094,12 @@ export interface Operations {
         body: ChangePasswordRequest
       }
       response: Session
+    }
+    '/account/tokens': {
+      request: {
+        body: PersonalTokenCreate
+      }
+      response: ApiTokenCreated
     }
     '/account/two-factor/actions/add-passkey': {
       request: {
@@ -8119,6 +8506,14 @@ export interface Operations {
       response: Folder
       etag: true
     }
+    '/grants': {
+      request: {
+        body: GrantCreate
+        idempotencyKey?: string
+      }
+      response: Grant
+      etag: true
+    }
     '/hosts/{id}/actions/enter-maintenance': {
       request: {
         params: {
@@ -8445,6 +8840,16 @@ export interface Operations {
       }
       response: undefined
     }
+    '/images/{id}/actions/transfer': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ProjectTransfer
+        idempotencyKey?: string
+      }
+      response: undefined
+    }
     '/installation': {
       request: {
         query?: {
@@ -8478,6 +8883,16 @@ export interface Operations {
       }
       response: Network
       etag: true
+    }
+    '/networks/{id}/actions/transfer': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ProjectTransfer
+        idempotencyKey?: string
+      }
+      response: undefined
     }
     '/notification-channels': {
       request: {
@@ -8596,6 +9011,22 @@ export interface Operations {
         body: PoolUnlock
       }
       response: Pool
+    }
+    '/projects': {
+      request: {
+        body: ProjectCreate
+        idempotencyKey?: string
+      }
+      response: Project
+      etag: true
+    }
+    '/roles': {
+      request: {
+        body: AccessRoleCreate
+        idempotencyKey?: string
+      }
+      response: AccessRole
+      etag: true
     }
     '/routers': {
       request: {
@@ -8743,6 +9174,14 @@ export interface Operations {
         idempotencyKey?: string
       }
       response: TaskAccepted
+    }
+    '/user-groups': {
+      request: {
+        body: UserGroupCreate
+        idempotencyKey?: string
+      }
+      response: UserGroup
+      etag: true
     }
     '/users': {
       request: {
@@ -8930,6 +9369,16 @@ export interface Operations {
       }
       response: TaskAccepted
     }
+    '/vms/{id}/actions/transfer': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ProjectTransfer
+        idempotencyKey?: string
+      }
+      response: undefined
+    }
     '/vms/{id}/actions/undo-virtio': {
       request: {
         params: {
@@ -9082,6 +9531,16 @@ export interface Operations {
         idempotencyKey?: string
       }
       response: TaskAccepted
+    }
+    '/volumes/{id}/actions/transfer': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ProjectTransfer
+        idempotencyKey?: string
+      }
+      response: undefined
     }
     '/vpns': {
       request: {
@@ -9429,6 +9888,17 @@ export interface Operations {
       response: Folder
       etag: true
     }
+    '/grants/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: GrantUpdate
+        ifMatch: string
+      }
+      response: Grant
+      etag: true
+    }
     '/hosts/{id}': {
       request: {
         params: {
@@ -9494,6 +9964,28 @@ export interface Operations {
       response: Pool
       etag: true
     }
+    '/projects/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ProjectUpdate
+        ifMatch: string
+      }
+      response: Project
+      etag: true
+    }
+    '/roles/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: AccessRoleUpdate
+        ifMatch: string
+      }
+      response: AccessRole
+      etag: true
+    }
     '/routers/{id}': {
       request: {
         params: {
@@ -9546,6 +10038,17 @@ export interface Operations {
         body: Blob
       }
       response: undefined
+    }
+    '/user-groups/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: UserGroupUpdate
+        ifMatch: string
+      }
+      response: UserGroup
+      etag: true
     }
     '/users/{name}': {
       request: {
@@ -9627,6 +10130,14 @@ export interface Operations {
     }
   }
   DELETE: {
+    '/account/tokens/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: undefined
+    }
     '/alert-rules/{id}': {
       request: {
         params: {
@@ -9717,6 +10228,15 @@ export interface Operations {
       response: undefined
     }
     '/folders/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/grants/{id}': {
       request: {
         params: {
           id: string
@@ -9817,6 +10337,24 @@ export interface Operations {
       }
       response: TaskAccepted
     }
+    '/projects/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/roles/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
     '/routers/{id}': {
       request: {
         params: {
@@ -9870,6 +10408,15 @@ export interface Operations {
         params: {
           id: string
         }
+      }
+      response: undefined
+    }
+    '/user-groups/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
       }
       response: undefined
     }

@@ -11,7 +11,15 @@ export const projectKind = defineKind({
   // A host of level 1 would treat all resources as those of the default project.
   since: 2,
   config: ProjectConfig,
-  builtIn: [builtIn(DEFAULT_PROJECT_ID, 'default', { description, poolIds: [], networkIds: [], imageIds: [] })],
+  builtIn: [
+    builtIn(DEFAULT_PROJECT_ID, 'default', {
+      description,
+      addressRange: null,
+      poolIds: [],
+      networkIds: [],
+      imageIds: [],
+    }),
+  ],
   permissions: { read: 'projects:read', write: 'settings:write' },
   references: {
     poolIds: { to: 'pools', ids: config => config.poolIds, weak: true },

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Description, Id, Name, Timestamp } from '../../core/api/common.schema.ts'
+import { Cidr4 } from '../../network/network.schema.ts'
 
 const shared = (what: string) =>
   z
@@ -9,6 +10,9 @@ const shared = (what: string) =>
 
 export const ProjectConfig = z.strictObject({
   description: Description,
+  addressRange: Cidr4.nullable().meta({
+    description: 'in which members can create overlay networks; null: they cannot',
+  }),
   poolIds: shared('pools'),
   networkIds: shared('networks of other projects'),
   imageIds: shared('images of other projects'),
@@ -24,10 +28,11 @@ export const Project = z.strictObject({
 })
 export type Project = z.infer<typeof Project>
 
-const { poolIds, networkIds, imageIds } = ProjectConfig.shape
+const { addressRange, poolIds, networkIds, imageIds } = ProjectConfig.shape
 export const ProjectCreate = z.strictObject({
   name: Name,
   description: Description.default(''),
+  addressRange: addressRange.default(null),
   poolIds: poolIds.default([]),
   networkIds: networkIds.default([]),
   imageIds: imageIds.default([]),

@@ -1,8 +1,10 @@
 import { createHmac } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
+import type { Level } from '../../core/level/level.ts'
 import { randomSecret } from '../../core/lib/secrets.ts'
 import { admit, endSessionsOf } from '../admission.ts'
 import { checkCa } from '../check-ca.ts'
+import { requireLevelFor } from '../role-level.ts'
 import type { Throttle } from '../throttle.ts'
 import type { UserStore } from '../user.store.ts'
 import { userFrom } from './claims.rules.ts'
@@ -26,7 +28,13 @@ const viewOf = ({ clientSecret, ...config }: SsoConfig): SsoSettings => ({
 })
 
 /** Logs users in through an OpenID Connect provider. */
-export function createSsoService(store: SsoStore, users: UserStore, provider: ProviderClient, throttle: Throttle) {
+export function createSsoService(
+  store: SsoStore,
+  users: UserStore,
+  provider: ProviderClient,
+  throttle: Throttle,
+  level: Level,
+) {
   const requireOn = (): SsoConfig => {
     const config = store.current()
     if (config.enabled) return config
@@ -49,6 +57,7 @@ export function createSsoService(store: SsoStore, users: UserStore, provider: Pr
       const kept = current.issuer === update.issuer ? current.clientSecret : null
       const next: SsoConfig = { ...update, clientSecret: clientSecret === '' ? null : (clientSecret ?? kept) }
       checkCa(next.ca)
+      requireLevelFor(level, next.otherwise, ...next.groups.map(({ role }) => role))
       if (next.enabled) {
         await provider.check(next)
         // First: a crash in between must not leave a session that the new settings do not allow.

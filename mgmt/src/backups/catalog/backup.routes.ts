@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { accepted } from '../../core/api/accepted.ts'
+import { listedFor } from '../../core/api/access.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { paginate } from '../../core/api/page.ts'
@@ -43,9 +44,11 @@ export function backupRoutes(backups: BackupService, targets: TargetService): Ro
         },
         config: reads,
       },
-      async ({ query }) => {
+      async request => {
+        const { query } = request
         const found = await backups.list(query)
-        return { ...paginate(found.backups, query, byTime, 'descending'), problems: found.problems }
+        const listed = found.backups.filter(listedFor(request))
+        return { ...paginate(listed, query, byTime, 'descending'), problems: found.problems }
       },
     )
 
@@ -93,7 +96,7 @@ export function backupRoutes(backups: BackupService, targets: TargetService): Ro
           body: VmRestore,
           response: { 202: TaskAccepted },
         },
-        config: { permission: 'vms:write', audit: 'backup.restore', servedBy: 'chosen', hostOf: hostOfRestore },
+        config: { permission: 'backups:restore', audit: 'backup.restore', servedBy: 'chosen', hostOf: hostOfRestore },
       },
       async (request, reply) => {
         const { task, vmId } = await backups.restore(refOf(request.params), request.body, requestorOf(request))

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Id, ListQuery, listOf, Timestamp } from '../../core/api/common.schema.ts'
+import { Id, ListQuery, listOf, shownProject, Timestamp } from '../../core/api/common.schema.ts'
 import { clockFields } from '../../core/lib/schedule.schema.ts'
 import { BackedUpVm } from '../../vms/backup/restore.schema.ts'
 
@@ -27,6 +27,7 @@ export const Backup = z.strictObject({
   backupJobId: Id.nullable().meta({ description: 'null for a manual backup, which never expires' }),
   vmId: Id,
   vmName: z.string(),
+  ...shownProject,
   time: Timestamp,
   consistency: z.enum(['offline', 'quiesced', 'crash']),
   sizeBytes: z.number().meta({ description: 'of its disks' }),

@@ -18,6 +18,7 @@ export const backupsOf = (backupTargetId: string, stored: readonly StoredBackup[
         backupJobId: labels.job ?? null,
         vmId: subject,
         vmName: labels.name,
+        projectId: labels.project,
         time: new Date(time).toJSON(),
         consistency: labels.consistency,
         sizeBytes: sum(disks.map(disk => disk.sizeBytes)),

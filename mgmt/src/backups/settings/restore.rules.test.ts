@@ -38,6 +38,7 @@ const report = {
   'backup-jobs': [job],
 }
 const BLANK: Present = {
+  projects: [],
   folders: [],
   networks: [],
   groups: [],
@@ -96,4 +97,21 @@ it('restores a security group with the groups that it names, or points it to tho
     note: expect.stringContaining('add them before they start'),
     creation: { config: { vmIds: [], rules: [{ peer: { securityGroupId: own.id } }] } },
   })
+})
+
+it('keeps the networks of two projects apart, even if they have the same name', () => {
+  const config = { description: '', addressRange: null, poolIds: [], networkIds: [], imageIds: [] }
+  const projects = ['acme', 'zenith'].map(name => ({ id: newId(), name, config }))
+  const network = { type: 'bridged', description: '', vlan: 5 }
+  const networks = projects.map(({ id }) => ({
+    id: newId(),
+    name: 'lan',
+    projectId: id,
+    config: { network, builtIn: false },
+  }))
+  const all = planSettings({ projects, networks }, { ...BLANK, networks: [{ id: newId(), name: 'lan' }] })
+  expect(withNeeded(all, [networks[1]?.id ?? '']).map(({ creation }) => creation)).toMatchObject([
+    { kind: 'projects', id: projects[1]?.id },
+    { kind: 'networks', projectId: projects[1]?.id },
+  ])
 })

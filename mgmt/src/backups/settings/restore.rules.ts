@@ -1,6 +1,8 @@
 import { z } from 'zod'
+import { ProjectConfig } from '../../access/projects/project.schema.ts'
 import { PlacementRuleConfig, RuleName } from '../../cluster/affinity/affinity.schema.ts'
-import { Id, Name } from '../../core/api/common.schema.ts'
+import { Id, Name, shownProject } from '../../core/api/common.schema.ts'
+import { type InProject, isSameProject } from '../../core/api/project-id.ts'
 import { tryParseStored } from '../../core/lib/parse-stored.ts'
 import { NetworkConfig } from '../../network/network.schema.ts'
 import { SecurityGroupConfig, type SecurityRule } from '../../network/security/security-group.schema.ts'
@@ -13,10 +15,11 @@ import type { RestorableSetting } from './settings.schema.ts'
 
 /** Which settings of a report can be created here. Nothing that exists is changed. */
 
-type Named = { id: string; name: string }
+type Named = InProject & { id: string; name: string }
 
 /** What this installation has. */
 export interface Present {
+  projects: readonly Named[]
   folders: readonly FolderNode[]
   networks: readonly Named[]
   groups: readonly Named[]
@@ -29,6 +32,7 @@ export interface Present {
 
 export type Creation = Named &
   (
+    | { kind: 'projects'; config: ProjectConfig }
     | { kind: 'folders'; config: { parentId: string | null } }
     | { kind: 'networks'; config: NetworkConfig }
     | { kind: 'security-groups'; config: SecurityGroupConfig }
@@ -43,17 +47,19 @@ export interface PlannedSetting extends RestorableSetting {
 
 type Report = Readonly<Record<string, unknown>>
 
-const SavedFolder = z.strictObject({ id: Id, name: FolderName, parentId: Id.nullable() })
+const SavedProject = z.strictObject({ id: Id, name: Name, config: ProjectConfig })
+const SavedFolder = z.strictObject({ id: Id, name: FolderName, ...shownProject, parentId: Id.nullable() })
 const SavedNetwork = z.strictObject({
   id: Id,
   name: Name,
+  ...shownProject,
   config: z.strictObject({ network: NetworkConfig, builtIn: z.boolean() }),
 })
-const SavedGroup = z.strictObject({ id: Id, name: Name, config: SecurityGroupConfig })
+const SavedGroup = z.strictObject({ id: Id, name: Name, ...shownProject, config: SecurityGroupConfig })
 const SavedRule = z.strictObject({ id: Id, name: RuleName, config: PlacementRuleConfig })
 const SavedJob = z.strictObject({ id: Id, name: BackupName, config: BackupJobConfig })
 const SavedTarget = z.object({ id: Id, name: z.string(), state: z.object({ repositoryId: z.string() }) })
-const SavedName = z.object({ id: Id, name: z.string() })
+const SavedName = z.object({ id: Id, name: z.string(), ...shownProject })
 
 const UNREADABLE = 'This version cannot read it. Update the host.'
 
@@ -61,7 +67,7 @@ const entriesOf = (report: Report, topic: string): unknown[] => (Array.isArray(r
 const readable = <T>(report: Report, topic: string, schema: z.ZodType<T>): T[] =>
   entriesOf(report, topic).flatMap(entry => tryParseStored(schema, entry) ?? [])
 
-const sameName = (a: Named, b: Named) => a.name.toLowerCase() === b.name.toLowerCase()
+const sameName = (a: Named, b: Named) => a.name.toLowerCase() === b.name.toLowerCase() && isSameProject(a, b)
 const findIn = <T extends Named>(all: readonly T[], saved: Named) =>
   all.find(({ id }) => id === saved.id) ?? all.find(each => sameName(each, saved))
 
@@ -86,10 +92,23 @@ function planEach<T extends Named>(
   return entries.flatMap(entry => {
     const named = SavedName.safeParse(entry).data
     if (named === undefined) return []
-    if (findIn(present, named)) return { ...named, kind, status: 'present', note: null }
+    if (findIn(present, named)) return { id: named.id, name: named.name, kind, status: 'present', note: null }
     const saved = tryParseStored(schema, entry)
     return saved === undefined ? blocked(kind, named, UNREADABLE) : plan(saved)
   })
+}
+
+/** It keeps its id, by which its backups find it. Another project of that name may be another customer's. */
+function planProject({ id, name, config }: z.infer<typeof SavedProject>, present: Present): PlannedSetting {
+  const found = findIn(present.projects, { id, name })
+  if (found?.id === id) return { id, kind: 'projects', name, status: 'present', note: null }
+  if (found !== undefined)
+    return blocked('projects', { id, name }, 'Another project has this name. Rename that one first.')
+  const unshared = { ...config, poolIds: [], networkIds: [], imageIds: [] }
+  return missing(
+    { kind: 'projects', id, name, config: unshared },
+    'Its grants, quotas and shared resources are not restored.',
+  )
 }
 
 /** Parents first. They keep their ids, so that restored VMs find them; `idHere` leads to those with the same path. */
@@ -100,7 +119,7 @@ function planFolders(report: Report, present: Present) {
   const items = saved
     .toSorted((a, b) => depthOf(a) - depthOf(b))
     .map((folder): PlannedSetting => {
-      const { id, name } = folder
+      const { id, name, projectId } = folder
       const parentId = idHere.get(folder.parentId ?? '') ?? null
       const found =
         present.folders.find(each => each.id === id) ??
@@ -108,7 +127,7 @@ function planFolders(report: Report, present: Present) {
       idHere.set(id, found?.id ?? id)
       const path = folderPath(saved, id)
       if (found !== undefined) return { id, kind: 'folders', name: path, status: 'present', note: null }
-      return { ...missing({ kind: 'folders', id, name, config: { parentId } }), name: path }
+      return { ...missing({ kind: 'folders', id, name, projectId, config: { parentId } }), name: path }
     })
   return { items, idHere }
 }
@@ -121,7 +140,11 @@ export const peerGroupOf = ({ peer }: SecurityRule): string | null =>
   peer.type === 'group' ? peer.securityGroupId : null
 
 /** Rules only allow, so leaving one out opens nothing. Leaving a member out does. */
-function planGroup({ id, name, config }: z.infer<typeof SavedGroup>, saved: readonly Named[], present: Present) {
+function planGroup(
+  { id, name, projectId, config }: z.infer<typeof SavedGroup>,
+  saved: readonly Named[],
+  present: Present,
+) {
   const rules = config.rules.flatMap((rule): SecurityRule | [] => {
     if (rule.peer.type !== 'group') return rule
     const peer = saved.find(each => each.id === peerGroupOf(rule))
@@ -130,7 +153,7 @@ function planGroup({ id, name, config }: z.infer<typeof SavedGroup>, saved: read
   const vmIds = config.vmIds.filter(each => present.vmIds.has(each))
   const absent = leftOut(config.vmIds.length - vmIds.length)
   return missing(
-    { kind: 'security-groups', id, name, config: { ...config, vmIds, rules } },
+    { kind: 'security-groups', id, name, projectId, config: { ...config, vmIds, rules } },
     absent && `${absent} Restore its VMs first, or add them before they start.`,
     rules.length < config.rules.length && 'Rules that name an unreadable group are left out.',
   )
@@ -203,9 +226,10 @@ export function planSettings(report: Report, present: Present): PlannedSetting[]
     present: here,
   })
   return [
+    ...readable(report, 'projects', SavedProject).map(project => planProject(project, present)),
     ...folders.items,
-    ...planEach('networks', of('networks', SavedNetwork, present.networks), ({ id, name, config }) =>
-      config.builtIn ? [] : missing({ kind: 'networks', id, name, config: config.network }),
+    ...planEach('networks', of('networks', SavedNetwork, present.networks), ({ id, name, projectId, config }) =>
+      config.builtIn ? [] : missing({ kind: 'networks', id, name, projectId, config: config.network }),
     ),
     ...planEach('security-groups', of('security-groups', SavedGroup, present.groups), group =>
       planGroup(group, groups, present),
@@ -220,12 +244,13 @@ export function planSettings(report: Report, present: Present): PlannedSetting[]
 }
 
 function neededBy(creation: Creation | undefined): (string | null)[] {
-  if (creation?.kind === 'security-groups') return creation.config.rules.map(peerGroupOf)
-  if (creation?.kind === 'folders') return [creation.config.parentId]
-  return creation?.kind === 'backup-jobs' ? creation.config.folderIds : []
+  const projectId = creation?.projectId ?? null
+  if (creation?.kind === 'security-groups') return [projectId, ...creation.config.rules.map(peerGroupOf)]
+  if (creation?.kind === 'folders') return [projectId, creation.config.parentId]
+  return creation?.kind === 'backup-jobs' ? creation.config.folderIds : [projectId]
 }
 
-/** The chosen settings, with the missing folders and security groups that they refer to. */
+/** The chosen settings, with the missing projects, folders and security groups that they refer to. */
 export function withNeeded(plan: readonly PlannedSetting[], ids: readonly string[]): PlannedSetting[] {
   const needed = new Set<string | null>(ids)
   // The loop also visits what it adds.

@@ -1,7 +1,9 @@
+import { projectKind } from '../../access/projects/project.kind.ts'
 import { affinityRuleKind } from '../../cluster/affinity/affinity.kind.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { openKind } from '../../core/kinds/kind-store.ts'
 import { collectionNamed } from '../../core/kinds/registry.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
@@ -27,6 +29,7 @@ export function createSettingsRestoreService(context: BackupContext, settings: S
   const present = async (): Promise<Present> => {
     const { folders, vms } = await store.inventory()
     return {
+      projects: await readKind(core.store, projectKind).list(),
       folders,
       networks: [
         ...(await readKind(core.store, networkKind).list()),
@@ -44,15 +47,17 @@ export function createSettingsRestoreService(context: BackupContext, settings: S
     planSettings(await settings.report(target, reportId), await present())
 
   const create = (creation: Creation): Promise<unknown> => {
-    const { id, name } = creation
+    const { id, name, projectId } = creation
     switch (creation.kind) {
+      case 'projects':
+        return openKind(core, projectKind).create({ id, name, config: creation.config })
       case 'folders':
-        return ports.restorers.folders.create({ id, name, config: creation.config })
+        return ports.restorers.folders.create({ id, name, projectId, config: creation.config })
       case 'networks':
-        return ports.restorers.networks.create({ name, config: creation.config })
+        return ports.restorers.networks.create({ name, projectId, config: creation.config })
       case 'security-groups': {
         const rules = creation.config.rules.filter(rule => peerGroupOf(rule) === null)
-        return ports.restorers.securityGroups.create({ id, name, config: { ...creation.config, rules } })
+        return ports.restorers.securityGroups.create({ id, name, projectId, config: { ...creation.config, rules } })
       }
       case 'placement-rules':
         return ports.restorers.affinityRules.create({ id, name, config: creation.config })

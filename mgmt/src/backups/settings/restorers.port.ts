@@ -1,4 +1,5 @@
 import type { PlacementRuleConfig } from '../../cluster/affinity/affinity.schema.ts'
+import type { InProject } from '../../core/api/project-id.ts'
 import type { Resource } from '../../core/kinds/declarations.ts'
 import type { KindStore } from '../../core/kinds/kind-store.ts'
 import type { NetworkCreate } from '../../network/network.schema.ts'
@@ -10,7 +11,7 @@ interface Creator<Input> {
 
 /** The features whose settings a report can bring back. Each checks them as it checks a request. */
 export interface Restorers {
-  readonly folders: Creator<{ id: string; name: string; config: { parentId: string | null } }>
+  readonly folders: Creator<InProject & { id: string; name: string; config: { parentId: string | null } }>
   readonly affinityRules: Creator<{ id: string; name: string; config: PlacementRuleConfig }>
   readonly networks: Creator<NetworkCreate>
   readonly securityGroups: Pick<

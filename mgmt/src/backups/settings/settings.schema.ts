@@ -19,7 +19,7 @@ export const SettingsReportParams = z.strictObject({ id: Id, reportId: BackupId 
 /** A setting in a report, and what restoring it would do now. */
 export const RestorableSetting = z.strictObject({
   id: Id,
-  kind: z.enum(['folders', 'networks', 'security-groups', 'placement-rules', 'backup-jobs']),
+  kind: z.enum(['projects', 'folders', 'networks', 'security-groups', 'placement-rules', 'backup-jobs']),
   name: z.string(),
   status: z.enum(['missing', 'present', 'blocked']).meta({
     description: 'only missing settings are restored; one that is present is never changed',

@@ -1,6 +1,8 @@
+import { projectKind } from '../../access/projects/project.kind.ts'
 import { alertRuleKind } from '../../alerts/custom/alert-rule.kind.ts'
 import { affinityRuleKind } from '../../cluster/affinity/affinity.kind.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { DEFAULT_PROJECT_ID } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { BackupContext } from '../backup.context.ts'
@@ -40,6 +42,7 @@ export function createSettingsService({ core, store, ports, engine, repositories
 
   const collect = async () => {
     const report: Record<string, unknown> = {
+      projects: (await readKind(core.store, projectKind).list()).filter(({ id }) => id !== DEFAULT_PROJECT_ID),
       folders: (await store.inventory()).folders,
       'host-names': hostNames(),
       'alert-rules': await readKind(core.store, alertRuleKind).list(),

@@ -2,11 +2,9 @@ import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from '
 import { Http2ServerRequest } from 'node:http2'
 import { pipeline } from 'node:stream/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { ACCESS_CHECK_MS } from '../../core/api/access.ts'
 import type { Caller } from './caller.ts'
 import type { PeerClient, PeerRequest } from './client.ts'
-
-/** How often the session is checked during a long response. */
-const CHECK_MS = 10_000
 
 /** Largest response that is held in memory. */
 const SMALL = 64 * 1024
@@ -112,7 +110,7 @@ export async function forwardRequest(
 async function stream(response: IncomingMessage, { request, reply }: Exchange): Promise<void> {
   const check = setInterval(() => {
     if (!request.stillAllowed()) response.destroy()
-  }, CHECK_MS).unref()
+  }, ACCESS_CHECK_MS).unref()
   try {
     await pipeline(response, reply.raw)
   } catch {

@@ -140,6 +140,7 @@ export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): v
       const body = await readBody(payload, request.routeOptions.bodyLimit)
       const wanted = parseBody(body)
       await request.resolveNames?.(wanted)
+      await request.assignProject?.(wanted)
       const isVm = request.routeOptions.url === '/api/v1/vms'
       const hostId = await request.routeOptions.config.hostOf?.(request, wanted)
       const named = hostId === undefined ? await namedHost(wanted, request.query, owners) : { hostId }

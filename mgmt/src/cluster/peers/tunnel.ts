@@ -1,11 +1,10 @@
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
+import { ACCESS_CHECK_MS } from '../../core/api/access.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { PeerClient } from './client.ts'
 import { silentHost } from './client.ts'
 import { callerOf, type Exchange, headersToForward } from './forward-request.ts'
-
-const CHECK_MS = 10_000
 
 /** Unchanged header lines, because both sides negotiate with them. */
 const headOf = ({ statusCode, statusMessage, rawHeaders }: IncomingMessage): string => {
@@ -48,7 +47,7 @@ export async function tunnel(
   if (head.length > 0) client.write(head)
   const check = setInterval(() => {
     if (!request.stillAllowed()) end()
-  }, CHECK_MS).unref()
+  }, ACCESS_CHECK_MS).unref()
   const end = () => {
     clearInterval(check)
     open.delete(client)

@@ -30,6 +30,7 @@ const MIB = 1024 ** 2
 /** The part of `VmCreate` that placement needs. The host that creates the VM validates everything. */
 const Wanted = z.object({
   name: z.string(),
+  projectId: z.string().optional(),
   cpus: z.number().default(2),
   memoryMiB: z.number().default(2048),
   ...HardwareOptions.pick({ cpuModel: true, sockets: true, numa: true, pinnedCpus: true }).shape,
@@ -278,7 +279,7 @@ export async function chooseForVm(body: unknown, store: Store, all: AllHosts): P
   if (wanted === undefined) return undefined
 
   // Its host detects whether this is a repeated request, or the name is in use.
-  const [duplicate] = await idsByName(store, vmKind.name, wanted.name)
+  const [duplicate] = await idsByName(store, vmKind.name, wanted.name, wanted.projectId)
   const hostId = duplicate && (await readKind(store, vmKind).header(duplicate))?.hostId
   if (hostId) return { hostId }
 

@@ -23,6 +23,8 @@ const FEATURES: Readonly<Record<string, number>> = {
   'host-networks': 2,
   'iscsi-mutual-chap': 2,
   'iscsi-nonstandard-names': 2,
+  grants: 2,
+  projects: 2,
   ldap: 2,
   saml: 2,
   'session-list': 2,

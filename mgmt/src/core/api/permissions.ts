@@ -8,10 +8,12 @@ export const PERMISSIONS = [
   'vms:console',
   'storage:read',
   'storage:write',
+  'volumes:write',
   'networks:read',
   'networks:write',
   'backups:read',
   'backups:write',
+  'backups:restore',
   'projects:read',
   'hosts:read',
   'hosts:power',
@@ -25,7 +27,8 @@ export const PERMISSIONS = [
 ] as const
 export type Permission = (typeof PERMISSIONS)[number]
 
-export const ROLES = ['administrator', 'operator', 'viewer'] as const
+/** The role of a user or token in the whole installation, most privileged first. With `none`, only grants count. */
+export const ROLES = ['administrator', 'operator', 'viewer', 'none'] as const
 export type Role = (typeof ROLES)[number]
 
 const READ: readonly Permission[] = [
@@ -46,6 +49,7 @@ export const ROLE_PERMISSIONS: Record<Role, ReadonlySet<Permission>> = {
   administrator: new Set(PERMISSIONS),
   operator: new Set(OPERATE),
   viewer: new Set(READ),
+  none: new Set(['self']),
 }
 
 /** True when `role` has `permission`; everyone has `public`. */

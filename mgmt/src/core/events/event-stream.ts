@@ -1,13 +1,14 @@
 import { Readable } from 'node:stream'
+import { ACCESS_CHECK_MS } from '../api/access.ts'
 import type { ApiEvent } from './event.schema.ts'
 import type { NumberedEventHub } from './hub.ts'
 
 export interface EventStreamOptions {
   /** `Last-Event-ID` of the client: later events are replayed. */
   after: number | undefined
-  /** Filters the events that this client may see. */
-  mayRead: (event: ApiEvent) => boolean
-  /** Checked at every heartbeat; the stream ends with the client's session or token. */
+  /** An event as this client may see it, if at all. */
+  shown: (event: ApiEvent) => ApiEvent | undefined
+  /** The stream ends with the client's session, token or grants. */
   stillAllowed: () => boolean
   heartbeatMs: number
   /** Maximum number of buffered bytes; a slower client is disconnected and reconnects with a replay. */
@@ -30,7 +31,8 @@ export function eventStream(hub: NumberedEventHub, options: EventStreamOptions):
     if (stream.readableLength > options.maxBuffered) stream.destroy(new Error('client is too slow'))
   }
   const listener = (event: ApiEvent) => {
-    if (options.mayRead(event)) send(frame(event.seq, event.type, event))
+    const shown = options.shown(event)
+    if (shown !== undefined) send(frame(shown.seq, shown.type, shown))
   }
   const end = () => stream.destroy()
 
@@ -46,7 +48,7 @@ export function eventStream(hub: NumberedEventHub, options: EventStreamOptions):
       lost = true
     },
   )
-  const frames = replay.filter(options.mayRead).map(event => frame(event.seq, event.type, event))
+  const frames = replay.flatMap(event => options.shown(event) ?? []).map(event => frame(event.seq, event.type, event))
   // A replay larger than the buffer would disconnect the client every time it reconnects.
   const exceedsBuffer = frames.reduce((sum, text) => sum + text.length, 0) > options.maxBuffered / 2
   if (lost) unsubscribe = hub.subscribe(undefined, listener, end)
@@ -57,13 +59,17 @@ export function eventStream(hub: NumberedEventHub, options: EventStreamOptions):
   for (const text of begin) send(text)
   live = true
 
-  const heartbeat = setInterval(() => {
-    if (options.stillAllowed()) send(': heartbeat\n\n')
-    else stream.push(null)
-  }, options.heartbeatMs).unref()
-  stream.once('close', () => {
+  const heartbeat = setInterval(() => send(': heartbeat\n\n'), options.heartbeatMs).unref()
+  const check = setInterval(() => {
+    if (options.stillAllowed()) return
+    stop()
+    stream.push(null)
+  }, ACCESS_CHECK_MS).unref()
+  const stop = () => {
     clearInterval(heartbeat)
+    clearInterval(check)
     unsubscribe()
-  })
+  }
+  stream.once('close', stop)
   return stream
 }

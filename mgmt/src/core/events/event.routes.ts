@@ -1,9 +1,8 @@
 import { z } from 'zod'
+import { callerMay } from '../api/access.ts'
 import { ApiError } from '../api/errors.ts'
 import type { Routes } from '../api/http.ts'
-import { may, type Permission } from '../api/permissions.ts'
 import { forwardedBy } from '../http/forwarded.ts'
-import { collectionNamed } from '../kinds/registry.ts'
 import { ApiEvent } from './event.schema.ts'
 import { eventStream } from './event-stream.ts'
 import type { NumberedEventHub } from './hub.ts'
@@ -17,8 +16,8 @@ const Headers = z.looseObject({
 
 const MEMBER_HEARTBEAT_MS = 3_000
 
-/** Events about settings, and about kinds that only a newer version knows, are for administrators. */
-const permissionFor = (kind: string): Permission => collectionNamed(kind)?.permissions.read ?? 'settings:read'
+/** The part of the streams that members of projects can take, so that they cannot lock out administrators. */
+const SHARE_OF_MEMBERS = 0.75
 
 export const eventRoutes =
   (
@@ -59,19 +58,18 @@ export const eventRoutes =
       (request, reply) => {
         const caller = request.principal?.id
         const own = [...open.values()].filter(each => each === caller).length
-        if (open.size >= maxStreams || own >= maxPerCaller) {
+        const limit = callerMay(request, 'events:read') ? maxStreams : maxStreams * SHARE_OF_MEMBERS
+        if (open.size >= limit || own >= maxPerCaller) {
           throw new ApiError('unavailable', 'Too many event streams are open. Close some, then try again.')
         }
         const lastId = request.headers['last-event-id']
-        const role = request.principal?.role
         // Members report changes on themselves to each other, and have to detect a lost connection soon.
         const isMember = forwardedBy(request.raw) !== undefined
         const stream = eventStream(hub, {
           after: lastId === undefined ? undefined : Number(lastId),
-          mayRead: event => {
-            if (isMember && hub.isRelayed(event)) return false
-            const permission = event.type === 'resource' ? permissionFor(event.kind) : undefined
-            return permission === undefined || may(role, permission)
+          shown: event => {
+            if (isMember && hub.isRelayed(event)) return undefined
+            return request.access === undefined ? event : request.access.shownEvent(event)
           },
           stillAllowed: () => request.stillAllowed(),
           heartbeatMs: isMember ? MEMBER_HEARTBEAT_MS : heartbeatMs,

@@ -6,7 +6,7 @@ import { createEventHub } from './hub.ts'
 
 const options = {
   after: undefined,
-  mayRead: () => true,
+  shown: (event: ApiEvent) => event,
   stillAllowed: () => true,
   heartbeatMs: 60_000,
   maxBuffered: 10_000,
@@ -151,7 +151,7 @@ describe('event stream', () => {
     const hub = createEventHub()
     const stream = eventStream(hub, {
       ...options,
-      mayRead: event => event.type !== 'resource' || event.kind !== 'tokens',
+      shown: event => (event.type === 'resource' && event.kind === 'tokens' ? undefined : event),
     })
     hub.resource('tokens', 't', 'created')
     hub.resource('vms', 'v', 'created')

@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { ApiError } from '../api/errors.ts'
 import type { Principal } from '../api/http.ts'
-import { may, PERMISSIONS } from '../api/permissions.ts'
+import { may, PERMISSIONS, type Permission } from '../api/permissions.ts'
 import { sameText } from '../lib/secrets.ts'
 import { connectionOf } from './connections.ts'
 import { markAuthenticated } from './limits.ts'
@@ -19,6 +19,8 @@ export interface Identity {
 
 export interface GuardOptions {
   identify(request: FastifyRequest): Identity | undefined
+  /** Whether the caller may use the route at all. By default the role decides. */
+  admit?(request: FastifyRequest, principal: Principal, permission: Permission): boolean
   setupDone(): Promise<boolean>
   /** Additional origins that may use a session: the UI's development server. */
   allowedOrigins: readonly string[]
@@ -43,7 +45,7 @@ function ownOrigin(request: FastifyRequest, allowed: readonly string[]): boolean
  * Denies by default: a route without `config.permission` prevents the service from starting, and no body is read before
  * the caller is authorised.
  */
-export function guardRoutes(app: FastifyInstance, { identify, setupDone, allowedOrigins }: GuardOptions): void {
+export function guardRoutes(app: FastifyInstance, { identify, admit, setupDone, allowedOrigins }: GuardOptions): void {
   app.decorateRequest('principal', undefined)
   app.decorateRequest('stillAllowed', () => false)
 
@@ -107,10 +109,9 @@ export function guardRoutes(app: FastifyInstance, { identify, setupDone, allowed
         'second_factor_required',
         'Two-factor authentication is required. Set it up in the web UI first.',
       )
-    if (!may(principal.role, permission)) {
-      throw new ApiError('forbidden', `Your role (${principal.role}) lacks the required permission (${permission}).`, {
-        details: { permission },
-      })
+    if (!(admit?.(request, principal, permission) ?? may(principal.role, permission))) {
+      const who = principal.role === 'none' ? 'You lack' : `Your role (${principal.role}) lacks`
+      throw new ApiError('forbidden', `${who} the required permission (${permission}).`, { details: { permission } })
     }
     return true
   }

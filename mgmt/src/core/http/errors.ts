@@ -63,7 +63,7 @@ export function sendError(error: unknown, request: FastifyRequest, reply: Fastif
   const known = clientError(error)
   if (known === undefined) request.log.error({ err: error, reqId: request.id }, 'request failed')
   else if (known.status >= 500) request.log.warn({ err: known, reqId: request.id }, 'request could not be served')
-  const answer = known ?? INTERNAL
+  const answer = known === undefined ? INTERNAL : (request.access?.shownError(known) ?? known)
   const retryAfter = answer.details?.retryAfterSeconds
   if (typeof retryAfter === 'number') reply.header('retry-after', String(retryAfter))
   else if (answer.status === 503) reply.header('retry-after', '5')

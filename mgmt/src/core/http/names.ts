@@ -10,7 +10,8 @@ export interface NameLookup {
   readonly noun: string
   /** Which texts can be names; any other is left to the validation of the route. */
   readonly name: z.ZodType
-  ids(name: string, request: FastifyRequest): Promise<string[]> | string[]
+  /** `values` are the parameters, the query or the body that contains the name. */
+  ids(name: string, request: FastifyRequest, values: unknown): Promise<string[]> | string[]
 }
 
 declare module 'fastify' {
@@ -37,7 +38,9 @@ function pathsOfNames(schema: z.ZodType, value: unknown): Path[] {
   const paths = issues.flatMap(issue =>
     issue.code === 'invalid_format' && issue.format === 'uuid' ? [issue.path] : [],
   )
-  return paths.length > MAX_NAMES ? [] : paths
+  // The other names are looked up in the project.
+  const rank = ([field]: Path) => Number(field !== 'projectId')
+  return paths.length > MAX_NAMES ? [] : paths.sort((a, b) => rank(a) - rank(b))
 }
 
 /** Makes the URL name the id, for forwarding, the audit log and `Idempotency-Key`. */
@@ -54,14 +57,17 @@ function rewriteUrl({ raw, url, routeOptions }: FastifyRequest, place: Place, ke
   }
 }
 
+/** Nothing has the name, or several resources do. */
+export class UnresolvedNameError extends ApiError {}
+
 function unresolved(noun: string, name: string, ids: readonly string[], place: Place, path: Path): ApiError {
   const message =
     ids.length === 0
       ? `There is no ${noun} named "${name}".`
       : `${ids.length} ${noun}s are named "${name}". Use one of their ids: ${ids.join(', ')}.`
-  if (ids.length === 0 && place === 'params') return new ApiError('not_found', message)
+  if (ids.length === 0 && place === 'params') return new UnresolvedNameError('not_found', message)
   const issues = [{ in: place, path: path.join('.'), message }]
-  return new ApiError('invalid_request', message, { details: { issues, ...(ids.length > 0 && { ids }) } })
+  return new UnresolvedNameError('invalid_request', message, { details: { issues, ...(ids.length > 0 && { ids }) } })
 }
 
 /**
@@ -85,7 +91,7 @@ export function resolveNames(app: FastifyInstance, lookupOf: (collection: string
     if (holder === undefined || typeof name !== 'string' || collection === undefined) return
     const lookup = lookupOf(collection)
     if (!lookup.name.safeParse(name).success) return
-    const ids = await lookup.ids(name, request)
+    const ids = await lookup.ids(name, request, root)
     const [id] = ids
     if (id === undefined || ids.length > 1) throw unresolved(lookup.noun, name, ids, place, path)
     holder[key] = id

@@ -11,6 +11,8 @@ import type { Header } from './scope.rules.ts'
 import { hasNameKeys, headerOf } from './scope.rules.ts'
 import type { Step } from './transaction.ts'
 
+type Stored = Omit<Entry, 'createRevision'>
+
 /** Parsed resources by revision, shared by all readers of a store: several features read all VMs. */
 const caches = new WeakMap<Store, Map<string, Map<string, Resource<unknown>>>>()
 
@@ -29,7 +31,7 @@ export function codecOf<C, S extends Scope>(store: Store, kind: Kind<C, S>, inte
   const builtIn = (kind.builtIn ?? []) as R[]
 
   /** Throws for a record that this version cannot read. */
-  const decode = ({ key, value, revision }: Entry): R => {
+  const decode = ({ key, value, revision }: Stored): R => {
     const id = idOf(kind, key)
     const known = cache.get(id)
     if (known?.revision === revision) return known
@@ -43,6 +45,13 @@ export function codecOf<C, S extends Scope>(store: Store, kind: Kind<C, S>, inte
 
   return {
     decode,
+    readable(entry: Stored): R | undefined {
+      try {
+        return decode(entry)
+      } catch {
+        return undefined
+      }
+    },
     encode({ id: _, revision: _revision, config, ...fields }: Resource<C>): Record<string, unknown> {
       return { format: 1, ...fields, ...(kind.flat ? config : { config }) }
     },
@@ -89,11 +98,7 @@ export function readKind<C, S extends Scope>(store: Store, kind: Kind<C, S>): Ki
     async get(id) {
       const entry = await store.get(keyOf(kind, id))
       if (entry === undefined) return codec.builtIn(id) ?? codec.forget(id)
-      try {
-        return codec.decode(entry)
-      } catch {
-        return undefined
-      }
+      return codec.readable(entry)
     },
     list: skipped => codec.list(() => skipped?.()),
     has: async id => codec.builtIn(id) !== undefined || (await store.get(keyOf(kind, id))) !== undefined,
@@ -113,6 +118,25 @@ export function readKind<C, S extends Scope>(store: Store, kind: Kind<C, S>): Ki
       await follow(store, keyOf(kind), note, options)
     },
   }
+}
+
+/**
+ * Reports every resource of a kind, and again whenever one changes; `undefined` for one that is deleted or cannot be
+ * read. Resolves when all were reported once.
+ */
+export async function followKind<C, S extends Scope>(
+  store: Store,
+  kind: Kind<C, S>,
+  tell: (id: string, resource: Resource<C> | undefined) => void,
+  options: FollowOptions,
+): Promise<void> {
+  const { readable } = codecOf(store, kind)
+  for (const resource of kind.builtIn ?? []) tell(resource.id, resource)
+  const note = (key: string, value: unknown, revision?: number) => {
+    if (isKeyOf(kind, key))
+      tell(idOf(kind, key), revision === undefined ? undefined : readable({ key, value, revision }))
+  }
+  await follow(store, keyOf(kind), note, options)
 }
 
 /**

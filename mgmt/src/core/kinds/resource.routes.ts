@@ -1,5 +1,6 @@
 import { z } from 'zod'
-import { HostChoice, IdParams, listOf, NamedListQuery } from '../api/common.schema.ts'
+import { listedFor } from '../api/access.ts'
+import { HostChoice, IdParams, listOf, NamedListQuery, ProjectListQuery } from '../api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../api/etag.ts'
 import type { Routes } from '../api/http.ts'
 import { fromOtherHosts } from '../api/other-hosts.ts'
@@ -46,6 +47,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
     summary: spec.summaries?.[operation] ?? summary,
     tags: [tag],
   })
+  const querystring: typeof NamedListQuery = kind.inProjects ? ProjectListQuery : NamedListQuery
   const one = withArticle(kind.noun)
   const view = async (resource: R) => (await service.view([resource]))[0]
 
@@ -53,14 +55,14 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
     api.get(
       path,
       {
-        schema: { ...describe('list', `List ${kind.noun}s`), querystring: NamedListQuery, response: { 200: List } },
+        schema: { ...describe('list', `List ${kind.noun}s`), querystring, response: { 200: List } },
         config: { permission: read, servedBy: 'any' },
       },
       async request => {
         const own = await service.view(await service.list())
         const others = kind.isOwned ? await fromOtherHosts<Item>(request, kind.name) : []
         const all = new Map([...others, ...own].map(each => [each.id, each]))
-        return paginate([...all.values()], request.query, ({ id }) => id)
+        return paginate([...all.values()].filter(listedFor(request)), request.query, ({ id }) => id)
       },
     )
 

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { callerMay, listedFor } from '../api/access.ts'
 import { IdParams } from '../api/common.schema.ts'
 import { ApiError } from '../api/errors.ts'
 import type { Routes } from '../api/http.ts'
@@ -25,12 +26,14 @@ export const taskRoutes =
       async request => {
         const { limit, pageToken, status, target } = request.query
         const before = pageToken === undefined ? undefined : decodePageToken(pageToken)
-        const own = tasks.list({ status, target, before, limit: limit + 1 })
-        const others = (await fromOtherHosts<Task>(request, 'tasks')).filter(
-          task =>
-            (status === undefined || task.status === status) &&
-            (target === undefined || task.targets.some(({ id }) => id === target)),
-        )
+        const own = tasks.list({ status, target, subjects: request.access?.resourceIds(), before, limit: limit + 1 })
+        const others = (await fromOtherHosts<Task>(request, 'tasks'))
+          .filter(listedFor(request))
+          .filter(
+            task =>
+              (status === undefined || task.status === status) &&
+              (target === undefined || task.targets.some(({ id }) => id === target)),
+          )
         const total = own.total + others.length
         // Ids sort by time.
         const items = [...own.items, ...others.filter(({ id }) => before === undefined || id < before)].sort((a, b) =>
@@ -80,9 +83,10 @@ export const taskRoutes =
           response: { 200: Task },
         },
       },
-      ({ params, principal }) => {
+      request => {
+        const { params, principal } = request
         // Operators may manage VMs, but not cancel an update or an installation.
-        if (principal?.role !== 'administrator' && tasks.get(params.id).requestor !== principal?.name) {
+        if (!callerMay(request, 'settings:write') && tasks.get(params.id).requestor !== principal?.name) {
           throw new ApiError('forbidden', 'Only administrators can cancel tasks of other users.')
         }
         return tasks.cancel(params.id)

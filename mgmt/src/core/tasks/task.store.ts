@@ -31,6 +31,8 @@ function parse(text: string): Task {
 interface TaskFilter {
   status?: TaskStatus | undefined
   target?: string | undefined
+  /** Only tasks whose first target is one of these. */
+  subjects?: readonly string[] | undefined
   /** Only tasks created before the one with this id: ids sort by time. */
   before?: string | undefined
   limit: number
@@ -45,7 +47,8 @@ export function taskStore(db: SqlDatabase) {
   const update = db.prepare<[string, string, string]>('UPDATE task SET status = ?, body = ? WHERE id = ?')
   const get = db.prepare<[string], string>('SELECT body FROM task WHERE id = ?').pluck()
   const where = `WHERE ($status IS NULL OR status = $status)
-      AND ($target IS NULL OR id IN (SELECT task FROM task_target WHERE target = $target))`
+      AND ($target IS NULL OR id IN (SELECT task FROM task_target WHERE target = $target))
+      AND ($subjects IS NULL OR body ->> '$.targets[0].id' IN (SELECT value FROM json_each($subjects)))`
   const list = db
     .prepare<[Record<string, unknown>], string>(
       `SELECT body FROM task ${where} AND ($before IS NULL OR id < $before) ORDER BY id DESC LIMIT $limit`,
@@ -72,8 +75,12 @@ export function taskStore(db: SqlDatabase) {
       return body === undefined ? undefined : parse(body)
     },
     /** Newest first; `total` counts all that match. */
-    list({ status, target, before, limit }: TaskFilter): { items: Task[]; total: number } {
-      const filter = { status: status ?? null, target: target ?? null }
+    list({ status, target, subjects, before, limit }: TaskFilter): { items: Task[]; total: number } {
+      const filter = {
+        status: status ?? null,
+        target: target ?? null,
+        subjects: subjects ? JSON.stringify(subjects) : null,
+      }
       return {
         items: list.all({ ...filter, before: before ?? null, limit }).map(parse),
         total: count.get(filter) ?? 0,

@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream'
+import { ACCESS_CHECK_MS } from '../../core/api/access.ts'
 import type { LogEntry } from './log.schema.ts'
 
 export interface LogStreamOptions {
@@ -31,12 +32,11 @@ export function logStream({ entries, stillAllowed, heartbeatMs, maxBuffered }: L
     }
     stream.push(null)
   }
-  const heartbeat = setInterval(() => {
-    if (stillAllowed()) send(': heartbeat\n\n')
-    else stream.push(null)
-  }, heartbeatMs).unref()
+  const heartbeat = setInterval(() => send(': heartbeat\n\n'), heartbeatMs).unref()
+  const check = setInterval(() => stillAllowed() || stream.push(null), ACCESS_CHECK_MS).unref()
   stream.once('close', () => {
     clearInterval(heartbeat)
+    clearInterval(check)
     closed.abort()
   })
   send('event: ready\ndata: {}\n\n')

@@ -292,7 +292,7 @@ export function createOverlayService(
         const number = numberAt(network.config.subnet, address)
         const other = network.ports.find(port => port.number === number && port.mac !== mac)
         const balancer = reserved.find(each => each.address === address)
-        const user = balancer ? `the load balancer ${balancer.name}` : other?.vmName
+        const user = balancer ? 'a load balancer' : other && `"${other.vmName}"`
         const owner = number === GATEWAY_NUMBER ? 'the gateway' : user
         if (owner !== undefined)
           throw new ApiError('in_use', `The address ${address} belongs to ${owner}. Choose another.`)

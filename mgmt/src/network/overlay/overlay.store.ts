@@ -65,7 +65,7 @@ export function overlayStore(store: Store) {
       const all = await vms.list(() => {
         areAll = false
       })
-      const adapters = all.flatMap(({ id: vmId, name: vmName, hostId, config: { nics, tags } }) =>
+      const adapters = all.flatMap(({ id: vmId, name: vmName, projectId, hostId, config: { nics, tags } }) =>
         nics.map(({ id, mac, networkId, addresses, connected = true }) => ({
           id,
           mac,
@@ -74,6 +74,7 @@ export function overlayStore(store: Store) {
           connected,
           vmId,
           vmName,
+          projectId,
           hostId,
           tags,
         })),

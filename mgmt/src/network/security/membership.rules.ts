@@ -1,16 +1,17 @@
+import { type InProject, isSameProject } from '../../core/api/project-id.ts'
 import type { NetworkConfig } from '../network.schema.ts'
 import type { SecurityGroupConfig } from './security-group.schema.ts'
 
 /** Which groups a VM is in, and which of them decide. Pure. */
 
-export interface Group {
+export interface Group extends InProject {
   readonly id: string
   readonly name: string
   readonly config: SecurityGroupConfig
 }
 
 /** What makes a VM a member. */
-export interface Candidate {
+export interface Candidate extends InProject {
   readonly vmId: string
   readonly tags: readonly string[]
 }
@@ -18,8 +19,12 @@ export interface Candidate {
 export const isMember = ({ vmIds, tags }: Pick<SecurityGroupConfig, 'vmIds' | 'tags'>, vm: Candidate): boolean =>
   vmIds.includes(vm.vmId) || tags.some(tag => vm.tags.some(own => own.toLowerCase() === tag.toLowerCase()))
 
+/** Anyone can give their VM any tag, so a group only takes members from its own project. */
+export const isInGroup = (group: Group, vm: Candidate): boolean =>
+  isSameProject(group, vm) && isMember(group.config, vm)
+
 export const groupsOf = <G extends Group>(groups: readonly G[], vm: Candidate): G[] =>
-  groups.filter(({ config }) => isMember(config, vm))
+  groups.filter(group => isInGroup(group, vm))
 
 /** The groups of a VM whose rules count. One that only logs must not open a port that the others keep closed. */
 export function decidingOf<G extends Group>(own: readonly G[]): readonly G[] {

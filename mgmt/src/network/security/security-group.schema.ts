@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Description, Id, listOf, Name, Timestamp } from '../../core/api/common.schema.ts'
+import { Description, Id, listOf, Name, shownProject, Timestamp } from '../../core/api/common.schema.ts'
 import { TagsInput } from '../../vms/vm.schema.ts'
 import { normalCidr } from './address.rules.ts'
 
@@ -54,6 +54,7 @@ export type SecurityGroupConfig = z.infer<typeof SecurityGroupConfig>
 export const SecurityGroup = z.strictObject({
   id: Id,
   name: Name,
+  ...shownProject,
   config: SecurityGroupConfig,
   state: z.strictObject({ members: z.number().int().meta({ description: 'number of VMs' }) }),
   createdAt: Timestamp,

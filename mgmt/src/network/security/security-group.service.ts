@@ -1,13 +1,12 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
-import type { Resource } from '../../core/kinds/declarations.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import { networkRecords } from '../network.store.ts'
-import { canFilter, isMember, trunkRefusal } from './membership.rules.ts'
+import { canFilter, type Group, isInGroup, trunkRefusal } from './membership.rules.ts'
 import { securityGroupKind } from './security-group.kind.ts'
-import type { SecurityGroup, SecurityGroupConfig } from './security-group.schema.ts'
+import type { SecurityGroup } from './security-group.schema.ts'
 
 const LIMIT = { max: 500, advice: 'Delete one, or let VMs share groups by tags.' }
 
@@ -15,14 +14,14 @@ const LIMIT = { max: 500, advice: 'Delete one, or let VMs share groups by tags.'
 export function createSecurityGroupService(core: Core) {
   const [vms, networks] = [readKind(core.store, vmKind), networkRecords(core)]
   type Vms = Awaited<ReturnType<typeof vms.list>>
-  const membersIn = (all: Vms, group: SecurityGroupConfig) =>
-    all.filter(({ id, config }) => isMember(group, { vmId: id, tags: config.tags }))
+  const membersIn = (all: Vms, group: Group) =>
+    all.filter(({ id, projectId, config }) => isInGroup(group, { vmId: id, projectId, tags: config.tags }))
 
-  const refuseTrunks = async ({ name, config }: Resource<SecurityGroupConfig>) => {
+  const refuseTrunks = async (group: Group) => {
     const trunks = (await networks.list()).filter(each => !canFilter(each.config.network))
-    for (const vm of trunks.length === 0 ? [] : membersIn(await vms.list(), config)) {
+    for (const vm of trunks.length === 0 ? [] : membersIn(await vms.list(), group)) {
       const trunk = trunks.find(({ id }) => vm.config.nics.some(({ networkId }) => networkId === id))
-      if (trunk !== undefined) throw new ApiError('illegal_state', trunkRefusal(name, trunk.name, `"${vm.name}"`))
+      if (trunk !== undefined) throw new ApiError('illegal_state', trunkRefusal(group.name, trunk.name, `"${vm.name}"`))
     }
   }
 
@@ -32,24 +31,25 @@ export function createSecurityGroupService(core: Core) {
     async view(groups): Promise<SecurityGroup[]> {
       const all = await vms.list()
       const existing = new Set(all.map(({ id }) => id))
-      return groups.map(({ id, name, config, createdAt, updatedAt }) => ({
+      return groups.map(({ id, name, projectId, config, createdAt, updatedAt }) => ({
         id,
         name,
+        projectId,
         createdAt,
         updatedAt,
         config: { ...config, vmIds: config.vmIds.filter(each => existing.has(each)) },
-        state: { members: membersIn(all, config).length },
+        state: { members: membersIn(all, { id, name, projectId, config }).length },
       }))
     },
   })
 
   /** Deleting a group would silently open its members. */
-  const checkDeletion = async ({ name, config }: Resource<SecurityGroupConfig>) => {
-    const members = membersIn(await vms.list(), config)
+  const checkDeletion = async (group: Group) => {
+    const members = membersIn(await vms.list(), group)
     if (members.length === 0) return
     const others = members.length > 1 ? ` and ${members.length - 1} more` : ''
     const usedBy = members.map(vm => ({ kind: 'vms', id: vm.id, name: vm.name }))
-    const message = `"${name}" still has members: "${members[0]?.name}"${others}. Remove its VMs and tags first.`
+    const message = `"${group.name}" still has members: "${members[0]?.name}"${others}. Remove its VMs and tags first.`
     throw new ApiError('in_use', message, { details: { usedBy } })
   }
   return { ...service, checkDeletion }

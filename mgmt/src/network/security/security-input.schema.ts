@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Description, Id, Name } from '../../core/api/common.schema.ts'
+import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
 import { newId } from '../../core/lib/id.ts'
 import { parsePorts } from './ports.rules.ts'
 import { MAX_RULES, SecurityGroupConfig, SecurityPeer, SecurityRule } from './security-group.schema.ts'
@@ -35,6 +35,7 @@ const RulesInput = z
 
 export const SecurityGroupCreate = z.strictObject({
   name: Name,
+  ...wantedProject,
   description: Description.default(''),
   mode: Mode.default('enforce'),
   vmIds: VmIds.default([]),

@@ -110,7 +110,7 @@ describe('the API of security groups', () => {
     ])
     const declare = async (address: string) =>
       (await call('PATCH', `vms/${second.vmId}/nics/${second.id}`, { addresses: [address] })).body.message
-    expect(await declare('10.88.0.2')).toContain('belongs to primary')
+    expect(await declare('10.88.0.2')).toContain('belongs to "primary"')
     expect(await declare('10.88.0.1')).toContain('belongs to the gateway')
   })
 

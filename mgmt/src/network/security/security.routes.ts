@@ -1,4 +1,5 @@
 import type { FastifyRequest } from 'fastify'
+import { listedFor } from '../../core/api/access.ts'
 import { IdParams, ListQuery } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { pagesOfOtherHosts } from '../../core/api/other-hosts.ts'
@@ -41,6 +42,7 @@ export function securityRoutes(security: SecurityService): Routes {
       async request => {
         const { id, vmId, securityGroupId } = request.query
         const wanted = (await security.adapters())
+          .filter(listedFor(request))
           .filter(each => (id ?? each.id) === each.id && (vmId ?? each.vmId) === each.vmId)
           .filter(each => securityGroupId === undefined || each.securityGroupIds.includes(securityGroupId))
         const page = paginate(wanted, request.query, each => each.id)

@@ -1,5 +1,6 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import type { InProject } from '../../core/api/project-id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { VmDescriptor } from '../content/exported-vm.rules.ts'
@@ -43,7 +44,7 @@ export interface ArchivePort {
   /** Creates an image from an ISO in the archive, under a free name; undefined when the file is not an ISO. */
   toImage(
     file: ArchivedFile,
-    image: { name: string; description: string },
+    image: InProject & { name: string; description: string },
     task: TaskContext,
   ): Promise<{ id: string } | undefined>
   /** Undoes `toImage`. */
@@ -52,7 +53,7 @@ export interface ArchivePort {
   remove(uploadId: string): Promise<void>
   /** Downloads an archive, then creates the VM that `vm` requests, also after a restart of the service. */
   download(
-    source: { name: string; url: string; checksum?: string | undefined; poolId?: string | undefined },
+    source: InProject & { name: string; url: string; checksum?: string | undefined; poolId?: string | undefined },
     vm: Record<string, unknown>,
     requestor: Requestor,
   ): Promise<Task>

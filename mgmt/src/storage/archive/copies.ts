@@ -78,7 +78,7 @@ export function createArchiveCopies(
       }
     },
 
-    async toImage(file, { name, description }, task) {
+    async toImage(file, { name, projectId, description }, task) {
       const { poolId } = file
       const driver = pools.filesOf(poolId)
       await using temporary = temporaryFiles(context, poolId, task)
@@ -87,9 +87,8 @@ export function createArchiveCopies(
       const found = await verifyContent(driver, iso, 'iso', task.signal)
       const sha256 = await driver.hashUpload(iso, (done, total) => task.progress(done, total, 'bytes'), task.signal)
       const id = newId()
-      await withFreeName(name, id, free =>
-        images.adopt(id, { id: iso.id, name: free, config: { poolId, description } }, iso.id, { ...found, sha256 }),
-      )
+      const upload = { id: iso.id, projectId, config: { poolId, description } }
+      await withFreeName(name, id, free => images.adopt(id, { ...upload, name: free }, iso.id, { ...found, sha256 }))
       return { id }
     },
 

@@ -25,7 +25,7 @@ export function downloadRoutes(downloads: DownloadService): Routes {
           body: ImageImport,
           response: { 202: TaskAccepted },
         },
-        config: { permission: 'storage:write', audit: 'image.import' },
+        config: { permission: 'volumes:write', audit: 'image.import' },
       },
       async (request, reply) => {
         const requestor = { name: request.principal?.name ?? 'unknown' }
@@ -44,7 +44,7 @@ export function downloadRoutes(downloads: DownloadService): Routes {
           params: IdParams,
           response: { 202: TaskAccepted },
         },
-        config: { permission: 'storage:write', audit: 'image.import' },
+        config: { permission: 'volumes:write', audit: 'image.import' },
       },
       async (request, reply) => {
         const requestor = { name: request.principal?.name ?? 'unknown' }

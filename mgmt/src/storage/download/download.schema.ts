@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Description, Id, Name } from '../../core/api/common.schema.ts'
+import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
 import { parseChecksum } from './checksum.rules.ts'
 
 /** True for the URL of a file on a web server. */
@@ -18,6 +18,7 @@ export const Checksum = z
 
 export const ImageImport = z.strictObject({
   name: Name,
+  ...wantedProject,
   url: WebAddress.meta({ description: 'HTTPS or HTTP' }),
   checksum: Checksum.optional().meta({
     description: 'SHA-256 or SHA-512; by default, a checksum published next to the file is used',

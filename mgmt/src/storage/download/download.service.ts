@@ -122,7 +122,7 @@ export function createDownloadService(
   }
 
   const begin = async (
-    { name, url, checksum, checksumUrl, poolId, description }: ImageImport,
+    { name, projectId, url, checksum, checksumUrl, poolId, description }: ImageImport,
     requestor: Requestor,
     vm?: Record<string, unknown>,
   ) => {
@@ -136,7 +136,14 @@ export function createDownloadService(
       ...(vm && { vm }),
     }
     const record = await uploads.announce(
-      { name, sizeBytes: 0, poolId, description, ...(known?.algorithm === 'sha256' && { sha256: known.digest }) },
+      {
+        name,
+        projectId,
+        sizeBytes: 0,
+        poolId,
+        description,
+        ...(known?.algorithm === 'sha256' && { sha256: known.digest }),
+      },
       { ...source, sha512: known?.algorithm === 'sha512' ? known.digest : null },
     )
     return await follow(record, requestor.name, false)

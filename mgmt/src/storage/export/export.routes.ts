@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
+import { listedFor } from '../../core/api/access.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
@@ -8,7 +9,7 @@ import type { ExportService } from './export.service.ts'
 import { parseRange } from './range.rules.ts'
 
 const tags = ['exports']
-const config = { permission: 'storage:write' } as const
+const config = { permission: 'volumes:write' } as const
 
 /** `/exports`: copies of VMs and volumes for download. */
 export function exportRoutes(exports: ExportService): Routes {
@@ -35,7 +36,9 @@ export function exportRoutes(exports: ExportService): Routes {
     api.get(
       '/exports',
       { schema: { operationId: 'listExports', tags, summary: 'List exports', response: { 200: ExportList } }, config },
-      async request => ({ items: [...exports.list(), ...(await fromOtherHosts<Export>(request, 'exports'))] }),
+      async request => ({
+        items: [...exports.list(), ...(await fromOtherHosts<Export>(request, 'exports'))].filter(listedFor(request)),
+      }),
     )
 
     api.get(

@@ -106,7 +106,7 @@ export function createImageCopies(
     // A version that does not know copies shows it under this name.
     const name = `${original.name.slice(0, 49)}-${poolId.slice(-6)}`
     await withFreeName(name, id, async free => {
-      const upload = { id: fileId, name: free, config: { poolId, description } }
+      const upload = { id: fileId, name: free, projectId: original.projectId, config: { poolId, description } }
       await images.adopt(id, upload, fileId, { ...found, copyOf: original.id })
     })
     if ((await records.images.get(original.id))?.phase === 'ready') {

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
-import { IdParams, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
+import { listedFor } from '../../core/api/access.ts'
+import { IdParams, ProjectListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
@@ -22,7 +23,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
           operationId: 'listImages',
           tags,
           summary: 'List images',
-          querystring: NamedListQuery,
+          querystring: ProjectListQuery,
           response: { 200: ImageList },
         },
         config: { permission: 'storage:read' },
@@ -30,7 +31,8 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
       async request => {
         const records = (await images.list()).filter(record => record.phase === 'ready')
         const others = (await fromOtherHosts<Image>(request, 'images')).map(images.withCurrentUse)
-        return await paginateAll(records, others, request.query, images.view)
+        const isListed = listedFor(request)
+        return await paginateAll(records.filter(isListed), others.filter(isListed), request.query, images.view)
       },
     )
 
@@ -58,7 +60,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
           body: ImageUpdate,
           response: { 200: Image },
         },
-        config: { permission: 'storage:write', audit: 'image.update' },
+        config: { permission: 'volumes:write', audit: 'image.update' },
       },
       async (request, reply) => {
         const { id } = request.params
@@ -82,7 +84,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
           produces: [BYTES],
           params: IdParams,
         },
-        config: { permission: 'storage:write', audit: 'image.fetch' },
+        config: { permission: 'volumes:write', audit: 'image.fetch' },
       },
       async (request, reply) => {
         const { body, sha256 } = await imageCopies.content(request.params.id)
@@ -102,7 +104,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
           body: ImageCopy,
           response: { 202: TaskAccepted },
         },
-        config: { permission: 'storage:write', audit: 'image.copy', servedBy: 'chosen' },
+        config: { permission: 'volumes:write', audit: 'image.copy', servedBy: 'chosen' },
       },
       async (request, reply) => {
         const { id } = request.params
@@ -122,7 +124,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
           body: ImageCopy,
           response: { 204: z.null() },
         },
-        config: { permission: 'storage:write', audit: 'image.remove-copy' },
+        config: { permission: 'volumes:write', audit: 'image.remove-copy' },
       },
       async (request, reply) => {
         await imageCopies.removeCopy(request.params.id, request.body.poolId)
@@ -140,7 +142,7 @@ export function imageRoutes({ images, imageCopies }: Pick<StorageService, 'image
           params: IdParams,
           response: { 204: z.null() },
         },
-        config: { permission: 'storage:write', audit: 'image.delete' },
+        config: { permission: 'volumes:write', audit: 'image.delete' },
       },
       async (request, reply) => {
         const { id } = request.params

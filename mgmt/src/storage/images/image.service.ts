@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { inProjectOf } from '../../core/api/project-id.ts'
 import { refOf, refuseLocked, refuseUsed, type StorageContext, taskOn } from '../storage.context.ts'
 import type { ImagePort } from '../storage.port.ts'
 import { notReady } from '../storage.rules.ts'
@@ -41,7 +42,9 @@ export interface ImageService extends Pick<ImagePort, 'imageForVm' | 'describeIm
    */
   adopt(
     imageId: string,
-    upload: Pick<StoredUpload, 'id' | 'name'> & { config: Pick<StoredUpload['config'], 'poolId' | 'description'> },
+    upload: Pick<StoredUpload, 'id' | 'name' | 'projectId'> & {
+      config: Pick<StoredUpload['config'], 'poolId' | 'description'>
+    },
     fileId: string,
     found: Verified,
   ): Promise<void>
@@ -141,6 +144,7 @@ export function createImageService(context: StorageContext): ImageService {
         ...useOf(record.id),
         taskId: taskOn(context, record.id),
       },
+      ...inProjectOf(record),
       createdAt: record.createdAt,
       updatedAt: record.updatedAt,
     }),
@@ -170,6 +174,7 @@ export function createImageService(context: StorageContext): ImageService {
       const record = await images.create({
         id: imageId,
         name: upload.name,
+        projectId: upload.projectId,
         config,
         phase: 'creating',
         hostId: core.hostId,

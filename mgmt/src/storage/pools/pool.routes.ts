@@ -1,4 +1,5 @@
 import { accepted } from '../../core/api/accepted.ts'
+import { listedFor } from '../../core/api/access.ts'
 import { IdParams, listOf, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
@@ -42,7 +43,10 @@ export function poolRoutes({
       async request => {
         const others = await fromOtherHosts<Pool>(request, 'pools')
         const own = withSharedPools(await pools.list(), others)
-        return await paginateAll(own, others, request.query, pool => withAllHosts(pool, others))
+        const isListed = listedFor(request)
+        return await paginateAll(own.filter(isListed), others.filter(isListed), request.query, pool =>
+          withAllHosts(pool, others),
+        )
       },
     )
 

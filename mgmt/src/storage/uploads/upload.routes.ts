@@ -1,7 +1,8 @@
 import { Readable } from 'node:stream'
 import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
-import { IdParams, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
+import { listedFor } from '../../core/api/access.ts'
+import { IdParams, ProjectListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Api, Routes } from '../../core/api/http.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
@@ -43,7 +44,7 @@ function appendRoute(uploads: UploadService): Routes {
         },
         // Streamed bodies are limited by the declared size, not by the limit for buffered ones.
         bodyLimit: MAX_PIECE_BYTES,
-        config: { permission: 'storage:write', audit: 'upload.append' },
+        config: { permission: 'volumes:write', audit: 'upload.append' },
       },
       async (request, reply) => {
         const { body } = request
@@ -71,15 +72,16 @@ export function uploadRoutes(uploads: UploadService): Routes {
           operationId: 'listUploads',
           tags,
           summary: 'List unfinished uploads',
-          querystring: NamedListQuery,
+          querystring: ProjectListQuery,
           response: { 200: UploadList },
         },
         config: { permission: 'storage:read' },
       },
       async request => {
+        const isListed = listedFor(request)
         return await paginateAll(
-          await uploads.list(),
-          await fromOtherHosts<Upload>(request, 'uploads'),
+          (await uploads.list()).filter(isListed),
+          (await fromOtherHosts<Upload>(request, 'uploads')).filter(isListed),
           request.query,
           uploads.view,
         )
@@ -96,7 +98,7 @@ export function uploadRoutes(uploads: UploadService): Routes {
           body: UploadCreate,
           response: { 201: Upload },
         },
-        config: { permission: 'storage:write', audit: 'upload.create' },
+        config: { permission: 'volumes:write', audit: 'upload.create' },
       },
       async (request, reply) => {
         const upload = await uploads.view(await uploads.announce(request.body))
@@ -134,7 +136,7 @@ export function uploadRoutes(uploads: UploadService): Routes {
           params: IdParams,
           response: { 202: TaskAccepted },
         },
-        config: { permission: 'storage:write', audit: 'upload.complete' },
+        config: { permission: 'volumes:write', audit: 'upload.complete' },
       },
       async (request, reply) => {
         const requestor = { name: request.principal?.name ?? 'unknown' }
@@ -153,7 +155,7 @@ export function uploadRoutes(uploads: UploadService): Routes {
           params: IdParams,
           response: { 204: z.null() },
         },
-        config: { permission: 'storage:write', audit: 'upload.delete' },
+        config: { permission: 'volumes:write', audit: 'upload.delete' },
       },
       async (request, reply) => {
         await uploads.remove(request.params.id)

@@ -70,19 +70,30 @@ export function createUploadService(context: StorageContext, images: ImageServic
     list: () => uploads.list(),
 
     async view(record) {
-      const { id, name, config, createdAt, updatedAt } = record
+      const { id, name, projectId, config, createdAt, updatedAt } = record
       const { kind, sizeBytes, poolId, source } = config
       const download = source && { from: redactedUrl(source.url), taskId: taskOn(context, id) }
       // Its pool may be offline, which must not make the list fail.
       const offset = await offsetOf(record).catch(() => 0)
-      return { id, name, kind, sizeBytes, poolId, offset, ...(download && { download }), createdAt, updatedAt }
+      return {
+        id,
+        name,
+        projectId,
+        kind,
+        sizeBytes,
+        poolId,
+        offset,
+        ...(download && { download }),
+        createdAt,
+        updatedAt,
+      }
     },
 
     async announce(input, source) {
-      const { name, kind = 'disk', sizeBytes, description, poolId = pools.localId() } = input
+      const { name, projectId, kind = 'disk', sizeBytes, description, poolId = pools.localId() } = input
       const driver = pools.filesOf(poolId)
       await pools.takesNew(poolId)
-      if ((await context.records.images.findByName(name)) !== undefined) {
+      if ((await context.records.images.findByName(name, projectId)) !== undefined) {
         throw new ApiError('name_taken', `There is already an image named "${name}". Choose another name.`, {
           details: { name },
         })
@@ -94,6 +105,7 @@ export function createUploadService(context: StorageContext, images: ImageServic
       checkDeclaredSize(sizeBytes, pendingBytes, await driver.space())
       const record = await uploads.create({
         name,
+        projectId,
         config: { poolId, kind, sizeBytes, description, sha256: input.sha256 ?? null, ...(source && { source }) },
         phase: 'ready',
         hostId: core.hostId,

@@ -23,7 +23,7 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
       refuseLocked(context, refOf('volumes', original))
       if (original.phase !== 'ready') throw notReady(original.name)
       context.usage().stablePowerOf(id)
-      const { config } = original
+      const { config, projectId } = original
       const { name, description, poolId = config.poolId, sizeBytes = config.sizeBytes } = wanted
       checkCloneSize(original.name, config.sizeBytes, sizeBytes)
       await pools.usable(config.poolId)
@@ -34,7 +34,7 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
       checkNewVolume(sizeBytes, undefined, await to.space(), provisioning)
 
       const made = { poolId, sizeBytes, description, ...(provisioning === 'thick' && { provisioning }) }
-      const record = await volumes.create({ name, config: made, phase: 'creating', hostId: core.hostId })
+      const record = await volumes.create({ name, projectId, config: made, phase: 'creating', hostId: core.hostId })
       core.events.resource('volumes', record.id, 'created')
 
       const copy = async (file: DiskFile, task: TaskContext) => {

@@ -1,4 +1,5 @@
 import { accepted } from '../../core/api/accepted.ts'
+import { listedFor } from '../../core/api/access.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
@@ -32,7 +33,13 @@ export function volumeRoutes({ volumes, clones }: Pick<StorageService, 'volumes'
             (poolId === undefined || config.poolId === poolId) &&
             (filter.attached === undefined || (state.attachedTo !== null) === filter.attached),
         )
-        return await paginateAll(await volumes.list(filter), others, request.query, volumes.view)
+        const isListed = listedFor(request)
+        return await paginateAll(
+          (await volumes.list(filter)).filter(isListed),
+          others.filter(isListed),
+          request.query,
+          volumes.view,
+        )
       },
     )
 
@@ -46,7 +53,7 @@ export function volumeRoutes({ volumes, clones }: Pick<StorageService, 'volumes'
           body: VolumeCreate,
           response: { 202: TaskAccepted },
         },
-        config: { permission: 'storage:write', audit: 'volume.create' },
+        config: { permission: 'volumes:write', audit: 'volume.create' },
       },
       async (request, reply) => {
         const requestor = { name: request.principal?.name ?? 'unknown' }
@@ -85,7 +92,7 @@ export function volumeRoutes({ volumes, clones }: Pick<StorageService, 'volumes'
           body: VolumeUpdate,
           response: { 200: Volume },
         },
-        config: { permission: 'storage:write', audit: 'volume.update' },
+        config: { permission: 'volumes:write', audit: 'volume.update' },
       },
       async (request, reply) => {
         const { id } = request.params
@@ -108,7 +115,7 @@ export function volumeRoutes({ volumes, clones }: Pick<StorageService, 'volumes'
           body: VolumeClone,
           response: { 202: TaskAccepted },
         },
-        config: { permission: 'storage:write', audit: 'volume.clone' },
+        config: { permission: 'volumes:write', audit: 'volume.clone' },
       },
       async (request, reply) => {
         const requestor = { name: request.principal?.name ?? 'unknown' }
@@ -127,7 +134,7 @@ export function volumeRoutes({ volumes, clones }: Pick<StorageService, 'volumes'
           params: IdParams,
           response: { 202: TaskAccepted },
         },
-        config: { permission: 'storage:write', audit: 'volume.delete' },
+        config: { permission: 'volumes:write', audit: 'volume.delete' },
       },
       async (request, reply) => {
         const { id } = request.params

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { inProjectOf } from '../../core/api/project-id.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
@@ -94,6 +95,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         taskId: taskOn(context, lockedResource(record).id),
         problem,
       },
+      ...inProjectOf(record),
       createdAt: record.createdAt,
       updatedAt: record.updatedAt,
     }
@@ -192,7 +194,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     },
 
     async create(input, requestor) {
-      const { name, sizeBytes, description, poolId = pools.localId(), provisioning } = input
+      const { name, projectId, sizeBytes, description, poolId = pools.localId(), provisioning } = input
       const image = await source(poolId, input.imageId, sizeBytes, provisioning)
       const config = {
         poolId,
@@ -201,7 +203,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         ...(provisioning === 'thick' && { provisioning }),
         ...originOf(image),
       }
-      const record = await volumes.create({ name, config, phase: 'creating', hostId: core.hostId })
+      const record = await volumes.create({ name, projectId, config, phase: 'creating', hostId: core.hostId })
       changed(record.id, 'created')
       try {
         const target = refOf('volumes', record)

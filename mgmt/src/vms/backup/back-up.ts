@@ -90,7 +90,7 @@ export async function backUp(
       audit,
       bytesPerSecond,
       parentId: since?.backupId,
-      labels: { ...labels, name: vm.name, consistency },
+      labels: { ...labels, name: vm.name, consistency, ...(vm.projectId && { project: vm.projectId }) },
       disks: sources,
       files,
       afterRead: verify,

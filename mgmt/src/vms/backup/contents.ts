@@ -29,6 +29,7 @@ const Manifest = z.strictObject({
   format: z.literal(1),
   id: Id,
   name: Name,
+  projectId: Id.optional(),
   hostId: Id,
   config: VmConfig,
   layout: Layout.optional(),
@@ -55,13 +56,14 @@ export function volumeIn({ volumes }: Manifest, diskId: string): z.infer<typeof 
 
 export async function filesToBackUp(
   { driver, observer, tools: { storage }, networks, hasAgent }: BackupContext,
-  { id, name, hostId, config }: StoredVm,
+  { id, name, projectId, hostId, config }: StoredVm,
   sources: readonly DiskSource[],
 ): Promise<Record<string, Buffer>> {
   const manifest: Manifest = {
     format: 1,
     id,
     name,
+    projectId,
     hostId,
     config: { ...config, disks: remainingDisks(config) },
     layout: observer.get(id)?.layout,

@@ -121,7 +121,8 @@ export async function cloneVm(
   try {
     const create = async (each: string, index: number) => {
       const config = configOf({ ...source, ...(cloudInit && { cloudInit }) }, each, networks[index] ?? [], customise)
-      clones[index] = await records.create({ name: each, config, phase: 'creating', hostId: original.hostId })
+      const { projectId, hostId } = original
+      clones[index] = await records.create({ name: each, projectId, config, phase: 'creating', hostId })
     }
     await together(names.map(create))
     const targets = [original, ...clones].map(({ id, name }) => ({ kind: 'vms', id, name }) as const)

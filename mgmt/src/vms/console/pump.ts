@@ -1,9 +1,10 @@
 import type { Duplex } from 'node:stream'
 import type { WebSocket } from 'ws'
+import { ACCESS_CHECK_MS } from '../../core/api/access.ts'
 
 /** Maximum amount of buffered data for a slow client before the guest's side is paused. */
 const HIGH_WATER = 256 * 1024
-/** Interval of the checks, in milliseconds; a console closes within this time after its session has ended. */
+/** How often the client is checked with a ping, in milliseconds. */
 const CHECK_MS = 10_000
 /** Consecutive checks without a response after which a client counts as disconnected. */
 const MAX_SILENT_CHECKS = 4
@@ -26,8 +27,8 @@ export function closeReason(text: string): string {
  */
 export function pump(socket: WebSocket, stream: Duplex, allowed: () => boolean, checkMs = CHECK_MS): void {
   let silent = 0
+  const access = setInterval(() => allowed() || end(CLOSE.loggedOut, 'Log in again.'), ACCESS_CHECK_MS).unref()
   const check = setInterval(() => {
-    if (!allowed()) return end(CLOSE.loggedOut, 'Log in again.')
     // While the guest reads nothing, responses of the client are not read either.
     silent = socket.isPaused ? 0 : silent + 1
     if (silent > MAX_SILENT_CHECKS) socket.terminate()
@@ -39,6 +40,7 @@ export function pump(socket: WebSocket, stream: Duplex, allowed: () => boolean, 
   socket.on('pong', heard)
 
   const end = (code: number, reason: string) => {
+    clearInterval(access)
     clearInterval(check)
     stream.destroy()
     if (socket.readyState === socket.OPEN) socket.close(code, reason)

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { Id, shownProject, Timestamp, wantedProject } from '../../core/api/common.schema.ts'
 
 /** Unlike the names of other resources, that of a folder may contain spaces: no tool uses it. */
 export const FolderName = z
@@ -14,13 +14,14 @@ const ParentId = Id.nullable().meta({ 'x-reference': 'folders', description: 'pa
 export const Folder = z.strictObject({
   id: Id,
   name: FolderName,
+  ...shownProject,
   parentId: ParentId,
   createdAt: Timestamp,
   updatedAt: Timestamp,
 })
 export type Folder = z.infer<typeof Folder>
 
-export const FolderCreate = z.strictObject({ name: FolderName, parentId: ParentId.default(null) })
+export const FolderCreate = z.strictObject({ name: FolderName, ...wantedProject, parentId: ParentId.default(null) })
 export type FolderCreate = z.infer<typeof FolderCreate>
 
 export const FolderUpdate = z.strictObject({ name: FolderName.optional(), parentId: ParentId.optional() })

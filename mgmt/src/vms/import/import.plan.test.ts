@@ -80,7 +80,7 @@ it('keeps MAC addresses on request, and never gives one to two adapters', () => 
   const kept = plan(parts, { keepMacAddresses: true })
   expect(kept.nics.map(({ mac }) => mac)).toEqual(['00:50:56:00:00:01', undefined, undefined, undefined])
   const { problems, changed } = reportOf(kept, { ...NOBODY, ofMac: () => 'web' })
-  expect(problems).toEqual([expect.stringContaining('belongs to web')])
+  expect(problems).toEqual([expect.stringContaining('belongs to "web')])
   expect(changed).toContain('Network adapter 4 is not imported: no network was chosen for "constructor".')
 })
 

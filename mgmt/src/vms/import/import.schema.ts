@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Description, Id, Name } from '../../core/api/common.schema.ts'
+import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
 import { COMPRESSED_HEAD_BYTES, MAX_DESCRIPTOR_BYTES, MAX_NAME } from '../../storage/content/exported-vm.rules.ts'
 import { Checksum, WebAddress } from '../../storage/download/download.schema.ts'
 import { DiskBus, NicModel } from '../devices/devices.schema.ts'
@@ -39,6 +39,7 @@ export const ImportChoices = z.strictObject({
 export type ImportChoices = z.infer<typeof ImportChoices>
 
 export const VmImport = ImportChoices.extend({
+  ...wantedProject,
   uploadId: Id.meta({ description: 'a fully transferred upload that contains an OVA or a Proxmox backup' }),
   poolId: Id.optional().meta({ description: 'pool for the disks; by default, the local pool of the host' }),
   verifyManifest: z.boolean().optional().meta({ description: 'false ignores the checksums in the OVA' }),

@@ -149,7 +149,7 @@ function network(
     if (other.length > 0) changed.push(`${name} ${other.join(', and ')}.`)
     const owner = mac && owners.ofMac(mac)
     if (owner)
-      problems.push(`The MAC address ${mac} belongs to ${owner}. Import with new MAC addresses, or delete that VM.`)
+      problems.push(`The MAC address ${mac} belongs to "${owner}". Import with new MAC addresses, or delete that VM.`)
   }
   const available = nics.filter(({ networkId }) => networkId !== undefined)
   if (available.length === 0) return
@@ -173,7 +173,7 @@ function identity(
   if (serialNumber !== undefined) report.kept.push(`Serial number ${serialNumber}`)
   else if (source.identity.serialNumber !== undefined) report.changed.push('The serial number is not kept.')
   const owner = biosUuid && owners.ofUuid(biosUuid)
-  if (owner) report.actions.push(`${owner} has the same BIOS UUID. Inventory and licence tools will confuse the two.`)
+  if (owner) report.actions.push(`"${owner}" has the same BIOS UUID. Inventory and licence tools will confuse the two.`)
   if (guest.type === 'windows') report.actions.push('Windows may have to be activated again.')
 }
 

@@ -93,6 +93,7 @@ async function insertCds(
     const [file, drive = 'cdromImageId'] = [find(cd)?.file, DRIVES[imageIds.length]]
     const wanted = {
       name: `${name.slice(0, 54)}-cd-${imageIds.length + 1}`,
+      projectId: records.known(vmId).projectId,
       description: `${cd.name}, imported with ${name}`,
     }
     const image = file && (await tools.storage.archives.toImage(file, wanted, task))
@@ -120,14 +121,14 @@ export async function importVm(
 ): Promise<{ task: Task; vmId: string }> {
   const { core, records, checks, tools } = context
   const { archives } = tools.storage
-  const { uploadId, poolId } = wanted
+  const { uploadId, poolId, projectId } = wanted
   const { ref, descriptor } = await archives.open(uploadId)
   const level = core.level.current()
   const plan = planImport(descriptor, wanted, level)
   if (plan.files.missingDisks.length > 0) throw refused(missingDisks(plan.files.missingDisks))
   await checks.pool(poolId)
   const config = await configFor(context, plan)
-  const record = await records.create({ name: plan.name, config, phase: 'creating', hostId: core.hostId })
+  const record = await records.create({ name: plan.name, projectId, config, phase: 'creating', hostId: core.hostId })
   core.events.resource('vms', record.id, 'created')
   const imageIds: string[] = []
 

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
+import { type InProject, isSameProject } from '../../core/api/project-id.ts'
 import type { MaintenancePort } from '../../host/maintenance/maintenance.port.ts'
 import type { HostPort, PlatformPort } from '../../host/overview/host.port.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
@@ -47,7 +48,7 @@ export interface Checks {
   mac(mac: string, more: readonly string[]): void
   folder(folderId: string): Promise<void>
   /** For dry runs; the store enforces unique names when it writes. Throws `name_taken`. */
-  name(name: string, ownId?: string): void
+  name(vm: InProject & { name: string; id?: string }): void
   /** The volume exists, is ready, and is not used by a VM. */
   volume(volumeId: string): Promise<void>
 }
@@ -122,9 +123,9 @@ export function createChecks(
     async folder(folderId) {
       await refers('folderId', folders.get(folderId))
     },
-    name(name, ownId) {
+    name({ name, id, projectId }) {
       const isTaken = [...records.complete()].some(
-        vm => vm.id !== ownId && vm.name.toLowerCase() === name.toLowerCase(),
+        vm => vm.id !== id && isSameProject(vm, { projectId }) && vm.name.toLowerCase() === name.toLowerCase(),
       )
       if (isTaken)
         throw new ApiError('name_taken', `There is already a virtual machine named "${name}". Choose another name.`, {
@@ -134,14 +135,14 @@ export function createChecks(
     mac(mac, more) {
       const owner = [...records.complete()].find(vm => vm.config.nics.some(nic => nic.mac === mac))
       if (owner !== undefined)
-        throw new ApiError('in_use', `The address ${mac} belongs to ${owner.name}. Choose another.`)
+        throw new ApiError('in_use', `The address ${mac} belongs to "${owner.name}". Choose another.`)
       if (more.includes(mac)) throw invalid(`The MAC address ${mac} is used twice.`, 'mac')
     },
     async volume(volumeId) {
       const { name } = await refers('volumeId', storage.volumeForVm(volumeId))
       const user = [...records.complete()].find(vm => vm.config.disks.some(disk => disk.volumeId === volumeId))
       if (user !== undefined)
-        throw new ApiError('in_use', `"${name}" is a disk of ${user.name}. Remove it there first.`)
+        throw new ApiError('in_use', `"${name}" is a disk of "${user.name}". Remove it there first.`)
       refuseHeld(standbys.holderOf(volumeId))
     },
   }

@@ -49,7 +49,8 @@ async function newConfig(context: VmContext, wanted: VmCreate): Promise<{ hostId
   checks.memory(wanted)
   checks.disks({ ...wanted, ...platform }, buses)
   const nics: VmConfig['nics'] = []
-  for (const { networkId } of wanted.nics) await context.checks.network(networkId, { vmId: '', tags: wanted.tags })
+  for (const { networkId } of wanted.nics)
+    await context.checks.network(networkId, { vmId: '', projectId: wanted.projectId, tags: wanted.tags })
   for (const nic of wanted.nics) nics.push(await newNic(context, nic, nics))
   if (wanted.folderId) await checks.folder(wanted.folderId)
 
@@ -88,7 +89,7 @@ async function newConfig(context: VmContext, wanted: VmCreate): Promise<{ hostId
 export async function previewVm(context: VmContext, wanted: VmCreate): Promise<VmPreview> {
   const { storage } = context.tools
   const { hostId, config } = await newConfig(forPreview(context), wanted)
-  context.checks.name(wanted.name)
+  context.checks.name(wanted)
   const { generationId: _, ...shown } = shownConfig(config, { observed: undefined, volumeOf: () => undefined })
   const disks = wanted.disks.map(async ({ id: _id, imageId, sourceImageId, ...disk }) => {
     if (disk.volumeId === undefined)
@@ -116,9 +117,9 @@ export async function createVm(
   by: Requestor,
 ): Promise<{ task: Task; vmId: string }> {
   const { records, core, tools } = context
-  const { name } = wanted
+  const { name, projectId } = wanted
   const { hostId, config } = await newConfig(context, wanted)
-  const record = await records.create({ name, config, phase: 'creating', hostId })
+  const record = await records.create({ name, projectId, config, phase: 'creating', hostId })
   core.events.resource('vms', record.id, 'created')
   const steps = planCreate(name, wanted, newId)
   const run = async (task: TaskContext) => {

@@ -115,7 +115,7 @@ async function checkedChanges(context: VmContext, record: StoredVm, update: VmUp
   if (changed.has('folderId') && config.folderId) await context.checks.folder(config.folderId)
   if (changed.has('tags'))
     for (const { networkId } of config.nics)
-      await context.checks.network(networkId, { vmId: record.id, tags: config.tags })
+      await context.checks.network(networkId, { vmId: record.id, projectId: record.projectId, tags: config.tags })
   await checkChangedDevices(context, record, config)
   return changes
 }
@@ -123,7 +123,7 @@ async function checkedChanges(context: VmContext, record: StoredVm, update: VmUp
 /** The VM with the config that `updateVm` would give it, and its current state. */
 export async function previewUpdate(context: VmContext, record: StoredVm, update: VmUpdate): Promise<Vm> {
   const { name, config } = await checkedChanges(forPreview(context), record, update)
-  context.checks.name(name, record.id)
+  context.checks.name({ ...record, name })
   return { ...context.view({ ...record, name, config }), state: context.view(record).state }
 }
 

@@ -6,7 +6,7 @@ import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 export type SpecOf = (
-  record: Pick<StoredVm, 'id' | 'name' | 'config'> & Partial<Pick<StoredVm, 'phase'>>,
+  record: Pick<StoredVm, 'id' | 'name' | 'projectId' | 'config'> & Partial<Pick<StoredVm, 'phase'>>,
 ) => Promise<VmSpec>
 
 /** The disks of a VM without those that are being removed. */
@@ -18,7 +18,7 @@ export const remainingDisks = (config: VmConfig): VmConfig['disks'] =>
  * `illegal_state` when a volume is not ready.
  */
 export function specResolver(storage: StoragePort, networks: NetworkPort): SpecOf {
-  return async ({ id, name, config }) => ({
+  return async ({ id, name, projectId, config }) => ({
     id,
     name,
     config,
@@ -34,7 +34,11 @@ export function specResolver(storage: StoragePort, networks: NetworkPort): SpecO
     // A clone that does not have its own identity yet would appear on the network as its original.
     nics: await Promise.all(
       config.nics.map(async nic => {
-        const { name: _, ...attachment } = await networks.attachment(nic.networkId, { vmId: id, tags: config.tags })
+        const { name: _, ...attachment } = await networks.attachment(nic.networkId, {
+          vmId: id,
+          projectId,
+          tags: config.tags,
+        })
         const connected = (nic.connected ?? true) && config.customisation === undefined
         return { id: nic.id, ...attachment, mac: nic.mac, model: modelOf(nic), connected }
       }),

@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
+import { listedFor } from '../../core/api/access.ts'
 import { Id, IdParams, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { paginate } from '../../core/api/page.ts'
@@ -34,7 +35,10 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
         },
         config: { permission: 'vms:read' },
       },
-      ({ query }) => paginate(snapshots.named(query.name ?? ''), query, ({ id }) => id, 'descending'),
+      request => {
+        const found = snapshots.named(request.query.name ?? '').filter(listedFor(request))
+        return paginate(found, request.query, ({ id }) => id, 'descending')
+      },
     )
 
     api.get(

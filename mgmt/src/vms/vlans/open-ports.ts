@@ -24,7 +24,10 @@ export function openPortCloser(context: VmContext, networks: NetworkPort, signal
     const nics = [...observed.hardware.nics, ...(observed.live?.nics ?? [])].filter(({ mac }) =>
       record.config.nics.some(nic => nic.mac === mac),
     )
-    return hasWrongFilter(nics, networks.isFiltered({ vmId: id, tags: record.config.tags }))
+    return hasWrongFilter(
+      nics,
+      networks.isFiltered({ vmId: id, projectId: record.projectId, tags: record.config.tags }),
+    )
   }
 
   const isOpen = async (id: string) => {

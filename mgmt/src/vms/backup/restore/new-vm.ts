@@ -16,11 +16,11 @@ import type { BackupRef } from '../backup.port.ts'
 import type { Contents } from '../contents.ts'
 import type { VmRestore } from '../restore.schema.ts'
 import { withExport } from './exports.ts'
-import { refuseTemplateStart, settingsFor } from './settings.ts'
+import { projectFor, refuseTemplateStart, settingsFor } from './settings.ts'
 import { createVolumes, type PlannedDisk, planDisks } from './volumes.ts'
 
 export interface NewVm {
-  record: Pick<StoredVm, 'id' | 'name' | 'hostId' | 'config'>
+  record: Pick<StoredVm, 'id' | 'name' | 'projectId' | 'hostId' | 'config'>
   disks: PlannedDisk[]
   layout: Layout | undefined
   firmware: Contents['firmware']
@@ -49,7 +49,8 @@ export async function planNewVm(
   const { core, records, checks, tools, driver } = context
   const { name = contents.name, hostId = core.hostId } = wanted
   checks.host(hostId)
-  checks.name(name)
+  const projectId = await projectFor(context, contents)
+  checks.name({ name, projectId })
   refuseTemplateStart(contents.config, wanted)
   const biosUuid = contents.config.biosUuid ?? contents.id
   const isCopy = isTest || [...records.complete()].some(vm => vm.id === contents.id || vm.config.biosUuid === biosUuid)
@@ -59,10 +60,10 @@ export async function planNewVm(
   const isIdFree = async () =>
     (await tools.storage.volumesOwnedBy(contents.id)).length === 0 && (await driver.get(contents.id)) === undefined
   if (!isCopy && (await isIdFree()))
-    return { ...common, layout: contents.layout, record: { id: contents.id, name, hostId, config } }
+    return { ...common, layout: contents.layout, record: { id: contents.id, name, projectId, hostId, config } }
   const { protected: _, ...copy } = withOwnIdentity(config)
   const own = withNewNics(isCopy ? { ...copy, autostart: false } : { ...config, biosUuid }, contents.layout)
-  return { ...common, layout: own.layout, record: { id: newId(), name, hostId, config: own.config } }
+  return { ...common, layout: own.layout, record: { id: newId(), name, projectId, hostId, config: own.config } }
 }
 
 /** Creates the record, and starts the task that completes the VM. Unless that makes it `ready`, it is deleted again. */

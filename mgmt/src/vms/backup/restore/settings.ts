@@ -1,4 +1,7 @@
+import { projectKind } from '../../../access/projects/project.kind.ts'
+import { isAvailableIn } from '../../../access/projects/sharing.rules.ts'
 import { ApiError } from '../../../core/api/errors.ts'
+import { DEFAULT_PROJECT_ID, projectIdOf } from '../../../core/api/project-id.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { networkKind, overlayNetworkKind } from '../../../network/network.kind.ts'
 import { withAddresses } from '../../devices/device-config.ts'
@@ -22,12 +25,30 @@ export const passes = async (check: () => unknown): Promise<boolean> => {
   }
 }
 
-/** The network of this host that has the id or the name of one in a backup. */
-export async function networkFor(context: BackupContext, { networks }: Manifest, id: string): Promise<string | null> {
+/** That of the VM that is replaced, or else the one of the backup. On a site without it, the default project. */
+export async function projectFor(
+  { core, records }: BackupContext,
+  manifest: Manifest,
+  replaceVmId = '',
+): Promise<string> {
+  const projectId = projectIdOf(records.find(replaceVmId) ?? manifest)
+  return (await readKind(core.store, projectKind).has(projectId)) ? projectId : DEFAULT_PROJECT_ID
+}
+
+/** The network of this host that has the id or the name of one in a backup, among those that the project can use. */
+export async function networkFor(
+  context: BackupContext,
+  manifest: Manifest,
+  id: string,
+  replaceVmId?: string,
+): Promise<string | null> {
   const { store } = context.core
   const all = [...(await readKind(store, networkKind).list()), ...(await readKind(store, overlayNetworkKind).list())]
-  const named = all.filter(({ name }) => name.toLowerCase() === networks[id]?.toLowerCase())
-  for (const each of [{ id }, ...named]) if (await passes(() => context.checks.network(each.id))) return each.id
+  const project = await readKind(store, projectKind).get(await projectFor(context, manifest, replaceVmId))
+  const foreign = new Set(all.filter(each => !isAvailableIn(project, each)).map(each => each.id))
+  const named = all.filter(({ name }) => name.toLowerCase() === manifest.networks[id]?.toLowerCase())
+  for (const each of [{ id }, ...named])
+    if (!foreign.has(each.id) && (await passes(() => context.checks.network(each.id)))) return each.id
   return null
 }
 
@@ -47,7 +68,7 @@ async function nicsFor(context: BackupContext, manifest: Manifest, wanted: VmRes
   for (const nic of manifest.config.nics) {
     const choice = chosen.find(({ id }) => id === nic.id)
     if (choice?.networkId === null) continue
-    const networkId = choice?.networkId ?? (await networkFor(context, manifest, nic.networkId))
+    const networkId = choice?.networkId ?? (await networkFor(context, manifest, nic.networkId, replaceVmId))
     const name = manifest.networks[nic.networkId] ?? nic.networkId
     if (networkId === null)
       throw invalid(`This host has no network "${name}". Choose another for the adapter ${nic.mac}.`, 'nics')

@@ -3,6 +3,7 @@ import { createServer, type Server, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type { Logger } from 'pino'
+import { ACCESS_CHECK_MS } from '../../../core/api/access.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import type { IdentityPort } from '../../../host/certificate/certificate.port.ts'
 import { enterScreen, readLogin, sendResult } from './vencrypt.ts'
@@ -12,7 +13,6 @@ export const VIEWER_PORT = 5900
 /** Time within which the file has to be opened. */
 const TICKET_MS = 120_000
 const LOGIN_MS = 20_000
-const CHECK_MS = 10_000
 /** Upper limit for pending connections, well above normal use. */
 const MAX_TICKETS = 256
 const MAX_CONNECTIONS = 256
@@ -85,7 +85,7 @@ export function createViewers(
     } catch (error) {
       return sendResult(secured, error instanceof ApiError ? error.message : 'The console could not be opened.')
     }
-    const check = setInterval(() => ticket.stillAllowed() || socket.destroy(), CHECK_MS).unref()
+    const check = setInterval(() => ticket.stillAllowed() || socket.destroy(), ACCESS_CHECK_MS).unref()
     try {
       await enterScreen(screen, deadline)
       sendResult(secured)

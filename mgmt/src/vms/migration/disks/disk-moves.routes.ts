@@ -18,7 +18,7 @@ export function diskMoveRoutes(moves: Pick<DiskMoves, 'move'>): Routes {
           body: VolumeMove,
           response: { 202: TaskAccepted },
         },
-        config: { permission: 'storage:write', audit: 'volume.move' },
+        config: { permission: 'volumes:write', audit: 'volume.move' },
       },
       async (request, reply) => {
         const { id } = request.params

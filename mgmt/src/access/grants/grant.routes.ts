@@ -1,0 +1,77 @@
+import type { z } from 'zod'
+import type { Routes } from '../../core/api/http.ts'
+import { paginate } from '../../core/api/page.ts'
+import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
+import type { CreateBody } from '../../core/kinds/resource.service.ts'
+import type { EffectiveService } from './effective.service.ts'
+import {
+  AccessRole,
+  AccessRoleCreate,
+  AccessRoleUpdate,
+  EffectiveAccessList,
+  EffectiveAccessQuery,
+  Grant,
+  type GrantConfig,
+  GrantCreate,
+  GrantUpdate,
+  OwnPermissions,
+  OwnPermissionsQuery,
+  UserGroup,
+  UserGroupCreate,
+  UserGroupUpdate,
+} from './grant.schema.ts'
+import type { GrantServices } from './grant.service.ts'
+import { scopeIdOf } from './rights.rules.ts'
+
+const tag = 'permissions'
+
+const effectiveRoutes =
+  (effective: EffectiveService): Routes =>
+  api => {
+    api.get(
+      '/effective-access',
+      {
+        config: { permission: 'settings:read', servedBy: 'any' },
+        schema: {
+          operationId: 'listEffectiveAccess',
+          summary: 'List who can do what on the installation, a project, a folder or a VM, and why',
+          tags: [tag],
+          querystring: EffectiveAccessQuery,
+          response: { 200: EffectiveAccessList },
+        },
+      },
+      async ({ query }) =>
+        paginate(await effective.on(scopeIdOf(query)), query, ({ subject }) => `${subject.name} ${subject.kind}`),
+    )
+
+    api.get(
+      '/account/permissions',
+      {
+        config: { permission: 'self' },
+        schema: {
+          operationId: 'getOwnPermissions',
+          summary: 'Get your permissions on a resource',
+          tags: [tag],
+          querystring: OwnPermissionsQuery,
+          response: { 200: OwnPermissions },
+        },
+      },
+      async ({ principal, query }) => ({
+        permissions: principal ? await effective.ofCaller(principal, query.resourceId) : [],
+      }),
+    )
+  }
+
+export const grantRoutes = ({ roles, groups, grants }: GrantServices, effective: EffectiveService): Routes[] => [
+  resourceRoutes(roles, { tag, item: AccessRole, create: AccessRoleCreate, update: AccessRoleUpdate }),
+  resourceRoutes(groups, { tag, item: UserGroup, create: UserGroupCreate, update: UserGroupUpdate }),
+  resourceRoutes(grants, {
+    tag,
+    item: Grant,
+    // The service generates a missing name.
+    create: GrantCreate as z.ZodType<CreateBody<GrantConfig>>,
+    update: GrantUpdate,
+    summaries: { create: 'Grant a role to a user, group or token', delete: 'Revoke a grant' },
+  }),
+  effectiveRoutes(effective),
+]

@@ -1,0 +1,85 @@
+import type { FastifyRequest } from 'fastify'
+import type { CallerAccess } from '../../core/api/access.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import { UnresolvedNameError } from '../../core/http/names.ts'
+import type { Caller } from '../caller.ts'
+import { callOf, type GuardContext } from './context.ts'
+import { redacted, redactedDetails, redactedText, type Sight } from './redaction.rules.ts'
+import { fieldsOf } from './subject.ts'
+import * as shown from './views.rules.ts'
+
+/** What members of projects receive: responses, lists, events and errors. */
+
+/** `sent` is what the caller wrote. Hiding a name in it would tell that it exists. */
+function sightOf({ inventory, held }: GuardContext, caller: Caller, sent = ''): Sight {
+  let hosts: string[] | undefined
+  let hidden: Set<string> | undefined
+  return {
+    seesRef: caller.seesRef,
+    hiddenHosts() {
+      if (caller.has('hosts:read')) return undefined
+      hosts ??= held.hostNames().filter(name => !sent.includes(`"${name}"`))
+      return hosts
+    },
+    isHiddenName(name) {
+      if (hidden === undefined) {
+        const { seen = [], unseen = [] } = Object.groupBy(inventory.existing(), item =>
+          caller.sees(item) ? 'seen' : 'unseen',
+        )
+        hidden = new Set(unseen.map(item => item.name)).difference(new Set(seen.map(item => item.name)))
+      }
+      return hidden.has(name) && !sent.includes(`"${name}"`)
+    },
+  }
+}
+
+const UNREADABLE_TARGET = 'Some backups cannot be listed. Ask an administrator.'
+
+export function shownResponse(context: GuardContext, request: FastifyRequest, payload: object): object {
+  const { caller, operation, isMember } = callOf(context, request)
+  if (!isMember) return payload
+  const view = (item: object) => operation?.view?.(item, caller) ?? item
+  const { items, problems } = payload as { items?: object[]; problems?: string[] }
+  const viewed = items
+    ? { ...payload, items: items.map(view), ...(problems?.length && { problems: [UNREADABLE_TARGET] }) }
+    : view(payload)
+  return redacted(viewed, sightOf(context, caller))
+}
+
+const NO_CAPACITY = 'No host can run this VM. Reduce its size, or ask an administrator.'
+
+export const accessOf = (context: GuardContext, request: FastifyRequest): CallerAccess => ({
+  has: permission => callOf(context, request).caller.has(permission),
+
+  listFilter() {
+    const { caller, operation, permission, isMember } = callOf(context, request)
+    return isMember ? item => operation?.lists?.(item, caller, permission) ?? false : undefined
+  },
+
+  resourceIds() {
+    const { inventory } = context
+    const { caller, permission, isMember } = callOf(context, request)
+    if (!isMember) return undefined
+    const all = [...inventory.existing(), ...inventory.deleted()]
+    return all.filter(item => caller.allows(permission, inventory.pathOf(item))).map(({ id }) => id)
+  },
+
+  shownEvent(event) {
+    const { caller } = callOf(context, request)
+    if (event.type === 'resource') return caller.seesRef(event) ? event : undefined
+    if (caller.has('tasks:read')) return event
+    if (!caller.allows('tasks:read', caller.pathOfTask(event.task))) return undefined
+    return { ...event, task: redacted(shown.task(event.task), sightOf(context, caller)) }
+  },
+
+  shownError(error) {
+    const { caller, isMember, isAdmitted } = callOf(context, request)
+    if (!isMember || !isAdmitted) return error
+    const { code, message, details } = error
+    if (details?.refusals !== undefined && !caller.has('hosts:read')) return new ApiError(code, NO_CAPACITY)
+    // It only repeats the request, whose body may not have been parsed on this host.
+    if (error instanceof UnresolvedNameError) return error
+    const sight = sightOf(context, caller, JSON.stringify([request.params, request.query, fieldsOf(request)]))
+    return new ApiError(code, redactedText(message, sight), details && { details: redactedDetails(details, sight) })
+  },
+})

@@ -1,0 +1,42 @@
+import type { Directory } from '../auth/directory.port.ts'
+import type { Core } from '../core/api/ports.ts'
+import type { NameLookup } from '../core/http/names.ts'
+import { createEffectiveService } from './grants/effective.service.ts'
+import { grantRoutes } from './grants/grant.routes.ts'
+import { createGrantServices } from './grants/grant.service.ts'
+import type { HeldResources } from './guard/context.ts'
+import { createGuard } from './guard/hooks.ts'
+import { withinProjects } from './guard/names.ts'
+import { createInventory } from './inventory.ts'
+import { followPolicy } from './policy.ts'
+import { projectRoutes } from './projects/project.routes.ts'
+import { createProjectService } from './projects/project.service.ts'
+import { createTransferService } from './projects/transfer.service.ts'
+
+export type { HeldResources }
+export type Access = Awaited<ReturnType<typeof openAccess>>
+
+interface Context {
+  core: Core
+  directory: Directory
+  held: HeldResources
+  /** Ends following the store. */
+  signal: AbortSignal
+}
+
+/** Projects, grants, and the guard that enforces them. */
+export async function openAccess({ core, directory, held, signal }: Context) {
+  const policy = await followPolicy(core, directory, signal)
+  const inventory = createInventory(core, signal)
+  const context = { policy, inventory, held }
+  const grants = createGrantServices(core, policy, inventory, directory)
+  const effective = createEffectiveService(policy, inventory, directory, grants.describe)
+  const [projects, transfer] = [createProjectService(core, inventory), createTransferService(core, inventory)]
+  return {
+    guard: createGuard(context),
+    withinProjects: (kind: string, lookup: NameLookup) => withinProjects(context, kind, lookup),
+    permissionsOf: effective.ofUser,
+    revokeGrants: grants.revokeAll,
+    routes: [...projectRoutes(projects, transfer), ...grantRoutes(grants, effective)],
+  }
+}

@@ -1,0 +1,114 @@
+import type { Core } from '../core/api/ports.ts'
+import { projectIdOf } from '../core/api/project-id.ts'
+import type { Kind, Resource } from '../core/kinds/declarations.ts'
+import { followKind, readKind } from '../core/kinds/kind-reader.ts'
+import { networkKind, overlayNetworkKind } from '../network/network.kind.ts'
+import { routerKind } from '../network/routers/router.kind.ts'
+import { securityGroupKind } from '../network/security/security-group.kind.ts'
+import { imageKind, poolKind, uploadKind, volumeKind } from '../storage/storage.kind.ts'
+import { folderKind } from '../vms/folders/folder.kind.ts'
+import { snapshotKind } from '../vms/snapshots/snapshot.kind.ts'
+import { vmKind } from '../vms/vm.kind.ts'
+import type { Path } from './grants/rights.rules.ts'
+import { projectKind } from './projects/project.kind.ts'
+
+/** Deleted resources are remembered for their last events, and for the tasks that deleted them. */
+const MAX_DELETED = 10_000
+
+interface Links {
+  /** The folder or VM that contains it. */
+  parentId?: string | null | undefined
+  /** The image that it is a copy of. */
+  originalId?: string | undefined
+  volumeIds?: readonly string[]
+}
+
+export interface Item extends Links {
+  readonly kind: string
+  readonly id: string
+  readonly name: string
+  /** Undefined for what belongs to the installation, or only to its parent. */
+  readonly projectId: string | undefined
+  readonly config: unknown
+}
+
+export type Inventory = ReturnType<typeof createInventory>
+
+/** Where each resource is. Nothing is read before `load`, so that hosts without projects or grants pay nothing. */
+export function createInventory(core: Pick<Core, 'store' | 'hostStore' | 'events' | 'log'>, signal: AbortSignal) {
+  const [items, deleted] = [new Map<string, Item>(), new Map<string, Item>()]
+  const vmOfVolume = new Map<string, string>()
+  let loading: Promise<void> | undefined
+  let isLoaded = false
+
+  const keep = (id: string, item: Item | undefined) => {
+    const before = items.get(id)
+    for (const volumeId of before?.volumeIds ?? []) if (vmOfVolume.get(volumeId) === id) vmOfVolume.delete(volumeId)
+    for (const volumeId of item?.volumeIds ?? []) vmOfVolume.set(volumeId, id)
+    if (item !== undefined) {
+      items.set(id, item)
+      // The event of another host can arrive before its record does, and was then hidden from members.
+      if (isLoaded && before?.projectId !== item.projectId) core.events.resource(item.kind, id, 'updated')
+    } else if (before !== undefined) {
+      items.delete(id)
+      deleted.set(id, { ...before, config: undefined })
+      if (deleted.size > MAX_DELETED) deleted.delete(deleted.keys().next().value ?? '')
+    }
+  }
+  const source = <C>(kind: Kind<C>, linksOf: (config: C) => Links = () => ({})) => {
+    const store = kind.scope === 'host' ? core.hostStore : core.store
+    const itemOf = (resource: Resource<C> | undefined): Item | undefined => {
+      if (resource === undefined) return undefined
+      const { id, name, config } = resource
+      const projectId = kind.inProjects ? projectIdOf(resource) : kind.name === 'projects' ? id : undefined
+      return { kind: kind.name, id, name, projectId, config, ...linksOf(config) }
+    }
+    return {
+      follow: () => followKind(store, kind, (id, resource) => keep(id, itemOf(resource)), { signal, log: core.log }),
+      read: async (id: string) => itemOf(await readKind(store, kind).get(id)),
+    }
+  }
+  const sources = [
+    source(vmKind, ({ folderId, disks }) => ({ parentId: folderId, volumeIds: disks.map(disk => disk.volumeId) })),
+    source(folderKind, ({ parentId }) => ({ parentId })),
+    source(snapshotKind, ({ vmId }) => ({ parentId: vmId })),
+    source(imageKind, ({ copyOf }) => ({ originalId: copyOf })),
+    ...[projectKind, poolKind, volumeKind, uploadKind].map(kind => source<unknown>(kind)),
+    ...[networkKind, overlayNetworkKind, securityGroupKind, routerKind].map(kind => source<unknown>(kind)),
+  ]
+
+  const original = (item: Item | undefined) => (item?.originalId && items.get(item.originalId)) || item
+  const find = (id: string) => original(items.get(id) ?? deleted.get(id))
+  const pathOf = (item: Item): Path => {
+    const parentId = item.parentId ?? (item.kind === 'volumes' ? vmOfVolume.get(item.id) : undefined)
+    const parent = parentId ? find(parentId) : undefined
+    // A snapshot or a backup can bring back the folder of an earlier project.
+    if (parent !== undefined && (item.projectId ?? parent.projectId) === parent.projectId)
+      return [item.id, ...pathOf(parent)]
+    return item.projectId === undefined ? [] : [item.id, item.projectId]
+  }
+
+  return {
+    load(): Promise<void> {
+      loading ??= Promise.all(sources.map(({ follow }) => follow())).then(
+        () => {
+          isLoaded = true
+        },
+        error => {
+          loading = undefined
+          throw error
+        },
+      )
+      return loading
+    },
+    /** Also one that was deleted. For a copy of an image, the original. */
+    find,
+    /** Only one that exists, even if it was written a moment ago. */
+    async read(id: string): Promise<Item | undefined> {
+      return original(items.get(id) ?? (await Promise.all(sources.map(({ read }) => read(id)))).find(Boolean))
+    },
+    existing: () => items.values(),
+    deleted: () => deleted.values(),
+    pathOf,
+  }
+}

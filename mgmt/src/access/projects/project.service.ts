@@ -1,0 +1,31 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
+import { projectIdOf } from '../../core/api/project-id.ts'
+import { asStored, createResourceService } from '../../core/kinds/resource.service.ts'
+import type { Inventory } from '../inventory.ts'
+import { networkUsers } from './network-users.ts'
+import { projectKind } from './project.kind.ts'
+
+export type ProjectService = ReturnType<typeof createProjectService>
+
+export const createProjectService = (core: Core, inventory: Inventory) =>
+  createResourceService(core, projectKind, {
+    limit: { max: 1_000, advice: 'Delete unused ones.' },
+    view: asStored,
+    /** A network stays shared while the project uses it: its VMs would remain connected. */
+    async check({ id, config }, before) {
+      for (const networkId of new Set(before?.config.networkIds).difference(new Set(config.networkIds))) {
+        const network = await inventory.read(networkId)
+        if (network === undefined || network.projectId === id) continue
+        const user = (await networkUsers(core.store)).find(
+          ({ vm, networkIds }) => projectIdOf(vm) === id && networkIds.has(networkId),
+        )
+        if (user !== undefined)
+          throw new ApiError(
+            'in_use',
+            `"${user.vm.name}" or one of its snapshots uses the network "${network.name}". Change that first.`,
+          )
+      }
+      return undefined
+    },
+  })

@@ -1,0 +1,107 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
+import { projectIdOf } from '../../core/api/project-id.ts'
+import type { Kind, Resource } from '../../core/kinds/declarations.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { openKind } from '../../core/kinds/kind-store.ts'
+import { changedMeanwhile, transact } from '../../core/kinds/transaction.ts'
+import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
+import { groupsOf } from '../../network/security/membership.rules.ts'
+import { securityGroupKind } from '../../network/security/security-group.kind.ts'
+import { imageKind, volumeKind } from '../../storage/storage.kind.ts'
+import { vmKind } from '../../vms/vm.kind.ts'
+import type { VmConfig } from '../../vms/vm.schema.ts'
+import type { Inventory } from '../inventory.ts'
+import { networkUsers } from './network-users.ts'
+import { projectKind } from './project.kind.ts'
+import type { ProjectConfig } from './project.schema.ts'
+import { isAvailableIn } from './sharing.rules.ts'
+
+export type Transferable = 'vms' | 'volumes' | 'images' | 'networks'
+export type TransferService = ReturnType<typeof createTransferService>
+
+type Target = Resource<ProjectConfig>
+/** A record that changes its project. The first of a plan is the one that was asked for. */
+type Move = { kind: Kind; resource: Resource<unknown>; config?: unknown }
+
+const refused = (message: string) => new ApiError('illegal_state', message)
+const volumeIdsIn = (configs: readonly VmConfig[]) =>
+  new Set(configs.flatMap(({ disks }) => disks.map(disk => disk.volumeId)))
+
+/** Gives a resource to another project, with what belongs to it, in one commit. */
+export function createTransferService(core: Core, inventory: Inventory) {
+  const { store } = core
+  const projects = openKind(core, projectKind)
+
+  const plans: Record<Transferable, (id: string, target: Target) => Promise<Move[]>> = {
+    async vms(id, target) {
+      const vm = await openKind(core, vmKind).require(id)
+      const { name, projectId, config } = vm
+      const groups = await readKind(store, securityGroupKind).list()
+      // The group would lose a member, and the VM its filter.
+      const [group] = groupsOf(groups, { vmId: id, projectId, tags: config.tags })
+      if (group !== undefined)
+        throw refused(`"${name}" is in the security group "${group.name}". Remove it there first.`)
+      const { networkIds = [], configs = [] } = (await networkUsers(store)).find(each => each.vm.id === id) ?? {}
+      for (const networkId of networkIds) {
+        const network = await inventory.read(networkId)
+        if (network !== undefined && !isAvailableIn(target, network))
+          throw refused(
+            `"${name}" or one of its snapshots uses the network "${network.name}". Share that with "${target.name}" first.`,
+          )
+      }
+      const volumeIds = volumeIdsIn(configs)
+      const volumes = (await readKind(store, volumeKind).list()).filter(volume => volumeIds.has(volume.id))
+      const { folderId: _, ...outsideFolders } = config
+      return [
+        { kind: vmKind, resource: vm, config: outsideFolders },
+        ...volumes.map(resource => ({ kind: volumeKind, resource })),
+      ]
+    },
+
+    async volumes(id) {
+      const resource = await openKind(core, volumeKind).require(id)
+      const user = (await networkUsers(store)).find(({ configs }) => volumeIdsIn(configs).has(id))
+      if (user !== undefined)
+        throw refused(`"${resource.name}" is a disk of "${user.vm.name}". Transfer that VM instead.`)
+      return [{ kind: volumeKind, resource }]
+    },
+
+    async images(id) {
+      const images = openKind(core, imageKind)
+      const copies = (await images.list()).filter(({ config }) => config.copyOf === id)
+      return [await images.require(id), ...copies].map(resource => ({ kind: imageKind, resource }))
+    },
+
+    async networks(id, target) {
+      const overlay = await readKind(store, overlayNetworkKind).get(id)
+      const resource = overlay ?? (await openKind(core, networkKind).require(id))
+      if ('builtIn' in resource.config && resource.config.builtIn)
+        throw refused(`"${resource.name}" is built in. Share it instead.`)
+      for (const { vm } of (await networkUsers(store)).filter(({ networkIds }) => networkIds.has(id))) {
+        if (!isAvailableIn(await projects.get(projectIdOf(vm)), { id, projectId: target.id }))
+          throw refused(`"${vm.name}" or one of its snapshots uses "${resource.name}". Transfer that VM first.`)
+      }
+      return [{ kind: overlay ? overlayNetworkKind : networkKind, resource }]
+    },
+  }
+
+  return async (collection: Transferable, id: string, projectId: string): Promise<void> => {
+    const target = await projects.require(projectId)
+    if ((await inventory.read(id))?.projectId === projectId) return
+    const moves = await plans[collection](id, target)
+    for (const { resource } of moves) {
+      const task = core.tasks.holder(resource.id)
+      if (task !== undefined)
+        throw new ApiError(
+          'locked',
+          `"${resource.name}" is in use by the task "${task.title}". Try again when it has finished.`,
+        )
+    }
+    const steps = moves.map(({ kind, resource, config }) =>
+      openKind(core, kind).transferring(resource, projectId, config),
+    )
+    if ((await transact(store, steps)) === undefined) throw changedMeanwhile()
+    for (const { kind, resource } of moves) core.events.resource(kind.name, resource.id, 'updated')
+  }
+}

@@ -1,0 +1,25 @@
+import { ROLES } from '../core/api/permissions.ts'
+import type { Directory } from './directory.port.ts'
+import type { Logins } from './logins.ts'
+import type { TokenStore } from './tokens.ts'
+import { ADMINISTRATOR } from './user.rules.ts'
+import type { UserStore } from './user.store.ts'
+
+export function createDirectory(users: UserStore, logins: Logins, tokens: TokenStore): Directory {
+  const isAdmitted = (name: string) => logins.accessId(name) !== undefined && !users.find(name)?.isSuspended
+  const roleOfUser = (name: string) => (name === ADMINISTRATOR || isAdmitted(name) ? logins.roleOf(name) : undefined)
+  return {
+    userNames: () => [ADMINISTRATOR, ...users.list().map(([name]) => name)],
+    roleOfUser,
+    externalGroupsOf: name => users.find(name)?.groups ?? [],
+    tokenIds: () => tokens.list().map(({ id }) => id),
+    token: tokens.get,
+    roleOfToken(id) {
+      const token = tokens.get(id)
+      if (token?.owner === undefined) return token?.role
+      const limit = roleOfUser(token.owner)
+      if (limit === undefined || token.personal) return limit
+      return ROLES.findLast(role => role === token.role || role === limit)
+    },
+  }
+}

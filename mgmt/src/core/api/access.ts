@@ -1,0 +1,41 @@
+import type { FastifyRequest } from 'fastify'
+import type { ApiEvent } from '../events/event.schema.ts'
+import type { ApiError } from './errors.ts'
+import { may, type Permission } from './permissions.ts'
+import { projectIdOf } from './project-id.ts'
+
+/** How often streams and consoles check `stillAllowed`. */
+export const ACCESS_CHECK_MS = 1_000
+
+/** What the caller's grants add to their role, as the feature `access` tells routes and hooks. It is always current. */
+export interface CallerAccess {
+  /** In the whole installation. */
+  has(permission: Permission): boolean
+  /** Which items of this route's list the caller may see; undefined for all. */
+  listFilter(): ((item: object) => boolean) | undefined
+  /** The resources on which the caller has the route's permission; undefined for all. */
+  resourceIds(): string[] | undefined
+  /** Undefined for an event that is hidden from the caller. */
+  shownEvent(event: ApiEvent): ApiEvent | undefined
+  shownError(error: ApiError): ApiError
+}
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Absent for administrators, and on public routes. */
+    access?: CallerAccess
+    /** Completes a body that creates something with its project. For a body that is read before the route parses it. */
+    assignProject?(body: unknown): Promise<void>
+  }
+}
+
+/** Whether the caller has a permission in the whole installation. */
+export const callerMay = ({ principal, access }: FastifyRequest, permission: Permission): boolean =>
+  access?.has(permission) ?? may(principal?.role, permission)
+
+/** The filter of every list that members of projects can request. It also applies `?projectId`. */
+export function listedFor({ access, query }: FastifyRequest): (item: object) => boolean {
+  const isVisible = access?.listFilter() ?? (() => true)
+  const { projectId } = query as { projectId?: string }
+  return projectId === undefined ? isVisible : item => projectIdOf(item) === projectId && isVisible(item)
+}

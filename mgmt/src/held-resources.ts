@@ -1,0 +1,14 @@
+import type { HeldResources } from './access/index.ts'
+import type { FeatureContext } from './feature.ts'
+import type { Features } from './features.ts'
+
+/** What access control has to know beyond the shared store. */
+export function heldResources({ tasks }: FeatureContext['core'], features: Features): HeldResources {
+  const { peers } = features.cluster.service
+  return {
+    task: tasks.get,
+    export: features.storage.service.exports.get,
+    backup: (targetId, backupId) => features.backups.service.findBackup({ targetId, backupId }),
+    hostNames: () => [...features.hosts.service.list().map(({ name }) => name), ...peers.hostIds().map(peers.hostName)],
+  }
+}
