@@ -8,7 +8,7 @@ import {
   redirect,
 } from '@tanstack/react-router'
 import { ApiFailure } from './api/errors.ts'
-import { queries } from './api/queries.ts'
+import { queries, seesHosts } from './api/queries.ts'
 import { queryClient } from './api/query-client.ts'
 import { AppShell } from './layouts/AppShell.tsx'
 import { ErrorPage } from './pages/ErrorPage.tsx'
@@ -77,6 +77,18 @@ const pages = [
   page(
     '/',
     lazyRouteComponent(() => import('./pages/dashboard/DashboardPage.tsx'), 'DashboardPage'),
+    () => {
+      // The dashboard is a map of the hosts.
+      if (!seesHosts()) throw redirect({ href: paths.vms() })
+    },
+  ),
+  page(
+    '/projects',
+    lazyRouteComponent(() => import('./pages/projects/ProjectsPage.tsx'), 'ProjectsPage'),
+  ),
+  page(
+    '/projects/$id',
+    lazyRouteComponent(() => import('./pages/projects/ProjectPage.tsx'), 'ProjectPage'),
   ),
   page(
     '/alerts',

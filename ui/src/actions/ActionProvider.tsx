@@ -2,6 +2,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { useLocation } from '@tanstack/react-router'
 import { type ComponentType, type ReactNode, useEffect, useMemo, useRef, useState } from 'react'
 import { runsVms } from '../../../mgmt/src/cluster/roles/role.rules.ts'
+import { useProjects } from '../api/access-queries.ts'
 import { useSession, whyDenied } from '../api/can.ts'
 import { list } from '../api/list-queries.ts'
 import { queries } from '../api/queries.ts'
@@ -16,7 +17,7 @@ import { ActionContext, type Actions } from './useActions.ts'
 
 function useInventory(): Inventory {
   const client = useQueryClient()
-  const role = useSession()?.role
+  const session = useSession()
   const cluster = useQuery({
     ...queries.cluster(),
     refetchInterval: false,
@@ -29,15 +30,17 @@ function useInventory(): Inventory {
     ...queries.pools(),
     select: pools => pools.filter(({ state }) => state.content.includes('volumes')).length,
   }).data
+  const hasProjects = useProjects().length > 1
   return useMemo(
     () => ({
+      hasProjects,
       hasOtherHosts: (cluster?.hostCount ?? 0) > 1,
       hasOtherPools: (poolCount ?? 0) > 1,
       vm: id => (id === undefined ? undefined : client.getQueryData(queries.vms().queryKey)?.find(vm => vm.id === id)),
       isLost: hostId => cluster?.lost.includes(hostId) ?? false,
-      denied: permission => whyDenied(role, permission),
+      denied: permission => whyDenied(session, permission),
     }),
-    [client, role, cluster, poolCount],
+    [client, session, cluster, poolCount, hasProjects],
   )
 }
 

@@ -11,6 +11,7 @@ export type Named = { id: string; name: string }
 export type Inventory = {
   hasOtherHosts: boolean
   hasOtherPools: boolean
+  hasProjects?: boolean
   vm: (id: string | undefined) => Vm | undefined
   /** Whether a member of the cluster is not responding. */
   isLost: (hostId: string) => boolean

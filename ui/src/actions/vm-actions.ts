@@ -1,6 +1,7 @@
 import {
   Archive,
   ArrowRightLeft,
+  BriefcaseBusiness,
   Camera,
   CirclePause,
   Copy,
@@ -209,6 +210,16 @@ const PLACE = {
     selection: 'button',
     whyNot: whyLost,
     dialog: dialog('File'),
+  },
+  transfer: {
+    label: 'Transfer to project',
+    icon: BriefcaseBusiness,
+    synonyms: ['transfer'],
+    permission: 'settings:write',
+    selection: 'menu',
+    applies: (_vm, { hasProjects = false }) => hasProjects,
+    whyNot: whyLost,
+    dialog: async () => (await import('../pages/projects/TransferDialog.tsx')).TransferVms,
   },
   tags: {
     label: 'Edit tags',

@@ -15,7 +15,7 @@ import type { Action, Catalog, Inventory } from './action.ts'
 type Dialogs = typeof import('./volume-dialogs.tsx')
 const dialog = (name: keyof Dialogs) => async () => (await import('./volume-dialogs.tsx'))[name]
 
-const permission = 'storage:write'
+const permission = 'volumes:write'
 
 /** A rule that also depends on the VM of the volume. */
 const withVm =

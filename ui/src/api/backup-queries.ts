@@ -14,7 +14,7 @@ export const paramsOf = ({ id, backupTargetId }: Backup) => ({ id: backupTargetI
 export const backupQueries = {
   targets: () => list('backup-targets'),
   jobs: () => queryOptions({ ...list('backup-jobs'), refetchInterval: INTERVAL_MS }),
-  backups: (query: { vmId: string } | { backupJobId: string }) =>
+  backups: (query: { vmId?: string; backupJobId?: string }) =>
     readAll(['backups', 'list', query], '/backups', { query }),
   details: (backup: Backup) =>
     read(['backup-details', backup.id], '/backup-targets/{id}/backups/{backupId}', { params: paramsOf(backup) }),

@@ -1,3 +1,4 @@
+import { withProject } from './chosen-project.ts'
 import { failureOf, networkFailure } from './errors.ts'
 import type {
   ItemOf,
@@ -63,7 +64,8 @@ export function urlOf(path: string, { params = {}, query = {} }: Pick<AnyOptions
 export const apiUrl = <P extends Path<'GET'>>(path: P, ...[parts]: Last<UrlParts<'GET', P>>): string =>
   urlOf(path, parts)
 
-async function send(method: Method, path: string, options: AnyOptions = {}): Promise<Response> {
+async function send(method: Method, path: string, given: AnyOptions = {}): Promise<Response> {
+  const options = withProject(method, path, given)
   const { body } = options
   const intercepted = intercept({ method, path: urlOf(path, options), body })
   if (intercepted) return intercepted

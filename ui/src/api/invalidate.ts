@@ -1,4 +1,5 @@
 import type { QueryClient, QueryKey } from '@tanstack/react-query'
+import { isListed } from './chosen-project.ts'
 import { api } from './client.ts'
 import { ApiFailure } from './errors.ts'
 import {
@@ -26,7 +27,8 @@ type Listed = { id: string }
 /** The current resource; null when it was deleted. */
 async function current(kind: PatchableKind, id: string): Promise<Listed | null> {
   try {
-    return await api('GET', `/${kind}/{id}`, { params: { id } })
+    const item = await api('GET', `/${kind}/{id}`, { params: { id } })
+    return isListed(kind, item) ? item : null
   } catch (error) {
     if (error instanceof ApiFailure && error.code === 'not_found') return null
     throw error

@@ -1,5 +1,6 @@
 import { queryOptions, skipToken } from '@tanstack/react-query'
 import { byName } from '../util/sort.ts'
+import { isListed } from './chosen-project.ts'
 import { type Page, readPages } from './client.ts'
 import type { ItemOf, PagedPath } from './operations.ts'
 
@@ -21,9 +22,10 @@ export const list = <K extends Kind>(kind: K) =>
   queryOptions({
     queryKey: [kind, 'list'],
     queryFn: async ({ signal, client }) => {
-      const items = await readPages<Item<K> & { name: string }>(`/${kind}`, { signal }, page =>
+      const all = await readPages<Item<K> & { id: string; name: string }>(`/${kind}`, { signal }, page =>
         client.setQueryData<Page<Item<K>>>([kind, 'first'], page),
       )
+      const items = all.filter(item => isListed(kind, item))
       return (SORTED.has(kind) ? items.sort(byName) : items) as Item<K>[]
     },
   })

@@ -5,6 +5,7 @@ import { api, setCsrfToken } from './client.ts'
 import { firstPage, list } from './list-queries.ts'
 import { isOpenChange } from './pending-change.ts'
 import { read, readAll, readItems, readTagged } from './query.ts'
+import { queryClient } from './query-client.ts'
 import type { Session, TaskStatus } from './types.ts'
 
 /*
@@ -63,6 +64,10 @@ export function storeToken(session: Session): Session {
   setCsrfToken(session.csrfToken)
   return session
 }
+
+/** Members of projects do not, so pages need not poll for them. */
+export const seesHosts = (): boolean =>
+  queryClient.getQueryData<Session>(['session'])?.permissions.includes('hosts:read') ?? true
 
 export const queries = {
   setup: () => queryOptions({ queryKey: ['setup'], queryFn: () => api('GET', '/setup'), staleTime: 10_000 }),
@@ -137,6 +142,7 @@ export const queries = {
   cluster: () =>
     queryOptions({
       ...read(['members', 'list'], '/cluster'),
+      enabled: seesHosts,
       refetchInterval: LOAD_INTERVAL_MS,
     }),
   /** Hosts that announce themselves on the network; fetched when a page shows them. */
@@ -147,7 +153,7 @@ export const queries = {
     }),
 
   // Load changes all the time without events; pages that show it poll.
-  hosts: () => queryOptions({ ...list('hosts'), refetchInterval: LOAD_INTERVAL_MS }),
+  hosts: () => queryOptions({ ...list('hosts'), enabled: seesHosts, refetchInterval: LOAD_INTERVAL_MS }),
   host: (id: string) =>
     queryOptions({
       ...readTagged(['hosts', 'one', id], '/hosts/{id}', { params: { id } }),
@@ -160,6 +166,7 @@ export const queries = {
   changes: () =>
     queryOptions({
       ...readAll(['hosts', 'changes'], '/changes'),
+      enabled: seesHosts,
       refetchInterval: query => (query.state.data?.some(isOpenChange) === true ? CHANGE_INTERVAL_MS : false),
     }),
   /** There is no event for an added disk, or for one that a task erases. */
@@ -272,7 +279,6 @@ export const queries = {
   },
   task: (id: string) => read(['tasks', 'one', id], '/tasks/{id}', { params: { id } }),
 
-  tokens: () => list('tokens'),
   certificate: () => read(['settings', 'one', 'certificate'], '/certificate'),
   acme: () => readTagged(['settings', 'one', 'certificate', 'acme'], '/certificate/acme'),
 }

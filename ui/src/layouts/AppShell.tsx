@@ -3,11 +3,14 @@ import { useQueryClient } from '@tanstack/react-query'
 import { Outlet, useLocation } from '@tanstack/react-router'
 import { useEffect, useLayoutEffect, useRef } from 'react'
 import { ActionProvider } from '../actions/ActionProvider.tsx'
+import { useDenied } from '../api/can.ts'
+import { projectStore } from '../api/chosen-project.ts'
 import { followEvents } from '../api/events.ts'
 import type { Task } from '../api/types.ts'
 import { useStore } from '../stores/create-store.ts'
 import { followedTaskStore, navStore } from '../stores/panels.ts'
 import { showToast } from '../stores/toast.ts'
+import { PageHeader } from '../ui/PageHeader.tsx'
 import { ChangeBanner } from './ChangeBanner.tsx'
 import { ClusterBanner } from './ClusterBanner.tsx'
 import { CommandPalette } from './CommandPalette.tsx'
@@ -22,6 +25,13 @@ function reportFailure(task: Task): void {
   if (task.status === 'failed' && task.id !== followedTaskStore.get())
     showToast({ tone: 'bad', title: `${task.title}: failed`, message: task.error?.message })
 }
+
+const NoAccess = () => (
+  <PageHeader
+    title="No access yet"
+    description="Ask an administrator to grant you a role in a project, then reload this page."
+  />
+)
 
 function PhoneNav() {
   const open = useStore(navStore)
@@ -60,7 +70,11 @@ function useFocusOnNavigation() {
 export function AppShell() {
   const client = useQueryClient()
   const main = useFocusOnNavigation()
-  useEffect(() => followEvents(client, reportFailure), [client])
+  const hasGrants = useDenied('events:read') === null
+  const isPersonal = useLocation({ select: ({ pathname }) => /^\/(settings|help)/.test(pathname) })
+  // A form must not keep the choices of another project.
+  const projectId = useStore(projectStore)?.id
+  useEffect(() => (hasGrants ? followEvents(client, reportFailure) : undefined), [client, hasGrants])
   return (
     <ActionProvider>
       <div className="grid h-full md:grid-cols-[13.5rem_minmax(0,1fr)]">
@@ -75,7 +89,7 @@ export function AppShell() {
         </aside>
         <div className="flex min-h-0 min-w-0 flex-col overflow-hidden bg-panel md:my-2 md:mr-2 md:rounded-lg md:border">
           <TopBar />
-          <ConnectionBanner />
+          {hasGrants && <ConnectionBanner />}
           <LiveBanner />
           <ClusterBanner />
           <ChangeBanner />
@@ -85,7 +99,7 @@ export function AppShell() {
             tabIndex={-1}
             className="flex min-h-0 flex-1 flex-col overflow-y-auto outline-none"
           >
-            <Outlet />
+            {hasGrants || isPersonal ? <Outlet key={projectId} /> : <NoAccess />}
           </main>
           <TaskDrawer />
         </div>

@@ -1,6 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
 import { useLocation } from '@tanstack/react-router'
-import { may } from '../../../mgmt/src/core/api/permissions.ts'
 import { activeAlerts } from '../api/alert-queries.ts'
 import { useSession } from '../api/can.ts'
 import { useRecommendationCount } from '../api/placement-queries.ts'
@@ -14,7 +13,7 @@ import { cx } from '../util/cx.ts'
 import { paths } from '../util/paths.ts'
 import { Brand } from './Brand.tsx'
 import { HELP_TOPICS } from './help-topics.ts'
-import { isCurrent, NAV, type NavItem } from './nav-items.ts'
+import { isCurrent, isOffered, NAV, type NavItem } from './nav-items.ts'
 
 /** A tone highlights the entry as needing attention. */
 type Count = { value: number | undefined; tone?: Tone | undefined; unit?: string }
@@ -89,7 +88,7 @@ export function Nav() {
             {group.label && <h2 className="px-2 pb-1 text-2xs font-medium text-ink-3">{group.label}</h2>}
             <ul className="flex flex-col gap-px">
               {group.items
-                .filter(item => !item.permission || may(session?.role, item.permission))
+                .filter(item => isOffered(item, session))
                 .map(item => (
                   <Item key={item.href} item={item} count={counts[item.href]} />
                 ))}

@@ -12,6 +12,7 @@ import { IconButton } from '../ui/IconButton.tsx'
 import { Spinner } from '../ui/Spinner.tsx'
 import { paths } from '../util/paths.ts'
 import { Brand } from './Brand.tsx'
+import { ProjectSwitcher } from './ProjectSwitcher.tsx'
 import { UserMenu } from './UserMenu.tsx'
 
 /** The palette's shortcut on this platform. */
@@ -63,6 +64,7 @@ export function TopBar() {
           </nav>
         )}
       </div>
+      <ProjectSwitcher />
       <button
         type="button"
         onClick={() => paletteStore.set(true)}

@@ -40,7 +40,7 @@ export function UserMenu() {
   return (
     <Menu trigger={<IconButton label="Account" icon={<UserRound />} side="bottom" />}>
       <MenuLabel>
-        {session?.username} · {session?.role}
+        {session?.username} {session?.role !== 'none' && `· ${session?.role}`}
       </MenuLabel>
       <MenuItem icon={<Settings />} onSelect={() => go(paths.settings())}>
         Settings

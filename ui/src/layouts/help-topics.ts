@@ -8,6 +8,7 @@ export const HELP_TOPICS: Readonly<Record<string, string>> = {
   images: 'images',
   volumes: 'storage',
   networks: 'networks',
+  projects: 'projects',
   cluster: 'clusters',
   hosts: 'maintenance',
   'host-networks': 'host-networks',

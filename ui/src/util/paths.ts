@@ -29,6 +29,8 @@ export const paths = {
   securityGroups: () => '/security-groups',
   securityGroup: (id: string) => `/security-groups/${encodeURIComponent(id)}`,
   networkTrace: (adapterId?: string) => `/network-trace${adapterId ? `?from=${encodeURIComponent(adapterId)}` : ''}`,
+  projects: () => '/projects',
+  project: (id: string) => `/projects/${encodeURIComponent(id)}`,
   hosts: () => '/hosts',
   hostNetworks: (hostId?: string) => `/host-networks${hostId ? `?host=${encodeURIComponent(hostId)}` : ''}`,
   cluster: (tab?: string) => (tab ? `/cluster?tab=${tab}` : '/cluster'),
@@ -55,6 +57,8 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
       return paths.vm(ref.id)
     case 'folders':
       return paths.vmsIn(ref.id)
+    case 'projects':
+      return paths.project(ref.id)
     case 'hosts':
       return paths.host(ref.id)
     case 'members':

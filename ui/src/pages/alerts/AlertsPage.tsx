@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { Bell, CircleCheck } from 'lucide-react'
 import { useState } from 'react'
 import { activeAlerts, endedAlerts, silences } from '../../api/alert-queries.ts'
-import { useDenied } from '../../api/can.ts'
+import { useDenied, useMayEverywhere } from '../../api/can.ts'
 import type { Alert } from '../../api/types.ts'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
@@ -34,6 +34,7 @@ export function AlertsPage() {
   const [chosen, setChosen] = useState<Alert>()
   const [silenced, setSilenced] = useState<Alert>()
   const inEffect = useQuery(silences()).data?.filter(({ state }) => state.status === 'active').length
+  const seesHosts = useMayEverywhere('hosts:read')
   const seesChannels = useDenied('settings:read') === null
   const lists = [
     { id: 'active', label: 'Active', query: useQuery(activeAlerts()), empty: NONE_ACTIVE },
@@ -48,18 +49,17 @@ export function AlertsPage() {
       </QueryState>
     ),
   }))
-  const tabs = [
-    ...lists,
-    { id: 'rules', label: 'Rules', content: <RulesTab /> },
-    ...(seesChannels ? [{ id: 'notifications', label: 'Notifications', content: <ChannelsTab /> }] : []),
-    { id: 'silences', label: 'Silences', count: inEffect || undefined, content: <SilencesTab /> },
-  ]
+  const tabs = !seesHosts
+    ? lists
+    : [
+        ...lists,
+        { id: 'rules', label: 'Rules', content: <RulesTab /> },
+        ...(seesChannels ? [{ id: 'notifications', label: 'Notifications', content: <ChannelsTab /> }] : []),
+        { id: 'silences', label: 'Silences', count: inEffect || undefined, content: <SilencesTab /> },
+      ]
   return (
     <>
-      <PageHeader
-        title="Alerts"
-        description="Problems on all hosts. An alert is resolved automatically when its cause is gone."
-      />
+      <PageHeader title="Alerts" description="An alert is resolved automatically when its cause is gone." />
       <Tabs label="Alerts" tabs={tabs} value={tabs.some(({ id }) => id === tab) ? tab : 'active'} onChange={setTab} />
       {chosen && <AcknowledgeDialog alert={chosen} onClose={() => setChosen(undefined)} />}
       {silenced && <SilenceDialog alert={silenced} onClose={() => setSilenced(undefined)} />}

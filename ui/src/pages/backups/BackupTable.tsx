@@ -42,7 +42,7 @@ function BootTestDialog({ backup, onClose }: { backup: Backup; onClose: () => vo
 /** The backups of one VM, newest first. */
 export function BackupTable({ backups, targets }: { backups: readonly Backup[]; targets: readonly BackupTarget[] }) {
   const denied = useDenied('backups:write')
-  const restoreDenied = useDenied('vms:write')
+  const restoreDenied = useDenied('backups:restore')
   const [restored, setRestored] = useState<Backup>()
   const [browsed, setBrowsed] = useState<Backup>()
   const [tested, setTested] = useState<Backup>()

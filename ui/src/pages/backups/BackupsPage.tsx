@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { Archive, Plus } from 'lucide-react'
 import { useCallback, useState } from 'react'
 import { backupQueries } from '../../api/backup-queries.ts'
-import { useDenied } from '../../api/can.ts'
+import { useDenied, useMayEverywhere } from '../../api/can.ts'
 import { TextLink } from '../../components/Link.tsx'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
@@ -14,6 +14,7 @@ import { paths } from '../../util/paths.ts'
 import { CalendarTab } from './CalendarTab.tsx'
 import { JobDialog } from './jobs/JobDialog.tsx'
 import { JobsTab } from './jobs/JobsTab.tsx'
+import { ProjectBackups } from './ProjectBackups.tsx'
 import { RunningTasks } from './RunningTasks.tsx'
 import { StandbyTab } from './standby/StandbyTab.tsx'
 import { AddTarget } from './targets/AddTarget.tsx'
@@ -23,6 +24,10 @@ const SCROLLS = 'h-full overflow-y-auto p-5'
 
 export function BackupsPage() {
   usePage('Backups')
+  return useMayEverywhere('backups:read') ? <AllBackups /> : <ProjectBackups />
+}
+
+function AllBackups() {
   const denied = useDenied('backups:write')
   const [tab, setTab] = useSearchParam('tab', 'vms')
   const [dialog, setDialog] = useState<'target' | 'job'>()

@@ -17,6 +17,7 @@ import { Section } from './FormDialog.tsx'
 const TITLES: Record<RestorableSetting['kind'], string> = {
   folders: 'Folders',
   networks: 'Networks',
+  projects: 'Projects',
   'security-groups': 'Security groups',
   'placement-rules': 'Affinity rules',
   'backup-jobs': 'Backup jobs',

@@ -2,10 +2,9 @@ import { useQuery } from '@tanstack/react-query'
 import { useParams } from '@tanstack/react-router'
 import { useMemo } from 'react'
 import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
-import { may } from '../../../../mgmt/src/core/api/permissions.ts'
 import { HOST_ACTIONS } from '../../actions/host-actions.ts'
 import { usePageActions } from '../../actions/usePageActions.ts'
-import { useSession } from '../../api/can.ts'
+import { useMayEverywhere } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import type { Host } from '../../api/types.ts'
 import { LoadSection } from '../../components/load/LoadSection.tsx'
@@ -113,7 +112,7 @@ export function HostPage() {
   const { id } = useParams({ strict: false }) as { id: string }
   const query = useQuery(queries.host(id))
   const [tab, setTab] = useSearchParam('tab', 'overview')
-  const mayReadLogs = may(useSession()?.role, 'logs:read')
+  const mayReadLogs = useMayEverywhere('logs:read')
   usePage(query.data?.name ?? 'Host', [{ label: 'Hosts', href: paths.hosts() }])
   return (
     <QueryState query={query} what="the host" page back={{ label: 'All hosts', href: paths.hosts() }}>

@@ -15,7 +15,7 @@ const poolsOf = ({ state }: Image) => state.poolIds ?? [state.poolId]
 
 /** Actions for the selected images. The dialogs say how many of them are skipped. */
 export function ImageBulkActions({ selected, clear }: { selected: Image[]; clear: () => void }) {
-  const denied = useDenied('storage:write')
+  const denied = useDenied('volumes:write')
   const pools = (useQuery(queries.pools()).data ?? []).filter(({ state }) => state.content.includes('images'))
   const [asked, setAsked] = useState<'copy' | 'delete' | null>(null)
   const deletable = splitByReason(selected, image => denied ?? whyNotDelete(image))

@@ -107,7 +107,7 @@ export function ImagesPage() {
   const pools = useQuery(queries.pools()).data
   const [edited, setEdited] = useState<Image | null>(null)
   const [copied, setCopied] = useState<Image | null>(null)
-  const denied = useDenied('storage:write')
+  const denied = useDenied('volumes:write')
   const createDenied = useDenied('vms:write')
   const remove = useAction({
     title: (image: Image) => `Delete ${image.name}`,

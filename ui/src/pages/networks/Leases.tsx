@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
+import { useMayEverywhere } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import type { Network } from '../../api/types.ts'
 import { Ago } from '../../components/Ago.tsx'
@@ -11,9 +12,11 @@ import { paths } from '../../util/paths.ts'
 
 /** Current DHCP leases. They are polled, because they cause no events. */
 export function Leases({ network }: { network: Network }) {
-  const query = useQuery({ ...queries.leases(network.id), refetchInterval: 10_000 })
+  const enabled = useMayEverywhere('networks:read')
+  const query = useQuery({ ...queries.leases(network.id), enabled, refetchInterval: 10_000 })
   const vms = useQuery(queries.vms()).data ?? []
   const owners = new Map(vms.flatMap(vm => vm.config.nics.map(nic => [nic.mac, vm] as const)))
+  if (!enabled) return null
   return (
     <Card title="DHCP leases" padded={false}>
       <QueryState query={query} what="the leases">

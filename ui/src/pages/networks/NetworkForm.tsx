@@ -1,3 +1,4 @@
+import { useMayEverywhere } from '../../api/can.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input, TextArea } from '../../ui/Input.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
@@ -23,6 +24,8 @@ function vlanHint(draft: NetworkDraft): string {
 
 /** Fields of a network; empty ones are derived from the subnet. */
 export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
+  // Members of projects can only create overlay networks.
+  const hasChoice = useMayEverywhere('networks:write') && !fixedType
   const filled = derived(draft)
   const text = (field: 'name' | 'vlan' | 'trunk' | 'subnet' | 'rangeStart' | 'rangeEnd' | 'dnsServers') => ({
     value: draft[field],
@@ -33,7 +36,7 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
       <Field label="Name" error={errors.name} required>
         <Input {...text('name')} />
       </Field>
-      {!fixedType && (
+      {hasChoice && (
         <RadioCards
           label="Type"
           columns={1}

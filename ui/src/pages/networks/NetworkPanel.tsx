@@ -1,5 +1,8 @@
 import { useQuery } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
+import { useProjects } from '../../api/access-queries.ts'
+import { useMayEverywhere } from '../../api/can.ts'
+import { projectStore } from '../../api/chosen-project.ts'
 import type { Tagged } from '../../api/client.ts'
 import { fieldErrors, toFailure } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
@@ -9,7 +12,14 @@ import { useAction } from '../../components/useAction.ts'
 import { Notice } from '../../ui/Notice.tsx'
 import { NetworkForm } from './NetworkForm.tsx'
 import { networkApi } from './network-api.ts'
-import { type NetworkDraft, type NetworkIssues, networkDraft, networkIssues, networkRequest } from './network-form.ts'
+import {
+  type NetworkDraft,
+  type NetworkIssues,
+  networkDraft,
+  networkIssues,
+  networkRequest,
+  privateDraft,
+} from './network-form.ts'
 
 /** Form fields by property of the API's request. */
 const FIELD_OF: Record<string, keyof NetworkDraft> = {
@@ -38,14 +48,20 @@ type Props = { existing?: Tagged<Network>; onClose: () => void }
 /** Creates or edits a network. */
 export function NetworkPanel({ existing, onClose }: Props) {
   const networks = useQuery(queries.networks()).data
-  // The suggested subnet depends on the existing networks.
-  return networks && <Panel existing={existing} networks={networks} onClose={onClose} />
+  const isKnown = useProjects().length > 0
+  // The suggested subnet depends on the existing networks, and on the project.
+  return networks && isKnown && <Panel existing={existing} networks={networks} onClose={onClose} />
 }
 
 type PanelProps = { existing: Tagged<Network> | undefined; networks: readonly Network[]; onClose: () => void }
 
 function Panel({ existing, networks, onClose }: PanelProps) {
-  const [draft, setDraft] = useState(() => networkDraft(existing, networks))
+  const isMember = !useMayEverywhere('networks:write')
+  const [onlyProject] = useProjects()
+  const range = (projectStore.get() ?? onlyProject)?.config.addressRange
+  const [draft, setDraft] = useState(() =>
+    isMember && !existing ? privateDraft(range, networks) : networkDraft(existing, networks),
+  )
   const [shown, setShown] = useState(existing !== undefined)
   const key = useRef(crypto.randomUUID())
   const others = networks.filter(network => network.id !== existing?.id)

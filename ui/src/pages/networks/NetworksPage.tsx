@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { Network as NetworkIcon, Plus, TriangleAlert, Workflow } from 'lucide-react'
 import { useMemo, useState } from 'react'
-import { useDenied } from '../../api/can.ts'
+import { useDenied, useMayEverywhere } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import type { Host, Network } from '../../api/types.ts'
 import { ButtonLink, Link, useNavigateTo } from '../../components/Link.tsx'
@@ -101,6 +101,7 @@ function withHostColumn(hosts: readonly Host[]): readonly Column<Network>[] {
 export function NetworksPage() {
   usePage('Networks')
   const query = useQuery(queries.networks())
+  const seesAll = useMayEverywhere('networks:read')
   const hosts = useQuery(queries.hosts()).data
   const columns = useMemo(() => withHostColumn(hosts ?? []), [hosts])
   const [creating, setCreating] = useState(false)
@@ -118,9 +119,11 @@ export function NetworksPage() {
         title="Networks"
         actions={
           <>
-            <ButtonLink href={paths.networkTopology()} icon={<Workflow />}>
-              Topology
-            </ButtonLink>
+            {seesAll && (
+              <ButtonLink href={paths.networkTopology()} icon={<Workflow />}>
+                Topology
+              </ButtonLink>
+            )}
             {create}
           </>
         }

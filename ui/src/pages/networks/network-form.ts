@@ -1,3 +1,4 @@
+import { freePart } from '../../../../mgmt/src/access/projects/address-range.rules.ts'
 import { parseHostOn } from '../../../../mgmt/src/core/lib/endpoint.ts'
 import {
   formatAddress,
@@ -160,4 +161,10 @@ export function networkRequest(draft: NetworkDraft): Pick<Network, 'name' | 'con
       dhcp: range ? { rangeStart: range.rangeStart, rangeEnd: range.rangeEnd } : null,
     },
   }
+}
+
+/** Members can only create overlay networks, in the address range of their project. */
+export function privateDraft(range: string | null | undefined, all: readonly Network[]): NetworkDraft {
+  const used = subnetsOf(all).map(({ subnet }) => subnet)
+  return { ...networkDraft(undefined, []), type: 'overlay', subnet: (range && freePart(range, 24, used)) ?? '' }
 }

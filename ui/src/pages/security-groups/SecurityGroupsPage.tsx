@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { Plus, Route, ShieldCheck } from 'lucide-react'
 import { useState } from 'react'
-import { useDenied } from '../../api/can.ts'
+import { useDenied, useMayEverywhere } from '../../api/can.ts'
 import { securityQueries } from '../../api/security-queries.ts'
 import type { SecurityGroup, SecurityRule } from '../../api/types.ts'
 import { Link, useNavigateTo } from '../../components/Link.tsx'
@@ -50,6 +50,7 @@ export function SecurityGroupsPage() {
   const query = useQuery(securityQueries.groups())
   const [creating, setCreating] = useState(false)
   const denied = useDenied('networks:write')
+  const mayTrace = useMayEverywhere('networks:read')
   const go = useNavigateTo()
   if (query.isError && query.data === undefined) return <QueryError query={query} what="the security groups" page />
   const create = (
@@ -63,9 +64,11 @@ export function SecurityGroupsPage() {
         title="Security groups"
         actions={
           <>
-            <Button icon={<Route />} onClick={() => go(paths.networkTrace())}>
-              Trace a connection
-            </Button>
+            {mayTrace && (
+              <Button icon={<Route />} onClick={() => go(paths.networkTrace())}>
+                Trace a connection
+              </Button>
+            )}
             {create}
           </>
         }

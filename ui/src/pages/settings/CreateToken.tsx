@@ -1,4 +1,6 @@
 import { useState } from 'react'
+import { ADMINISTRATOR } from '../../../../mgmt/src/auth/user.rules.ts'
+import { useSession } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import type { ApiToken, Role } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
@@ -50,16 +52,25 @@ function Secret({ created, onClose }: { created: Created; onClose: () => void })
   )
 }
 
-function Form({ onClose, onCreated }: { onClose: () => void; onCreated: (created: Created) => void }) {
+/** A personal token has the permissions of the user, and always expires. */
+type Props = { isPersonal: boolean; onClose: () => void }
+
+function Form({ isPersonal, onClose, onCreated }: Props & { onCreated: (created: Created) => void }) {
   const [name, setName] = useState('')
   const [role, setRole] = useState<Role>('operator')
   const [lifetime, setLifetime] = useState<Lifetime>('90')
+  const username = useSession()?.username ?? ADMINISTRATOR
+  const [owner, setOwner] = useState(username)
   const create = useAction({
     title: 'Create API token',
     quiet: true,
     run: () => {
+      if (isPersonal)
+        return api('POST', '/account/tokens', { body: { name: name.trim(), expiresInDays: Number(lifetime) } })
       const expiresInDays = lifetime === 'never' ? null : Number(lifetime)
-      return api('POST', '/tokens', { body: { name: name.trim(), role, expiresInDays } })
+      return api('POST', '/tokens', {
+        body: { name: name.trim(), role, expiresInDays, ...(owner !== ADMINISTRATOR && { owner }) },
+      })
     },
     refresh: [['tokens']],
     onSuccess: onCreated,
@@ -72,20 +83,38 @@ function Form({ onClose, onCreated }: { onClose: () => void; onCreated: (created
       action="Create"
       reason={name.trim() ? null : 'Enter a name first.'}
       submit={create}
+      requests={isPersonal ? null : undefined}
     >
       <Field label="Name" hint="What uses it, for example “backup script”.">
         <Input maxLength={63} value={name} onChange={event => setName(event.target.value)} />
       </Field>
-      <RadioCards label="Role" cards={ROLES} value={role} onChange={setRole} columns={1} />
+      {!isPersonal && <RadioCards label="Role" cards={ROLES} value={role} onChange={setRole} columns={1} />}
+      {!isPersonal && username !== ADMINISTRATOR && (
+        <Field label="Owner" hint="The token loses access when its owner does.">
+          <Select
+            options={[username, ADMINISTRATOR].map(value => ({ value, label: value }))}
+            value={owner}
+            onChange={setOwner}
+          />
+        </Field>
+      )}
       <Field label="Valid for">
-        <Select options={LIFETIMES} value={lifetime} onChange={setLifetime} />
+        <Select
+          options={LIFETIMES.filter(({ value }) => !isPersonal || value !== 'never')}
+          value={lifetime}
+          onChange={setLifetime}
+        />
       </Field>
     </FormDialog>
   )
 }
 
 /** Creates an API token and shows its secret once. */
-export function CreateToken({ onClose }: { onClose: () => void }) {
+export function CreateToken({ isPersonal = false, onClose }: { isPersonal?: boolean; onClose: () => void }) {
   const [created, setCreated] = useState<Created | null>(null)
-  return created ? <Secret created={created} onClose={onClose} /> : <Form onClose={onClose} onCreated={setCreated} />
+  return created ? (
+    <Secret created={created} onClose={onClose} />
+  ) : (
+    <Form isPersonal={isPersonal} onClose={onClose} onCreated={setCreated} />
+  )
 }

@@ -1,8 +1,8 @@
-import { may } from '../../../../mgmt/src/core/api/permissions.ts'
-import { useSession } from '../../api/can.ts'
+import { useMayEverywhere } from '../../api/can.ts'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
+import { PermissionsTab } from '../permissions/PermissionsTab.tsx'
 import { AccountTab } from './AccountTab.tsx'
 import { AutomationTab } from './automation/AutomationTab.tsx'
 import { CertificateTab } from './CertificateTab.tsx'
@@ -18,22 +18,23 @@ import { UsersTab } from './UsersTab.tsx'
 export function SettingsPage() {
   usePage('Settings')
   const [tab, setTab] = useSearchParam('tab', 'account')
-  const readable = may(useSession()?.role, 'settings:read')
+  const readable = useMayEverywhere('settings:read')
   const tabs = [
     { id: 'account', label: 'Account', content: <AccountTab /> },
     { id: 'sessions', label: 'Sessions', content: <SessionsTab /> },
     ...(readable
       ? [
           { id: 'users', label: 'Users', content: <UsersTab /> },
+          { id: 'permissions', label: 'Permissions', content: <PermissionsTab /> },
           { id: 'single-sign-on', label: 'Single sign-on', content: <SsoTab /> },
           { id: 'saml', label: 'SAML', content: <SamlTab /> },
           { id: 'ldap', label: 'LDAP', content: <LdapTab /> },
-          { id: 'tokens', label: 'API tokens', content: <TokensTab /> },
+          { id: 'tokens', label: 'API tokens', content: <TokensTab isPersonal={false} /> },
           { id: 'certificate', label: 'Certificate', content: <CertificateTab /> },
           { id: 'downloads', label: 'Downloads', content: <DownloadsTab /> },
           { id: 'prometheus', label: 'Prometheus', content: <PrometheusTab /> },
         ]
-      : []),
+      : [{ id: 'tokens', label: 'API tokens', content: <TokensTab isPersonal /> }]),
     { id: 'automation', label: 'Automation', content: <AutomationTab /> },
   ]
   return (

@@ -1,9 +1,9 @@
 import { useQuery } from '@tanstack/react-query'
 import { KeyRound, Plus, Trash2 } from 'lucide-react'
 import { useState } from 'react'
+import { accessQueries } from '../../api/access-queries.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
-import { queries } from '../../api/queries.ts'
 import type { ApiToken } from '../../api/types.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
@@ -16,11 +16,11 @@ import { IconButton } from '../../ui/IconButton.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { CreateToken } from './CreateToken.tsx'
 
-function Tokens({ tokens }: { tokens: readonly ApiToken[] }) {
-  const denied = useDenied('settings:write')
+function Tokens({ tokens, isPersonal }: { tokens: readonly ApiToken[]; isPersonal: boolean }) {
+  const denied = useDenied(isPersonal ? 'self' : 'settings:write')
   const revoke = useAction<ApiToken>({
     title: token => `Revoke the token ${token.name}`,
-    run: token => api('DELETE', '/tokens/{id}', { params: { id: token.id } }),
+    run: token => api('DELETE', isPersonal ? '/account/tokens/{id}' : '/tokens/{id}', { params: { id: token.id } }),
     done: (_, token) => `The token ${token.name} was revoked`,
     refresh: [['tokens']],
   })
@@ -32,7 +32,7 @@ function Tokens({ tokens }: { tokens: readonly ApiToken[] }) {
   return (
     <SimpleTable
       label="API tokens"
-      head={['Name', 'Role', 'Created', 'Expires', 'Last used', '']}
+      head={['Name', 'Role', 'Owner', 'Created', 'Expires', 'Last used', '']}
       empty="No tokens."
       rows={tokens.map(token => ({
         key: token.id,
@@ -40,7 +40,8 @@ function Tokens({ tokens }: { tokens: readonly ApiToken[] }) {
           <span key="name" className="font-medium">
             {token.name}
           </span>,
-          token.role,
+          token.personal ? 'same as owner' : token.role,
+          token.owner,
           <Ago key="created" at={token.createdAt} />,
           token.expiresAt ? <Ago key="expires" at={token.expiresAt} /> : 'never',
           token.lastUsedAt ? <Ago key="used" at={token.lastUsedAt} /> : 'never',
@@ -58,10 +59,10 @@ function Tokens({ tokens }: { tokens: readonly ApiToken[] }) {
   )
 }
 
-/** Creates, lists and revokes API tokens. */
-export function TokensTab() {
-  const denied = useDenied('settings:write')
-  const tokens = useQuery(queries.tokens())
+/** Creates, lists and revokes API tokens: all of them, or the personal ones of the user. */
+export function TokensTab({ isPersonal }: { isPersonal: boolean }) {
+  const denied = useDenied(isPersonal ? 'self' : 'settings:write')
+  const tokens = useQuery(isPersonal ? accessQueries.personalTokens() : accessQueries.allTokens())
   const [creating, setCreating] = useState(false)
   const create = (
     <Button icon={<Plus />} disabledReason={denied} onClick={() => setCreating(true)}>
@@ -78,12 +79,12 @@ export function TokensTab() {
                 Tokens let scripts and tools use the API without your password.
               </EmptyState>
             ) : (
-              <Tokens tokens={items} />
+              <Tokens isPersonal={isPersonal} tokens={items} />
             )}
           </Card>
         )}
       </QueryState>
-      {creating && <CreateToken onClose={() => setCreating(false)} />}
+      {creating && <CreateToken isPersonal={isPersonal} onClose={() => setCreating(false)} />}
     </div>
   )
 }

@@ -3,6 +3,8 @@ import { useParams } from '@tanstack/react-router'
 import { ActionButton, ActionMenu } from '../../actions/ActionMenu.tsx'
 import { usePageActions } from '../../actions/usePageActions.ts'
 import { mainVmAction, VM, VM_ACTIONS } from '../../actions/vm-actions.ts'
+import { accessQueries } from '../../api/access-queries.ts'
+import { PermissionsHere, useDenied, useMayEverywhere, useSession } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import type { Vm } from '../../api/types.ts'
@@ -13,6 +15,7 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { paths } from '../../util/paths.ts'
 import { VmBackupsTab } from '../backups/VmBackups.tsx'
+import { ScopePermissions } from '../permissions/ScopePermissions.tsx'
 import { ObjectTimeline } from '../timeline/ObjectTimeline.tsx'
 import { useFolderCrumbs } from './folders/useFolders.ts'
 import { HardwareTab } from './hardware/HardwareTab.tsx'
@@ -28,6 +31,10 @@ import { VmStatus } from './VmStatus.tsx'
 export function VmPage() {
   const { id } = useParams({ strict: false })
   const query = useQuery({ ...queries.vm(id ?? ''), refetchInterval: 5000 })
+  const own = useQuery({
+    ...accessQueries.own(id ?? ''),
+    enabled: Boolean(useSession()?.scopedPermissions.length),
+  }).data
   const folders = useFolderCrumbs(query.data?.config.folderId)
   usePage(query.data?.name ?? 'Virtual machine', [{ label: 'Virtual machines', href: paths.vms() }, ...folders])
   return (
@@ -37,7 +44,11 @@ export function VmPage() {
       page
       back={{ label: 'All virtual machines', href: paths.vms() }}
     >
-      {vm => <VmView vm={vm} />}
+      {vm => (
+        <PermissionsHere value={own?.permissions}>
+          <VmView vm={vm} />
+        </PermissionsHere>
+      )}
     </QueryState>
   )
 }
@@ -61,6 +72,11 @@ function HeaderActions({ vm, onConsole }: { vm: Vm; onConsole: () => void }) {
 function VmView({ vm }: { vm: Tagged<Vm> }) {
   usePageActions<Vm>(VM_ACTIONS, vm)
   const [tab, setTab] = useSearchParam('tab', 'summary')
+  const isHidden: Record<string, boolean> = {
+    backups: useDenied('backups:read') !== null,
+    timeline: !useMayEverywhere('tasks:read'),
+    permissions: !useMayEverywhere('settings:read'),
+  }
   const tabs = [
     { id: 'summary', label: 'Summary', content: <SummaryTab vm={vm} onConsole={() => setTab('console')} /> },
     { id: 'console', label: 'Console', content: <ConsoleTab vm={vm} /> },
@@ -71,8 +87,9 @@ function VmView({ vm }: { vm: Tagged<Vm> }) {
     { id: 'guest', label: 'Guest', content: <GuestTab vm={vm} /> },
     { id: 'tasks', label: 'Tasks', content: <TasksTab vm={vm} /> },
     { id: 'timeline', label: 'Timeline', content: <ObjectTimeline object={vm.id} /> },
+    { id: 'permissions', label: 'Permissions', content: <ScopePermissions scope={{ vmId: vm.id }} /> },
     { id: 'settings', label: 'Settings', content: <SettingsTab vm={vm} /> },
-  ]
+  ].filter(({ id }) => !isHidden[id])
   return (
     <>
       <PageHeader

@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
+import { useMayEverywhere } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import type { Pool } from '../../api/types.ts'
 import { defaultHostId } from '../../api/useComputeHosts.ts'
@@ -13,9 +14,9 @@ type Props = {
   value: string | null
   /** The host that needs it: pools of other hosts are left out. By default all are offered. */
   hostId?: string | undefined
-  /** The cluster chooses the host, so the default pool is not known yet. It is offered with an empty id. */
+  /** The cluster chooses the host, so the default pool is not known yet. */
   isPlaced?: boolean
-  onChange: (poolId: string) => void
+  onChange: (poolId: string | null) => void
 }
 
 const labelOf = ({ name, config, state }: Pool) =>
@@ -33,13 +34,16 @@ export const poolOption = (pool: Pool) => ({
 })
 
 /** Chooses a pool for a new resource. With a single pool, nothing is shown. */
-export function PoolField({ content, value, hostId, isPlaced = false, onChange }: Props) {
+export function PoolField({ content, value, hostId, isPlaced: isPlacedByCluster = false, onChange }: Props) {
+  // Members of projects use the local storage of hosts without seeing it.
+  const seesHosts = useMayEverywhere('hosts:read')
+  const isPlaced = isPlacedByCluster || !seesHosts
   const cluster = useQuery(queries.cluster()).data
   const isOn = ({ config }: Pool, id: string | undefined) => !cluster?.id || id === undefined || config.hostId === id
   const pools = (useQuery(queries.pools()).data ?? []).filter(
     pool => pool.state.content.includes(content) && (pool.config.shared || pool.id === value || isOn(pool, hostId)),
   )
-  if (pools.length < 2) return null
+  if (pools.length < (seesHosts ? 2 : 1)) return null
   // Each host has a default pool, and a request without a pool gets that of the host that carries it out.
   const preset = isPlaced
     ? undefined
@@ -50,7 +54,7 @@ export function PoolField({ content, value, hostId, isPlaced = false, onChange }
       <Select
         options={[...automatic, ...pools.map(poolOption)]}
         value={value ?? preset?.id ?? ''}
-        onChange={onChange}
+        onChange={id => onChange(id || null)}
       />
     </Field>
   )

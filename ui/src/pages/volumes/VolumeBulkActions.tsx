@@ -16,7 +16,7 @@ import { poolsForAll, whyNotDelete, whyNotMove } from './volume-rules.ts'
 
 /** Actions for the selected volumes. The dialogs say how many of them are skipped. */
 export function VolumeBulkActions({ selected, clear }: { selected: Volume[]; clear: () => void }) {
-  const denied = useDenied('storage:write')
+  const denied = useDenied('volumes:write')
   const users = new Map<string | undefined, Vm>(useQuery(queries.vms()).data?.map(vm => [vm.id, vm]))
   const pools = useQuery(queries.pools()).data ?? []
   const hasOtherPools = useHasOtherPools()

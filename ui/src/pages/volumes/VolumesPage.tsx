@@ -18,7 +18,7 @@ export function VolumesPage() {
   const query = useQuery(queries.volumes())
   const [name] = useSearchParam('name', '')
   const [isCreating, setCreating] = useState(false)
-  const denied = useDenied('storage:write')
+  const denied = useDenied('volumes:write')
   if (query.isError && query.data === undefined) return <QueryError query={query} what="the volumes" page />
   const create = (
     <Button variant="primary" icon={<Plus />} disabledReason={denied} onClick={() => setCreating(true)}>

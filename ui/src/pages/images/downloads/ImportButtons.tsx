@@ -8,7 +8,7 @@ import { ImportDialog } from './ImportDialog.tsx'
 /** Buttons that import an image from a URL or from the list of cloud images. */
 export function ImportButtons() {
   const [open, setOpen] = useState<'url' | 'cloud' | null>(null)
-  const denied = useDenied('storage:write')
+  const denied = useDenied('volumes:write')
   const close = () => setOpen(null)
   return (
     <>

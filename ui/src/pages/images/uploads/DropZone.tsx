@@ -8,7 +8,7 @@ export function DropZone({ children }: { children: ReactNode }) {
   const [over, setOver] = useState(false)
   const [files, setFiles] = useState<readonly File[]>([])
   const depth = useRef(0)
-  const denied = useDenied('storage:write')
+  const denied = useDenied('volumes:write')
   const carriesFiles = (event: DragEvent) => denied === null && event.dataTransfer.types.includes('Files')
   /** Entering a child fires before leaving its parent: only the balance of both shows where the pointer is. */
   const move = (event: DragEvent, by: 1 | -1) => {

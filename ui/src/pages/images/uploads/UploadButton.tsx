@@ -8,7 +8,7 @@ import { UploadDialog } from './UploadDialog.tsx'
 export function UploadButton({ variant = 'default', label = 'Upload' }: { variant?: ButtonVariant; label?: string }) {
   const input = useRef<HTMLInputElement>(null)
   const [files, setFiles] = useState<readonly File[]>([])
-  const denied = useDenied('storage:write')
+  const denied = useDenied('volumes:write')
   return (
     <>
       <Button variant={variant} icon={<Upload />} disabledReason={denied} onClick={() => input.current?.click()}>

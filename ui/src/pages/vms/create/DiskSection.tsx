@@ -51,7 +51,7 @@ export function DiskSection({ form }: { form: VmCreateForm }) {
               hostId={placement.poolsOf}
               isPlaced={isCluster && placement.poolsOf === undefined}
               value={draft.poolId}
-              onChange={poolId => dispatch({ type: 'set', values: { poolId: poolId || null, provisioning: 'thin' } })}
+              onChange={poolId => dispatch({ type: 'set', values: { poolId, provisioning: 'thin' } })}
             />
             <ProvisioningField
               poolId={draft.poolId}

@@ -7,8 +7,8 @@ import { type DraftField, memoryMiB, type VmDraft, wholeNumber } from './draft.t
 export const needsDrivers = ({ guestType, source }: Pick<VmDraft, 'guestType' | 'source'>): boolean =>
   guestType === 'windows' && source === 'iso'
 
-/** The request that creates a valid draft, on `platform`. */
-export function requestOf(draft: VmDraft, platform: Platform, withCloudInit = false): VmCreate {
+/** The request that creates a valid draft, on `platform`. The host chooses what that leaves open. */
+export function requestOf(draft: VmDraft, platform: Pick<VmDraft, keyof Platform>, withCloudInit = false): VmCreate {
   const hasDisk = draft.withDisk || draft.source === 'image'
   const disk = {
     sizeGiB: wholeNumber(draft.diskGiB) ?? 0,
@@ -23,8 +23,8 @@ export function requestOf(draft: VmDraft, platform: Platform, withCloudInit = fa
     guestType: draft.guestType,
     cpus: wholeNumber(draft.cpus) ?? 0,
     memoryMiB: memoryMiB(draft.memory) ?? 0,
-    firmware: platform.firmware,
-    hardwareVirtualisation: platform.hardwareVirtualisation,
+    ...(platform.firmware && { firmware: platform.firmware }),
+    ...(platform.hardwareVirtualisation !== undefined && { hardwareVirtualisation: platform.hardwareVirtualisation }),
     ...(draft.cpuModel !== undefined && { cpuModel: draft.cpuModel }),
     autostart: draft.autostart,
     // The disk comes first so that an installed system boots; while the disk is empty the firmware continues.

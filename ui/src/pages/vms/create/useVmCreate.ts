@@ -4,6 +4,7 @@ import { runsVms } from '../../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { commonCpuLevel, presetCpuModel } from '../../../../../mgmt/src/vms/hardware/cpu-level.rules.ts'
 import { guestTypeOf } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
 import { explainPreset, presetPlatform } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
+import { useMayEverywhere } from '../../../api/can.ts'
 import { fieldErrors, toFailure } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Image, Network } from '../../../api/types.ts'
@@ -127,10 +128,14 @@ export function useVmCreate(
       networkIds: new Set(networks?.map(network => network.id)),
     }),
   }
+  const seesHosts = useMayEverywhere('hosts:read')
   const create = useAction({
     title: `Create ${draft.name}`,
     run: (start: boolean) =>
-      vmApi.create({ ...requestOf(draft, platform, cloudInit.isOn), start }, idempotencyKey.current),
+      vmApi.create(
+        { ...requestOf(draft, seesHosts ? platform : draft, cloudInit.isOn), start },
+        idempotencyKey.current,
+      ),
     refresh: [['vms'], ['volumes'], ['tasks']],
     quiet: true,
     onSuccess: (task, start) => onCreated({ taskId: task.taskId, vmId: task.resourceId, start }),

@@ -1,10 +1,12 @@
 import { useQuery } from '@tanstack/react-query'
+import { useMayEverywhere } from '../../../api/can.ts'
 import { vmDiagnosis } from '../../../api/monitoring-queries.ts'
 import type { Vm, VmDiagnosis } from '../../../api/types.ts'
 
 /** Undefined for a VM that is not running, and while its host gives none: an old diagnosis would mislead. */
 export function useDiagnosis({ id, state }: Vm): VmDiagnosis | undefined {
-  const enabled = state.power === 'running'
+  // It names the VM's neighbours.
+  const enabled = useMayEverywhere('vms:read') && state.power === 'running'
   const { data, isError } = useQuery({ ...vmDiagnosis(id), enabled })
   return enabled && !isError && data?.status !== 'off' ? data : undefined
 }

@@ -1,4 +1,5 @@
 import { ChevronRight } from 'lucide-react'
+import { useMayEverywhere } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
 import type { Vm } from '../../../api/types.ts'
 import { Card } from '../../../ui/Card.tsx'
@@ -18,6 +19,7 @@ import { VirtioCard } from './VirtioCard.tsx'
 
 /** The virtual hardware of the guest. */
 export function HardwareTab({ vm }: { vm: Tagged<Vm> }) {
+  const seesHosts = useMayEverywhere('hosts:read')
   return (
     <div className="flex flex-col gap-4 p-5">
       <PendingChanges vm={vm} />
@@ -41,8 +43,8 @@ export function HardwareTab({ vm }: { vm: Tagged<Vm> }) {
           </span>
         </summary>
         <ul className="border-t">
-          <UsbRow vm={vm} />
-          <PciRow vm={vm} />
+          {seesHosts && <UsbRow vm={vm} />}
+          {seesHosts && <PciRow vm={vm} />}
           <DriversRow vm={vm} />
           <PlatformRows vm={vm} />
           <ProcessorOptions vm={vm} />

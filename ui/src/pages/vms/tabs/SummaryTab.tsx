@@ -1,4 +1,5 @@
 import { useActions } from '../../../actions/useActions.ts'
+import { useMayEverywhere } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
 import type { Vm } from '../../../api/types.ts'
 import { Notice } from '../../../ui/Notice.tsx'
@@ -14,6 +15,7 @@ import { VmProperties } from './VmProperties.tsx'
 
 /** The VM at a glance: its problems, properties, screen and load. */
 export function SummaryTab({ vm, onConsole }: { vm: Tagged<Vm>; onConsole: () => void }) {
+  const seesHosts = useMayEverywhere('hosts:read')
   const isLost = useActions().inventory.isLost(vm.state.hostId)
   return (
     <div className="flex flex-col gap-4 p-5">
@@ -34,7 +36,7 @@ export function SummaryTab({ vm, onConsole }: { vm: Tagged<Vm>; onConsole: () =>
           </div>
         </div>
       </div>
-      <VmPaths vm={vm} isLost={isLost} />
+      {seesHosts && <VmPaths vm={vm} isLost={isLost} />}
       <BottlenecksCard vm={vm} />
       {vm.state.power !== 'unknown' && !vm.config.template && <VmCharts vm={vm} />}
     </div>

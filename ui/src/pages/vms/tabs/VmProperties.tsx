@@ -1,4 +1,6 @@
+import { projectIdOf } from '../../../../../mgmt/src/core/api/project-id.ts'
 import { GUESTS } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
+import { useProjects } from '../../../api/access-queries.ts'
 import type { Vm } from '../../../api/types.ts'
 import { Ago, useNow } from '../../../components/Ago.tsx'
 import { TextLink } from '../../../components/Link.tsx'
@@ -29,6 +31,8 @@ function Addresses({ addresses }: { addresses: readonly string[] }) {
 /** Hardware and location of the VM. */
 export function VmProperties({ vm }: { vm: Vm }) {
   const { config, state } = vm
+  const projects = useProjects()
+  const project = projects.find(({ id }) => id === projectIdOf(vm))
   const memory = `${formatMiB(config.memoryMiB)}${state.memoryUsedMiB === null ? '' : `, ${formatMiB(state.memoryUsedMiB)} in use`}`
   const cpus = `${plural(config.cpus, 'CPU')}${state.cpuPercent === null ? '' : `, ${formatPercent(state.cpuPercent)} busy`}`
   return (
@@ -43,7 +47,12 @@ export function VmProperties({ vm }: { vm: Vm }) {
             value: state.addresses.length > 0 ? <Addresses addresses={state.addresses} /> : null,
           },
           { label: 'Uptime', value: state.startedAt === null ? null : <Uptime vm={vm} /> },
-          { label: 'Host', value: <TextLink href={paths.host(state.hostId)}>{state.hostName}</TextLink> },
+          project && projects.length > 1
+            ? { label: 'Project', value: <TextLink href={paths.project(project.id)}>{project.name}</TextLink> }
+            : null,
+          state.hostName === ''
+            ? null
+            : { label: 'Host', value: <TextLink href={paths.host(state.hostId)}>{state.hostName}</TextLink> },
           { label: 'Guest OS', value: GUESTS[config.guestType].label },
           { label: 'Firmware', value: config.firmware === 'uefi' ? 'UEFI' : 'BIOS' },
           { label: 'Virtualisation', value: config.hardwareVirtualisation ? 'Hardware' : 'Emulation (slow)' },

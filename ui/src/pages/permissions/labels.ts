@@ -1,0 +1,44 @@
+import type { AccessRole, Grant } from '../../api/types.ts'
+
+export type GrantablePermission = AccessRole['config']['permissions'][number]
+
+export const PERMISSION_LABELS: Partial<Record<GrantablePermission, string>> = {
+  'vms:read': 'View VMs',
+  'vms:write': 'Manage VMs',
+  'vms:power': 'Start and stop VMs',
+  'vms:console': 'Open consoles',
+  'storage:read': 'View storage',
+  'volumes:write': 'Manage volumes and images',
+  'storage:write': 'Manage pools and erase disks',
+  'networks:read': 'View networks',
+  'networks:write': 'Manage networks',
+  'backups:read': 'View backups',
+  'backups:write': 'Manage backups',
+  'backups:restore': 'Restore backups',
+  'hosts:read': 'View hosts',
+  'hosts:power': 'Reboot and power off hosts',
+  'tasks:write': 'Cancel tasks',
+  'audit:read': 'Read the audit log',
+  'logs:read': 'Read host logs',
+  'settings:read': 'View settings',
+  'settings:write': 'Manage settings and permissions',
+}
+
+export function permissionsText(permissions: readonly string[]): string {
+  const all = Object.entries(PERMISSION_LABELS)
+  const labels = all.flatMap(([permission, label]) => (permissions.includes(permission) ? label : []))
+  return labels.length === all.length ? 'Everything' : labels.join(', ')
+}
+
+const NOUNS: Record<string, string> = {
+  users: 'user',
+  'user-groups': 'group',
+  tokens: 'token',
+  projects: 'project',
+  folders: 'folder',
+  vms: 'VM',
+}
+
+/** A subject or a scope: "group developers", "project shop". */
+export const refText = (ref: Grant['state']['scope']): string =>
+  ref === null ? 'the installation' : `${NOUNS[ref.kind]} ${ref.name}`
