@@ -19,6 +19,7 @@ import { benchNetworks } from './networks.ts'
 import { benchNotifications } from './notifications.ts'
 import { benchOperations } from './operations.ts'
 import { benchPairs } from './pairs.ts'
+import { benchPermissions } from './permissions.ts'
 import { writeRows } from './readme.ts'
 import { benchStore } from './store.ts'
 import { benchTerraform } from './terraform.ts'
@@ -33,6 +34,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   api: benchApi,
   cluster: benchCluster,
   lqx: benchCommandLine,
+  permissions: benchPermissions,
   ui: benchUi,
   map: benchMap,
   vms: benchManyVms,

@@ -9,7 +9,7 @@ const BATCH = 500
 
 /** Stores VMs with snapshots as the service does, before it starts: creating them one by one would take an hour. */
 export const withVms =
-  (vms: number, snapshotsEach: number, hosts: readonly string[] = ['alpha']) =>
+  (vms: number, snapshotsEach: number, hosts: readonly string[] = ['alpha'], projectIds: readonly string[] = []) =>
   async (stateDir: string) => {
     const store = openSqliteStore(join(stateDir, 'state.db'))
     const now = new Date().toISOString()
@@ -18,6 +18,7 @@ export const withVms =
         const vmId = newId()
         const hostId = simHostId(hosts[index % hosts.length] ?? '')
         const common = { format: 1, phase: 'ready', hostId, createdAt: now, updatedAt: now }
+        const projectId = projectIds[index % projectIds.length]
         const name = `vm-${String(index).padStart(5, '0')}`
         const config = VmConfig.parse({
           description: `Number ${index}`,
@@ -33,7 +34,7 @@ export const withVms =
           nics: [],
           tags: index % 2 === 0 ? ['production'] : [],
         })
-        yield { kind: 'vms', id: vmId, isUnique: true, value: { ...common, name, config } }
+        yield { kind: 'vms', id: vmId, isUnique: true, value: { ...common, name, projectId, config } }
         let parentId: string | null = null
         for (let number = 1; number <= snapshotsEach; number++) {
           const id = newId()

@@ -1,5 +1,6 @@
 import { beforeAll, expect, it } from 'vitest'
 import { overlayStage } from '../system/stages/overlay.ts'
+import { projectsStage } from '../system/stages/projects.ts'
 import { routersStage } from '../system/stages/routers.ts'
 import { securityGroupsStage } from '../system/stages/security-groups.ts'
 import { BRAVO } from '../system/three-hosts.ts'
@@ -29,4 +30,5 @@ onContainers('two hosts', { name: 'overlay', tolerated: [DEAD_OVN, FLOWS_AT_EXIT
 
   routersStage(hosts)
   securityGroupsStage(hosts)
+  projectsStage(hosts)
 })

@@ -66,6 +66,10 @@ export class ConsoleClient implements Disposable {
     await within(`the ${which} console opens`, 30_000, opened)
   }
 
+  get isClosed(): boolean {
+    return this.closed !== undefined
+  }
+
   get bytes(): Buffer {
     return this.received
   }

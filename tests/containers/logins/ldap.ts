@@ -75,6 +75,13 @@ export function ldapStage(context: StageContext): void {
       expect((await as('grace')).body.role).toBe('operator')
     })
 
+    it('a grant to a group reaches the users of its directory group', async () => {
+      await context.api.post('/api/v1/user-groups', { name: 'operations', externalGroups: ['Operations'] })
+      await context.api.post('/api/v1/grants', { roleId: 'auditor', userGroupId: 'operations', installation: true })
+      const statusOfAudit = async (name: string) => (await (await as(name)).api.call('GET', '/api/v1/audit')).status
+      expect([await statusOfAudit('grace'), await statusOfAudit('ken')]).toEqual([200, 403])
+    })
+
     it.each([
       ['a wrong password', 'grace', 'wrong'],
       ['an empty password', 'grace', ''],
