@@ -72,7 +72,7 @@ it('the administrator creates a group, a role and a project, grants a role, and 
 it('the member creates a network and a VM with the presets, and every page that is offered works', async () => {
   const { page } = ana
   await page.goto('/networks')
-  await inDialog(ana, 'Create network', 'Create', dialog => dialog.getByLabel(/^Name\s*\*?$/).fill('lan'))
+  await inDialog(ana, 'Create network', 'Create network', dialog => dialog.getByLabel(/^Name\s*\*?$/).fill('lan'))
   await nameInWizard(page, 'web')
   await page.getByRole('radio', { name: /^No media/ }).check()
   await ana.screenshot('projects member wizard')
@@ -134,7 +134,7 @@ it('the administrator transfers a VM, works in the project, and revokes the gran
   await page.getByRole('link', { name: 'payroll' }).waitFor({ state: 'detached' })
   await page.getByLabel('Current project').selectOption('acme')
   await page.getByRole('link', { name: 'Volumes' }).click()
-  await inDialog(at.visitor, 'Create volume', 'Create', dialog => dialog.getByLabel(/^Name/).fill('data'))
+  await inDialog(at.visitor, 'Create volume', 'Create volume', dialog => dialog.getByLabel(/^Name/).fill('data'))
   await at.api.get('/api/v1/volumes/acme:data')
 
   await page.goto('/settings?tab=permissions')
