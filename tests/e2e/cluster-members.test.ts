@@ -187,4 +187,6 @@ it('a host that responds leaves with its VMs, and one that is lost is declared g
   await confirm(page, 'delta', /^Remove with \d VMs?$/)
   await until('it is gone', async () => (await hostNames()).join() === 'alpha')
   expect(await hostOf('named')).toBeUndefined()
+  // Requests that are forwarded to the host fail until the page has learnt that it has left or stopped.
+  expect(at.visitor.problems.splice(0).filter(each => !each.includes('status of 503'))).toEqual([])
 })

@@ -43,7 +43,7 @@ export function fixture({ setUp, ...options }: SimOptions & { setUp: boolean }):
   afterEach(async context => {
     if (context.task.result?.state === 'fail') await visitor.screenshot(`e2e ${context.task.name}`)
     const problems = visitor.problems.splice(0)
-    expect(problems).toEqual([])
+    expect(problems, problems.join('; ')).toEqual([])
   })
   afterAll(async () => {
     await browser?.close()
