@@ -1,4 +1,5 @@
 import { ApiError } from '../api/errors.ts'
+import { inTurns } from '../lib/in-turn.ts'
 import type { Condition, Operation, Store } from '../store/store.ts'
 
 /** A part of a commit. */
@@ -8,16 +9,30 @@ export interface Write {
   readonly conditions?: readonly Condition[]
   /** What the operations were derived from: they are derived again when one of these keys has changed. */
   readonly reads?: readonly Condition[]
+  /** Many commits write one of its keys, such as those of a hundred clones: after a conflict, they take turns. */
+  readonly isContended?: boolean
 }
 
 /** Prepares a part of a commit from the current records. It is called again for each attempt. */
 export type Step = () => Write | Promise<Write>
 
 const ATTEMPTS = 20
+/** Another host may win with each commit of its own queue. */
+const CONTENDED_ATTEMPTS = 200
+
+const queues = new WeakMap<Store, ReturnType<typeof inTurns>>()
+
+function queueOf(store: Store) {
+  const queue = queues.get(store) ?? inTurns()
+  queues.set(store, queue)
+  return queue
+}
 
 /** Commits all steps or none. Resolves with the new revision, or with undefined when a condition does not hold. */
-export async function transact(store: Store, steps: readonly Step[]): Promise<number | undefined> {
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+export const transact = (store: Store, steps: readonly Step[]) => commitSteps(store, steps, false)
+
+async function commitSteps(store: Store, steps: readonly Step[], hasTurn: boolean): Promise<number | undefined> {
+  for (let attempt = 0; attempt < (hasTurn ? CONTENDED_ATTEMPTS : ATTEMPTS); attempt++) {
     const writes = await Promise.all(steps.map(step => step()))
     const conditions = writes.flatMap(write => write.conditions ?? [])
     const reads = writes.flatMap(write => write.reads ?? [])
@@ -26,6 +41,8 @@ export async function transact(store: Store, steps: readonly Step[]): Promise<nu
     const result = await store.commit([...operations.values()], [...conditions, ...reads])
     if (result.ok) return result.revision
     if (conditions.some(({ key }) => result.conflicts.includes(key))) return undefined
+    if (!hasTurn && writes.some(write => write.isContended))
+      return await queueOf(store)(() => commitSteps(store, steps, true))
   }
   throw changedMeanwhile()
 }
@@ -37,6 +54,7 @@ export const joinWrites = (...writes: readonly Write[]): Write => ({
   operations: writes.flatMap(write => write.operations ?? []),
   conditions: writes.flatMap(write => write.conditions ?? []),
   reads: writes.flatMap(write => write.reads ?? []),
+  isContended: writes.some(write => write.isContended),
 })
 
 /** The condition that a key stays as it is now. */
