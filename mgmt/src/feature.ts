@@ -37,7 +37,7 @@ import type { CopiesPort, NeededPort, PoolDirectoryPort, StoragePort } from './s
 import type { VmBackupPort } from './vms/backup/backup.port.ts'
 import type { FailoverPort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
 import type { VmMovePort } from './vms/migration/migration.port.ts'
-import type { GuestPort, ImportPort, UsagePort } from './vms/vm.port.ts'
+import type { GuestPort, ImportPort, MeteringPort, UsagePort } from './vms/vm.port.ts'
 
 /** The context of every feature. */
 export interface FeatureContext {
@@ -78,7 +78,7 @@ export interface Ports {
   readonly hostNetworks: HostNetworkPort & UplinkPort
   readonly usage: UsagePort
   readonly imports: ImportPort
-  readonly guests: GuestPort
+  readonly guests: GuestPort & MeteringPort
   readonly vmBackups: VmBackupPort
   readonly vmMoves: VmMovePort
   readonly failover: FailoverPort & TakeOverPreviewPort

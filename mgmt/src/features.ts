@@ -41,6 +41,7 @@ import { prometheusFeature } from './prometheus/index.ts'
 import { proxyFeature } from './proxy/index.ts'
 import { storageFeature } from './storage/index.ts'
 import { timelineFeature } from './timeline/index.ts'
+import { usageFeature } from './usage/index.ts'
 import { vmsFeature } from './vms/index.ts'
 
 export type Features = Awaited<ReturnType<typeof createFeatures>>
@@ -210,6 +211,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     proxy,
     notifications: notificationsFeature(context, ports),
     insights: insightsFeature(context, ports),
+    usage: usageFeature(context, ports),
     // It looks at all the others.
     alerts: alertsFeature(context, ports),
     prometheus: prometheusFeature(context, ports),

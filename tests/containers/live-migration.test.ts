@@ -5,6 +5,7 @@ import { migratingSnapshotsStage } from '../system/stages/migrating-snapshots.ts
 import { migrationLimitsStage } from '../system/stages/migration-limits.ts'
 import { migrationObstaclesStage } from '../system/stages/migration-obstacles.ts'
 import { movingRunningVmsStage } from '../system/stages/moving-running-vms.ts'
+import { quotasStage } from '../system/stages/quotas.ts'
 import { RECOVERY_FAULTS, recoveryStage } from '../system/stages/recovery.ts'
 import { BRAVO, soon } from '../system/three-hosts.ts'
 import { KILLED_SERVICE, tolerate } from './lab/health.ts'
@@ -18,6 +19,7 @@ const tolerated = [KILLED_SERVICE, INTERRUPTED, ...RECOVERY_FAULTS]
 onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
   it('form a cluster', async () => await hosts.bootAndJoin(BRAVO))
 
+  quotasStage(hosts)
   migrationLimitsStage(hosts)
   migrationObstaclesStage(hosts)
   migratingSnapshotsStage(hosts)

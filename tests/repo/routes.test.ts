@@ -116,6 +116,7 @@ describe('in a cluster', () => {
       // It opens a port here.
       'POST /api/v1/vms/:id/console/viewer',
       'PUT /api/v1/account/ssh-keys',
+      'PUT /api/v1/prices',
       'PUT /api/v1/settings/audit-retention',
       'PUT /api/v1/settings/downloads',
       'PUT /api/v1/settings/ldap',

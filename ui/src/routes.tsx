@@ -184,6 +184,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/cluster/ClusterPage.tsx'), 'ClusterPage'),
   ),
   page(
+    '/usage',
+    lazyRouteComponent(() => import('./pages/usage/UsagePage.tsx'), 'UsagePage'),
+  ),
+  page(
     '/tasks',
     lazyRouteComponent(() => import('./pages/tasks/TasksPage.tsx'), 'TasksPage'),
   ),

@@ -31,6 +31,8 @@ export const VolumeFile = z.strictObject({ path: z.string(), format: z.enum(['qc
 const VolumeRecord = z.strictObject({
   poolId: Id,
   sizeBytes: z.number().int(),
+  /** The size that it is being enlarged to, which already counts against its quota. */
+  claimedBytes: z.number().int().optional(),
   description: Description,
   /** Absent for thin volumes. */
   provisioning: Provisioning.optional(),
@@ -102,6 +104,8 @@ export const volumeKind = defineKind({
   scope: 'owner',
   inProjects: true,
   config: VolumeRecord,
+  usage: { storageGiB: ({ sizeBytes, claimedBytes = 0 }) => Math.max(sizeBytes, claimedBytes) / 2 ** 30 },
+  hasGrownAlready: ({ sizeBytes, claimedBytes = 0 }) => claimedBytes <= sizeBytes,
 })
 
 export const imageKind = defineKind({
@@ -111,6 +115,7 @@ export const imageKind = defineKind({
   scope: 'owner',
   inProjects: true,
   config: ImageRecord,
+  usage: { storageGiB: config => (config.copyOf === undefined ? config.sizeBytes / 2 ** 30 : 0) },
 })
 
 /** An upload is sent to one host, and other hosts cannot use it. */

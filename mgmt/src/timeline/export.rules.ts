@@ -1,13 +1,6 @@
+import { asText } from '../core/lib/csv.ts'
 import type { Found } from './merge.rules.ts'
 import type { FieldChange } from './timeline.schema.ts'
-
-/** What a spreadsheet would run as a formula, or turn into a number, a date or a truth value. */
-const INTERPRETED =
-  /^\s*[=+\-@\d.$#'(＝＋－＠]|^[\t\r\n]|^(true|false)$|^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\s./-]*\d/i
-
-const quoted = (text: string) => `"${text.replaceAll('"', '""')}"`
-/** An apostrophe marks a cell as text. */
-const asText = (text: string | null | undefined) => quoted(text && INTERPRETED.test(text) ? `'${text}` : (text ?? ''))
 
 const describe = ({ field, from, to, hidden }: FieldChange) =>
   hidden ? `${field}: changed` : `${field}: ${from ?? '(none)'} → ${to ?? '(none)'}`

@@ -11,4 +11,9 @@ export const vmKind = defineKind({
   permissions: { read: 'vms:read', write: 'vms:write' },
   references: { folderId: { to: 'folders', ids: config => [config.folderId] } },
   events: 'manual',
+  usage: {
+    vms: () => 1,
+    cpus: config => (config.template ? 0 : config.cpus),
+    memoryMiB: config => (config.template ? 0 : config.memoryMiB),
+  },
 })

@@ -89,3 +89,19 @@ export interface ImportPort {
   /** `wanted` is the request that started the download. Returns the task that creates the VM. */
   importArchive(uploadId: string, wanted: Record<string, unknown>, requestor: Requestor): Promise<Task>
 }
+
+export interface RunningVm {
+  id: string
+  projectId: string
+  /** Of its record. */
+  revision: number
+  cpus: number
+  memoryMiB: number
+  /** In Unix milliseconds, possibly on another host. */
+  startedAt: number | null
+}
+
+export interface MeteringPort {
+  /** The VMs of this host that are running, with the size that their guests have now. */
+  runningVms(): RunningVm[]
+}

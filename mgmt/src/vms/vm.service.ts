@@ -42,7 +42,7 @@ import { exportVm } from './ovf/vm.export.ts'
 import { autostart, startAgain } from './power/vm.autostart.ts'
 import { actOnVm, startForUser } from './power/vm.power.ts'
 import { finishReboots } from './power/vm.reboot.ts'
-import { runningOn } from './power/vm.running.ts'
+import { runningOn, runningVms } from './power/vm.running.ts'
 import { createSpaceWatch } from './power/vm.space.ts'
 import { createScheduleService, type ScheduleService } from './schedule/schedule.service.ts'
 import { refuseFrozen, refuseInSnapshot } from './snapshots/snapshot.checks.ts'
@@ -52,14 +52,14 @@ import { openPortCloser } from './vlans/open-ports.ts'
 import { createContext, type VmPorts } from './vm.context.ts'
 import type { VmDriver } from './vm.driver.ts'
 import { createObserver } from './vm.observer.ts'
-import type { GuestPort, ImportPort, UsagePort } from './vm.port.ts'
+import type { GuestPort, ImportPort, MeteringPort, UsagePort } from './vm.port.ts'
 import type { PowerState, Vm, VmAction, VmClone, VmCreate, VmMoveDisks, VmPreview, VmUpdate } from './vm.schema.ts'
 import { type StoredVm, vmRecords } from './vm.store.ts'
 import { usageOf } from './vm.usage.ts'
 import { viewOfUnreachable } from './vm.view.ts'
 
 /** Use cases of VMs, and the part that other features use. All throw `ApiError` for what the user can correct. */
-export interface VmService extends Service, DeviceService, UsagePort, GuestPort, ImportPort {
+export interface VmService extends Service, DeviceService, UsagePort, GuestPort, ImportPort, MeteringPort {
   readonly snapshots: SnapshotService
   readonly schedules: ScheduleService
   readonly folders: FolderService
@@ -382,6 +382,7 @@ export function createVmService(
     growOpenVolume: (volumeId, sizeBytes) => growDisk(context, volumeId, sizeBytes),
     ...frozenCopier(context, snapshots),
     running: hostId => runningOn(context, hostId),
+    runningVms: () => runningVms(context),
     act: (id, action) => driver.act(id, action),
     moveAway: migration.moveAway,
     async moveRunning(...evacuation) {

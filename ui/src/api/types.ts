@@ -1389,7 +1389,7 @@ export type EnrolKeys = {
 }
 
 export type ErrorBody = {
-  code: 'invalid_request' | 'unauthenticated' | 'setup_required' | 'forbidden' | 'csrf_failed' | 'not_found' | 'method_not_allowed' | 'name_taken' | 'illegal_state' | 'in_use' | 'offset_mismatch' | 'new_connection_required' | 'etag_mismatch' | 'too_large' | 'unsupported_media_type' | 'verification_failed' | 'locked' | 'precondition_required' | 'rate_limited' | 'internal' | 'unavailable' | 'no_space' | 'second_factor_required'
+  code: 'invalid_request' | 'unauthenticated' | 'setup_required' | 'forbidden' | 'csrf_failed' | 'not_found' | 'method_not_allowed' | 'name_taken' | 'illegal_state' | 'in_use' | 'offset_mismatch' | 'new_connection_required' | 'etag_mismatch' | 'too_large' | 'unsupported_media_type' | 'verification_failed' | 'locked' | 'precondition_required' | 'rate_limited' | 'internal' | 'unavailable' | 'no_space' | 'second_factor_required' | 'quota_exceeded'
   /** What went wrong and what to do about it */
   message: string
   requestId: string
@@ -3190,6 +3190,14 @@ export type MemoryModule = {
   serial: string
 }
 
+export type Metered = {
+  cpu: number
+  memory: number
+  storage: number
+  snapshots: number
+  addresses: number
+}
+
 export type Metrics = {
   timestamps: number[]
   series: Record<string, Array<number | null>>
@@ -3211,6 +3219,19 @@ export type MigrationSettingsUpdate = {
   maxIncoming?: number | undefined
   /** limit for each migration, for memory and disks together; 0 for none */
   bandwidthMiBPerSecond?: number | undefined
+}
+
+export type MonthlyUsage = {
+  /** in UTC */
+  month: string
+  /** Resource identifier (UUID) */
+  projectId: string
+  projectName: string
+  /** in the units of the prices: CPU hours, GiB hours, GiB months, and so on */
+  quantities: Metered
+  costs: Metered
+  total: number
+  currency: string
 }
 
 export type NatConfig = {
@@ -3983,6 +4004,34 @@ export type PreviewClusterMemberRemovalResponse = {
   obstacles: Obstacle[]
 }
 
+export type Prices = {
+  currency: string
+  /** per CPU and hour of a running VM */
+  cpu: number
+  /** per GiB and hour of a running VM */
+  memory: number
+  /** per GiB and month */
+  storage: number
+  /** per snapshot and month */
+  snapshots: number
+  /** per floating IP address and month */
+  addresses: number
+}
+
+export type PricesInput = {
+  currency?: string | undefined
+  /** per CPU and hour of a running VM */
+  cpu?: number | undefined
+  /** per GiB and hour of a running VM */
+  memory?: number | undefined
+  /** per GiB and month */
+  storage?: number | undefined
+  /** per snapshot and month */
+  snapshots?: number | undefined
+  /** per floating IP address and month */
+  addresses?: number | undefined
+}
+
 export type Processor = {
   /** Empty when not reported */
   socket: string
@@ -4033,6 +4082,19 @@ export type ProjectList = {
   items: Project[]
   total: number
   nextPage?: string | undefined
+}
+
+export type ProjectQuota = {
+  config: QuotaLimits
+  /** what the project uses */
+  state: {
+    vms: number
+    cpus: number
+    memoryMiB: number
+    storageGiB: number
+    snapshots: number
+    addresses: number
+  }
 }
 
 export type ProjectTransfer = {
@@ -4116,6 +4178,36 @@ export type PxeState = {
   url: string | null
   /** What is installed */
   version: string | null
+}
+
+export type QuotaLimits = {
+  /** VMs and templates; null for no limit */
+  vms: number | null
+  /** CPUs of its VMs, running or not; null for no limit */
+  cpus: number | null
+  /** memory of its VMs, running or not; null for no limit */
+  memoryMiB: number | null
+  /** provisioned size of volumes, and size of images; null for no limit */
+  storageGiB: number | null
+  /** snapshots of its VMs; null for no limit */
+  snapshots: number | null
+  /** floating IP addresses; null for no limit */
+  addresses: number | null
+}
+
+export type QuotaLimitsInput = {
+  /** VMs and templates; null for no limit */
+  vms?: number | null | undefined
+  /** CPUs of its VMs, running or not; null for no limit */
+  cpus?: number | null | undefined
+  /** memory of its VMs, running or not; null for no limit */
+  memoryMiB?: number | null | undefined
+  /** provisioned size of volumes, and size of images; null for no limit */
+  storageGiB?: number | null | undefined
+  /** snapshots of its VMs; null for no limit */
+  snapshots?: number | null | undefined
+  /** floating IP addresses; null for no limit */
+  addresses?: number | null | undefined
 }
 
 export type ReceiveVmMetricsRequest = {
@@ -5445,6 +5537,10 @@ export type UploadList = {
   items: Upload[]
   total: number
   nextPage?: string | undefined
+}
+
+export type UsageReport = {
+  items: MonthlyUsage[]
 }
 
 export type UsbBackupLocation = {
@@ -7590,6 +7686,11 @@ export interface Operations {
       }
       response: OtherVolumeList
     }
+    '/prices': {
+      request: unknown
+      response: Prices
+      etag: true
+    }
     '/projects': {
       request: {
         query?: {
@@ -7608,6 +7709,39 @@ export interface Operations {
       }
       response: Project
       etag: true
+    }
+    '/projects/{id}/quota': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: ProjectQuota
+      etag: true
+    }
+    '/projects/{id}/usage': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          from?: string | undefined
+          to?: string | undefined
+        }
+      }
+      response: UsageReport
+    }
+    '/projects/{id}/usage/export': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          from?: string | undefined
+          to?: string | undefined
+        }
+      }
+      response: Blob
     }
     '/roles': {
       request: {
@@ -7870,6 +8004,24 @@ export interface Operations {
         }
       }
       response: Upload
+    }
+    '/usage': {
+      request: {
+        query?: {
+          from?: string | undefined
+          to?: string | undefined
+        }
+      }
+      response: UsageReport
+    }
+    '/usage/export': {
+      request: {
+        query?: {
+          from?: string | undefined
+          to?: string | undefined
+        }
+      }
+      response: Blob
     }
     '/user-groups': {
       request: {
@@ -9700,6 +9852,25 @@ export interface Operations {
         body: Blob
       }
       response: ReceiveVolumeLayerResponse
+    }
+    '/prices': {
+      request: {
+        body: PricesInput
+        ifMatch: string
+      }
+      response: Prices
+      etag: true
+    }
+    '/projects/{id}/quota': {
+      request: {
+        params: {
+          id: string
+        }
+        body: QuotaLimitsInput
+        ifMatch: string
+      }
+      response: ProjectQuota
+      etag: true
     }
     '/settings/audit-retention': {
       request: {

@@ -15,6 +15,7 @@ export const HELP_TOPICS: Readonly<Record<string, string>> = {
   pools: 'storage-pools',
   'security-groups': 'security-groups',
   'network-trace': 'security-groups',
+  usage: 'usage',
   tasks: 'timeline',
   timeline: 'timeline',
   audit: 'timeline',

@@ -35,6 +35,7 @@ export const paths = {
   hostNetworks: (hostId?: string) => `/host-networks${hostId ? `?host=${encodeURIComponent(hostId)}` : ''}`,
   cluster: (tab?: string) => (tab ? `/cluster?tab=${tab}` : '/cluster'),
   host: (id: string, tab?: string) => `/hosts/${encodeURIComponent(id)}${tab ? `?tab=${tab}` : ''}`,
+  usage: () => '/usage',
   tasks: () => '/tasks',
   task: (id: string) => `/tasks?task=${encodeURIComponent(id)}`,
   timeline: (filter: Record<string, string | undefined> = {}) => {

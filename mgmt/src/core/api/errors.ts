@@ -23,6 +23,7 @@ export const ERROR_STATUS = {
   unavailable: 503,
   no_space: 507,
   second_factor_required: 401,
+  quota_exceeded: 409,
 } as const
 
 export type ErrorCode = keyof typeof ERROR_STATUS

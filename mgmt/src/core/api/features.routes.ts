@@ -34,6 +34,8 @@ const FEATURES: Readonly<Record<string, number>> = {
   vpns: 2,
   'nvme-tcp': 2,
   'security-groups': 2,
+  quotas: 2,
+  usage: 1,
   'task-wait': 2,
   'vm-config-round-trip': 2,
   'vm-device-names': 2,

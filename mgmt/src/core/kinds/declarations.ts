@@ -3,6 +3,7 @@ import { Id, Name, ResourceRef, Timestamp } from '../api/common.schema.ts'
 import type { ApiError } from '../api/errors.ts'
 import type { Permission } from '../api/permissions.ts'
 import type { ServedBy } from '../api/serving.rules.ts'
+import type { Usage } from '../quotas/quota.rules.ts'
 import type { SecretFields } from '../secrets/secret.schema.ts'
 import { register, registerCollection } from './registry.ts'
 
@@ -129,6 +130,12 @@ export interface KindOptions<C, S extends Scope>
   readonly sharedIf?: NoInfer<Pattern<C>>
   /** Requests for a resource that matches `sharedIf` are not forwarded to its owner. */
   readonly anyHostManagesShared?: boolean
+  /** What one counts against the quota of its project. */
+  readonly usage?: Usage<NoInfer<C>>
+  /** The usage counts once for each of these other resources, against their projects. */
+  readonly usedBy?: { readonly kind: string; ids(config: C): readonly string[] }
+  /** A change of a ready resource to this config only records what has happened, so no quota refuses it. */
+  hasGrownAlready?(config: C): boolean
   /** `manual`: the feature publishes events itself, once a change has taken effect. By default the store does. */
   readonly events?: 'manual'
   /** By default the owner, or any host if there is none. */

@@ -5,6 +5,7 @@ import { inProjectOf } from '../api/project-id.ts'
 import type { EventHub } from '../events/event-hub.ts'
 import type { Level } from '../level/level.ts'
 import { newId } from '../lib/id.ts'
+import { allocatedBy } from '../quotas/allocations.ts'
 import { assertOwn, type Ownership } from '../store/own.ts'
 import type { Entry, Store } from '../store/store.ts'
 import type { Kind, Phase, Resource, ResourceOf, Scope, StoredRecord } from './declarations.ts'
@@ -43,6 +44,8 @@ export interface RecordKeeper extends Ownership {
 /** `ofAnyHost` allows a change of another host's resource, which is refused otherwise. */
 export interface ChangeOptions {
   ofAnyHost?: boolean
+  /** For rollbacks and recovery, which no quota may refuse. */
+  ignoresLimits?: boolean
 }
 
 /**
@@ -147,7 +150,7 @@ export function openKind<C, S extends Scope>(
   }
   const asRead = ({ id, revision }: Resource<C>) => ({ key: keyOf(kind, id), revision })
 
-  const writing = async (next: Fields, before?: Fields, stored?: unknown): Promise<Write> => {
+  const writing = async (next: Fields, before?: Fields, stored?: unknown, options?: ChangeOptions): Promise<Write> => {
     level?.require(kind.since ?? 0, withArticle(kind.noun).replace('a', 'A'))
     const value = withUnknownFields(kind.schema, stored, codec.encode(next))
     const name = await claimName(store, kind, next, before)
@@ -160,6 +163,7 @@ export function openKind<C, S extends Scope>(
       await addReferences(store, kind, next.config, before?.config),
       isNewInProject ? await referTo(store, 'projects', projectId, 'projectId') : {},
       next.phase === 'deleting' && before?.phase === 'ready' ? await requireUnused(store, kind, next) : {},
+      options?.ignoresLimits ? {} : { allocations: await allocatedBy(store, kind, next, before) },
     )
   }
 
@@ -232,7 +236,9 @@ export function openKind<C, S extends Scope>(
         isWritten = ifRevision === undefined || !isSameValue(next, current)
         result = isWritten ? { ...next, updatedAt: new Date().toISOString() } : current
         // Even without operations, the commit proves that this host's copy is current.
-        return joinWrites(isWritten ? await writing(result, current, found.stored) : {}, { reads: [asRead(current)] })
+        return joinWrites(isWritten ? await writing(result, current, found.stored, options) : {}, {
+          reads: [asRead(current)],
+        })
       })
       if (!isWritten) return result as R
       publish(id, 'updated')

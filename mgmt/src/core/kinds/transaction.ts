@@ -1,5 +1,7 @@
 import { ApiError } from '../api/errors.ts'
 import { inTurns } from '../lib/in-turn.ts'
+import type { Allocation } from '../quotas/allocations.ts'
+import { withinQuotas } from '../quotas/within-quota.ts'
 import type { Condition, Operation, Store } from '../store/store.ts'
 
 /** A part of a commit. */
@@ -11,6 +13,8 @@ export interface Write {
   readonly reads?: readonly Condition[]
   /** Many commits write one of its keys, such as those of a hundred clones: after a conflict, they take turns. */
   readonly isContended?: boolean
+  /** What it adds to projects. The commit throws `quota_exceeded` when the sum does not fit. */
+  readonly allocations?: readonly Allocation[]
 }
 
 /** Prepares a part of a commit from the current records. It is called again for each attempt. */
@@ -34,6 +38,12 @@ export const transact = (store: Store, steps: readonly Step[]) => commitSteps(st
 async function commitSteps(store: Store, steps: readonly Step[], hasTurn: boolean): Promise<number | undefined> {
   for (let attempt = 0; attempt < (hasTurn ? CONTENDED_ATTEMPTS : ATTEMPTS); attempt++) {
     const writes = await Promise.all(steps.map(step => step()))
+    writes.push(
+      ...(await withinQuotas(
+        store,
+        writes.flatMap(write => write.allocations ?? []),
+      )),
+    )
     const conditions = writes.flatMap(write => write.conditions ?? [])
     const reads = writes.flatMap(write => write.reads ?? [])
     // etcd refuses a transaction that writes a key twice.
@@ -54,6 +64,7 @@ export const joinWrites = (...writes: readonly Write[]): Write => ({
   operations: writes.flatMap(write => write.operations ?? []),
   conditions: writes.flatMap(write => write.conditions ?? []),
   reads: writes.flatMap(write => write.reads ?? []),
+  allocations: writes.flatMap(write => write.allocations ?? []),
   isContended: writes.some(write => write.isContended),
 })
 

@@ -9,6 +9,8 @@ export const routerKind = defineKind({
   since: 2,
   config: RouterConfig,
   permissions: { read: 'networks:read', write: 'networks:write' },
+  usage: { addresses: () => 1 },
+  usedBy: { kind: 'vms', ids: config => config.floatingIps.flatMap(({ vmId }) => vmId ?? []) },
   references: {
     networkIds: { to: 'networks', ids: config => [...config.networkIds, config.uplink?.networkId] },
     vmId: {

@@ -64,6 +64,8 @@ export function createArchiveCopies(
         await using temporary = temporaryFiles(context, file.poolId, task)
         const disk = await diskIn(file, temporary, poolId, task)
         const sizeBytes = capacityOf(disk, file.capacity)
+        // A quota refuses it before the copy.
+        await volumes.update(record.id, { config: { ...config, sizeBytes } })
         const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
         await target.copyToVolume(disk, record.id, sizeBytes, progress, task.signal)
         // Frees its space for the next disk.

@@ -36,6 +36,8 @@ export async function recoverStorage(context: StorageContext, images: ImageServi
       core.events.resource('volumes', record.id, 'deleted')
       return
     }
+    const { claimedBytes, ...config } = record.config
+    if (claimedBytes !== undefined) await records.volumes.update(record.id, { config })
     const info = await driver.volumeInfo(record).catch(() => null)
     if (info === null) return
     // Any file other than the one in the record is older: the VM would continue without its latest data.
@@ -44,7 +46,7 @@ export async function recoverStorage(context: StorageContext, images: ImageServi
       return await setActiveFile(context, record, file)
     if (info === undefined || info.virtualSizeBytes <= record.config.sizeBytes) return
     // It was enlarged, and the service ended before the record was updated.
-    await records.volumes.update(record.id, { config: { ...record.config, sizeBytes: info.virtualSizeBytes } })
+    await records.volumes.update(record.id, { config: { ...config, sizeBytes: info.virtualSizeBytes } })
   }
 
   const volumes = (await records.volumes.list()).filter(isOurs)

@@ -27,8 +27,9 @@ export function createUploadEnd({ core, pools, records }: StorageContext, images
         await images.adopt(imageId, record, fileId, { ...found, sha256 })
       })
     } catch (error) {
-      // Such a file can never be used, so it does not stay in the pool.
-      if (error instanceof ApiError && error.code === 'verification_failed') await forget(record)
+      // Such a file cannot be used, so it does not stay in the pool.
+      if (error instanceof ApiError && ['verification_failed', 'quota_exceeded'].includes(error.code))
+        await forget(record)
       throw error
     }
   }

@@ -1,7 +1,9 @@
 import type { Readable } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { isSameProject } from '../../core/api/project-id.ts'
 import { newId } from '../../core/lib/id.ts'
+import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { type DownloadSource, redactedUrl } from '../download/download.schema.ts'
 import type { ImageService } from '../images/image.service.ts'
@@ -98,6 +100,9 @@ export function createUploadService(context: StorageContext, images: ImageServic
           details: { name },
         })
       }
+      const announced = (await uploads.list()).filter(other => isSameProject(other, input))
+      const storageGiB = announced.reduce((sum, other) => sum + other.config.sizeBytes, sizeBytes) / 2 ** 30
+      await checkQuota(core.store, input, { storageGiB })
       const others = (await uploads.list()).filter(other => other.config.poolId === poolId)
       const pendingBytes = await Promise.all(
         others.map(async o => Math.max(0, o.config.sizeBytes - (await offsetOf(o)))),

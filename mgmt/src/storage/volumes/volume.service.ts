@@ -254,19 +254,31 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         if (found !== undefined) checkGrow({ name: existing.name, sizeBytes: found.virtualSizeBytes }, sizeBytes)
         if (existing.config.provisioning === 'thick') await checkThickGrowth(existing, sizeBytes)
       }
-      // The record is written first, so that a duplicate name or a concurrent change rejects the whole request.
-      const renamed = await volumes.update(id, { name, config: { ...existing.config, description } }, revision)
+      // The record is written first, so that a duplicate name, a concurrent change or a quota rejects the request.
+      const claim = grows && { claimedBytes: sizeBytes }
+      const renamed = await volumes.update(
+        id,
+        { name, config: { ...existing.config, description, ...claim } },
+        revision,
+      )
       if (!grows) {
         changed(id, 'updated')
         return renamed
       }
       const usage = context.usage()
       const driver = driverOf(existing)
-      if (usage.volumeIsOpen(id)) await usage.growOpenVolume(id, await driver.allocate(existing, sizeBytes))
-      else await driver.growVolume(existing, sizeBytes)
-      const grown = await volumes.update(id, now => ({
-        config: { ...now.config, sizeBytes: Math.max(sizeBytes, now.config.sizeBytes) },
-      }))
+      const settle = (reached: number) =>
+        volumes.update(id, ({ config: { claimedBytes: _, ...config } }) => ({
+          config: { ...config, sizeBytes: Math.max(reached, config.sizeBytes) },
+        }))
+      try {
+        if (usage.volumeIsOpen(id)) await usage.growOpenVolume(id, await driver.allocate(existing, sizeBytes))
+        else await driver.growVolume(existing, sizeBytes)
+      } catch (error) {
+        await settle(0)
+        throw error
+      }
+      const grown = await settle(sizeBytes)
       changed(id, 'updated')
       // A VM reports the sizes of its disks.
       for (const vm of usage.usersOfVolume(id)) core.events.resource('vms', vm.id, 'updated')

@@ -2,6 +2,8 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import { together } from '../../core/lib/together.ts'
+import { times } from '../../core/quotas/quota.rules.ts'
+import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
@@ -14,6 +16,7 @@ import { newMac } from '../lifecycle/vm.checks.ts'
 import { undoCreate } from '../lifecycle/vm.create.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { planClone } from '../lifecycle/vm.plan.ts'
+import { amountsOfVm } from '../lifecycle/vm.quota.ts'
 import { runAlike } from '../lifecycle/vm.steps.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmContext } from '../vm.context.ts'
@@ -82,6 +85,12 @@ export async function cloneVm(
   const customise = await customisationOfClones(context, original, source, wanted)
   const { name, count } = wanted
   const names = cloneNames(name, count)
+  const sizes = source.disks.map(({ volumeId }) => (tools.storage.describeVolume(volumeId)?.sizeBytes ?? 0) / 2 ** 30)
+  const keepsSnapshot = wanted.linked && wanted.snapshotId === undefined && !original.config.template
+  await checkQuota(core.store, original, {
+    ...times(amountsOfVm({ ...source, template: false }, sizes), count),
+    snapshots: Number(keepsSnapshot),
+  })
 
   const networksIn = ({ cloudInit }: VmConfig) => (cloudInit === undefined ? [] : networksOf(cloudInit))
   const taken = fixedAddresses([...records.all()].flatMap(({ config }) => networksIn(config)))

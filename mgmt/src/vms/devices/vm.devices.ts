@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
+import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { refuseOriginal } from '../clones/vm.original.ts'
@@ -10,6 +11,7 @@ import { LIMITS } from '../hardware/limits.rules.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { planAddDisk, planDisk, planRemoveDisk, volumeName } from '../lifecycle/vm.plan.ts'
+import { newStorageGiB } from '../lifecycle/vm.quota.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
@@ -38,6 +40,7 @@ export async function addDisk(context: VmContext, record: StoredVm, wanted: NewD
   const { disks } = record.config
   checkNames(context, 'disk', [...disks, wanted], disks)
   await checkNewDisk(context, wanted)
+  await checkQuota(context.core.store, record, { storageGiB: newStorageGiB(wanted) })
   const disk = planDisk(wanted, volumeName(record.name, disks.length + 1), newId())
   const run = async (task: TaskContext) => {
     await runSteps(context.tools, record.id, planAddDisk(disk, on), task)

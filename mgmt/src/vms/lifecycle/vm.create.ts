@@ -1,6 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
+import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { refuseOriginal } from '../clones/vm.original.ts'
@@ -18,6 +19,7 @@ import { shownConfig, shownVolume } from '../vm.view.ts'
 import type { Medium } from './vm.checks.ts'
 import { forPreview, requireLevelFor } from './vm.level.ts'
 import { planCreate, planDelete, planFinishDelete, planUndoCreate } from './vm.plan.ts'
+import { amountsOfVm, newStorageGiB } from './vm.quota.ts'
 import { runSteps } from './vm.steps.ts'
 
 const existingVolumes = ({ disks }: VmCreate): string[] => disks.flatMap(disk => disk.volumeId ?? [])
@@ -82,6 +84,7 @@ async function newConfig(context: VmContext, wanted: VmCreate): Promise<{ hostId
       cloudInit: await storedCloudInit(context.driver, wanted.cloudInit, { name, isNew: true }),
     }),
   }
+  await checkQuota(core.store, wanted, amountsOfVm(config, wanted.disks.map(newStorageGiB)))
   return { hostId, config }
 }
 

@@ -188,7 +188,7 @@ async function storeAndDefine(
     await changeMedia(spec.cdromPath)
     await driver.define(spec)
   } catch (error) {
-    await records.update(record.id, { name: record.name, config: record.config })
+    await records.update(record.id, { name: record.name, config: record.config }, undefined, { ignoresLimits: true })
     const restore = async () => changeMedia((await tools.specOf(record)).cdromPath)
     await restore().catch(cause => core.log.error({ err: cause, vm: record.id }, 'rollback failed'))
     throw error

@@ -1,6 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { projectIdOf } from '../../core/api/project-id.ts'
 import type { VmContext } from '../vm.context.ts'
-import type { GuestPort } from '../vm.port.ts'
+import type { GuestPort, RunningVm } from '../vm.port.ts'
 
 /** The VMs that are on, including those of other tools. */
 export async function runningOn(
@@ -16,3 +17,17 @@ export async function runningOn(
     return { id, name, isPaused: power === 'paused', startPosition }
   })
 }
+
+export const runningVms = ({ core, records, observer }: VmContext): RunningVm[] =>
+  [...observer.all()].flatMap(({ id, power, live, startedAt }) => {
+    const record = records.find(id)
+    if (power !== 'running' || live === null || record === undefined || !core.owns(record)) return []
+    return {
+      id,
+      projectId: projectIdOf(record),
+      revision: record.revision,
+      cpus: live.cpus,
+      memoryMiB: live.memoryMiB,
+      startedAt,
+    }
+  })

@@ -44,6 +44,10 @@ export const snapshotKind = defineKind({
   permissions: { read: 'vms:read', write: 'vms:write' },
   uniqueNames: false,
   events: 'manual',
+  usage: { snapshots: config => (config.forClones ? 0 : 1) },
+  usedBy: { kind: 'vms', ids: config => [config.vmId] },
+  // One for clones starts to count when linked clones are built on it.
+  hasGrownAlready: () => true,
   // They are addressed below their VM.
   servedBy: 'any',
   isFollowed: false,

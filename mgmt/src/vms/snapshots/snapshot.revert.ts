@@ -1,5 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import type { ChangeOptions } from '../../core/kinds/kind-store.ts'
+import { checkQuota } from '../../core/quotas/within-quota.ts'
 import { imageKind } from '../../storage/storage.kind.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
 import { newGeneration } from '../devices/identity.ts'
@@ -70,6 +72,8 @@ export async function checkRevert(context: SnapshotContext, vm: StoredVm, snapsh
         `"${name}" is now attached to ${other.name}. Detach it from that VM before you revert.`,
       )
   }
+  const { cpus, memoryMiB } = snapshot.config.vm
+  await checkQuota(vms.core.store, vm, { cpus: cpus - vm.config.cpus, memoryMiB: memoryMiB - vm.config.memoryMiB })
   // Throws when an image or a network is missing.
   await vms.tools.specOf({ ...vm, config: configAfter(vm.config, await settingsOf(context, snapshot)) })
 }
@@ -118,7 +122,9 @@ async function takeBack(
   vms.moving.add(vm.id)
   try {
     for (const { volumeId, file } of before) await storage.layers.use(volumeId, file)
-    await vms.records.update(vm.id, current => ({ config: replacing(current.config, vm.config) }))
+    await vms.records.update(vm.id, current => ({ config: replacing(current.config, vm.config) }), undefined, {
+      ignoresLimits: true,
+    })
     await dropRevert(context, snapshot)
     if (!isOn(await vms.driver.get(vm.id))) await redefineVm(context, vms.require(vm.id))
   } finally {
@@ -138,13 +144,19 @@ async function dropRevert(context: SnapshotContext, { id, config }: StoredSnapsh
  */
 export async function recoverRevert(context: SnapshotContext, snapshot: StoredSnapshot, task: Work): Promise<void> {
   for (const { volumeId, next } of snapshot.config.revert?.moves ?? []) {
-    if (sameFile(await context.storage.volumeForVm(volumeId), next)) return await finishRevert(context, snapshot, task)
+    if (sameFile(await context.storage.volumeForVm(volumeId), next))
+      return await finishRevert(context, snapshot, task, { ignoresLimits: true })
   }
   await dropRevert(context, snapshot)
 }
 
 /** All steps are idempotent. */
-async function finishRevert(context: SnapshotContext, snapshot: StoredSnapshot, task: Work): Promise<void> {
+async function finishRevert(
+  context: SnapshotContext,
+  snapshot: StoredSnapshot,
+  task: Work,
+  options?: ChangeOptions,
+): Promise<void> {
   const { vms, storage } = context
   const { vmId, revert, memory } = snapshot.config
   if (revert === undefined) return
@@ -164,9 +176,14 @@ async function finishRevert(context: SnapshotContext, snapshot: StoredSnapshot, 
     const then = await settingsOf(context, snapshot)
     const added = vms.require(vmId).config.disks.filter(now => then.disks.every(disk => disk.volumeId !== now.volumeId))
     for (const { volumeId, limits } of added) await storage.keepLimits(volumeId, limits)
-    const vm = await vms.records.update(vmId, now => ({
-      config: { ...replacing(now.config, configAfter(now.config, then)), ...newGeneration() },
-    }))
+    const vm = await vms.records.update(
+      vmId,
+      now => ({
+        config: { ...replacing(now.config, configAfter(now.config, then)), ...newGeneration() },
+      }),
+      undefined,
+      options,
+    )
     await redefineVm(context, vm)
     if (!memory) await vms.driver.restoreFirmware(vmId, context.firmwareFiles(snapshot))
     for (const { volumeId } of revert.moves) {

@@ -1,5 +1,6 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
@@ -228,6 +229,7 @@ export function createSnapshotService(
     async take(vmId, wanted, by) {
       const vm = vms.require(vmId)
       checkTake(vm, wanted)
+      await checkQuota(vms.core.store, vm, { snapshots: 1 })
       const run = async (task: Work) => void (await take(vm, wanted, task))
       return await vms.task('vm.snapshot', `Take a snapshot of ${vm.name}`, vm, by, run)
     },

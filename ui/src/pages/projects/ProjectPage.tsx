@@ -20,6 +20,8 @@ import { PropertiesTable } from '../../ui/PropertiesTable.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { paths } from '../../util/paths.ts'
 import { ScopePermissions } from '../permissions/ScopePermissions.tsx'
+import { ProjectQuota } from '../usage/ProjectQuota.tsx'
+import { ProjectUsage } from '../usage/ProjectUsage.tsx'
 import { ProjectDialog } from './ProjectDialog.tsx'
 import { useShareable } from './useShareable.ts'
 
@@ -55,6 +57,8 @@ function ProjectView({ project }: { project: Tagged<Project> }) {
   }
   const tabs = [
     { id: 'summary', label: 'Summary', content: <Summary project={project} /> },
+    { id: 'quota', label: 'Quota', content: <ProjectQuota projectId={id} /> },
+    { id: 'usage', label: 'Usage', content: <ProjectUsage projectId={id} /> },
     ...(useMayEverywhere('settings:read')
       ? [{ id: 'permissions', label: 'Permissions', content: <ScopePermissions scope={{ projectId: id }} /> }]
       : []),

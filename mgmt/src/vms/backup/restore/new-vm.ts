@@ -1,12 +1,14 @@
 import type { ResourceRef } from '../../../core/api/common.schema.ts'
 import type { Requestor } from '../../../core/api/ports.ts'
 import { newId } from '../../../core/lib/id.ts'
+import { checkQuota } from '../../../core/quotas/within-quota.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import { withOwnIdentity } from '../../devices/identity.ts'
 import { alias } from '../../domain-xml/spec.ts'
 import type { Layout } from '../../layout/layout.schema.ts'
 import { undoCreate } from '../../lifecycle/vm.create.ts'
+import { amountsOfVm } from '../../lifecycle/vm.quota.ts'
 import { runSteps } from '../../lifecycle/vm.steps.ts'
 import { unpackFirmware } from '../../migration/firmware.ts'
 import type { VmConfig } from '../../vm.schema.ts'
@@ -74,6 +76,14 @@ export async function createInTask(
   complete: (vm: StoredVm, task: TaskContext) => Promise<void>,
 ): Promise<{ task: Task; vmId: string }> {
   const { core, records, observer } = context
+  await checkQuota(
+    core.store,
+    plan.record,
+    amountsOfVm(
+      plan.record.config,
+      plan.disks.map(disk => disk.sizeBytes / 2 ** 30),
+    ),
+  )
   const vm = await records.create({ ...plan.record, phase: 'creating' })
   core.events.resource('vms', vm.id, 'created')
   const run = async (task: TaskContext) => {

@@ -1,0 +1,93 @@
+import type { Core } from '../core/api/ports.ts'
+import { allocations } from '../core/quotas/allocations.ts'
+import type { RunningVm } from '../vms/vm.port.ts'
+import { type Batch, openLedger } from './ledger.ts'
+import type { Reading } from './usage.rules.ts'
+
+export const BOOKING_MS = 15 * 60_000
+
+/** The meter of what the store knows, which any host can read. */
+const ALLOCATED = 'allocated'
+
+export type Meters = ReturnType<typeof createMeters>
+
+/** Measures the running VMs of this host, and the storage, snapshots and addresses of the cluster. */
+export function createMeters(
+  { store, hostId }: Pick<Core, 'store' | 'hostId'>,
+  running: () => RunningVm[],
+  now = Date.now,
+) {
+  const ledger = openLedger(store)
+  const startedAt = now()
+  /** While nothing is allocated, the cursor stands still. */
+  let emptyAt = 0
+  const open = new Map<string, Omit<Reading, 'to'>>()
+  let closed: Reading[] = []
+
+  /** Notes which VMs have started, stopped or changed. */
+  const look = (beginOf = (_vm: RunningVm) => now()) => {
+    const vms = new Map(running().map(vm => [vm.id, vm]))
+    for (const [id, reading] of open) {
+      const [vm, { projectId, held }] = [vms.get(id), reading]
+      if (vm?.projectId === projectId && vm.cpus === held.cpu && vm.memoryMiB / 1024 === held.memory) continue
+      closed.push({ ...reading, to: now() })
+      open.delete(id)
+    }
+    for (const [id, vm] of vms) {
+      if (!open.has(id))
+        open.set(id, {
+          projectId: vm.projectId,
+          from: beginOf(vm),
+          held: { cpu: vm.cpus, memory: vm.memoryMiB / 1024 },
+        })
+    }
+  }
+
+  const compute = (): Batch => {
+    look()
+    const until = now()
+    return { meter: hostId, until, readings: [...closed, ...[...open.values()].map(each => ({ ...each, to: until }))] }
+  }
+
+  const allocated = async (): Promise<Batch> => {
+    const until = now()
+    const earliest = (await ledger.cursor(ALLOCATED)) === undefined ? startedAt : 0
+    const readings = (await allocations(store, ['storageGiB', 'snapshots', 'addresses'])).flatMap(
+      ({ projectId, createdAt, amounts }) => {
+        const { storageGiB: storage = 0, snapshots = 0, addresses = 0 } = amounts
+        const from = Math.max(earliest, emptyAt, Date.parse(createdAt))
+        return storage + snapshots + addresses === 0
+          ? []
+          : [{ projectId, from, to: until, held: { storage, snapshots, addresses } }]
+      },
+    )
+    if (readings.length === 0) emptyAt = until
+    return { meter: ALLOCATED, until, readings }
+  }
+
+  return {
+    look: () => look(),
+
+    /** Guests run on without the service. One whose record is newer than the last booking may have run on another host. */
+    async resume(): Promise<void> {
+      const { revision = 0 } = (await ledger.cursor(hostId)) ?? {}
+      look(vm => (vm.revision < revision ? (vm.startedAt ?? now()) : now()))
+    },
+
+    /** After a failure, the readings are kept for the next call. */
+    async bookCompute(): Promise<void> {
+      const batch = compute()
+      await ledger.book(batch)
+      closed = closed.filter(({ to }) => to > batch.until)
+    },
+
+    /** Does nothing when another host has done it recently. */
+    async bookAllocated(): Promise<void> {
+      const last = (await ledger.cursor(ALLOCATED))?.value.until ?? 0
+      if (Math.abs(now() - last) > 0.9 * BOOKING_MS) await ledger.book(await allocated())
+    },
+
+    /** Lacks only what the VMs of other hosts have used since their last booking. */
+    accounts: async () => await ledger.read([compute(), await allocated()]),
+  }
+}

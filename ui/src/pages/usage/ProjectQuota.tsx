@@ -1,0 +1,95 @@
+import { useQuery } from '@tanstack/react-query'
+import { Pencil } from 'lucide-react'
+import { useState } from 'react'
+import { useDenied } from '../../api/can.ts'
+import { api, type Tagged } from '../../api/client.ts'
+import { readTagged } from '../../api/query.ts'
+import type { ProjectQuota as Quota } from '../../api/types.ts'
+import { FormDialog } from '../../components/FormDialog.tsx'
+import { QueryState } from '../../components/QueryState.tsx'
+import { useAction } from '../../components/useAction.ts'
+import { useAmounts } from '../../components/useAmounts.tsx'
+import { Button } from '../../ui/Button.tsx'
+import { Card } from '../../ui/Card.tsx'
+import { Meter } from '../../ui/Meter.tsx'
+import { formatMiB } from '../../util/units.ts'
+
+const COUNT = { empty: 'No limit', isWhole: true, show: (count: number) => count.toLocaleString('en-US') }
+const FIELDS = {
+  vms: { ...COUNT, label: 'VMs' },
+  cpus: { ...COUNT, label: 'CPUs' },
+  memoryMiB: { ...COUNT, label: 'Memory', suffix: 'GiB', scale: 1024, isWhole: false, show: formatMiB },
+  storageGiB: { ...COUNT, label: 'Storage', suffix: 'GiB', show: (gib: number) => formatMiB(gib * 1024) },
+  snapshots: { ...COUNT, label: 'Snapshots' },
+  addresses: { ...COUNT, label: 'Floating IP addresses' },
+}
+type Item = keyof typeof FIELDS
+/** What is used changes without an event of the project. */
+const POLL_MS = 15_000
+
+function QuotaDialog({ id, quota, onClose }: { id: string; quota: Tagged<Quota>; onClose: () => void }) {
+  const { values, reason, inputs } = useAmounts(FIELDS, quota.config)
+  const save = useAction({
+    title: 'Save the quota',
+    run: () => api('PUT', '/projects/{id}/quota', { params: { id }, body: values, ifMatch: quota.etag }),
+    done: 'Quota saved',
+    refresh: [['projects', 'one', id]],
+    onSuccess: onClose,
+    quiet: true,
+  })
+  return (
+    <FormDialog
+      title="Edit quota"
+      description="A limit below the current use prevents growth. Nothing is stopped or deleted."
+      action="Save"
+      reason={reason}
+      submit={save}
+      onClose={onClose}
+    >
+      {inputs}
+    </FormDialog>
+  )
+}
+
+function Use({ item, quota }: { item: Item; quota: Quota }) {
+  const [{ label, show }, used, limit] = [FIELDS[item], quota.state[item], quota.config[item]]
+  if (limit !== null)
+    return <Meter label={label} value={limit === 0 ? 1 : used / limit} detail={`${show(used)} of ${show(limit)}`} />
+  return (
+    <div className="flex flex-col justify-between gap-1.5">
+      <span className="text-ink-2">{label}</span>
+      <span className="num text-xs text-ink-3">{show(used)}, no limit</span>
+    </div>
+  )
+}
+
+export function ProjectQuota({ projectId: id }: { projectId: string }) {
+  const query = useQuery({
+    ...readTagged(['projects', 'one', id, 'quota'], '/projects/{id}/quota', { params: { id } }),
+    refetchInterval: POLL_MS,
+  })
+  const [edited, setEdited] = useState<Tagged<Quota>>()
+  const denied = useDenied('settings:write')
+  return (
+    <QueryState query={query} what="the quota">
+      {quota => (
+        <Card
+          title="Quota"
+          className="m-5"
+          actions={
+            <Button size="sm" icon={<Pencil />} disabledReason={denied} onClick={() => setEdited(quota)}>
+              Edit quota
+            </Button>
+          }
+        >
+          <div className="grid gap-6 sm:grid-cols-3">
+            {(Object.keys(FIELDS) as Item[]).map(item => (
+              <Use key={item} item={item} quota={quota} />
+            ))}
+          </div>
+          {edited && <QuotaDialog id={id} quota={edited} onClose={() => setEdited(undefined)} />}
+        </Card>
+      )}
+    </QueryState>
+  )
+}
