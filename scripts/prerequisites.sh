@@ -10,7 +10,7 @@ required="
   qemu-system-x86 qemu-utils ovmf
   xorriso fdisk e2fsprogs dosfstools mtools busybox-static cpio sbsigntool
   chromium-headless-shell shellcheck openssl git curl jq nftables dnsmasq-base libvirt-clients swtpm pebble tinyproxy-bin
-  cryptsetup-bin libarchive-tools libfaketime iproute2
+  cryptsetup-bin libarchive-tools libfaketime iproute2 zsh
 "
 
 installed() {

@@ -9,16 +9,12 @@ const LIBRARIES = ['commander', 'ws']
 export async function bundleLqx(root: string, modules = join(root, 'node_modules')): Promise<string> {
   const readJson = (path: string) => JSON.parse(readFileSync(join(root, path), 'utf8'))
   const specs = deriveCommands(readJson('mgmt/openapi.json'))
-  const groupOf = ({ words }: (typeof specs)[number]) => words?.[0] ?? ''
-  const groups = [...new Set(specs.map(groupOf))].map(group => [
-    group,
-    JSON.stringify(specs.filter(spec => groupOf(spec) === group)),
-  ])
+  const commands = specs.map(spec => [spec.words?.join(' ') ?? '', JSON.stringify(spec)])
   const { outputFiles } = await build({
     entryPoints: [join(root, 'automation/cli/main.ts')],
     nodePaths: [modules],
     define: {
-      LQX_BUILD: JSON.stringify({ version: readJson('package.json').version, groups: Object.fromEntries(groups) }),
+      LQX_BUILD: JSON.stringify({ version: readJson('package.json').version, commands }),
     },
     bundle: true,
     platform: 'node',

@@ -9,13 +9,14 @@ const SCRIPTS: Record<string, string> = {
   bash: `_lqx() { local IFS=$'\\n'; COMPREPLY=($(lqx __complete "\${COMP_WORDS[@]:1:COMP_CWORD}")); }
 complete -o default -F _lqx lqx`,
   zsh: `_lqx() { compadd -- \${(f)"$(lqx __complete "\${(@)words[2,CURRENT]}")"} || _files; }
+(( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i; }
 compdef _lqx lqx`,
 }
 
 export function completionCommand(command: Command): void {
   command
     .addArgument(new Argument('<shell>').choices(Object.keys(SCRIPTS)))
-    .addHelpText('after', '\nAdd this line to ~/.bashrc, or with zsh to ~/.zshrc:\n  eval "$(lqx completion bash)"')
+    .addHelpText('after', '\nIn ~/.bashrc:  eval "$(lqx completion bash)"\nIn ~/.zshrc:   eval "$(lqx completion zsh)"')
     .action((shell: string) => print(SCRIPTS[shell] ?? ''))
 }
 

@@ -6,6 +6,7 @@ import { Client } from '../client/client.ts'
 import { failure, hasCode } from '../client/errors.ts'
 import { type Access, settingsOf } from '../client/settings.ts'
 import { identify, isTrusted } from '../client/tls.ts'
+import { uniqueTokenName } from '../client/token-names.ts'
 import { UsageError } from '../commands/values.ts'
 import { type Context, contextOf, readConfig, writeConfig } from './config.ts'
 import { Session } from './session.ts'
@@ -39,7 +40,8 @@ async function logIn(client: Client, username: string) {
   try {
     return await send(piped || undefined)
   } catch (error) {
-    if (!hasCode(error, 'second_factor_required') || !isInteractive()) throw error
+    if (!hasCode(error, 'second_factor_required')) throw error
+    if (!isInteractive()) throw new UsageError('This user has a second factor. Pass its code on a second line.')
     return send(await readSecret('-', 'Code of your authenticator app, or a recovery code'))
   }
 }
@@ -51,7 +53,7 @@ async function createToken(access: Access, username: string): Promise<Pick<Conte
   const headers = { cookie, 'x-csrf-token': session.body.csrfToken }
   try {
     const body = {
-      name: `lqx-${username}-${hostname()}`.replace(/[^\w.-]/g, '-').slice(0, 63),
+      name: uniqueTokenName(`lqx-${username}-${hostname()}`.replace(/[^\w.-]/g, '-')),
       role: session.body.role,
       expiresInDays: TOKEN_DAYS,
     }

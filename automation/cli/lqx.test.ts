@@ -1,14 +1,17 @@
-import { randomBytes } from 'node:crypto'
+import { hash, randomBytes } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { fileServer } from '../../mgmt/src/testing/file-server.ts'
 import type { ApiClient } from '../../tests/lib/api.ts'
+import { reverseProxy } from '../../tests/lib/automation/reverse-proxy.ts'
+import { totpCode } from '../../tests/lib/identity/chroot.ts'
 import { inRepo } from '../../tests/lib/paths.ts'
 import { PASSWORD, SimService } from '../../tests/lib/service.ts'
 import { sendBytes } from '../../tests/lib/upload.ts'
 import { until } from '../../tests/lib/wait.ts'
 import { lqxVariables, Workstation } from '../../tests/lib/workstation.ts'
-import type { Vm } from '../../ui/src/api/types.ts'
+import type { CloudImage, Vm } from '../../ui/src/api/types.ts'
 import { writeLqxPackage } from './package.ts'
 
 const user = new Workstation()
@@ -16,6 +19,7 @@ let service: SimService
 let api: ApiClient
 let variables: Awaited<ReturnType<typeof lqxVariables>>
 const vm = (name: string) => api.get<Vm>(`/api/v1/vms/${name}`)
+const diskImage = () => randomBytes(2 ** 20).fill(Buffer.from([0x55, 0xaa]), 510, 512)
 
 beforeAll(async () => {
   service = await SimService.start({ seed: 1, hosts: ['alpha'] })
@@ -31,9 +35,9 @@ afterAll(async () => {
 
 it('installs from a git URL, and creates a VM', async () => {
   using other = new Workstation()
-  // A repository with the work tree, so that uncommitted changes are tested.
-  const commit =
-    'cd "$GIT_WORK_TREE"; git init -q; git add -A; git -c user.name=test -c user.email=test@example.com commit -qm test'
+  // A repository with the work tree, so that uncommitted changes are tested. One uncompressed pack is quickest.
+  const commit = `cd "$GIT_WORK_TREE"; git init -q; git config core.compression 0; git config pack.window 0
+    git config core.bigFileThreshold 0; git add -A; git -c user.name=test -c user.email=test@example.com commit -qm test`
   await other.run(commit, { GIT_DIR: join(other.home, 'source.git'), GIT_WORK_TREE: inRepo('.') })
   await other.install(`git+file://${other.home}/source.git`)
   await other.run('lqx vm create from-git --memory 1G', variables)
@@ -58,6 +62,29 @@ describe('login', () => {
     expect(statSync(join(user.home, '.config/lqx/config.json')).mode & 0o777).toBe(0o600)
   })
 
+  it('takes the code of a second factor from a prompt or a second line', async () => {
+    await api.post('/api/v1/users', { name: 'ada', role: 'administrator', password: PASSWORD })
+    const ada = api.as()
+    ada.adopt(await ada.call('POST', '/api/v1/session', { body: { username: 'ada', password: PASSWORD } }))
+    const actions = '/api/v1/account/two-factor/actions'
+    const { secret } = await ada.post<{ secret: string }>(`${actions}/begin-totp`, { password: PASSWORD })
+    const added = await ada.post<{ recoveryCodes: string[] }>(`${actions}/add-totp`, { code: await totpCode(secret) })
+    const command = `lqx login ${api.url} --fingerprint ${variables.LQX_FINGERPRINT} --user ada --name ada`
+    expect(await user.attempt(`echo ${PASSWORD} | ${command}`)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('second line'),
+    })
+    const login = user.onTerminal(command)
+    await login.shows('Password of ada')
+    login.type(`${PASSWORD}\r`)
+    await login.shows('Code of your authenticator app')
+    login.type(`${await totpCode(secret, 1)}\r`)
+    expect(await login.ended).toMatchObject({ code: 0 })
+    // The token of the first login still exists, and is replaced.
+    await user.run(`echo "$INPUT" | ${command}`, { INPUT: `${PASSWORD}\n${added.recoveryCodes[0]}` })
+    expect(await user.run('lqx token list | grep -c lqx-ada; lqx logout')).toBe('1')
+  }, 600_000)
+
   it('keeps a context for each token', async () => {
     const { LQX_TOKEN, LQX_FINGERPRINT } = await lqxVariables(api, 'viewer')
     await user.run(`echo ${LQX_TOKEN} | lqx login ${api.url} --fingerprint ${LQX_FINGERPRINT} --name viewer`)
@@ -68,7 +95,7 @@ describe('login', () => {
 
 describe('commands', () => {
   it('resume an upload', async () => {
-    const bytes = randomBytes(2 ** 20).fill(Buffer.from([0x55, 0xaa]), 510, 512)
+    const bytes = diskImage()
     user.write('tiny.raw', bytes)
     const { id } = await api.post<{ id: string }>('/api/v1/uploads', { name: 'tiny', sizeBytes: bytes.length })
     await sendBytes(api, id, bytes.subarray(0, 4096))
@@ -97,6 +124,30 @@ describe('commands', () => {
     })
     await events.shows('succeeded\tCreate')
     events.child.kill()
+  })
+
+  it('have the host download a cloud image on its first use', async () => {
+    const content = diskImage()
+    const sums = Buffer.from(`${hash('sha512', content)}  debian.raw\n`)
+    await using publisher = await fileServer({ '/debian.raw': { content }, '/sums': { content: sums } })
+    const local = { url: `${publisher.url}/debian.raw`, checksumUrl: `${publisher.url}/sums` }
+    const { items } = await api.get<{ items: CloudImage[] }>('/api/v1/cloud-images')
+    using proxy = await reverseProxy(api, ({ url }, _body, outgoing) => {
+      if (!url?.includes('/cloud-images')) return false
+      outgoing.setHeader('content-type', 'application/json')
+      outgoing.end(JSON.stringify({ items: items.map(each => ({ ...each, ...local })) }))
+      return true
+    })
+    await api.change('PUT', '/api/v1/settings/downloads', { allowPrivateAddresses: true })
+    const create = (name: string) =>
+      user.run(`lqx vm create ${name} --image debian-13 --disk 20G 2>&1`, { ...variables, ...proxy.env })
+    expect(await create('first')).toContain('The host downloads Debian 13')
+    expect(await create('second')).not.toContain('downloads')
+    const [disk] = (await vm('second')).config.disks
+    expect(await api.get(`/api/v1/images/${disk?.sourceImageId}`)).toMatchObject({
+      name: 'debian-13',
+      state: { sha256: hash('sha256', content) },
+    })
   })
 
   it('keep what they are not told to change', async () => {
@@ -155,6 +206,15 @@ describe('commands', () => {
     const tab = `eval "$(lqx completion bash)"; tab() { COMP_WORDS=(lqx "$@") COMP_CWORD=$#; _lqx; echo $COMPREPLY; }`
     const script = `${tab}; tab vm cons; tab vm stop sho; tab vm create x --firmware b; tab vm create x --image tin`
     expect((await user.run(script)).split('\n')).toEqual(['console', 'shop', 'bios', 'tiny'])
+  })
+
+  it('are completed in zsh, also with an empty configuration', async () => {
+    user.write('.zshrc', 'PROMPT="ready> "; eval "$(lqx completion zsh)"')
+    const shell = user.onTerminal('TERM=xterm zsh --no-globalrcs')
+    await shell.shows('ready> ')
+    shell.type('lqx vm show sho\t--colu\tname,cpus >completed; exit\r')
+    expect(await shell.ended).toMatchObject({ code: 0 })
+    expect(await user.run('cat completed')).toBe('shop\t2')
   })
 
   it('can all be defined, without a conflict of names or options', async () => {

@@ -1,6 +1,7 @@
 import { Command } from 'commander'
+import type { CommandSpec } from '../commands/derive.ts'
 import { apiCommand } from './api.ts'
-import { GROUPS, specsOf, VERSION } from './built-in.ts'
+import { specsNamed, VERSION } from './built-in.ts'
 import { completionCommand, paths } from './completion.ts'
 import { derive } from './derived.ts'
 import { eventsCommand, watchCommand } from './events.ts'
@@ -52,7 +53,25 @@ function finish(command: Command): void {
   }
 }
 
-/** The tree of commands. To start quickly, it only fills in the groups that `args` mentions. */
+function addDerived(root: Command, spec: CommandSpec): void {
+  const command = commandAt(root, spec.words ?? [])
+  paths.set(command, spec.path)
+  if (spec.id === 'createVm') createVmCommand(command, spec)
+  else derive(command, spec)
+}
+
+/** Every group, but only the derived commands of those that `args` mentions. */
+function addGroups(root: Command, args: string[]): void {
+  for (const [heading, groups] of Object.entries(SECTIONS)) {
+    for (const [name, summary] of Object.entries(groups))
+      root.command(name).summary(summary).description(summary).helpGroup(heading)
+  }
+  for (const [name, define] of Object.entries(BY_HAND)) define(commandAt(root, name.split(' ')))
+  const skipped = new Set(['', ...root.commands.map(each => each.name()).filter(group => !args.includes(group))])
+  for (const spec of specsNamed(name => !skipped.has(name.split(' ')[0] ?? ''))) addDerived(root, spec)
+}
+
+/** The tree of commands. To start quickly, it has only one if `args` begins with its name. */
 export function programFor(args: string[]): Command {
   const root = new Command('lqx')
     .description('Manage LimiQuantix hosts and clusters. A name is accepted wherever an id is.')
@@ -61,20 +80,10 @@ export function programFor(args: string[]): Command {
     .exitOverride()
     .showHelpAfterError('Add --help for usage.')
     .configureHelp({ subcommandTerm: command => command.name() })
-  for (const [heading, groups] of Object.entries(SECTIONS)) {
-    for (const [name, summary] of Object.entries(groups))
-      root.command(name).summary(summary).description(summary).helpGroup(heading)
-  }
-  for (const [name, define] of Object.entries(BY_HAND)) define(commandAt(root, name.split(' ')))
-  for (const group of GROUPS) {
-    if (!args.includes(group) && root.commands.some(each => each.name() === group)) continue
-    for (const spec of specsOf(group)) {
-      const command = commandAt(root, spec.words ?? [])
-      paths.set(command, spec.path)
-      if (spec.id === 'createVm') createVmCommand(command, spec)
-      else derive(command, spec)
-    }
-  }
+  const line = `${args.join(' ')} `
+  const [named] = specsNamed(name => name !== '' && line.startsWith(`${name} `))
+  if (named) addDerived(root, named)
+  else addGroups(root, args)
   finish(root)
   return withCommonOptions(root)
 }

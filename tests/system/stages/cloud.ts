@@ -6,6 +6,7 @@ import { GUESTS } from '../../lib/paths.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
+import { lqxVariables, Workstation } from '../../lib/workstation.ts'
 import { GUEST_MS, type StageContext, TASK_MS } from '../context.ts'
 import { agentResponds, identityOf, runInGuest } from '../guest-agent.ts'
 import { buildGuest } from '../guest-images.ts'
@@ -99,6 +100,16 @@ export function cloudStage(context: StageContext, { withClone = false } = {}): v
       expect(await run('sha256sum </root/file')).toContain(createHash('sha256').update(content).digest('hex'))
       expect((await context.api.call('GET', path, { timeoutMs: GUEST_MS })).bytes.equals(content)).toBe(true)
     }, 300_000)
+
+    it('runs commands and exchanges files for lqx', async () => {
+      using user = new Workstation()
+      await user.installFrom(context.api)
+      Object.assign(user.env, await lqxVariables(context.api))
+      const result = await user.attempt(`echo in | lqx vm exec -i cloud_1 -- sh -c 'cat; hostname >&2; exit 7'`)
+      expect(result).toEqual({ code: 7, stdout: 'in\n', stderr: 'cloud-1\n' })
+      await user.run('lqx vm guest file write cloud_1 --path /tmp/sent --file lqx.tgz')
+      await user.run('lqx vm guest file read cloud_1 --path /tmp/sent | cmp - lqx.tgz')
+    })
 
     it('gets memory, a larger disk and a network adapter while it runs', async () => {
       const uptime = Number(await run('cut -d. -f1 /proc/uptime'))
