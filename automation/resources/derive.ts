@@ -72,8 +72,9 @@ function resourceAt(document: ApiDocument, path: string, exception: Exception): 
     ...(parent && { parent: parent.key }),
     ...(create && {
       createPath: template(createPath),
-      identity: exception.identity ?? { key: 'name', property: 'name' },
+      identity: { key: 'name', property: 'name' },
     }),
+    ...(exception.identity && { identity: exception.identity }),
     ...(update && { updateMethod: patch ? 'PATCH' : 'PUT' }),
     deletable: remove !== undefined,
     ...(exception.emptiedFirst && { emptiedFirst: exception.emptiedFirst }),

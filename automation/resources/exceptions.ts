@@ -15,7 +15,6 @@ export interface Exception
 export const NO_RESOURCES: Record<string, string> = {
   '/account/ssh-keys': 'a preference of the user who is logged in, which a token cannot use',
   '/backup-targets/{id}/drives/{drive}': 'formats a drive that was just plugged in',
-  '/hosts/{id}/hardware/virtual-functions': 'is only reported as part of the hardware inventory',
   '/hosts/{id}/support-bundles/{bundleId}': 'a download',
   '/uploads/{id}': 'the `file` of an image',
   '/vms/{id}/disks/{diskId}': 'the `disks` of a VM',
@@ -53,6 +52,15 @@ export const EXCEPTIONS: Record<string, Exception> = {
   '/cluster/placement-rules/{id}': { name: 'affinity_rule' },
   '/folders/{id}': { identity: { key: 'name', property: 'name', within: 'parentId' } },
   '/hosts/{id}': { name: 'host', description: 'the name of a host' },
+  '/hosts/{id}/hardware/virtual-functions': {
+    name: 'host_sriov_device',
+    description: 'the number of virtual functions (SR-IOV) of a PCI device',
+    list: ['/hosts/{id}/hardware', 'pci'],
+    idKey: 'address',
+    identity: { key: 'address', property: 'address' },
+    // Terraform reserves `count`.
+    settings: { count: { name: 'virtual_functions', from: ['virtualFunctions', 'present'] } },
+  },
   '/hosts/{id}/iscsi/targets/{targetId}': {
     ...ISCSI,
     name: 'host_iscsi_target',

@@ -80,7 +80,10 @@ export interface Resource {
   gettable: boolean
   list?: { path: string; key: string; paged: boolean }
   idKey: string
-  /** The setting by which users know it, and the property of a response that is, or lists, its value. */
+  /**
+   * The setting by which users know it, and the property of a response that is, or lists, its value. Without
+   * `createPath`, that value is the id of something that exists already, such as a PCI device.
+   */
   identity?: { key: string; property: string; within?: string }
   settings: Setting[]
   /** What the host observes. */

@@ -9,11 +9,14 @@ const SECRETS_VERSION = setting('secretsVersion', 'integer', 'change it to send 
   option: true,
 })
 
+const SECRET_FILE = setting('secretFile', 'string', 'a local file that gets the secret, instead of the state')
+
 /** The settings of a resource, and what Terraform adds to them. */
 export const attributesOf = ({ settings, state }: Resource): Setting[] => [
   setting('id', 'string', 'its id', { computed: true }),
   ...settings,
   ...(settings.some(hasSecret) ? [SECRETS_VERSION] : []),
+  ...(settings.some(each => each.issued) ? [SECRET_FILE] : []),
   ...(state.length > 0
     ? [setting('state', 'object', 'what the host observes', { computed: true, fields: state, from: ['state'] })]
     : []),

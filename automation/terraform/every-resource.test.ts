@@ -83,11 +83,8 @@ describe('every kind of resource', { timeout: 600_000 }, () => {
     })
     tofu.forget()
     const output = await tofu.apply()
-    // The host does not report CHAP settings, which are only recorded in the state.
-    expect(output.match(/\S+ (will be updated|must be replaced)/g)).toEqual([
-      'limiquantix_host_iscsi_target.it will be updated',
-    ])
-    expect(output).toContain(`${resources.length} imported, 0 added, 1 changed, 0 destroyed`)
+    expect(output.match(/\S+ (will be updated|must be replaced)/g)).toBeNull()
+    expect(output).toContain(`${resources.length} imported, 0 added, 0 changed, 0 destroyed`)
     expect(tofu.output('read')).toEqual([3, 3])
   })
 

@@ -1,10 +1,12 @@
 import { type Field, isAbsent, type Resource, type Setting, type Values } from '../resources/model.ts'
 import type { Api } from './apply/api.ts'
 import { IMAGE, type Job, type Operations, PLAIN } from './apply/operations.ts'
-import { addressOf, locate, readExisting, readResource, resolveNames, withFingerprint } from './apply/read.ts'
+import { addressOf, locate, readExisting, readItem, readResource, resolveNames, withFingerprint } from './apply/read.ts'
+import { TOKEN } from './apply/tokens.ts'
 import { rehearseVm, VM } from './apply/vm.ts'
 import { attributeName, attributesOf } from './attributes.ts'
 import { carriesSecret, leafAt, mapLeaves, same, UNKNOWN } from './plan/compare.ts'
+import { INFERRED } from './plan/inferred.ts'
 import {
   completed,
   configuredPaths,
@@ -31,7 +33,7 @@ export interface Outcome {
   problems?: Problem[]
 }
 
-const SPECIAL: Record<string, Operations> = { vm: VM, image: IMAGE }
+const SPECIAL: Record<string, Operations> = { vm: VM, image: IMAGE, token: TOKEN }
 const operationsOf = ({ name }: Resource): Operations => SPECIAL[name] ?? PLAIN
 const aligned = (resource: Resource, actual: Values, expected: Values) =>
   operationsOf(resource).align?.(actual, expected) ?? actual
@@ -48,15 +50,17 @@ export async function refresh(api: Api, instance: Instance): Promise<Outcome> {
 export async function importResource(api: Api, resource: Resource, id: string): Promise<Outcome> {
   const parts = id.split('/')
   const parent = resource.parent && parts.shift()
-  if (resource.createPath && parts.length === 0) throw new Error(`The id must have the form ${id}/NAME.`)
-  const actual = await readExisting(api, await locate(api, resource, parent, parts.join('/')))
-  const unreported = resource.settings.filter(
+  if (resource.identity && parts.length === 0) throw new Error(`The id must have the form ${id}/NAME.`)
+  const address = await locate(api, resource, parent, parts.join('/'))
+  const actual = await readExisting(api, address)
+  const inferred = INFERRED[resource.name]?.((await readItem(api, address)) ?? {})
+  const unreported = attributesOf(resource).filter(
     each => !(each.key in actual || each.secret || each.option || each.computed),
   )
   // A plan may keep a prior value in place of the configured one, but not a prior `null`.
   const blanks = unreported.filter(each => each.type === 'string' && !each.list).map(({ key }) => [key, ''])
   return {
-    state: { ...Object.fromEntries(blanks), ...actual },
+    state: { ...Object.fromEntries(blanks), ...inferred, ...actual },
     memory: { ...memoryOf(), unreported: unreported.map(({ key }) => key) },
   }
 }

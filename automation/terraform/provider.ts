@@ -1,5 +1,6 @@
 import type { Resource, Values } from '../resources/model.ts'
 import { type Api, connect } from './apply/api.ts'
+import { closeToken, ephemeralAttributes, openToken } from './apply/tokens.ts'
 import { attributesOf, PROVIDER_ATTRIBUTES, TYPE_PREFIX } from './attributes.ts'
 import { dataSourcesOf } from './data-sources.ts'
 import { apply, type Instance, importResource, type Outcome, plan, refresh } from './lifecycle.ts'
@@ -51,6 +52,7 @@ const reporting = (handler: Handlers[string]) => async (call: Call) => {
 /** The calls of plugin protocol 6. */
 export function providerHandlers(resources: Resource[]): Handlers {
   const dataSources = resources.flatMap(dataSourcesOf)
+  const ephemerals = resources.filter(({ name }) => name === 'token')
   const stop = new AbortController()
   let queue: Promise<object> = Promise.resolve({})
   let open: (() => Api) | undefined
@@ -75,10 +77,14 @@ export function providerHandlers(resources: Resource[]): Handlers {
         resources.map(each => [TYPE_PREFIX + each.name, schemaOf(attributesOf(each), `Manages ${each.description}.`)]),
       ),
       dataSources: Object.fromEntries(dataSources.map(each => [TYPE_PREFIX + each.name, schemaOf(each.attributes)])),
+      ephemerals: Object.fromEntries(
+        ephemerals.map(each => [TYPE_PREFIX + each.name, schemaOf(ephemeralAttributes(each))]),
+      ),
       capabilities: { schemaIsOptional: true },
     }),
     ValidateProviderConfig: () => ({}),
     ValidateDataResourceConfig: () => ({}),
+    ValidateEphemeralResourceConfig: () => ({}),
     ValidateResourceConfig(call) {
       const { resource, config } = received(call)
       if (!call.capabilities?.writeOnly && resource.settings.some(each => carriesSecret(each, config[each.key])))
@@ -119,6 +125,16 @@ export function providerHandlers(resources: Resource[]): Handlers {
       return {
         imported: [{ type: call.type, ...resultOf(resource, await importResource(api(), resource, call.id ?? '')) }],
       }
+    },
+    async OpenEphemeralResource(call) {
+      const resource = ofType(ephemerals, call)
+      const fields = ephemeralAttributes(resource)
+      const { id, values } = await openToken(api(), resource, unpack(fields, call.config) ?? {})
+      return { id, result: pack(fields, values) }
+    },
+    async CloseEphemeralResource(call) {
+      await closeToken(api(), ofType(ephemerals, call), call.id ?? '')
+      return {}
     },
     async ReadDataSource(call) {
       const { attributes, read } = ofType(dataSources, call)

@@ -1,9 +1,10 @@
+import { readFileSync, statSync } from 'node:fs'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import document from '../../mgmt/openapi.json' with { type: 'json' }
 import type { ApiClient } from '../../tests/lib/api.ts'
 import { lossyProxy } from '../../tests/lib/automation/lossy-proxy.ts'
 import { APPLY, PLAN, TOFU, Tofu } from '../../tests/lib/automation/tofu.ts'
-import { accessTo } from '../../tests/lib/automation/workspace.ts'
+import { accessTo, exampleOf } from '../../tests/lib/automation/workspace.ts'
 import { SimService } from '../../tests/lib/service.ts'
 import { until } from '../../tests/lib/wait.ts'
 import type { Vm } from '../../ui/src/api/types.ts'
@@ -144,6 +145,22 @@ describe('the provider', { timeout: 300_000 }, () => {
     await tofu.destroy(proxy.env)
     expect(await ids('vms?exactName=lost')).toEqual([])
     expect(proxy.lost.size).toBeGreaterThan(8)
+  })
+
+  it('keeps the secrets of tokens out of the state', async () => {
+    const file = tofu.write('monitoring.token', 'readable by all')
+    const user = 'provider "limiquantix" {\nalias = "run"\ntoken = ephemeral.limiquantix_token.run.secret\n}\n'
+    configure(exampleOf('terraform', 'tokens.tf'), user, block('folder', 'by-run', 'provider = limiquantix.run'))
+    const before = await ids('tokens')
+    await tofu.apply()
+    expect(await ids('tokens')).toEqual([...before, tofu.instances('token')[0]?.attributes.id].sort())
+    expect(JSON.stringify(await api.get('/api/v1/audit?limit=20'))).toMatch(/"who":"[^"]*deployment-\w{6}/)
+    const secret = readFileSync(file, 'utf8')
+    await api.as(secret).get('/api/v1/vms')
+    expect(statSync(file).mode & 0o777).toBe(0o600)
+    // All secrets have this prefix.
+    expect(tofu.stateText).not.toContain(secret.slice(0, 4))
+    expect(await tofu.plan()).toContain('No changes.')
   })
 
   it('has every VM in the state after an interruption', async () => {

@@ -15,8 +15,9 @@ const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/
 
 export function addressOf(resource: Resource, values: Values): Address {
   const parent = String(values[resource.parent ?? ''] ?? '')
-  if (!resource.createPath) return { resource, parent, id: parent || resource.name }
-  return { resource, parent, id: typeof values.id === 'string' ? values.id : '' }
+  if (!resource.identity) return { resource, parent, id: parent || resource.name }
+  const id = values[resource.createPath ? 'id' : resource.identity.key]
+  return { resource, parent, id: typeof id === 'string' ? id : '' }
 }
 
 export const pathOf = ({ resource, parent, id }: Address, template = resource.path): string =>
@@ -49,14 +50,19 @@ export function viewOf({ resource, parent, id }: Address, item: Values): Values 
 }
 
 /** Undefined only if the host says that it does not exist. */
-export async function readResource(api: Api, address: Address): Promise<Values | undefined> {
+export async function readItem(api: Api, address: Address): Promise<Values | undefined> {
   const { gettable, idKey, list } = address.resource
   const isOrphaned = async () => list?.paged && address.parent && !(await api.find(pathOf(address, list.path)))
   if (!gettable && (await isOrphaned())) return undefined
   const item = gettable
     ? await api.find(pathOf(address))
     : (await listItems(api, address)).find(each => each[idKey] === address.id)
-  return item === undefined || item.config === null ? undefined : viewOf(address, item)
+  return item?.config === null ? undefined : item
+}
+
+export async function readResource(api: Api, address: Address): Promise<Values | undefined> {
+  const item = await readItem(api, address)
+  return item && viewOf(address, item)
 }
 
 export async function readExisting(api: Api, address: Address): Promise<Values> {
@@ -102,7 +108,7 @@ export function withFingerprint(values: Values): Values {
 /** Finds a resource by its id or its name. */
 export async function locate(api: Api, resource: Resource, parent: unknown, name: string): Promise<Address> {
   const address = addressOf(resource, await resolveNames(api, resource, { [resource.parent ?? '']: parent }))
-  if (!resource.createPath) return address
+  if (!resource.identity) return address
   const ids = UUID.test(name) ? [name] : await idsNamed(api, address, name)
   if (ids.length > 1) throw new Error(`Several resources are named "${name}". Use one of their ids: ${ids.join(', ')}.`)
   return { ...address, id: ids[0] ?? name }

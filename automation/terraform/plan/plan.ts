@@ -120,7 +120,8 @@ export function planResource(resource: Resource, input: PlanInput): Plan {
     plan.state[key] = field.option || staysEmpty ? wanted : isKept ? before : planned.value
     if (!prior || same(field, plan.state[key], before)) continue
     changes = true
-    if (!field.update && !field.action && !field.option && !isUnreported) plan.replace.push([name])
+    const selectsAnother = !resource.createPath && key === resource.identity?.key
+    if (selectsAnother || !(field.update || field.action || field.option || isUnreported)) plan.replace.push([name])
     if (field.growsOnly && typeof wanted === 'number' && wanted < Number(before))
       plan.problems.push(invalid([name], `cannot be reduced from ${before}`))
   }

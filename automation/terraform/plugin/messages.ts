@@ -22,7 +22,7 @@ const { root } = protobuf.parse(`
 
   message GetProviderSchemaOut {
     Schema provider = 1; map<string, Schema> resources = 2; map<string, Schema> dataSources = 3;
-    repeated Diagnostic diagnostics = 4; OwnCapabilities capabilities = 6;
+    repeated Diagnostic diagnostics = 4; OwnCapabilities capabilities = 6; map<string, Schema> ephemerals = 8;
   }
   message ConfigureProviderIn { Value config = 2; }
   message ConfigureProviderOut { repeated Diagnostic diagnostics = 1; }
@@ -40,6 +40,10 @@ const { root } = protobuf.parse(`
   message ImportResourceStateOut { repeated Imported imported = 1; repeated Diagnostic diagnostics = 2; }
   message ReadDataSourceIn { string type = 1; Value config = 2; }
   message ReadDataSourceOut { Value state = 1; repeated Diagnostic diagnostics = 2; }
+  message OpenEphemeralResourceIn { string type = 1; Value config = 2; }
+  message OpenEphemeralResourceOut { repeated Diagnostic diagnostics = 1; Value result = 3; string id = 4; }
+  message CloseEphemeralResourceIn { string type = 1; string id = 2; }
+  message CloseEphemeralResourceOut { repeated Diagnostic diagnostics = 1; }
 `)
 
 export type Packed = { packed: Uint8Array }

@@ -99,7 +99,7 @@ export const examples = (facts: Partial<Facts> = {}): Record<string, Example> =>
     change: { min_severity: 'critical' },
   },
   user: { values: { name: 'ada', role: 'viewer', password: SECRET, disabled: true }, change: { disabled: false } },
-  token: { values: { name: 'monitoring', role: 'viewer' } },
+  token: { values: { name: 'monitoring', role: 'viewer', expires_in_days: 30 } },
   iscsi_target: {
     values: { target: 'iqn.2026-12.example.nas:disks', portals: ['nas.example'] },
     after: ['cluster_member'],
@@ -151,6 +151,10 @@ export const examples = (facts: Partial<Facts> = {}): Record<string, Example> =>
     change: { names: ['a.example.org'] },
   },
   host_time: { values: { ...alpha, time_zone: 'Europe/Berlin', ntp_servers: [] }, change: { time_zone: 'UTC' } },
+  host_sriov_device: {
+    values: { ...alpha, address: '0000:41:00.1', virtual_functions: 4 },
+    change: { virtual_functions: 0 },
+  },
   host_keyboard: { values: { ...alpha, layout: 'de' }, change: { layout: 'fr' } },
   host_guest_shutdown: { values: { ...alpha, timeout_seconds: 200 }, change: { timeout_seconds: 100 } },
   log_forwarding: { values: { ...alpha, enabled: false, server: '127.0.0.1' }, change: { port: 1 } },

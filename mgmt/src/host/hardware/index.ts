@@ -7,9 +7,9 @@ import { inventoryRoutes } from './inventory.routes.ts'
 import { createInventoryService, type InventoryService } from './inventory.service.ts'
 
 export function hardwareFeature({ core, sim }: FeatureContext, { hosts }: Ports): Feature<InventoryService> {
-  const service = createInventoryService(sim ? createSimInventoryDriver(sim) : createLinuxInventoryDriver(), hosts)
-  // Simulated devices support any number.
-  const functions = createFunctionsService(core, sim ? { set: async () => {} } : linuxFunctions, hosts)
+  const simulated = sim && createSimInventoryDriver(sim)
+  const service = createInventoryService(simulated ?? createLinuxInventoryDriver(), hosts)
+  const functions = createFunctionsService(core, simulated ?? linuxFunctions, hosts)
   return {
     service,
     routes: [inventoryRoutes(service, functions)],

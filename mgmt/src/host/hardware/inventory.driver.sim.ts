@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import type { FunctionsDriver } from './functions.driver.ts'
 import type { InventoryDriver } from './inventory.driver.ts'
 import { simulatedInventory } from './sim-machine.ts'
 
@@ -11,12 +12,20 @@ export interface SimInventoryOptions {
 }
 
 /** Simulated servers: one has a failing disk, one reports little. */
-export function createSimInventoryDriver(options: SimInventoryOptions): InventoryDriver {
+export function createSimInventoryDriver(options: SimInventoryOptions): InventoryDriver & FunctionsDriver {
   const { hostIds, now = Date.now, chaosPercent = 0, random = Math.random } = options
+  const counts = new Map<string, number>()
   return {
+    // Simulated devices support any number.
+    async set(hostId, address, count) {
+      counts.set(`${hostId} ${address}`, count)
+    },
     async collect(hostId) {
       if (random() * 100 < chaosPercent) throw new ApiError('unavailable', 'The host is not responding. Try again.')
-      return simulatedInventory(Math.max(0, (await hostIds()).indexOf(hostId)), now())
+      const inventory = simulatedInventory(Math.max(0, (await hostIds()).indexOf(hostId)), now())
+      for (const { address, virtualFunctions } of inventory.pci)
+        if (virtualFunctions) virtualFunctions.present = counts.get(`${hostId} ${address}`) ?? 0
+      return inventory
     },
   }
 }
