@@ -100,6 +100,25 @@ describe('automation', () => {
     )
   })
 
+  it('an edit can be copied, and does not overwrite what another user has changed', async () => {
+    const { page } = at.visitor
+    await page.goto('/pools')
+    await page.getByRole('button', { name: 'Edit shared', exact: true }).click()
+    const form = page.getByRole('dialog', { name: 'Edit shared' })
+    const description = form.getByLabel('Description')
+    const before = await description.inputValue()
+    await description.fill('theirs')
+    await user.run((await copy(form)).lqx)
+    await description.fill('mine')
+    await form.getByRole('button', { name: 'Save' }).click()
+    await form.getByText('shared was changed in the meantime').waitFor()
+    await description.fill(before)
+    await form.getByLabel('Name').fill('renamed')
+    await form.getByRole('button', { name: 'Save' }).click()
+    await form.waitFor({ state: 'detached' })
+    expect(await at.api.get('/api/v1/pools/renamed')).toMatchObject({ config: { description: 'theirs' } })
+  })
+
   it('a form for several VMs gives a command for each', async () => {
     const { page } = at.visitor
     await page.goto('/vms')

@@ -25,7 +25,7 @@ const maintenance = (isWanted: boolean) =>
     permission,
     applies: ({ config }: Pool) => (config.maintenance ?? false) !== isWanted,
     whyNot: whyBusy,
-    run: ({ id }: Pool) => poolApi.update(id, { maintenance: isWanted }),
+    run: (pool: Pool) => poolApi.update(pool, { maintenance: isWanted }),
   }) as const
 
 const CHANGE = {

@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
 import { queries } from '../api/queries.ts'
 import type { Volume } from '../api/types.ts'
 import { EditDialog } from '../pages/EditDialog.tsx'
@@ -21,13 +22,14 @@ export const Move = ({ item, onClose }: Props) => <MoveVolume volume={item} onCl
 export const Export = ({ item, onClose }: Props) => <ExportDialog of={item} kind="volumes" onClose={onClose} />
 
 export function Edit({ item, onClose }: Props) {
+  const [seen] = useState(item)
   const others = useQuery(queries.volumes()).data
   return (
     <EditDialog
-      item={item}
+      item={seen}
       kind="volumes"
       others={others}
-      save={change => volumeApi.update(item.id, change)}
+      save={change => volumeApi.update(seen, change)}
       onClose={onClose}
     />
   )

@@ -13,11 +13,12 @@ interface Named {
 }
 
 interface Props {
+  /** As it was when the dialog opened. */
   item: Named
   kind: 'images' | 'volumes' | 'pools'
   /** All resources of this kind, because names are unique. */
   others: readonly Named[] | undefined
-  save: (change: { name: string; description: string }) => Promise<unknown>
+  save: (change: { name?: string; description?: string }) => Promise<unknown>
   /** Further fields, and whether they can be saved. */
   children?: ReactNode
   more?: { isChanged: boolean; problem: string | null }
@@ -33,7 +34,8 @@ export function EditDialog({ item, kind, others, save: update, children, more, o
   const taken = takenNames(others, item.id)
   const save = useAction({
     title: `Change ${item.name}`,
-    run: () => update({ name, description }),
+    run: () =>
+      update({ ...(name !== item.name && { name }), ...(description !== item.config.description && { description }) }),
     done: `${name} saved`,
     refresh: [[kind]],
     onSuccess: onClose,

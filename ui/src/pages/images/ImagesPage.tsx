@@ -191,7 +191,7 @@ export function ImagesPage() {
           item={edited}
           kind="images"
           others={query.data}
-          save={change => imageApi.update(edited.id, change)}
+          save={change => imageApi.update(edited, change)}
           onClose={() => setEdited(null)}
         />
       )}

@@ -1,11 +1,16 @@
-import { api } from '../../api/client.ts'
+import { api, getTagged } from '../../api/client.ts'
+import { guardedChange } from '../../api/guarded-change.ts'
 import type { Image, ImageImport, Upload } from '../../api/types.ts'
 
 /** Changes to images. All throw `ApiFailure`. */
 export const imageApi = {
-  /** Reads the newest ETag first, because the form contains everything that can be changed. */
-  update: (id: string, body: { name?: string; description?: string }) =>
-    api('PATCH', '/images/{id}', { params: { id }, body, ifMatch: '*' }),
+  update: (seen: Image, body: { name?: string; description?: string }) =>
+    guardedChange({
+      seen,
+      wanted: body,
+      read: () => getTagged('/images/{id}', { params: { id: seen.id } }),
+      send: ifMatch => api('PATCH', '/images/{id}', { params: { id: seen.id }, body, ifMatch }),
+    }),
   /** The host downloads it. */
   import: (body: ImageImport, idempotencyKey: string) =>
     api('POST', '/images/actions/import', { body, idempotencyKey }),

@@ -18,7 +18,8 @@ interface Props {
 }
 
 /** Changes name and description of a pool, and the address of an NFS server or an existing Ceph cluster. */
-export function EditPool({ pool, pools, onClose }: Props) {
+export function EditPool({ pool: latest, pools, onClose }: Props) {
+  const [pool] = useState(latest)
   const [address, setAddress] = useState(() => addressOf(pool))
   const change = addressChange(pool, address)
   const problem = 'problem' in change ? change.problem : null
@@ -27,7 +28,7 @@ export function EditPool({ pool, pools, onClose }: Props) {
       item={withDescription(pool)}
       kind="pools"
       others={pools?.map(withDescription)}
-      save={fields => poolApi.update(pool.id, { ...fields, ...('problem' in change ? {} : change) })}
+      save={fields => poolApi.update(pool, { ...fields, ...('problem' in change ? {} : change) })}
       more={{ isChanged: Object.keys(change).length > 0, problem }}
       onClose={onClose}
     >

@@ -1,11 +1,17 @@
-import { api } from '../../api/client.ts'
+import { api, getTagged } from '../../api/client.ts'
+import { guardedChange } from '../../api/guarded-change.ts'
 import type { CephCluster, CephHostRemoval, Pool, PoolCreate, PoolUpdate } from '../../api/types.ts'
 
 /** Changes to pools. All throw `ApiFailure`. */
 export const poolApi = {
   create: (body: PoolCreate, idempotencyKey: string) => api('POST', '/pools', { body, idempotencyKey }),
-  /** Reads the newest ETag first: the fields do not depend on each other. */
-  update: (id: string, body: PoolUpdate) => api('PATCH', '/pools/{id}', { params: { id }, body, ifMatch: '*' }),
+  update: (seen: Pool, body: PoolUpdate) =>
+    guardedChange({
+      seen,
+      wanted: body,
+      read: () => getTagged('/pools/{id}', { params: { id: seen.id } }),
+      send: ifMatch => api('PATCH', '/pools/{id}', { params: { id: seen.id }, body, ifMatch }),
+    }),
   /**
    * `hostId` is the host that has the disks: any host can serve a shared pool, and would otherwise look for them
    * locally.

@@ -1,7 +1,8 @@
 import { type FormEvent, useState } from 'react'
 import { useDenied } from '../../../api/can.ts'
-import { api } from '../../../api/client.ts'
+import { api, getTagged } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
+import { guardedChange } from '../../../api/guarded-change.ts'
 import type { Host } from '../../../api/types.ts'
 import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
@@ -15,13 +16,19 @@ import { ConfirmWithin } from './ConfirmWithin.tsx'
 /** Renames the host; the change has to be confirmed. */
 export function HostNameCard({ host, busy }: { host: Host; busy: boolean }) {
   const denied = useDenied('settings:write')
-  const [hostName, setHostName] = useState(host.name)
+  const [{ hostName, seen }, setDraft] = useState({ hostName: host.name, seen: host })
   const [seconds, setSeconds] = useState('120')
   const rename = useAction({
     title: `Rename ${host.name}`,
     run: () => {
       const body = { hostName, confirmWithinSeconds: Number(seconds) }
-      return api('PATCH', '/hosts/{id}', { params: { id: host.id }, body, ifMatch: '*' })
+      const params = { id: host.id }
+      return guardedChange({
+        seen,
+        wanted: { name: hostName },
+        read: () => getTagged('/hosts/{id}', { params }),
+        send: ifMatch => api('PATCH', '/hosts/{id}', { params, body, ifMatch }),
+      })
     },
     refresh: [['hosts']],
     quiet: true,
@@ -37,7 +44,7 @@ export function HostNameCard({ host, busy }: { host: Host; busy: boolean }) {
     <Card title="Host name">
       <form onSubmit={submit} className="flex flex-col gap-4 py-1">
         <Field label="Name" error={fieldErrors(rename.error).hostName} hint="Lower-case letters, digits and hyphens.">
-          <Input value={hostName} onChange={event => setHostName(event.target.value)} />
+          <Input value={hostName} onChange={event => setDraft({ hostName: event.target.value, seen: host })} />
         </Field>
         <ConfirmWithin value={seconds} onChange={setSeconds} />
         <FormError error={rename.error} />
