@@ -33,8 +33,7 @@ export async function benchCommandLine(): Promise<Figure[]> {
   await user.install(await writeLqxPackage(user.home))
   const service = await SimService.start({ seed: VMS, hosts: ['alpha'], validateResponses: false })
   try {
-    // With extra CAs, Node.js parses all of the system's at every start.
-    Object.assign(user.env, await lqxVariables(await service.setUp()), { NODE_EXTRA_CA_CERTS: undefined })
+    Object.assign(user.env, await lqxVariables(await service.setUp()))
     const [list, bare] = [await timed(user, 'lqx vm list'), await timed(user, 'node -e 0')]
     const note = `the installed package, from start to exit, median of ${RUNS} at load average ${loadavg()[0]?.toFixed(0)}; ${list.cpu} ms of CPU time, of which Node.js ${await user.run('node --version')} needs ${bare.cpu} ms to start`
     const what = `\`lqx vm list\` with ${await user.run('lqx vm list | wc -l')} VMs`

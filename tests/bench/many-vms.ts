@@ -78,7 +78,7 @@ const scroll = async (page: Page) =>
 /** The page of virtual machines, in a browser without a graphics card. */
 async function benchPage(): Promise<Figure[]> {
   const service = await SimService.start({ seed: 1, validateResponses: false, prepare: withVms(SHOWN, 0) })
-  const browser = await openBrowser()
+  const browser = await openBrowser({ optimises: true })
   try {
     await service.setUp()
     const visitor = await Visitor.open(browser, service.url)

@@ -91,7 +91,7 @@ export async function benchMap(): Promise<Figure[]> {
   const service = await SimService.start({ seed: 1, hosts: HOSTS, validateResponses: false, prepare })
   try {
     await startAll(await service.setUp())
-    await using browser = await openBrowser()
+    await using browser = await openBrowser({ optimises: true })
     const visitor = await Visitor.open(browser, service.url)
     await visitor.login(PASSWORD)
     await visitor.page.goto('about:blank')

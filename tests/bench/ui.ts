@@ -8,7 +8,7 @@ const MEBIBYTE = 1024 * 1024
 /** Bytes that a browser with an empty cache transfers until the dashboard is complete (compressed, with headers). */
 export async function benchUi(): Promise<Figure[]> {
   const service = await SimService.start({ seed: 40, validateResponses: false })
-  const browser = await openBrowser()
+  const browser = await openBrowser({ optimises: true })
   try {
     await service.setUp()
     const first = await Visitor.open(browser, service.url)

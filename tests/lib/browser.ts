@@ -6,6 +6,11 @@ import { decodePng, type Picture } from './png.ts'
 
 const AXE = readFileSync(inRepo('node_modules/axe-core/axe.min.js'), 'utf8')
 
+/** A finding has the impact of its rule, so these rules only find what `accessibilityFindings` discards. */
+const DISABLE_LESSER_RULES = `axe.configure({
+  rules: axe._audit.rules.filter(rule => /minor|moderate/.test(rule.impact)).map(({ id }) => ({ id, enabled: false })),
+})`
+
 /** The part of axe's findings that we use. */
 interface Finding {
   id: string
@@ -16,11 +21,13 @@ interface Finding {
 /**
  * Debian's Chromium with software rendering, because test machines have no GPU. The headless shell is its engine
  * without the browser's own windows and services, and takes a third of the processor time to start.
+ * Tests leave a page before V8's optimising compilers have paid off, so only measurements enable them.
  */
-export async function openBrowser(): Promise<Browser> {
+export async function openBrowser({ optimises = false } = {}): Promise<Browser> {
+  const compilers = optimises ? [] : ['--js-flags=--no-maglev --no-turbofan']
   return await chromium.launch({
     executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell',
-    args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'],
+    args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage', ...compilers],
   })
 }
 
@@ -94,7 +101,8 @@ export class Visitor {
   /** Serious and critical findings of axe for the current page, one per line, optionally only for some rules. */
   async accessibilityFindings(rules: readonly string[] = []): Promise<string[]> {
     // The script is half a megabyte, so it is only injected once per page.
-    if (await this.page.evaluate(`typeof axe === 'undefined'`)) await this.page.evaluate(`${AXE};0`)
+    if (await this.page.evaluate(`typeof axe === 'undefined'`))
+      await this.page.evaluate(`${AXE};${DISABLE_LESSER_RULES}`)
     const runOnly = rules.length > 0 ? { runOnly: { type: 'rule', values: rules } } : {}
     // Pages load nothing from elsewhere, so axe does not need to preload anything.
     const options = JSON.stringify({ ...runOnly, resultTypes: ['violations'], preload: false })

@@ -130,8 +130,13 @@ export class SimService {
     }
     const args = ['serve', '--config', config, '--setup-code-file', join(stateDir, 'code-for-tests')]
     const node = inRepo('node_modules/.bin/node')
-    // Each start would compile the same sources again.
-    const env = { ...process.env, ...allocatorSettings(), NODE_COMPILE_CACHE: inRepo('build/cache/node') }
+    // Each start would compile the same sources again, and with extra CAs parse all of the system's.
+    const env = {
+      ...process.env,
+      ...allocatorSettings(),
+      NODE_COMPILE_CACHE: inRepo('build/cache/node'),
+      NODE_EXTRA_CA_CERTS: undefined,
+    }
     const inside = options.namespace === undefined ? [] : ['ip', 'netns', 'exec', options.namespace]
     const launch: Launch = async release => {
       writeFileSync(config, JSON.stringify(settingsOf(release)))

@@ -20,7 +20,7 @@ export class Workstation implements Disposable {
 
   constructor() {
     const inherited = Object.entries(process.env).filter(
-      ([name]) => !/^(npm_(?!config_registry)|LQX_|XDG_|NODE_(?!EXTRA))/.test(name),
+      ([name]) => !/^(npm_(?!config_registry)|LQX_|XDG_|NODE_)/.test(name),
     )
     const path = process.env.PATH?.split(':').filter(directory => !directory.includes('node_modules')) ?? []
     this.env = { ...Object.fromEntries(inherited), HOME: this.home, PATH: [join(this.home, 'bin'), ...path].join(':') }
@@ -78,6 +78,8 @@ export class Workstation implements Disposable {
     await this.run('npm install -g --prefix "$PWD" --no-audit --no-update-notifier "$SOURCE"', {
       SOURCE: source,
       HOME: homedir(),
+      // Only here: with extra CAs, Node.js parses all of the system's at every start.
+      NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS,
     })
   }
 
