@@ -147,3 +147,13 @@ it('the inventory has addresses, and never evaluates a description', async () =>
   })
   expect(_meta.hostvars).not.toHaveProperty('source')
 })
+
+it('never takes the VM of another project for its own', async () => {
+  for (const [index, name] of ['acme', 'zenith'].entries()) {
+    await api.post('/api/v1/projects', { name })
+    await api.post('/api/v1/networks', { name: 'lan', projectId: name, config: { type: 'bridged', vlan: 70 + index } })
+    const task = { name: 'twin', project_id: name, power: 'off', nics: [{ network_id: 'lan' }] }
+    expect([await run('vm', task), await run('vm', task), await run('vm', { name: 'twin', state: 'absent' })]).toEqual([true, false, false])
+  }
+  expect([await exists('vms/acme:twin'), await exists('vms/zenith:twin')]).toEqual([true, true])
+})

@@ -11,13 +11,14 @@ import { say, transfer } from './terminal.ts'
 
 interface Options {
   name?: string
+  project?: string
   pool?: string
   description?: string
   resume?: true
 }
 
 async function uploadFor({ client }: Session, file: string, options: Options): Promise<Upload> {
-  const { name = nameFromFile(basename(file)), pool: poolId, description } = options
+  const { name = nameFromFile(basename(file)), project: projectId, pool: poolId, description } = options
   const sizeBytes = await sizeOf(file)
   const unfinished = (await client.list<Upload>('/uploads')).find(
     each => each.name === name && each.sizeBytes === sizeBytes && !each.download,
@@ -34,7 +35,7 @@ async function uploadFor({ client }: Session, file: string, options: Options): P
   }
   const sha256 = await sha256Of(file, { onBytes: transfer('Calculating the checksum', sizeBytes) })
   const kind = /\.iso$/i.test(file) ? 'iso' : 'disk'
-  return client.change('POST', '/uploads', { body: { name, kind, sizeBytes, sha256, poolId, description } })
+  return client.change('POST', '/uploads', { body: { name, kind, sizeBytes, sha256, projectId, poolId, description } })
 }
 
 export function uploadCommand(command: Command): void {
@@ -43,6 +44,7 @@ export function uploadCommand(command: Command): void {
     .argument('<file>')
     .option('--name <text>', 'by default, the name of the file without its extension')
     .option('--pool <name>', 'by default, the local storage of the host')
+    .option('--project <name>')
     .option('--description <text>')
     .option('--resume', 'continue an interrupted upload of the same file')
     .action(async (file: string, options: Options) => {

@@ -1,3 +1,4 @@
+import { withProject } from './projects.ts'
 import { EXCEPTIONS, type Exception, NO_RESOURCES } from './exceptions.ts'
 import { type ApiDocument, type Operation, requestFields, responseFields } from './fields.ts'
 import { type Field, type Resource, type Setting, setting, snakeCase } from './model.ts'
@@ -96,5 +97,6 @@ export function resourcesOf(document: object): Resource[] {
   return Object.keys(api.paths)
     .map(path => path.slice(PREFIX.length))
     .flatMap(path => (path in NO_RESOURCES ? [] : (resourceAt(api, path, EXCEPTIONS[path] ?? {}) ?? [])))
+    .map(resource => withProject(resource, `${PREFIX}${resource.path}/actions/transfer` in api.paths))
     .sort((a, b) => (a.name < b.name ? -1 : 1))
 }

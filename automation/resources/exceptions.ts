@@ -13,6 +13,7 @@ export interface Exception
 
 /** Paths that look like resources, with the reason why they are none. */
 export const NO_RESOURCES: Record<string, string> = {
+  '/account/tokens/{id}': 'belong to the user who is logged in, so a token cannot manage them',
   '/account/ssh-keys': 'a preference of the user who is logged in, which a token cannot use',
   '/backup-targets/{id}/drives/{drive}': 'formats a drive that was just plugged in',
   '/hosts/{id}/support-bundles/{bundleId}': 'a download',
@@ -50,6 +51,7 @@ export const EXCEPTIONS: Record<string, Exception> = {
     settings: { allowUnverified: { option: true } },
   },
   '/cluster/placement-rules/{id}': { name: 'affinity_rule' },
+  '/grants/{id}': { settings: { name: { required: true, description: 'identifies the grant' } } },
   '/folders/{id}': { identity: { key: 'name', property: 'name', within: 'parentId' } },
   '/hosts/{id}': { name: 'host', description: 'the name of a host' },
   '/hosts/{id}/hardware/virtual-functions': {

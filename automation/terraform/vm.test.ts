@@ -69,6 +69,20 @@ describe('the provider', { timeout: 300_000 }, () => {
     expect(await ids('volumes')).toEqual([...volumes, precious?.volumeId].sort())
   })
 
+  it('finds names in the project of a VM, and transfers the VM instead of replacing it', async () => {
+    const lan = (projectId: string, vlan: number) => api.post<{ id: string }>('/api/v1/networks', { name: 'lan', projectId, config: { type: 'bridged', vlan } })
+    await api.post('/api/v1/projects', { name: 'acme' })
+    const [own] = [await lan('acme', 71), await lan('default', 72)]
+    await api.post('/api/v1/projects', { name: 'zenith', networkIds: [own.id] })
+    const inProject = (name: string) => configure(block('vm', 'tenant', `project_id = "${name}"`, 'power = "off"', 'nics = [{ network_id = "lan" }]'))
+    inProject('acme')
+    await tofu.apply()
+    const { id } = await vm('acme:tenant')
+    inProject('zenith')
+    await tofu.apply()
+    expect(await vm('zenith:tenant')).toMatchObject({ id, config: { nics: [{ networkId: own.id }] } })
+  })
+
   it('undoes drift, resets removed arguments, restarts on request, and refuses a stale plan', async () => {
     configure(block('vm', 'drift', 'cpu_priority = "high"', 'protected = true', 'cloud_init = {}'))
     await tofu.apply()

@@ -1,3 +1,5 @@
+import { isInProjects } from '../../resources/projects.ts'
+import { projectIdOf } from '../../../mgmt/src/core/api/project-id.ts'
 import { X509Certificate } from 'node:crypto'
 import { isAbsent, itemsOf, type Resource, type Values, valueAt, valuesOf } from '../../resources/model.ts'
 import { attributesOf } from '../attributes.ts'
@@ -34,10 +36,12 @@ export async function listItems(api: Api, address: Address, name?: string): Prom
 export async function idsNamed(api: Api, address: Address, name: string, siblings?: Values): Promise<string[]> {
   const { identity, idKey } = address.resource
   const within = identity?.within
+  const projectId = isInProjects(address.resource) && siblings?.projectId
   const namesOf = (item: Values) => [item.name, item[identity?.property ?? 'name']].flat()
   return (await listItems(api, address, name))
     .filter(item => namesOf(item).some(each => String(each).toLowerCase() === name.toLowerCase()))
     .filter(item => !within || !siblings || item[within] === (siblings[within] ?? null))
+    .filter(item => !projectId || projectIdOf(item) === projectId)
     .map(item => String(item[idKey]))
 }
 
@@ -71,6 +75,8 @@ export async function readExisting(api: Api, address: Address): Promise<Values> 
   return values
 }
 
+const OF_PROJECTS = /^\/(vms|folders|volumes|images|networks|security-groups)\/(?!.*%3A)/
+
 /** Replaces names with ids, but for those that do not exist yet. What is `known` from the state takes no request. */
 export async function resolveNames(
   api: Api,
@@ -92,9 +98,15 @@ export async function resolveNames(
       }
       return Array.isArray(value) ? value.map(idOf) : idOf(value)
     })
+  const project = typeof values.projectId === 'string' && values.projectId
   // The first pass collects the names.
   resolved()
-  for (const [url, name] of ids) ids.set(url, valuesOf(await api.find(url)).id ?? name)
+  for (const [url, name] of ids) {
+    // The name in the resource's own project comes first.
+    const inProject = project && url.replace(OF_PROJECTS, `$&${encodeURIComponent(project)}:`)
+    const own = inProject && inProject !== url ? await api.find(inProject) : undefined
+    ids.set(url, valuesOf(own ?? (await api.find(url))).id ?? name)
+  }
   return resolved()
 }
 

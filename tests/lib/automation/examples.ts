@@ -100,6 +100,14 @@ export const examples = (facts: Partial<Facts> = {}): Record<string, Example> =>
   },
   user: { values: { name: 'ada', role: 'viewer', password: SECRET, disabled: true }, change: { disabled: false } },
   token: { values: { name: 'monitoring', role: 'viewer', expires_in_days: 30 } },
+  project: { values: { name: 'shop', network_ids: ['uplink'] }, change: { address_range: '10.192.0.0/20' } },
+  role: { values: { name: 'helpdesk', permissions: ['vms:power'] }, change: { permissions: ['vms:console'] } },
+  user_group: { values: { name: 'staff', users: ['admin'] }, change: { external_groups: ['Staff'] } },
+  grant: {
+    values: { name: 'staff-in-shop', user_group_id: 'staff', role_id: 'helpdesk', project_id: 'shop' },
+    change: { role_id: 'viewer' },
+    after: ['project', 'role', 'user_group'],
+  },
   iscsi_target: {
     values: { target: 'iqn.2026-12.example.nas:disks', portals: ['nas.example'] },
     after: ['cluster_member'],

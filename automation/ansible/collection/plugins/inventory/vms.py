@@ -8,8 +8,9 @@ from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Constructable
 from ansible.utils.unsafe_proxy import wrap_var
 
-from ..module_utils.api import Api
+from ..module_utils.api import Api, segment
 from ..module_utils.model import Failure, Values
+from ..module_utils.projects import in_project
 
 DOCUMENTATION = """
 name: vms
@@ -24,6 +25,7 @@ options:
   api_token: {description: An API token., env: [{name: LQX_TOKEN}]}
   api_ca_file: {description: The certificate of the host or its CA., type: path, env: [{name: LQX_CA_FILE}]}
   api_fingerprint: {description: The SHA-256 fingerprint of its certificate., env: [{name: LQX_FINGERPRINT}]}
+  project: {description: By default the token's only project or the default project.}
   subnets:
     description: C(ansible_host) is the address of the VM in the first of these subnets in which it has one.
     type: list
@@ -44,7 +46,9 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         try:
             with Api(lambda name: self.templar.template(self.get_option(name))).authenticated() as api:
                 folders = {folder["id"]: folder["name"] for folder in api.pages("/folders")}
-                for vm in api.pages("/vms"):
+                project = self.get_option("project")
+                project_id = project and api.get(f"/projects/{segment(project)}")["id"]
+                for vm in in_project(api, list(api.pages("/vms")), project_id):
                     if not vm["config"].get("template"):
                         self._add(vm, folders.get(vm["config"].get("folderId")))
         except (Failure, ValueError) as error:

@@ -58,7 +58,7 @@ class Images(Manager):
     def create(self) -> str:
         if "file" not in self.wanted:
             return super().create()
-        body = {key: self.wanted[key] for key in ("name", "description", "poolId") if key in self.wanted}
+        body = {key: self.wanted[key] for key in ("name", "description", "poolId", "projectId") if key in self.wanted}
         upload = self.api.run("POST", "/uploads", {**body, "sizeBytes": os.path.getsize(self.wanted["file"])})
         path = f"/uploads/{upload['id']}"
         try:

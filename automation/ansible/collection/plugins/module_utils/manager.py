@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from .api import UUID, Api, segment
 from .model import Failure, Field, Resource, Values
+from .projects import in_project
 from .values import has_secret, merged, reported, satisfies, to_options
 
 
@@ -12,6 +13,7 @@ class Manager:
         self.api, self.resource, self.wanted, self.sends_secrets = api, resource, wanted, sends_secrets
         self.settings = resource["settings"]
         self.parent: str = wanted.get(resource.get("parent", ""), "")
+        self.has_project = any(field.get("from") == ["projectId"] for field in self.settings)
         self.warnings: list[str] = []
         self.issued: Values = {}
 
@@ -41,8 +43,13 @@ class Manager:
         name, within = self.wanted[identity["key"]], identity.get("within", "")
         if self.resource["gettable"] and not within and not UUID.fullmatch(name):
             # A list can lag behind the other hosts.
-            found = self.api.find(self.fill(self.resource["path"], name))
-            return [found.body] if found else []
+            project = self.has_project and self.wanted.get("projectId")
+            try:
+                found = self.api.find(self.fill(self.resource["path"], f"{project}:{name}" if project else name))
+                return [found.body] if found else []
+            except Failure as error:
+                if "ids" not in (error.details or {}):
+                    raise
         items = [item for item in self.listed(name) if item[identity["property"]].lower() == name.lower()]
         return [item for item in items if item.get(within) == self.wanted.get(within)]
 
@@ -50,6 +57,8 @@ class Manager:
         if "identity" not in self.resource:
             return self.read(self.parent)
         items = self.matching()
+        if self.has_project:
+            items = in_project(self.api, items, self.wanted.get("projectId"))
         if len(items) > 1:
             raise Failure(f"{len(items)} resources have this name. Specify an id: {', '.join(map(self.id_of, items))}")
         return items[0] if items else None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
+from functools import partial
 
 from ansible.module_utils.basic import AnsibleModule, env_fallback
 
@@ -11,6 +12,7 @@ from .api import Api
 from .kinds import Certificates, Images, Members
 from .manager import Manager
 from .model import Failure, Resource, Values
+from .projects import id_in
 from .values import from_options, reported, to_options
 from .vms import Vms
 
@@ -43,7 +45,7 @@ def run_module(options: Values, act: Callable[[AnsibleModule, Api], Values]) -> 
 
 
 def _manager(module: AnsibleModule, api: Api, resource: Resource) -> Manager:
-    wanted = from_options(resource["settings"], module.params, api.id_of)
+    wanted = from_options(resource["settings"], module.params, partial(id_in, api, module.params.get("project_id")))
     for field in resource["settings"]:
         if field["name"] in (module.params.get("reset") or []):
             if field["key"] in wanted:
