@@ -1,3 +1,5 @@
+import { isCurrent, isOffered, NAV } from './nav-items.ts'
+import { useSession } from '../api/can.ts'
 import { Dialog } from '@base-ui/react/dialog'
 import { useQuery } from '@tanstack/react-query'
 import { Command } from 'cmdk'
@@ -66,18 +68,21 @@ function useItems(query: string): PaletteItem[] {
     ],
     [vms, folders, images, volumes, pools, networks, hosts],
   )
+  const session = useSession()
   const further = useFurtherItems(query)
   return useMemo(() => {
+    const closed = NAV.flatMap(group => group.items).filter(item => !isOffered(item, session))
+    const fixed = FIXED.filter(({ run }) => !('href' in run && closed.some(({ href }) => isCurrent(href, run.href.split('?')[0] ?? ''))))
     const page = onPage.map(command => commandItem(command, 'This page'))
     if (query.trim() === '') {
       return [
         ...page.slice(0, PER_GROUP),
-        ...FIXED.filter(item => item.group !== 'Appearance' && item.group !== 'Account'),
+        ...fixed.filter(item => item.group !== 'Appearance' && item.group !== 'Account'),
       ]
     }
-    const found = searchItems([...resources, ...FIXED], query, PER_GROUP)
+    const found = searchItems([...resources, ...fixed], query, PER_GROUP)
     return [...withCommands(query, found, searchItems(page, query, PER_GROUP), commands), ...further]
-  }, [query, resources, onPage, commands, further])
+  }, [query, resources, onPage, commands, further, session])
 }
 
 /** Unique key of an entry. */

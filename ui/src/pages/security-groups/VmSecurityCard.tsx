@@ -1,3 +1,4 @@
+import { useMayEverywhere } from '../../api/can.ts'
 import { useQuery } from '@tanstack/react-query'
 import { Route } from 'lucide-react'
 import { securityQueries } from '../../api/security-queries.ts'
@@ -10,6 +11,7 @@ import { AdapterTable } from './AdapterTable.tsx'
 
 /** The security groups of a VM. */
 export function VmSecurityCard({ vm }: { vm: Vm }) {
+  const mayTrace = useMayEverywhere('networks:read')
   const adapters = useQuery(securityQueries.adapters({ vmId: vm.id })).data ?? []
   const groups = useQuery(securityQueries.groups()).data ?? []
   const go = useNavigateTo()
@@ -32,7 +34,7 @@ export function VmSecurityCard({ vm }: { vm: Vm }) {
       title="Security groups"
       padded={false}
       actions={
-        <Button icon={<Route />} onClick={() => go(paths.networkTrace(nic.id))}>
+        mayTrace && <Button icon={<Route />} onClick={() => go(paths.networkTrace(nic.id))}>
           Trace a connection
         </Button>
       }
