@@ -86,7 +86,7 @@ test('it comes with a joining host, is served by its owner, and leaves with it',
   await create(alpha, 'plan')
   const { id } = await create(bravo, 'plan')
   const before = (await stored(bravo, id)) as { config: object }
-  const newer = { ...before, projectId: 'shop', config: { ...before.config, colour: 'red' } }
+  const newer = { ...before, regionId: 'shop', config: { ...before.config, colour: 'red' } }
   await bravo.deps.core.store.commit([{ op: 'put', key: keyOf(noteKind, id), value: newer }])
   for (const host of [alpha, bravo]) await host.api('POST', '/folders', { name: 'Shop' })
 
@@ -111,6 +111,6 @@ test('it comes with a joining host, is served by its owner, and leaves with it',
   expect(await bravo.run('DELETE', `/cluster/members/${bravo.id}`)).toMatchObject({ error: null })
   expect(await namesOn(bravo)).toEqual(['placed', 'plan-bravo'])
   await vi.waitFor(async () => expect(await namesOn(alpha)).toEqual(['plan']), SOON)
-  expect(await stored(bravo, id)).toMatchObject({ projectId: 'shop', config: { text: 'from alpha', colour: 'red' } })
+  expect(await stored(bravo, id)).toMatchObject({ regionId: 'shop', config: { text: 'from alpha', colour: 'red' } })
   expect((await bravo.api('POST', '/notes', { name: 'placed', text: '' })).status).toBe(409)
 }, 400_000)

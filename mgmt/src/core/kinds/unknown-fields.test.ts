@@ -31,9 +31,9 @@ const written = (stored: object, next: Omit<Config, 'cpus'>) => {
 }
 
 it('keeps unknown fields at any depth, and not the known ones that were removed', () => {
-  const stored = { projectId: 'p', folderId: 'f', limits: { iops: 1, burst: 5 } }
-  expect(written(stored, { limits: { iops: 2 } })).toEqual({ projectId: 'p', limits: { iops: 2, burst: 5 } })
-  expect(written(stored, { folderId: undefined })).toEqual({ projectId: 'p' })
+  const stored = { regionId: 'p', folderId: 'f', limits: { iops: 1, burst: 5 } }
+  expect(written(stored, { limits: { iops: 2 } })).toEqual({ regionId: 'p', limits: { iops: 2, burst: 5 } })
+  expect(written(stored, { folderId: undefined })).toEqual({ regionId: 'p' })
 })
 
 it('matches the elements of arrays by identity, not by position', () => {
@@ -49,9 +49,9 @@ it('matches the elements of arrays by identity, not by position', () => {
 })
 
 it('never gives an unknown field the meaning of a known one', () => {
-  const stored = { projectId: 'p', source: { type: 'a', path: '/old' } }
+  const stored = { regionId: 'p', source: { type: 'a', path: '/old' } }
   expect(written(stored, { source: { type: 'a' } })).toEqual(stored)
-  expect(written(stored, { source: { type: 'b' } })).toEqual({ projectId: 'p', source: { type: 'b' } })
+  expect(written(stored, { source: { type: 'b' } })).toEqual({ regionId: 'p', source: { type: 'b' } })
 })
 
 const permissions = { read: 'vms:read', write: 'vms:write' } as const
@@ -77,7 +77,7 @@ it('a resource keeps them when it is changed or reassigned, and never returns th
   const records = openKind({ store, log: pino({ level: 'silent' }), owns: () => true }, guests)
   const { id } = await records.create({ name: 'web', config: { cpus: 1 }, phase: 'ready', hostId: newId() })
   const key = keyOf(guests, id)
-  const value = { ...((await store.get(key))?.value as object), projectId: 'p', config: { cpus: 1, numa: true } }
+  const value = { ...((await store.get(key))?.value as object), regionId: 'p', config: { cpus: 1, numa: true } }
   await store.commit([{ op: 'put', key, value }])
 
   const renamed = await records.update(id, { name: 'www', config: { cpus: 2 } })
@@ -86,10 +86,10 @@ it('a resource keeps them when it is changed or reassigned, and never returns th
   expect((await store.get(key))?.value).toMatchObject({
     name: 'www',
     hostId,
-    projectId: 'p',
+    regionId: 'p',
     config: { cpus: 3, numa: true },
   })
-  expect(JSON.stringify([renamed, await records.list()])).not.toMatch(/projectId|numa/)
+  expect(JSON.stringify([renamed, await records.list()])).not.toMatch(/regionId|numa/)
 })
 
 it('a record keeps one that is added during the write, and its successor inherits none', async () => {

@@ -51,7 +51,7 @@ test.each([
     // As a later version may store it.
     const volumeKey = recordKey('volumes', a.service.get(id).vm.config.disks[0]?.volumeId ?? '')
     const volume = (await hosts.store.get(volumeKey))?.value as { config: object }
-    await hosts.store.commit([{ op: 'put', key: volumeKey, value: { ...volume, projectId: 'shop' } }])
+    await hosts.store.commit([{ op: 'put', key: volumeKey, value: { ...volume, regionId: 'shop' } }])
 
     const victim = dying === 'source' ? a : b
     const { commit } = victim.core.store
@@ -74,7 +74,7 @@ test.each([
     if (isLive) expect(await owner.driver.get(id)).toMatchObject({ startedAt: STARTED_AT })
     await expect.poll(() => other.driver.get(id)).toBeUndefined()
     expect(await ownerOf(hosts.store, 'vms', id)).toMatchObject({ hostId: owner.core.hostId })
-    expect((await hosts.store.get(volumeKey))?.value).toMatchObject({ hostId: owner.core.hostId, projectId: 'shop' })
+    expect((await hosts.store.get(volumeKey))?.value).toMatchObject({ hostId: owner.core.hostId, regionId: 'shop' })
     expect((await service.schedules.get(id)).view.config).toEqual(schedule)
     // The recovery of the source host handed it over.
     if (write === 'resuming' && when === 'before') await expect.poll(scheduleStore(a.core.hostStore).all).toEqual([])
