@@ -60,6 +60,14 @@ describe('a grant', () => {
       expect([path, await status(api, 'POST', path, {})]).toEqual([path, 403])
   })
 
+  it('does not bring back a passthrough device through a snapshot', async () => {
+    const api = await granted('reverter', { roleId: 'vm-administrator', vmId: 'deep' })
+    expect(await status(admin, 'PATCH', '/vms/deep', { usbDevices: [{ vendorId: '1050', productId: '0407' }] })).toBe(200)
+    await api.completed(api.send('POST', '/vms/deep/snapshots', { name: 'with-key' }))
+    await admin.send('PATCH', '/vms/deep', { usbDevices: [] })
+    expect(await status(api, 'POST', '/vms/deep/snapshots/with-key/actions/revert', {})).toBe(403)
+  })
+
   it('on several projects makes the caller name one', async () => {
     const api = await granted('two', ...['shop', 'lab'].map(projectId => ({ roleId: 'administrator', projectId })))
     expect((await api.send('POST', '/folders', { name: 'where' })).json().message).toBe('Specify the project.')

@@ -1,3 +1,4 @@
+import { type SnapshotConfig } from '../../vms/snapshots/snapshot.kind.ts'
 import type { FastifyRequest } from 'fastify'
 import { ApiError } from '../../core/api/errors.ts'
 import { DEFAULT_PROJECT_ID } from '../../core/api/project-id.ts'
@@ -24,6 +25,16 @@ function refuseHostSettings(request: FastifyRequest, body: Fields, subject: Item
       'forbidden',
       'Only administrators of the installation can manage bridged and NAT networks. Use an overlay network.',
     )
+}
+
+/** Reverting would bring back a device that an administrator has taken away. */
+function refuseFormerDevices({ inventory }: GuardContext, request: FastifyRequest, vm: Item | undefined): void {
+  const { snapshotId = fieldsOf(request).snapshotId } = request.params as Fields
+  const snapshot = inventory.find(String(snapshotId))
+  if (request.method !== 'POST' || vm === undefined || snapshot?.parentId !== vm.id) return
+  const { pciDevices, usbDevices } = (snapshot.config as SnapshotConfig | undefined)?.vm ?? {}
+  if (restrictedField({ pciDevices, usbDevices }, vm.config as Fields) !== undefined)
+    throw new ApiError('forbidden', 'This snapshot has other passthrough devices than the VM. Ask an administrator.')
 }
 
 function checkReference(
@@ -62,7 +73,10 @@ export async function checkBody(context: GuardContext, request: FastifyRequest, 
   const { caller, operation, permission, isMember } = call
   const body = fieldsOf(request)
   const subject = isInPath(call) ? await inventory.read(paramsOf(request).id) : undefined
-  if (isMember) refuseHostSettings(request, body, subject)
+  if (isMember) {
+ refuseHostSettings(request, body, subject)
+ refuseFormerDevices(context, request, subject)
+}
 
   const isNew = operation?.on === 'new'
   const isRestore = operation?.on === 'backup' && request.method === 'POST'

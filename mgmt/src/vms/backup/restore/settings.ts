@@ -101,7 +101,8 @@ export async function settingsFor(
     notes.push('A CD drive stays empty, because its image is not on this host')
     return null
   }
-  const keepsDevices = !isCopy && hostId === manifest.hostId
+  // Members of a project restore their VMs themselves, and the device may be another project's by now.
+  const keepsDevices = !isCopy && manifest.projectId === undefined && hostId === manifest.hostId
   if (!keepsDevices && (usbDevices?.length || pciDevices?.length || pinnedCpus))
     notes.push('Passthrough devices and CPU pinning are not restored')
   const drivers = await medium(driversImageId)
