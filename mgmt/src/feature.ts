@@ -5,7 +5,7 @@ import type { ClusterPort, NeighbourPort, PeerPort, StreamPort } from './cluster
 import type { ProtectionPort } from './cluster/failover/protection.port.ts'
 import type { Levels } from './cluster/level/levels.ts'
 import type { LocalMember } from './cluster/membership/local-member.ts'
-import type { PlacementPort } from './cluster/placement/placement.port.ts'
+import type { ClusterLoadPort, PlacementPort } from './cluster/placement/placement.port.ts'
 import type { Roles } from './cluster/roles/roles.ts'
 import type { Config } from './config.ts'
 import type { Routes } from './core/api/http.ts'
@@ -88,7 +88,7 @@ export interface Ports {
   readonly maintenance: MaintenancePort & MaintenanceModePort
   readonly updates: UpdatePort
   readonly cluster: ClusterPort
-  readonly placement: PlacementPort
+  readonly placement: PlacementPort & ClusterLoadPort
   readonly peers: PeerPort & MemberPort & StreamPort
   readonly repositories: RepositoryPort
   readonly restorers: Restorers

@@ -43,6 +43,7 @@ import { storageFeature } from './storage/index.ts'
 import { timelineFeature } from './timeline/index.ts'
 import { usageFeature } from './usage/index.ts'
 import { vmsFeature } from './vms/index.ts'
+import { resourcePoolsFeature } from './vms/resource-pools/index.ts'
 
 export type Features = Awaited<ReturnType<typeof createFeatures>>
 
@@ -194,6 +195,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     // VMs that start with the host may have devices that this makes.
     hardware: hardwareFeature(context, ports),
     vms: vmsFeature(context, ports),
+    resourcePools: resourcePoolsFeature(context, ports),
     backups: backupsFeature(context, ports),
     logs: logsFeature(context, ports),
     support: supportFeature(context, ports),

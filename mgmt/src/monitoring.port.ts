@@ -89,6 +89,8 @@ export interface MonitoringPort {
   cluster(): Promise<Cluster>
   /** A sentence while the system disk of this host delays the commits of the cluster. */
   slowCommits(): Promise<string | undefined>
+  /** Why this host cannot apply the settings of resource pools. */
+  resourcePoolProblem(): string | undefined
   alerts(): Alert[]
   backupProblems(): Promise<Problem[]>
   alertRules(): Promise<AlertRule[]>

@@ -22,6 +22,7 @@ export const monitoringPort = (
     | 'storage'
     | 'networks'
     | 'routers'
+    | 'resourcePools'
     | 'hostNetworks'
     | 'hardware'
     | 'mirror'
@@ -72,6 +73,7 @@ export const monitoringPort = (
   certificate: () => features().certificate.service.describe(),
   cluster: async () => await features().cluster.service.get(),
   slowCommits: async () => await features().cluster.service.slowCommits(),
+  resourcePoolProblem: () => features().resourcePools.service.problem(),
   alerts: () => features().alerts.service.list(),
   backupProblems: () => features().backups.service.problems(),
   alertRules: async () => await readKind(store, alertRuleKind).list(),

@@ -2,6 +2,7 @@ import { clipboardStage } from '../system/stages/clipboard.ts'
 import { devicesStage } from '../system/stages/devices.ts'
 import { exchangeStage } from '../system/stages/exchange.ts'
 import { imagesStage } from '../system/stages/images.ts'
+import { resourcePoolsStage } from '../system/stages/resource-pools.ts'
 import { snapshotsStage } from '../system/stages/snapshots.ts'
 import { onContainer } from './lab/suite.ts'
 
@@ -14,5 +15,12 @@ onContainer({
   name: 'guests',
   browser: true,
   tolerated: [HALF_UNPLUGGED],
-  stages: [imagesStage, devicesStage, clipboardStage, exchangeStage, snapshotsStage],
+  stages: [
+    imagesStage,
+    devicesStage,
+    clipboardStage,
+    exchangeStage,
+    snapshotsStage,
+    context => resourcePoolsStage(context, { hasControlGroups: false }),
+  ],
 })

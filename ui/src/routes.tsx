@@ -176,6 +176,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/hosts/HostPage.tsx'), 'HostPage'),
   ),
   page(
+    '/resource-pools',
+    lazyRouteComponent(() => import('./pages/resource-pools/ResourcePoolsPage.tsx'), 'ResourcePoolsPage'),
+  ),
+  page(
     '/host-networks',
     lazyRouteComponent(() => import('./pages/host-networks/HostNetworksPage.tsx'), 'HostNetworksPage'),
   ),

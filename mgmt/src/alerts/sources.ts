@@ -10,6 +10,7 @@ import { hostRules, poolRules, vmRules } from './custom/rule-sources.ts'
 import { bmcProblems, capacityProblems, restartProblems, riskProblem } from './high-availability.rules.ts'
 import { channelProblems } from './notification.rules.ts'
 import * as problems from './problems.rules.ts'
+import { resourcePoolProblems } from './resource-pools.rules.ts'
 import { routerProblems } from './router.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 import { nvmeProblems } from './storage-paths.rules.ts'
@@ -84,6 +85,11 @@ export function ownSources(
       kinds: ['service'],
       every: MINUTE / 2,
       look: async () => commitProblems(host, await port.slowCommits()),
+    },
+    'resource pools': {
+      kinds: ['service'],
+      every: MINUTE / 2,
+      look: async () => resourcePoolProblems(host, port.resourcePoolProblem()),
     },
     'vm rules': vmRules(port),
     'pool rules': poolRules(port, { shared: false }),

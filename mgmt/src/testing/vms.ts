@@ -54,6 +54,7 @@ const placement: VmPorts['placement'] = {
   hostToStartOn: async () => undefined,
   hostStatuses: async () => [],
   whyNotAdmitted: async () => undefined,
+  whyReserved: async () => undefined,
   whyOnlyOnItsHost: async () => undefined,
   localResources: async () => [],
   localImageName: async () => undefined,

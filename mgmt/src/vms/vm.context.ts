@@ -4,6 +4,7 @@ import type { PlacementPort } from '../cluster/placement/placement.port.ts'
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core, Requestor } from '../core/api/ports.ts'
+import { readKind } from '../core/kinds/kind-reader.ts'
 import { assertOwn } from '../core/store/own.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { TaskControl } from '../core/tasks/task-engine.ts'
@@ -23,6 +24,8 @@ import type { Checks } from './lifecycle/vm.checks.ts'
 import { type SpecOf, specResolver } from './lifecycle/vm.spec.ts'
 import type { StepTools } from './lifecycle/vm.steps.ts'
 import type { Sampler } from './metrics/sampler.ts'
+import { resourcePoolKind } from './resource-pools/resource-pool.kind.ts'
+import { partitionOf, poolIdOf } from './resource-pools/tree.rules.ts'
 import { hasOpenPort } from './vlans/open-ports.rules.ts'
 import type { ObservedVm, VmDriver, VmSpec } from './vm.driver.ts'
 import type { VmObserver } from './vm.observer.ts'
@@ -155,7 +158,9 @@ export function createContext(
   const learn = async (record: Parameters<SpecOf>[0], observed: ObservedVm | undefined) => {
     await noteFiles(record, observed)
     const layout = observed === undefined ? await parts.layouts.of(record.id) : undefined
-    const spec = { ...(await resolve(record)), layout }
+    const pools = await readKind(core.store, resourcePoolKind).list()
+    const poolId = poolIdOf(pools, { ...records.find(record.id), ...record })
+    const spec = { ...(await resolve(record)), layout, ...(poolId && { partition: partitionOf(pools, poolId) }) }
     specs.set(record.id, spec)
     return spec
   }
@@ -275,6 +280,7 @@ export function createContext(
       const isRenamed = observed !== undefined && observed.name !== records.find(id)?.name
       const spec = specs.get(id)
       if (observed === undefined || isRenamed || spec === undefined) return true
+      if (observed.hardware.partition !== spec.partition) return true
       return drift(id) !== undefined || hasOpenPort(observed.hardware.nics, spec.nics)
     },
 

@@ -39,6 +39,8 @@ export interface VmSpec {
     /** On a bridged or NAT network, but plugged into OVN's bridge, where its security groups are enforced. */
     isFiltered?: true
   }[]
+  /** The control group of its resource pool, from its next start. */
+  partition?: string
   /** For a VM that was defined before, here or on another host. An existing definition keeps its own. */
   layout?: Layout | undefined
   /** The cluster baseline for the next start; null when it is unknown. When absent, a definition keeps its CPU. */

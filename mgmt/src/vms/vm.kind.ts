@@ -9,7 +9,10 @@ export const vmKind = defineKind({
   config: VmConfig,
   inProjects: true,
   permissions: { read: 'vms:read', write: 'vms:write' },
-  references: { folderId: { to: 'folders', ids: config => [config.folderId] } },
+  references: {
+    folderId: { to: 'folders', ids: config => [config.folderId] },
+    resourcePoolId: { to: 'resource-pools', ids: config => [config.resourcePoolId] },
+  },
   events: 'manual',
   usage: {
     vms: () => 1,

@@ -43,6 +43,10 @@ export const TagsInput = Tags.overwrite(tags => [...new Set(tags.map(tag => tag.
 
 const FolderId = Id.nullable().optional().meta({ description: 'folder that it is kept in; null or absent at the top' })
 
+const ResourcePoolId = Id.nullable().optional().meta({
+  description: 'null or absent: that of its project, if any. Only administrators can change it',
+})
+
 /** When a VM starts with its host. Those without a position start last, in the order of their creation. */
 export const StartOrder = z.strictObject({
   position: z.number().int().min(LIMITS.startPosition.min).max(LIMITS.startPosition.max),
@@ -95,6 +99,7 @@ export const VmConfig = z.strictObject({
   restartElsewhere: RestartElsewhere,
   // Earlier versions drop it when they change a VM, which is then at the top.
   folderId: FolderId,
+  resourcePoolId: ResourcePoolId,
   // Earlier versions drop it when they change a VM; its guest was set up by then.
   cloudInit: StoredCloudInit.optional(),
   // Earlier versions drop it when they change a VM: the clone then keeps the identity of its original.
@@ -184,6 +189,7 @@ export const VmCreate = z.strictObject({
   startOrder: VmConfig.shape.startOrder,
   restartElsewhere: RestartElsewhere,
   folderId: FolderId,
+  resourcePoolId: ResourcePoolId,
   cloudInit: CloudInitInput.optional().meta({ description: 'sets up the guest of a cloud image at its first start' }),
   hostId: Id.optional().meta({ description: 'host to run on; when absent, the cluster chooses one' }),
   placement: z
@@ -229,6 +235,7 @@ export const VmUpdate = z.strictObject({
   generationId: GenerationId,
   tags: TagsInput.optional(),
   folderId: FolderId,
+  resourcePoolId: ResourcePoolId,
   template: z.boolean().nullish().meta({ description: 'only of a VM that is off' }),
   protected: z.boolean().nullish(),
   startOrder: StartOrder.nullable().optional().meta({

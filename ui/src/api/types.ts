@@ -4279,6 +4279,81 @@ export type ReplaceMirrorDisk = {
 
 export type Resolution = 'auto' | '1280x720' | '1280x800' | '1440x900' | '1920x1080' | '2560x1440'
 
+export type ResourcePool = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: ResourcePoolConfig
+  /** its VMs and those of the resource pools in it, without templates */
+  state: {
+    vms: number
+    cpus: number
+    memoryMiB: number
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type ResourcePoolConfig = {
+  description: string
+  /** resource pool that contains it; cannot be changed */
+  parentId: string | null
+  /** projects whose VMs use it, unless they name another one */
+  projectIds: string[]
+  /** weight among its siblings on a busy host; a VM has 100 */
+  cpuShares: number
+  /** host CPUs that its VMs get when they need them */
+  cpuReservation: number
+  /** host CPUs that its VMs can use together */
+  cpuLimit: number | null
+  /** memory of the cluster with which other VMs cannot start */
+  memoryReservationMiB: number
+  /** memory of all its VMs, running or not */
+  memoryLimitMiB: number | null
+}
+
+export type ResourcePoolCreate = {
+  name: string
+  description?: string | undefined
+  /** resource pool that contains it; cannot be changed */
+  parentId?: string | null | undefined
+  /** projects whose VMs use it, unless they name another one */
+  projectIds?: string[] | undefined
+  /** weight among its siblings on a busy host; a VM has 100 */
+  cpuShares?: number | undefined
+  /** host CPUs that its VMs get when they need them */
+  cpuReservation?: number | undefined
+  /** host CPUs that its VMs can use together */
+  cpuLimit?: number | null | undefined
+  /** memory of the cluster with which other VMs cannot start */
+  memoryReservationMiB?: number | undefined
+  /** memory of all its VMs, running or not */
+  memoryLimitMiB?: number | null | undefined
+}
+
+export type ResourcePoolList = {
+  items: ResourcePool[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type ResourcePoolUpdate = {
+  description?: string | undefined
+  /** projects whose VMs use it, unless they name another one */
+  projectIds?: string[] | undefined
+  /** weight among its siblings on a busy host; a VM has 100 */
+  cpuShares?: number | undefined
+  /** host CPUs that its VMs get when they need them */
+  cpuReservation?: number | undefined
+  /** host CPUs that its VMs can use together */
+  cpuLimit?: number | null | undefined
+  /** memory of the cluster with which other VMs cannot start */
+  memoryReservationMiB?: number | undefined
+  /** memory of all its VMs, running or not */
+  memoryLimitMiB?: number | null | undefined
+  name?: string | undefined
+}
+
 export type ResourceRef = {
   /** Kind of resource, for example vms. Later versions add kinds */
   kind: string
@@ -5771,6 +5846,8 @@ export type VmConfig = {
   restartElsewhere?: boolean | undefined
   /** folder that it is kept in; null or absent at the top */
   folderId?: string | null | undefined
+  /** null or absent: that of its project, if any. Only administrators can change it */
+  resourcePoolId?: string | null | undefined
   cloudInit?: CloudInit | undefined
   /** identity that the guest agent gives this clone at its first start; its network adapters are disconnected until then */
   customisation?: Customisation | undefined
@@ -5857,6 +5934,8 @@ export type VmCreate = {
   restartElsewhere?: boolean | undefined
   /** folder that it is kept in; null or absent at the top */
   folderId?: string | null | undefined
+  /** null or absent: that of its project, if any. Only administrators can change it */
+  resourcePoolId?: string | null | undefined
   /** sets up the guest of a cloud image at its first start */
   cloudInit?: CloudInitInput | undefined
   /** host to run on; when absent, the cluster chooses one */
@@ -6201,6 +6280,8 @@ export type VmPreview = {
     restartElsewhere?: boolean | undefined
     /** folder that it is kept in; null or absent at the top */
     folderId?: string | null | undefined
+    /** null or absent: that of its project, if any. Only administrators can change it */
+    resourcePoolId?: string | null | undefined
     cloudInit?: CloudInit | undefined
     /** identity that the guest agent gives this clone at its first start; its network adapters are disconnected until then */
     customisation?: Customisation | undefined
@@ -6400,6 +6481,8 @@ export type VmUpdate = {
   tags?: string[] | undefined
   /** folder that it is kept in; null or absent at the top */
   folderId?: string | null | undefined
+  /** null or absent: that of its project, if any. Only administrators can change it */
+  resourcePoolId?: string | null | undefined
   /** only of a VM that is off */
   template?: boolean | null | undefined
   protected?: boolean | null | undefined
@@ -7742,6 +7825,25 @@ export interface Operations {
         }
       }
       response: Blob
+    }
+    '/resource-pools': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: ResourcePoolList
+    }
+    '/resource-pools/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: ResourcePool
+      etag: true
     }
     '/roles': {
       request: {
@@ -9172,6 +9274,14 @@ export interface Operations {
       response: Project
       etag: true
     }
+    '/resource-pools': {
+      request: {
+        body: ResourcePoolCreate
+        idempotencyKey?: string
+      }
+      response: ResourcePool
+      etag: true
+    }
     '/roles': {
       request: {
         body: AccessRoleCreate
@@ -10146,6 +10256,17 @@ export interface Operations {
       response: Project
       etag: true
     }
+    '/resource-pools/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ResourcePoolUpdate
+        ifMatch: string
+      }
+      response: ResourcePool
+      etag: true
+    }
     '/roles/{id}': {
       request: {
         params: {
@@ -10509,6 +10630,15 @@ export interface Operations {
       response: TaskAccepted
     }
     '/projects/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/resource-pools/{id}': {
       request: {
         params: {
           id: string

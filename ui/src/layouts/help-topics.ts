@@ -13,6 +13,7 @@ export const HELP_TOPICS: Readonly<Record<string, string>> = {
   hosts: 'maintenance',
   'host-networks': 'host-networks',
   pools: 'storage-pools',
+  'resource-pools': 'resource-pools',
   'security-groups': 'security-groups',
   'network-trace': 'security-groups',
   usage: 'usage',

@@ -7,6 +7,7 @@ import {
   BriefcaseBusiness,
   Cable,
   Camera,
+  ChartPie,
   Database,
   Disc3,
   HardDrive,
@@ -113,6 +114,13 @@ export const NAV: readonly NavGroup[] = [
         words: 'quorum members vcenter',
       },
       { label: 'Hosts', href: paths.hosts(), permission: 'hosts:read', icon: Server, words: 'esxi nodes servers' },
+      {
+        label: 'Resource pools',
+        href: paths.resourcePools(),
+        icon: ChartPie,
+        permission: 'hosts:read',
+        words: 'shares limits reservations',
+      },
       {
         label: 'Host networks',
         href: paths.hostNetworks(),

@@ -26,6 +26,7 @@ export const paths = {
   networkTopology: () => '/networks/topology',
   routers: () => '/routers',
   router: (id: string) => `/routers/${encodeURIComponent(id)}`,
+  resourcePools: () => '/resource-pools',
   securityGroups: () => '/security-groups',
   securityGroup: (id: string) => `/security-groups/${encodeURIComponent(id)}`,
   networkTrace: (adapterId?: string) => `/network-trace${adapterId ? `?from=${encodeURIComponent(adapterId)}` : ''}`,

@@ -16,9 +16,10 @@ import type { Members } from '../membership/members.ts'
 import type { MembershipFiles } from '../membership/membership.ts'
 import { createFailoverCapacity, type FailoverCapacityService } from '../placement/failover-capacity.ts'
 import { neededImages } from '../placement/placement.images.ts'
-import type { PlacementPort } from '../placement/placement.port.ts'
-import { type AllHosts, allHosts, type OwnLists } from '../placement/placement.ts'
-import { hostToStartOn } from '../placement/start-host.ts'
+import type { ClusterLoadPort, PlacementPort } from '../placement/placement.port.ts'
+import { totalCapacity } from '../placement/placement.rules.ts'
+import { type AllHosts, allHosts, capacitiesOf, type OwnLists } from '../placement/placement.ts'
+import { hostToStartOn, whyReserved } from '../placement/start-host.ts'
 import { roleOf, standInOf } from '../roles/role.rules.ts'
 import { CLUSTER_PORTS } from '../tcp-ports.ts'
 import { describeCertificate, type MemberCertificate } from './certificates.ts'
@@ -40,6 +41,7 @@ export type { Holdings } from './owners.ts'
 export interface Peers
   extends Pick<PeerClient, 'request'>,
     PlacementPort,
+    ClusterLoadPort,
     PeerPort,
     StreamPort,
     Omit<MemberPort, 'request'> {
@@ -209,6 +211,9 @@ export function createPeers(options: {
     otherHosts: async (vm, coming) => await judgeOtherHosts(vm, coming, cluster()),
     failoverCapacity,
     whyNotAdmitted: failoverCapacity.whyNotAdmitted,
+    whyReserved: async (vm, starting) => await whyReserved(vm, starting, cluster()),
+    allVms: async () => await cluster().all.vms(),
+    totalCapacity: async () => totalCapacity(capacitiesOf(await cluster().all.hosts(), [], [])),
     whyOnlyOnItsHost: vm => whyOnlyOnItsHost(core.store, vm),
     localResources: vm => localResources(core.store, vm),
     localImageName: async id => (await neededImages(core.store, [id])).find(({ isShared }) => !isShared)?.name,

@@ -14,6 +14,7 @@ import { memberStore } from '../membership/member.store.ts'
 import { withRules } from '../placement/placement.affinity.ts'
 import { imagesMissingOn, neededImages } from '../placement/placement.images.ts'
 import type { IncomingVm, MoveChoices, MoveTo, MovingVm, PlacementPort } from '../placement/placement.port.ts'
+import { judgeReservations } from '../placement/placement.resource-pools.ts'
 import { type HostCapacity, placeVm, whyNotOn } from '../placement/placement.rules.ts'
 import {
   type AllHosts,
@@ -117,7 +118,8 @@ async function capacitiesFor(
 ): Promise<HostCapacity[]> {
   const { hosts, vms, pools } = lists
   const others = hosts.filter(({ id }) => id !== vm.hostId)
-  const capacities = capacitiesOf(others, vms, pools)
+  const ofAll = capacitiesOf(hosts, vms, pools)
+  const capacities = ofAll.filter(({ id }) => id !== vm.hostId)
   // A migration to a host that accepts no VMs will fail, and must not tie the other VMs of its affinity rules to it.
   const incoming = distinct([...(await reservedVms(store, hosts)), ...planned], vm.id).filter(
     ({ hostId }) => !capacities.some(({ id, problem }) => id === hostId && problem !== null),
@@ -128,6 +130,8 @@ async function capacitiesFor(
   const hasLowerLevel = await lowerLevelThan(store, vm.hostId)
   /** A host of a lower level may not understand the transfer of snapshots and disks. */
   const isTooOld = (hostId: string) => ((vm.snapshots ?? []).length > 0 || isSent) && hasLowerLevel(hostId)
+  const isMigration = hosts.some(({ id, state }) => id === vm.hostId && state.status !== 'offline')
+  const whyReserved = await judgeReservations(store, vm, { capacities: ofAll, vms, incoming }, { isMigration })
   const candidates = capacities.map(candidate => {
     const pool = away.get(candidate.id)
     const host = others.find(({ id }) => id === candidate.id)
@@ -140,6 +144,7 @@ async function capacitiesFor(
       (cannotRun ? 'runs in an emulator, which cannot run it' : null) ??
       (stuck ? `does not have the image "${stuck.name}", and cannot copy it` : null) ??
       (isTooOld(candidate.id) ? 'has an older version, which cannot take this VM: update it first' : null) ??
+      whyReserved(candidate.id) ??
       (vm.running && host ? (whyNotWhileRunning(vm, host, lists) ?? null) : null)
     return { ...withIncoming(candidate, incoming, vms), problem, copies }
   })

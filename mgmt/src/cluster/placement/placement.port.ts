@@ -1,7 +1,7 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import type { CpuLayout } from '../../vms/hardware/cpu-layout.rules.ts'
-import type { VmConfig } from '../../vms/vm.schema.ts'
+import type { Vm, VmConfig } from '../../vms/vm.schema.ts'
 
 /** A VM to be migrated. */
 export interface MovingVm {
@@ -9,6 +9,7 @@ export interface MovingVm {
   readonly name: string
   readonly hostId: string
   readonly config: VmConfig
+  readonly projectId?: string | undefined
   /** The settings and volumes that its snapshots contain. */
   readonly snapshots?: readonly { readonly config: VmConfig; readonly volumeIds: readonly string[] }[]
   /** Set for a live migration: the guest keeps its current CPU model. */
@@ -108,6 +109,8 @@ export interface PlacementPort {
   hostToStartOn(vm: MovingVm): Promise<string | undefined>
   /** Why admission control refuses a start, with the remedy. `others` were admitted, and may not be running yet. */
   whyNotAdmitted(vm: StartingVm, others: readonly StartingVm[]): Promise<string | undefined>
+  /** The same for the reservations of resource pools, as text that follows the name of its host. */
+  whyReserved(vm: MovingVm, others: readonly StartingVm[]): Promise<string | undefined>
   /** A volume or network of a VM that no other host has, as text that follows "because". */
   whyOnlyOnItsHost(vm: MovingVm): Promise<string | undefined>
   /** The volumes, images and networks of a VM and its snapshots that only its host has. */
@@ -122,4 +125,11 @@ export interface PlacementPort {
   hostStatuses(): Promise<readonly HostStatus[]>
   /** The CPU baseline of the cluster as an x86-64 level; undefined on a single host, or while it is unknown. */
   commonCpuLevel(): number | undefined
+}
+
+/** The cluster as a whole, which resource pools divide. */
+export interface ClusterLoadPort {
+  allVms(): Promise<Vm[]>
+  /** Of the hosts that accept VMs. */
+  totalCapacity(): Promise<{ cpus: number; memoryMiB: number }>
 }

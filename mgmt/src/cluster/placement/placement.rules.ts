@@ -62,6 +62,15 @@ const gib = (mib: number): string => `${Math.max(0, Math.floor(mib / 102.4) / 10
 export const freeMiB = ({ memoryMiB, givenMemoryMiB }: HostCapacity): number =>
   memoryMiB - HOST_MEMORY_MIB - givenMemoryMiB
 
+/** What the hosts that accept VMs have for them, used or not. */
+export function totalCapacity(hosts: readonly HostCapacity[]): { cpus: number; memoryMiB: number } {
+  const usable = hosts.filter(({ problem }) => problem === null)
+  return {
+    cpus: usable.reduce((sum, host) => sum + host.threads, 0),
+    memoryMiB: usable.reduce((sum, host) => sum + host.memoryMiB - HOST_MEMORY_MIB, 0),
+  }
+}
+
 /** Why this host is not suitable, as text that follows its name. */
 export function whyNotOn(host: HostCapacity, needs: Needs): string | undefined {
   const { cpus, cpuLevel, cpuLayout = {}, memoryMiB, diskGiB, only } = needs

@@ -16,6 +16,7 @@ import type { Others } from '../peers/others.ts'
 import { runsVms } from '../roles/role.rules.ts'
 import { withRules } from './placement.affinity.ts'
 import { imagesMissingOn, neededImages } from './placement.images.ts'
+import { judgeReservations } from './placement.resource-pools.ts'
 import { HOST_PROBLEMS, type HostCapacity, type Needs, placeVm, whyNotOn } from './placement.rules.ts'
 import type { PlacementPreview, PlacementQuery } from './placement.schema.ts'
 import { withIncoming } from './reservation.rules.ts'
@@ -51,6 +52,7 @@ const Wanted = z.object({
   driversImageId: z.string().nullish(),
   placement: z.enum(['spread', 'pack']).default('spread'),
   tags: z.array(z.string()).default([]),
+  resourcePoolId: z.string().nullish(),
 })
 type Wanted = z.infer<typeof Wanted>
 
@@ -228,13 +230,17 @@ async function judgeHosts(
   const stored = imageIds.map((id): Reference => ['images', 'image', id])
   const away = await unreachablePools(store, [...references, ...stored], pools)
   const incoming = await reservedVms(store, hosts)
-  const capacities = capacitiesOf(hosts, vms, pools).map(capacity => {
+  const current = capacitiesOf(hosts, vms, pools)
+  const member = { projectId: wanted.projectId, config: wanted }
+  const whyReserved = await judgeReservations(store, member, { capacities: current, vms, incoming })
+  const capacities = current.map(capacity => {
     const host = hosts.find(({ id }) => id === capacity.id)
     const { copies, stuck } = imagesMissingOn(host, images, hosts)
     const pool = away.get(capacity.id)
     const reason =
       (pool && `cannot access the pool "${pool}"`) ??
-      (stuck && `does not have the image "${stuck.name}", and cannot copy it`)
+      (stuck && `does not have the image "${stuck.name}", and cannot copy it`) ??
+      whyReserved(capacity.id)
     return {
       ...withIncoming(capacity, incoming, vms),
       copies,

@@ -2,8 +2,9 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Store } from '../../core/store/store.ts'
 import { chooseOtherHost } from '../peers/other-host.ts'
 import { candidate, verdictsFor } from './placement.affinity.ts'
-import type { MovingVm } from './placement.port.ts'
-import type { AllHosts } from './placement.ts'
+import type { MovingVm, StartingVm } from './placement.port.ts'
+import { judgeReservations } from './placement.resource-pools.ts'
+import { type AllHosts, capacitiesOf } from './placement.ts'
 import { reservedVms } from './reservations.ts'
 
 /**
@@ -31,4 +32,15 @@ export async function hostToStartOn(
   }
   if (here.refusal === undefined) return undefined
   throw new ApiError('illegal_state', `Its host ${here.refusal}. Change the affinity rule first.`)
+}
+
+/** Why the reservations of resource pools keep a VM from starting on its host, beside `others` that are starting there. */
+export async function whyReserved(
+  vm: MovingVm,
+  others: readonly StartingVm[],
+  { store, all }: { store: Store; all: AllHosts },
+): Promise<string | undefined> {
+  const [hosts, vms] = await Promise.all([all.hosts(), all.vms()])
+  const incoming = [...(await reservedVms(store, hosts)), ...others.map(({ id }) => ({ vmId: id, hostId: vm.hostId }))]
+  return (await judgeReservations(store, vm, { capacities: capacitiesOf(hosts, vms, []), vms, incoming }))(vm.hostId)
 }

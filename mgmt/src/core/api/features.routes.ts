@@ -33,6 +33,7 @@ const FEATURES: Readonly<Record<string, number>> = {
   routers: 2,
   vpns: 2,
   'nvme-tcp': 2,
+  'resource-pools': 2,
   'security-groups': 2,
   quotas: 2,
   usage: 1,

@@ -17,6 +17,7 @@ import { kindsNamed } from './registry.ts'
 import { headerOf } from './scope.rules.ts'
 import { changedMeanwhile, joinWrites, type Step, transact, type Write } from './transaction.ts'
 import { isSameValue, withUnknownFields } from './unknown-fields.ts'
+import { writeLimitOf } from './write-limits.ts'
 
 export type NewResource<R> = Omit<R, 'id' | 'revision' | 'createdAt' | 'updatedAt'> & {
   /** Generated when absent. */
@@ -164,6 +165,7 @@ export function openKind<C, S extends Scope>(
       isNewInProject ? await referTo(store, 'projects', projectId, 'projectId') : {},
       next.phase === 'deleting' && before?.phase === 'ready' ? await requireUnused(store, kind, next) : {},
       options?.ignoresLimits ? {} : { allocations: await allocatedBy(store, kind, next, before) },
+      options?.ignoresLimits ? {} : ((await writeLimitOf(kind)?.(store, next, before)) ?? {}),
     )
   }
 

@@ -34,6 +34,11 @@ export async function stopUnit(unit: string, timeoutMs?: number): Promise<void> 
   await exec('systemctl', ['reset-failed', unit]).catch(() => {})
 }
 
+/** Changes resource settings of a unit until the next boot. A slice need not exist yet. */
+export async function setProperties(unit: string, properties: readonly string[]): Promise<void> {
+  await exec('systemctl', ['set-property', '--runtime', unit, ...properties])
+}
+
 export async function isActive(unit: string): Promise<boolean> {
   return await exec('systemctl', ['is-active', '--quiet', unit]).then(
     () => true,

@@ -65,11 +65,14 @@ export async function cloneVm(
   const { records, core, tools } = context
   context.assertCan('snapshot', original)
   context.checks.host(original.hostId)
-  const { folderId: _, ...settings } =
-    wanted.snapshotId === undefined ? original.config : snapshots.stateOf(original.id, wanted.snapshotId).vm
-  // The folder that a snapshot names may have been deleted since.
-  const { folderId } = original.config
-  const source = { ...settings, ...(folderId && { folderId }) }
+  const {
+    folderId: _,
+    resourcePoolId: _pool,
+    ...settings
+  } = wanted.snapshotId === undefined ? original.config : snapshots.stateOf(original.id, wanted.snapshotId).vm
+  // The folder or resource pool that a snapshot names may have been deleted since.
+  const { folderId, resourcePoolId } = original.config
+  const source = { ...settings, ...(folderId && { folderId }), ...(resourcePoolId && { resourcePoolId }) }
   if (source.disks.length === 0)
     throw new ApiError('illegal_state', `${original.name} has no disk to clone. Create a new VM instead.`)
   if (wanted.linked && wanted.poolId !== undefined)

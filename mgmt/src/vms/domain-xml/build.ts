@@ -35,6 +35,7 @@ import {
   usbElement,
   watchdogElement,
 } from './options.ts'
+import { setPartition } from './partition.ts'
 import { pciElement } from './pci.ts'
 import { addPorts, plugIntoPorts } from './ports.ts'
 import { recordOptions } from './recorded-options.ts'
@@ -76,6 +77,7 @@ export function buildDomain(spec: VmSpec): string {
   addPorts(devices, hardware)
   plugIntoPorts(devices)
   setIdentity(root, spec.config)
+  setPartition(root, spec.partition)
   recordMaxMemory(root, hardware)
   setAddressBits(root)
   return writeXml(root)

@@ -23,7 +23,7 @@ const MODELS: Record<Level, { name: string; without: string[] }> = {
  */
 const PROTECTION = ['spec-ctrl', 'stibp', 'ssbd', 'md-clear']
 /** CPU shares: on a busy host, VMs get CPU time in these proportions. */
-const SHARES: Record<Options['cpuPriority'], number> = { low: 25, normal: 100, high: 400 }
+export const SHARES: Record<Options['cpuPriority'], number> = { low: 25, normal: 100, high: 400 }
 const PERIOD_US = 100_000
 
 /** The CPU baseline model; null when the guest may use all features of its host. */

@@ -9,6 +9,7 @@ import { THICK } from './disk-space.ts'
 import { attribute, type El, elements, find, parseXml, text } from './el.ts'
 import { layoutIn } from './layout.ts'
 import { optionsIn } from './options.ts'
+import { partitionIn } from './partition.ts'
 import { pathOf } from './source.ts'
 import { alias, aliasOf, type Boot, type Disk, type Hardware, type Nic, ownMetadata } from './spec.ts'
 import { startTimeIn } from './start-time.ts'
@@ -159,6 +160,7 @@ export function hardwareIn(root: El): Hardware {
     hasSeed: disks.some(isSeed),
     nics: elements(devices, 'interface').flatMap(nicOf),
     ...cpuFeaturesIn(find(root, 'cpu')),
+    ...partitionIn(root),
   }
 }
 

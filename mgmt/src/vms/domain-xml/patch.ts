@@ -32,6 +32,7 @@ import {
 import { recordMaxMemory } from './memory-hotplug.ts'
 import { patchOptions } from './options.ts'
 import { hardwareIn } from './parse.ts'
+import { setPartition } from './partition.ts'
 import { addPorts, plugIntoPorts } from './ports.ts'
 import { pathOf, setSource } from './source.ts'
 import { alias, aliasOf, type Disk, type Hardware, hardwareOf, type Nic, ownMetadata } from './spec.ts'
@@ -56,6 +57,7 @@ export function patchDomain(xml: string, spec: VmSpec): string {
   addPorts(devices, hardware)
   plugIntoPorts(devices)
   setIdentity(root, spec.config)
+  setPartition(root, spec.partition)
   return writeXml(root)
 }
 

@@ -25,6 +25,8 @@ export interface Hardware
   nics: Nic[]
   /** The features that libvirt lists for the named CPU model of a running VM. */
   cpuFeatures?: string[]
+  /** The control group of its resource pool. */
+  partition?: string
 }
 
 /** Empty limits are the same as none. */
@@ -56,6 +58,7 @@ export function hardwareOf(spec: VmSpec): Hardware {
     driversPath: spec.driversPath ?? null,
     hasSeed: spec.config.cloudInit !== undefined,
     nics: spec.nics,
+    ...(spec.partition && { partition: spec.partition }),
   }
 }
 

@@ -6,6 +6,7 @@ import { type El, elements, find, parseXml, writeXml } from './el.ts'
 import { useHugePages } from './huge-pages.ts'
 import { withMemoryHotplug } from './memory-hotplug.ts'
 import { setNesting } from './nesting.ts'
+import { setPartition } from './partition.ts'
 import { alias, aliasOf } from './spec.ts'
 import { removeStartTime } from './start-time.ts'
 
@@ -36,6 +37,10 @@ export const withKeptClusters = (xml: string): string => edited(xml, root => our
 
 /** A revert begins a new run, even if the saved one had been migrated. */
 export const withoutStartTime = (xml: string): string => edited(xml, removeStartTime)
+
+/** A saved VM may have been in another resource pool. */
+export const withPartition = (xml: string, partition: string | undefined): string =>
+  edited(xml, root => setPartition(root, partition))
 
 /** The definition for one run of the VM. */
 export const forOneRun = (xml: string): string =>

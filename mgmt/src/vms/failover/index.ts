@@ -92,7 +92,7 @@ export function createVmFailover(
     recovery: createVmRecovery(context, { reassignment, leftovers }),
 
     gate: {
-      admit: createAdmission(context),
+      ...createAdmission(context),
       mayAutostart: power.mayAutostart,
       async starting(vmId, start) {
         await power.starting(vmId, start).finally(() => replication.invalidate(vmId))

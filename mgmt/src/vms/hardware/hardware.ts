@@ -6,7 +6,10 @@ import type { PendingChange } from '../vm.schema.ts'
 import { GUESTS } from './guest-os.rules.ts'
 import { OPTION_NAMES, OPTIONS, type Options, withPresets } from './hardware.rules.ts'
 
-type Setting = Exclude<keyof Hardware, 'disks' | 'nics' | 'cdromPath' | 'bootOrder' | 'options' | 'cpuFeatures'>
+type Setting = Exclude<
+  keyof Hardware,
+  'disks' | 'nics' | 'cdromPath' | 'bootOrder' | 'options' | 'cpuFeatures' | 'partition'
+>
 
 const mib = (value: number) => `${value} MiB`
 const onOff = (value: boolean) => (value ? 'on' : 'off')
@@ -46,6 +49,11 @@ function change<K extends Setting>(key: K, now: Hardware, next: Hardware): Pendi
   return [{ name, now: show(now[key]), next: show(next[key]) }]
 }
 
+const poolChange = ({ partition: now }: Hardware, { partition: next }: Hardware): PendingChange[] =>
+  now === next
+    ? []
+    : [{ name: 'resource pool', now: now ? 'the previous one' : 'none', next: next ? 'the new one' : 'none' }]
+
 /** Devices by the properties that distinguish them: neither their order nor their ids matter to a guest. */
 function deviceChanges<T extends { id: string }>(
   now: readonly T[],
@@ -76,6 +84,7 @@ export const pendingChanges = (live: Hardware, defined: Hardware): PendingChange
     .filter(key => key !== 'maxMemoryMiB' || defined.memoryMiB <= live.maxMemoryMiB)
     .flatMap(key => change(key, live, defined)),
   ...optionChanges(OPTIONS, live, defined),
+  ...poolChange(live, defined),
   ...deviceChanges(
     live.disks,
     defined.disks,

@@ -9,7 +9,7 @@ import * as disks from '../../system/libvirt/virsh-disks.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
 import { withFiles, withFilters, withVariables } from '../domain-xml/patch.ts'
 import { files } from '../domain-xml/spec.ts'
-import { withKeptClusters, withoutStartTime } from '../domain-xml/start.ts'
+import { withKeptClusters, withoutStartTime, withPartition } from '../domain-xml/start.ts'
 import { type OpenDisk, openDisks } from '../domain-xml/targets.ts'
 import type { FirmwareFiles, VmDriver } from '../vm.driver.ts'
 import { followJob, POLL_MS } from './block-job.ts'
@@ -78,7 +78,7 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
         // libvirt only loads memory into a domain of the same name. The next start gives it its current name again.
         const { name: former } = parseDomain(saved)
         if (former !== name) await virsh.rename(id, former)
-        const current = withFilters(withFiles(saved, hardware.disks), hardware.nics)
+        const current = withFilters(withFiles(withPartition(saved, hardware.partition), hardware.disks), hardware.nics)
         await disks.restoreMemory(virsh, memoryPath, withoutStartTime(withKeptClusters(current)))
         await keepVariables(id)
       } catch (error) {

@@ -80,6 +80,7 @@ async function newConfig(context: VmContext, wanted: VmCreate): Promise<{ hostId
     ...(wanted.restartElsewhere === false && { restartElsewhere: false }),
     ...newIdentity(wanted),
     ...(wanted.folderId && { folderId: wanted.folderId }),
+    ...(wanted.resourcePoolId && { resourcePoolId: wanted.resourcePoolId }),
     ...(wanted.cloudInit && {
       cloudInit: await storedCloudInit(context.driver, wanted.cloudInit, { name, isNew: true }),
     }),

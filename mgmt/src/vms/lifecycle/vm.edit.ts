@@ -22,6 +22,7 @@ const HARDWARE = [
   'firmware',
   'hardwareVirtualisation',
   'bootOrder',
+  'resourcePoolId',
   'driversImageId',
   'disks',
   'nics',
@@ -109,6 +110,8 @@ async function checkedChanges(context: VmContext, record: StoredVm, update: VmUp
   if (['cpus', 'sockets', 'numa', 'pinnedCpus'].some(key => changed.has(key)))
     context.checks.cpuLayout(config, record.hostId)
   context.checks.memory(config)
+  if ((changed.has('cpus') || changed.has('memoryMiB')) && context.observer.get(record.id)?.live)
+    await context.tools.gate.checkReservations({ ...record, config })
   if (changed.has('firmware') || changed.has('bootOrder')) context.checks.disks(config, config.disks.map(busOf))
   if (changed.has('cdromImageId') && config.cdromImageId !== null) await context.checks.iso(config.cdromImageId)
   if (changed.has('driversImageId') && config.driversImageId) await context.checks.iso(config.driversImageId)

@@ -14,6 +14,7 @@ const UNSET = {
   startOrder: null,
   restartElsewhere: true,
   folderId: null,
+  resourcePoolId: null,
 }
 
 /**

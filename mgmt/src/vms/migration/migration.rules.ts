@@ -104,6 +104,7 @@ export const toMove = (vm: StoredVm, snapshots: readonly StoredSnapshot[]): Movi
   name: vm.name,
   hostId: vm.hostId,
   config: vm.config,
+  projectId: vm.projectId,
   snapshots: snapshots.map(({ config }) => ({ config: config.vm, volumeIds: config.disks.map(disk => disk.volumeId) })),
 })
 

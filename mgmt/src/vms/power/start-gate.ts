@@ -8,6 +8,8 @@ export interface StartGate {
    * until the returned function is called.
    */
   admit(vm: StoredVm): Promise<() => void>
+  /** Throws `illegal_state` when a running VM with this config would take what resource pools have reserved. */
+  checkReservations(vm: StoredVm): Promise<void>
   /** Every start goes through this. Throws `illegal_state` when the VM may belong to another host by now. */
   starting(vmId: string, start: () => Promise<void>): Promise<void>
   /** `later` without quorum; `never` for a VM that only a user may start. */

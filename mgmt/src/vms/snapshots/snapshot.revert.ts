@@ -16,7 +16,14 @@ import type { StoredSnapshot } from './snapshot.store.ts'
 
 /** Settings of a VM after a revert: the hardware of the snapshot, the current notes. */
 function configAfter(now: VmConfig, then: VmConfig): VmConfig {
-  const { template: _, protected: _protected, startOrder: _order, folderId: _folder, ...hardware } = then
+  const {
+    template: _,
+    protected: _protected,
+    startOrder: _order,
+    folderId: _folder,
+    resourcePoolId: _pool,
+    ...hardware
+  } = then
   const { description, tags, autostart, template, protected: isProtected, startOrder, folderId } = now
   return {
     ...hardware,
@@ -27,6 +34,7 @@ function configAfter(now: VmConfig, then: VmConfig): VmConfig {
     ...(isProtected !== undefined && { protected: isProtected }),
     ...(startOrder !== undefined && { startOrder }),
     ...(folderId !== undefined && { folderId }),
+    ...(now.resourcePoolId && { resourcePoolId: now.resourcePoolId }),
   }
 }
 

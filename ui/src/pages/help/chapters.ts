@@ -84,7 +84,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'console',
     ],
   },
-  { title: 'Teams and customers', pages: ['permissions', 'projects', 'quotas', 'usage', 'hosting'] },
+  { title: 'Teams and customers', pages: ['permissions', 'projects', 'quotas', 'resource-pools', 'usage', 'hosting'] },
   { title: 'Automation', pages: ['command-line', 'automation', 'api', 'terraform', 'ansible'] },
   {
     title: 'Monitoring',

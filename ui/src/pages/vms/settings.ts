@@ -5,7 +5,7 @@ import type { VmDraft } from './create/draft.ts'
 import { tagsProblem } from './create/validate.ts'
 
 /** The settings of a VM that are not hardware, as form values. */
-export type SettingsDraft = Pick<VmDraft, 'name' | 'description' | 'autostart' | 'tags'> & {
+export type SettingsDraft = Pick<VmDraft, 'name' | 'description' | 'autostart' | 'tags' | 'resourcePoolId'> & {
   protected: boolean
   restartElsewhere: boolean
   /** As typed; empty for none. */
@@ -19,7 +19,17 @@ export function settingsOf({ name, config }: Pick<Vm, 'name' | 'config'>): Setti
   const { description, autostart, tags, protected: isProtected = false, restartElsewhere = true, startOrder } = config
   const startPosition = startOrder ? String(startOrder.position) : ''
   const startDelay = startOrder?.delaySeconds ? String(startOrder.delaySeconds) : ''
-  return { name, description, autostart, tags, protected: isProtected, restartElsewhere, startPosition, startDelay }
+  return {
+    name,
+    description,
+    autostart,
+    tags,
+    protected: isProtected,
+    restartElsewhere,
+    startPosition,
+    startDelay,
+    resourcePoolId: config.resourcePoolId ?? null,
+  }
 }
 
 /** Errors that prevent saving the settings, by field. */

@@ -4,7 +4,7 @@ import type { VmConfig } from '../../vm.schema.ts'
 /** How a VM is organised and operated, as opposed to what its guest sees. */
 const KEPT = [
   ...['description', 'tags', 'folderId', 'template', 'protected'],
-  ...['autostart', 'startOrder', 'restartElsewhere'],
+  ...['autostart', 'startOrder', 'restartElsewhere', 'resourcePoolId'],
 ]
 
 /** The config after a restore in place: with the hardware of `settings`, or without them only with other disks. */

@@ -7,6 +7,7 @@ import { networkKind, overlayNetworkKind } from '../../../network/network.kind.t
 import { withAddresses } from '../../devices/device-config.ts'
 import { newGeneration } from '../../devices/identity.ts'
 import { newMac } from '../../lifecycle/vm.checks.ts'
+import { resourcePoolKind } from '../../resource-pools/resource-pool.kind.ts'
 import type { VmConfig } from '../../vm.schema.ts'
 import type { BackupContext } from '../backup.context.ts'
 import { type Manifest, volumeIn } from '../contents.ts'
@@ -92,7 +93,8 @@ export async function settingsFor(
   { hostId, isCopy }: { hostId: string; isCopy: boolean },
 ): Promise<{ config: VmConfig; notes: string[] }> {
   const { checks, tools } = context
-  const { folderId, cdromImageId, driversImageId, usbDevices, pciDevices, pinnedCpus, ...others } = manifest.config
+  const { folderId, resourcePoolId, cdromImageId, driversImageId, usbDevices, pciDevices, pinnedCpus, ...others } =
+    manifest.config
   const notes: string[] = []
   const medium = async (id: string | null | undefined) => {
     if (!id) return null
@@ -113,6 +115,8 @@ export async function settingsFor(
     ...(keepsDevices && pciDevices && { pciDevices }),
     ...(keepsDevices && pinnedCpus && { pinnedCpus }),
     ...(folderId && (await passes(() => checks.folder(folderId))) && { folderId }),
+    ...(resourcePoolId &&
+      (await readKind(context.core.store, resourcePoolKind).has(resourcePoolId)) && { resourcePoolId }),
     ...(drivers && { driversImageId: drivers }),
     cdromImageId: await medium(cdromImageId),
     disks: [],

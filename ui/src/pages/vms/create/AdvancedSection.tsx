@@ -7,6 +7,7 @@ import { TextArea } from '../../../ui/Input.tsx'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
+import { ResourcePoolField } from '../../resource-pools/ResourcePoolField.tsx'
 import { folderChoices } from '../folders/FolderDialogs.tsx'
 import { useFolders } from '../folders/useFolders.ts'
 import { BUS_OPTIONS, busHint } from '../hardware/device-options.ts'
@@ -73,6 +74,7 @@ export function AdvancedSection({ form }: { form: VmCreateForm }) {
             />
           </Field>
         )}
+        <ResourcePoolField value={draft.resourcePoolId} onChange={resourcePoolId => set({ resourcePoolId })} />
         <Field label="Tags" error={form.errorOf('tags')}>
           <TagInput value={draft.tags} onChange={tags => set({ tags })} />
         </Field>

@@ -42,6 +42,7 @@ export type VmDraft = {
   autostart: boolean
   tags: readonly string[]
   folderId: string | null
+  resourcePoolId: string | null
   /** null for the one that the cluster chooses, by `placement`. */
   hostId: string | null
   placement: 'spread' | 'pack'
@@ -88,6 +89,7 @@ export const EMPTY_DRAFT: VmDraft = {
   autostart: false,
   tags: [],
   folderId: null,
+  resourcePoolId: null,
   hostId: null,
   placement: 'spread',
   withCloudInit: undefined,

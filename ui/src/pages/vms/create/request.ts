@@ -35,6 +35,7 @@ export function requestOf(draft: VmDraft, platform: Pick<VmDraft, keyof Platform
     nics: draft.nics.map(({ networkId, model }) => ({ networkId, model })),
     tags: [...draft.tags],
     ...(draft.folderId !== null && { folderId: draft.folderId }),
+    ...(draft.resourcePoolId !== null && { resourcePoolId: draft.resourcePoolId }),
     ...(draft.hostId === null ? { placement: draft.placement } : { hostId: draft.hostId }),
     ...(withCloudInit && { cloudInit: cloudInitRequest(draft.cloudInit) }),
     start: draft.start,

@@ -2,6 +2,7 @@ import type { ReactNode } from 'react'
 import { Field } from '../../../ui/Field.tsx'
 import { Input, TextArea } from '../../../ui/Input.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
+import { ResourcePoolField } from '../../resource-pools/ResourcePoolField.tsx'
 import type { SettingsDraft } from '../settings.ts'
 import { TagInput } from '../TagInput.tsx'
 
@@ -49,6 +50,11 @@ export function SettingsForm({ draft, onChange, errors, locked, hasHighAvailabil
       <Field label="Tags" error={errors.tags}>
         <TagInput value={draft.tags} onChange={tags => onChange({ tags })} />
       </Field>
+      <ResourcePoolField
+        value={draft.resourcePoolId}
+        disabled={locked.all !== null}
+        onChange={resourcePoolId => onChange({ resourcePoolId })}
+      />
       <Switch
         label="Start with the host"
         hint="Starts automatically when the host boots."

@@ -1,0 +1,87 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { Core } from '../../core/api/ports.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { SHARES } from '../domain-xml/options.ts'
+import type { Vm } from '../vm.schema.ts'
+import { resourcePoolKind } from './resource-pool.kind.ts'
+import type { SliceDriver } from './slice.driver.ts'
+import { planSlices, type Slice } from './slices.plan.ts'
+import { demandOf } from './tree.rules.ts'
+
+/** VMs start and stop on other hosts without a change in the store. */
+const REPLAN_MS = 10_000
+
+interface Sources {
+  threads(): number
+  /** Of all hosts. */
+  vms(): Promise<Vm[]>
+}
+
+/** Keeps the slices of this host in line with the resource pools. Without CPU limits and reservations, it has no timer. */
+export function createEnforcer(core: Pick<Core, 'store' | 'log' | 'hostId'>, driver: SliceDriver, sources: Sources) {
+  const reader = readKind(core.store, resourcePoolKind)
+  const closing = new AbortController()
+  const applied = new Map<string, Slice>()
+  let problem: string | undefined
+  let timer: NodeJS.Timeout | undefined
+  let running = Promise.resolve()
+  let isQueued = false
+
+  /** Resolves with whether the result depends on where VMs run. */
+  const apply = async (): Promise<boolean> => {
+    const pools = await reader.list()
+    const isDivided = pools.some(({ config }) => config.cpuLimit !== null || config.cpuReservation > 0)
+    // Those of a host that is not responding may still be using their part.
+    const vms = (isDivided ? await sources.vms() : [])
+      .filter(({ state }) => !['off', 'crashed', 'paused'].includes(state.power))
+      .map(vm => ({
+        ...demandOf(pools, vm),
+        hostId: vm.state.hostId,
+        shares: SHARES[vm.config.cpuPriority ?? 'normal'],
+      }))
+    const slices = planSlices(pools, vms, { id: core.hostId, threads: sources.threads() })
+    for (const slice of slices) {
+      if (closing.signal.aborted || isDeepStrictEqual(applied.get(slice.name), slice)) continue
+      await driver.configure(slice)
+      applied.set(slice.name, slice)
+    }
+    for (const name of applied.keys()) {
+      if (slices.some(slice => slice.name === name)) continue
+      // It is not stopped: that would kill the VMs that have not been restarted since they left it.
+      await driver.configure({ name, weight: SHARES.normal, quotaPercent: null })
+      applied.delete(name)
+    }
+    return isDivided
+  }
+
+  const run = async () => {
+    isQueued = false
+    clearTimeout(timer)
+    if (closing.signal.aborted) return
+    try {
+      const isDivided = await apply()
+      problem = undefined
+      if (!isDivided) return
+    } catch (error) {
+      if (problem === undefined) core.log.warn({ err: error }, 'resource pools could not be applied')
+      problem = error instanceof Error ? error.message : String(error)
+    }
+    timer = setTimeout(request, REPLAN_MS).unref()
+  }
+
+  function request() {
+    if (!isQueued) running = running.then(run)
+    isQueued = true
+  }
+
+  return {
+    /** Why the last attempt failed. */
+    problem: () => problem,
+    start: () => reader.follow(request, { signal: closing.signal, log: core.log }),
+    async close() {
+      closing.abort()
+      await running
+      clearTimeout(timer)
+    },
+  }
+}

@@ -1,0 +1,24 @@
+import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
+import { limitWrites } from '../../core/kinds/write-limits.ts'
+import type { FeatureContext, Ports } from '../../feature.ts'
+import { vmKind } from '../vm.kind.ts'
+import { createEnforcer } from './enforcer.ts'
+import { withinMemoryLimit } from './memory-limit.ts'
+import { ResourcePool, ResourcePoolCreate, ResourcePoolUpdate } from './resource-pool.schema.ts'
+import { createResourcePoolService } from './resource-pool.service.ts'
+import { simulatedSlices } from './slice.driver.sim.ts'
+import { systemdSlices } from './slice.driver.systemd.ts'
+
+export function resourcePoolsFeature({ core, sim }: FeatureContext, ports: Ports) {
+  limitWrites(vmKind, withinMemoryLimit)
+  const pools = createResourcePoolService(core, () => ports.placement.totalCapacity())
+  const enforcer = createEnforcer(core, sim ? simulatedSlices : systemdSlices, {
+    threads: () => ports.monitoring.hosts().find(({ id }) => id === core.hostId)?.state.cpu.threads ?? 1,
+    vms: () => ports.placement.allVms(),
+  })
+  return {
+    service: enforcer,
+    routes: [resourceRoutes(pools, { item: ResourcePool, create: ResourcePoolCreate, update: ResourcePoolUpdate })],
+    background: { 'resource pools': enforcer },
+  }
+}
