@@ -1,13 +1,14 @@
 import { EmulatedMachine } from './emulated-machine.ts'
 import { bootStage } from './stages/boot.ts'
 import { firstVmStage } from './stages/first-vm.ts'
+import { resourcePoolsStage } from './stages/resource-pools.ts'
 import { setupStage } from './stages/setup.ts'
 import { onAppliance } from './suite.ts'
 
-/** The one emulated boot of `make test`: firmware, kernel and verified root, the setup, and a new user's first VM. */
+/** The one emulated boot of `make test`: firmware, kernel and verified root, the setup, a first VM, and control groups. */
 onAppliance({
   title: 'the appliance',
   name: 'system',
   start: () => EmulatedMachine.boot('system'),
-  stages: [bootStage, setupStage, firstVmStage],
+  stages: [bootStage, setupStage, firstVmStage, resourcePoolsStage],
 })

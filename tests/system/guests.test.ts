@@ -5,7 +5,6 @@ import { devicesStage } from './stages/devices.ts'
 import { guestHardwareStage } from './stages/guest-hardware.ts'
 import { imagesStage } from './stages/images.ts'
 import { lvmThinStage } from './stages/lvm-thin.ts'
-import { resourcePoolsStage } from './stages/resource-pools.ts'
 import { snapshotsStage } from './stages/snapshots.ts'
 import { uefiStage } from './stages/uefi.ts'
 import { onSavedHost } from './suite.ts'
@@ -17,7 +16,6 @@ onSavedHost({
   stages: [
     imagesStage,
     confinementStage,
-    resourcePoolsStage,
     devicesStage,
     guestHardwareStage,
     snapshotsStage,

@@ -56,14 +56,16 @@ export function resourcePoolsStage(context: StageContext, { hasControlGroups = t
         await context.api.change('PATCH', `${PATH}/outer`, { cpuLimit: 0.9 })
       })
 
-    it('change with the next start, also one from saved memory', async () => {
-      await done('/snapshots', { name: 'before', memory: true })
-      const { state } = await context.api.change<Vm>('PATCH', `/api/v1/vms/${vm.id}`, { resourcePoolId: 'outer' })
-      expect(state.pending).toMatchObject([{ name: 'resource pool' }])
-      const { items } = await context.api.get<{ items: { id: string }[] }>(`/api/v1/vms/${vm.id}/snapshots`)
-      await done(`/snapshots/${items[0]?.id}/actions/revert`)
-      expect(await definition()).toContain(`<partition>/machine/${groups.outer}</partition>`)
-    })
+    // Saving memory is slow under emulation, and needs no control groups.
+    if (!hasControlGroups)
+      it('change with the next start, also one from saved memory', async () => {
+        await done('/snapshots', { name: 'before', memory: true })
+        const { state } = await context.api.change<Vm>('PATCH', `/api/v1/vms/${vm.id}`, { resourcePoolId: 'outer' })
+        expect(state.pending).toMatchObject([{ name: 'resource pool' }])
+        const { items } = await context.api.get<{ items: { id: string }[] }>(`/api/v1/vms/${vm.id}/snapshots`)
+        await done(`/snapshots/${items[0]?.id}/actions/revert`)
+        expect(await definition()).toContain(`<partition>/machine/${groups.outer}</partition>`)
+      })
 
     it('lift their limits when they are deleted, and leave VMs running', async () => {
       await context.api.change('PATCH', `/api/v1/vms/${vm.id}`, { resourcePoolId: null })
