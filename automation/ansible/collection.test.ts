@@ -153,7 +153,11 @@ it('never takes the VM of another project for its own', async () => {
     await api.post('/api/v1/projects', { name })
     await api.post('/api/v1/networks', { name: 'lan', projectId: name, config: { type: 'bridged', vlan: 70 + index } })
     const task = { name: 'twin', project_id: name, power: 'off', nics: [{ network_id: 'lan' }] }
-    expect([await run('vm', task), await run('vm', task), await run('vm', { name: 'twin', state: 'absent' })]).toEqual([true, false, false])
+    expect([await run('vm', task), await run('vm', task), await run('vm', { name: 'twin', state: 'absent' })]).toEqual([
+      true,
+      false,
+      false,
+    ])
   }
   expect([await exists('vms/acme:twin'), await exists('vms/zenith:twin')]).toEqual([true, true])
 })

@@ -1,7 +1,7 @@
-import { withProject } from './projects.ts'
 import { EXCEPTIONS, type Exception, NO_RESOURCES } from './exceptions.ts'
 import { type ApiDocument, type Operation, requestFields, responseFields } from './fields.ts'
 import { type Field, type Resource, type Setting, setting, snakeCase } from './model.ts'
+import { withProject } from './projects.ts'
 
 const PREFIX = '/api/v1'
 const named = <T extends Field>(fields: readonly T[] | undefined, key: string) => fields?.find(each => each.key === key)

@@ -70,11 +70,13 @@ describe('the provider', { timeout: 300_000 }, () => {
   })
 
   it('finds names in the project of a VM, and transfers the VM instead of replacing it', async () => {
-    const lan = (projectId: string, vlan: number) => api.post<{ id: string }>('/api/v1/networks', { name: 'lan', projectId, config: { type: 'bridged', vlan } })
+    const lan = (projectId: string, vlan: number) =>
+      api.post<{ id: string }>('/api/v1/networks', { name: 'lan', projectId, config: { type: 'bridged', vlan } })
     await api.post('/api/v1/projects', { name: 'acme' })
     const [own] = [await lan('acme', 71), await lan('default', 72)]
     await api.post('/api/v1/projects', { name: 'zenith', networkIds: [own.id] })
-    const inProject = (name: string) => configure(block('vm', 'tenant', `project_id = "${name}"`, 'power = "off"', 'nics = [{ network_id = "lan" }]'))
+    const inProject = (name: string) =>
+      configure(block('vm', 'tenant', `project_id = "${name}"`, 'power = "off"', 'nics = [{ network_id = "lan" }]'))
     inProject('acme')
     await tofu.apply()
     const { id } = await vm('acme:tenant')

@@ -90,11 +90,13 @@ describe('in a cluster', () => {
   it('the host that receives a request only changes its own resources, or shared ones', () => {
     const others = routes.filter(route => !isOfClusters(route) && !isOfSharedKind(route))
     expect(namesOf(others.filter(route => changes(route) && by(route) === 'any'))).toEqual([
+      'DELETE /api/v1/account/tokens/:id',
       'DELETE /api/v1/session',
       'DELETE /api/v1/tokens/:id',
       'DELETE /api/v1/users/:name',
       'PATCH /api/v1/users/:name',
       'POST /api/v1/account/actions/change-password',
+      'POST /api/v1/account/tokens',
       'POST /api/v1/account/two-factor/actions/add-passkey',
       'POST /api/v1/account/two-factor/actions/add-totp',
       'POST /api/v1/account/two-factor/actions/begin-passkey',

@@ -62,7 +62,9 @@ describe('a grant', () => {
 
   it('does not bring back a passthrough device through a snapshot', async () => {
     const api = await granted('reverter', { roleId: 'vm-administrator', vmId: 'deep' })
-    expect(await status(admin, 'PATCH', '/vms/deep', { usbDevices: [{ vendorId: '1050', productId: '0407' }] })).toBe(200)
+    expect(await status(admin, 'PATCH', '/vms/deep', { usbDevices: [{ vendorId: '1050', productId: '0407' }] })).toBe(
+      200,
+    )
     await api.completed(api.send('POST', '/vms/deep/snapshots', { name: 'with-key' }))
     await admin.send('PATCH', '/vms/deep', { usbDevices: [] })
     expect(await status(api, 'POST', '/vms/deep/snapshots/with-key/actions/revert', {})).toBe(403)

@@ -1,17 +1,17 @@
-import { isCurrent, isOffered, NAV } from './nav-items.ts'
-import { useSession } from '../api/can.ts'
 import { Dialog } from '@base-ui/react/dialog'
 import { useQuery } from '@tanstack/react-query'
 import { Command } from 'cmdk'
 import { type Ref, useEffect, useMemo, useRef, useState } from 'react'
 import { useActions } from '../actions/useActions.ts'
 import { pageCommandStore } from '../actions/usePageActions.ts'
+import { useSession } from '../api/can.ts'
 import { queries } from '../api/queries.ts'
 import { searchQueries } from '../api/search-queries.ts'
 import { useNavigateTo } from '../components/Link.tsx'
 import { useStore } from '../stores/create-store.ts'
 import { paletteStore } from '../stores/panels.ts'
 import { setTheme } from '../stores/theme.ts'
+import { isCurrent, isOffered, NAV } from './nav-items.ts'
 import {
   commandItem,
   FIXED,
@@ -72,7 +72,9 @@ function useItems(query: string): PaletteItem[] {
   const further = useFurtherItems(query)
   return useMemo(() => {
     const closed = NAV.flatMap(group => group.items).filter(item => !isOffered(item, session))
-    const fixed = FIXED.filter(({ run }) => !('href' in run && closed.some(({ href }) => isCurrent(href, run.href.split('?')[0] ?? ''))))
+    const fixed = FIXED.filter(
+      ({ run }) => !('href' in run && closed.some(({ href }) => isCurrent(href, run.href.split('?')[0] ?? ''))),
+    )
     const page = onPage.map(command => commandItem(command, 'This page'))
     if (query.trim() === '') {
       return [

@@ -1,7 +1,7 @@
-import { type SnapshotConfig } from '../../vms/snapshots/snapshot.kind.ts'
 import type { FastifyRequest } from 'fastify'
 import { ApiError } from '../../core/api/errors.ts'
 import { DEFAULT_PROJECT_ID } from '../../core/api/project-id.ts'
+import type { SnapshotConfig } from '../../vms/snapshots/snapshot.kind.ts'
 import type { Item } from '../inventory.ts'
 import { whyNotInRange } from '../projects/address-range.rules.ts'
 import { isAvailableIn } from '../projects/sharing.rules.ts'
@@ -74,9 +74,9 @@ export async function checkBody(context: GuardContext, request: FastifyRequest, 
   const body = fieldsOf(request)
   const subject = isInPath(call) ? await inventory.read(paramsOf(request).id) : undefined
   if (isMember) {
- refuseHostSettings(request, body, subject)
- refuseFormerDevices(context, request, subject)
-}
+    refuseHostSettings(request, body, subject)
+    refuseFormerDevices(context, request, subject)
+  }
 
   const isNew = operation?.on === 'new'
   const isRestore = operation?.on === 'backup' && request.method === 'POST'

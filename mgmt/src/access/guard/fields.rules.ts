@@ -1,5 +1,3 @@
-import { isDeepStrictEqual } from 'node:util'
-
 /** What the fields of a request mean for access. Pure. */
 
 type Fields = Record<string, unknown>
@@ -22,7 +20,7 @@ const isUnset = (value: unknown) => !value || value === 'normal' || (Array.isArr
 export const restrictedField = (body: Fields, current: Fields = {}): string | undefined =>
   OF_INSTALLATION.find(field => {
     const [next, now] = [body[field], current[field]]
-    return next !== undefined && !isDeepStrictEqual(next, now) && !(isUnset(next) && isUnset(now))
+    return next !== undefined && JSON.stringify(next) !== JSON.stringify(now) && !(isUnset(next) && isUnset(now))
   })
 
 /** Every id in a body, with its field. `networks` maps the networks of an imported VM to ids. */

@@ -1,6 +1,6 @@
-import { useMayEverywhere } from '../../api/can.ts'
 import { useQuery } from '@tanstack/react-query'
 import { Route } from 'lucide-react'
+import { useMayEverywhere } from '../../api/can.ts'
 import { securityQueries } from '../../api/security-queries.ts'
 import type { NetworkAdapter, Vm } from '../../api/types.ts'
 import { TextLink, useNavigateTo } from '../../components/Link.tsx'
@@ -34,9 +34,11 @@ export function VmSecurityCard({ vm }: { vm: Vm }) {
       title="Security groups"
       padded={false}
       actions={
-        mayTrace && <Button icon={<Route />} onClick={() => go(paths.networkTrace(nic.id))}>
-          Trace a connection
-        </Button>
+        mayTrace && (
+          <Button icon={<Route />} onClick={() => go(paths.networkTrace(nic.id))}>
+            Trace a connection
+          </Button>
+        )
       }
     >
       <AdapterTable
