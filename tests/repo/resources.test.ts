@@ -43,7 +43,8 @@ function uncovered(path: string, fields: string[]): string[] {
   const resource = resources.find(each =>
     [each.path, each.createPath].map(shape).includes(device ? '/vms' : shape(path)),
   )
-  if (!resource) return ACTIONS.test(path) || path in NO_RESOURCES ? [] : fields.map(field => `${path} ${field}`)
+  const isNone = path in NO_RESOURCES || `${path}/{id}` in NO_RESOURCES
+  if (!resource) return ACTIONS.test(path) || isNone ? [] : fields.map(field => `${path} ${field}`)
   const covered = resource.settings.flatMap(leaves)
   return fields
     .map(field => (device ? `${device}.${field}` : field))
