@@ -39,6 +39,7 @@ import { securityGroupsFeature } from './network/security/index.ts'
 import { notificationsFeature } from './notifications/index.ts'
 import { prometheusFeature } from './prometheus/index.ts'
 import { proxyFeature } from './proxy/index.ts'
+import { secretsFeature } from './secrets/index.ts'
 import { storageFeature } from './storage/index.ts'
 import { timelineFeature } from './timeline/index.ts'
 import { usageFeature } from './usage/index.ts'
@@ -211,6 +212,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     security: securityFeature(context, ports),
     time: timeFeature(context, ports),
     proxy,
+    secrets: secretsFeature(context),
     notifications: notificationsFeature(context, ports),
     insights: insightsFeature(context, ports),
     usage: usageFeature(context, ports),

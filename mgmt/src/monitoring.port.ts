@@ -91,6 +91,7 @@ export interface MonitoringPort {
   slowCommits(): Promise<string | undefined>
   /** Why this host cannot apply the settings of resource pools. */
   resourcePoolProblem(): string | undefined
+  keys(): Promise<{ isRotationInterrupted: boolean; hasUnreadableSecrets: boolean }>
   alerts(): Alert[]
   backupProblems(): Promise<Problem[]>
   alertRules(): Promise<AlertRule[]>

@@ -32,6 +32,7 @@ export const monitoringPort = (
     | 'updates'
     | 'certificate'
     | 'cluster'
+    | 'secrets'
     | 'failover'
   >,
   { tasks, store }: { tasks: TaskRunner; store: Store },
@@ -74,6 +75,10 @@ export const monitoringPort = (
   cluster: async () => await features().cluster.service.get(),
   slowCommits: async () => await features().cluster.service.slowCommits(),
   resourcePoolProblem: () => features().resourcePools.service.problem(),
+  keys: async () => ({
+    isRotationInterrupted: await features().cluster.service.keys.isInterrupted(),
+    hasUnreadableSecrets: (await features().secrets.service.list()).some(({ status }) => status === 'unreadable'),
+  }),
   alerts: () => features().alerts.service.list(),
   backupProblems: () => features().backups.service.problems(),
   alertRules: async () => await readKind(store, alertRuleKind).list(),

@@ -4,6 +4,7 @@ import { highAvailabilityStage } from '../system/stages/high-availability.ts'
 import { BRAVO, CHARLIE } from '../system/three-hosts.ts'
 import { bmcFencingStage } from './lab/bmc-fencing.ts'
 import { killed } from './lab/health.ts'
+import { guardedRotationStage } from './lab/key-rotation.ts'
 import { slowDiskStage } from './lab/slow-disk.ts'
 import { onContainers } from './lab/suite.ts'
 import { addStorageSwitch } from './lab/switches.ts'
@@ -23,6 +24,7 @@ onContainers('three hosts', { name: 'high-availability', tolerated }, hosts => {
   })
 
   highAvailabilityStage(hosts, CHARLIE, vms => {
+    if (process.env.FULL === '1') guardedRotationStage(hosts, vms)
     slowDiskStage(hosts)
     bmcFencingStage(hosts, vms)
   })

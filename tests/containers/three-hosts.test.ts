@@ -12,6 +12,7 @@ import { notificationsStage } from '../system/stages/notifications.ts'
 import { prometheusStage } from '../system/stages/prometheus.ts'
 import { BRAVO, BUSY_MS, CHARLIE, soon } from '../system/three-hosts.ts'
 import { killed, tolerate } from './lab/health.ts'
+import { keyChecks } from './lab/key-rotation.ts'
 import { onContainers } from './lab/suite.ts'
 import { timelineChecks } from './lab/timeline.ts'
 import { loginChecks } from './logins/across-hosts.ts'
@@ -47,6 +48,8 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
   prometheusStage(hosts)
   newAddressStage(hosts)
   const notifications = notificationsStage(hosts)
+  const keys = keyChecks(hosts)
+  it('no secret is readable in SQLite or etcd', keys.expectEncrypted)
 
   it('without the majority changes are refused, until the first continues without the others', async () => {
     // Without a quorum, etcd does not end when it is asked to.
@@ -82,5 +85,6 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
   })
 
   it('the end of the outage is reported, and nothing twice', notifications.expectResolutionReported)
+  it('a key rotation locks out the removed host, and secrets still work', keys.expectLockedOut)
   it('a changed row of the audit log is found, and raises an alert', timeline.expectChangedRowFound)
 })

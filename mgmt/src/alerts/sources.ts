@@ -8,6 +8,7 @@ import { commitProblems, pathProblems } from './cluster-health.rules.ts'
 import { EVENT_SECONDS } from './conditions.rules.ts'
 import { hostRules, poolRules, vmRules } from './custom/rule-sources.ts'
 import { bmcProblems, capacityProblems, restartProblems, riskProblem } from './high-availability.rules.ts'
+import { keyProblems } from './keys.rules.ts'
 import { channelProblems } from './notification.rules.ts'
 import * as problems from './problems.rules.ts'
 import { resourcePoolProblems } from './resource-pools.rules.ts'
@@ -91,6 +92,7 @@ export function ownSources(
       every: MINUTE / 2,
       look: async () => resourcePoolProblems(host, port.resourcePoolProblem()),
     },
+    keys: { kinds: ['service'], every: MINUTE, look: async () => keyProblems(host, await port.keys()) },
     'vm rules': vmRules(port),
     'pool rules': poolRules(port, { shared: false }),
     witness: {

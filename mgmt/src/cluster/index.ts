@@ -9,6 +9,7 @@ import { clusterRoutes } from './cluster.routes.ts'
 import { type ClusterService, createClusterService } from './cluster.service.ts'
 import { createDiscovery } from './discovery/discovery.ts'
 import { createFoundService } from './discovery/found.service.ts'
+import { guardKeys } from './failover/guard/guard.keys.ts'
 import { agentOf } from './gossip/agent.ts'
 import { createGossip } from './gossip/gossip.ts'
 import { joinCodes } from './join/codes.ts'
@@ -31,6 +32,9 @@ import { reservedVms } from './placement/reservations.ts'
 import { noPortLimit, portLimit } from './port-limit.ts'
 import { roleRoutes } from './roles/role.routes.ts'
 import { encryptionUpkeep } from './trust/encryption-upkeep.ts'
+import { keyRoutes, memberKeyRoutes } from './trust/keys.routes.ts'
+import { ownKeys } from './trust/own-keys.ts'
+import { createRotationService, type RotationService } from './trust/rotation.service.ts'
 
 export { openLevels } from './level/levels.ts'
 export { openLocalMember } from './membership/local-member.ts'
@@ -46,6 +50,7 @@ export function clusterFeature(
     NeighbourPort & {
       readonly joining: JoinService
       readonly peers: Peers
+      readonly keys: RotationService
       readonly affinityRules: AffinityService['store']
     }
 > {
@@ -161,12 +166,17 @@ export function clusterFeature(
     generation: () => ports.protection.activeGeneration(),
     failover: () => ports.failover,
   })
+  const guard = guardKeys(config.runDir, context.local.files)
+  const own = ownKeys(context.local, { actions: local, hostKeyring: context.hostKeyring, peers, guard })
+  const keys = createRotationService(core, own, service, peers)
   const balanced = balancing(context, ports, peers)
   return {
-    service: { ...service, joining, peers, hostsAround, affinityRules: affinity.store },
+    service: { ...service, joining, peers, keys, hostsAround, affinityRules: affinity.store },
     routes: [
       clusterRoutes(service, found, () => confirmOnAllHosts(core, levels, ports)),
       roleRoutes(roles, service),
+      keyRoutes(keys),
+      memberKeyRoutes(keys),
       joinRoutes(joining),
       pairingRoutes(joining),
       affinityRoutes(affinity),

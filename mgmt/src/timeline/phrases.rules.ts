@@ -37,6 +37,8 @@ const PHRASES: Readonly<Record<string, string>> = {
   'cluster.failover-capacity': 'change the failover capacity',
   'cluster.high-availability': 'change the high availability settings',
   'cluster.join': 'join a cluster',
+  'cluster.key-step': 'take a step of a key rotation',
+  'cluster.rotate-keys': 'rotate the keys',
   'cluster.leave': 'remove {} from the cluster',
   'cluster.migration': 'change the migration settings',
   'cluster.pair': 'pair with this host',

@@ -1195,6 +1195,17 @@ export type ClusterIscsi = {
   }>
 }
 
+export type ClusterKeys = {
+  /** end of the last complete rotation */
+  rotatedAt: string | null
+  /** a rotation has begun and not ended: earlier keys may still be valid */
+  incomplete: boolean
+  /** of the rotation in progress */
+  taskId: string | null
+  /** why the keys cannot be rotated now */
+  obstacles: string[]
+}
+
 export type ClusterLevel = {
   /** features of higher levels are refused, and so are rollbacks below it */
   current: number
@@ -2850,6 +2861,14 @@ export type JoinedHost = {
   name: string
 }
 
+export type KeyStep = {
+  step: 'trust' | 'use' | 'retire' | 'finish'
+  authority: {
+    certificate: string
+    key: string
+  }
+}
+
 export type KeyboardConfig = {
   /** One of us, us-intl, us-dvorak, gb, be, br, ca, hr, cz, dk, nl, ee, fi, fr, de, de-nodeadkeys, hu, is, it, jp, latam, lv, lt, no, pl, pt, ro, sk, si, es, se, ch-fr, ch, tr; other usual names such as de-latin1 or German are accepted */
   layout: string
@@ -3168,6 +3187,17 @@ export type MapVm = {
   /** The pools of its disks */
   poolIds: string[]
   networkIds: string[]
+}
+
+export type MemberKeyStatus = {
+  /** end of the last complete rotation */
+  rotatedAt: string | null
+  /** a rotation has begun and not ended: earlier keys may still be valid */
+  incomplete: boolean
+  /** of the rotation in progress */
+  taskId: string | null
+  /** it has quorum, votes if it should, and has recently renewed its lease */
+  ready: boolean
 }
 
 export type MemberStatus = 'joining' | 'online' | 'unreachable' | 'leaving'
@@ -4689,6 +4719,29 @@ export type SecondFactor = {
   site: string | null
   createdAt: string
 }
+
+export type SecretInfo = {
+  id: string
+  type: SecretType
+  /** name of the resource or user; null for a setting */
+  usedBy: string | null
+  /** of what uses it */
+  resourceId: string | null
+  /** the only host that has it; null when all do */
+  hostId: string | null
+  /** unencrypted: until the update is confirmed; unreadable: its key is lost; file: not in a database */
+  status: 'encrypted' | 'unencrypted' | 'unreadable' | 'file'
+  /** null if it was stored before encryption began */
+  changedAt: string | null
+}
+
+export type SecretInfoList = {
+  items: SecretInfo[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'proxy-password' | 's3-secret-key' | 'totp-secret' | 'tpm-state' | 'vpn-private-key'
 
 export type SecurityGroup = {
   /** Resource identifier (UUID) */
@@ -6952,9 +7005,17 @@ export interface Operations {
       request: unknown
       response: ClusterIscsi
     }
+    '/cluster/keys': {
+      request: unknown
+      response: ClusterKeys
+    }
     '/cluster/map': {
       request: unknown
       response: ClusterMap
+    }
+    '/cluster/member-keys': {
+      request: unknown
+      response: MemberKeyStatus
     }
     '/cluster/members/{id}/failure-preview': {
       request: {
@@ -7976,6 +8037,16 @@ export interface Operations {
       response: SamlSettings
       etag: true
     }
+    '/settings/secrets': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          scope?: 'all' | 'host' | undefined
+        }
+      }
+      response: SecretInfoList
+    }
     '/settings/single-sign-on': {
       request: unknown
       response: SsoSettings
@@ -8622,6 +8693,12 @@ export interface Operations {
       }
       response: TaskAccepted
     }
+    '/cluster/actions/rotate-keys': {
+      request: {
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/cluster/balancing/actions/apply': {
       request: {
         body: BalancingApply
@@ -8646,6 +8723,12 @@ export interface Operations {
         idempotencyKey?: string
       }
       response: TaskAccepted
+    }
+    '/cluster/member-keys/actions/step': {
+      request: {
+        body: KeyStep
+      }
+      response: MemberKeyStatus
     }
     '/cluster/members': {
       request: {

@@ -79,7 +79,10 @@ const escaped = (text: string) => text.replaceAll(/[.*+?^${}()|[\]\\]/g, String.
 function replaceIn(value: unknown, replacements: ReadonlyMap<string, string>): unknown {
   if (replacements.size === 0) return value
   const any = new RegExp([...replacements.keys()].map(escaped).join('|'), 'g')
-  return JSON.parse(JSON.stringify(value).replaceAll(any, found => replacements.get(found) ?? found))
+  const text = JSON.stringify(value)
+  const replaced = text.replaceAll(any, found => replacements.get(found) ?? found)
+  // The secrets in a copy would be dated as new.
+  return replaced === text ? value : JSON.parse(replaced)
 }
 
 /**

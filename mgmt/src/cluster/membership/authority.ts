@@ -1,4 +1,5 @@
-import { mkdir, open, readFile } from 'node:fs/promises'
+import { mkdir, open, readFile, rm } from 'node:fs/promises'
+import { newId } from '../../core/lib/id.ts'
 import { pemBlocks } from '../../core/lib/pem.parse.ts'
 import { memberCertificate, newAuthority } from '../../system/openssl.ts'
 import type { MembershipFiles } from './membership.ts'
@@ -52,4 +53,21 @@ export async function writeCertificates(
   const own = parts(await memberCertificate({ hostId, addresses }, files))
   await save(files.cert, own.certificate)
   await save(files.key, own.key)
+}
+
+/** Its name differs from that of every earlier CA, because issuers are looked up by name. */
+export const createAuthority = async (): Promise<Authority> => parts(await newAuthority(newId()))
+
+/** A certificate and key for this host from a CA that is not in its files yet. */
+export async function issueCertificate(
+  { files, hostId, addresses }: { files: MembershipFiles; hostId: string; addresses: readonly string[] },
+  { certificate, key }: Authority,
+): Promise<Authority> {
+  const issuer = `${files.caKey}.next`
+  await save(issuer, certificate + key)
+  try {
+    return parts(await memberCertificate({ hostId, addresses }, { ca: issuer, caKey: issuer }))
+  } finally {
+    await rm(issuer)
+  }
 }

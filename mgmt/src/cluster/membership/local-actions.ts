@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
+import { ApiError } from '../../core/api/errors.ts'
 import { readShared, recordsIn } from '../../core/kinds/raw-records.ts'
 import type { RawRecord } from '../../core/kinds/scope.rules.ts'
 import { etcdClient } from '../../system/etcd/client.ts'
@@ -8,6 +9,7 @@ import type { RecordPlan } from '../join/join.plan.ts'
 import type { JoinAdmission, JoinInventory } from '../join/join.schema.ts'
 import { keepOwnRecords, watchForOwnStore } from '../records/own-store.ts'
 import { inventoryOf } from '../records/shared-records.ts'
+import { readKeySet } from '../trust/key-set.ts'
 import { idleRounds } from '../voters/idle-rounds.ts'
 import { slowCommits } from '../voters/slow-commits.ts'
 import { voterSilence } from '../voters/voter.silence.ts'
@@ -63,6 +65,8 @@ export interface LocalActions {
   keepOwnRecords(): Promise<void>
   /** One step towards the right voters. Resolves with whether there may be another one. */
   settle(members: readonly Member[], surroundings: Omit<ClusterConditions, 'silence'>): Promise<boolean>
+  /** Stops this host's member of etcd, if it runs one, and starts it again after `work`. */
+  withVoterStopped(work: () => Promise<void>): Promise<void>
   close(): Promise<void>
 }
 
@@ -115,6 +119,10 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       await leaveCluster(local)
       await changed()
     })
+  const startVoter = (known: readonly Pick<Member, 'id' | 'addresses' | 'ports' | 'voter'>[], token: string) => {
+    const peers = known.filter(each => each.voter || each.id === hostId).map(peerOfMember)
+    return voter.start({ hostId, token, peers, joins: true }, addressesFor(known, hostId))
+  }
   return {
     isMember: () => local.current !== undefined,
     self,
@@ -127,6 +135,11 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
     async admission() {
       const { current } = local
       if (current === undefined) throw new Error('this host is not in a cluster')
+      if (readKeySet(files).incomplete)
+        throw new ApiError(
+          'illegal_state',
+          'No host can join until the key rotation is complete. See Settings → Secrets.',
+        )
       const { clusterId, generation } = current.membership
       const members = await memberStore(store).list()
       // As other hosts reach them: `hostId` is not one of them.
@@ -185,9 +198,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       // It may have become a voter just before it was switched off. Without it there is no quorum, so no record would
       // contain that.
       if (own !== undefined && (own.voter || voter.hasData())) {
-        const peers = known.filter(each => each.voter || each === own).map(peerOfMember)
-        const token = current.membership.clusterId
-        await voter.start({ hostId, token, peers, joins: true }, addressesFor(known, hostId))
+        await startVoter(known, current.membership.clusterId)
         // The services that start next may write. Without quorum, they start read-only.
         const end = performance.now() + READY_MS
         while (local.writable() !== true && performance.now() < end) await delay(POLL_MS)
@@ -219,6 +230,20 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
         await followSuccessor(local, self().name, successor)
         await changed()
         return true
+      }),
+    withVoterStopped: work =>
+      inTurn(async () => {
+        const { current } = local
+        if (current === undefined) throw new ApiError('illegal_state', 'This host is not in a cluster.')
+        if (!local.votes && !voter.hasData()) return await work()
+        const members = await memberStore(store).list()
+        try {
+          // Leases run out while the only voter is away.
+          await voter.stop({ immediately: true })
+          await work()
+        } finally {
+          await startVoter(members, current.membership.clusterId)
+        }
       }),
     slowCommits: async () => (local.current && local.votes ? await lookAtCommits() : undefined),
     close: async () => {

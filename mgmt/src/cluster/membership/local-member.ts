@@ -11,6 +11,7 @@ import { openClusterStore } from '../records/cluster.copy.ts'
 import { encryptedClusterStore, encryptedForCluster } from '../records/encryption.ts'
 import { keepOwnRecords } from '../records/own-store.ts'
 import { type ClusterKeyring, clusterKeyring } from '../trust/cluster-keyring.ts'
+import { restorePemFiles } from '../trust/key-set.ts'
 import { memberKey } from './member.store.ts'
 import {
   DamagedMembershipError,
@@ -90,6 +91,7 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
   }
   const membership = await readOwn()
   if (membership !== undefined) {
+    await restorePemFiles(files).catch(error => log.error({ err: error }, 'the cluster keys cannot be written'))
     const known = async () => await encryptedForCluster(await readShared(options.hostStore), keyring)
     if (await repairCopy(files.copy(membership.generation), known))
       log.error('the copy of the cluster was damaged or missing, and is recreated')

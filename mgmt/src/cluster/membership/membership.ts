@@ -33,6 +33,8 @@ export function membershipFiles(stateDir: string) {
     caKey: join(directory, 'ca.key'),
     cert: join(directory, 'cert.pem'),
     key: join(directory, 'key.pem'),
+    /** The source of the four above, from the first key rotation on. */
+    keys: join(directory, 'keys.json'),
   }
 }
 export type MembershipFiles = ReturnType<typeof membershipFiles>

@@ -53,6 +53,8 @@ export interface PeerClient {
   connect(hostId: string, request: Required<Pick<PeerRequest, 'path' | 'caller' | 'signal'>>): Promise<Duplex>
   /** A connection for another protocol, until `signal` is aborted. Rejects with `unavailable`. */
   stream(hostId: string, path: string, signal: AbortSignal, paths?: PeerPaths): Promise<Duplex>
+  /** For new connections. */
+  setSecureContext(next: SecureContext): void
   nameOf(hostId: string): string
   /** The last known one. */
   certificateOf(hostId: string): MemberCertificate | undefined
@@ -90,7 +92,8 @@ export function createPeerClient(options: {
   secureContext: SecureContext
   signal: AbortSignal
 }): PeerClient {
-  const { members, secureContext, signal } = options
+  const { members, signal } = options
+  let { secureContext } = options
   const agent = new Agent({ keepAlive: true, maxCachedSessions: 0 })
   signal.addEventListener('abort', () => agent.destroy(), { once: true })
   const self: Caller = {
@@ -207,6 +210,10 @@ export function createPeerClient(options: {
   return {
     contacts,
     open,
+    setSecureContext(next) {
+      secureContext = next
+      for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy()
+    },
     nameOf,
     certificateOf: hostId => certificates.get(hostId),
     knows: hostId => members.get(hostId) !== undefined,

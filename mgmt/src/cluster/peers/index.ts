@@ -27,7 +27,7 @@ import { createPeerClient, type PeerClient, type PeerPaths } from './client.ts'
 import type { Contact } from './contacts.ts'
 import { type Forwarding, forwardRequests } from './forward.ts'
 import { type Heartbeat, watchMembers } from './heartbeat.ts'
-import { type Application, listenForMembers } from './listener.ts'
+import { type Application, listenForMembers, type MemberListener } from './listener.ts'
 import { chooseOtherHost, judgeOtherHosts, localResources, whyOnlyOnItsHost } from './other-host.ts'
 import { followOthers, type Others } from './others.ts'
 import { createOwners, type Holdings } from './owners.ts'
@@ -55,6 +55,8 @@ export interface Peers
   /** Starts to listen for members and to connect to them, with the certificate of the membership. */
   start(members: Members): Promise<void>
   stop(): Promise<void>
+  /** Reads the certificates again, without a restart. */
+  renewKeys(): Promise<void>
   contactOf(hostId: string): Contact
   /** Undefined for a host that has not responded yet. */
   certificateOf(hostId: string): MemberCertificate | undefined
@@ -71,7 +73,7 @@ interface Running {
   others: Others
   heartbeat: Heartbeat
   ending: AbortController
-  listener: { close(): Promise<void> } | undefined
+  listener: MemberListener | undefined
 }
 
 const ALONE = 'This host is not in a cluster.'
@@ -92,6 +94,12 @@ export function createPeers(options: {
   let running: Running | undefined
   let holders = 0
   let own: OwnLists | undefined
+
+  const readKeys = async () => {
+    const [ca, cert, key] = await Promise.all([readFile(files.ca), readFile(files.cert), readFile(files.key)])
+    const secureContext = createSecureContext({ ca, cert, key, minVersion: 'TLSv1.3' })
+    return { keys: { ca, cert, key }, secureContext, certificate: describeCertificate(cert) }
+  }
 
   const others = () => {
     if (running === undefined) return undefined
@@ -144,14 +152,11 @@ export function createPeers(options: {
     },
     async start(members) {
       if (running !== undefined) return
-      const [ca, cert, key] = await Promise.all([files.ca, files.cert, files.key].map(path => readFile(path)))
-      if (ca === undefined || cert === undefined || key === undefined) return
+      const { keys, secureContext, certificate } = await readKeys()
       const ending = new AbortController()
-      const secureContext = createSecureContext({ ca, cert, key, minVersion: 'TLSv1.3' })
       const client = createPeerClient({ hostId: core.hostId, members, secureContext, signal: ending.signal })
       const port = members.get(core.hostId)?.ports.api ?? CLUSTER_PORTS.api
-      const listener =
-        application && (await listenForMembers(application, { ca, cert, key }, members, { address, port }))
+      const listener = application && (await listenForMembers(application, keys, members, { address, port }))
       // Every host determines for itself which others respond, so this event is not forwarded.
       client.contacts.onChange((id, { responds, since }) => {
         if (!responds) core.log.warn({ host: client.nameOf(id) }, 'another host is not responding')
@@ -170,8 +175,15 @@ export function createPeers(options: {
       })
       const isOther = (hostId: string) => !core.owns({ hostId })
       const heartbeat = watchMembers({ members, client, isOther, signal: ending.signal })
-      running = { client, certificate: describeCertificate(cert), members, others, heartbeat, ending, listener }
+      running = { client, certificate, members, others, heartbeat, ending, listener }
       if (holders > 0) others.follow()
+    },
+    async renewKeys() {
+      const { keys, secureContext, certificate } = await readKeys()
+      if (running === undefined) return
+      running.certificate = certificate
+      running.client.setSecureContext(secureContext)
+      running.listener?.setKeys(keys)
     },
     async stop() {
       const ended = running

@@ -1,9 +1,11 @@
+import { X509Certificate } from 'node:crypto'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { createServer } from 'node:https'
 import type { Duplex } from 'node:stream'
 import type { TLSSocket } from 'node:tls'
 import { CALLER_HEADER, type ForwardedBy, markForwarded } from '../../core/http/forwarded.ts'
 import { limitConnections, markAuthenticated } from '../../core/http/limits.ts'
+import { pemBlocks } from '../../core/lib/pem.parse.ts'
 import type { PeerStream } from '../cluster.port.ts'
 import type { Members } from '../membership/members.ts'
 import { decodeCaller } from './caller.ts'
@@ -29,6 +31,12 @@ export interface MemberKeys {
   key: Buffer
 }
 
+export interface MemberListener {
+  /** Closes the connections whose certificates are no longer trusted, and keeps the others. */
+  setKeys(keys: MemberKeys): void
+  close(): Promise<void>
+}
+
 /**
  * The API for other members. TLS accepts certificates of the cluster's CA; at every request, the certificate has to
  * name a host that is currently a member.
@@ -38,7 +46,14 @@ export async function listenForMembers(
   keys: MemberKeys,
   members: Members,
   { address, port }: { address: string; port: number },
-): Promise<{ close(): Promise<void> }> {
+): Promise<MemberListener> {
+  /** Set when the CAs have changed, so that a handshake may have used earlier ones. */
+  let authorities: X509Certificate[] | undefined
+  const isRevoked = (socket: TLSSocket) => {
+    if (authorities === undefined) return false
+    const certificate = socket.getPeerX509Certificate()
+    return !authorities.some(({ publicKey }) => certificate?.verify(publicKey))
+  }
   /** The host in the certificate, and when it connected, by `performance.now()`. */
   const connections = new Map<TLSSocket, { hostId: string; connectedAtMs: number }>()
 
@@ -103,6 +118,7 @@ export async function listenForMembers(
     socket.once('close', () => sockets.delete(socket))
   })
   server.on('secureConnection', socket => {
+    if (isRevoked(socket)) return void socket.destroy()
     const hostId = String(socket.getPeerCertificate().subject?.CN)
     markAuthenticated(server, socket)
     connections.set(socket, { hostId, connectedAtMs: performance.now() })
@@ -123,6 +139,11 @@ export async function listenForMembers(
     server.listen({ port, ...(address === '::' ? {} : { host: address }) }, resolve)
   })
   return {
+    setKeys(next) {
+      server.setSecureContext({ ...next, minVersion: 'TLSv1.3' })
+      authorities = pemBlocks(next.ca.toString()).map(({ pem }) => new X509Certificate(pem))
+      for (const socket of connections.keys()) if (isRevoked(socket)) socket.destroy()
+    },
     close: () =>
       new Promise(resolve => {
         server.close(() => resolve())

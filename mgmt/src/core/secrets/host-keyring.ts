@@ -7,8 +7,7 @@ export interface HostKeyring extends Keyring {
   /** Adds a key, which becomes the active one. */
   rotate(): Promise<void>
   isRetired(id: string): boolean
-  /** Null until it has a key. */
-  createdAt(): string | null
+  rotatedAt(): string | null
 }
 
 const LINE = /^([0-9a-f]{64}) (\d{4}-\d\d-\d\dT[\d:.]+Z)$/gm
@@ -32,11 +31,16 @@ export async function openHostKeyring(path: string): Promise<HostKeyring> {
     keys = parse()
     return dataKey(bytes)
   }
+  const active = () => inTurn(async () => keys[0] ?? (await add()))
   return {
-    active: () => inTurn(async () => keys[0] ?? (await add())),
+    active,
     find: id => keys.find(key => key.id === id),
-    rotate: async () => void (await inTurn(add)),
+    async rotate() {
+      // The first key is created on demand, and does not count as a rotation.
+      await active()
+      await inTurn(add)
+    },
     isRetired: id => id !== keys[0]?.id,
-    createdAt: () => keys[0]?.at ?? null,
+    rotatedAt: () => (keys[1] && keys[0]?.at) ?? null,
   }
 }

@@ -51,7 +51,11 @@ export interface MemberRunner {
   start(settings: MemberSettings, addresses: Addresses): Promise<void>
   /** Updates the addresses of the others for a running member, which reads them when it connects. */
   setAddresses(addresses: Addresses): Promise<void>
-  stop(): Promise<void>
+  /**
+   * etcd refuses new clients for eight seconds while it waits for watches to end. `immediately` skips that, at the cost
+   * of an election if it leads. What it has acknowledged is on the disk.
+   */
+  stop(how?: { immediately: boolean }): Promise<void>
   /** Whether it has data. The data of a removed member is deleted. */
   hasData(): boolean
   /** Deletes the data of a stopped member. */

@@ -14,13 +14,14 @@ export interface MemberProcess extends MemberRunner {
 
 /** The member as a child process, where there is no systemd: in development and in tests. */
 export function processMember(program: string, place: MemberPlace): MemberProcess {
-  let running: { pid: number | undefined; ending: AbortController; ended: Promise<void> } | undefined
+  let running: { child: ReturnType<typeof start>; ending: AbortController; ended: Promise<void> } | undefined
   let output = ''
   const keep = (chunk: Buffer) => {
     output = `${output}${chunk.toString()}`.slice(-4_000)
   }
   const ends: Pick<MemberRunner, 'stop' | 'erase'> = {
-    async stop() {
+    async stop(how) {
+      if (how?.immediately) running?.child.kill('SIGKILL')
       running?.ending.abort()
       await running?.ended
     },
@@ -31,7 +32,7 @@ export function processMember(program: string, place: MemberPlace): MemberProces
     ...ends,
     hasData: () => existsSync(dataDir),
     get pid() {
-      return running?.pid
+      return running?.child.pid
     },
     get output() {
       return output
@@ -55,7 +56,7 @@ export function processMember(program: string, place: MemberPlace): MemberProces
         })
         child.on('error', error => keep(Buffer.from(String(error))))
       })
-      running = { pid: child.pid, ending, ended }
+      running = { child, ending, ended }
     },
     /** Members on one machine differ by port. */
     async setAddresses() {},

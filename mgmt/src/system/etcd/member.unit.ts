@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { makeDirectory, readText } from '../files/files.ts'
-import { restartUnit, startUnit, stopUnit } from '../systemd/systemctl.ts'
+import { hangUpUnit, restartUnit, startUnit, stopUnit } from '../systemd/systemctl.ts'
 import type { TlsFiles } from './client.ts'
 import {
   type Addresses,
@@ -38,7 +38,10 @@ export function unitMember(tls: TlsFiles): MemberRunner {
   }
   const setAddresses = async (addresses: Addresses) => void (await put('hosts', hostsFile(addresses)))
   const ends: Pick<MemberRunner, 'stop' | 'erase'> = {
-    stop: () => stopUnit(UNIT),
+    async stop(how) {
+      if (how?.immediately) await hangUpUnit(UNIT).catch(() => {})
+      await stopUnit(UNIT)
+    },
     erase: () => rm(DATA, { recursive: true, force: true }),
   }
   return {

@@ -39,6 +39,11 @@ export async function setProperties(unit: string, properties: readonly string[])
   await exec('systemctl', ['set-property', '--runtime', unit, ...properties])
 }
 
+/** Sends SIGHUP. systemd does not count it as a failure when that ends the unit. Rejects when it is not running. */
+export async function hangUpUnit(unit: string): Promise<void> {
+  await exec('systemctl', ['kill', '--kill-whom=main', '--signal=HUP', unit])
+}
+
 export async function isActive(unit: string): Promise<boolean> {
   return await exec('systemctl', ['is-active', '--quiet', unit]).then(
     () => true,
