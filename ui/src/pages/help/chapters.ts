@@ -77,6 +77,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'single-sign-on',
       'saml',
       'ldap',
+      'secrets',
       'maintenance',
       'updates',
       'upgrade-notes',

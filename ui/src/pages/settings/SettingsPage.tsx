@@ -12,6 +12,7 @@ import { LdapTab } from './providers/LdapTab.tsx'
 import { SamlTab } from './providers/SamlTab.tsx'
 import { SsoTab } from './providers/SsoTab.tsx'
 import { SessionsTab } from './SessionsTab.tsx'
+import { SecretsTab } from './secrets/SecretsTab.tsx'
 import { TokensTab } from './TokensTab.tsx'
 import { UsersTab } from './UsersTab.tsx'
 
@@ -30,6 +31,7 @@ export function SettingsPage() {
           { id: 'saml', label: 'SAML', content: <SamlTab /> },
           { id: 'ldap', label: 'LDAP', content: <LdapTab /> },
           { id: 'tokens', label: 'API tokens', content: <TokensTab isPersonal={false} /> },
+          { id: 'secrets', label: 'Secrets', content: <SecretsTab /> },
           { id: 'certificate', label: 'Certificate', content: <CertificateTab /> },
           { id: 'downloads', label: 'Downloads', content: <DownloadsTab /> },
           { id: 'prometheus', label: 'Prometheus', content: <PrometheusTab /> },

@@ -1,0 +1,64 @@
+import type { SecretInfo } from '../../../api/types.ts'
+import { paths } from '../../../util/paths.ts'
+
+type Description = {
+  label: string
+  /** The feature, or the kind of resource, that uses it. */
+  user: string
+  /** How it is replaced, and where. */
+  action: string
+  page?: (secret: SecretInfo) => string
+}
+
+const manual = () => paths.help('secrets', 'replace-a-secret')
+const setting = (tab: string) => ({ action: 'Edit the settings', page: () => paths.settings(tab) })
+const onHost =
+  (tab: string) =>
+  ({ hostId }: SecretInfo) =>
+    hostId === null ? paths.hosts() : paths.host(hostId, tab)
+
+const ownCeph = { user: 'Pool', action: 'Requires a new pool', page: manual }
+const iscsi = { user: 'iSCSI target', action: 'Connect the target again', page: onHost('disks') }
+const channel = {
+  user: 'Notification channel',
+  action: 'Edit the channel',
+  page: () => `${paths.alerts()}?tab=notifications`,
+}
+
+export const SECRET_TYPES: Record<SecretInfo['type'], Description> = {
+  'acme-account-key': { label: 'Account key', user: 'ACME', action: 'Requires a shell', page: manual },
+  'acme-hmac-key': { label: 'HMAC key', user: 'ACME', ...setting('certificate') },
+  'answer-file': {
+    label: 'Answer file',
+    user: 'Network boot',
+    action: 'Edit the machine',
+    page: onHost('network-boot'),
+  },
+  'backup-passphrase': { label: 'Passphrase', user: 'Backup target', action: 'Requires a new target', page: manual },
+  'bmc-password': { label: 'Password', user: 'BMC', action: 'Edit the BMC', page: () => paths.cluster('availability') },
+  'ceph-admin-key': { label: 'Ceph administrator key', ...ownCeph },
+  'ceph-key': { label: 'Ceph key', user: 'Pool', action: 'Edit the pool (external Ceph only)', page: paths.pools },
+  'ceph-monitor-key': { label: 'Ceph monitor key', ...ownCeph },
+  'chap-password': { label: 'CHAP password', ...iscsi },
+  'gossip-key': { label: 'Gossip key', user: 'Cluster', action: 'Replaced by key rotation' },
+  'ldap-password': { label: 'Bind password', user: 'LDAP', ...setting('ldap') },
+  'mutual-chap-password': { label: 'Mutual CHAP password', ...iscsi },
+  'notification-secret': { label: 'Password or token', ...channel },
+  'notification-url': { label: 'URL', ...channel },
+  'oidc-client-secret': { label: 'Client secret', user: 'Single sign-on', ...setting('single-sign-on') },
+  'proxy-password': { label: 'Password', user: 'HTTP proxy', ...setting('downloads') },
+  's3-secret-key': {
+    label: 'S3 secret key',
+    user: 'Backup target',
+    action: 'Edit the target',
+    page: () => paths.backups('targets'),
+  },
+  'totp-secret': {
+    label: 'Authenticator secret',
+    user: 'User',
+    action: 'Reset two-factor authentication',
+    page: () => paths.settings('users'),
+  },
+  'tpm-state': { label: 'TPM state for failover', user: 'VM', action: 'Managed by the guest' },
+  'vpn-private-key': { label: 'Private key', user: 'VPN', action: 'Create the VPN again', page: paths.routers },
+}
