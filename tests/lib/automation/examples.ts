@@ -131,7 +131,7 @@ export const examples = (facts: Partial<Facts> = {}): Record<string, Example> =>
   load_balancing: { values: { threshold: 'small' }, change: { threshold: 'full' } },
   migration_settings: { values: { max_outgoing: 3 }, change: { bandwidth_mib_per_second: 12.5 } },
   project_quota: { values: { project_id: 'default', vms: 500 }, change: { storage_gib: 100_000 } },
-  prices: { values: { currency: 'eur', cpu: 0.01 }, change: { storage: 0.08 } },
+  prices: { values: { currency: 'EUR', cpu: 0.01 }, change: { storage: 0.08 } },
   audit_retention: { values: { days: 400 }, change: { days: 500 } },
   download_settings: { values: { allow_private_addresses: true }, change: { allow_private_addresses: false } },
   proxy_settings: {
