@@ -18,6 +18,11 @@ const EXISTS = 15
 const NOTHING_FOUND = 21
 const REFUSED = [13, 24]
 const LOGOUT_MS = 30_000
+/**
+ * Without the second, the kernel hides its transports: a discovery reports "iSCSI driver not found", and a logout finds
+ * no session.
+ */
+const WITH_TRANSPORTS = { capabilities: ['CAP_NET_ADMIN', 'CAP_SYS_ADMIN'] }
 
 export interface Portal {
   address: string
@@ -92,7 +97,7 @@ export const discoveryRecord = ({ address, port }: Portal, { user, password }: L
 async function sendTargets(mode: readonly string[], portal: Portal, signal: AbortSignal) {
   const args = [...mode, '-t', 'sendtargets', '-o', 'nonpersistent', '-p', written(portal)]
   try {
-    return parseTargets(await iscsiadm(args, { signal }))
+    return parseTargets(await iscsiadm(args, { signal, ...WITH_TRANSPORTS }))
   } catch (error) {
     if (endedWith(error, [NOTHING_FOUND])) return []
     throw error
@@ -179,11 +184,9 @@ async function sessionsEnded(target: string): Promise<void> {
 
 /** Closes all connections to a target and deletes its settings, including the password. */
 export async function disconnect(target: string): Promise<void> {
-  // Without the second, the kernel hides how a session is transported, and iscsiadm finds none to log out of.
-  const capabilities = ['CAP_NET_ADMIN', 'CAP_SYS_ADMIN']
   for (const action of [['--logout'], ['-o', 'delete']]) {
     try {
-      await iscsiadm(['-m', 'node', '-T', target, ...action], { timeoutMs: 60_000, capabilities })
+      await iscsiadm(['-m', 'node', '-T', target, ...action], { timeoutMs: 60_000, ...WITH_TRANSPORTS })
     } catch (error) {
       if (!endedWith(error, [NOTHING_FOUND])) throw error
     }
