@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest'
-import { exec } from '../exec.ts'
-import { measure, parsePercent } from './qemu-img.ts'
+import { ExecError, exec } from '../exec.ts'
+import { convertToQcow2, createQcow2, measure, parsePercent, resize } from './qemu-img.ts'
 
 vi.mock('../exec.ts', { spy: true })
 
@@ -16,4 +16,22 @@ it('allows more than the default half minute to measure a large disk', async () 
   const { signal } = new AbortController()
   expect(await measure({ path: '/x', format: 'vmdk' }, signal)).toEqual({ virtualSizeBytes: 9, neededBytes: 7 })
   expect(vi.mocked(exec).mock.calls.map(([, , options]) => options?.timeoutMs)).toEqual([1_800_000, 1_800_000])
+})
+
+it.each([
+  ['falloc', undefined],
+  ['falloc', 'No space left on device'],
+  ['full', 'Operation not supported'],
+])('allocates thick disks with %s when the file system reports: %s', async (mode, failure) => {
+  const modes: (string | undefined)[] = []
+  vi.mocked(exec).mockImplementation(async (command, args) => {
+    if (command !== 'fallocate') modes.push(/preallocation=(\w+)/.exec(args.join(' '))?.[1])
+    else if (failure) throw new ExecError({ command, reason: 'exit code 1', stderr: `fallocate failed: ${failure}` })
+    return { stdout: '', stdoutBytes: Buffer.alloc(0), stderr: '' }
+  })
+  const [{ signal }, path, thick] = [new AbortController(), import.meta.dirname, { isThick: true }]
+  await createQcow2(path, 512, signal, thick)
+  await convertToQcow2({ path: '/x', format: 'raw' }, path, () => {}, signal, thick)
+  await resize(path, 'qcow2', 1024, undefined, thick)
+  expect(modes).toEqual([mode, mode, mode])
 })

@@ -1,5 +1,7 @@
+import { access } from 'node:fs/promises'
 import { z } from 'zod'
 import { ExecError, exec, type Run } from '../exec.ts'
+import { canAllocate } from '../files/fallocate.ts'
 
 /** qemu-img(1). Formats are always stated and never probed: the content of a disk must not choose its own driver. */
 
@@ -9,12 +11,15 @@ export type DiskFormat = 'raw' | 'qcow2'
 const COPY_MS = 24 * 3600 * 1000
 
 /** One cluster layout for all volumes; the guest's writes stay durable (no lazy refcounts). */
-const optionsOf = (space: 'off' | 'falloc') =>
+const optionsOf = (space: 'off' | 'falloc' | 'full') =>
   `compat=1.1,cluster_size=65536,lazy_refcounts=off,extended_l2=off,preallocation=${space}`
 export const QCOW2_OPTIONS = optionsOf('off')
 
-/** Allocates all space of a thick disk in advance. */
-const preallocated = (isThick: boolean) => (isThick ? 'falloc' : 'off')
+/**
+ * How the space of a thick disk is allocated. Where the file system cannot do it, `falloc` writes one byte of every
+ * 4 KiB, each with its own NFS request.
+ */
+const allocationFor = async (path: string) => ((await canAllocate(path)) ? 'falloc' : 'full')
 
 /**
  * Limits for reading files of unknown origin: seconds of CPU time and bytes of memory. Not of address space, of which
@@ -45,7 +50,7 @@ export async function createQcow2(
   signal: AbortSignal,
   { isThick = false } = {},
 ): Promise<void> {
-  const options = optionsOf(preallocated(isThick))
+  const options = optionsOf(isThick ? await allocationFor(path) : 'off')
   const create = ['create', '-q', '-f', 'qcow2', '-o', options, path, String(sizeBytes)]
   // Where a file system cannot allocate space in advance, the file is written completely.
   await exec('qemu-img', create, { signal, ...(isThick && { timeoutMs: COPY_MS }) })
@@ -131,7 +136,7 @@ export async function convertToQcow2(
   signal: AbortSignal,
   { isThick = false } = {},
 ): Promise<void> {
-  const to = ['-O', 'qcow2', '-o', optionsOf(preallocated(isThick))]
+  const to = ['-O', 'qcow2', '-o', optionsOf(isThick ? await allocationFor(target) : 'off')]
   await exec('prlimit', converting(source, to, target), { signal, timeoutMs: COPY_MS, ...watch(percent) })
 }
 
@@ -238,7 +243,9 @@ export async function resize(
   run: Run = exec,
   { isThick = false } = {},
 ): Promise<void> {
-  const space = isThick ? ['--preallocation=falloc'] : []
+  // The probe would create a missing file.
+  if (isThick) await access(path)
+  const space = isThick ? [`--preallocation=${await allocationFor(path)}`] : []
   const grow = ['resize', '-q', ...space, '-f', format, path, String(sizeBytes)]
   await run('qemu-img', grow, isThick ? { timeoutMs: COPY_MS } : {})
 }
