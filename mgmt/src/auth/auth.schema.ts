@@ -95,14 +95,9 @@ export type ApiToken = z.infer<typeof ApiToken>
 export const ApiTokenCreate = z.strictObject({
   name: z.string().min(1).max(63),
   role: Role,
-  owner: z
-    .string()
-    .max(64)
-    .overwrite(plainName)
-    .optional()
-    .meta({
-      description: 'The user whose permissions it never exceeds; by default the owner of the calling token, or admin',
-    }),
+  owner: z.string().max(64).overwrite(plainName).optional().meta({
+    description: 'The user whose permissions it never exceeds; by default the owner of the calling token, or admin',
+  }),
   expiresInDays: z.number().int().min(1).max(3650).nullable().default(null),
 })
 
