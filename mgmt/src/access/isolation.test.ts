@@ -222,6 +222,13 @@ it('keeps clones and restored VMs in their project', async () => {
   }
 })
 
+it('refuses a restore beyond the quota, but not the boot test of an administrator', async () => {
+  const backup = `/backup-targets/${targetId}/backups/${acme.ids.backupId}/actions`
+  expect((await admin.send('PUT', '/projects/acme/quota', { vms: 2 })).statusCode).toBe(200)
+  expect(await refusal(acme.api, 'POST', `${backup}/restore`, { name: 'third' })).toMatch(/^409 .*quota/)
+  await admin.completed(admin.send('POST', `${backup}/boot-test`, {}))
+})
+
 it('streams only its own events, until the grant is revoked', async () => {
   const streams = await Promise.all(
     cluster.hosts.map(async ({ app }) => {

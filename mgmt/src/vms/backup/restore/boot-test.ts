@@ -24,13 +24,20 @@ export async function planBootTest(context: BackupContext, contents: Contents): 
   const neededBytes = (contents.config.memoryMiB + SPARE_MIB) * 1024 ** 2
   if (neededBytes > context.driver.backups.availableMemoryBytes())
     throw new ApiError('illegal_state', `The host needs ${formatSize(neededBytes)} of free memory for this boot test.`)
-  const { template: _, customisation: _identity, driversImageId: _drivers, ...settings } = contents.config
+  const {
+    template: _,
+    folderId: _folder,
+    customisation: _identity,
+    driversImageId: _drivers,
+    ...settings
+  } = contents.config
   const config = { ...settings, nics: [], tags: [], cdromImageId: null }
   const wanted = VmRestore.parse({
     name: `${contents.name.slice(0, 46)}-boot-test-${newId().slice(-6)}`,
     instant: true,
   })
-  return await planNewVm(context, { ...contents, config }, wanted, { isTest: true })
+  // In the project, it would count against the quota and be charged for.
+  return await planNewVm(context, { ...contents, config, projectId: undefined }, wanted, { isTest: true })
 }
 
 export const hasHalted = (vm: ObservedVm | undefined) => vm?.power !== 'running'
