@@ -4,11 +4,11 @@ import type { Features } from './features.ts'
 
 /** What access control has to know beyond the shared store. */
 export function heldResources({ tasks }: FeatureContext['core'], features: Features): HeldResources {
-  const { peers } = features.cluster.service
+  const [hosts, { peers }] = [features.hosts.service, features.cluster.service]
   return {
     task: tasks.get,
     export: features.storage.service.exports.get,
     backup: (targetId, backupId) => features.backups.service.findBackup({ targetId, backupId }),
-    hostNames: () => [...features.hosts.service.list().map(({ name }) => name), ...peers.hostIds().map(peers.hostName)],
+    hostNames: () => [...hosts.hostIds().map(id => hosts.hostName(id)), ...peers.hostIds().map(peers.hostName)],
   }
 }
