@@ -15,7 +15,7 @@ import { withVms } from './stored-vms.ts'
 
 const [PROJECTS, GRANTS, VMS] = [200, 2_000, 10_000]
 const REVOCATIONS = 10
-const SAMPLE_MS = 3_000
+const SAMPLE_MS = 6_000
 
 async function storeProjects(stateDir: string): Promise<void> {
   const now = new Date().toISOString()
@@ -50,6 +50,8 @@ async function benchList(): Promise<Figure> {
   const service = await SimService.start({ seed: 1, validateResponses: false, prepare: storeProjects })
   try {
     const api = await service.setUp()
+    // A store that was not empty at the first start counts as that of an update.
+    await api.post('/api/v1/cluster/actions/confirm-update', {})
     const { hostname: host, port } = new URL(service.url)
     const path = `/api/v1/vms?limit=${VMS / PROJECTS}`
     const median = async (secret: string, total: number) => {
