@@ -6,7 +6,7 @@ import { NfsServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from './context.ts'
 import { blankDisk } from './disks.ts'
-import { CPUS_BESIDE, EmulatedMachine, type ResumeOptions } from './emulated-machine.ts'
+import { BOOT_MS, CPUS_BESIDE, EmulatedMachine, type ResumeOptions } from './emulated-machine.ts'
 import { freePorts, machineDirectory } from './machine.ts'
 import { plugAdapter, resumeHost, setUp, TO_BE_SAVED } from './saved-host.ts'
 import { SlowClock } from './slow-clock.ts'
@@ -31,7 +31,7 @@ async function ignoreOwnFrames(
   {
     forwardedBy = [],
     afterConsole = 0,
-    deadlineMs = BUSY_MS,
+    deadlineMs = BOOT_MS,
   }: { forwardedBy?: readonly string[]; afterConsole?: number; deadlineMs?: number } = {},
 ): Promise<void> {
   const senders = ['$(cat /sys/class/net/br-uplink/address)', ...forwardedBy].join(' ')

@@ -13,7 +13,7 @@ import { freePorts, type Machine, machineDirectory, type ShellAnswer } from './m
 
 const IMAGE = inRepo('build/image/limiquantix.raw')
 /** Two to four minutes under emulation, and much longer when the computer has other work. */
-const BOOT_MS = 900_000
+export const BOOT_MS = 900_000
 /** It takes seconds. After this time, booting is faster than waiting. */
 const RESUME_MS = 120_000
 
