@@ -14,16 +14,10 @@ export const fetchIdentityServers = () => unpacked('identity-servers.sh')
 
 /** The code that an authenticator app shows, `steps` periods from now, by an implementation other than the product's. */
 export async function totpCode(secret: string, steps = 0): Promise<string> {
+  // Before the clock is read: on a new machine the download takes longer than a code is valid.
+  const root = await fetchIdentityServers()
   const at = `@${Math.floor(Date.now() / 1000) + 30 * steps}`
-  const { stdout } = await run('chroot', [
-    await fetchIdentityServers(),
-    'oathtool',
-    '--totp',
-    '--base32',
-    '--now',
-    at,
-    secret,
-  ])
+  const { stdout } = await run('chroot', [root, 'oathtool', '--totp', '--base32', '--now', at, secret])
   return stdout.trim()
 }
 
