@@ -1,4 +1,4 @@
-import { ArrowRightLeft, Copy, Download, Expand, Pencil, Trash2, Unplug } from 'lucide-react'
+import { ArrowRightLeft, BriefcaseBusiness, Copy, Download, Expand, Pencil, Trash2, Unplug } from 'lucide-react'
 import type { Vm, Volume } from '../api/types.ts'
 import { volumeApi } from '../pages/volumes/volume-api.ts'
 import {
@@ -50,6 +50,15 @@ const USE = {
     applies: (_volume, { hasOtherPools }) => hasOtherPools,
     whyNot: withVm(whyNotMove),
     dialog: dialog('Move'),
+  },
+  transfer: {
+    label: 'Transfer to project',
+    icon: BriefcaseBusiness,
+    synonyms: ['transfer'],
+    permission: 'settings:write',
+    applies: (_volume, { hasProjects = false }) => hasProjects,
+    whyNot: volume => (volume.state.attachedTo ? 'Transfer its VM instead' : whyBusy(volume)),
+    dialog: async () => (await import('../pages/projects/TransferDialog.tsx')).TransferVolumes,
   },
   export: { label: 'Export', icon: Download, permission, whyNot: withVm(whyNotExport), dialog: dialog('Export') },
 } satisfies Record<string, Action<Volume>>

@@ -8,6 +8,7 @@ import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
 import { BulkDelete } from '../BulkDelete.tsx'
 import { BulkToPool } from '../BulkToPool.tsx'
+import { TransferButton } from '../projects/TransferButton.tsx'
 import { inBulk, reportBulk, splitByReason } from '../vms/bulk.ts'
 import { imageApi, whyNotDelete } from './image-api.ts'
 
@@ -43,6 +44,7 @@ export function ImageBulkActions({ selected, clear }: { selected: Image[]; clear
           Copy to another pool
         </Button>
       )}
+      <TransferButton kind="images" items={selected} onDone={clear} />
       <Button
         variant="danger-ghost"
         icon={<Trash2 />}

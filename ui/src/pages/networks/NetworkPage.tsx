@@ -21,6 +21,7 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { PropertiesTable } from '../../ui/PropertiesTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
+import { TransferButton } from '../projects/TransferButton.tsx'
 import { ConnectedVms } from './ConnectedVms.tsx'
 import { Leases } from './Leases.tsx'
 import { NetworkPanel } from './NetworkPanel.tsx'
@@ -59,6 +60,7 @@ function Actions({ network }: { network: Tagged<Network> }) {
       <Button icon={<Pencil />} disabledReason={denied} onClick={() => setEditing(true)}>
         Edit
       </Button>
+      {!network.state.builtIn && <TransferButton kind="networks" items={[network]} />}
       <Button
         variant="danger-ghost"
         icon={<Trash2 />}

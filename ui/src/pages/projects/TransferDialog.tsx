@@ -1,31 +1,57 @@
 import { useState } from 'react'
 import { projectIdOf } from '../../../../mgmt/src/core/api/project-id.ts'
-import type { DialogProps } from '../../actions/action.ts'
 import { useProjects } from '../../api/access-queries.ts'
 import { api } from '../../api/client.ts'
-import type { Vm } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'
 
-export function TransferVms({ items, item, onClose, onDone }: DialogProps<Vm>) {
+const KINDS = {
+  vms: {
+    plural: 'VMs',
+    description:
+      'A VM keeps running, and takes its volumes and snapshots along. Existing backups stay in the former project.',
+  },
+  volumes: { plural: 'volumes', description: 'The data stays in its pool.' },
+  images: { plural: 'images', description: 'An image takes its copies along, and stays shared with other projects.' },
+  networks: {
+    plural: 'networks',
+    description: 'Its VMs must be in the new project, or in one that it is shared with.',
+  },
+}
+
+type Item = { id: string; name: string; projectId?: string }
+
+export interface Transfer {
+  kind: keyof typeof KINDS
+  items: readonly Item[]
+  onDone?: () => void
+}
+type Props = Transfer & { onClose: () => void }
+
+export const TransferVms = (props: Omit<Props, 'kind'>) => <TransferDialog kind="vms" {...props} />
+export const TransferVolumes = (props: Omit<Props, 'kind'>) => <TransferDialog kind="volumes" {...props} />
+
+export function TransferDialog({ kind, items, onClose, onDone }: Props) {
+  const { plural, description } = KINDS[kind]
   const [projectId, setProjectId] = useState('')
   const options = useProjects()
-    .filter(({ id }) => items.some(vm => projectIdOf(vm) !== id))
+    .filter(({ id }) => items.some(item => projectIdOf(item) !== id))
     .map(({ id, name }) => ({ value: id, label: name }))
-  const title = `Transfer ${items.length === 1 ? item.name : `${items.length} VMs`}`
-  const transfer = ({ id }: Vm) => api('POST', '/vms/{id}/actions/transfer', { params: { id }, body: { projectId } })
+  const title = `Transfer ${items.length === 1 ? items[0]?.name : `${items.length} ${plural}`}`
+  const transfer = ({ id }: Item) =>
+    api('POST', `/${kind}/{id}/actions/transfer`, { params: { id }, body: { projectId } })
   const save = useAction({
     title,
     quiet: true,
     // Repeating it after a failure changes nothing for those that were transferred.
     async run() {
-      for (const vm of items) await transfer(vm)
+      for (const item of items) await transfer(item)
     },
-    refresh: [['vms'], ['volumes']],
+    refresh: kind === 'vms' ? [['vms'], ['volumes']] : [[kind]],
     onSuccess() {
-      onDone()
+      onDone?.()
       onClose()
     },
   })
@@ -33,7 +59,7 @@ export function TransferVms({ items, item, onClose, onDone }: DialogProps<Vm>) {
     <FormDialog
       size="sm"
       title={title}
-      description="A VM keeps running, and takes its volumes and snapshots along. Existing backups stay in the former project."
+      description={description}
       action="Transfer"
       reason={projectId ? null : 'Choose a project'}
       submit={save}
