@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { projectIdOf } from '../../../../mgmt/src/core/api/project-id.ts'
+import { type InProject, projectIdOf } from '../../../../mgmt/src/core/api/project-id.ts'
 import { useProjects } from '../../api/access-queries.ts'
 import { api } from '../../api/client.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
@@ -21,7 +21,7 @@ const KINDS = {
   },
 }
 
-type Item = { id: string; name: string; projectId?: string }
+type Item = InProject & { id: string; name: string }
 
 export interface Transfer {
   kind: keyof typeof KINDS
