@@ -135,6 +135,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     levels,
     roles,
     setup,
+    accessRestorers: () => ({ ...access.restorers, users }),
     health: async () => await health.report(),
   }
   const features = await createFeatures(context, hostDriver)

@@ -1,6 +1,6 @@
 import type { SetupPort } from './auth/setup.port.ts'
 import type { RepositoryPort } from './backups/repository.port.ts'
-import type { Restorers } from './backups/settings/restorers.port.ts'
+import type { AccessRestorers, Restorers } from './backups/settings/restorers.port.ts'
 import type { ClusterPort, NeighbourPort, PeerPort, StreamPort } from './cluster/cluster.port.ts'
 import type { ProtectionPort } from './cluster/failover/protection.port.ts'
 import type { Levels } from './cluster/level/levels.ts'
@@ -59,6 +59,8 @@ export interface FeatureContext {
   readonly setup: SetupPort
   /** Name of the host that this service runs on. */
   hostName(): string
+  /** Users and permissions are opened after the features. */
+  accessRestorers(): AccessRestorers
   /** The result of all health checks. */
   health(): Promise<HealthReport>
 }

@@ -127,6 +127,10 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
         affinityRules: cluster.service.affinityRules,
         networks: networks.service,
         securityGroups: features.securityGroups.groups,
+        routers: features.routers.store,
+        resourcePools: features.resourcePools.store,
+        alertRules: features.alerts.rules,
+        ...context.accessRestorers(),
       }
     },
     get repositories() {

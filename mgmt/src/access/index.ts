@@ -37,6 +37,12 @@ export async function openAccess({ core, directory, held, signal }: Context) {
     withinProjects: (kind: string, lookup: NameLookup) => withinProjects(context, kind, lookup),
     permissionsOf: effective.ofUser,
     revokeGrants: grants.revokeAll,
+    restorers: {
+      roles: grants.roles.store,
+      userGroups: grants.groups.store,
+      grants: grants.grants.store,
+      describedGrants: async () => await grants.grants.view(await grants.grants.list()),
+    },
     routes: [...projectRoutes(projects, transfer), ...grantRoutes(grants, effective)],
   }
 }

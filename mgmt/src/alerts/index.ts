@@ -10,16 +10,21 @@ const TIMES = { lookMs: 15_000, scale: 1 }
 /** Tests do not wait for minutes. */
 const SIM_TIMES = { lookMs: 1_000, scale: 0.05 }
 
-export function alertsFeature({ core, sim, health }: FeatureContext, ports: Ports): Feature<AlertService> {
+export function alertsFeature(
+  { core, sim, health }: FeatureContext,
+  ports: Ports,
+): Feature<AlertService> & { rules: Ports['restorers']['alertRules'] } {
   const times = sim ? SIM_TIMES : TIMES
   const store = alertStore(core, () => core.events.resource('settings', 'alerts', 'updated'))
   const stopped = stoppedHosts(core.store, core.hostId)
   const observer = createObserver(core, ports.monitoring, { health, stopped, scale: times.scale })
   const isInCluster = async () => (await ports.monitoring.cluster()).id !== null
   const service = createAlertService(core, { store, observer, stopped, isInCluster }, times)
+  const rules = alertRulesFeature(core)
   return {
     service,
-    routes: [alertRoutes(service), ...alertRulesFeature(core).routes],
+    rules: rules.service.store,
+    routes: [alertRoutes(service), ...rules.routes],
     background: { alerts: service },
     supportData: { alerts: () => service.list() },
   }

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { ApiError } from '../core/api/errors.ts'
 import type { Principal } from '../core/api/http.ts'
 import type { Level } from '../core/level/level.ts'
@@ -52,6 +53,23 @@ export function createUserService(
     return current
   }
 
+  const create = async ({ name, password, ...rest }: UserCreate, disabled = false): Promise<User> => {
+    const taken = () =>
+      new ApiError('name_taken', `The user name "${name}" is taken. Choose another one.`, { details: { name } })
+    if (isReserved(name) || users.find(name) !== undefined) throw taken()
+    if (users.list().length >= MAX_USERS) {
+      throw new ApiError(
+        'illegal_state',
+        `The limit of ${MAX_USERS} users has been reached. Delete some that are no longer needed.`,
+      )
+    }
+    requireLevelFor(level, rest.role)
+    const passwordHash = await hashPassword(password)
+    const user = { ...rest, disabled, passwordHash, accessId: newAccessId() }
+    if (!(await users.create(name, user))) throw taken()
+    return viewOf(name, user)
+  }
+
   return {
     list: (): User[] => [viewOf(ADMINISTRATOR, ADMIN), ...users.list().map(([name, user]) => viewOf(name, user))],
 
@@ -62,22 +80,11 @@ export function createUserService(
       return { user: viewOf(name, user), revision }
     },
 
-    async create({ name, password, ...rest }: UserCreate): Promise<User> {
-      const taken = () =>
-        new ApiError('name_taken', `The user name "${name}" is taken. Choose another one.`, { details: { name } })
-      if (isReserved(name) || users.find(name) !== undefined) throw taken()
-      if (users.list().length >= MAX_USERS) {
-        throw new ApiError(
-          'illegal_state',
-          `The limit of ${MAX_USERS} users has been reached. Delete some that are no longer needed.`,
-        )
-      }
-      requireLevelFor(level, rest.role)
-      const passwordHash = await hashPassword(password)
-      const user = { ...rest, disabled: false, passwordHash, accessId: newAccessId() }
-      if (!(await users.create(name, user))) throw taken()
-      return viewOf(name, user)
-    },
+    create,
+
+    /** From a backup, which has no passwords. Nobody knows this one, so an administrator has to reset it. */
+    restore: ({ disabled, ...user }: Omit<User, 'source' | 'twoFactor'>) =>
+      create({ ...user, password: randomUUID() }, disabled),
 
     /** Changing the role or disabling the user ends their sessions. */
     async update(name: string, change: UserUpdate, revision: number, by: Principal | undefined): Promise<User> {

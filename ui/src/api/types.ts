@@ -4394,10 +4394,12 @@ export type ResourceRef = {
 export type RestorableSetting = {
   /** Resource identifier (UUID) */
   id: string
-  kind: 'projects' | 'folders' | 'networks' | 'security-groups' | 'placement-rules' | 'backup-jobs'
+  kind: 'projects' | 'folders' | 'networks' | 'security-groups' | 'placement-rules' | 'backup-jobs' | 'resource-pools' | 'alert-rules' | 'routers' | 'users' | 'roles' | 'user-groups' | 'grants'
   name: string
   /** only missing settings are restored; one that is present is never changed */
   status: 'missing' | 'present' | 'blocked'
+  /** restored by a request without `items`; never routers, users or permissions */
+  preselected: boolean
   /** what will differ from the report, or why it is blocked */
   note: string | null
 }
@@ -4908,7 +4910,7 @@ export type Session = {
 }
 
 export type SettingsRestore = {
-  /** ids from the preview; all that are missing when absent. The folders and security groups that they need are included */
+  /** ids from the preview; the preselected ones when absent. Missing settings that they refer to are included */
   items?: string[] | undefined
 }
 

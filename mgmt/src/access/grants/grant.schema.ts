@@ -11,6 +11,7 @@ export const AccessRoleConfig = z.strictObject({
   description: Description,
   permissions: z.array(z.enum(GRANTABLE)).min(1, 'select at least one permission').max(GRANTABLE.length),
 })
+export type AccessRoleConfig = z.infer<typeof AccessRoleConfig>
 export const AccessRole = resourceWith(AccessRoleConfig).extend({ state: z.strictObject({ builtIn: z.boolean() }) })
 export const AccessRoleCreate = AccessRoleConfig.extend({ name: Name, description: Description.default('') })
 export const AccessRoleUpdate = AccessRoleConfig.extend({ name: Name }).partial()

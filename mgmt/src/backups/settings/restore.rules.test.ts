@@ -1,8 +1,11 @@
 import { expect, it } from 'vitest'
+import { AlertRuleCreate } from '../../alerts/custom/alert-rule.schema.ts'
 import { newId } from '../../core/lib/id.ts'
 import { SecurityGroupCreate } from '../../network/security/security-input.schema.ts'
 import { BackupJobCreate } from '../jobs/job.schema.ts'
-import { type Present, planSettings, withNeeded } from './restore.rules.ts'
+import type { Present } from './report.rules.ts'
+import { planSettings } from './restore.rules.ts'
+import { isPreselected, withNeeded } from './selection.rules.ts'
 
 const named = (name: string) => ({ id: newId(), name })
 const [shop, data, web, db, alpha] = [named('shop'), named('data'), named('web'), named('db'), named('alpha')]
@@ -45,6 +48,14 @@ const BLANK: Present = {
   rules: [],
   jobs: [],
   hosts: [],
+  pools: [],
+  routers: [],
+  resourcePools: [],
+  alertRules: [],
+  users: [],
+  roles: [],
+  userGroups: [],
+  grants: [],
   targets: [],
   vmIds: new Set(),
 }
@@ -114,4 +125,50 @@ it('keeps the networks of two projects apart, even if they have the same name', 
     { kind: 'projects', id: projects[1]?.id },
     { kind: 'networks', projectId: projects[1]?.id },
   ])
+})
+
+it('restores permissions only on request, and never for a namesake', () => {
+  const ana = {
+    ...named('ana'),
+    fullName: 'Ana Roth',
+    role: 'none',
+    disabled: false,
+    source: 'local',
+    twoFactor: false,
+  } as const
+  const role = { ...named('helpdesk'), config: { description: '', permissions: ['vms:read'] } }
+  const staff = { ...named('staff'), config: { description: '', users: ['ana'], externalGroups: [] } }
+  const grant = (name: string, config: object) => ({
+    ...named(name),
+    summary: name,
+    config: { roleId: role.id, ...config },
+  })
+  const ofGroup = grant('of-group', { userGroupId: staff.id, installation: true })
+  const grants = [
+    ofGroup,
+    grant('of-user', { user: 'ana', installation: true }),
+    grant('on-vm', { user: 'ana', vmId: web.id }),
+  ]
+  const saved = { users: [ana], roles: [role], 'user-groups': [staff], grants }
+  const restorable = (present: Partial<Present>) =>
+    planSettings(saved, { ...BLANK, ...present }).flatMap(({ creation }) => creation ?? [])
+
+  const all = planSettings(saved, BLANK)
+  expect(all.filter(isPreselected)).toEqual([])
+  expect(withNeeded(all, [ofGroup.id]).map(({ name }) => name)).toEqual(['ana', 'helpdesk', 'staff', 'of-group'])
+  expect(all.at(-1)).toMatchObject({ status: 'blocked', note: 'Restore its VM first.' })
+  expect(restorable({ users: [{ ...ana, fullName: 'Ana Lopez' }] })).toMatchObject([
+    role,
+    { config: { users: [] } },
+    { id: ofGroup.id },
+  ])
+  expect(restorable({ roles: [named('helpdesk')] }).map(({ name }) => name)).toEqual(['ana', 'staff'])
+})
+
+it('does not turn an alert rule for one VM into a rule for all', () => {
+  const wanted = { name: 'busy', target: 'vms', metric: 'cpuPercent', threshold: 90, vmIds: [web.id] }
+  const { name, ...config } = AlertRuleCreate.parse(wanted)
+  const saved = { 'alert-rules': [{ ...named(name), config }] }
+  expect(planSettings(saved, BLANK)).toMatchObject([{ status: 'blocked' }])
+  expect(planSettings(saved, { ...BLANK, vmIds: new Set([web.id]) })).toMatchObject([{ creation: { config } }])
 })

@@ -1,53 +1,40 @@
 import { z } from 'zod'
-import { ProjectConfig } from '../../access/projects/project.schema.ts'
+import { AlertRuleConfig } from '../../alerts/custom/alert-rule.schema.ts'
 import { PlacementRuleConfig, RuleName } from '../../cluster/affinity/affinity.schema.ts'
 import { Id, Name, shownProject } from '../../core/api/common.schema.ts'
-import { type InProject, isSameProject } from '../../core/api/project-id.ts'
-import { tryParseStored } from '../../core/lib/parse-stored.ts'
 import { NetworkConfig } from '../../network/network.schema.ts'
+import { RouterConfig } from '../../network/routers/router.schema.ts'
 import { SecurityGroupConfig, type SecurityRule } from '../../network/security/security-group.schema.ts'
-import { type FolderNode, folderPath, withParents } from '../../vms/folders/folder.rules.ts'
+import { folderPath, withParents } from '../../vms/folders/folder.rules.ts'
 import { FolderName } from '../../vms/folders/folder.schema.ts'
+import { ResourcePoolConfig } from '../../vms/resource-pools/resource-pool.schema.ts'
+import { pathTo } from '../../vms/resource-pools/tree.rules.ts'
 import { BackupJobConfig } from '../jobs/job.schema.ts'
 import { selectsNothing } from '../jobs/selection.rules.ts'
 import { BackupName } from '../targets/target.schema.ts'
-import type { RestorableSetting } from './settings.schema.ts'
+import { planPermissions, planProjects } from './access.rules.ts'
+import {
+  blocked,
+  entriesOf,
+  existing,
+  findIn,
+  idsHere,
+  idsOfMissing,
+  leftOut,
+  missing,
+  type Named,
+  type PlannedSetting,
+  type Present,
+  planEach,
+  type Report,
+  readable,
+  SavedName,
+  sameName,
+  savedWith,
+} from './report.rules.ts'
 
 /** Which settings of a report can be created here. Nothing that exists is changed. */
 
-type Named = InProject & { id: string; name: string }
-
-/** What this installation has. */
-export interface Present {
-  projects: readonly Named[]
-  folders: readonly FolderNode[]
-  networks: readonly Named[]
-  groups: readonly Named[]
-  rules: readonly Named[]
-  jobs: readonly Named[]
-  hosts: readonly Named[]
-  targets: readonly (Named & { config: { repositoryId: string; readOnly: boolean } })[]
-  vmIds: ReadonlySet<string>
-}
-
-export type Creation = Named &
-  (
-    | { kind: 'projects'; config: ProjectConfig }
-    | { kind: 'folders'; config: { parentId: string | null } }
-    | { kind: 'networks'; config: NetworkConfig }
-    | { kind: 'security-groups'; config: SecurityGroupConfig }
-    | { kind: 'placement-rules'; config: PlacementRuleConfig }
-    | { kind: 'backup-jobs'; config: BackupJobConfig }
-  )
-
-export interface PlannedSetting extends RestorableSetting {
-  /** Of one that is missing. */
-  creation?: Creation
-}
-
-type Report = Readonly<Record<string, unknown>>
-
-const SavedProject = z.strictObject({ id: Id, name: Name, config: ProjectConfig })
 const SavedFolder = z.strictObject({ id: Id, name: FolderName, ...shownProject, parentId: Id.nullable() })
 const SavedNetwork = z.strictObject({
   id: Id,
@@ -58,58 +45,9 @@ const SavedNetwork = z.strictObject({
 const SavedGroup = z.strictObject({ id: Id, name: Name, ...shownProject, config: SecurityGroupConfig })
 const SavedRule = z.strictObject({ id: Id, name: RuleName, config: PlacementRuleConfig })
 const SavedJob = z.strictObject({ id: Id, name: BackupName, config: BackupJobConfig })
+const SavedRouter = savedWith(RouterConfig)
+const SavedAlertRule = savedWith(AlertRuleConfig).extend({ name: RuleName })
 const SavedTarget = z.object({ id: Id, name: z.string(), state: z.object({ repositoryId: z.string() }) })
-const SavedName = z.object({ id: Id, name: z.string(), ...shownProject })
-
-const UNREADABLE = 'This version cannot read it. Update the host.'
-
-const entriesOf = (report: Report, topic: string): unknown[] => (Array.isArray(report[topic]) ? report[topic] : [])
-const readable = <T>(report: Report, topic: string, schema: z.ZodType<T>): T[] =>
-  entriesOf(report, topic).flatMap(entry => tryParseStored(schema, entry) ?? [])
-
-const sameName = (a: Named, b: Named) => a.name.toLowerCase() === b.name.toLowerCase() && isSameProject(a, b)
-const findIn = <T extends Named>(all: readonly T[], saved: Named) =>
-  all.find(({ id }) => id === saved.id) ?? all.find(each => sameName(each, saved))
-
-const missing = (creation: Creation, ...notes: (string | false)[]): PlannedSetting => {
-  const { id, kind, name } = creation
-  return { id, kind, name, status: 'missing', note: notes.filter(Boolean).join(' ') || null, creation }
-}
-const blocked = (kind: Creation['kind'], { id, name }: Named, note: string): PlannedSetting => ({
-  id,
-  kind,
-  name,
-  status: 'blocked',
-  note,
-})
-
-/** Plans those entries of a topic that this version can read and this installation lacks. */
-function planEach<T extends Named>(
-  kind: Creation['kind'],
-  { entries, schema, present }: { entries: unknown[]; schema: z.ZodType<T>; present: readonly Named[] },
-  plan: (saved: T) => PlannedSetting | [],
-): PlannedSetting[] {
-  return entries.flatMap(entry => {
-    const named = SavedName.safeParse(entry).data
-    if (named === undefined) return []
-    if (findIn(present, named)) return { id: named.id, name: named.name, kind, status: 'present', note: null }
-    const saved = tryParseStored(schema, entry)
-    return saved === undefined ? blocked(kind, named, UNREADABLE) : plan(saved)
-  })
-}
-
-/** It keeps its id, by which its backups find it. Another project of that name may be another customer's. */
-function planProject({ id, name, config }: z.infer<typeof SavedProject>, present: Present): PlannedSetting {
-  const found = findIn(present.projects, { id, name })
-  if (found?.id === id) return { id, kind: 'projects', name, status: 'present', note: null }
-  if (found !== undefined)
-    return blocked('projects', { id, name }, 'Another project has this name. Rename that one first.')
-  const unshared = { ...config, poolIds: [], networkIds: [], imageIds: [] }
-  return missing(
-    { kind: 'projects', id, name, config: unshared },
-    'Its grants, quotas and shared resources are not restored.',
-  )
-}
 
 /** Parents first. They keep their ids, so that restored VMs find them; `idHere` leads to those with the same path. */
 function planFolders(report: Report, present: Present) {
@@ -126,14 +64,11 @@ function planFolders(report: Report, present: Present) {
         present.folders.find(each => each.parentId === parentId && sameName(each, folder))
       idHere.set(id, found?.id ?? id)
       const path = folderPath(saved, id)
-      if (found !== undefined) return { id, kind: 'folders', name: path, status: 'present', note: null }
+      if (found !== undefined) return existing('folders', { id, name: path })
       return { ...missing({ kind: 'folders', id, name, projectId, config: { parentId } }), name: path }
     })
   return { items, idHere }
 }
-
-const leftOut = (count: number) =>
-  count > 0 && (count === 1 ? 'A VM that is not here is left out.' : `${count} VMs that are not here are left out.`)
 
 /** The security group that a rule names. */
 export const peerGroupOf = ({ peer }: SecurityRule): string | null =>
@@ -216,6 +151,64 @@ function planJob(saved: z.infer<typeof SavedJob>, report: Report, present: Prese
   )
 }
 
+function planRouter(
+  saved: z.infer<typeof SavedRouter>,
+  present: Present,
+  networkId: (id: string) => string | undefined,
+) {
+  const { id, name, config } = saved
+  const networkIds = config.networkIds.flatMap(each => networkId(each) ?? [])
+  const uplink = config.uplink && { ...config.uplink, networkId: networkId(config.uplink.networkId) ?? '' }
+  if (networkIds.length < config.networkIds.length || uplink?.networkId === '')
+    return blocked('routers', saved, 'One of its networks cannot be restored.')
+  const vmIds = [...config.floatingIps, ...config.portForwards].map(({ vmId }) => vmId)
+  const absent = new Set(vmIds.filter(each => each !== null && !present.vmIds.has(each)))
+  const next: RouterConfig = {
+    ...config,
+    networkIds,
+    uplink,
+    preferredHostId: present.hosts.find(host => host.id === config.preferredHostId)?.id ?? null,
+    floatingIps: config.floatingIps.map(each => (absent.has(each.vmId) ? { ...each, vmId: null } : each)),
+    portForwards: config.portForwards.filter(({ vmId }) => !absent.has(vmId)),
+  }
+  return missing(
+    { kind: 'routers', id, name, config: next },
+    uplink !== null && `It takes the address ${uplink.address}, so the former router must be off.`,
+    leftOut(absent.size),
+  )
+}
+
+/** Parents first. They keep their ids, so that restored VMs find them. */
+function planResourcePools(report: Report, present: Present, projects: readonly PlannedSetting[]) {
+  const saved = readable(report, 'resource-pools', savedWith(ResourcePoolConfig))
+  const idHere = idsHere(report, 'resource-pools', present.resourcePools)
+  const known = new Set([...idsOfMissing(projects), ...present.projects.map(({ id }) => id)])
+  return saved
+    .toSorted((a, b) => pathTo(saved, a.id).length - pathTo(saved, b.id).length)
+    .map(({ id, name, config }) => {
+      if (idHere(id)) return existing('resource-pools', { id, name })
+      const parentId = config.parentId && (idHere(config.parentId) ?? config.parentId)
+      const projectIds = config.projectIds.filter(each => known.has(each))
+      return missing({ kind: 'resource-pools', id, name, config: { ...config, parentId, projectIds } })
+    })
+}
+
+function planAlertRule({ id, name, config }: z.infer<typeof SavedAlertRule>, report: Report, present: Present) {
+  const [hostId, poolId] = [idsHere(report, 'host-names', present.hosts), idsHere(report, 'pools', present.pools)]
+  const next = {
+    ...config,
+    hostIds: config.hostIds.flatMap(each => hostId(each) ?? []),
+    poolIds: config.poolIds.flatMap(each => poolId(each) ?? []),
+    vmIds: config.vmIds.filter(each => present.vmIds.has(each)),
+  }
+  const count = ({ hostIds, poolIds, vmIds, tags }: AlertRuleConfig) => [hostIds, poolIds, vmIds, tags].flat().length
+  const isPartial = count(next) < count(config)
+  // With empty lists, it would watch everything.
+  if (isPartial && count(next) === 0)
+    return blocked('alert-rules', { id, name }, 'Nothing that it watches is here yet.')
+  return missing({ kind: 'alert-rules', id, name, config: next }, isPartial && 'It only watches what is here.')
+}
+
 /** In the order in which they have to be created. */
 export function planSettings(report: Report, present: Present): PlannedSetting[] {
   const folders = planFolders(report, present)
@@ -225,12 +218,19 @@ export function planSettings(report: Report, present: Present): PlannedSetting[]
     schema,
     present: here,
   })
-  return [
-    ...readable(report, 'projects', SavedProject).map(project => planProject(project, present)),
-    ...folders.items,
-    ...planEach('networks', of('networks', SavedNetwork, present.networks), ({ id, name, projectId, config }) =>
+  const networks = planEach(
+    'networks',
+    of('networks', SavedNetwork, present.networks),
+    ({ id, name, projectId, config }) =>
       config.builtIn ? [] : missing({ kind: 'networks', id, name, projectId, config: config.network }),
-    ),
+  )
+  const [networkHere, planned] = [idsHere(report, 'networks', present.networks), idsOfMissing(networks)]
+  const networkId = (id: string) => (planned.has(id) ? id : networkHere(id))
+  const projects = planProjects(report, present, networkId)
+  return [
+    ...projects,
+    ...folders.items,
+    ...networks,
     ...planEach('security-groups', of('security-groups', SavedGroup, present.groups), group =>
       planGroup(group, groups, present),
     ),
@@ -240,20 +240,13 @@ export function planSettings(report: Report, present: Present): PlannedSetting[]
     ...planEach('backup-jobs', of('backup-jobs', SavedJob, present.jobs), job =>
       planJob(job, report, present, folders.idHere),
     ),
+    ...planResourcePools(report, present, projects),
+    ...planEach('alert-rules', of('alert-rules', SavedAlertRule, present.alertRules), rule =>
+      planAlertRule(rule, report, present),
+    ),
+    ...planEach('routers', of('routers', SavedRouter, present.routers), router =>
+      planRouter(router, present, networkId),
+    ),
+    ...planPermissions(report, present, projects, folders.idHere),
   ]
-}
-
-function neededBy(creation: Creation | undefined): (string | null)[] {
-  const projectId = creation?.projectId ?? null
-  if (creation?.kind === 'security-groups') return [projectId, ...creation.config.rules.map(peerGroupOf)]
-  if (creation?.kind === 'folders') return [projectId, creation.config.parentId]
-  return creation?.kind === 'backup-jobs' ? creation.config.folderIds : [projectId]
-}
-
-/** The chosen settings, with the missing projects, folders and security groups that they refer to. */
-export function withNeeded(plan: readonly PlannedSetting[], ids: readonly string[]): PlannedSetting[] {
-  const needed = new Set<string | null>(ids)
-  // The loop also visits what it adds.
-  for (const id of needed) for (const other of neededBy(plan.find(each => each.id === id)?.creation)) needed.add(other)
-  return plan.filter(({ id }) => needed.has(id))
 }

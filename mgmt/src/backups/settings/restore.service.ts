@@ -3,21 +3,17 @@ import { affinityRuleKind } from '../../cluster/affinity/affinity.kind.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
-import { openKind } from '../../core/kinds/kind-store.ts'
 import { collectionNamed } from '../../core/kinds/registry.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
+import { poolKind } from '../../storage/storage.kind.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { StoredTarget } from '../backup.kind.ts'
 import type { JobService } from '../jobs/job.service.ts'
-import {
-  type Creation,
-  type PlannedSetting,
-  type Present,
-  peerGroupOf,
-  planSettings,
-  withNeeded,
-} from './restore.rules.ts'
+import { type Completion, settingsCreator } from './creator.ts'
+import type { PlannedSetting, Present } from './report.rules.ts'
+import { planSettings } from './restore.rules.ts'
+import { isPreselected, withNeeded } from './selection.rules.ts'
 import type { SettingsService } from './settings.service.ts'
 
 export type SettingsRestoreService = ReturnType<typeof createSettingsRestoreService>
@@ -38,6 +34,14 @@ export function createSettingsRestoreService(context: BackupContext, settings: S
       groups: await ports.restorers.securityGroups.list(),
       rules: await readKind(core.store, affinityRuleKind).list(),
       jobs: await store.jobs.list(),
+      pools: await readKind(core.store, poolKind).list(),
+      routers: await ports.restorers.routers.list(),
+      resourcePools: await ports.restorers.resourcePools.list(),
+      alertRules: await ports.restorers.alertRules.list(),
+      roles: await ports.restorers.roles.list(),
+      userGroups: await ports.restorers.userGroups.list(),
+      grants: await ports.restorers.grants.list(),
+      users: ports.restorers.users.list(),
       hosts: settings.hostNames(),
       targets: await store.targets.list(),
       vmIds: new Set(vms.map(({ id }) => id)),
@@ -46,26 +50,6 @@ export function createSettingsRestoreService(context: BackupContext, settings: S
   const plan = async (target: StoredTarget, reportId: string) =>
     planSettings(await settings.report(target, reportId), await present())
 
-  const create = (creation: Creation): Promise<unknown> => {
-    const { id, name, projectId } = creation
-    switch (creation.kind) {
-      case 'projects':
-        return openKind(core, projectKind).create({ id, name, config: creation.config })
-      case 'folders':
-        return ports.restorers.folders.create({ id, name, projectId, config: creation.config })
-      case 'networks':
-        return ports.restorers.networks.create({ name, projectId, config: creation.config })
-      case 'security-groups': {
-        const rules = creation.config.rules.filter(rule => peerGroupOf(rule) === null)
-        return ports.restorers.securityGroups.create({ id, name, projectId, config: { ...creation.config, rules } })
-      }
-      case 'placement-rules':
-        return ports.restorers.affinityRules.create({ id, name, config: creation.config })
-      case 'backup-jobs':
-        return jobs.resources.store.create({ id, name, config: creation.config })
-    }
-  }
-
   /** One that fails does not stop the others, and a second run continues. */
   const createAll = async (items: readonly PlannedSetting[], task: TaskContext) => {
     const failures: string[] = []
@@ -73,40 +57,39 @@ export function createSettingsRestoreService(context: BackupContext, settings: S
       failures.push(message)
       task.log(message)
     }
-    /** Groups may name each other, so they get those rules when all exist. */
-    const unlinked: Extract<Creation, { kind: 'security-groups' }>[] = []
+    const create = settingsCreator(context, jobs)
+    const incomplete: (Completion & { what: string })[] = []
     for (const [at, { kind, name, note, creation }] of items.entries()) {
-      if (unlinked.length === 0) task.signal.throwIfAborted()
-      const what = `${collectionNamed(kind)?.noun} ${name}`
+      // A second run would not complete them.
+      if (incomplete.length === 0) task.signal.throwIfAborted()
+      const what = `${kind === 'users' ? 'user' : collectionNamed(kind)?.noun} ${name}`
       try {
-        if (creation !== undefined) await create(creation)
-        if (creation?.kind === 'security-groups' && creation.config.rules.some(peerGroupOf)) unlinked.push(creation)
+        if (creation !== undefined) await create(creation, completion => incomplete.push({ ...completion, what }))
         task.log(`Created the ${what}${note === null ? '' : `. ${note}`}`)
       } catch (error) {
         fail(`The ${what} was not created: ${messageOf(context, error)}`)
       }
       task.progress(at + 1, items.length)
     }
-    for (const { id, name, config } of unlinked)
-      await ports.restorers.securityGroups.update(id, { config }).catch(error => {
-        fail(`The security group ${name} lacks its rules that name other groups: ${messageOf(context, error)}`)
-      })
+    for (const { what, lacks, run } of incomplete)
+      await run().catch(error => fail(`The ${what} lacks ${lacks}: ${messageOf(context, error)}`))
     const more = failures.length > 1 ? ` The log names ${failures.length - 1} more.` : ''
     if (failures.length > 0) throw new ApiError('illegal_state', `${failures[0]}${more}`)
   }
 
   return {
     preview: async (target: StoredTarget, reportId: string) =>
-      (await plan(target, reportId)).map(({ creation: _, ...item }) => item),
+      (await plan(target, reportId)).map(({ creation: _, ...item }) => ({ ...item, preselected: isPreselected(item) })),
 
     async restore(target: StoredTarget, reportId: string, ids: string[] | undefined, by: Requestor) {
       const all = await plan(target, reportId)
+      const byId = new Map(all.map(item => [item.id, item]))
       for (const id of ids ?? []) {
-        const item = all.find(each => each.id === id)
+        const item = byId.get(id)
         if (item === undefined) throw new ApiError('invalid_request', `The report has no setting with the id ${id}.`)
         if (item.status === 'blocked') throw new ApiError('illegal_state', `${item.name}: ${item.note}`)
       }
-      const items = (ids === undefined ? all : withNeeded(all, ids)).filter(({ status }) => status === 'missing')
+      const items = ids ? withNeeded(all, ids).filter(({ status }) => status === 'missing') : all.filter(isPreselected)
       if (items.length === 0) throw new ApiError('illegal_state', 'There is nothing to restore.')
       const spec = {
         kind: 'backup-target.restore-settings',

@@ -19,19 +19,36 @@ export const SettingsReportParams = z.strictObject({ id: Id, reportId: BackupId 
 /** A setting in a report, and what restoring it would do now. */
 export const RestorableSetting = z.strictObject({
   id: Id,
-  kind: z.enum(['projects', 'folders', 'networks', 'security-groups', 'placement-rules', 'backup-jobs']),
+  kind: z.enum([
+    'projects',
+    'folders',
+    'networks',
+    'security-groups',
+    'placement-rules',
+    'backup-jobs',
+    'resource-pools',
+    'alert-rules',
+    'routers',
+    'users',
+    'roles',
+    'user-groups',
+    'grants',
+  ]),
   name: z.string(),
   status: z.enum(['missing', 'present', 'blocked']).meta({
     description: 'only missing settings are restored; one that is present is never changed',
   }),
+  preselected: z
+    .boolean()
+    .meta({ description: 'restored by a request without `items`; never routers, users or permissions' }),
   note: z.string().nullable().meta({ description: 'what will differ from the report, or why it is blocked' }),
 })
 export type RestorableSetting = z.infer<typeof RestorableSetting>
 export const SettingsRestorePreview = z.strictObject({ items: z.array(RestorableSetting) })
 
 export const SettingsRestore = z.strictObject({
-  items: z.array(Id).min(1).max(5000).optional().meta({
+  items: z.array(Id).min(1).max(20_000).optional().meta({
     description:
-      'ids from the preview; all that are missing when absent. The folders and security groups that they need are included',
+      'ids from the preview; the preselected ones when absent. Missing settings that they refer to are included',
   }),
 })

@@ -4,6 +4,9 @@ import { affinityRuleKind } from '../../cluster/affinity/affinity.kind.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { DEFAULT_PROJECT_ID } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { newId } from '../../core/lib/id.ts'
+import { quotaRecord } from '../../core/quotas/quota.kind.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { BackupContext } from '../backup.context.ts'
 import type { StoredTarget } from '../backup.kind.ts'
@@ -40,9 +43,25 @@ export type SettingsService = ReturnType<typeof createSettingsService>
 export function createSettingsService({ core, store, ports, engine, repositories, closing, retryMs }: BackupContext) {
   const hostNames = () => ports.peers.hostIds().map(id => ({ id, name: ports.peers.hostName(id) }))
 
+  const projects = async () => {
+    const quotas = openRecords(core.store, quotaRecord)
+    const own = (await readKind(core.store, projectKind).list()).filter(({ id }) => id !== DEFAULT_PROJECT_ID)
+    return await Promise.all(own.map(async project => ({ ...project, quota: (await quotas.get(project.id))?.value })))
+  }
+
   const collect = async () => {
+    const { users, roles, userGroups, describedGrants, resourcePools } = ports.restorers
     const report: Record<string, unknown> = {
-      projects: (await readKind(core.store, projectKind).list()).filter(({ id }) => id !== DEFAULT_PROJECT_ID),
+      projects: await projects(),
+      // A restore selects entries by id, and users have none of their own.
+      users: users.list().map(user => ({ ...user, id: newId() })),
+      roles: await roles.list(),
+      'user-groups': await userGroups.list(),
+      grants: (await describedGrants()).map(({ state: { subject, role, scope }, ...grant }) => ({
+        ...grant,
+        summary: `${role} for ${subject.name} on ${scope?.name ?? 'the installation'}`,
+      })),
+      'resource-pools': await resourcePools.list(),
       folders: (await store.inventory()).folders,
       'host-names': hostNames(),
       'alert-rules': await readKind(core.store, alertRuleKind).list(),

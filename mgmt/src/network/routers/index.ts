@@ -18,7 +18,7 @@ export function routersFeature(
   { core, config, sim }: FeatureContext,
   ports: Ports,
   networks: NetworkService,
-): Feature<RoutingPort & { list(): Promise<Router[]> }> {
+): Feature<RoutingPort & { list(): Promise<Router[]> }> & { store: Ports['restorers']['routers'] } {
   const driver = sim ? createSimRouters() : createOvsRouters()
   const vpnDriver = sim ? createSimVpns() : createWireguardVpns(config.runDir)
   const routing = createRoutingService(
@@ -31,6 +31,7 @@ export function routersFeature(
   const list = async () => await routers.view(await routers.list())
   return {
     service: { ...routing, list },
+    store: routers.store,
     routes: [
       resourceRoutes(routers, { item: Router, create: RouterCreate, update: RouterUpdate }),
       resourceRoutes(vpns, { item: Vpn, create: VpnCreate, update: VpnUpdate }),

@@ -18,6 +18,7 @@ export function resourcePoolsFeature({ core, sim }: FeatureContext, ports: Ports
   })
   return {
     service: enforcer,
+    store: pools.store,
     routes: [resourceRoutes(pools, { item: ResourcePool, create: ResourcePoolCreate, update: ResourcePoolUpdate })],
     background: { 'resource pools': enforcer },
   }

@@ -21,6 +21,13 @@ const TITLES: Record<RestorableSetting['kind'], string> = {
   'security-groups': 'Security groups',
   'placement-rules': 'Affinity rules',
   'backup-jobs': 'Backup jobs',
+  'resource-pools': 'Resource pools',
+  'alert-rules': 'Alert rules',
+  routers: 'Routers',
+  users: 'Users',
+  roles: 'Roles',
+  'user-groups': 'Groups',
+  grants: 'Grants',
 }
 
 /** What exists changes from one visit to the next. */
@@ -28,7 +35,7 @@ const NOT_KEPT = { gcTime: 0 }
 
 export function RestoreSettings({ target: { id, name }, onClose }: { target: BackupTarget; onClose: () => void }) {
   const [wantedId, setWantedId] = useState<string>()
-  const [skipped, setSkipped] = useState<readonly string[]>([])
+  const [choices, setChoices] = useState<Readonly<Record<string, boolean>>>({})
   const reports = useQuery({
     ...read(['settings-reports', id], '/backup-targets/{id}/settings', { params: { id } }),
     ...NOT_KEPT,
@@ -41,7 +48,9 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
     enabled: params.reportId !== '',
   })
   const all = preview.data ?? []
-  const items = all.filter(each => each.status === 'missing' && !skipped.includes(each.id)).map(each => each.id)
+  const missing = all.filter(each => each.status === 'missing')
+  const isChosen = (each: RestorableSetting) => each.status === 'missing' && (choices[each.id] ?? each.preselected)
+  const items = missing.filter(isChosen).map(each => each.id)
   const restore = useAction({
     title: 'Restore settings',
     quiet: true,
@@ -55,7 +64,7 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
   return (
     <FormDialog
       title={`Restore settings from ${name}`}
-      description="Creates what is missing here. Nothing that exists is changed."
+      description="Creates the selected settings, and those that they refer to. Nothing that exists is changed."
       action="Restore"
       reason={items.length === 0 ? 'Nothing is selected' : null}
       submit={restore}
@@ -72,6 +81,18 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
       )}
       {failed && <QueryError query={failed} what="the settings report" />}
       {!failed && preview.isPending && <p role="status">Reading the report…</p>}
+      {missing.length > 1 && (
+        <Checkbox
+          label="Select all"
+          hint={
+            missing.every(each => each.preselected)
+              ? undefined
+              : 'Includes routers, users and permissions, even those that were deleted on purpose.'
+          }
+          checked={items.length === missing.length}
+          onChange={isOn => setChoices(Object.fromEntries(missing.map(each => [each.id, isOn])))}
+        />
+      )}
       {[...Map.groupBy(all, ({ kind }) => kind)].map(([kind, settings]) => (
         <Section key={kind} title={TITLES[kind]}>
           {settings.map(setting => (
@@ -80,16 +101,14 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
               label={setting.name}
               hint={setting.status === 'present' ? 'Exists already.' : (setting.note ?? undefined)}
               disabled={setting.status !== 'missing'}
-              checked={items.includes(setting.id)}
-              onChange={isOn =>
-                setSkipped(isOn ? skipped.filter(each => each !== setting.id) : [...skipped, setting.id])
-              }
+              checked={isChosen(setting)}
+              onChange={isOn => setChoices({ ...choices, [setting.id]: isOn })}
             />
           ))}
         </Section>
       ))}
       <p className="text-ink-2">
-        Pools, users and the settings of hosts are{' '}
+        Pools, secrets and the settings of hosts are{' '}
         <TextLink href={paths.help('site-loss', 'settings')}>entered again by hand</TextLink>.
       </p>
     </FormDialog>
