@@ -43,6 +43,13 @@ export class ModelledVm {
     return Object.assign(new ModelledVm(backups, this.vm), { disks: this.copy(disks), isOn: true })
   }
 
+  async linkedClone(name: string): Promise<ModelledVm> {
+    const { backups } = this
+    await backups.done(backups.post(`/vms/${this.id}/actions/clone`, { name, linked: true }))
+    const clone = new ModelledVm(backups, await this.context.vm(name))
+    return Object.assign(clone, { disks: this.copy(), chunk: this.chunk })
+  }
+
   private get context() {
     return this.backups.context
   }

@@ -1,6 +1,8 @@
 import { z } from 'zod'
+import { isBlockDevice } from '../../core/lib/block-device.ts'
 import { exec } from '../exec.ts'
 import { readAt } from '../files/files.ts'
+import { runOutside } from '../systemd/run-outside.ts'
 import type { LayerFile } from './qemu-img.layers.ts'
 
 /** qemu-img(1) for the dirty bitmaps in qcow2 files that no VM has open. */
@@ -44,8 +46,15 @@ export const storedLayers = async (file: LayerFile): Promise<TrackedLayer[]> =>
     bitmaps: layer.bitmaps.map(({ name, flags }) => ({ name, isIntact: flags.join() === 'auto' })),
   }))
 
+/** Enough for a SAN to fail over to another path. */
+const DEVICE_MS = 120_000
+
 async function change(path: string, name: string, ...how: string[]): Promise<void> {
-  await exec('qemu-img', ['bitmap', ...how, '-f', 'qcow2', '--', path, name])
+  const args = ['bitmap', ...how, '-f', 'qcow2', '--', path, name]
+  // The service itself may not write to block devices.
+  if (isBlockDevice(path))
+    await runOutside('qemu-img', args, { capabilities: ['CAP_DAC_OVERRIDE'], timeoutMs: DEVICE_MS })
+  else await exec('qemu-img', args)
 }
 
 export const addBitmap = (path: string, name: string) => change(path, name, '--add')
@@ -59,11 +68,16 @@ export const mergeBitmap = (path: string, name: string, from: string) =>
 /** Its lowest bit is the autoclear feature "bitmaps" of a qcow2 header. */
 const BITMAPS_FLAG_AT = 95
 
-/** A crash leaves bitmaps that are useless, and that make QEMU refuse to resize the file. */
-export async function removeBrokenBitmaps(file: LayerFile): Promise<void> {
+/**
+ * A crash leaves bitmaps that are useless, and that make QEMU refuse to resize the file. Those of a running VM look the
+ * same, so `refuseOpen` is required where no image lock protects the file.
+ */
+export async function removeBrokenBitmaps(file: LayerFile, refuseOpen?: () => Promise<void>): Promise<void> {
   if (file.format !== 'qcow2') return
   const [features = 0] = await readAt(file.path, BITMAPS_FLAG_AT, 1)
   if (features % 2 === 0) return
   const [top] = await readChain(file)
-  for (const { name, flags } of top?.bitmaps ?? []) if (flags.includes('in-use')) await removeBitmap(file.path, name)
+  const broken = top?.bitmaps.filter(({ flags }) => flags.includes('in-use')) ?? []
+  if (broken.length > 0) await refuseOpen?.()
+  for (const { name } of broken) await removeBitmap(file.path, name)
 }

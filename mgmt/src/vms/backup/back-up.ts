@@ -119,9 +119,11 @@ export async function backUp(
   } finally {
     await releaseCapture(context, vm.id)
     const names = (await current()).map(({ name }) => name)
-    await driver
-      .keepCheckpoints(vm.id, disks, names)
-      .catch(error => core.log.warn({ err: error, vm: vm.name }, 'unused bitmaps remain until the next backup'))
+    // On a shared disk, no image lock would keep this host from writing to a volume that another one has taken over.
+    if ((await context.whyNotHere(vm.id)) === undefined)
+      await driver
+        .keepCheckpoints(vm.id, disks, names)
+        .catch(error => core.log.warn({ err: error, vm: vm.name }, 'unused bitmaps remain until the next backup'))
     for (const { volumeId } of disks)
       await tracking
         .keep(volumeId, names)

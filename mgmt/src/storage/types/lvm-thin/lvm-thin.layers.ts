@@ -1,4 +1,5 @@
 import { ApiError } from '../../../core/api/errors.ts'
+import { removeBrokenBitmaps } from '../../../system/disks/qemu-img.bitmaps.ts'
 import * as qemuLayers from '../../../system/disks/qemu-img.layers.ts'
 import * as qemuImg from '../../../system/disks/qemu-img.ts'
 import type { Run } from '../../../system/exec.ts'
@@ -8,6 +9,10 @@ import type { DiskFile } from '../../storage.driver.ts'
 import { extendedSize, logicalVolumeSize, partOf } from './lvm-thin.rules.ts'
 import { poolFull, type Volumes } from './lvm-thin.volumes.ts'
 import { writeOutside } from './write-outside.ts'
+
+/** A device that is missing or in use is reported by the step that needs it. */
+export const repairBitmaps = (volumes: Volumes, file: DiskFile): Promise<void> =>
+  removeBrokenBitmaps(file, () => volumes.refuseOpen(file)).catch(() => {})
 
 /**
  * Backing chains of logical volumes: the first is raw, and each of the others is a qcow2 overlay. No link to the
@@ -38,6 +43,7 @@ export function createLvmLayers(
     async settle(volume) {
       const file = currentFile(volume)
       await volumes.connect?.(file)
+      await repairBitmaps(volumes, file)
       return file
     },
     behind: async file => file,

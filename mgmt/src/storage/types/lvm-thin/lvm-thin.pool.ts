@@ -6,7 +6,7 @@ import { chainOf } from '../../driver/volume.files.ts'
 import { aboveReserve } from '../../pools/pool.reserve.ts'
 import type { DiskFile, VolumeDriver, VolumeInfo, VolumeRef } from '../../storage.driver.ts'
 import { freeSpaceIn, refuseLarger } from '../../storage.rules.ts'
-import { createLvmLayers } from './lvm-thin.layers.ts'
+import { createLvmLayers, repairBitmaps } from './lvm-thin.layers.ts'
 import { logicalVolumeSize, type Place } from './lvm-thin.rules.ts'
 import { poolFull, type Volumes, volumesIn } from './lvm-thin.volumes.ts'
 import { writeOutside } from './write-outside.ts'
@@ -94,6 +94,7 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
       const file = currentFile(volume)
       await volumes.refuseOpen(file)
       await volumes.grow(file, logicalVolumeSize(file.format, sizeBytes))
+      await repairBitmaps(volumes, file)
       if (file.format === 'qcow2') await qemuImg.resize(file.path, file.format, sizeBytes, run)
     },
 

@@ -1,4 +1,3 @@
-import { isBlockDevice } from '../../../core/lib/block-device.ts'
 import type { DiskFile } from '../../../storage/storage.port.ts'
 
 /** Bitmaps and checkpoints with other names belong to other tools. */
@@ -16,9 +15,8 @@ export const checkpointName = (id: string): string => `${CHECKPOINT_PREFIX}${id.
 export const timeOfCheckpoint = (name: string): number =>
   Number.parseInt(name.slice(CHECKPOINT_PREFIX.length).replace('-', ''), 16)
 
-/** Only qcow2 stores bitmaps, and a logical volume has no space to spare for them. Others are tracked in memory. */
-export const storesBitmaps = ({ file }: { file: DiskFile }): boolean =>
-  file.format === 'qcow2' && !isBlockDevice(file.path)
+/** Only qcow2 stores bitmaps, in a file or on a block device. Raw disks are tracked in memory. */
+export const storesBitmaps = ({ file }: { file: DiskFile }): boolean => file.format === 'qcow2'
 
 interface Layer {
   sizeBytes: number
