@@ -131,6 +131,8 @@ export class Nfs3Server extends Server {
 }
 
 export interface Target {
+  /** tgtd derives the WWID from it, so it must differ between the disks of one host. */
+  number?: number
   name: string
   serial: string
   user: string
@@ -157,7 +159,7 @@ export class IscsiServer extends Server {
       execFileSync(join(root, 'usr/sbin/tgtadm'), ['-C', '1', '--lld', 'iscsi', '--mode', mode, '--op', op, ...more], {
         env,
       })
-    const first = ['--tid', '1']
+    const first = ['--tid', String(target.number ?? 1)]
     tell('target', 'new', ...first, '-T', target.name)
     const unit = [...first, '--lun', '1']
     const addUnit = () => {

@@ -34,8 +34,17 @@ export interface LiveSource {
   /** Resolves when the target host replies, or fails to. */
   tryRequest(vmId: string, targetId: string, what: PeerRequest): Promise<void>
   prepareTracking(vm: StoredVm, disks: CopiedDisks, task: Task): Promise<TrackingTransfer>
-  /** Resolves when the VM runs on the target host. Throws when it continues to run here. */
-  send(vm: StoredVm, migration: InPhase<'sending'>, task: Task, pace: Pace): Promise<void>
+  /**
+   * Resolves when the VM runs on the target host. Throws when it continues to run here. Its memory waits for `onCopied`,
+   * which is called when the copies of its disks have caught up.
+   */
+  send(
+    vm: StoredVm,
+    migration: InPhase<'sending'>,
+    task: Task,
+    pace: Pace,
+    onCopied: () => Promise<void>,
+  ): Promise<void>
   /**
    * Ends the phase: asks the hypervisor which host has the VM, records that, and resumes the guest there. Cancelling the
    * task has no effect on it.
@@ -120,7 +129,7 @@ export function createLiveSource(
       stream.destroy()
     },
 
-    async send(vm, migration, task, pace) {
+    async send(vm, migration, task, pace, onCopied) {
       const { id, config } = vm
       const { targetId } = migration
       const ending = new AbortController()
@@ -129,6 +138,7 @@ export function createLiveSource(
       const { stream: session, media } = await request(bulk, targetId, pathOf(id, 'receive'), ending.signal)
       /** Why the target host has ended the migration. */
       let refusal: ApiError | undefined
+      let copied: Promise<void> | undefined
       void readReply(session).catch(error => {
         if (error instanceof ApiError) refusal = error
       })
@@ -137,6 +147,10 @@ export function createLiveSource(
       try {
         await migrations.put(id, migration)
         const connect = async (channel: MoveChannel) => {
+          if (channel === 'memory') {
+            copied ??= onCopied()
+            await copied
+          }
           const stream = await bulk.openStream(targetId, pathOf(id, channel), ending.signal)
           if (channel === 'memory') sendConnections(context, vm, session, stream)
           return stream
@@ -166,6 +180,7 @@ export function createLiveSource(
       } finally {
         ending.abort()
         session.destroy()
+        await copied
       }
     },
   }

@@ -110,14 +110,15 @@ function executors(context: VmContext, parts: SourceTools, { vm, target, task, b
 
     async migrateLive() {
       const hostState = await collectHostState()
-      await prepareTracking(true)
+      const tracking = await prepareTracking(true)
       task.signal.throwIfAborted()
       task.log(`Live migrating its memory${Object.keys(copies).length > 0 ? ' and disks' : ''}`)
       const sourceName = parts.hostName(hostId)
       const migration = { phase: 'sending', hostId, sourceName, hostState, targetId: target.id, copies } as const
-      await parts.live.send(vm, migration, task, bandwidth.pace)
+      await parts.live.send(vm, migration, task, bandwidth.pace, tracking.begin)
       task.log(`The VM is now running on ${target.name}`)
       await driver.undefine(id)
+      await tracking.finish()
     },
 
     async migrateOffline({ start }) {

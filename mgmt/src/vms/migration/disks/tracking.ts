@@ -47,8 +47,7 @@ export async function prepareTracking(
   for (const [volumeId, copy] of Object.entries(copies)) {
     if (isLive && copy.layers) await beforeCopyingTop(context, vm, volumeId)
     // libvirt sends stored bitmaps itself, and lets no other be added to a VM that is arriving.
-    if (isLive) continue
-    if (!storesBitmaps(copy) || !storesBitmaps({ file: await context.tools.storage.volumeForVm(volumeId) })) continue
+    if (isLive && storesBitmaps(copy)) continue
     const track: BeginTracking = async ({ file }, checkpoint) => {
       const status = await context.tools.storage.moves.status(volumeId)
       const isShared = status.phase === 'sending' && status.otherPool.access === 'shared'
