@@ -2,7 +2,7 @@ import type { Tagged } from './client.ts'
 import { ApiFailure } from './errors.ts'
 import { isRecording } from './recording.ts'
 
-interface Resource {
+export interface Resource {
   name: string
   config?: object
 }

@@ -2,6 +2,7 @@ import { useState } from 'react'
 import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import type { NotificationChannel } from '../../../api/types.ts'
+import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input, TextArea } from '../../../ui/Input.tsx'
@@ -21,17 +22,20 @@ const LEVELS = (['info', 'warning', 'critical'] as const).map(value => ({ value,
 export function ChannelDialog({ channel, onClose }: { channel?: NotificationChannel; onClose: () => void }) {
   const [draft, setDraft] = useState(draftOf(channel))
   const change = (part: Partial<Draft>) => setDraft(before => ({ ...before, ...part }))
+  const edit = useGuardedEdit('notification-channels', channel)
   const save = useAction({
     title: 'Save the channel',
     quiet: true,
     run: () =>
       channel === undefined
         ? api('POST', '/notification-channels', { body: { ...bodyOf(draft), type: draft.type } })
-        : api('PATCH', '/notification-channels/{id}', {
-            params: { id: channel.id },
-            body: bodyOf(draft),
-            ifMatch: '*',
-          }),
+        : edit(bodyOf(draft), ifMatch =>
+            api('PATCH', '/notification-channels/{id}', {
+              params: { id: channel.id },
+              body: bodyOf(draft),
+              ifMatch,
+            }),
+          ),
     refresh: [['notification-channels']],
     onSuccess: onClose,
   })

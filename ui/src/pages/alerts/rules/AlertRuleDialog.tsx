@@ -5,6 +5,7 @@ import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import type { AlertRule } from '../../../api/types.ts'
+import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { SEVERITIES } from '../../../components/alerts/severities.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Field } from '../../../ui/Field.tsx'
@@ -56,6 +57,7 @@ export function AlertRuleDialog({ rule, onClose }: { rule?: AlertRule; onClose: 
     const offered = metricsOf(next)
     change({ target: next, metric: offered.includes(metric) ? metric : (offered[0] ?? metric), ...EVERYTHING })
   }
+  const edit = useGuardedEdit('alert-rules', rule)
   const save = useAction({
     title: 'Save the rule',
     quiet: true,
@@ -63,7 +65,7 @@ export function AlertRuleDialog({ rule, onClose }: { rule?: AlertRule; onClose: 
       const body = { name, ...config, threshold: Number(threshold) * factor, minutes: Number(minutes) }
       return rule === undefined
         ? api('POST', '/alert-rules', { body })
-        : api('PATCH', '/alert-rules/{id}', { params: { id: rule.id }, body, ifMatch: '*' })
+        : edit(body, ifMatch => api('PATCH', '/alert-rules/{id}', { params: { id: rule.id }, body, ifMatch }))
     },
     refresh: [['alert-rules']],
     onSuccess: onClose,

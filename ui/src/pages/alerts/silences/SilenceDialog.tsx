@@ -4,6 +4,7 @@ import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Alert, Silence } from '../../../api/types.ts'
+import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
@@ -34,6 +35,7 @@ export function SilenceDialog({ silence, alert, onClose }: Props) {
   const hosts = useQuery(queries.hosts()).data
   const selected = useSelectionText()(selection)
   const change = (part: Partial<Selection>) => setSelection(before => ({ ...before, ...part }))
+  const edit = useGuardedEdit('silences', silence)
   const save = useAction({
     title: 'Save the silence',
     quiet: true,
@@ -42,7 +44,7 @@ export function SilenceDialog({ silence, alert, onClose }: Props) {
       const body = { name, ...selection, startsAt, endsAt: new Date(end).toISOString() }
       return silence === undefined
         ? api('POST', '/silences', { body })
-        : api('PATCH', '/silences/{id}', { params: { id: silence.id }, body, ifMatch: '*' })
+        : edit(body, ifMatch => api('PATCH', '/silences/{id}', { params: { id: silence.id }, body, ifMatch }))
     },
     refresh: [['silences']],
     onSuccess: onClose,

@@ -7,6 +7,7 @@ import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import type { BackupJob, BackupTarget } from '../../../api/types.ts'
+import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { ScheduleField } from '../../../components/ScheduleField.tsx'
 import { ownZone } from '../../../components/schedule.ts'
 import { useAction } from '../../../components/useAction.ts'
@@ -72,13 +73,14 @@ export function JobDialog({ job, targets, onClose, onSaved }: Props) {
   const [config, setConfig] = useState(() => job?.config ?? newConfig(writable[0]?.id))
   const change = (part: Partial<Config>) => setConfig(before => ({ ...before, ...part }))
   const { schedule, backupTargetId, copyBackupTargetId } = config
+  const edit = useGuardedEdit('backup-jobs', job)
   const save = useAction({
     title: 'Save the job',
     quiet: true,
     run: () => {
       const body = { name, ...config }
       return job
-        ? api('PATCH', '/backup-jobs/{id}', { params: { id: job.id }, body, ifMatch: '*' })
+        ? edit(body, ifMatch => api('PATCH', '/backup-jobs/{id}', { params: { id: job.id }, body, ifMatch }))
         : api('POST', '/backup-jobs', { body })
     },
     refresh: BACKUP_KEYS,

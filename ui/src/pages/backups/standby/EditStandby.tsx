@@ -1,6 +1,7 @@
 import { useState } from 'react'
 import { api } from '../../../api/client.ts'
 import type { BackupTarget, StandbyVm } from '../../../api/types.ts'
+import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Field } from '../../../ui/Field.tsx'
@@ -23,10 +24,11 @@ export function EditStandby({ standby: { id, config, state, ...standby }, target
   const change = (part: Partial<typeof draft>) => setDraft({ ...draft, ...part })
   const title = `Edit ${standby.name}`
   const body = { ...draft, maxLagHours: draft.maxLagHours ?? undefined }
+  const edit = useGuardedEdit('standby-vms', { ...standby, id, config })
   const save = useAction({
     title,
     quiet: true,
-    run: () => api('PATCH', '/standby-vms/{id}', { params: { id }, body, ifMatch: '*' }),
+    run: () => edit(body, ifMatch => api('PATCH', '/standby-vms/{id}', { params: { id }, body, ifMatch })),
     refresh: STANDBY_KEYS,
     onSuccess: onClose,
   })

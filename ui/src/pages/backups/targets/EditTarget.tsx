@@ -3,6 +3,7 @@ import { BACKUP_KEYS } from '../../../api/backup-queries.ts'
 import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import type { BackupTarget } from '../../../api/types.ts'
+import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { TIME_ZONES } from '../../../components/schedule.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
@@ -21,15 +22,18 @@ export function EditTarget({ target, onClose }: { target: BackupTarget; onClose:
   const change = (part: Partial<typeof draft>) => setDraft(before => ({ ...before, ...part }))
   const { maintenance } = draft
   const title = `Edit ${target.name}`
+  const edit = useGuardedEdit('backup-targets', target)
   const save = useAction({
     title,
     quiet: true,
     run: () =>
-      api('PATCH', '/backup-targets/{id}', {
-        params: { id: target.id },
-        body: { ...draft, ...(isMoving && { location: locationOf(location) }) },
-        ifMatch: '*',
-      }),
+      edit(draft, ifMatch =>
+        api('PATCH', '/backup-targets/{id}', {
+          params: { id: target.id },
+          body: { ...draft, ...(isMoving && { location: locationOf(location) }) },
+          ifMatch,
+        }),
+      ),
     refresh: BACKUP_KEYS,
     onSuccess: onClose,
   })

@@ -2,6 +2,7 @@ import { useState } from 'react'
 import { runsVms } from '../../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { api } from '../../../api/client.ts'
 import type { Cluster, PlacementRule } from '../../../api/types.ts'
+import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
@@ -30,6 +31,7 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
   const [name, setName] = useState(rule?.name ?? '')
   const [config, setConfig] = useState<Config>(rule?.config ?? EMPTY)
   const change = (part: Partial<Config>) => setConfig(before => ({ ...before, ...part }))
+  const edit = useGuardedEdit('cluster/placement-rules', rule)
   const save = useAction({
     title: 'Save the rule',
     quiet: true,
@@ -37,7 +39,9 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
       const body = { name, ...config, hostIds: config.type === 'hosts' ? config.hostIds : [] }
       return rule === undefined
         ? api('POST', '/cluster/placement-rules', { body })
-        : api('PATCH', '/cluster/placement-rules/{id}', { params: { id: rule.id }, body, ifMatch: '*' })
+        : edit(body, ifMatch =>
+            api('PATCH', '/cluster/placement-rules/{id}', { params: { id: rule.id }, body, ifMatch }),
+          )
     },
     refresh: [['members']],
     onSuccess: onClose,

@@ -5,6 +5,7 @@ import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import type { NvmeSubsystem } from '../../../api/types.ts'
+import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -71,6 +72,7 @@ function Discovery({ hostId, onClose, onFound }: Props & { onFound: (found: Conf
 function Settings({ edited, found, onClose }: Props & { found: readonly Config[] }) {
   const [draft, setDraft] = useState(draftOf(edited?.config ?? found[0] ?? { nqn: '', portals: [] }, edited?.name))
   const portals = draft.portals.split(/[\s,;]+/).filter(Boolean)
+  const edit = useGuardedEdit('nvme-subsystems', edited)
   const save = useAction({
     title: 'Save the subsystem',
     quiet: true,
@@ -78,7 +80,7 @@ function Settings({ edited, found, onClose }: Props & { found: readonly Config[]
       const body = { name: draft.name, portals }
       return edited === undefined
         ? api('POST', '/nvme-subsystems', { body: { ...body, nqn: draft.nqn } })
-        : api('PATCH', '/nvme-subsystems/{id}', { params: { id: edited.id }, body, ifMatch: '*' })
+        : edit(body, ifMatch => api('PATCH', '/nvme-subsystems/{id}', { params: { id: edited.id }, body, ifMatch }))
     },
     refresh: [['nvme-subsystems'], ['hosts']],
     onSuccess: onClose,
