@@ -1,4 +1,8 @@
+import { execFileSync } from 'node:child_process'
+import { text } from 'node:stream/consumers'
+import type { Locator } from 'playwright-core'
 import { beforeAll, expect, it } from 'vitest'
+import { controlsOf } from '../lib/controls.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { fixture } from './fixture.ts'
 
@@ -7,24 +11,12 @@ const SOON = { timeout: 30_000 }
 
 const done = async (path: string, body?: object) => await taskDone(at.api, await at.api.post(`/api/v1${path}`, body))
 const open = (path: string) => at.visitor.page.goto(`${at.service.url}${path}`)
-const click = (name: string) => at.visitor.page.getByRole('button', { name, exact: true }).click()
-const field = (label: string) => at.visitor.page.getByLabel(label, { exact: true })
-const choose = async (of: string, name: string) => {
-  await at.visitor.page
-    .getByRole('button', { name: `Actions for ${of}` })
-    .first()
-    .click()
-  await at.visitor.page.getByRole('menuitem', { name, exact: true }).click()
-}
-const countOn = async (target: string) =>
-  (await at.api.get<{ total: number }>(`/api/v1/backups?backupTargetId=${target}`)).total
+const { choose, click, field } = controlsOf(at)
 
 beforeAll(async () => {
   await done('/vms', { name: 'web', memoryMiB: 256, disks: [{ sizeGiB: 1 }], start: true })
-  for (const name of ['near', 'far']) {
-    const location = { type: 's3', endpoint: 's3.example', bucket: name, accessKeyId: 'id', secretAccessKey: 'key' }
-    await done('/backup-targets', { name, location, passphrase: 'a passphrase for the tests' })
-  }
+  const location = { type: 's3', endpoint: 's3.example', bucket: 'near', accessKeyId: 'id', secretAccessKey: 'key' }
+  await done('/backup-targets', { name: 'near', location, passphrase: 'a passphrase for the tests' })
   const schedule = { every: 'day', time: new Date(Date.now() - 3_600_000).toISOString().slice(11, 16) }
   const job = { name: 'nightly', backupTargetId: 'near', allVms: true, schedule, retention: { last: 3 } }
   await at.api.post('/api/v1/backup-jobs', job)
@@ -64,21 +56,71 @@ it('the result of a boot test shows its screenshot', async () => {
   await expect.poll(() => screen.evaluate(image => Reflect.get(image, 'naturalWidth')), SOON).toBeGreaterThan(0)
 })
 
-it('backups are copied to another target, and deleted there by typing the name', async () => {
+it('downloads a file and a folder from a backup', async () => {
   const { page } = at.visitor
-  await open('/backups?tab=targets')
-  await choose('near', 'Copy all backups…')
-  await field('Copy to').selectOption({ label: 'far' })
-  await click('Copy')
-  await expect.poll(() => countOn('far'), SOON).toBe(2)
-  await expect.poll(() => at.api.get('/api/v1/tasks?status=running'), SOON).toMatchObject({ items: [] })
+  const dialog = page.getByRole('dialog', { name: 'Files of web' })
+  const click = (name: string) => dialog.getByRole('button', { name, exact: true }).click()
+  const downloadBy = async (link: Locator) => (await Promise.all([page.waitForEvent('download'), link.click()]))[0]
+  await page.goto(`${at.service.url}/vms/web?tab=backups`)
+  await page.getByRole('button', { name: 'Files…' }).first().click()
+  await click('srv')
+  await click('anna')
+  const file = await downloadBy(dialog.getByRole('link', { name: 'Download Q3 report <final>.txt' }))
+  expect(await text(await file.createReadStream())).toBe('Revenue is up.\n')
 
-  await open('/vms/web?tab=backups')
-  const newest = page.getByRole('row').filter({ has: page.getByRole('cell', { name: 'far', exact: true }) })
-  await newest.first().getByRole('button', { name: 'Actions for the backup of' }).click()
-  await page.getByRole('menuitem', { name: 'Delete this and older…' }).click()
-  await page.getByRole('alertdialog', { name: 'Delete 2 backups of web?' }).getByRole('textbox').fill('web')
-  await click('Delete')
-  await expect.poll(() => countOn('far'), SOON).toBe(0)
-  expect(await countOn('near')).toBe(2)
+  for (const name of ['Top', 'var', 'log', 'Show more (200 of 250)']) await click(name)
+  await dialog.getByText('access-250.log').waitFor()
+  await dialog.getByLabel('Filter by name').fill('-25')
+  await expect.poll(() => dialog.getByRole('list', { name: 'Files' }).getByRole('listitem').count()).toBe(2)
+  await at.visitor.screenshot('backups files')
+  expect(await at.visitor.findingsInBothThemes()).toEqual([])
+  await click('Download folder')
+  const folder = await downloadBy(page.getByRole('menuitem', { name: 'As ZIP' }))
+  expect(folder.suggestedFilename()).toBe('log.zip')
+  expect(execFileSync('bsdtar', ['-xOf', await folder.path(), 'log/access-7.log']).toString()).toBe('GET / 200\n')
+
+  await dialog.getByLabel('File system').selectOption('vda2')
+  await dialog.getByText('It is encrypted.').waitFor()
+  const [closed] = await Promise.all([
+    page.waitForResponse(each => each.request().method() === 'DELETE'),
+    click('Close'),
+  ])
+  expect((await at.api.call('GET', new URL(closed.url()).pathname)).status).toBe(404)
+})
+
+it('rotates two USB drives', async () => {
+  const { page } = at.visitor
+  const format = async (disk: string) => {
+    await page.getByRole('listitem').filter({ hasText: disk }).getByRole('button', { name: 'Format…' }).click()
+    await page.getByRole('alertdialog').getByRole('textbox').fill(disk)
+    await click('Format')
+    await page.getByLabel('Drive name').waitFor()
+  }
+  await page.goto(`${at.service.url}/backups?tab=targets`)
+  await click('Add target')
+  await page.getByLabel('Name', { exact: true }).fill('Rotating')
+  await page.getByText('USB drives', { exact: true }).click()
+  await format('usb-Simulated_Portable_A')
+  const [sheet] = await Promise.all([page.waitForEvent('download'), click('Download recovery sheet')])
+  const [, passphrase = ''] = /^Passphrase: (.+)$/m.exec(await text(await sheet.createReadStream())) ?? []
+  await page.getByLabel('Confirm the passphrase').fill(passphrase)
+  await click('Test and add')
+
+  await click('Actions for Rotating')
+  await page.getByRole('menuitem', { name: 'USB drives…' }).click()
+  await format('usb-Simulated_Portable_B')
+  await at.visitor.screenshot('backups USB drives')
+  await click('Add drive')
+  await page.getByText('Not used yet').waitFor()
+  expect(await at.visitor.findingsInBothThemes()).toEqual([])
+  await click('Done')
+
+  const row = page.getByRole('row').filter({ hasText: 'Rotating' })
+  for (const drive of ['Drive 1', 'Drive 2']) {
+    await row.getByText(drive, { exact: true }).waitFor()
+    await click('Eject')
+    await page.getByText(`You can unplug ${drive}`).first().waitFor()
+  }
+  await row.getByText('Plug in "Drive 1" or "Drive 2".').waitFor()
+  await at.visitor.screenshot('backups no USB drive')
 })
