@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import { isBlockDevice } from '../../core/lib/block-device.ts'
 import { exec } from '../exec.ts'
 import { readAt } from '../files/files.ts'
 import { runOutside } from '../systemd/run-outside.ts'
@@ -52,7 +51,7 @@ const DEVICE_MS = 120_000
 async function change(path: string, name: string, ...how: string[]): Promise<void> {
   const args = ['bitmap', ...how, '-f', 'qcow2', '--', path, name]
   // The service itself may not write to block devices.
-  if (isBlockDevice(path))
+  if (path.startsWith('/dev/'))
     await runOutside('qemu-img', args, { capabilities: ['CAP_DAC_OVERRIDE'], timeoutMs: DEVICE_MS })
   else await exec('qemu-img', args)
 }
