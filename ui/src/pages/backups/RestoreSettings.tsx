@@ -48,6 +48,7 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
     enabled: params.reportId !== '',
   })
   const all = preview.data ?? []
+  const absent = all.filter(each => each.status !== 'present')
   const missing = all.filter(each => each.status === 'missing')
   const isChosen = (each: RestorableSetting) => each.status === 'missing' && (choices[each.id] ?? each.preselected)
   const items = missing.filter(isChosen).map(each => each.id)
@@ -81,6 +82,11 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
       )}
       {failed && <QueryError query={failed} what="the settings report" />}
       {!failed && preview.isPending && <p role="status">Reading the report…</p>}
+      {preview.isSuccess && (
+        <p role="status">
+          {all.length - absent.length} of the {all.length} settings in this report are already here.
+        </p>
+      )}
       {missing.length > 1 && (
         <Checkbox
           label="Select all"
@@ -93,13 +99,13 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
           onChange={isOn => setChoices(Object.fromEntries(missing.map(each => [each.id, isOn])))}
         />
       )}
-      {[...Map.groupBy(all, ({ kind }) => kind)].map(([kind, settings]) => (
+      {[...Map.groupBy(absent, ({ kind }) => kind)].map(([kind, settings]) => (
         <Section key={kind} title={TITLES[kind]}>
           {settings.map(setting => (
             <Checkbox
               key={setting.id}
               label={setting.name}
-              hint={setting.status === 'present' ? 'Exists already.' : (setting.note ?? undefined)}
+              hint={setting.note ?? undefined}
               disabled={setting.status !== 'missing'}
               checked={isChosen(setting)}
               onChange={isOn => setChoices({ ...choices, [setting.id]: isOn })}
