@@ -9,6 +9,7 @@ import { until } from '../lib/wait.ts'
 import { StageContext } from '../system/context.ts'
 import { withFrozen } from '../system/frozen.ts'
 import { guestConsole } from '../system/guest-console.ts'
+import { threeTiersStage } from '../system/stages/three-tiers.ts'
 import { tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
@@ -50,16 +51,16 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
   })
 
   describe('an overlay network', () => {
-    const status = async () => (await context.network('app')).state.status
+    const status = async () => (await context.network('shop')).state.status
     const alert = async () =>
-      (await hosts.list<Alert>('alerts?present=true')).find(({ title }) => title.startsWith('Network app'))
+      (await hosts.list<Alert>('alerts?present=true')).find(({ title }) => title.startsWith('Network shop'))
 
     it('is not created while OVN cannot start, and leaves nothing running', async () => {
       tolerate(/limiquantix-ovn-databases/, CANNOT_SET_UP)
       const settings = `/run/systemd/system/${ovn('databases')}.d`
       await context.run(`mkdir -p ${settings}; printf '[Service]\\nExecStartPre=false\\n' >${settings}/broken.conf`)
       await context.run('systemctl daemon-reload')
-      const response = await hosts.api.call('POST', '/api/v1/networks', { body: { name: 'app', config: OVERLAY } })
+      const response = await hosts.api.call('POST', '/api/v1/networks', { body: { name: 'shop', config: OVERLAY } })
       expect(response.status).toBe(503)
       expect(await context.run("systemctl list-units --no-legend 'limiquantix-ovn-*'")).toBe('')
       expect(await context.run('ovs-vsctl list-br')).not.toContain('br-int')
@@ -67,7 +68,7 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
     })
 
     it('connects two guests', async () => {
-      const app = await create('app', OVERLAY)
+      const app = await create('shop', OVERLAY)
       expect(app.state).toMatchObject({ status: 'active', problem: null })
       const { id: cdromImageId } = await uploadImage(hosts.api, { name: 'guest', kind: 'iso', path: GUESTS.iso })
       const nat = await context.network('nat')
@@ -263,4 +264,6 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
       await reachesOnly(0, 30, 40)
     })
   })
+
+  if (process.env.FULL === '1') threeTiersStage(context)
 })
