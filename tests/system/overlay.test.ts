@@ -12,39 +12,43 @@ const PINGS = 20
 const PING_BYTES = GUEST_MTU - 28
 
 /** Only what containers cannot show: the kernel's datapath, connection tracking and WireGuard. */
-onHosts('two appliances', hosts => {
-  const site = routedSite(hosts)
+onHosts(
+  'two appliances',
+  hosts => {
+    const site = routedSite(hosts)
 
-  it('form a cluster', async () => await hosts.bootAndJoin(BRAVO), 2_400_000)
+    it('form a cluster', async () => await hosts.bootAndJoin(BRAVO), 2_400_000)
 
-  it('let guests in overlay networks reach the outside, but not the other host', LONG, async () => {
-    await site.build()
-    expect(await site.context.run('ovs-appctl dpif/show')).toContain('system@ovs-system')
-    await eventually(() => site.pings('web', OUTSIDE.gateway)).toBe(true)
-    expect(await site.pings('web', BRAVO.address)).toBe(false)
-  })
-
-  it('route between the guests through the encrypted tunnel, and translate addresses', LONG, async () => {
-    const floatingIps = [{ address: OUTSIDE.floating, vmId: 'app' }]
-    await hosts.api.post('/api/v1/routers', {
-      name: 'edge',
-      networkIds: ['front', 'back'],
-      uplink: UPLINK,
-      floatingIps,
+    it('let guests in overlay networks reach the outside, but not the other host', LONG, async () => {
+      await site.build()
+      expect(await site.context.run('ovs-appctl dpif/show')).toContain('system@ovs-system')
+      await eventually(() => site.pings('web', OUTSIDE.gateway)).toBe(true)
+      expect(await site.pings('web', BRAVO.address)).toBe(false)
     })
-    await site.untilActiveOn(HOST_NAME)
-    await eventually(() => site.pings('web', APP)).toBe(true)
-    const sent = async () => Number((await site.context.run(`wg show ${MESH} transfer`)).split(/\s+/)[2])
-    const before = await sent()
-    await eventually(() => site.inGuest('web', `ping -q -A -c ${PINGS} -s ${PING_BYTES} ${APP}`)).toContain(
-      ', 0% packet',
-    )
-    expect((await sent()) - before).toBeGreaterThan(PINGS * PING_BYTES)
-    await eventually(() => site.inGuest('web', `nslookup ${APP} 10.90.1.1`)).toContain('name = app.internal')
-    await eventually(() => site.getFromOutside(OUTSIDE.floating, 8080, '/cgi-bin/peer')).toBe(OUTSIDE.client)
-    await eventually(() => site.pings('web', OUTSIDE.client)).toBe(true)
-  })
 
-  vpnStage(hosts, site)
-  filteredBalancerStage(hosts, site)
-})
+    it('route between the guests through the encrypted tunnel, and translate addresses', LONG, async () => {
+      const floatingIps = [{ address: OUTSIDE.floating, vmId: 'app' }]
+      await hosts.api.post('/api/v1/routers', {
+        name: 'edge',
+        networkIds: ['front', 'back'],
+        uplink: UPLINK,
+        floatingIps,
+      })
+      await site.untilActiveOn(HOST_NAME)
+      await eventually(() => site.pings('web', APP)).toBe(true)
+      const sent = async () => Number((await site.context.run(`wg show ${MESH} transfer`)).split(/\s+/)[2])
+      const before = await sent()
+      await eventually(() => site.inGuest('web', `ping -q -A -c ${PINGS} -s ${PING_BYTES} ${APP}`)).toContain(
+        ', 0% packet',
+      )
+      expect((await sent()) - before).toBeGreaterThan(PINGS * PING_BYTES)
+      await eventually(() => site.inGuest('web', `nslookup ${APP} 10.90.1.1`)).toContain('name = app.internal')
+      await eventually(() => site.getFromOutside(OUTSIDE.floating, 8080, '/cgi-bin/peer')).toBe(OUTSIDE.client)
+      await eventually(() => site.pings('web', OUTSIDE.client)).toBe(true)
+    })
+
+    vpnStage(hosts, site)
+    filteredBalancerStage(hosts, site)
+  },
+  { slowdown: 3 },
+)
