@@ -37,9 +37,10 @@ export const httpGet = (address: string, port: number, path: string) =>
 
 /**
  * The guest `web` in the network `front` on the first host, and `app` in `back` on the second. Each says its name on port
- * 22, and serves /tmp/www on port 8080, where /cgi-bin/peer is the address of the client.
+ * 22, and serves /tmp/www on port 8080, where /cgi-bin/peer is the address of the client. With `isStandalone`, both are
+ * on the first.
  */
-export function routedSite(hosts: ThreeHosts) {
+export function routedSite(hosts: ThreeHosts, { isStandalone = false } = {}) {
   const context = new StageContext()
   const probes = probesOf(context)
   const hostIds = new Map<string, string>()
@@ -54,6 +55,7 @@ export function routedSite(hosts: ThreeHosts) {
 
   return {
     context,
+    isStandalone,
     vmOf,
     inGuest,
     outside,
@@ -65,7 +67,7 @@ export function routedSite(hosts: ThreeHosts) {
       const { id: cdromImageId } = await uploadImage(hosts.api, { name: 'routed', kind: 'iso', path: GUESTS.iso })
       for (const [name, host, network, subnet] of [
         ['web', HOST_NAME, 'front', '10.90.1.0/24'],
-        ['app', BRAVO.name, 'back', '10.90.2.0/24'],
+        ['app', isStandalone ? HOST_NAME : BRAVO.name, 'back', '10.90.2.0/24'],
       ] as const) {
         const body = { name: network, config: { type: 'overlay', subnet } }
         const created = await hosts.api.call<Network>('POST', '/api/v1/networks', { body, timeoutMs: BUSY_MS })

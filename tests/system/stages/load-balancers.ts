@@ -98,7 +98,7 @@ export function filteredBalancerStage(hosts: ThreeHosts, site: RoutedSite): void
     const { inGuest, change } = site
     const healthyOf = healthyIn(hosts)
 
-    it('works with security groups that name the backends, also through a migration of the client', LONG, async () => {
+    it('works with security groups that name the backends, in a cluster also through a migration', LONG, async () => {
       const group = (name: string, rules: object[]) =>
         hosts.api.post('/api/v1/security-groups', { name, vmIds: [name], rules })
       const rule = (direction: string, peer: object) => ({ direction, protocol: 'tcp', ports: 7000, peer })
@@ -118,7 +118,8 @@ export function filteredBalancerStage(hosts: ThreeHosts, site: RoutedSite): void
       await inGuest('web', `(echo go; sleep 9999) | nc ${INTERNAL} 70 >/tmp/heard & true`)
       await eventually(heard).toBe('early')
       const move = { hostId: site.hostId(BRAVO.name), live: true }
-      await taskDone(hosts.api, await hosts.api.post('/api/v1/vms/web/actions/migrate', move), BUSY_MS)
+      if (!site.isStandalone)
+        await taskDone(hosts.api, await hosts.api.post('/api/v1/vms/web/actions/migrate', move), BUSY_MS)
       await inGuest('app', 'touch /tmp/go')
       await eventually(heard).toContain('late')
       for (const name of ['web', 'app']) {

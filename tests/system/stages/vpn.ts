@@ -23,7 +23,7 @@ export function vpnStage(hosts: ThreeHosts, site: RoutedSite): void {
     const profile = (vpn: Vpn, privateKey: string) =>
       profileOf(vpn.state, vpn.config.peers.at(-1) ?? expect.fail('no peer'), privateKey)
 
-    it('lets a user reach guests on both hosts and a load balancer, with the address of the user', LONG, async () => {
+    it('lets a user reach both guests and a load balancer, with the address of the user', LONG, async () => {
       const balancer = { name: 'intranet', address: BALANCER, port: 80, targetPort: 8080, tags: ['pool'] }
       await site.change({ loadBalancers: [balancer] })
       const body = { name: 'office', routerId: 'edge', subnet: '10.250.0.0/24', peers: peers.slice(0, 1) }
@@ -64,23 +64,25 @@ export function vpnStage(hosts: ThreeHosts, site: RoutedSite): void {
       await eventually(state).toMatchObject({ status: 'active', connections: peers.map(() => ({ connected: true })) })
     })
 
-    it('locks out a deleted user, and follows the uplink to another host', LONG, async () => {
+    it('locks out a deleted user, and follows the uplink to another host, if any', LONG, async () => {
       await hosts.api.change('PATCH', PATH, { peers: peers.slice(1) })
       await eventually(() => laptop.pings(WEB)).toBe(false)
       await eventually(() => branch.pings(WEB)).toBe(true)
+      if (site.isStandalone) return
       await site.change({ preferredHostId: site.hostId(BRAVO.name) })
       await site.untilActiveOn(BRAVO.name)
       for (const guest of [WEB, APP]) await eventually(() => branch.pings(guest)).toBe(true)
     })
 
     it('restarts an endpoint that has ended, and leaves nothing behind when it is deleted', LONG, async () => {
-      expect((await hosts.machineOf(BRAVO).sh("systemctl stop 'limiquantix-vpn@*'")).code).toBe(0)
+      const gateway = site.isStandalone ? hosts.first : hosts.machineOf(BRAVO)
+      expect((await gateway.sh("systemctl stop 'limiquantix-vpn@*'")).code).toBe(0)
       await eventually(() => branch.pings(APP)).toBe(true)
       await hosts.api.change('DELETE', PATH)
       await site.change({ preferredHostId: null, loadBalancers: [] })
       for (const peer of [laptop, branch]) await peer.remove()
       const left = 'ovs-vsctl list-ports br-int; ls /sys/class/net /run/limiquantix/vpn /run/limiquantix-vpn'
-      for (const host of [hosts.first, hosts.machineOf(BRAVO)])
+      for (const host of new Set([hosts.first, gateway]))
         await eventually(async () => (await host.sh(left)).output).not.toContain('lqv')
       await site.untilActiveOn(HOST_NAME)
     })
