@@ -75,7 +75,8 @@ export default defineConfig({
           pool: labPool,
           testTimeout: 600_000,
           hookTimeout: 600_000,
-          ...patient,
+          // As long as a task may take.
+          expect: { poll: { timeout: 180_000 } },
           // Much of their time is waiting for the product's timers. Three hosts with guests take up to 4 GiB.
           maxWorkers: Math.max(1, Math.min(2 * availableParallelism(), Math.floor(totalmem() / 2 ** 32))),
         },

@@ -12,10 +12,10 @@ import { backupSettingsStage } from '../system/stages/backup-settings.ts'
 import { backupStandbyStage } from '../system/stages/backup-standby.ts'
 import { backupTrackingStage } from '../system/stages/backup-tracking.ts'
 import { BRAVO, type NfsExport } from '../system/three-hosts.ts'
-import { KILLED_SERVICE } from './lab/health.ts'
+import { FLOWS_AT_EXIT, KILLED_SERVICE } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
-onContainers('backups', { name: 'backups', tolerated: [KILLED_SERVICE] }, hosts => {
+onContainers('backups', { name: 'backups', tolerated: [FLOWS_AT_EXIT, KILLED_SERVICE] }, hosts => {
   const context = new StageContext()
   const backups = new BackupRequests(context)
   const poolIds: string[] = []

@@ -4,13 +4,12 @@ import { projectsStage } from '../system/stages/projects.ts'
 import { routersStage } from '../system/stages/routers.ts'
 import { securityGroupsStage } from '../system/stages/security-groups.ts'
 import { BRAVO } from '../system/three-hosts.ts'
+import { FLOWS_AT_EXIT } from './lab/health.ts'
 import { hostNetworkStages } from './lab/host-networks.ts'
 import { onContainers } from './lab/suite.ts'
 import { addStorageSwitch } from './lab/switches.ts'
 
 const DEAD_OVN = /overlay networks cannot be set up.*is masked/s
-/** When a bridge is destroyed, `recirc_free_ofproto` reports the ids that flows with connection tracking still hold. */
-const FLOWS_AT_EXIT = /^ovs-vswitchd: .*recirc_id \d+ left allocated/
 
 beforeAll(addStorageSwitch)
 

@@ -90,7 +90,9 @@ export function firstSiteStage(context: StageContext): void {
     await page.getByRole('tab', { name: 'Jobs' }).click()
     await choose('Nightly', 'Edit…')
     await fill('Last', '5')
-    await context.api.change('PATCH', '/api/v1/backup-jobs/Nightly', { bandwidthMiBps: 500 })
+    // Also keeps the job from running during the other tests.
+    const schedule = { every: 'day', time: new Date(Date.now() - 3_600_000).toISOString().slice(11, 16) }
+    await context.api.change('PATCH', '/api/v1/backup-jobs/Nightly', { schedule, bandwidthMiBps: 500 })
     await click('Save')
     await page.getByRole('dialog').getByText('was changed in the meantime').waitFor()
     await page.reload()

@@ -74,3 +74,6 @@ export function watchHealth(hosts: () => readonly Container[], tolerated: readon
     }
   })
 }
+
+/** When a bridge is destroyed, `recirc_free_ofproto` reports the ids that flows with connection tracking still hold. */
+export const FLOWS_AT_EXIT = /^ovs-vswitchd: .*recirc_id \d+ left allocated/

@@ -2,7 +2,7 @@ import type { Browser } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect } from 'vitest'
 import { ApiClient } from '../../lib/api.ts'
 import { openBrowser, Visitor } from '../../lib/browser.ts'
-import { PASSWORD, StageContext } from '../../system/context.ts'
+import { PASSWORD, StageContext, TASK_MS } from '../../system/context.ts'
 import { setUp } from '../../system/saved-host.ts'
 import { Container, FIRST_ADDRESS } from './container.ts'
 import { ContainerHosts } from './container-hosts.ts'
@@ -44,7 +44,7 @@ export function onContainer({ title, name, stages, tolerated = [], ...options }:
       if (!options.browser) return
       browser = await openBrowser()
       context.visitor = await Visitor.open(browser, host.url)
-      context.visitor.context.setDefaultTimeout(60_000)
+      context.visitor.context.setDefaultTimeout(TASK_MS)
       if (options.isNew) return
       await context.visitor.login(PASSWORD)
       await context.visitor.page.goto('about:blank')
