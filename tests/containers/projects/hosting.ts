@@ -98,8 +98,8 @@ export function hostingStage(context: StageContext): void {
     const { page } = ana
     await page.getByRole('tab', { name: 'API tokens' }).click()
     await inDialog(ana, 'Create API token', 'Create', dialog => dialog.getByLabel('Name').fill('ci'))
-    const shown = await page.getByRole('dialog', { name: 'ana/ci' }).innerText()
-    const api = context.api.as(/lqx_\S+/.exec(shown)?.[0] ?? expect.fail(shown))
+    const shown = (await page.getByRole('dialog', { name: 'ana/ci' }).textContent()) ?? ''
+    const api = context.api.as(/lqx_[\w-]{43}/.exec(shown)?.[0] ?? expect.fail(shown))
     expect(await api.get('/api/v1/vms')).toMatchObject({ items: [{ name: 'web' }] })
     expect((await api.call('GET', '/api/v1/users')).status).toBe(403)
   })
