@@ -10,15 +10,19 @@ interface Seen {
 
 /** The last known content of volumes: lists do not wait for a pool that has just stopped responding. */
 export function volumeCache(patienceMs = PATIENCE_MS) {
-  const seen = new Map<string, Seen>()
+  const seen = new Map<string, { path: string; last: Seen }>()
   return {
-    /** Resolves with undefined while nothing is known. */
-    async look(id: string, ask: () => Promise<VolumeInfo | undefined>): Promise<Seen | undefined> {
+    /** Resolves with undefined while nothing is known about `path`, the current file of the volume. */
+    async look(id: string, path: string, ask: () => Promise<VolumeInfo | undefined>): Promise<Seen | undefined> {
       const asked = ask().then(info => {
-        seen.set(id, { info })
+        seen.set(id, { path, last: { info } })
         return { info }
       })
-      return await Promise.race([asked, delay(patienceMs, seen.get(id), { ref: false })])
+      const known = seen.get(id)
+      return await Promise.race([
+        asked,
+        delay(patienceMs, known?.path === path ? known.last : undefined, { ref: false }),
+      ])
     },
     forget: (id: string) => void seen.delete(id),
   }

@@ -69,7 +69,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       const current = driver.currentFile(record)
       format = current.format
       if (record.phase === 'ready') {
-        const found = await seen.look(record.id, () => driver.volumeInfo(record))
+        const found = await seen.look(record.id, current.path, () => driver.volumeInfo(record))
         // Until a slow pool responds, the current file is taken from the record.
         info = found === undefined ? { allocatedBytes: 0, files: [current.path], missing: undefined } : found.info
         problem = missingFile(info === undefined ? current.path : info.missing)
