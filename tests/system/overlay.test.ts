@@ -47,6 +47,14 @@ onHosts(
       await eventually(() => site.pings('web', OUTSIDE.client)).toBe(true)
     })
 
+    it('pass offloaded TCP segments through the gateway', LONG, async () => {
+      const unreachables = () => site.inGuest('app', "awk '/^Icmp: [0-9]/ { print $5 }' /proc/net/snmp")
+      const before = await unreachables()
+      expect(before).toMatch(/^\d+$/)
+      await site.downloadFromApp(OUTSIDE.floating)
+      expect(await unreachables()).toBe(before)
+    })
+
     vpnStage(hosts, site)
     filteredBalancerStage(hosts, site)
   },

@@ -92,6 +92,12 @@ export function routedSite(hosts: ThreeHosts, { isStandalone = false } = {}) {
     dial: (name: string, address: string, port: number) => inGuest(name, `nc -w 2 ${address} ${port} </dev/null 2>&-`),
     dialFromOutside: (address: string, port: number) => outside(`cat </dev/tcp/${address}/${port}`),
     getFromOutside: (address: string, port: number, path: string) => outside(httpGet(address, port, path)),
+    /** Has `app` serve some hundred packets, and waits until they have arrived outside. */
+    async downloadFromApp(address: string) {
+      await inGuest('app', 'seq 50000 >/tmp/www/long')
+      // In containers, it takes seconds and many retransmissions (stand-ins.ts).
+      await eventually(() => outside(httpGet(address, 8080, '/long'), 60)).toBe('50000')
+    },
     isReachable: async () => (await hosts.first.sh(`ping -c 1 -W 0.3 ${OUTSIDE.floating}`)).code === 0,
 
     /** Who responds to a series of requests to the external load balancer; nobody unless the series ends in time. */

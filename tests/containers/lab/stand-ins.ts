@@ -116,7 +116,7 @@ export const STAND_INS: readonly StandIn[] = [
       done`,
   },
   {
-    what: "No kernel module for Open vSwitch: it switches in user space, and completes the packets' checksums there.",
+    what: "No kernel module for Open vSwitch: it switches in user space, and completes the packets' checksums there. Gateways reject offloaded TCP segments as too large.",
     coveredBy: ['appliance', 'overlay'],
     files: {
       'usr/sbin/ovs-vsctl': script(`

@@ -72,8 +72,7 @@ export function routersStage(hosts: ThreeHosts): void {
         const seen = await context.run('nft list set ip seen sources; nft delete table ip seen')
         expect(seen.match(/10\.0\.2\.20\d/g)).toEqual([source])
       }
-      await inGuest('app', 'seq 50000 >/tmp/www/long')
-      await eventually(() => getFromOutside(OUTSIDE.router, 8080, '/long')).toBe('50000')
+      await site.downloadFromApp(OUTSIDE.router)
       const large = async () => (await hosts.first.sh(`ping -c 1 -W 2 -M do -s 1472 ${OUTSIDE.floating} 2>&1`)).output
       await eventually(large).toMatch(new RegExp(`mtu ?= ?${GUEST_MTU}`))
     })
