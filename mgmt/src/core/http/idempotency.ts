@@ -22,7 +22,8 @@ interface Row {
 }
 
 /** Passwords are left out: they could be recovered from a fast hash of an otherwise known text. */
-const withoutSecrets = (key: string, value: unknown): unknown => (key === 'password' ? undefined : value)
+const withoutSecrets = (key: string, value: unknown): unknown =>
+  /(password|passphrase|secret)$/i.test(key) ? undefined : value
 
 declare module 'fastify' {
   interface FastifyRequest {
